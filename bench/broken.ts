@@ -6,7 +6,7 @@
  *     node --import tsx bench/broken.ts [PROGRAM ..] [--json]
  */
 
-import { modelCheck } from '../src/verify/search/model-check.ts';
+import { modelCheck } from '../src/engine/verify/search/model-check.ts';
 import { type BrokenScope, brokenScopes } from '../test/support/broken-scopes.ts';
 import { programOf, protocolMutants, shipped } from '../test/support/protocols.ts';
 import { headerLines, tableLine } from './markdown-table.ts';

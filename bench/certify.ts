@@ -7,11 +7,11 @@
  * By default it checks all edits and 100 programs per rule, which takes hours.
  */
 import { parseArgs } from 'node:util';
-import { printProgram } from '../src/ir/print/program.ts';
-import { createSolver } from '../src/smt/solver.ts';
-import { checkEdits } from '../test/certify/support/edits.ts';
-import { type FuzzedStep, fuzzSteps } from '../test/certify/support/fuzz.ts';
-import { steppingRules } from '../test/certify/support/steps.ts';
+import { printProgram } from '../src/language/ir/print/program.ts';
+import { createSolver } from '../src/proof/smt/solver.ts';
+import { checkEdits } from '../test/proof/certify/support/edits.ts';
+import { type FuzzedStep, fuzzSteps } from '../test/proof/certify/support/fuzz.ts';
+import { steppingRules } from '../test/proof/certify/support/steps.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
 const { values: flags, positionals } = parseArgs({

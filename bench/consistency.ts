@@ -6,14 +6,18 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
-import { campaign } from '../test/analysis/consistency/campaign.ts';
+import { campaign } from '../test/language/analysis/consistency/campaign.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
 const folder = 'test/cases/lattices';
 console.log(headerLines(['Case', 'Verdicts', 'Elapsed', 'CPU time']));
 for (const name of readdirSync(folder)) {
   const start = performance.now();
-  const child = spawn(process.execPath, ['dist/src/cli/main.js', 'analyze', `${folder}/${name}`]);
+  const child = spawn(process.execPath, [
+    'dist/src/tools/cli/main.js',
+    'analyze',
+    `${folder}/${name}`,
+  ]);
   const [text] = await once(child.stdout, 'data');
   const elapsed = (performance.now() - start) / 1000;
   // Linux counts user and system time in hundredths of a second.

@@ -6,9 +6,9 @@
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { engineCache } from '../src/cli/input/dfir-engine.ts';
-import { buildSources } from '../src/dfir/build.ts';
-import { generateSources } from '../src/dfir/project.ts';
+import { buildSources } from '../src/service/dfir/build.ts';
+import { generateSources } from '../src/service/dfir/project.ts';
+import { engineCache } from '../src/tools/cli/input/dfir-engine.ts';
 import { shipped } from '../test/support/protocols.ts';
 import { headerLines } from './markdown-table.ts';
 

@@ -5,8 +5,8 @@
  *     npx tsx bench/dfir.ts PROGRAM|PLAN... [--rounds 8] [--seconds 2] [--warmup 20]
  */
 import { parseArgs } from 'node:util';
-import { engineCache } from '../src/cli/input/dfir-engine.ts';
-import { buildEngine } from '../src/dfir/build.ts';
+import { buildEngine } from '../src/service/dfir/build.ts';
+import { engineCache } from '../src/tools/cli/input/dfir-engine.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 import { compareSides, programIn } from './side-by-side.ts';
 

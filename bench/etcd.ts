@@ -15,8 +15,8 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { at } from '../src/base/assert.ts';
 import { sum } from '../src/base/collections.ts';
-import { CpuMeter } from '../src/measure/cpu-meter.ts';
-import { median } from '../src/measure/statistics.ts';
+import { CpuMeter } from '../src/service/measure/cpu-meter.ts';
+import { median } from '../src/service/measure/statistics.ts';
 import {
   eventually,
   freePorts,

@@ -9,10 +9,10 @@
  *     npx tsx bench/exec.ts --json paxos    one program, as JSON
  */
 
-import { Machine } from '../src/exec/machine.ts';
-import { initialState, settle } from '../src/exec/node.ts';
-import type { Program } from '../src/ir/program.ts';
-import { loadProgram } from '../src/syntax/load.ts';
+import { Machine } from '../src/engine/exec/machine.ts';
+import { initialState, settle } from '../src/engine/exec/node.ts';
+import type { Program } from '../src/language/ir/program.ts';
+import { loadProgram } from '../src/language/syntax/load.ts';
 import { type Recorded, recordInputs } from './recorded-inputs.ts';
 import { shippedText } from './shipped.ts';
 

@@ -13,10 +13,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
-import { median } from '../src/measure/statistics.ts';
+import { median } from '../src/service/measure/statistics.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
-const cli = fileURLToPath(new URL('../dist/src/cli/main.js', import.meta.url));
+const cli = fileURLToPath(new URL('../dist/src/tools/cli/main.js', import.meta.url));
 const cwd = mkdtempSync(join(tmpdir(), 'compart-explorer-'));
 const optimize = (...argv: readonly string[]): Buffer =>
   execFileSync(process.execPath, [cli, ...argv], { cwd, maxBuffer: 1 << 30, stdio: 'pipe' });

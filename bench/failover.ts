@@ -10,8 +10,8 @@ import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { at, defined } from '../src/base/assert.ts';
-import { sampleOf, scrape } from '../src/measure/cpu-meter.ts';
-import { median } from '../src/measure/statistics.ts';
+import { sampleOf, scrape } from '../src/service/measure/cpu-meter.ts';
+import { median } from '../src/service/measure/statistics.ts';
 import { eventually, type HttpStore, Lab, putFor } from './http-service.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 

@@ -17,13 +17,13 @@
  * - `robustness` compares programs by start-up and idle cost, goodput under overload, and outages.
  */
 import { parseArgs } from 'node:util';
-import { type Mutant, mutants } from '../test/runtime/faults/mutants.ts';
+import { type Mutant, mutants } from '../test/service/runtime/faults/mutants.ts';
 import {
   copyProject,
   runKillingTest,
   type Verdict,
-} from '../test/runtime/faults/mutation-runner.ts';
-import type { Overload } from '../test/runtime/faults/overload.ts';
+} from '../test/service/runtime/faults/mutation-runner.ts';
+import type { Overload } from '../test/service/runtime/faults/overload.ts';
 import { type Campaign, campaign } from './faults/campaign.ts';
 import { overloads } from './faults/overloads.ts';
 import { robustness } from './faults/robustness.ts';
@@ -74,7 +74,7 @@ async function kill(names: readonly string[], json: boolean): Promise<boolean> {
 }
 
 function lineOf({ verdict, seconds }: Row, { name, testFile }: Mutant): string {
-  const file = testFile.replace('test/runtime/', '').replace('.test.ts', '');
+  const file = testFile.replace('test/service/runtime/', '').replace('.test.ts', '');
   const by =
     verdict.kind === 'caught'
       ? `${file}: ${verdict.by[0]}${verdict.by.length > 1 ? ` (and ${verdict.by.length - 1} more)` : ''}`

@@ -19,17 +19,17 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { defined } from '../src/base/assert.ts';
-import { targetLeader } from '../src/measure/leader-search.ts';
-import { median } from '../src/measure/statistics.ts';
+import { loadProgram } from '../src/language/syntax/load.ts';
+import { targetLeader } from '../src/service/measure/leader-search.ts';
+import { median } from '../src/service/measure/statistics.ts';
 import {
   failureOf,
   readNodes,
   type SystemUnderTest,
   startSystem,
   stopSystem,
-} from '../src/measure/system-under-test.ts';
-import { defaultDeploymentOptions } from '../src/runtime/supervisor/deployment-options.ts';
-import { loadProgram } from '../src/syntax/load.ts';
+} from '../src/service/measure/system-under-test.ts';
+import { defaultDeploymentOptions } from '../src/service/runtime/supervisor/deployment-options.ts';
 import { shippedText } from './shipped.ts';
 
 interface Stretch {

@@ -11,7 +11,7 @@
 import { parseArgs } from 'node:util';
 import { rules } from '../rules/index.ts';
 import { defined } from '../src/base/assert.ts';
-import { createSolver } from '../src/smt/solver.ts';
+import { createSolver } from '../src/proof/smt/solver.ts';
 import { type FuzzCase, type FuzzedPlan, fuzz } from '../test/rules/support/fuzz.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 

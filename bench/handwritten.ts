@@ -28,8 +28,8 @@ import { parseArgs } from 'node:util';
 import { serialize } from 'node:v8';
 import { defined } from '../src/base/assert.ts';
 import { sum } from '../src/base/collections.ts';
-import { median, spreadOf } from '../src/measure/statistics.ts';
-import { loadProgram } from '../src/syntax/load.ts';
+import { loadProgram } from '../src/language/syntax/load.ts';
+import { median, spreadOf } from '../src/service/measure/statistics.ts';
 import {
   measureInterleaved,
   type ProcessOptions,

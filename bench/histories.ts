@@ -4,8 +4,8 @@
  *     node --import tsx bench/histories.ts [OPERATIONS]
  */
 import { Prng } from '../src/base/prng.ts';
-import type { ClientOperation } from '../src/verify/history/client-history.ts';
-import { checkLinearizable } from '../src/verify/history/linearizability.ts';
+import type { ClientOperation } from '../src/engine/verify/history/client-history.ts';
+import { checkLinearizable } from '../src/engine/verify/history/linearizability.ts';
 
 interface Shape {
   readonly name: string;

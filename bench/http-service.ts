@@ -9,10 +9,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { parsePeers } from '../src/wire/peers.ts';
-import type { Address } from '../src/wire/stream.ts';
+import { parsePeers } from '../src/service/wire/peers.ts';
+import type { Address } from '../src/service/wire/stream.ts';
 
-const cli = fileURLToPath(new URL('../dist/src/cli/main.js', import.meta.url));
+const cli = fileURLToPath(new URL('../dist/src/tools/cli/main.js', import.meta.url));
 const host = '127.0.0.1';
 const startMs = 90_000;
 

@@ -9,7 +9,7 @@
 
 import { parseArgs } from 'node:util';
 import { counted, grouped } from '../src/base/counted.ts';
-import { follow, PaxosOnKubernetes, startWithPlan } from '../test/cluster/support/guide.ts';
+import { follow, PaxosOnKubernetes, startWithPlan } from '../test/service/cluster/support/guide.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
 const { values } = parseArgs({

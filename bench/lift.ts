@@ -6,7 +6,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { shippedClasses } from '../test/lift/classes.ts';
+import { shippedClasses } from '../test/frontends/lift/classes.ts';
 import { root } from '../test/support/files.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
@@ -15,7 +15,7 @@ const targetSeconds = 30;
 function measure(name: string) {
   const command = [
     process.execPath,
-    join(root, 'dist/src/cli/main.js'),
+    join(root, 'dist/src/tools/cli/main.js'),
     'lift',
     join(root, 'protocols/lift', name),
     '--json',

@@ -7,8 +7,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { startServer } from '../test/lsp/client.ts';
 import { root } from '../test/support/files.ts';
+import { startServer } from '../test/tools/lsp/client.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
 const file = join(root, 'protocols/paxos.ir');
@@ -22,7 +22,7 @@ async function timed(action: () => Promise<unknown>): Promise<number> {
 }
 
 const start = performance.now();
-const client = await startServer(join(root, 'dist/src/cli/main.js'), root);
+const client = await startServer(join(root, 'dist/src/tools/cli/main.js'), root);
 await client.open(uri, text);
 const rows = new Map([['start to first diagnostics', [performance.now() - start]]]);
 const keystrokes: number[] = [];

@@ -8,7 +8,7 @@
  */
 import { parseArgs } from 'node:util';
 import { rules } from '../rules/index.ts';
-import { createSolver } from '../src/smt/solver.ts';
+import { createSolver } from '../src/proof/smt/solver.ts';
 import {
   brokenPlans,
   type Mutant,

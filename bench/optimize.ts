@@ -6,7 +6,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { Optimized } from '../src/optimize.ts';
+import type { Optimized } from '../src/optimizer/optimize.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 import { type Case, optimizeText, shippedText } from './shipped.ts';
 import { syntheticProgram } from './synthetic.ts';

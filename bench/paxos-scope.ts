@@ -4,7 +4,7 @@
  * are no retries, losses, duplicates or crashes.
  */
 
-import type { Scope } from '../src/verify/model/scope.ts';
+import type { Scope } from '../src/engine/verify/model/scope.ts';
 
 export const paxosScope: Partial<Scope> = {
   sends: [

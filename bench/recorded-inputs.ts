@@ -6,21 +6,21 @@
  */
 
 import { Prng } from '../src/base/prng.ts';
-import type { NodeInput } from '../src/exec/node-state.ts';
-import type { Program } from '../src/ir/program.ts';
-import {
-  type BatchEvaluator,
-  CompiledEvaluator,
-  type EvaluatorFactory,
-} from '../src/runtime/node/evaluator.ts';
-import { type ClientMessage, Clients } from '../src/sim/clients.ts';
+import type { NodeInput } from '../src/engine/exec/node-state.ts';
+import { type ClientMessage, Clients } from '../src/engine/sim/clients.ts';
 import {
   type Deployment,
   defaultDeployOptions,
   deploy,
   type Process,
-} from '../src/sim/deployment.ts';
-import type { History } from '../src/sim/history.ts';
+} from '../src/engine/sim/deployment.ts';
+import type { History } from '../src/engine/sim/history.ts';
+import type { Program } from '../src/language/ir/program.ts';
+import {
+  type BatchEvaluator,
+  CompiledEvaluator,
+  type EvaluatorFactory,
+} from '../src/service/runtime/node/evaluator.ts';
 
 export interface Recorded {
   readonly process: Process;

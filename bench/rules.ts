@@ -11,11 +11,11 @@
  */
 import { parseArgs } from 'node:util';
 import { defaultRules } from '../rules/index.ts';
-import type { Program } from '../src/ir/program.ts';
-import type { ConditionalRule, Rule, Site } from '../src/rewrite/rule.ts';
-import { saturate, searchLimits } from '../src/rewrite/saturate.ts';
-import type { Obligation } from '../src/smt/obligation.ts';
-import { createSolver } from '../src/smt/solver.ts';
+import type { Program } from '../src/language/ir/program.ts';
+import type { ConditionalRule, Rule, Site } from '../src/optimizer/rewrite/rule.ts';
+import { saturate, searchLimits } from '../src/optimizer/rewrite/saturate.ts';
+import type { Obligation } from '../src/proof/smt/obligation.ts';
+import { createSolver } from '../src/proof/smt/solver.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 import { optimizeText, shippedText } from './shipped.ts';
 

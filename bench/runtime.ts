@@ -16,10 +16,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { defaultDeploymentOptions } from '../src/runtime/supervisor/deployment-options.ts';
-import { Supervisor } from '../src/runtime/supervisor/supervisor.ts';
-import { loadProgram } from '../src/syntax/load.ts';
-import { planHash } from '../src/wire/plan-hash.ts';
+import { loadProgram } from '../src/language/syntax/load.ts';
+import { defaultDeploymentOptions } from '../src/service/runtime/supervisor/deployment-options.ts';
+import { Supervisor } from '../src/service/runtime/supervisor/supervisor.ts';
+import { planHash } from '../src/service/wire/plan-hash.ts';
 import { type DriveResult, drive, type Shape, type Traffic } from './runtime/drive.ts';
 import { type ServerKind, type ServerReport, serve } from './runtime/serve.ts';
 

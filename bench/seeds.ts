@@ -10,11 +10,15 @@
  * message. The first seeds are run an extra time, unmeasured, to warm up the JIT compiler.
  */
 import { parseArgs } from 'node:util';
-import type { Program } from '../src/ir/program.ts';
-import { loadProgram } from '../src/syntax/load.ts';
-import { defaultScope } from '../src/verify/model/scope.ts';
-import { checkRandomRun, type RandomTask, simulateRun } from '../src/verify/random/random-run.ts';
-import { randomTasks } from '../src/verify/random/random-testing.ts';
+import { defaultScope } from '../src/engine/verify/model/scope.ts';
+import {
+  checkRandomRun,
+  type RandomTask,
+  simulateRun,
+} from '../src/engine/verify/random/random-run.ts';
+import { randomTasks } from '../src/engine/verify/random/random-testing.ts';
+import type { Program } from '../src/language/ir/program.ts';
+import { loadProgram } from '../src/language/syntax/load.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 import { type Case, optimizeText, shippedText } from './shipped.ts';
 

@@ -3,11 +3,11 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { publishedModel } from '../cost-models/index.ts';
-import { importsBeside } from '../src/api/import-files.ts';
 import { renderDiagnostics } from '../src/base/diagnostic-text.ts';
 import type { Source } from '../src/base/source.ts';
 import { defaultRules, type Optimized, type OptimizeOptions, optimize } from '../src/index.ts';
-import { linkImports } from '../src/syntax/link.ts';
+import { linkImports } from '../src/language/syntax/link.ts';
+import { importsBeside } from '../src/tools/api/import-files.ts';
 
 /** A protocol and the settings to optimize it with. */
 export interface Case {

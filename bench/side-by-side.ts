@@ -3,18 +3,18 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadBounded } from '../src/api/load.ts';
 import { defined } from '../src/base/assert.ts';
 import { ok } from '../src/base/result.ts';
-import { readPlanOrProgram } from '../src/cli/input/read-plan.ts';
-import { localHost } from '../src/cli/terminal/measurement-host.ts';
-import type { Program } from '../src/ir/program.ts';
-import { type CapacitySettings, measureCapacity } from '../src/measure/capacity.ts';
-import { compare } from '../src/measure/comparison.ts';
+import type { Program } from '../src/language/ir/program.ts';
+import { type CapacitySettings, measureCapacity } from '../src/service/measure/capacity.ts';
+import { compare } from '../src/service/measure/comparison.ts';
 import {
   type DeploymentOptions,
   defaultDeploymentOptions,
-} from '../src/runtime/supervisor/deployment-options.ts';
+} from '../src/service/runtime/supervisor/deployment-options.ts';
+import { loadBounded } from '../src/tools/api/load.ts';
+import { readPlanOrProgram } from '../src/tools/cli/input/read-plan.ts';
+import { localHost } from '../src/tools/cli/terminal/measurement-host.ts';
 
 /** Reads a program, or the rewritten program of a plan. Throws if that fails. */
 export async function programIn(file: string): Promise<Program> {

@@ -14,17 +14,20 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import type { Program } from '../src/ir/program.ts';
-import { loadProgram } from '../src/syntax/load.ts';
-import { ClientInterface } from '../src/verify/model/client-interface.ts';
-import { defaultScope, type Scope } from '../src/verify/model/scope.ts';
-import { System } from '../src/verify/model/system.ts';
-import { AmpleSets } from '../src/verify/reduction/partial-order/ample-sets.ts';
-import { ClosedSets } from '../src/verify/reduction/partial-order/closed-sets.ts';
-import { PreciseAnalysisBudget } from '../src/verify/reduction/partial-order/precise-analysis-budget.ts';
-import { emptySleepSet, SleepSets } from '../src/verify/reduction/partial-order/sleep-sets.ts';
-import { Symmetry } from '../src/verify/reduction/symmetry.ts';
-import { type ExhaustiveReport, modelCheck } from '../src/verify/search/model-check.ts';
+import { ClientInterface } from '../src/engine/verify/model/client-interface.ts';
+import { defaultScope, type Scope } from '../src/engine/verify/model/scope.ts';
+import { System } from '../src/engine/verify/model/system.ts';
+import { AmpleSets } from '../src/engine/verify/reduction/partial-order/ample-sets.ts';
+import { ClosedSets } from '../src/engine/verify/reduction/partial-order/closed-sets.ts';
+import { PreciseAnalysisBudget } from '../src/engine/verify/reduction/partial-order/precise-analysis-budget.ts';
+import {
+  emptySleepSet,
+  SleepSets,
+} from '../src/engine/verify/reduction/partial-order/sleep-sets.ts';
+import { Symmetry } from '../src/engine/verify/reduction/symmetry.ts';
+import { type ExhaustiveReport, modelCheck } from '../src/engine/verify/search/model-check.ts';
+import type { Program } from '../src/language/ir/program.ts';
+import { loadProgram } from '../src/language/syntax/load.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 import { paxosScope } from './paxos-scope.ts';
 import { optimizeText, shippedText } from './shipped.ts';

@@ -4,8 +4,8 @@
  */
 
 import { invariant } from '../src/base/assert.ts';
-import type { CostModel } from '../src/extract/cost-model.ts';
-import { costModelOf } from '../src/extract/cost-model-file.ts';
+import type { CostModel } from '../src/optimizer/extract/cost-model.ts';
+import { costModelOf } from '../src/optimizer/extract/cost-model-file.ts';
 import dfir from './dfir.json' with { type: 'json' };
 import node from './node.json' with { type: 'json' };
 import published from './published.json' with { type: 'json' };

@@ -1,6 +1,6 @@
 /** The rule book. To add a rule, create its folder and list it in `rules`. */
 
-import type { EquationRule, PassRule, Rule } from '../src/rewrite/rule.ts';
+import type { EquationRule, PassRule, Rule } from '../src/optimizer/rewrite/rule.ts';
 import { alias } from './alias/rule.ts';
 import { decoupleAsymmetric } from './decouple/asymmetric/rule.ts';
 import { decoupleAsymmetricPartitioned } from './decouple/asymmetric-partitioned/rule.ts';

@@ -1,5 +1,5 @@
 /**
- * Bundles the explorer's page into `src/explorer/page.js` and `page.css` under a folder. Run as a
+ * Bundles the explorer's page into `src/tools/explorer/page.js` and `page.css` under a folder. Run as a
  * program, it takes that folder as its argument.
  */
 
@@ -9,8 +9,8 @@ import { buildSync } from 'esbuild';
 
 export function buildPage(folder) {
   buildSync({
-    entryPoints: { page: 'src/explorer/page/main.tsx' },
-    outdir: join(folder, 'src/explorer'),
+    entryPoints: { page: 'src/tools/explorer/page/main.tsx' },
+    outdir: join(folder, 'src/tools/explorer'),
     bundle: true,
     minify: true,
     format: 'esm',

@@ -8,24 +8,24 @@
 
 import { existsSync } from 'node:fs';
 import { chmod, cp, mkdir, readdir, rm, symlink, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { buildPage } from './build-page.mjs';
 
 // The folder for shared chunks. It is as deep as the modules that resolve paths relative to their
 // own location, so those paths stay valid.
-const shared = 'src/shared';
-await rm(join('dist', shared), { recursive: true, force: true });
+const shared = 'src/shared/chunks';
+await rm('dist/src/shared', { recursive: true, force: true });
 const options = {
   entryPoints: [
     'src/index.ts',
-    'src/client/index.ts',
+    'src/service/client/index.ts',
     'src/egraph/index.ts',
-    'src/cli/main.ts',
+    'src/tools/cli/main.ts',
     // Child processes have their own entry points, so that they load only what they need.
-    'src/api/verify-worker.ts',
-    'src/measure/load-process.ts',
-    'src/runtime/node-process.ts',
+    'src/tools/api/verify-worker.ts',
+    'src/service/measure/load-process.ts',
+    'src/service/runtime/node-process.ts',
   ],
   outbase: '.',
   outdir: 'dist',
@@ -41,13 +41,24 @@ const options = {
 await build(options);
 buildPage('dist');
 
+// Scripts outside the package start the command and import the client by these paths.
+const publishedPaths = {
+  'cli/main.js': "#!/usr/bin/env node\nimport '../tools/cli/main.js';\n",
+  'client/index.js': "export * from '../service/client/index.js';\n",
+};
+for (const [path, text] of Object.entries(publishedPaths)) {
+  const file = join('dist/src', path);
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(file, text);
+}
+
 // `emit` copies this bundle into container images, which then need no package registry. It leaves
 // out the large packages that only the optimizer, the diagrams and the language server load.
 const image = 'dist/image';
 await rm(image, { recursive: true, force: true });
 await build({
   ...options,
-  entryPoints: ['src/cli/main.ts', 'src/measure/load-process.ts'],
+  entryPoints: ['src/tools/cli/main.ts', 'src/service/measure/load-process.ts'],
   outdir: image,
   packages: 'bundle',
   external: ['z3-solver', 'highs', '@hpcc-js/wasm-graphviz', 'vscode-languageserver', 'typescript'],
@@ -60,10 +71,10 @@ await writeFile(join(image, 'package.json'), '{ "type": "module" }\n');
 await cp('LICENSE', join(image, 'LICENSE'));
 
 // A file that has left a crate must not stay in its copy.
-await rm('dist/src/dfir/crates', { recursive: true, force: true });
+await rm('dist/src/service/dfir/crates', { recursive: true, force: true });
 const copied = [
   { folder: 'src', extensions: ['.mjs'] },
-  { folder: 'src/dfir/crates', extensions: ['.rs', 'Cargo.toml', 'Cargo.lock'] },
+  { folder: 'src/service/dfir/crates', extensions: ['.rs', 'Cargo.toml', 'Cargo.lock'] },
   { folder: 'protocols', extensions: ['.ir'] },
   { folder: 'cost-models/calibration/node', extensions: ['.ir'] },
 ];
@@ -75,7 +86,7 @@ for (const { folder, extensions } of copied.filter((entry) => existsSync(entry.f
   }
 }
 
-const command = 'dist/src/cli/main.js';
+const command = 'dist/src/tools/cli/main.js';
 if (existsSync(command)) {
   await chmod(command, 0o755);
   // Without these links, npx installs the package into its cache and keeps a stale link there.

@@ -13,7 +13,7 @@ import { buildSync } from 'esbuild';
 const folder = mkdtempSync(join(tmpdir(), 'compart-vscode-'));
 const run = (command) => execSync(command, { cwd: folder, stdio: 'inherit' });
 try {
-  cpSync('src/lsp/vscode', folder, { recursive: true });
+  cpSync('src/tools/lsp/vscode', folder, { recursive: true });
   cpSync('LICENSE', join(folder, 'LICENSE'));
   run('npm ci --ignore-scripts --prefer-offline --no-audit --no-fund');
   buildSync({

@@ -8,51 +8,55 @@
 
 import { costModels, nodeModel } from '../cost-models/index.ts';
 import { defaultRules, rules } from '../rules/index.ts';
-import { type Analysis, analyzeWithRules } from './api/analyze.ts';
-import { createExplainer } from './api/explain.ts';
-import { missingFunctions } from './api/external-functions.ts';
-import { importsBeside } from './api/import-files.ts';
-import { invariantProofs } from './api/invariant-proofs.ts';
-import { type LoadedPlan, loadPlan } from './api/load.ts';
-import { type CheckedStep, planProofs } from './api/plan-proofs.ts';
-import { type CheckedObligation, type Proofs, scriptFiles } from './api/proofs.ts';
-import { type CheckedRule, ruleProofs } from './api/rule-proofs.ts';
-import { type SimulateOptions, type Simulation, simulateAndCheck } from './api/simulate.ts';
 import type { Diagnostic } from './base/diagnostic.ts';
 import { err, map, mapErr, ok, type Result } from './base/result.ts';
 import type { Source } from './base/source.ts';
-import type { Program } from './ir/program.ts';
-import { type Optimized, type OptimizeRequest, optimize as runOptimizer } from './optimize.ts';
-import type { PlanUse } from './plan/check-document.ts';
-import type { PlanDocument } from './plan/document.ts';
-import type { Explanation } from './provenance/explanation.ts';
-import type { Rule } from './rewrite/rule.ts';
-import { searchLimits } from './rewrite/saturate.ts';
-import { type ImportReader, inLinkedText, linkImports } from './syntax/link.ts';
-import { type Checked, type LoadOptions, loadProgram } from './syntax/load.ts';
+import type { Explanation } from './engine/provenance/explanation.ts';
 import {
   defaultVerifyOptions,
   type VerificationResult,
   type VerifyOptions,
   verify as verifyPrograms,
-} from './verify/verify.ts';
+} from './engine/verify/verify.ts';
+import type { Program } from './language/ir/program.ts';
+import type { PlanUse } from './language/plan/check-document.ts';
+import type { PlanDocument } from './language/plan/document.ts';
+import { type ImportReader, inLinkedText, linkImports } from './language/syntax/link.ts';
+import { type Checked, type LoadOptions, loadProgram } from './language/syntax/load.ts';
+import {
+  type Optimized,
+  type OptimizeRequest,
+  optimize as runOptimizer,
+} from './optimizer/optimize.ts';
+import type { Rule } from './optimizer/rewrite/rule.ts';
+import { searchLimits } from './optimizer/rewrite/saturate.ts';
+import { type Analysis, analyzeWithRules } from './tools/api/analyze.ts';
+import { createExplainer } from './tools/api/explain.ts';
+import { missingFunctions } from './tools/api/external-functions.ts';
+import { importsBeside } from './tools/api/import-files.ts';
+import { invariantProofs } from './tools/api/invariant-proofs.ts';
+import { type LoadedPlan, loadPlan } from './tools/api/load.ts';
+import { type CheckedStep, planProofs } from './tools/api/plan-proofs.ts';
+import { type CheckedObligation, type Proofs, scriptFiles } from './tools/api/proofs.ts';
+import { type CheckedRule, ruleProofs } from './tools/api/rule-proofs.ts';
+import { type SimulateOptions, type Simulation, simulateAndCheck } from './tools/api/simulate.ts';
 
-export { consistency, type OutputVerdict } from './api/consistency.ts';
 export { renderDiagnostics } from './base/diagnostic-text.ts';
-export type { StepCertificate } from './certify/proof.ts';
-export { certifyStep as certify } from './certify/step.ts';
-export { parseWitness, type Witness } from './certify/witness.ts';
-export { diagramOf } from './emit/diagram.ts';
-export { printDot } from './emit/dot.ts';
-export { printMermaid } from './emit/mermaid.ts';
-export { drawSvg } from './emit/svg.ts';
-export { printProgram } from './ir/print/program.ts';
-export { readPlan, writePlan } from './plan/codec.ts';
-export { existenceDependency } from './prove/lemmas/existence-dependency.ts';
-export { latticeLaws } from './prove/lemmas/lattice.ts';
-export { noChangeDependency } from './prove/lemmas/no-change-dependency.ts';
-export { createSolver } from './smt/solver.ts';
-export { format } from './syntax/format.ts';
+export { printProgram } from './language/ir/print/program.ts';
+export { readPlan, writePlan } from './language/plan/codec.ts';
+export { format } from './language/syntax/format.ts';
+export type { StepCertificate } from './proof/certify/proof.ts';
+export { certifyStep as certify } from './proof/certify/step.ts';
+export { parseWitness, type Witness } from './proof/certify/witness.ts';
+export { existenceDependency } from './proof/prove/lemmas/existence-dependency.ts';
+export { latticeLaws } from './proof/prove/lemmas/lattice.ts';
+export { noChangeDependency } from './proof/prove/lemmas/no-change-dependency.ts';
+export { createSolver } from './proof/smt/solver.ts';
+export { diagramOf } from './service/emit/diagram.ts';
+export { printDot } from './service/emit/dot.ts';
+export { printMermaid } from './service/emit/mermaid.ts';
+export { drawSvg } from './service/emit/svg.ts';
+export { consistency, type OutputVerdict } from './tools/api/consistency.ts';
 export type {
   Analysis,
   Checked,

@@ -8,34 +8,34 @@ import { factsOf, readFacts, type SourceFacts } from './support/source-facts.ts'
 /** What each subsystem may import besides itself. ARCHITECTURE.md explains the layers. */
 const libraryLayers: Readonly<Record<string, readonly string[]>> = {
   'src/base': [],
-  'src/ir': inSrc('base'),
+  'src/language/ir': inSrc('base'),
   'src/egraph': inSrc('base'),
-  'src/smt': inSrc('base'),
-  'src/syntax': inSrc('base ir'),
-  'src/analysis': inSrc('base ir'),
-  'src/prove': inSrc('base ir analysis smt'),
-  'src/certify': inSrc('base ir syntax smt prove plan'),
-  'src/rewrite': inSrc('base ir egraph analysis smt prove certify'),
+  'src/proof/smt': inSrc('base'),
+  'src/language/syntax': inSrc('base ir'),
+  'src/language/analysis': inSrc('base ir'),
+  'src/proof/prove': inSrc('base ir analysis smt'),
+  'src/proof/certify': inSrc('base ir syntax smt prove plan'),
+  'src/optimizer/rewrite': inSrc('base ir egraph analysis smt prove certify'),
   rules: inSrc('base ir egraph analysis smt prove certify rewrite'),
-  'src/plan': inSrc('base ir analysis'),
-  'src/extract': inSrc('base ir egraph prove certify rewrite plan'),
+  'src/language/plan': inSrc('base ir analysis'),
+  'src/optimizer/extract': inSrc('base ir egraph prove certify rewrite plan'),
   'cost-models': inSrc('base ir extract'),
-  'src/emit': inSrc('base ir plan exec wire client'),
-  'src/exec': inSrc('base ir plan'),
-  'src/lattice': inSrc('base ir syntax smt prove exec'),
-  'src/sim': inSrc('base ir plan exec'),
-  'src/provenance': inSrc('base ir syntax exec sim'),
-  'src/verify': inSrc('base ir plan exec sim'),
-  'src/advice': inSrc(
+  'src/service/emit': inSrc('base ir plan exec wire client'),
+  'src/engine/exec': inSrc('base ir plan'),
+  'src/optimizer/lattice': inSrc('base ir syntax smt prove exec'),
+  'src/engine/sim': inSrc('base ir plan exec'),
+  'src/engine/provenance': inSrc('base ir syntax exec sim'),
+  'src/engine/verify': inSrc('base ir plan exec sim'),
+  'src/optimizer/advice': inSrc(
     'base ir egraph syntax analysis smt prove rewrite plan extract exec sim verify',
   ),
-  'src/wire': inSrc('base ir exec'),
-  'src/client': inSrc('base ir exec wire'),
-  'src/gateway': inSrc('base exec wire client runtime'),
-  'src/runtime': inSrc('base ir plan exec wire'),
-  'src/dfir': inSrc('base ir syntax plan exec wire runtime'),
-  'src/migrate': inSrc('base ir syntax plan certify exec wire runtime'),
-  'src/measure': inSrc('base ir plan exec sim verify wire client runtime'),
+  'src/service/wire': inSrc('base ir exec'),
+  'src/service/client': inSrc('base ir exec wire'),
+  'src/service/gateway': inSrc('base exec wire client runtime'),
+  'src/service/runtime': inSrc('base ir plan exec wire'),
+  'src/service/dfir': inSrc('base ir syntax plan exec wire runtime'),
+  'src/service/migrate': inSrc('base ir syntax plan certify exec wire runtime'),
+  'src/service/measure': inSrc('base ir plan exec sim verify wire client runtime'),
 };
 
 /** The pipeline and the jobs receive rules and cost models as values. */
@@ -44,16 +44,16 @@ const shipped = ['rules', 'cost-models'];
 
 const layers: Readonly<Record<string, readonly string[]>> = {
   ...libraryLayers,
-  'src/optimize.ts': engine,
-  'src/api': [...engine, ...inSrc('optimize.ts')],
+  'src/optimizer/optimize.ts': engine,
+  'src/tools/api': [...engine, ...inSrc('optimize.ts')],
   'src/index.ts': [...engine, ...shipped, ...inSrc('optimize.ts api')],
-  'src/lsp': inSrc('base ir syntax analysis api'),
-  'src/explorer': inSrc(
+  'src/tools/lsp': inSrc('base ir syntax analysis api'),
+  'src/tools/explorer': inSrc(
     'base ir syntax analysis plan certify extract exec sim provenance verify measure api',
   ),
-  'src/import': inSrc('base ir syntax analysis'),
-  'src/lift': inSrc('base ir syntax smt'),
-  'src/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp explorer import lift')],
+  'src/frontends/import': inSrc('base ir syntax analysis'),
+  'src/frontends/lift': inSrc('base ir syntax smt'),
+  'src/tools/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp explorer import lift')],
 };
 
 function inSrc(names: string): readonly string[] {
@@ -62,101 +62,101 @@ function inSrc(names: string): readonly string[] {
 
 /** The only files that may import these packages. Other packages may be imported anywhere. */
 const packageOwners: Readonly<Record<string, readonly string[]>> = {
-  'z3-solver': ['src/smt/z3-thread.ts', 'src/smt/z3-worker.mjs'],
+  'z3-solver': ['src/proof/smt/z3-thread.ts', 'src/proof/smt/z3-worker.mjs'],
   highs: ['src/egraph/extract/'],
-  commander: ['src/cli/'],
-  picocolors: ['src/cli/'],
-  'cli-table3': ['src/cli/'],
-  '@hpcc-js/wasm-graphviz': ['src/emit/', 'src/explorer/page/layout.ts'],
+  commander: ['src/tools/cli/'],
+  picocolors: ['src/tools/cli/'],
+  'cli-table3': ['src/tools/cli/'],
+  '@hpcc-js/wasm-graphviz': ['src/service/emit/', 'src/tools/explorer/page/layout.ts'],
   'fastest-levenshtein': ['src/base/'],
   'pure-rand': ['src/base/prng.ts'],
-  'hdr-histogram-js': ['src/measure/'],
-  '@observablehq/plot': ['src/cli/', 'src/explorer/'],
-  typescript: ['src/lift/class/'],
-  linkedom: ['src/cli/'],
-  'vscode-languageserver': ['src/lsp/server.ts'],
+  'hdr-histogram-js': ['src/service/measure/'],
+  '@observablehq/plot': ['src/tools/cli/', 'src/tools/explorer/'],
+  typescript: ['src/frontends/lift/class/'],
+  linkedom: ['src/tools/cli/'],
+  'vscode-languageserver': ['src/tools/lsp/server.ts'],
   'node:child_process': [
-    'src/cli/',
-    'src/api/verify-worker.ts',
-    'src/dfir/build.ts',
-    'src/runtime/supervisor/child.ts',
-    'src/measure/load-child.ts',
+    'src/tools/cli/',
+    'src/tools/api/verify-worker.ts',
+    'src/service/dfir/build.ts',
+    'src/service/runtime/supervisor/child.ts',
+    'src/service/measure/load-child.ts',
   ],
   'node:fs': [
-    'src/cli/',
+    'src/tools/cli/',
     'cost-models/',
-    'src/api/import-files.ts',
-    'src/client/connect.ts',
-    'src/dfir/build.ts',
-    'src/dfir/crate-files.ts',
-    'src/explorer/html.ts',
-    'src/lsp/workspace.ts',
-    'src/smt/reply-cache.ts',
-    'src/measure/load-process.ts',
-    'src/migrate/source.ts',
-    'src/migrate/target.ts',
-    'src/runtime/supervisor/child.ts',
-    'src/runtime/supervisor/deployment-folder.ts',
-    'src/runtime/log/disk.ts',
-    'src/runtime/make-folder.ts',
-    'src/runtime/folder-lock.ts',
-    'src/runtime/authority.ts',
-    'src/wire/identity.ts',
-    'src/runtime/supervisor/supervisor.ts',
+    'src/tools/api/import-files.ts',
+    'src/service/client/connect.ts',
+    'src/service/dfir/build.ts',
+    'src/service/dfir/crate-files.ts',
+    'src/tools/explorer/html.ts',
+    'src/tools/lsp/workspace.ts',
+    'src/proof/smt/reply-cache.ts',
+    'src/service/measure/load-process.ts',
+    'src/service/migrate/source.ts',
+    'src/service/migrate/target.ts',
+    'src/service/runtime/supervisor/child.ts',
+    'src/service/runtime/supervisor/deployment-folder.ts',
+    'src/service/runtime/log/disk.ts',
+    'src/service/runtime/make-folder.ts',
+    'src/service/runtime/folder-lock.ts',
+    'src/service/runtime/authority.ts',
+    'src/service/wire/identity.ts',
+    'src/service/runtime/supervisor/supervisor.ts',
   ],
-  'node:fs/promises': ['src/cli/', 'src/smt/reply-cache.ts', 'src/smt/z3-worker.mjs'],
-  'node:tls': ['src/wire/sockets.ts', 'src/cli/'],
-  '@peculiar/x509': ['src/runtime/authority.ts'],
-  'node:net': ['src/wire/sockets.ts'],
-  'node:os': ['src/cli/', 'src/smt/solver.ts', 'src/runtime/supervisor/deployment-folder.ts'],
-  'node:worker_threads': ['src/smt/z3-', 'src/cli/'],
+  'node:fs/promises': ['src/tools/cli/', 'src/proof/smt/reply-cache.ts', 'src/proof/smt/z3-worker.mjs'],
+  'node:tls': ['src/service/wire/sockets.ts', 'src/tools/cli/'],
+  '@peculiar/x509': ['src/service/runtime/authority.ts'],
+  'node:net': ['src/service/wire/sockets.ts'],
+  'node:os': ['src/tools/cli/', 'src/proof/smt/solver.ts', 'src/service/runtime/supervisor/deployment-folder.ts'],
+  'node:worker_threads': ['src/proof/smt/z3-', 'src/tools/cli/'],
 };
 
 /**
  * The runtime files that use the clock and the process directly. The others receive them as values.
  */
 const runtimeEdge = [
-  'src/runtime/node-process.ts',
-  'src/wire/sockets.ts',
-  'src/measure/load-process.ts',
+  'src/service/runtime/node-process.ts',
+  'src/service/wire/sockets.ts',
+  'src/service/measure/load-process.ts',
 ];
 
 /** Sources of nondeterminism, and the files that may use each. */
 const banned: readonly { readonly use: string; readonly allowed: readonly string[] }[] = [
   { use: 'Math.random', allowed: [] },
   { use: '.localeCompare', allowed: [] },
-  { use: 'Date.now', allowed: ['src/cli/', 'src/client/connect.ts', 'bench/'] },
-  { use: 'new Date', allowed: ['src/cli/', 'src/runtime/authority.ts', 'bench/'] },
-  { use: 'performance.now', allowed: ['src/cli/', 'bench/', ...runtimeEdge] },
+  { use: 'Date.now', allowed: ['src/tools/cli/', 'src/service/client/connect.ts', 'bench/'] },
+  { use: 'new Date', allowed: ['src/tools/cli/', 'src/service/runtime/authority.ts', 'bench/'] },
+  { use: 'performance.now', allowed: ['src/tools/cli/', 'bench/', ...runtimeEdge] },
   {
     use: 'setTimeout',
-    allowed: ['src/cli/', 'src/lsp/server.ts', 'src/smt/z3-thread.ts', 'bench/', ...runtimeEdge],
+    allowed: ['src/tools/cli/', 'src/tools/lsp/server.ts', 'src/proof/smt/z3-thread.ts', 'bench/', ...runtimeEdge],
   },
-  { use: 'setInterval', allowed: ['src/cli/', 'bench/', ...runtimeEdge] },
+  { use: 'setInterval', allowed: ['src/tools/cli/', 'bench/', ...runtimeEdge] },
   {
     use: 'process.exit',
     allowed: [
-      'src/cli/',
-      'src/api/verify-worker.ts',
-      'src/runtime/node-process.ts',
-      'src/measure/load-process.ts',
+      'src/tools/cli/',
+      'src/tools/api/verify-worker.ts',
+      'src/service/runtime/node-process.ts',
+      'src/service/measure/load-process.ts',
     ],
   },
   {
     use: 'process.env',
-    allowed: ['src/cli/', 'src/runtime/supervisor/child.ts', 'bench/', 'test/'],
+    allowed: ['src/tools/cli/', 'src/service/runtime/supervisor/child.ts', 'bench/', 'test/'],
   },
   {
     use: 'process.argv',
-    allowed: ['src/cli/', 'src/api/verify-worker.ts', 'bench/', ...runtimeEdge],
+    allowed: ['src/tools/cli/', 'src/tools/api/verify-worker.ts', 'bench/', ...runtimeEdge],
   },
 ];
 
-const consoleUsers = ['src/cli/', 'bench/'];
+const consoleUsers = ['src/tools/cli/', 'bench/'];
 
 /** Entry points, which no other source file imports. */
-const publicEntries = ['src/index.ts', 'src/client/index.ts', 'src/egraph/index.ts'];
-const entries = [...publicEntries, 'src/cli/main.ts', 'src/explorer/page/main.tsx'];
+const publicEntries = ['src/index.ts', 'src/service/client/index.ts', 'src/egraph/index.ts'];
+const entries = [...publicEntries, 'src/tools/cli/main.ts', 'src/tools/explorer/page/main.tsx'];
 
 const sources = ['src', 'rules', 'cost-models']
   .flatMap((folder) => filesUnder(folder, ['.ts', '.tsx', '.mjs']))
@@ -279,13 +279,13 @@ test('the certificate checker depends on no analysis, no rule and nothing of the
   const searchFolders = [...inSrc('analysis/ rewrite/ egraph/ extract/'), 'rules/'];
   const searchCode = (starts: readonly string[]): readonly string[] =>
     importClosure(starts).filter((path) => isUnder(path, searchFolders));
-  expect(searchCode(filesUnder('src/certify', ['.ts']))).toEqual([]);
+  expect(searchCode(filesUnder('src/proof/certify', ['.ts']))).toEqual([]);
   // This file reaches the analyses only through others.
-  expect(searchCode(['src/optimize.ts'])).toContain('src/analysis/component.ts');
+  expect(searchCode(['src/optimizer/optimize.ts'])).toContain('src/language/analysis/component.ts');
 });
 
 test('the client library loads no part of the compiler or the runtime', () => {
-  const closure = importClosure(['src/client/index.ts']);
+  const closure = importClosure(['src/service/client/index.ts']);
   const outside = closure.filter((path) => !isUnder(path, inSrc('base/ ir/ exec/ wire/ client/')));
   expect([...outside, ...closure.filter((path) => path.includes('/codegen/'))]).toEqual([]);
   const files = sources.filter(({ path }) => closure.includes(path));
@@ -294,9 +294,9 @@ test('the client library loads no part of the compiler or the runtime', () => {
 
 test('rules and the search know only the witnesses of the certificate checker', () => {
   const used = sources
-    .filter(({ path }) => isUnder(path, ['rules/', 'src/rewrite/', 'src/extract/']))
-    .flatMap(({ imports }) => imports.filter((target) => target.startsWith('src/certify/')));
-  expect([...new Set(used)]).toEqual(['src/certify/witness.ts']);
+    .filter(({ path }) => isUnder(path, ['rules/', 'src/optimizer/rewrite/', 'src/optimizer/extract/']))
+    .flatMap(({ imports }) => imports.filter((target) => target.startsWith('src/proof/certify/')));
+  expect([...new Set(used)]).toEqual(['src/proof/certify/witness.ts']);
 });
 
 test('packages with effects are imported only by their owners', () => {
@@ -372,7 +372,7 @@ test('no file marks unfinished work or names a machine-specific path', () => {
 
 test('each check detects a violation', () => {
   const bad = factsOf(
-    'src/exec/bad.ts',
+    'src/engine/exec/bad.ts',
     `import { EGraph } from '../egraph/egraph.ts';
      import type { Term } from "../ir/term.ts";
      import { init } from 'z3-solver/build/low-level';
@@ -387,21 +387,21 @@ test('each check detects a violation', () => {
      setTimeout(() => console.log(noise, again, hidden, later, worker), 5);`,
   );
   expect(layerViolations(bad)).toEqual([
-    'src/exec/bad.ts imports src/egraph/egraph.ts',
-    'src/exec/bad.ts imports src/rewrite/rule.ts',
+    'src/engine/exec/bad.ts imports src/egraph/egraph.ts',
+    'src/engine/exec/bad.ts imports src/optimizer/rewrite/rule.ts',
   ]);
   expect(ownershipViolations(bad)).toEqual([
-    'src/exec/bad.ts imports z3-solver/build/low-level',
-    'src/exec/bad.ts imports node:fs',
-    'src/exec/bad.ts imports highs',
-    'src/exec/bad.ts imports z3-solver/package.json',
+    'src/engine/exec/bad.ts imports z3-solver/build/low-level',
+    'src/engine/exec/bad.ts imports node:fs',
+    'src/engine/exec/bad.ts imports highs',
+    'src/engine/exec/bad.ts imports z3-solver/package.json',
   ]);
   expect(bannedUses(bad)).toEqual(
     ['Math.random', '.localeCompare', 'new Date', 'setTimeout', 'console.log'].map(
-      (use) => `src/exec/bad.ts uses ${use}`,
+      (use) => `src/engine/exec/bad.ts uses ${use}`,
     ),
   );
-  expect(unusedExports([bad], [bad])).toEqual(['src/exec/bad.ts#noise']);
+  expect(unusedExports([bad], [bad])).toEqual(['src/engine/exec/bad.ts#noise']);
   expect(bad.reexports).toBe(true);
   const borrower = factsOf('rules/alias/rule.ts', "import { relay } from '../relay/rule.ts';");
   expect(crossRuleImports(borrower)).toEqual(['rules/alias/rule.ts imports rules/relay/rule.ts']);
@@ -410,6 +410,6 @@ test('each check detects a violation', () => {
     'src/new-folder/a.ts is in no layer',
   ]);
   const named = (path: string) => factsOf(path, '');
-  expect(deadFiles([bad, named('src/exec/worker.mjs'), named('src/index.ts')])).toEqual([bad.path]);
+  expect(deadFiles([bad, named('src/engine/exec/worker.mjs'), named('src/index.ts')])).toEqual([bad.path]);
   expect(forbiddenWords('a.md', `see ${machinePaths[0]}x: ${markers[0]}`)).toHaveLength(2);
 });

@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { PlanDocument } from '../src/plan/document.ts';
+import type { PlanDocument } from '../src/language/plan/document.ts';
 import { root } from './support/files.ts';
 import { codeBlocks } from './support/markdown.ts';
 import { integration } from './support/tiers.ts';

@@ -14,8 +14,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type CostModel, mapWork, type Work } from '../../src/extract/cost-model.ts';
-import { writeCostModel } from '../../src/extract/cost-model-file.ts';
+import { type CostModel, mapWork, type Work } from '../../src/optimizer/extract/cost-model.ts';
+import { writeCostModel } from '../../src/optimizer/extract/cost-model-file.ts';
 import { type ComparisonRow, compareWithPublished } from './comparison.ts';
 import { busiestRole, type Fit, fitCosts, fittedTerms, type PlanLoad } from './fit.ts';
 import { loadOf, workOfRoles } from './plan-load.ts';

@@ -1,6 +1,6 @@
 /** Compares predicted with published throughput for every published plan. */
 
-import type { Work } from '../../src/extract/cost-model.ts';
+import type { Work } from '../../src/optimizer/extract/cost-model.ts';
 import { busiestRole, type PlanLoad } from './fit.ts';
 
 export interface ComparisonRow {

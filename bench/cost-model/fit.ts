@@ -20,7 +20,7 @@ import {
   type Work,
   type WorkTerm,
   workTerms,
-} from '../../src/extract/cost-model.ts';
+} from '../../src/optimizer/extract/cost-model.ts';
 import { type Constraint, isFeasible, nearestTo } from './linear-program.ts';
 
 /** Six data points cannot tell the last three surcharges from the cost of all facts. */

@@ -2,11 +2,11 @@
 
 import { join } from 'node:path';
 import { invariant } from '../../src/base/assert.ts';
-import { roleLoads } from '../../src/extract/component-load.ts';
-import { mapWork } from '../../src/extract/cost-model.ts';
-import type { Program } from '../../src/ir/program.ts';
-import { defaultLoadOptions, measureLoad } from '../../src/sim/profile/profiler.ts';
-import { loadProgram } from '../../src/syntax/load.ts';
+import { defaultLoadOptions, measureLoad } from '../../src/engine/sim/profile/profiler.ts';
+import type { Program } from '../../src/language/ir/program.ts';
+import { loadProgram } from '../../src/language/syntax/load.ts';
+import { roleLoads } from '../../src/optimizer/extract/component-load.ts';
+import { mapWork } from '../../src/optimizer/extract/cost-model.ts';
 import { readSource } from '../shipped.ts';
 import type { PlanLoad } from './fit.ts';
 import type { PublishedPlan } from './published.ts';

@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { workTerms } from '../../src/extract/cost-model.ts';
+import { workTerms } from '../../src/optimizer/extract/cost-model.ts';
 import type { PlanLoad } from './fit.ts';
 
 export interface PublishedPlan {

@@ -3,7 +3,7 @@
  * costs that fit the published data equally well.
  */
 
-import type { WorkTerm } from '../../src/extract/cost-model.ts';
+import type { WorkTerm } from '../../src/optimizer/extract/cost-model.ts';
 import { fittedTerms, type PlanLoad, type Region, rowOf } from './fit.ts';
 import { type Constraint, isFeasible, minimize } from './linear-program.ts';
 

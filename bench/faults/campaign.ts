@@ -6,9 +6,9 @@
 
 import { rmSync } from 'node:fs';
 import { Prng } from '../../src/base/prng.ts';
-import { loadProgram } from '../../src/syntax/load.ts';
-import { FaultCluster, pause } from '../../test/runtime/faults/fault-cluster.ts';
-import { CLIENTS } from '../../test/runtime/faults/fault-network.ts';
+import { loadProgram } from '../../src/language/syntax/load.ts';
+import { FaultCluster, pause } from '../../test/service/runtime/faults/fault-cluster.ts';
+import { CLIENTS } from '../../test/service/runtime/faults/fault-network.ts';
 import { compiledPath, compileSources } from '../../test/support/compiled.ts';
 import { readSource } from '../shipped.ts';
 
@@ -167,7 +167,7 @@ export async function campaign(options: CampaignOptions): Promise<Campaign> {
   const compiled = compileSources();
   const cluster = new FaultCluster({
     program,
-    entry: compiledPath('src/runtime/node-process.ts', compiled),
+    entry: compiledPath('src/service/runtime/node-process.ts', compiled),
     seed,
     clients,
     network: true,

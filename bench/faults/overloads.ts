@@ -6,11 +6,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Fact } from '../../src/exec/value.ts';
-import { defaultDeploymentOptions } from '../../src/runtime/supervisor/deployment-options.ts';
-import { Supervisor } from '../../src/runtime/supervisor/supervisor.ts';
-import { loadProgram } from '../../src/syntax/load.ts';
-import { type Overload, overload } from '../../test/runtime/faults/overload.ts';
+import type { Fact } from '../../src/engine/exec/value.ts';
+import { loadProgram } from '../../src/language/syntax/load.ts';
+import { defaultDeploymentOptions } from '../../src/service/runtime/supervisor/deployment-options.ts';
+import { Supervisor } from '../../src/service/runtime/supervisor/supervisor.ts';
+import { type Overload, overload } from '../../test/service/runtime/faults/overload.ts';
 import { compiledPath, compileSources } from '../../test/support/compiled.ts';
 import { readSource } from '../shipped.ts';
 
@@ -44,7 +44,7 @@ export async function overloads(factor: number): Promise<readonly (Overload & { 
       const options = {
         clients,
         folder,
-        entry: compiledPath('src/runtime/node-process.ts', compiled),
+        entry: compiledPath('src/service/runtime/node-process.ts', compiled),
         execArgv: [],
         statusMs: 50,
       };

@@ -8,15 +8,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { at } from '../../src/base/assert.ts';
 import { Prng } from '../../src/base/prng.ts';
-import { ClientConnection } from '../../src/client/connection.ts';
-import type { Program } from '../../src/ir/program.ts';
-import { LoadGenerator } from '../../src/measure/load-generator.ts';
-import type { ProcessStatus } from '../../src/runtime/control.ts';
-import { defaultDeploymentOptions } from '../../src/runtime/supervisor/deployment-options.ts';
-import { Supervisor } from '../../src/runtime/supervisor/supervisor.ts';
-import { loadProgram } from '../../src/syntax/load.ts';
-import { systemClock } from '../../src/wire/sockets.ts';
-import { pause } from '../../test/runtime/faults/fault-cluster.ts';
+import type { Program } from '../../src/language/ir/program.ts';
+import { loadProgram } from '../../src/language/syntax/load.ts';
+import { ClientConnection } from '../../src/service/client/connection.ts';
+import { LoadGenerator } from '../../src/service/measure/load-generator.ts';
+import type { ProcessStatus } from '../../src/service/runtime/control.ts';
+import { defaultDeploymentOptions } from '../../src/service/runtime/supervisor/deployment-options.ts';
+import { Supervisor } from '../../src/service/runtime/supervisor/supervisor.ts';
+import { systemClock } from '../../src/service/wire/sockets.ts';
+import { pause } from '../../test/service/runtime/faults/fault-cluster.ts';
 import { readSource } from '../shipped.ts';
 
 /** This many closed-loop clients saturate a deployment that shares a few cores. */
@@ -35,7 +35,7 @@ export async function robustness(file: string, only: string): Promise<ReadonlyMa
     ...defaultDeploymentOptions,
     clients: overloadClients,
     folder,
-    entry: 'dist/src/runtime/node-process.js',
+    entry: 'dist/src/service/runtime/node-process.js',
     execArgv: [],
   });
   const run = new Run(supervisor);

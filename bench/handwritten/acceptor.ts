@@ -1,5 +1,5 @@
 /** The Paxos acceptor. It writes each promise and vote to disk before it replies. */
-import type { Fact } from '../../src/exec/value.ts';
+import type { Fact } from '../../src/engine/exec/value.ts';
 import type { Effects } from './effects.ts';
 import { as, type Ballot, type Command, isAbove } from './messages.ts';
 import type { Role } from './role.ts';

@@ -1,7 +1,7 @@
 /** Collects the messages and disk changes that a role produces during one batch of inputs. */
-import type { Outgoing } from '../../src/exec/node-state.ts';
-import type { Fact } from '../../src/exec/value.ts';
-import type { TickOutcome } from '../../src/runtime/node/evaluator.ts';
+import type { Outgoing } from '../../src/engine/exec/node-state.ts';
+import type { Fact } from '../../src/engine/exec/value.ts';
+import type { TickOutcome } from '../../src/service/runtime/node/evaluator.ts';
 
 export class Effects {
   readonly #durable: number;

@@ -1,5 +1,5 @@
 /** Phase 1 of Paxos at a proposer: failure detection, ballots, and merging the acceptors' logs. */
-import type { Fact } from '../../src/exec/value.ts';
+import type { Fact } from '../../src/engine/exec/value.ts';
 import type { Effects } from './effects.ts';
 import { type Ballot, type Command, type Group, isAbove, type Messages } from './messages.ts';
 

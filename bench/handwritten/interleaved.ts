@@ -9,10 +9,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../../src/base/assert.ts';
-import type { Program } from '../../src/ir/program.ts';
-import { readNodes } from '../../src/measure/system-under-test.ts';
-import { defaultDeploymentOptions } from '../../src/runtime/supervisor/deployment-options.ts';
-import { Supervisor } from '../../src/runtime/supervisor/supervisor.ts';
+import type { Program } from '../../src/language/ir/program.ts';
+import { readNodes } from '../../src/service/measure/system-under-test.ts';
+import { defaultDeploymentOptions } from '../../src/service/runtime/supervisor/deployment-options.ts';
+import { Supervisor } from '../../src/service/runtime/supervisor/supervisor.ts';
 import { StoreLoad } from './load.ts';
 
 export interface ProcessOptions {

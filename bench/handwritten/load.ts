@@ -1,9 +1,9 @@
 /** Closed-loop clients of the replicated store. They issue 50% puts and 50% gets on 100 keys. */
 import { Prng } from '../../src/base/prng.ts';
-import { ClientConnection } from '../../src/client/connection.ts';
-import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
-import type { Supervisor } from '../../src/runtime/supervisor/supervisor.ts';
-import { systemClock } from '../../src/wire/sockets.ts';
+import { ClientConnection } from '../../src/service/client/connection.ts';
+import { defaultRuntimeLimits } from '../../src/service/runtime/limits.ts';
+import type { Supervisor } from '../../src/service/runtime/supervisor/supervisor.ts';
+import { systemClock } from '../../src/service/wire/sockets.ts';
 
 const keys = 100;
 /** The time after which a client retries an unanswered command. */

@@ -1,7 +1,7 @@
 /**
  * The messages of the hand-written Paxos, as tuples that match the channels of protocols/paxos.ir.
  */
-import type { Fact } from '../../src/exec/value.ts';
+import type { Fact } from '../../src/engine/exec/value.ts';
 
 /** A store command. A get has the empty string as its value, and a no-op has the id -1. */
 export type Command = readonly [client: number, id: number, key: number, value: string];

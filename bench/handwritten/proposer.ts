@@ -2,7 +2,7 @@
  * The Paxos proposer. As leader, it assigns slots to commands, counts votes, and sends decisions to
  * the replicas.
  */
-import type { Fact } from '../../src/exec/value.ts';
+import type { Fact } from '../../src/engine/exec/value.ts';
 import type { Effects } from './effects.ts';
 import { Election } from './election.ts';
 import { as, type Command, type Group } from './messages.ts';

@@ -7,10 +7,13 @@
  */
 import { readFileSync } from 'node:fs';
 import { deserialize } from 'node:v8';
-import type { NodeInput } from '../../src/exec/node-state.ts';
-import { CompiledEvaluator, type EvaluatorFactory } from '../../src/runtime/node/evaluator.ts';
-import { defaultDeployOptions, deploy } from '../../src/sim/deployment.ts';
-import { loadProgram } from '../../src/syntax/load.ts';
+import type { NodeInput } from '../../src/engine/exec/node-state.ts';
+import { defaultDeployOptions, deploy } from '../../src/engine/sim/deployment.ts';
+import { loadProgram } from '../../src/language/syntax/load.ts';
+import {
+  CompiledEvaluator,
+  type EvaluatorFactory,
+} from '../../src/service/runtime/node/evaluator.ts';
 import { shippedText } from '../shipped.ts';
 import { handwritten } from './process.ts';
 

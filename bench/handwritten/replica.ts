@@ -2,7 +2,7 @@
  * The Paxos replica. It executes decided commands in order, answers clients and reports its
  * progress.
  */
-import type { Fact } from '../../src/exec/value.ts';
+import type { Fact } from '../../src/engine/exec/value.ts';
 import type { Effects } from './effects.ts';
 import { as, type Command, type Group } from './messages.ts';
 import type { Role } from './role.ts';

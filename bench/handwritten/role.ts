@@ -1,5 +1,5 @@
 /** The interface of a hand-written role. */
-import type { Fact } from '../../src/exec/value.ts';
+import type { Fact } from '../../src/engine/exec/value.ts';
 
 export interface Role {
   readonly onMessage: (channel: string, fact: Fact) => void;

@@ -3,7 +3,7 @@
  * batch are written to disk at its end.
  */
 import { defined } from '../../src/base/assert.ts';
-import type { Fact } from '../../src/exec/value.ts';
+import type { Fact } from '../../src/engine/exec/value.ts';
 import type { Effects } from './effects.ts';
 import type { Command } from './messages.ts';
 

@@ -2,7 +2,7 @@
  * Reassembles snapshots from other replicas. A header with counts and the entries arrive in any
  * order.
  */
-import type { Fact } from '../../src/exec/value.ts';
+import type { Fact } from '../../src/engine/exec/value.ts';
 import { as } from './messages.ts';
 import type { Session, Snapshot } from './store.ts';
 

@@ -2,7 +2,7 @@
  * Compares compart's plans with plans that experts wrote by hand, under the same cost model.
  *
  * Both plans implement the same program. For Paxos, the experts' plan is
- * `test/experts/scalable-paxos.ir`. The published measurements used a smaller program
+ * `test/optimizer/experts/scalable-paxos.ir`. The published measurements used a smaller program
  * (`cost-models/calibration/multipaxos.ir`), so the prediction for that one is reported separately.
  */
 
@@ -12,8 +12,8 @@ import { publishedModel } from '../../cost-models/index.ts';
 import { defaultRules, rules } from '../../rules/index.ts';
 import { flexibleQuorums } from '../../rules/normalize/flexible-quorums/rule.ts';
 import { gridQuorums } from '../../rules/normalize/grid-quorums/rule.ts';
-import type { PlanDocument } from '../../src/plan/document.ts';
-import type { Rule } from '../../src/rewrite/rule.ts';
+import type { PlanDocument } from '../../src/language/plan/document.ts';
+import type { Rule } from '../../src/optimizer/rewrite/rule.ts';
 import { busiestRole } from '../cost-model/fit.ts';
 import { workOfRoles } from '../cost-model/plan-load.ts';
 import { type Case, optimizeText, shippedText } from '../shipped.ts';
@@ -93,7 +93,7 @@ export const expertsCases: readonly ExpertsCase[] = [
     machines: 20,
     set: {},
     experts: {
-      file: 'test/experts/verified-kvs-plan.ir',
+      file: 'test/optimizer/experts/verified-kvs-plan.ir',
       set: { spread: 4, shards: 2 },
       machines: 19,
     },
@@ -164,7 +164,7 @@ function paxos(
     name: 'paxos',
     machines,
     set: { f },
-    experts: { file: 'test/experts/scalable-paxos.ir', set: { f, ...spread }, machines },
+    experts: { file: 'test/optimizer/experts/scalable-paxos.ir', set: { f, ...spread }, machines },
     published: [base, { file, set }],
   };
 }

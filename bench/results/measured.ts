@@ -5,8 +5,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { BenchDocument, BenchSide } from '../../src/measure/bench-document.ts';
-import type { PlanDocument } from '../../src/plan/document.ts';
+import type { PlanDocument } from '../../src/language/plan/document.ts';
+import type { BenchDocument, BenchSide } from '../../src/service/measure/bench-document.ts';
 import { headerLines, tableLine } from '../markdown-table.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -55,7 +55,7 @@ async function measuredTable(cases: readonly Case[]): Promise<string> {
 function rowOf([file, ...flags]: Case): readonly string[] {
   const cwd = mkdtempSync(join(tmpdir(), 'compart-'));
   const run = (...argv: readonly string[]) =>
-    spawnSync(process.execPath, [join(root, 'dist/src/cli/main.js'), ...argv], {
+    spawnSync(process.execPath, [join(root, 'dist/src/tools/cli/main.js'), ...argv], {
       cwd,
       encoding: 'utf8',
     });

@@ -3,9 +3,14 @@
  * them.
  */
 import { connect, type Socket } from 'node:net';
-import type { Program } from '../../src/ir/program.ts';
-import { ByteWriter } from '../../src/wire/byte-writer.ts';
-import { CHANNEL_0, PROTOCOL_VERSION, TAG, writeJsonFrame } from '../../src/wire/handshake.ts';
+import type { Program } from '../../src/language/ir/program.ts';
+import { ByteWriter } from '../../src/service/wire/byte-writer.ts';
+import {
+  CHANNEL_0,
+  PROTOCOL_VERSION,
+  TAG,
+  writeJsonFrame,
+} from '../../src/service/wire/handshake.ts';
 import { SINK_BYTE } from './serve.ts';
 
 /**

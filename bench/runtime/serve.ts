@@ -4,15 +4,15 @@
  */
 
 import { createServer, type Socket } from 'node:net';
-import { topologyOf } from '../../src/exec/topology.ts';
-import type { Program } from '../../src/ir/program.ts';
-import { defaultRuntimeLimits } from '../../src/runtime/limits.ts';
-import { newCounters } from '../../src/runtime/status.ts';
-import { InboundConnections } from '../../src/runtime/transport/inbound.ts';
-import { ByteWriter } from '../../src/wire/byte-writer.ts';
-import { programCodecs } from '../../src/wire/program-codecs.ts';
-import { insecure, listenAt, systemClock } from '../../src/wire/sockets.ts';
-import { openMembership, silentLogger } from '../../test/runtime/support/hosts.ts';
+import { topologyOf } from '../../src/engine/exec/topology.ts';
+import type { Program } from '../../src/language/ir/program.ts';
+import { defaultRuntimeLimits } from '../../src/service/runtime/limits.ts';
+import { newCounters } from '../../src/service/runtime/status.ts';
+import { InboundConnections } from '../../src/service/runtime/transport/inbound.ts';
+import { ByteWriter } from '../../src/service/wire/byte-writer.ts';
+import { programCodecs } from '../../src/service/wire/program-codecs.ts';
+import { insecure, listenAt, systemClock } from '../../src/service/wire/sockets.ts';
+import { openMembership, silentLogger } from '../../test/service/runtime/support/hosts.ts';
 
 export type ServerKind = 'socket' | 'frames';
 

@@ -1,8 +1,8 @@
 /** The refinement rule `relay`. */
 
-import { channelNamed } from '../../src/ir/schema.ts';
-import { externalInputs } from '../../src/rewrite/component-view.ts';
-import { type Forward, scanOf } from '../../src/rewrite/language.ts';
+import { channelNamed } from '../../src/language/ir/schema.ts';
+import { externalInputs } from '../../src/optimizer/rewrite/component-view.ts';
+import { type Forward, scanOf } from '../../src/optimizer/rewrite/language.ts';
 import {
   type DraftClause,
   type Examples,
@@ -10,7 +10,7 @@ import {
   type RefinementRule,
   refinement,
   type Site,
-} from '../../src/rewrite/rule.ts';
+} from '../../src/optimizer/rewrite/rule.ts';
 import { keepsOrder, redirectable } from '../shared/conditions.ts';
 import { forwardClause, isForwarding } from '../shared/cut.ts';
 

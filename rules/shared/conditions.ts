@@ -3,18 +3,18 @@
  * condition decides whether a match is sound and explains its result.
  */
 
-import { type Component, referencesOf } from '../../src/analysis/component.ts';
-import { independent, mutuallyIndependent } from '../../src/analysis/independence.ts';
 import { canonicalJson } from '../../src/base/digest.ts';
 import { memoized } from '../../src/base/memoized.ts';
-import { atomsOf, type Clause, mayAddressSelf } from '../../src/ir/clause.ts';
-import { type Expression, substitute, WILDCARD } from '../../src/ir/expression.ts';
-import { keyExpression } from '../../src/ir/partition-key.ts';
-import type { Channel, Program, Role } from '../../src/ir/program.ts';
-import { no, noBecauseOf, yes } from '../../src/prove/condition-result.ts';
-import { type ComponentView, externalInputs } from '../../src/rewrite/component-view.ts';
-import type { Condition, Match } from '../../src/rewrite/rule.ts';
-import type { Obligation } from '../../src/smt/obligation.ts';
+import { type Component, referencesOf } from '../../src/language/analysis/component.ts';
+import { independent, mutuallyIndependent } from '../../src/language/analysis/independence.ts';
+import { atomsOf, type Clause, mayAddressSelf } from '../../src/language/ir/clause.ts';
+import { type Expression, substitute, WILDCARD } from '../../src/language/ir/expression.ts';
+import { keyExpression } from '../../src/language/ir/partition-key.ts';
+import type { Channel, Program, Role } from '../../src/language/ir/program.ts';
+import { type ComponentView, externalInputs } from '../../src/optimizer/rewrite/component-view.ts';
+import type { Condition, Match } from '../../src/optimizer/rewrite/rule.ts';
+import { no, noBecauseOf, yes } from '../../src/proof/prove/condition-result.ts';
+import type { Obligation } from '../../src/proof/smt/obligation.ts';
 import { asComponent } from './cut.ts';
 
 /** No sender outside the program has to learn a new address. */

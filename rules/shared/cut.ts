@@ -3,22 +3,28 @@
  * component, which communicate through forwards: generated channels from a member to itself.
  */
 
-import { type Component, referencesOf } from '../../src/analysis/component.ts';
 import { groupBy, groupByEach } from '../../src/base/collections.ts';
 import { memoized } from '../../src/base/memoized.ts';
 import { compareNumbers, sorted } from '../../src/base/order.ts';
-import type { Argument } from '../../src/certify/witness.ts';
 import { type Term, term } from '../../src/egraph/term.ts';
-import { volatile } from '../../src/ir/build.ts';
-import { type Clause, readsOf } from '../../src/ir/clause.ts';
-import { ME, variable } from '../../src/ir/expression.ts';
-import { distinctNames } from '../../src/ir/names.ts';
-import type { Relation } from '../../src/ir/program.ts';
-import { channelNamed, isStatic, visibleIn } from '../../src/ir/schema.ts';
-import type { Column } from '../../src/ir/type.ts';
-import type { ComponentView } from '../../src/rewrite/component-view.ts';
-import { type Forward, type Payload, termClause } from '../../src/rewrite/language.ts';
-import type { Construction, DraftClause, Match, Site, Tail } from '../../src/rewrite/rule.ts';
+import { type Component, referencesOf } from '../../src/language/analysis/component.ts';
+import { volatile } from '../../src/language/ir/build.ts';
+import { type Clause, readsOf } from '../../src/language/ir/clause.ts';
+import { ME, variable } from '../../src/language/ir/expression.ts';
+import { distinctNames } from '../../src/language/ir/names.ts';
+import type { Relation } from '../../src/language/ir/program.ts';
+import { channelNamed, isStatic, visibleIn } from '../../src/language/ir/schema.ts';
+import type { Column } from '../../src/language/ir/type.ts';
+import type { ComponentView } from '../../src/optimizer/rewrite/component-view.ts';
+import { type Forward, type Payload, termClause } from '../../src/optimizer/rewrite/language.ts';
+import type {
+  Construction,
+  DraftClause,
+  Match,
+  Site,
+  Tail,
+} from '../../src/optimizer/rewrite/rule.ts';
+import type { Argument } from '../../src/proof/certify/witness.ts';
 
 /** A clause of a site, with its e-class. */
 export type KnownClause = Site['clauses'][number];

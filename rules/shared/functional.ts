@@ -3,15 +3,13 @@
  * functional tail of a clause behind a forward.
  */
 
-import { duplicateInsensitive, headDeterminesFact } from '../../src/analysis/delivery.ts';
-import { finding, type Question } from '../../src/analysis/finding.ts';
-import { functional } from '../../src/analysis/functional.ts';
-import { readsOf } from '../../src/ir/clause.ts';
-import { channelNamed } from '../../src/ir/schema.ts';
-import { no, noBecauseOf, yes } from '../../src/prove/condition-result.ts';
-import { fromFinding } from '../../src/prove/questions.ts';
-import type { ComponentView } from '../../src/rewrite/component-view.ts';
-import type { Forward, ScanPayload } from '../../src/rewrite/language.ts';
+import { duplicateInsensitive, headDeterminesFact } from '../../src/language/analysis/delivery.ts';
+import { finding, type Question } from '../../src/language/analysis/finding.ts';
+import { functional } from '../../src/language/analysis/functional.ts';
+import { readsOf } from '../../src/language/ir/clause.ts';
+import { channelNamed } from '../../src/language/ir/schema.ts';
+import type { ComponentView } from '../../src/optimizer/rewrite/component-view.ts';
+import type { Forward, ScanPayload } from '../../src/optimizer/rewrite/language.ts';
 import {
   type Condition,
   type DraftClause,
@@ -19,7 +17,9 @@ import {
   RATE_MIN,
   type Site,
   type Tail,
-} from '../../src/rewrite/rule.ts';
+} from '../../src/optimizer/rewrite/rule.ts';
+import { no, noBecauseOf, yes } from '../../src/proof/prove/condition-result.ts';
+import { fromFinding } from '../../src/proof/prove/questions.ts';
 import { sendersOf, wholeProgram } from './conditions.ts';
 import {
   asComponent,

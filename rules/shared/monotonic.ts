@@ -1,12 +1,12 @@
 /** The side conditions shared by `decouple/monotonic` and `decouple/monotonic-parts`. */
 
-import { duplicateInsensitive } from '../../src/analysis/delivery.ts';
-import { finding, type Question } from '../../src/analysis/finding.ts';
-import { readsOf } from '../../src/ir/clause.ts';
-import { noBecauseOf } from '../../src/prove/condition-result.ts';
-import { lawsNeeded } from '../../src/prove/lattice-laws.ts';
-import { fromFinding } from '../../src/prove/questions.ts';
-import type { Condition } from '../../src/rewrite/rule.ts';
+import { duplicateInsensitive } from '../../src/language/analysis/delivery.ts';
+import { finding, type Question } from '../../src/language/analysis/finding.ts';
+import { readsOf } from '../../src/language/ir/clause.ts';
+import type { Condition } from '../../src/optimizer/rewrite/rule.ts';
+import { noBecauseOf } from '../../src/proof/prove/condition-result.ts';
+import { lawsNeeded } from '../../src/proof/prove/lattice-laws.ts';
+import { fromFinding } from '../../src/proof/prove/questions.ts';
 import { lateComponents, lateSends, sendersOf, wholeProgram } from './conditions.ts';
 
 /**

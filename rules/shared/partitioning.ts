@@ -4,33 +4,33 @@
  * (docs/theory.md#partitioning).
  */
 
-import { interfaceOf, namesOf } from '../../src/analysis/component.ts';
-import { duplicateInsensitive } from '../../src/analysis/delivery.ts';
-import { inferDependencies } from '../../src/analysis/dependencies/inference.ts';
-import type { Finding } from '../../src/analysis/finding.ts';
-import { messagesFollowKey } from '../../src/analysis/partitioning/duplicate-sends.ts';
-import type { Argument } from '../../src/certify/witness.ts';
-import { type Clause, readsOf } from '../../src/ir/clause.ts';
-import { printKeys } from '../../src/ir/partition-key.ts';
-import type { Channel } from '../../src/ir/program.ts';
-import { channelNamed, visibleIn } from '../../src/ir/schema.ts';
-import { no, noBecauseOf, yes } from '../../src/prove/condition-result.ts';
+import { interfaceOf, namesOf } from '../../src/language/analysis/component.ts';
+import { duplicateInsensitive } from '../../src/language/analysis/delivery.ts';
+import { inferDependencies } from '../../src/language/analysis/dependencies/inference.ts';
+import type { Finding } from '../../src/language/analysis/finding.ts';
+import { messagesFollowKey } from '../../src/language/analysis/partitioning/duplicate-sends.ts';
+import { type Clause, readsOf } from '../../src/language/ir/clause.ts';
+import { printKeys } from '../../src/language/ir/partition-key.ts';
+import type { Channel } from '../../src/language/ir/program.ts';
+import { channelNamed, visibleIn } from '../../src/language/ir/schema.ts';
+import { type ComponentView, externalInputs } from '../../src/optimizer/rewrite/component-view.ts';
+import type { Policy } from '../../src/optimizer/rewrite/language.ts';
+import type { Condition, Match } from '../../src/optimizer/rewrite/rule.ts';
+import type { Argument } from '../../src/proof/certify/witness.ts';
+import { no, noBecauseOf, yes } from '../../src/proof/prove/condition-result.ts';
 import {
   type DependenciesOf,
   encodeClauses,
   encodeColumnFunction,
-} from '../../src/prove/encode/clause.ts';
-import { dependenciesIn } from '../../src/prove/encode/dependencies.ts';
-import type * as smt from '../../src/prove/encode/relational.ts';
+} from '../../src/proof/prove/encode/clause.ts';
+import { dependenciesIn } from '../../src/proof/prove/encode/dependencies.ts';
+import type * as smt from '../../src/proof/prove/encode/relational.ts';
 import {
   columnVariable,
   coPartition,
   type PartitionKey,
-} from '../../src/prove/lemmas/co-partition.ts';
-import { fromFinding } from '../../src/prove/questions.ts';
-import { type ComponentView, externalInputs } from '../../src/rewrite/component-view.ts';
-import type { Policy } from '../../src/rewrite/language.ts';
-import type { Condition, Match } from '../../src/rewrite/rule.ts';
+} from '../../src/proof/prove/lemmas/co-partition.ts';
+import { fromFinding } from '../../src/proof/prove/questions.ts';
 import { cachedLemmas, wholeProgram } from './conditions.ts';
 import { asComponent } from './cut.ts';
 

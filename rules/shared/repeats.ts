@@ -1,11 +1,11 @@
 /** Follows a repeated fact through a role, for the passes that stop repeating it. */
 
-import { persistenceOf } from '../../src/analysis/clause-shape.ts';
 import { reachable } from '../../src/base/graph.ts';
-import type { Order, Orders } from '../../src/certify/witness.ts';
-import { presentAtoms, readsOf } from '../../src/ir/clause.ts';
-import type { Role } from '../../src/ir/program.ts';
-import { type ConditionResult, no, yes } from '../../src/prove/condition-result.ts';
+import { persistenceOf } from '../../src/language/analysis/clause-shape.ts';
+import { presentAtoms, readsOf } from '../../src/language/ir/clause.ts';
+import type { Role } from '../../src/language/ir/program.ts';
+import type { Order, Orders } from '../../src/proof/certify/witness.ts';
+import { type ConditionResult, no, yes } from '../../src/proof/prove/condition-result.ts';
 import type { ChannelUse } from './channel/channel-use.ts';
 
 /**

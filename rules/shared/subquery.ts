@@ -1,11 +1,11 @@
 /** Declarations for the equations that give a name to a part of a clause. */
 
 import { defined } from '../../src/base/assert.ts';
-import { volatile } from '../../src/ir/build.ts';
-import type { Literal } from '../../src/ir/clause.ts';
-import type { Relation } from '../../src/ir/program.ts';
-import { variableTypes } from '../../src/ir/typing.ts';
-import type { Site } from '../../src/rewrite/rule.ts';
+import { volatile } from '../../src/language/ir/build.ts';
+import type { Literal } from '../../src/language/ir/clause.ts';
+import type { Relation } from '../../src/language/ir/program.ts';
+import { variableTypes } from '../../src/language/ir/typing.ts';
+import type { Site } from '../../src/optimizer/rewrite/rule.ts';
 
 /** Declares a relation whose columns are variables that `body` binds. */
 export function relationOver(

@@ -2,7 +2,7 @@
  * Diagnostics: errors and warnings about the user's input, as plain data.
  *
  * Each subsystem defines its codes and their texts in a table built with `defineMessages`, for
- * example `src/syntax/messages.ts`. `diagnostic-text.ts` and `diagnostic-json.ts` format the
+ * example `src/language/syntax/messages.ts`. `diagnostic-text.ts` and `diagnostic-json.ts` format the
  * results.
  *
  * Code ranges: IR00xx lexical, IR01xx syntax, IR02xx names, IR03xx types and arity, IR04xx

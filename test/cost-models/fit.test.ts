@@ -8,7 +8,7 @@ import { loadOf } from '../../bench/cost-model/plan-load.ts';
 import { readLoads, readPublished } from '../../bench/cost-model/published.ts';
 import { costRange, gainRange } from '../../bench/cost-model/ranges.ts';
 import { publishedModel } from '../../cost-models/index.ts';
-import { mapWork, NO_WORK, type Work, workTerms } from '../../src/extract/cost-model.ts';
+import { mapWork, NO_WORK, type Work, workTerms } from '../../src/optimizer/extract/cost-model.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const loads = readLoads(root);

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
-import type { EquationRule } from '../../src/rewrite/rule.ts';
-import { createSolver } from '../../src/smt/solver.ts';
+import type { EquationRule } from '../../src/optimizer/rewrite/rule.ts';
+import { createSolver } from '../../src/proof/smt/solver.ts';
+import { load } from '../engine/verify/support.ts';
 import { search } from '../rules/support/apply-rules.ts';
 import { compiledPath } from '../support/compiled.ts';
 import { codeBlocks } from '../support/markdown.ts';
-import { load } from '../verify/support.ts';
 
 test('the worked example applies to its example and not to its counterexample', async () => {
   const text = codeBlocks('CONTRIBUTING.md').find(({ info }) => info[0] === 'ts')?.text ?? '';

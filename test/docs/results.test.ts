@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { locate, sections } from '../../bench/results/tables.ts';
 import { soakUnless } from '../support/tiers.ts';
 
-// test/experts/experts.test.ts checks the table `experts`.
+// test/optimizer/experts/experts.test.ts checks the table `experts`.
 for (const section of sections) {
   if (!['plans', 'published'].includes(section.name)) continue;
   const isQuick = section.name === 'published';

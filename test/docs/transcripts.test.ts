@@ -3,10 +3,10 @@
 import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { freshFolder, runProcess } from '../cli/support.ts';
 import { root } from '../support/files.ts';
 import { codeBlocks, missingLines, shownCommands } from '../support/markdown.ts';
 import { soak } from '../support/tiers.ts';
+import { freshFolder, runProcess } from '../tools/cli/support.ts';
 
 /**
  * Follows a document from top to bottom in an empty folder, and returns the commands that it ran.

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
+import { checkLinearizable } from '../../src/engine/verify/history/linearizability.ts';
 import { filesUnder, root } from '../support/files.ts';
 import { programOf } from '../support/protocols.ts';
 import { soakUnless } from '../support/tiers.ts';

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { at } from '../../src/base/assert.ts';
 import { Prng } from '../../src/base/prng.ts';
-import { compileRole, defaultCompileOptions } from '../../src/exec/compile.ts';
-import { Machine } from '../../src/exec/machine.ts';
-import type { Fact } from '../../src/exec/value.ts';
+import { compileRole, defaultCompileOptions } from '../../src/engine/exec/compile.ts';
+import { Machine } from '../../src/engine/exec/machine.ts';
+import type { Fact } from '../../src/engine/exec/value.ts';
+import { load } from '../engine/verify/support.ts';
 import { root } from '../support/files.ts';
-import { load } from '../verify/support.ts';
 
 const program = load(readFileSync(join(root, 'protocols/calm/kvs-causal.ir'), 'utf8'));
 const code = compileRole(program, at(program.roles, 1), {

@@ -3,8 +3,8 @@
  * test/data/programs/broken. Each patch describes the bug that it introduces.
  */
 import { expect, test } from 'vitest';
-import { defaultSimulationLimits } from '../../src/sim/simulate.ts';
-import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
+import { defaultSimulationLimits } from '../../src/engine/sim/simulate.ts';
+import { checkLinearizable } from '../../src/engine/verify/history/linearizability.ts';
 import { type ProtocolMutant, programOf, protocolMutants, shipped } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 import { operationsOf, type Watched, watch } from '../support/watch.ts';

@@ -8,9 +8,9 @@
  */
 import { expect, test } from 'vitest';
 import { defined } from '../../src/base/assert.ts';
-import type { NodeInput } from '../../src/exec/node-state.ts';
-import type { Fact } from '../../src/exec/value.ts';
-import { makeEngine } from '../../src/verify/model/engine.ts';
+import type { NodeInput } from '../../src/engine/exec/node-state.ts';
+import type { Fact } from '../../src/engine/exec/value.ts';
+import { makeEngine } from '../../src/engine/verify/model/engine.ts';
 import { programOf, shippedSource } from '../support/protocols.ts';
 
 const message = (channel: string, fact: Fact): NodeInput => ({ kind: 'message', channel, fact });

@@ -1,14 +1,14 @@
 /** Simulates Paxos under faults: leader changes, bounded state, state transfer and hole filling. */
 
 import { expect, test } from 'vitest';
-import type { Program } from '../../src/ir/program.ts';
-import { defaultFaultRates } from '../../src/sim/faults.ts';
+import { defaultFaultRates } from '../../src/engine/sim/faults.ts';
 import {
   defaultSimulationOptions,
   type SimulationOptions,
   simulate,
-} from '../../src/sim/simulate.ts';
-import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
+} from '../../src/engine/sim/simulate.ts';
+import { checkLinearizable } from '../../src/engine/verify/history/linearizability.ts';
+import type { Program } from '../../src/language/ir/program.ts';
 import { shipped } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 import { operationsOf, watch } from '../support/watch.ts';

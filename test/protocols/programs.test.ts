@@ -1,8 +1,8 @@
 /** Static checks of the shipped protocols and their mutants. */
 
 import { expect, test } from 'vitest';
-import { format } from '../../src/syntax/format.ts';
-import { loadProgram } from '../../src/syntax/load.ts';
+import { format } from '../../src/language/syntax/format.ts';
+import { loadProgram } from '../../src/language/syntax/load.ts';
 import { protocolMutants, shipped, shippedNames, shippedSource } from '../support/protocols.ts';
 
 const names = shippedNames();

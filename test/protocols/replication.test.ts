@@ -1,9 +1,9 @@
 /** Raft and primary-backup under frequent faults, and mutants that these runs must catch. */
 
 import { describe, expect, test } from 'vitest';
-import type { Program } from '../../src/ir/program.ts';
-import { type FaultName, faultNames, harshFaultRates } from '../../src/sim/faults.ts';
-import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
+import { type FaultName, faultNames, harshFaultRates } from '../../src/engine/sim/faults.ts';
+import { checkLinearizable } from '../../src/engine/verify/history/linearizability.ts';
+import type { Program } from '../../src/language/ir/program.ts';
 import { programOf, shippedSource } from '../support/protocols.ts';
 import { soak, soakUnless } from '../support/tiers.ts';
 import { operationsOf, type Watched, watch } from '../support/watch.ts';

@@ -1,8 +1,8 @@
 /** Simulates every shipped protocol with and without faults, and checks safety and liveness. */
 
 import { expect, test } from 'vitest';
-import type { FaultName } from '../../src/sim/faults.ts';
-import { checkLinearizable } from '../../src/verify/history/linearizability.ts';
+import type { FaultName } from '../../src/engine/sim/faults.ts';
+import { checkLinearizable } from '../../src/engine/verify/history/linearizability.ts';
 import { shipped, shippedNames } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 import { operationsOf, watch } from '../support/watch.ts';

@@ -5,7 +5,7 @@
  */
 import { afterAll, expect, test } from 'vitest';
 import { rules } from '../../rules/index.ts';
-import { createSolver } from '../../src/smt/solver.ts';
+import { createSolver } from '../../src/proof/smt/solver.ts';
 import { soakUnless } from '../support/tiers.ts';
 import type { ConditionMutant } from './mutants/condition-mutant.ts';
 import { refinementMutants } from './mutants/refinements.ts';

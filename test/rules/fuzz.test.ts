@@ -5,9 +5,9 @@
 import { afterAll, expect, test } from 'vitest';
 import { rules } from '../../rules/index.ts';
 import { relay } from '../../rules/relay/rule.ts';
-import { createSolver } from '../../src/smt/solver.ts';
+import { createSolver } from '../../src/proof/smt/solver.ts';
+import { load } from '../engine/verify/support.ts';
 import { soak } from '../support/tiers.ts';
-import { load } from '../verify/support.ts';
 import { fuzz } from './support/fuzz.ts';
 
 const solver = createSolver({ workersMax: 1 });

@@ -8,11 +8,11 @@
 import { expect, test } from 'vitest';
 import { optimizeText } from '../../bench/shipped.ts';
 import { Prng } from '../../src/base/prng.ts';
-import { printProgram } from '../../src/ir/print/program.ts';
-import { findAnswerDifference } from '../../src/sim/compare-answers.ts';
+import { findAnswerDifference } from '../../src/engine/sim/compare-answers.ts';
+import { printProgram } from '../../src/language/ir/print/program.ts';
+import { load } from '../engine/verify/support.ts';
 import { shipped, shippedNames } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
-import { load } from '../verify/support.ts';
 import { editNames, respell } from './support/respell.ts';
 
 const seed = 1;

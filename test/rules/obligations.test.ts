@@ -6,16 +6,19 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { shippedText } from '../../bench/shipped.ts';
 import { rules } from '../../rules/index.ts';
-import { analyzeProgram } from '../../src/analysis/report.ts';
-import { ruleProofs } from '../../src/api/rule-proofs.ts';
 import { optimize, prove } from '../../src/index.ts';
-import { questionsOf } from '../../src/prove/answer-questions.ts';
-import { checkDeclaredDependencies, provenanceOf } from '../../src/prove/declared-dependencies.ts';
-import { lawsOf } from '../../src/prove/lattice-laws.ts';
-import { obligationsFor } from '../../src/prove/questions.ts';
-import type { Obligation } from '../../src/smt/obligation.ts';
-import { createSolver } from '../../src/smt/solver.ts';
-import { loadProgram } from '../../src/syntax/load.ts';
+import { analyzeProgram } from '../../src/language/analysis/report.ts';
+import { loadProgram } from '../../src/language/syntax/load.ts';
+import { questionsOf } from '../../src/proof/prove/answer-questions.ts';
+import {
+  checkDeclaredDependencies,
+  provenanceOf,
+} from '../../src/proof/prove/declared-dependencies.ts';
+import { lawsOf } from '../../src/proof/prove/lattice-laws.ts';
+import { obligationsFor } from '../../src/proof/prove/questions.ts';
+import type { Obligation } from '../../src/proof/smt/obligation.ts';
+import { createSolver } from '../../src/proof/smt/solver.ts';
+import { ruleProofs } from '../../src/tools/api/rule-proofs.ts';
 import { decidedScripts, expectAgreement } from '../support/native-solvers.ts';
 import { shipped } from '../support/protocols.ts';
 import { integration } from '../support/tiers.ts';

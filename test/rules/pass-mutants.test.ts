@@ -6,7 +6,7 @@
 import { afterAll, expect, test } from 'vitest';
 import { passes } from '../../rules/index.ts';
 import { CERTIFICATE_CONDITION } from '../../src/base/search-record.ts';
-import { createSolver } from '../../src/smt/solver.ts';
+import { createSolver } from '../../src/proof/smt/solver.ts';
 import { soakUnless } from '../support/tiers.ts';
 import { passMutants } from './mutants/passes/all.ts';
 import type { PassMutant } from './mutants/passes/mutant.ts';

@@ -1,6 +1,6 @@
 /** For each known bug of a shipped protocol, a small scope at which the model checker finds it. */
-import type { ClientCommand, CommandSet } from '../../src/verify/model/command-set.ts';
-import { defaultScope, type Scope } from '../../src/verify/model/scope.ts';
+import type { ClientCommand, CommandSet } from '../../src/engine/verify/model/command-set.ts';
+import { defaultScope, type Scope } from '../../src/engine/verify/model/scope.ts';
 
 export interface BrokenScope {
   readonly name: string;

@@ -51,7 +51,7 @@ export function compileSources(): string {
 }
 
 /**
- * The compiled module of a source file such as `src/cli/main.ts`, by default in the current run.
+ * The compiled module of a source file such as `src/tools/cli/main.ts`, by default in the current run.
  */
 export function compiledPath(
   source: string,

@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { expect } from 'vitest';
-import { type QueryResult, smtFile } from '../../src/smt/query-file.ts';
+import { type QueryResult, smtFile } from '../../src/proof/smt/query-file.ts';
 
 /** The time per query after which a strategy answers `unknown`. */
 const queryMs = 3_000;

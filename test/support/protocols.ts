@@ -3,18 +3,18 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { applyPatch, parsePatch } from 'diff';
-import { importsBeside } from '../../src/api/import-files.ts';
 import { sortedStrings } from '../../src/base/order.ts';
 import type { Source } from '../../src/base/source.ts';
-import type { Program } from '../../src/ir/program.ts';
 import {
   defaultFaultRates,
   type FaultName,
   type FaultRates,
   parseFaults,
-} from '../../src/sim/faults.ts';
-import { type ImportReader, linkImports } from '../../src/syntax/link.ts';
-import { type LoadOptions, loadProgram } from '../../src/syntax/load.ts';
+} from '../../src/engine/sim/faults.ts';
+import type { Program } from '../../src/language/ir/program.ts';
+import { type ImportReader, linkImports } from '../../src/language/syntax/link.ts';
+import { type LoadOptions, loadProgram } from '../../src/language/syntax/load.ts';
+import { importsBeside } from '../../src/tools/api/import-files.ts';
 import { root } from './files.ts';
 
 export function shippedNames(): readonly string[] {

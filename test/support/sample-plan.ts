@@ -3,7 +3,7 @@
  * goes.
  */
 import { sha256 } from '../../src/base/digest.ts';
-import type { PlanDocument, PlanRole } from '../../src/plan/document.ts';
+import type { PlanDocument, PlanRole } from '../../src/language/plan/document.ts';
 
 const role = (
   name: string,

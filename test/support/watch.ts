@@ -1,15 +1,15 @@
 /** Runs the simulator and collects the observations that tests assert on. */
 import { defined } from '../../src/base/assert.ts';
-import type { Program } from '../../src/ir/program.ts';
-import type { History } from '../../src/sim/history.ts';
+import type { History } from '../../src/engine/sim/history.ts';
 import {
   defaultSimulationOptions,
   type SimulationOptions,
   type SimulationResult,
   simulate,
-} from '../../src/sim/simulate.ts';
-import type { ClientOperation } from '../../src/verify/history/client-history.ts';
-import { observedOperations } from '../../src/verify/random/observed-history.ts';
+} from '../../src/engine/sim/simulate.ts';
+import type { ClientOperation } from '../../src/engine/verify/history/client-history.ts';
+import { observedOperations } from '../../src/engine/verify/random/observed-history.ts';
+import type { Program } from '../../src/language/ir/program.ts';
 
 export interface Watched extends SimulationResult {
   /** The names of the violated invariants. */

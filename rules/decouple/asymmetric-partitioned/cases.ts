@@ -3,7 +3,7 @@
  * reject.
  */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 type Rejection = Examples['rejects'][number];
 

@@ -3,11 +3,11 @@
  * `partition/partial`, applied to the moved component with its deltas viewed as messages.
  */
 
-import { eventClause } from '../../../src/analysis/events.ts';
 import { defined } from '../../../src/base/assert.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import type { ComponentView } from '../../../src/rewrite/component-view.ts';
-import type { Condition, Match, Proposal } from '../../../src/rewrite/rule.ts';
+import { eventClause } from '../../../src/language/analysis/events.ts';
+import type { ComponentView } from '../../../src/optimizer/rewrite/component-view.ts';
+import type { Condition, Match, Proposal } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { type CutSides, registerSides } from '../../shared/batching/conditions.ts';
 import * as coordinated from '../../shared/coordinator/conditions.ts';
 import { asComponent } from '../../shared/cut.ts';

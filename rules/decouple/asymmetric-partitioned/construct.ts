@@ -4,16 +4,16 @@
  * which the staying component coordinates.
  */
 
-import type { PartitioningPolicy } from '../../../src/analysis/partitioning/policies.ts';
 import { unusedName } from '../../../src/base/unused-name.ts';
-import type { ProtocolWitness } from '../../../src/certify/witness.ts';
-import { holds, lacks, next, wildcardsFor } from '../../../src/ir/build.ts';
-import { atomOf, atomsOf, type Clause, type Literal } from '../../../src/ir/clause.ts';
-import { type Expression, ME, variable, variablesOf } from '../../../src/ir/expression.ts';
-import type { Channel, Program, Relation, Role } from '../../../src/ir/program.ts';
-import type { Column, Type } from '../../../src/ir/type.ts';
-import type { ComponentView } from '../../../src/rewrite/component-view.ts';
-import type { Construction, Fresh } from '../../../src/rewrite/rule.ts';
+import type { PartitioningPolicy } from '../../../src/language/analysis/partitioning/policies.ts';
+import { holds, lacks, next, wildcardsFor } from '../../../src/language/ir/build.ts';
+import { atomOf, atomsOf, type Clause, type Literal } from '../../../src/language/ir/clause.ts';
+import { type Expression, ME, variable, variablesOf } from '../../../src/language/ir/expression.ts';
+import type { Channel, Program, Relation, Role } from '../../../src/language/ir/program.ts';
+import type { Column, Type } from '../../../src/language/ir/type.ts';
+import type { ComponentView } from '../../../src/optimizer/rewrite/component-view.ts';
+import type { Construction, Fresh } from '../../../src/optimizer/rewrite/rule.ts';
+import type { ProtocolWitness } from '../../../src/proof/certify/witness.ts';
 import {
   buildAckStream,
   type DeltaRelation,

@@ -3,14 +3,14 @@
  * for the channels that can be keyed and for their key columns.
  */
 
-import { channelsReadBy, referencesOf } from '../../../src/analysis/component.ts';
-import { partitioningPolicies } from '../../../src/analysis/partitioning/policies.ts';
 import { canonicalJson } from '../../../src/base/digest.ts';
-import { type Clause, readsOf } from '../../../src/ir/clause.ts';
-import type { Relation } from '../../../src/ir/program.ts';
-import type { Column } from '../../../src/ir/type.ts';
-import type { ComponentView } from '../../../src/rewrite/component-view.ts';
-import { drafterFor, type Proposal, type Site } from '../../../src/rewrite/rule.ts';
+import { channelsReadBy, referencesOf } from '../../../src/language/analysis/component.ts';
+import { partitioningPolicies } from '../../../src/language/analysis/partitioning/policies.ts';
+import { type Clause, readsOf } from '../../../src/language/ir/clause.ts';
+import type { Relation } from '../../../src/language/ir/program.ts';
+import type { Column } from '../../../src/language/ir/type.ts';
+import type { ComponentView } from '../../../src/optimizer/rewrite/component-view.ts';
+import { drafterFor, type Proposal, type Site } from '../../../src/optimizer/rewrite/rule.ts';
 import { type CutSides, sidesBy } from '../../shared/batching/conditions.ts';
 import {
   addressOf,

@@ -1,6 +1,6 @@
 /** The refinement rule `decouple/asymmetric-partitioned`. */
 
-import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
+import { type RefinementRule, refinement } from '../../../src/optimizer/rewrite/rule.ts';
 import {
   deltasRequireInput,
   mayBeHeldBack,

@@ -7,7 +7,7 @@ import {
   type RefinementRule,
   refinement,
   type Site,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
 import { type AckStreamSpec, buildAckStream } from '../../shared/batching/acknowledged.ts';
 import {
   deltasRequireInput,

@@ -5,7 +5,7 @@ import {
   type RefinementRule,
   refinement,
   type Site,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
 import {
   keepsOrder,
   lateSendsMayBeLost,

@@ -1,21 +1,21 @@
 /** The matcher of `decouple/journal`: finds durable state that nothing else in the role reads. */
 
-import { hasLattice, persistenceOf } from '../../../src/analysis/clause-shape.ts';
-import { channelsReadBy, referencesOf } from '../../../src/analysis/component.ts';
-import { eventRelations } from '../../../src/analysis/events.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { groupBy } from '../../../src/base/collections.ts';
 import { reachable } from '../../../src/base/graph.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
-import { isEventClause } from '../../../src/ir/events.ts';
-import { renameRelations } from '../../../src/ir/rename.ts';
+import { hasLattice, persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
+import { channelsReadBy, referencesOf } from '../../../src/language/analysis/component.ts';
+import { eventRelations } from '../../../src/language/analysis/events.ts';
+import type { Clause } from '../../../src/language/ir/clause.ts';
+import { isEventClause } from '../../../src/language/ir/events.ts';
+import { renameRelations } from '../../../src/language/ir/rename.ts';
 import {
   drafterFor,
   type Match,
   type Proposal,
   RATE_MIN,
   type Site,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
 import { asComponent, forwardsOf, type KnownClause, readersIn } from '../../shared/cut.ts';
 import { buildJournal, type Crossing } from './protocol.ts';
 

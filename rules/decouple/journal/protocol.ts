@@ -10,7 +10,6 @@
  */
 
 import { camelCase } from '../../../src/base/unused-name.ts';
-import type { JournalNames, JournalPart } from '../../../src/certify/witness.ts';
 import {
   atom,
   binary,
@@ -24,12 +23,13 @@ import {
   sendToSelf,
   variables,
   wildcardsFor,
-} from '../../../src/ir/build.ts';
-import type { Clause, Literal } from '../../../src/ir/clause.ts';
-import { type Expression, int, variable, WILDCARD } from '../../../src/ir/expression.ts';
-import type { Channel, Relation } from '../../../src/ir/program.ts';
-import { type Column, INT } from '../../../src/ir/type.ts';
-import type { Construction, Fresh } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/ir/build.ts';
+import type { Clause, Literal } from '../../../src/language/ir/clause.ts';
+import { type Expression, int, variable, WILDCARD } from '../../../src/language/ir/expression.ts';
+import type { Channel, Relation } from '../../../src/language/ir/program.ts';
+import { type Column, INT } from '../../../src/language/ir/type.ts';
+import type { Construction, Fresh } from '../../../src/optimizer/rewrite/rule.ts';
+import type { JournalNames, JournalPart } from '../../../src/proof/certify/witness.ts';
 import { relation } from '../../shared/cut.ts';
 
 /** A relation, channel or timer that the moved clauses read but do not derive. */

@@ -1,15 +1,15 @@
 /** The refinement rule `decouple/journal`. */
 
-import { eventRelations } from '../../../src/analysis/events.ts';
-import { mayAddressSelf } from '../../../src/ir/clause.ts';
-import { baseRole, channelNamed, roleNamed } from '../../../src/ir/schema.ts';
-import { no, noBecauseOf, yes } from '../../../src/prove/condition-result.ts';
+import { eventRelations } from '../../../src/language/analysis/events.ts';
+import { mayAddressSelf } from '../../../src/language/ir/clause.ts';
+import { baseRole, channelNamed, roleNamed } from '../../../src/language/ir/schema.ts';
 import {
   type Condition,
   type Examples,
   type RefinementRule,
   refinement,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
+import { no, noBecauseOf, yes } from '../../../src/proof/prove/condition-result.ts';
 import { mayBeLost, sidesOf } from '../../shared/batching/conditions.ts';
 import { protocolWitness } from '../../shared/cut.ts';
 import { crossingsOf, isRelation, journalCuts } from './match.ts';

@@ -3,16 +3,16 @@
  * that forwarded, and therefore late, facts reach.
  */
 
-import { type Component, namesOf, referencesOf } from '../../../src/analysis/component.ts';
+import { type Component, namesOf, referencesOf } from '../../../src/language/analysis/component.ts';
 import {
   functionsOfPersistedState,
   monotone,
-} from '../../../src/analysis/monotonicity/monotonicity.ts';
-import { atomOf, type Clause } from '../../../src/ir/clause.ts';
-import type { ConditionResult } from '../../../src/prove/condition-result.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import { fromFinding } from '../../../src/prove/questions.ts';
-import type { Condition } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/analysis/monotonicity/monotonicity.ts';
+import { atomOf, type Clause } from '../../../src/language/ir/clause.ts';
+import type { Condition } from '../../../src/optimizer/rewrite/rule.ts';
+import type { ConditionResult } from '../../../src/proof/prove/condition-result.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
+import { fromFinding } from '../../../src/proof/prove/questions.ts';
 import { lateComponents } from '../../shared/conditions.ts';
 
 /** On both sides, additional or later facts never retract a message or a fact. */

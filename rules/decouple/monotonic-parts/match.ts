@@ -4,16 +4,16 @@
  * side are forwarded and persisted there.
  */
 
-import { persistenceOf } from '../../../src/analysis/clause-shape.ts';
-import { derivations, referencesOf } from '../../../src/analysis/component.ts';
-import {
-  functionsOfPersistedState,
-  logicallyPersisted,
-} from '../../../src/analysis/monotonicity/monotonicity.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { reachable } from '../../../src/base/graph.ts';
 import { term } from '../../../src/egraph/term.ts';
-import { type Expression, variablesOf } from '../../../src/ir/expression.ts';
+import { persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
+import { derivations, referencesOf } from '../../../src/language/analysis/component.ts';
+import {
+  functionsOfPersistedState,
+  logicallyPersisted,
+} from '../../../src/language/analysis/monotonicity/monotonicity.ts';
+import { type Expression, variablesOf } from '../../../src/language/ir/expression.ts';
 import {
   type ClausePayload,
   clauseTerm,
@@ -22,8 +22,13 @@ import {
   type Payload,
   scanOf,
   staticNames,
-} from '../../../src/rewrite/language.ts';
-import { type DraftClause, type Proposal, RATE_MIN, type Site } from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/language.ts';
+import {
+  type DraftClause,
+  type Proposal,
+  RATE_MIN,
+  type Site,
+} from '../../../src/optimizer/rewrite/rule.ts';
 import {
   asComponent,
   draftOf,

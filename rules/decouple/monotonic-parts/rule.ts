@@ -1,6 +1,6 @@
 /** The refinement rule `decouple/monotonic-parts`. */
 
-import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
+import { type RefinementRule, refinement } from '../../../src/optimizer/rewrite/rule.ts';
 import { keepsOrder, lateSendsMayBeLost, mutualIndependence } from '../../shared/conditions.ts';
 import { latticesLawful, singleSender } from '../../shared/monotonic.ts';
 import { examples } from './cases.ts';
@@ -53,6 +53,6 @@ export const decoupleMonotonicParts: RefinementRule = refinement({
   witness: () => ({ kind: 'lagging' }),
   // `mutually-independent` has no rejected example, because the matcher proposes sides with disjoint
   // references.
-  // `lattice-laws` has its counterexample in test/lattice/laws.test.ts.
+  // `lattice-laws` has its counterexample in test/optimizer/lattice/laws.test.ts.
   examples,
 });

@@ -1,6 +1,6 @@
 /** Example programs for `decouple/monotonic`, including those that its conditions reject. */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 const program = ({ keep = 'persist known', sent = 'x', also = '', flags = '' }): string => `
 role client external

@@ -1,10 +1,13 @@
 /** The side conditions that are specific to `decouple/monotonic`. */
 
-import { logicallyPersisted, monotone } from '../../../src/analysis/monotonicity/monotonicity.ts';
-import { atomsOf } from '../../../src/ir/clause.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import { fromFinding } from '../../../src/prove/questions.ts';
-import type { Condition } from '../../../src/rewrite/rule.ts';
+import {
+  logicallyPersisted,
+  monotone,
+} from '../../../src/language/analysis/monotonicity/monotonicity.ts';
+import { atomsOf } from '../../../src/language/ir/clause.ts';
+import type { Condition } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
+import { fromFinding } from '../../../src/proof/prove/questions.ts';
 import { asComponent } from '../../shared/cut.ts';
 
 /**

@@ -1,9 +1,9 @@
 /** The matcher of `decouple/monotonic`: it moves a sending clause and copies its inputs. */
 
 import { term } from '../../../src/egraph/term.ts';
-import type { Clause, Literal } from '../../../src/ir/clause.ts';
-import { variable } from '../../../src/ir/expression.ts';
-import { isStatic, visibleIn } from '../../../src/ir/schema.ts';
+import type { Clause, Literal } from '../../../src/language/ir/clause.ts';
+import { variable } from '../../../src/language/ir/expression.ts';
+import { isStatic, visibleIn } from '../../../src/language/ir/schema.ts';
 import {
   clauseTerm,
   type Forward,
@@ -11,8 +11,13 @@ import {
   scanOf,
   scanTerm,
   staticNames,
-} from '../../../src/rewrite/language.ts';
-import { type DraftClause, type Proposal, RATE_MIN, type Site } from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/language.ts';
+import {
+  type DraftClause,
+  type Proposal,
+  RATE_MIN,
+  type Site,
+} from '../../../src/optimizer/rewrite/rule.ts';
 import { draftOf, forwardClause, isForwarding, type KnownClause } from '../../shared/cut.ts';
 
 /**

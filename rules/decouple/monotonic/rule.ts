@@ -1,6 +1,6 @@
 /** The refinement rule `decouple/monotonic`. */
 
-import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
+import { type RefinementRule, refinement } from '../../../src/optimizer/rewrite/rule.ts';
 import {
   keepsOrder,
   lateSendsMayBeLost,
@@ -58,6 +58,6 @@ export const decoupleMonotonic: RefinementRule = refinement({
   witness: () => ({ kind: 'lagging' }),
   // Conditions without a rejected example: the moved clause only reads new copies and sends, so
   // `redirectable` and `independent(stay, move)` hold by construction.
-  // `lattice-laws` has its counterexample in test/lattice/laws.test.ts.
+  // `lattice-laws` has its counterexample in test/optimizer/lattice/laws.test.ts.
   examples,
 });

@@ -1,15 +1,15 @@
 /** The refinement rule `decouple/mutually-independent`. */
 
 import { sum } from '../../../src/base/collections.ts';
-import { atomsOf } from '../../../src/ir/clause.ts';
-import { externalInputs } from '../../../src/rewrite/component-view.ts';
+import { atomsOf } from '../../../src/language/ir/clause.ts';
+import { externalInputs } from '../../../src/optimizer/rewrite/component-view.ts';
 import {
   type Examples,
   type Proposal,
   type RefinementRule,
   refinement,
   type Site,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
 import {
   keepsOrder,
   mutualIndependence,

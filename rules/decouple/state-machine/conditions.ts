@@ -1,11 +1,11 @@
 /** The side conditions that are specific to `decouple/state-machine`. */
 
-import { referencesOf } from '../../../src/analysis/component.ts';
-import { eventClause, eventRelations } from '../../../src/analysis/events.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
-import { channelNamed } from '../../../src/ir/schema.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import type { Condition } from '../../../src/rewrite/rule.ts';
+import { referencesOf } from '../../../src/language/analysis/component.ts';
+import { eventClause, eventRelations } from '../../../src/language/analysis/events.ts';
+import type { Clause } from '../../../src/language/ir/clause.ts';
+import { channelNamed } from '../../../src/language/ir/schema.ts';
+import type { Condition } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { sidesOf } from '../../shared/batching/conditions.ts';
 
 /**

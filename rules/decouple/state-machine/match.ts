@@ -6,17 +6,16 @@
  * equally.
  */
 
-import { hasLattice } from '../../../src/analysis/clause-shape.ts';
+import { groupBy } from '../../../src/base/collections.ts';
+import { reachable } from '../../../src/base/graph.ts';
+import { hasLattice } from '../../../src/language/analysis/clause-shape.ts';
 import {
   type Component,
   channelsReadBy,
   namesOf,
   referencesOf,
-} from '../../../src/analysis/component.ts';
-import { eventRelations } from '../../../src/analysis/events.ts';
-import { groupBy } from '../../../src/base/collections.ts';
-import { reachable } from '../../../src/base/graph.ts';
-import type { StreamNames as StreamWitness } from '../../../src/certify/witness.ts';
+} from '../../../src/language/analysis/component.ts';
+import { eventRelations } from '../../../src/language/analysis/events.ts';
 import {
   binary,
   holds,
@@ -26,11 +25,11 @@ import {
   persistWhile,
   sendToSelf,
   variables,
-} from '../../../src/ir/build.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
-import { variable } from '../../../src/ir/expression.ts';
-import type { Channel, Relation } from '../../../src/ir/program.ts';
-import { renameRelations } from '../../../src/ir/rename.ts';
+} from '../../../src/language/ir/build.ts';
+import type { Clause } from '../../../src/language/ir/clause.ts';
+import { variable } from '../../../src/language/ir/expression.ts';
+import type { Channel, Relation } from '../../../src/language/ir/program.ts';
+import { renameRelations } from '../../../src/language/ir/rename.ts';
 import {
   type Construction,
   drafterFor,
@@ -38,7 +37,8 @@ import {
   type Proposal,
   RATE_MIN,
   type Site,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
+import type { StreamNames as StreamWitness } from '../../../src/proof/certify/witness.ts';
 import type { MovedClauses } from '../../shared/batching/match.ts';
 import {
   receiverClauses,

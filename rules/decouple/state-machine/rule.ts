@@ -1,6 +1,6 @@
 /** The refinement rule `decouple/state-machine`. */
 
-import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
+import { type RefinementRule, refinement } from '../../../src/optimizer/rewrite/rule.ts';
 import { mayBeLost, nothingOnDisk } from '../../shared/batching/conditions.ts';
 import { ownsState, stayIndependent } from '../../shared/conditions.ts';
 import { protocolWitness } from '../../shared/cut.ts';

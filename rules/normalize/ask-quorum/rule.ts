@@ -1,12 +1,12 @@
 /** The whole-program pass `normalize/ask-quorum`. */
 
-import type { Program } from '../../../src/ir/program.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
 import {
   type Examples,
   type PassProposal,
   type PassRule,
   passRule,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
 import { unwatched } from '../../shared/channel/conditions.ts';
 import {
   type QuorumChange,

@@ -1,20 +1,20 @@
 /** The whole-program pass `normalize/batch-messages`. */
 
-import { duplicateInsensitive } from '../../../src/analysis/delivery.ts';
-import { binary, call, holds, is, now, volatile } from '../../../src/ir/build.ts';
-import type { Clause, HeadArgument } from '../../../src/ir/clause.ts';
-import { changeRole, mapClauses } from '../../../src/ir/edit.ts';
-import { type Expression, int, variable, WILDCARD } from '../../../src/ir/expression.ts';
-import { freshName } from '../../../src/ir/names.ts';
-import type { Channel, Program, Role } from '../../../src/ir/program.ts';
-import { INT, type Type } from '../../../src/ir/type.ts';
+import { duplicateInsensitive } from '../../../src/language/analysis/delivery.ts';
+import { binary, call, holds, is, now, volatile } from '../../../src/language/ir/build.ts';
+import type { Clause, HeadArgument } from '../../../src/language/ir/clause.ts';
+import { changeRole, mapClauses } from '../../../src/language/ir/edit.ts';
+import { type Expression, int, variable, WILDCARD } from '../../../src/language/ir/expression.ts';
+import { freshName } from '../../../src/language/ir/names.ts';
+import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
+import { INT, type Type } from '../../../src/language/ir/type.ts';
 import {
   type Examples,
   type PassCondition,
   type PassProposal,
   type PassRule,
   passRule,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
 import {
   type ClauseChange,
   changedChannel,

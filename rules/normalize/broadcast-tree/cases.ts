@@ -1,6 +1,6 @@
 /** Examples and counterexamples for `normalize/broadcast-tree`. */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 /** The last of four readers reports each message, and which messages it had received before. */
 const program = ({ source = 'put(x)', feed = '', flags = 'lossy ordered', tail = '' }): string => `

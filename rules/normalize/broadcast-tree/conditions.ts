@@ -1,8 +1,8 @@
 /** The side conditions specific to `normalize/broadcast-tree`. */
 
-import { membersOf } from '../../../src/ir/size.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import type { PassCondition } from '../../../src/rewrite/rule.ts';
+import { membersOf } from '../../../src/language/ir/size.ts';
+import type { PassCondition } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { changedChannel, changedSender } from '../../shared/channel/channel-use.ts';
 import type { TreeChange } from './match.ts';
 

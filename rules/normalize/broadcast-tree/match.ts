@@ -3,7 +3,6 @@
  */
 
 import { defined } from '../../../src/base/assert.ts';
-import type { BroadcastTree } from '../../../src/certify/witness.ts';
 import {
   binary,
   call,
@@ -20,15 +19,16 @@ import {
   variables,
   volatile,
   wildcardsFor,
-} from '../../../src/ir/build.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
-import { type Expression, int, variable, WILDCARD } from '../../../src/ir/expression.ts';
-import { distinctNames, freshName } from '../../../src/ir/names.ts';
-import type { Channel, Program, Role } from '../../../src/ir/program.ts';
-import { baseRole } from '../../../src/ir/schema.ts';
-import { membersOf } from '../../../src/ir/size.ts';
-import { type Column, INT } from '../../../src/ir/type.ts';
-import type { PassProposal } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/ir/build.ts';
+import type { Clause } from '../../../src/language/ir/clause.ts';
+import { type Expression, int, variable, WILDCARD } from '../../../src/language/ir/expression.ts';
+import { distinctNames, freshName } from '../../../src/language/ir/names.ts';
+import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
+import { baseRole } from '../../../src/language/ir/schema.ts';
+import { membersOf } from '../../../src/language/ir/size.ts';
+import { type Column, INT } from '../../../src/language/ir/type.ts';
+import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
+import type { BroadcastTree } from '../../../src/proof/certify/witness.ts';
 import type { ClauseChange } from '../../shared/channel/channel-use.ts';
 import {
   bodyWithoutDestination,

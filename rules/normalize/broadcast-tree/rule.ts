@@ -1,6 +1,6 @@
 /** The whole-program pass `normalize/broadcast-tree`. */
 
-import { type PassRule, passRule, RATE_MIN } from '../../../src/rewrite/rule.ts';
+import { type PassRule, passRule, RATE_MIN } from '../../../src/optimizer/rewrite/rule.ts';
 import {
   hasMachines,
   sentOften,

@@ -1,17 +1,17 @@
 /** The equation rule `normalize/dead-code`. */
 
-import { type Clause, presentAtoms, readsOf } from '../../../src/ir/clause.ts';
-import { isSilent, withoutDeadCode } from '../../../src/ir/dead-code.ts';
-import { withCondition } from '../../../src/ir/edit.ts';
-import { type Expression, variablesOf } from '../../../src/ir/expression.ts';
-import { conditionsOf, conjuncts, sameExpression } from '../../../src/ir/predicate.ts';
-import { inboundChannels } from '../../../src/ir/schema.ts';
+import { type Clause, presentAtoms, readsOf } from '../../../src/language/ir/clause.ts';
+import { isSilent, withoutDeadCode } from '../../../src/language/ir/dead-code.ts';
+import { withCondition } from '../../../src/language/ir/edit.ts';
+import { type Expression, variablesOf } from '../../../src/language/ir/expression.ts';
+import { conditionsOf, conjuncts, sameExpression } from '../../../src/language/ir/predicate.ts';
+import { inboundChannels } from '../../../src/language/ir/schema.ts';
 import {
   type EquationRule,
   equation,
   type Respelling,
   type Site,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
 
 function* respellings(site: Site): Iterable<Respelling> {
   yield* removeDeadCode(site);

@@ -1,9 +1,9 @@
 /** The equation rule `normalize/edge-trigger`. */
 
-import { isAggregating, persistenceOf } from '../../../src/analysis/clause-shape.ts';
 import { canonicalJson } from '../../../src/base/digest.ts';
 import { camelCase } from '../../../src/base/unused-name.ts';
-import { holds, lacks, next, now, variables } from '../../../src/ir/build.ts';
+import { isAggregating, persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
+import { holds, lacks, next, now, variables } from '../../../src/language/ir/build.ts';
 import {
   type Atom,
   type Clause,
@@ -11,19 +11,19 @@ import {
   type Literal,
   variablesIn,
   widthOf,
-} from '../../../src/ir/clause.ts';
-import { dropUnusedVariables } from '../../../src/ir/edit.ts';
-import { eventRelations, isEventClause } from '../../../src/ir/events.ts';
-import { type Expression, WILDCARD } from '../../../src/ir/expression.ts';
-import type { Role } from '../../../src/ir/program.ts';
-import { isStatic, roleNamed, visibleIn } from '../../../src/ir/schema.ts';
+} from '../../../src/language/ir/clause.ts';
+import { dropUnusedVariables } from '../../../src/language/ir/edit.ts';
+import { eventRelations, isEventClause } from '../../../src/language/ir/events.ts';
+import { type Expression, WILDCARD } from '../../../src/language/ir/expression.ts';
+import type { Role } from '../../../src/language/ir/program.ts';
+import { isStatic, roleNamed, visibleIn } from '../../../src/language/ir/schema.ts';
 import {
   type EquationRule,
   equation,
   RATE_MIN,
   type Respelling,
   type Site,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
 import { relationOver } from '../../shared/subquery.ts';
 
 /** Proposes a trigger for each busy clause without an event. */

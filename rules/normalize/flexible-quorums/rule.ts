@@ -1,6 +1,6 @@
 /** The whole-program pass `normalize/flexible-quorums`. */
 
-import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { type PassRule, passRule } from '../../../src/optimizer/rewrite/rule.ts';
 import { substitutionExamples } from '../../shared/quorum/system/cases.ts';
 import { quorumSystemConditions } from '../../shared/quorum/system/conditions.ts';
 import { proposeSubstitutions } from '../../shared/quorum/system/match.ts';

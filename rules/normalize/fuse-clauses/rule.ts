@@ -1,12 +1,12 @@
 /** The equation rule `normalize/fuse-clauses`. */
 
-import { type Clause, readsOf } from '../../../src/ir/clause.ts';
+import { type Clause, readsOf } from '../../../src/language/ir/clause.ts';
 import {
   type EquationRule,
   equation,
   type Respelling,
   type Site,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
 import { unfoldClause } from './unfold.ts';
 
 /** Inlines all relations that qualify, in one step. */

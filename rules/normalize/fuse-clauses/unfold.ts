@@ -1,9 +1,9 @@
 /** Unfolding: replaces an atom by the body of the clause that derives its relation. */
 
-import { type Atom, atomOf, type Clause, type Literal } from '../../../src/ir/clause.ts';
-import { type Expression, substitute, variable } from '../../../src/ir/expression.ts';
-import { distinctNames, variablesOfClause } from '../../../src/ir/names.ts';
-import { boundBy } from '../../../src/ir/pattern.ts';
+import { type Atom, atomOf, type Clause, type Literal } from '../../../src/language/ir/clause.ts';
+import { type Expression, substitute, variable } from '../../../src/language/ir/expression.ts';
+import { distinctNames, variablesOfClause } from '../../../src/language/ir/names.ts';
+import { boundBy } from '../../../src/language/ir/pattern.ts';
 
 /**
  * Unfolds `definition` into the one atom of `reader` that reads it. Returns null unless the atom's

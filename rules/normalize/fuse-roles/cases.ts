@@ -1,6 +1,6 @@
 /** Examples and counterexamples for `normalize/fuse-roles`. */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 const program = ({ front = '', back = '', parts = '', route = '', tail = '' }): string => `
 role client external

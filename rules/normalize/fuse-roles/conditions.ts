@@ -1,12 +1,12 @@
 /** The side conditions of `normalize/fuse-roles`. */
 
-import { componentOfRole, sentBy } from '../../../src/analysis/component.ts';
-import { duplicateInsensitive } from '../../../src/analysis/delivery.ts';
 import { defined } from '../../../src/base/assert.ts';
-import type { Role } from '../../../src/ir/program.ts';
-import { channelNamed, inboundChannels, roleNamed } from '../../../src/ir/schema.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
+import { componentOfRole, sentBy } from '../../../src/language/analysis/component.ts';
+import { duplicateInsensitive } from '../../../src/language/analysis/delivery.ts';
+import type { Role } from '../../../src/language/ir/program.ts';
+import { channelNamed, inboundChannels, roleNamed } from '../../../src/language/ir/schema.ts';
+import type { PassCondition, PassMatch } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { hasDisk, type RoleFusion } from './match.ts';
 
 function pairOf({ before, change }: PassMatch<RoleFusion>): readonly [role: Role, part: Role] {

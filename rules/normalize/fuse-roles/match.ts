@@ -1,12 +1,12 @@
 /** Merges a component that the program declares as `role .. of ..` back into its parent role. */
 
-import { componentOfRole } from '../../../src/analysis/component.ts';
-import { eventClause } from '../../../src/analysis/events.ts';
-import { volatile } from '../../../src/ir/build.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
-import type { Channel, Program, Role } from '../../../src/ir/program.ts';
-import { inboundChannels, roleNamed } from '../../../src/ir/schema.ts';
-import type { PassProposal } from '../../../src/rewrite/rule.ts';
+import { componentOfRole } from '../../../src/language/analysis/component.ts';
+import { eventClause } from '../../../src/language/analysis/events.ts';
+import { volatile } from '../../../src/language/ir/build.ts';
+import type { Clause } from '../../../src/language/ir/clause.ts';
+import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
+import { inboundChannels, roleNamed } from '../../../src/language/ir/schema.ts';
+import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
 import { channelUse, sends } from '../../shared/channel/channel-use.ts';
 
 /** The clauses of the component `part` move into `role`, the role that it is declared `of`. */

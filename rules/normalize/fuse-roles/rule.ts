@@ -1,6 +1,6 @@
 /** The whole-program pass `normalize/fuse-roles`. */
 
-import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { type PassRule, passRule } from '../../../src/optimizer/rewrite/rule.ts';
 import { examples } from './cases.ts';
 import {
   flushedFirst,

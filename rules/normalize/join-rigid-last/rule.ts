@@ -6,10 +6,10 @@ import {
   type Condition as RuleCondition,
   rewrite,
 } from '../../../src/egraph/rule.ts';
-import { type Expression, variablesOf } from '../../../src/ir/expression.ts';
-import { boundVariablesIn } from '../../../src/rewrite/bound-variables.ts';
-import type { Payload, ScanPayload } from '../../../src/rewrite/language.ts';
-import { type EquationRule, equation } from '../../../src/rewrite/rule.ts';
+import { type Expression, variablesOf } from '../../../src/language/ir/expression.ts';
+import { boundVariablesIn } from '../../../src/optimizer/rewrite/bound-variables.ts';
+import type { Payload, ScanPayload } from '../../../src/optimizer/rewrite/language.ts';
+import { type EquationRule, equation } from '../../../src/optimizer/rewrite/rule.ts';
 
 const a = variable('a');
 

@@ -1,21 +1,27 @@
 /** The equation rule `normalize/name-events`. */
 
-import { isAggregating } from '../../../src/analysis/clause-shape.ts';
 import { canonicalJson } from '../../../src/base/digest.ts';
 import { camelCase } from '../../../src/base/unused-name.ts';
-import { holds, now, variables } from '../../../src/ir/build.ts';
-import { atomOf, type Clause, type Literal, readsOf, variablesIn } from '../../../src/ir/clause.ts';
-import { eventRelations } from '../../../src/ir/events.ts';
-import { variablesOfClause } from '../../../src/ir/names.ts';
-import { isPartialLiteral } from '../../../src/ir/partial-operations.ts';
-import { channelNamed } from '../../../src/ir/schema.ts';
+import { isAggregating } from '../../../src/language/analysis/clause-shape.ts';
+import { holds, now, variables } from '../../../src/language/ir/build.ts';
+import {
+  atomOf,
+  type Clause,
+  type Literal,
+  readsOf,
+  variablesIn,
+} from '../../../src/language/ir/clause.ts';
+import { eventRelations } from '../../../src/language/ir/events.ts';
+import { variablesOfClause } from '../../../src/language/ir/names.ts';
+import { isPartialLiteral } from '../../../src/language/ir/partial-operations.ts';
+import { channelNamed } from '../../../src/language/ir/schema.ts';
 import {
   type EquationRule,
   equation,
   RATE_MIN,
   type Respelling,
   type Site,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
 import { readersIn } from '../../shared/cut.ts';
 import { relationOver } from '../../shared/subquery.ts';
 

@@ -1,6 +1,6 @@
 /** Examples and counterexamples for `normalize/push-aggregation`. */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 const program = ({
   copy = 'copy@n(k, x) :~ get(_, k), all(k, x), store(n)',

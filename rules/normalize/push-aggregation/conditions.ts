@@ -1,18 +1,21 @@
 /** The side conditions specific to `normalize/push-aggregation`. */
 
-import { duplicateInsensitive } from '../../../src/analysis/delivery.ts';
 import { defined } from '../../../src/base/assert.ts';
-import { atomOf, type Clause } from '../../../src/ir/clause.ts';
-import type { Role } from '../../../src/ir/program.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import { encodeClause } from '../../../src/prove/encode/clause.ts';
-import { type Clause as EncodedClause, showAtoms } from '../../../src/prove/encode/relational.ts';
-import { less } from '../../../src/prove/encode/sorts.ts';
-import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
-import * as smt from '../../../src/smt/build.ts';
-import type { Formula, Term, Variable } from '../../../src/smt/formula.ts';
-import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
-import { type Substitution, substitute, substitution } from '../../../src/smt/substitute.ts';
+import { duplicateInsensitive } from '../../../src/language/analysis/delivery.ts';
+import { atomOf, type Clause } from '../../../src/language/ir/clause.ts';
+import type { Role } from '../../../src/language/ir/program.ts';
+import type { PassCondition, PassMatch } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
+import { encodeClause } from '../../../src/proof/prove/encode/clause.ts';
+import {
+  type Clause as EncodedClause,
+  showAtoms,
+} from '../../../src/proof/prove/encode/relational.ts';
+import { less } from '../../../src/proof/prove/encode/sorts.ts';
+import * as smt from '../../../src/proof/smt/build.ts';
+import type { Formula, Term, Variable } from '../../../src/proof/smt/formula.ts';
+import { type Obligation, obligation } from '../../../src/proof/smt/obligation.ts';
+import { type Substitution, substitute, substitution } from '../../../src/proof/smt/substitute.ts';
 import {
   changedChannel,
   isReadAsPresent,

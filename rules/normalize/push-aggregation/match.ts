@@ -5,12 +5,17 @@
 
 import { defined } from '../../../src/base/assert.ts';
 import { groupBy } from '../../../src/base/collections.ts';
-import { type Atom, type Clause, type HeadArgument, presentAtoms } from '../../../src/ir/clause.ts';
-import type { Expression } from '../../../src/ir/expression.ts';
-import type { Channel, Program, Role } from '../../../src/ir/program.ts';
-import { visibleIn } from '../../../src/ir/schema.ts';
-import type { Column } from '../../../src/ir/type.ts';
-import type { PassProposal } from '../../../src/rewrite/rule.ts';
+import {
+  type Atom,
+  type Clause,
+  type HeadArgument,
+  presentAtoms,
+} from '../../../src/language/ir/clause.ts';
+import type { Expression } from '../../../src/language/ir/expression.ts';
+import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
+import { visibleIn } from '../../../src/language/ir/schema.ts';
+import type { Column } from '../../../src/language/ir/type.ts';
+import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
 import type { ClauseChange } from '../../shared/channel/channel-use.ts';
 import { type ChannelUse, internalChannels } from '../../shared/channel/channel-use.ts';
 import { sendsSeveral } from '../../shared/channel/multiplicity.ts';

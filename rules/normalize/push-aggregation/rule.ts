@@ -1,6 +1,6 @@
 /** The whole-program pass `normalize/push-aggregation`. */
 
-import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { type PassRule, passRule } from '../../../src/optimizer/rewrite/rule.ts';
 import {
   channelReliable,
   notOrdered,

@@ -1,7 +1,7 @@
 /** Tells the certificate checker why `normalize/push-aggregation` may omit dominated messages. */
 
-import type { Argument, Order } from '../../../src/certify/witness.ts';
-import type { PassMatch } from '../../../src/rewrite/rule.ts';
+import type { PassMatch } from '../../../src/optimizer/rewrite/rule.ts';
+import type { Argument, Order } from '../../../src/proof/certify/witness.ts';
 import { changedChannel, changedSender } from '../../shared/channel/channel-use.ts';
 import { collectedOrders } from '../../shared/repeats.ts';
 import { sendsWholeGroups } from './conditions.ts';

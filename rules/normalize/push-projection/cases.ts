@@ -1,6 +1,6 @@
 /** Examples and counterexamples for `normalize/push-projection`. */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 const program = ({
   copy = 'copy@n(c, x, y) :~ put(c, x), store(n), y = hash(x)',

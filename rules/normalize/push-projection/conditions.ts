@@ -1,14 +1,17 @@
 /** The side conditions specific to `normalize/push-projection`. */
 
-import { componentOfRole } from '../../../src/analysis/component.ts';
-import { duplicateInsensitive } from '../../../src/analysis/delivery.ts';
-import { inferDependencies, termsOf } from '../../../src/analysis/dependencies/inference.ts';
-import { eventClause } from '../../../src/analysis/events.ts';
-import { variablesOf } from '../../../src/ir/expression.ts';
-import type { Channel, Program } from '../../../src/ir/program.ts';
-import { baseRole } from '../../../src/ir/schema.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import type { PassCondition } from '../../../src/rewrite/rule.ts';
+import { componentOfRole } from '../../../src/language/analysis/component.ts';
+import { duplicateInsensitive } from '../../../src/language/analysis/delivery.ts';
+import {
+  inferDependencies,
+  termsOf,
+} from '../../../src/language/analysis/dependencies/inference.ts';
+import { eventClause } from '../../../src/language/analysis/events.ts';
+import { variablesOf } from '../../../src/language/ir/expression.ts';
+import type { Channel, Program } from '../../../src/language/ir/program.ts';
+import { baseRole } from '../../../src/language/ir/schema.ts';
+import type { PassCondition } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import {
   changedChannel,
   columnArguments,

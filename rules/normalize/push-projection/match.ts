@@ -1,9 +1,14 @@
 /** Finds channel columns that no clause reads, and removes them. */
 
-import { atomOf, type Clause, type Literal } from '../../../src/ir/clause.ts';
-import { dropUnusedVariables, mapAtom, mapClauses, occurrences } from '../../../src/ir/edit.ts';
-import type { Channel, Dependency, Program } from '../../../src/ir/program.ts';
-import type { PassProposal } from '../../../src/rewrite/rule.ts';
+import { atomOf, type Clause, type Literal } from '../../../src/language/ir/clause.ts';
+import {
+  dropUnusedVariables,
+  mapAtom,
+  mapClauses,
+  occurrences,
+} from '../../../src/language/ir/edit.ts';
+import type { Channel, Dependency, Program } from '../../../src/language/ir/program.ts';
+import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
 import type { ColumnsChange } from '../../shared/channel/channel-use.ts';
 import {
   type ChannelUse,

@@ -1,6 +1,6 @@
 /** The whole-program pass `normalize/push-projection`. */
 
-import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { type PassRule, passRule } from '../../../src/optimizer/rewrite/rule.ts';
 import { notOrdered, notRouted } from '../../shared/channel/conditions.ts';
 import { examples } from './cases.ts';
 import {

@@ -1,19 +1,23 @@
 /** The whole-program pass `normalize/push-selection`. */
 
-import { presentAtoms } from '../../../src/ir/clause.ts';
-import { mapClauses, withCondition } from '../../../src/ir/edit.ts';
-import { type Expression, variablesOf } from '../../../src/ir/expression.ts';
-import { conjunction, distinctExpressions, sameExpression } from '../../../src/ir/predicate.ts';
-import { printExpression } from '../../../src/ir/print/expression.ts';
-import type { Program } from '../../../src/ir/program.ts';
-import { showAtoms } from '../../../src/prove/encode/relational.ts';
+import { presentAtoms } from '../../../src/language/ir/clause.ts';
+import { mapClauses, withCondition } from '../../../src/language/ir/edit.ts';
+import { type Expression, variablesOf } from '../../../src/language/ir/expression.ts';
+import {
+  conjunction,
+  distinctExpressions,
+  sameExpression,
+} from '../../../src/language/ir/predicate.ts';
+import { printExpression } from '../../../src/language/ir/print/expression.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
 import {
   type Examples,
   type PassCondition,
   type PassProposal,
   type PassRule,
   passRule,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
+import { showAtoms } from '../../../src/proof/prove/encode/relational.ts';
 import {
   type ChannelUse,
   changedChannel,

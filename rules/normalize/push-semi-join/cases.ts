@@ -1,6 +1,6 @@
 /** Examples and counterexamples for `normalize/push-semi-join`. */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 const program = ({
   copy = 'copy@n(c, x) :~ put(c, x), store(n)',

@@ -1,15 +1,15 @@
 /** The side conditions of `normalize/push-semi-join` that the solver proves. */
 
 import { defined } from '../../../src/base/assert.ts';
-import { type Atom, type Literal, presentAtoms } from '../../../src/ir/clause.ts';
-import { type Expression, substitute as substituted } from '../../../src/ir/expression.ts';
-import { keyColumn } from '../../../src/ir/partition-key.ts';
-import { showAtoms } from '../../../src/prove/encode/relational.ts';
-import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
-import * as smt from '../../../src/smt/build.ts';
-import type { Term, Variable } from '../../../src/smt/formula.ts';
-import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
-import { substitute, substitution } from '../../../src/smt/substitute.ts';
+import { type Atom, type Literal, presentAtoms } from '../../../src/language/ir/clause.ts';
+import { type Expression, substitute as substituted } from '../../../src/language/ir/expression.ts';
+import { keyColumn } from '../../../src/language/ir/partition-key.ts';
+import type { PassCondition, PassMatch } from '../../../src/optimizer/rewrite/rule.ts';
+import { showAtoms } from '../../../src/proof/prove/encode/relational.ts';
+import * as smt from '../../../src/proof/smt/build.ts';
+import type { Term, Variable } from '../../../src/proof/smt/formula.ts';
+import { type Obligation, obligation } from '../../../src/proof/smt/obligation.ts';
+import { substitute, substitution } from '../../../src/proof/smt/substitute.ts';
 import type { LocatedClause } from '../../shared/channel/channel-use.ts';
 import { changedChannel } from '../../shared/channel/channel-use.ts';
 import { bodyHolds, encodeInRole, withoutWildcards } from '../../shared/channel/encoding.ts';

@@ -12,22 +12,22 @@ import {
   type Clause,
   type Literal,
   variablesIn,
-} from '../../../src/ir/clause.ts';
-import { dropUnusedVariables, mapClauses } from '../../../src/ir/edit.ts';
+} from '../../../src/language/ir/clause.ts';
+import { dropUnusedVariables, mapClauses } from '../../../src/language/ir/edit.ts';
 import {
   type Expression,
   substitute,
   variable,
   variablesOf,
   WILDCARD,
-} from '../../../src/ir/expression.ts';
-import { freshName } from '../../../src/ir/names.ts';
-import { conditionsOf } from '../../../src/ir/predicate.ts';
-import { printAtom } from '../../../src/ir/print/clause.ts';
-import { printExpression } from '../../../src/ir/print/expression.ts';
-import type { Channel, Program, Role, StaticRelation } from '../../../src/ir/program.ts';
-import { visibleIn } from '../../../src/ir/schema.ts';
-import type { PassProposal } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/ir/expression.ts';
+import { freshName } from '../../../src/language/ir/names.ts';
+import { conditionsOf } from '../../../src/language/ir/predicate.ts';
+import { printAtom } from '../../../src/language/ir/print/clause.ts';
+import { printExpression } from '../../../src/language/ir/print/expression.ts';
+import type { Channel, Program, Role, StaticRelation } from '../../../src/language/ir/program.ts';
+import { visibleIn } from '../../../src/language/ir/schema.ts';
+import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
 import type { FilterChange } from '../../shared/channel/channel-use.ts';
 import {
   type ChannelUse,

@@ -1,6 +1,6 @@
 /** The whole-program pass `normalize/push-semi-join`. */
 
-import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { type PassRule, passRule } from '../../../src/optimizer/rewrite/rule.ts';
 import { readAsPresent, senderDecides, unwatched } from '../../shared/channel/conditions.ts';
 import { examples } from './cases.ts';
 import { readersJoin } from './conditions.ts';

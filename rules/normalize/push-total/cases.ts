@@ -1,6 +1,6 @@
 /** Examples and counterexamples for `normalize/push-total`. */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 const program = ({
   line = 'line@n(k, part, x) :~ put(_, k), parts(k, part, x), store(n)',

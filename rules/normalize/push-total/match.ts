@@ -11,11 +11,11 @@ import {
   type Literal,
   presentAtoms,
   variablesIn,
-} from '../../../src/ir/clause.ts';
-import { occurrences, replaceClause } from '../../../src/ir/edit.ts';
-import { type Expression, variable, variablesOf } from '../../../src/ir/expression.ts';
-import type { Channel, Program } from '../../../src/ir/program.ts';
-import type { PassProposal } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/ir/clause.ts';
+import { occurrences, replaceClause } from '../../../src/language/ir/edit.ts';
+import { type Expression, variable, variablesOf } from '../../../src/language/ir/expression.ts';
+import type { Channel, Program } from '../../../src/language/ir/program.ts';
+import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
 import type { ClauseChange } from '../../shared/channel/channel-use.ts';
 import { type ChannelUse, internalChannels } from '../../shared/channel/channel-use.ts';
 import { sendsSeveral } from '../../shared/channel/multiplicity.ts';

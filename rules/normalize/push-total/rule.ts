@@ -1,6 +1,10 @@
 /** The whole-program pass `normalize/push-total`. */
 
-import { type PassCondition, type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import {
+  type PassCondition,
+  type PassRule,
+  passRule,
+} from '../../../src/optimizer/rewrite/rule.ts';
 import { changedChannel, changedSender } from '../../shared/channel/channel-use.ts';
 import {
   channelReliable,

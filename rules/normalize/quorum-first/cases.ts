@@ -1,6 +1,6 @@
 /** Examples and counterexamples for `normalize/quorum-first`. */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 import { type QuorumExample, quorumExample } from '../../shared/quorum/cases.ts';
 
 const program = (parts: Partial<QuorumExample>): string =>

@@ -1,8 +1,8 @@
 /** The side conditions specific to `normalize/quorum-first`. */
 
-import { atomOf } from '../../../src/ir/clause.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import type { PassCondition } from '../../../src/rewrite/rule.ts';
+import { atomOf } from '../../../src/language/ir/clause.ts';
+import type { PassCondition } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { changedChannel } from '../../shared/channel/channel-use.ts';
 import type { Deferral } from './match.ts';
 

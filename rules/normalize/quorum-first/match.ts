@@ -1,13 +1,13 @@
 /** Makes the members outside a broadcast's quorum defer the message. */
 
 import { defined } from '../../../src/base/assert.ts';
-import { atom, holds, lacks, now, persistWhile } from '../../../src/ir/build.ts';
-import { int, ME, variable } from '../../../src/ir/expression.ts';
-import { freshName } from '../../../src/ir/names.ts';
-import type { Channel, Program, Role } from '../../../src/ir/program.ts';
-import { renameRelations } from '../../../src/ir/rename.ts';
-import { roleNamed } from '../../../src/ir/schema.ts';
-import type { PassProposal } from '../../../src/rewrite/rule.ts';
+import { atom, holds, lacks, now, persistWhile } from '../../../src/language/ir/build.ts';
+import { int, ME, variable } from '../../../src/language/ir/expression.ts';
+import { freshName } from '../../../src/language/ir/names.ts';
+import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
+import { renameRelations } from '../../../src/language/ir/rename.ts';
+import { roleNamed } from '../../../src/language/ir/schema.ts';
+import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
 import {
   memberInQuorum,
   type QuorumChange,

@@ -1,6 +1,6 @@
 /** The whole-program pass `normalize/quorum-first`. */
 
-import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { type PassRule, passRule } from '../../../src/optimizer/rewrite/rule.ts';
 import { notOrdered } from '../../shared/channel/conditions.ts';
 import {
   maybeLost,

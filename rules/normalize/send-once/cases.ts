@@ -1,6 +1,6 @@
 /** Examples and counterexamples for `normalize/send-once`. */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 const program = ({
   of = 'of server',

@@ -1,12 +1,12 @@
 /** The side conditions of `normalize/send-once`. */
 
-import { hasLattice } from '../../../src/analysis/clause-shape.ts';
-import { componentOfRole } from '../../../src/analysis/component.ts';
-import { duplicateInsensitive } from '../../../src/analysis/delivery.ts';
-import { recoverable } from '../../../src/analysis/recoverability.ts';
-import { baseRole } from '../../../src/ir/schema.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import type { PassCondition } from '../../../src/rewrite/rule.ts';
+import { hasLattice } from '../../../src/language/analysis/clause-shape.ts';
+import { componentOfRole } from '../../../src/language/analysis/component.ts';
+import { duplicateInsensitive } from '../../../src/language/analysis/delivery.ts';
+import { recoverable } from '../../../src/language/analysis/recoverability.ts';
+import { baseRole } from '../../../src/language/ir/schema.ts';
+import type { PassCondition } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { changedChannel } from '../../shared/channel/channel-use.ts';
 import { requireFinding } from '../../shared/channel/conditions.ts';
 import { repeatsUnanswered } from '../../shared/repeats.ts';

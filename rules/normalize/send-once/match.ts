@@ -3,14 +3,14 @@
  * sent.
  */
 
-import { componentOfRole } from '../../../src/analysis/component.ts';
-import { eventClause, roleEvents } from '../../../src/analysis/events.ts';
-import { type Clause, headVariables, type Literal } from '../../../src/ir/clause.ts';
-import { persistClause } from '../../../src/ir/edit.ts';
-import { variablesOf } from '../../../src/ir/expression.ts';
-import { freshName } from '../../../src/ir/names.ts';
-import type { Channel, Program, Role } from '../../../src/ir/program.ts';
-import type { PassProposal } from '../../../src/rewrite/rule.ts';
+import { componentOfRole } from '../../../src/language/analysis/component.ts';
+import { eventClause, roleEvents } from '../../../src/language/analysis/events.ts';
+import { type Clause, headVariables, type Literal } from '../../../src/language/ir/clause.ts';
+import { persistClause } from '../../../src/language/ir/edit.ts';
+import { variablesOf } from '../../../src/language/ir/expression.ts';
+import { freshName } from '../../../src/language/ir/names.ts';
+import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
+import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
 import type { ClauseChange } from '../../shared/channel/channel-use.ts';
 import { columnArguments, internalChannels } from '../../shared/channel/channel-use.ts';
 

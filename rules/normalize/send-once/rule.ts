@@ -1,7 +1,7 @@
 /** The whole-program pass `normalize/send-once`. */
 
 import { at } from '../../../src/base/assert.ts';
-import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { type PassRule, passRule } from '../../../src/optimizer/rewrite/rule.ts';
 import { changedChannel, changedSender } from '../../shared/channel/channel-use.ts';
 import { collectedOrders } from '../../shared/repeats.ts';
 import { examples } from './cases.ts';

@@ -1,6 +1,6 @@
 /** Examples and counterexamples for `normalize/share-definitions`. */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 const program = ({ durable = '', invariant = '', other = 'count<y>' }): string => `
 role client external

@@ -1,11 +1,11 @@
 /** The side conditions of `normalize/share-definitions`. */
 
 import { defined } from '../../../src/base/assert.ts';
-import { printExpression } from '../../../src/ir/print/expression.ts';
-import type { Relation, Role } from '../../../src/ir/program.ts';
-import { printType } from '../../../src/ir/type.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
+import { printExpression } from '../../../src/language/ir/print/expression.ts';
+import type { Relation, Role } from '../../../src/language/ir/program.ts';
+import { printType } from '../../../src/language/ir/type.ts';
+import type { PassCondition, PassMatch } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { unwatchedRelation } from '../../shared/channel/conditions.ts';
 import type { Sharing } from './match.ts';
 

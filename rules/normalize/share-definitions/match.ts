@@ -4,12 +4,12 @@
 
 import { groupBy } from '../../../src/base/collections.ts';
 import { sortedStrings } from '../../../src/base/order.ts';
-import { type Clause, type Literal, variablesIn } from '../../../src/ir/clause.ts';
-import { renameInClause } from '../../../src/ir/edit.ts';
-import { variable } from '../../../src/ir/expression.ts';
-import { printClause } from '../../../src/ir/print/clause.ts';
-import type { Program, Role } from '../../../src/ir/program.ts';
-import type { PassProposal } from '../../../src/rewrite/rule.ts';
+import { type Clause, type Literal, variablesIn } from '../../../src/language/ir/clause.ts';
+import { renameInClause } from '../../../src/language/ir/edit.ts';
+import { variable } from '../../../src/language/ir/expression.ts';
+import { printClause } from '../../../src/language/ir/print/clause.ts';
+import type { Program, Role } from '../../../src/language/ir/program.ts';
+import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
 
 /** The relation `name` of the role is removed, and its readers read `instead`. */
 export interface Sharing {

@@ -1,19 +1,19 @@
 /** The whole-program pass `normalize/share-proxies`. */
 
-import { componentRole, holds, send, variables } from '../../../src/ir/build.ts';
-import { atomsOf, type Clause } from '../../../src/ir/clause.ts';
-import { ME, variable } from '../../../src/ir/expression.ts';
-import { distinctNames, freshName } from '../../../src/ir/names.ts';
-import type { Program } from '../../../src/ir/program.ts';
-import { channelNamed } from '../../../src/ir/schema.ts';
-import { membersOf } from '../../../src/ir/size.ts';
+import { componentRole, holds, send, variables } from '../../../src/language/ir/build.ts';
+import { atomsOf, type Clause } from '../../../src/language/ir/clause.ts';
+import { ME, variable } from '../../../src/language/ir/expression.ts';
+import { distinctNames, freshName } from '../../../src/language/ir/names.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
+import { channelNamed } from '../../../src/language/ir/schema.ts';
+import { membersOf } from '../../../src/language/ir/size.ts';
 import {
   type Examples,
   type PassProposal,
   type PassRule,
   passRule,
   RATE_MIN,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
 import { bodyWithoutDestination, sendsRows } from '../../shared/channel/channel-use.ts';
 import { hasMachines, notOrdered, sentOften, unwatched } from '../../shared/channel/conditions.ts';
 import {

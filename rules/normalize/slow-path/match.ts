@@ -1,9 +1,8 @@
 /** Finds messages that raise shared state besides their own work, and builds their two paths. */
 
-import { persistenceOf } from '../../../src/analysis/clause-shape.ts';
 import { at } from '../../../src/base/assert.ts';
 import { reachable } from '../../../src/base/graph.ts';
-import type { Order, SlowPath } from '../../../src/certify/witness.ts';
+import { persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
 import {
   binary,
   holds,
@@ -15,15 +14,16 @@ import {
   sendToSelf,
   variables,
   volatile,
-} from '../../../src/ir/build.ts';
-import { type Clause, type Literal, readsOf } from '../../../src/ir/clause.ts';
-import { changeRole } from '../../../src/ir/edit.ts';
-import { type Expression, variable, variablesOf } from '../../../src/ir/expression.ts';
-import { freshName } from '../../../src/ir/names.ts';
-import type { Channel, Program, Relation, Role } from '../../../src/ir/program.ts';
-import { renameRelations } from '../../../src/ir/rename.ts';
-import { inboundChannels } from '../../../src/ir/schema.ts';
-import type { PassProposal } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/ir/build.ts';
+import { type Clause, type Literal, readsOf } from '../../../src/language/ir/clause.ts';
+import { changeRole } from '../../../src/language/ir/edit.ts';
+import { type Expression, variable, variablesOf } from '../../../src/language/ir/expression.ts';
+import { freshName } from '../../../src/language/ir/names.ts';
+import type { Channel, Program, Relation, Role } from '../../../src/language/ir/program.ts';
+import { renameRelations } from '../../../src/language/ir/rename.ts';
+import { inboundChannels } from '../../../src/language/ir/schema.ts';
+import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
+import type { Order, SlowPath } from '../../../src/proof/certify/witness.ts';
 
 export interface SlowPathChange {
   readonly witness: SlowPath;

@@ -1,15 +1,15 @@
 /** The whole-program pass `normalize/slow-path`. */
 
-import { readsOf } from '../../../src/ir/clause.ts';
-import { roleNamed } from '../../../src/ir/schema.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
+import { readsOf } from '../../../src/language/ir/clause.ts';
+import { roleNamed } from '../../../src/language/ir/schema.ts';
 import {
   type Examples,
   type PassCondition,
   type PassRule,
   passRule,
   RATE_MIN,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { proposeSlowPaths, type SlowPathChange } from './match.ts';
 
 /** The least share of the messages that must carry the most frequent value of a shared column. */

@@ -1,6 +1,6 @@
 /** Examples and counterexamples for `normalize/split-message`. */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 const program = ({
   sends = 'entry@b(c, 0, x) :~ put(c, x), books(b)',

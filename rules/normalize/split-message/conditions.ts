@@ -1,12 +1,12 @@
 /** The side conditions specific to `normalize/split-message`. */
 
-import { atomOf, type Clause, presentAtoms, readsOf } from '../../../src/ir/clause.ts';
-import { withCondition } from '../../../src/ir/edit.ts';
-import type { Expression } from '../../../src/ir/expression.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import { showAtoms } from '../../../src/prove/encode/relational.ts';
-import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
-import type { Obligation } from '../../../src/smt/obligation.ts';
+import { atomOf, type Clause, presentAtoms, readsOf } from '../../../src/language/ir/clause.ts';
+import { withCondition } from '../../../src/language/ir/edit.ts';
+import type { Expression } from '../../../src/language/ir/expression.ts';
+import type { PassCondition, PassMatch } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
+import { showAtoms } from '../../../src/proof/prove/encode/relational.ts';
+import type { Obligation } from '../../../src/proof/smt/obligation.ts';
 import type { LocatedClause } from '../../shared/channel/channel-use.ts';
 import { changedChannel } from '../../shared/channel/channel-use.ts';
 import {

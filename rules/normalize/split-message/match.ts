@@ -4,11 +4,10 @@
  */
 
 import { camelCase } from '../../../src/base/unused-name.ts';
-import type { ChannelImage } from '../../../src/certify/witness.ts';
-import { type Atom, type Clause, type Literal, readsOf } from '../../../src/ir/clause.ts';
-import { renameInClause, replaceClauses } from '../../../src/ir/edit.ts';
-import { type Expression, variablesOf } from '../../../src/ir/expression.ts';
-import { freshName } from '../../../src/ir/names.ts';
+import { type Atom, type Clause, type Literal, readsOf } from '../../../src/language/ir/clause.ts';
+import { renameInClause, replaceClauses } from '../../../src/language/ir/edit.ts';
+import { type Expression, variablesOf } from '../../../src/language/ir/expression.ts';
+import { freshName } from '../../../src/language/ir/names.ts';
 import {
   conjunction,
   conjuncts,
@@ -16,12 +15,13 @@ import {
   isConstant,
   isTriviallyTrue,
   sameExpression,
-} from '../../../src/ir/predicate.ts';
-import { printClause } from '../../../src/ir/print/clause.ts';
-import { printExpression } from '../../../src/ir/print/expression.ts';
-import type { Channel, Program } from '../../../src/ir/program.ts';
-import { roleNamed } from '../../../src/ir/schema.ts';
-import type { PassProposal } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/ir/predicate.ts';
+import { printClause } from '../../../src/language/ir/print/clause.ts';
+import { printExpression } from '../../../src/language/ir/print/expression.ts';
+import type { Channel, Program } from '../../../src/language/ir/program.ts';
+import { roleNamed } from '../../../src/language/ir/schema.ts';
+import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
+import type { ChannelImage } from '../../../src/proof/certify/witness.ts';
 import type { FilterChange } from '../../shared/channel/channel-use.ts';
 import {
   type ChannelUse,

@@ -1,6 +1,6 @@
 /** The whole-program pass `normalize/split-message`. */
 
-import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { type PassRule, passRule } from '../../../src/optimizer/rewrite/rule.ts';
 import { notOrdered, readAsPresent, senderDecides } from '../../shared/channel/conditions.ts';
 import { examples } from './cases.ts';
 import { sentByKind, takesOneKind, watchedByKind } from './conditions.ts';

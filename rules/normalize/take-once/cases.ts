@@ -1,6 +1,6 @@
 /** Examples and counterexamples for `normalize/take-once`. */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 const program = ({
   type = 'int',

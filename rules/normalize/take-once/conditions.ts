@@ -1,16 +1,20 @@
 /** The side conditions of `normalize/take-once`. */
 
-import { hasLattice } from '../../../src/analysis/clause-shape.ts';
-import { componentOfRole } from '../../../src/analysis/component.ts';
-import { repetitionUnobservable } from '../../../src/analysis/delivery.ts';
 import { defined } from '../../../src/base/assert.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
-import type { Role } from '../../../src/ir/program.ts';
-import { roleNamed } from '../../../src/ir/schema.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import { asDeclared } from '../../../src/prove/encode/dependencies.ts';
-import { fromFinding } from '../../../src/prove/questions.ts';
-import { type PassCondition, type PassMatch, RATE_MIN } from '../../../src/rewrite/rule.ts';
+import { hasLattice } from '../../../src/language/analysis/clause-shape.ts';
+import { componentOfRole } from '../../../src/language/analysis/component.ts';
+import { repetitionUnobservable } from '../../../src/language/analysis/delivery.ts';
+import type { Clause } from '../../../src/language/ir/clause.ts';
+import type { Role } from '../../../src/language/ir/program.ts';
+import { roleNamed } from '../../../src/language/ir/schema.ts';
+import {
+  type PassCondition,
+  type PassMatch,
+  RATE_MIN,
+} from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
+import { asDeclared } from '../../../src/proof/prove/encode/dependencies.ts';
+import { fromFinding } from '../../../src/proof/prove/questions.ts';
 import { unwatchedRelation } from '../../shared/channel/conditions.ts';
 import { copiedColumns, type TakeOnce } from './match.ts';
 

@@ -3,14 +3,14 @@
  * each fact only once.
  */
 
-import { persistenceOf } from '../../../src/analysis/clause-shape.ts';
-import { type Clause, type Head, presentAtoms, readsOf } from '../../../src/ir/clause.ts';
-import { persistClause } from '../../../src/ir/edit.ts';
-import { variable } from '../../../src/ir/expression.ts';
-import { freshName } from '../../../src/ir/names.ts';
-import type { Program, Relation, Role } from '../../../src/ir/program.ts';
-import { inboundChannels } from '../../../src/ir/schema.ts';
-import type { PassProposal } from '../../../src/rewrite/rule.ts';
+import { persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
+import { type Clause, type Head, presentAtoms, readsOf } from '../../../src/language/ir/clause.ts';
+import { persistClause } from '../../../src/language/ir/edit.ts';
+import { variable } from '../../../src/language/ir/expression.ts';
+import { freshName } from '../../../src/language/ir/names.ts';
+import type { Program, Relation, Role } from '../../../src/language/ir/program.ts';
+import { inboundChannels } from '../../../src/language/ir/schema.ts';
+import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
 
 /** A clause that reads `channel` derives only facts that it has not derived before. */
 export interface TakeOnce {

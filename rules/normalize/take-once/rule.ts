@@ -1,6 +1,6 @@
 /** The whole-program pass `normalize/take-once`. */
 
-import { type PassRule, passRule } from '../../../src/rewrite/rule.ts';
+import { type PassRule, passRule } from '../../../src/optimizer/rewrite/rule.ts';
 import { collectedOrders } from '../../shared/repeats.ts';
 import { examples } from './cases.ts';
 import {

@@ -1,12 +1,12 @@
 /** The refinement rule `partition/co-hashing`. */
 
-import { partitioningPolicies } from '../../../src/analysis/partitioning/policies.ts';
+import { partitioningPolicies } from '../../../src/language/analysis/partitioning/policies.ts';
 import {
   type Proposal,
   type RefinementRule,
   refinement,
   type Site,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
 import { keepsOrder, ownMessagesStay } from '../../shared/conditions.ts';
 import { asComponent } from '../../shared/cut.ts';
 import {

@@ -1,6 +1,6 @@
 /** Example programs for `partition/dependencies`, including those that its conditions reject. */
 
-import type { Examples } from '../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 const program = ({
   group = 'hash(x)',

@@ -3,30 +3,33 @@
  * columns that their proofs use (docs/theory.md#partitioning).
  */
 
-import { equationsOf, inferDependencies } from '../../../src/analysis/dependencies/inference.ts';
-import { expressionOf } from '../../../src/analysis/partitioning/key-functions.ts';
-import { readsOf } from '../../../src/ir/clause.ts';
-import type { Expression } from '../../../src/ir/expression.ts';
-import { undefinedCase } from '../../../src/ir/partial-operations.ts';
-import { keyExpression } from '../../../src/ir/partition-key.ts';
-import { printExpression } from '../../../src/ir/print/expression.ts';
-import type { Role } from '../../../src/ir/program.ts';
-import { visibleIn } from '../../../src/ir/schema.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
+import {
+  equationsOf,
+  inferDependencies,
+} from '../../../src/language/analysis/dependencies/inference.ts';
+import { expressionOf } from '../../../src/language/analysis/partitioning/key-functions.ts';
+import { readsOf } from '../../../src/language/ir/clause.ts';
+import type { Expression } from '../../../src/language/ir/expression.ts';
+import { undefinedCase } from '../../../src/language/ir/partial-operations.ts';
+import { keyExpression } from '../../../src/language/ir/partition-key.ts';
+import { printExpression } from '../../../src/language/ir/print/expression.ts';
+import type { Role } from '../../../src/language/ir/program.ts';
+import { visibleIn } from '../../../src/language/ir/schema.ts';
+import type { Condition, Match } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import {
   encodeClauses,
   encodeColumnFunction,
   type Scope,
-} from '../../../src/prove/encode/clause.ts';
-import { dependenciesIn } from '../../../src/prove/encode/dependencies.ts';
+} from '../../../src/proof/prove/encode/clause.ts';
+import { dependenciesIn } from '../../../src/proof/prove/encode/dependencies.ts';
 import {
   coPartition,
   type EquationsOf,
   type RelationEquation,
-} from '../../../src/prove/lemmas/co-partition.ts';
-import { equationHolds } from '../../../src/prove/lemmas/equation.ts';
-import type { Condition, Match } from '../../../src/rewrite/rule.ts';
-import type { Obligation } from '../../../src/smt/obligation.ts';
+} from '../../../src/proof/prove/lemmas/co-partition.ts';
+import { equationHolds } from '../../../src/proof/prove/lemmas/equation.ts';
+import type { Obligation } from '../../../src/proof/smt/obligation.ts';
 import { cachedLemmas } from '../../shared/conditions.ts';
 import { asComponent } from '../../shared/cut.ts';
 import { keysOf, lemmaCacheKey } from '../../shared/partitioning.ts';

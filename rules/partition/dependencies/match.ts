@@ -1,19 +1,19 @@
 /** The matcher of `partition/dependencies`: it proposes policies with functions of columns. */
 
+import { at } from '../../../src/base/assert.ts';
+import { canonicalJson } from '../../../src/base/digest.ts';
 import {
   type FunctionSearch,
   functionPolicies,
-} from '../../../src/analysis/partitioning/key-functions.ts';
-import { at } from '../../../src/base/assert.ts';
-import { canonicalJson } from '../../../src/base/digest.ts';
-import { binary, call } from '../../../src/ir/build.ts';
-import { type Expression, int } from '../../../src/ir/expression.ts';
-import { keyColumn } from '../../../src/ir/partition-key.ts';
-import { visibleIn } from '../../../src/ir/schema.ts';
-import { typeOf } from '../../../src/ir/typing.ts';
-import type { ComponentView } from '../../../src/rewrite/component-view.ts';
-import type { Policy } from '../../../src/rewrite/language.ts';
-import type { Proposal, Site } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/analysis/partitioning/key-functions.ts';
+import { binary, call } from '../../../src/language/ir/build.ts';
+import { type Expression, int } from '../../../src/language/ir/expression.ts';
+import { keyColumn } from '../../../src/language/ir/partition-key.ts';
+import { visibleIn } from '../../../src/language/ir/schema.ts';
+import { typeOf } from '../../../src/language/ir/typing.ts';
+import type { ComponentView } from '../../../src/optimizer/rewrite/component-view.ts';
+import type { Policy } from '../../../src/optimizer/rewrite/language.ts';
+import type { Proposal, Site } from '../../../src/optimizer/rewrite/rule.ts';
 import { asComponent } from '../../shared/cut.ts';
 import { POLICIES_MAX, plausiblePolicy, printPolicy } from '../../shared/partitioning.ts';
 

@@ -1,6 +1,6 @@
 /** The refinement rule `partition/dependencies`. */
 
-import { type RefinementRule, refinement } from '../../../src/rewrite/rule.ts';
+import { type RefinementRule, refinement } from '../../../src/optimizer/rewrite/rule.ts';
 import { keepsOrder, ownMessagesStay } from '../../shared/conditions.ts';
 import { keyedInputs, messagesCarryKey, partitionWitness } from '../../shared/partitioning.ts';
 import { examples } from './cases.ts';

@@ -6,7 +6,7 @@ import {
   type RefinementRule,
   refinement,
   type Site,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
 import { redirectable } from '../../shared/conditions.ts';
 import {
   coHashed,

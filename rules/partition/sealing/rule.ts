@@ -1,8 +1,7 @@
 /** The refinement rule `partition/sealing`. */
 
-import { readsOf } from '../../../src/analysis/component.ts';
-import { presentAtoms } from '../../../src/ir/clause.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
+import { readsOf } from '../../../src/language/analysis/component.ts';
+import { presentAtoms } from '../../../src/language/ir/clause.ts';
 import {
   type Condition,
   type Examples,
@@ -10,7 +9,8 @@ import {
   type RefinementRule,
   refinement,
   type Site,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { redirectable } from '../../shared/conditions.ts';
 import {
   candidateOf,

@@ -1,6 +1,6 @@
 /** The examples of `replicate/lattice`. */
 
-import type { Example, Examples } from '../../../src/rewrite/rule.ts';
+import type { Example, Examples } from '../../../src/optimizer/rewrite/rule.ts';
 
 function store({ write = 'best(x) :- put(_, x)', also = '', tail = '' }): Example {
   const program = `

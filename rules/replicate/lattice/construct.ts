@@ -2,7 +2,6 @@
 
 import { at } from '../../../src/base/assert.ts';
 import { unusedName } from '../../../src/base/unused-name.ts';
-import type { GossipNames, Replicated } from '../../../src/certify/witness.ts';
 import {
   atom,
   binary,
@@ -16,15 +15,16 @@ import {
   sendToSelf,
   variables,
   volatile,
-} from '../../../src/ir/build.ts';
-import type { Atom, Clause, HeadArgument, Literal } from '../../../src/ir/clause.ts';
-import { changeRole, dropUnusedVariables } from '../../../src/ir/edit.ts';
-import { type Expression, int, variable } from '../../../src/ir/expression.ts';
-import { namesIn } from '../../../src/ir/names.ts';
-import type { Channel, Program, Relation } from '../../../src/ir/program.ts';
-import { roleNamed } from '../../../src/ir/schema.ts';
-import type { Store } from '../../../src/ir/stale.ts';
-import { type Column, INT } from '../../../src/ir/type.ts';
+} from '../../../src/language/ir/build.ts';
+import type { Atom, Clause, HeadArgument, Literal } from '../../../src/language/ir/clause.ts';
+import { changeRole, dropUnusedVariables } from '../../../src/language/ir/edit.ts';
+import { type Expression, int, variable } from '../../../src/language/ir/expression.ts';
+import { namesIn } from '../../../src/language/ir/names.ts';
+import type { Channel, Program, Relation } from '../../../src/language/ir/program.ts';
+import { roleNamed } from '../../../src/language/ir/schema.ts';
+import type { Store } from '../../../src/language/ir/stale.ts';
+import { type Column, INT } from '../../../src/language/ir/type.ts';
+import type { GossipNames, Replicated } from '../../../src/proof/certify/witness.ts';
 
 /** A replica merges the writes to one key for this many milliseconds, and sends them as one delta. */
 export const GOSSIP_DELAY_MS = 10;

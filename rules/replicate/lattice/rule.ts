@@ -1,17 +1,17 @@
 /** The whole-program pass `replicate/lattice`. */
 
-import type { Replicated } from '../../../src/certify/witness.ts';
-import type { Program } from '../../../src/ir/program.ts';
-import { relationsIn } from '../../../src/ir/schema.ts';
-import { isStale, type Store, storesOf } from '../../../src/ir/stale.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import { NO_FACTS, type ProgramFacts } from '../../../src/rewrite/program-facts.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
+import { relationsIn } from '../../../src/language/ir/schema.ts';
+import { isStale, type Store, storesOf } from '../../../src/language/ir/stale.ts';
+import { NO_FACTS, type ProgramFacts } from '../../../src/optimizer/rewrite/program-facts.ts';
 import {
   type PassCondition,
   type PassProposal,
   type PassRule,
   passRule,
-} from '../../../src/rewrite/rule.ts';
+} from '../../../src/optimizer/rewrite/rule.ts';
+import type { Replicated } from '../../../src/proof/certify/witness.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { examples } from './cases.ts';
 import { GOSSIP_DELAY_MS, replicate } from './construct.ts';
 

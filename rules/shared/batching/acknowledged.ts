@@ -10,7 +10,6 @@
  */
 
 import { unusedName } from '../../../src/base/unused-name.ts';
-import type { StreamNames as StreamWitness } from '../../../src/certify/witness.ts';
 import {
   atom,
   binary,
@@ -24,18 +23,19 @@ import {
   plain,
   sendToSelf,
   variables,
-} from '../../../src/ir/build.ts';
-import { atomOf, type Clause, type Literal, variablesIn } from '../../../src/ir/clause.ts';
+} from '../../../src/language/ir/build.ts';
+import { atomOf, type Clause, type Literal, variablesIn } from '../../../src/language/ir/clause.ts';
 import {
   type Expression,
   int,
   variable,
   variablesOf,
   WILDCARD,
-} from '../../../src/ir/expression.ts';
-import type { Channel, Relation } from '../../../src/ir/program.ts';
-import type { Column, Type } from '../../../src/ir/type.ts';
-import type { Construction, Fresh } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/ir/expression.ts';
+import type { Channel, Relation } from '../../../src/language/ir/program.ts';
+import type { Column, Type } from '../../../src/language/ir/type.ts';
+import type { Construction, Fresh } from '../../../src/optimizer/rewrite/rule.ts';
+import type { StreamNames as StreamWitness } from '../../../src/proof/certify/witness.ts';
 import { relation } from '../cut.ts';
 import {
   BATCH,

@@ -8,13 +8,13 @@ import {
   namesOf,
   readersOf,
   referencesOf,
-} from '../../../src/analysis/component.ts';
-import { eventClause, eventRelations } from '../../../src/analysis/events.ts';
-import type { Clause, HeadArgument } from '../../../src/ir/clause.ts';
-import type { Channel } from '../../../src/ir/program.ts';
-import { no, noBecauseOf, yes } from '../../../src/prove/condition-result.ts';
-import type { ComponentView } from '../../../src/rewrite/component-view.ts';
-import type { Condition, Match, Proposal } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/analysis/component.ts';
+import { eventClause, eventRelations } from '../../../src/language/analysis/events.ts';
+import type { Clause, HeadArgument } from '../../../src/language/ir/clause.ts';
+import type { Channel } from '../../../src/language/ir/program.ts';
+import type { ComponentView } from '../../../src/optimizer/rewrite/component-view.ts';
+import type { Condition, Match, Proposal } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, noBecauseOf, yes } from '../../../src/proof/prove/condition-result.ts';
 import { asComponent } from '../cut.ts';
 
 /**

@@ -5,16 +5,16 @@
  * together with all its readers.
  */
 
-import { hasLattice } from '../../../src/analysis/clause-shape.ts';
-import { namesOf, referencesOf } from '../../../src/analysis/component.ts';
-import { eventRelations } from '../../../src/analysis/events.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { groupBy } from '../../../src/base/collections.ts';
 import { memoized } from '../../../src/base/memoized.ts';
-import { type Clause, readsOf } from '../../../src/ir/clause.ts';
-import type { Channel } from '../../../src/ir/program.ts';
-import { externalInputs } from '../../../src/rewrite/component-view.ts';
-import { RATE_MIN, type Site } from '../../../src/rewrite/rule.ts';
+import { hasLattice } from '../../../src/language/analysis/clause-shape.ts';
+import { namesOf, referencesOf } from '../../../src/language/analysis/component.ts';
+import { eventRelations } from '../../../src/language/analysis/events.ts';
+import { type Clause, readsOf } from '../../../src/language/ir/clause.ts';
+import type { Channel } from '../../../src/language/ir/program.ts';
+import { externalInputs } from '../../../src/optimizer/rewrite/component-view.ts';
+import { RATE_MIN, type Site } from '../../../src/optimizer/rewrite/rule.ts';
 import { asComponent, type KnownClause, readersIn } from '../cut.ts';
 
 /** The clauses that a cut moves. */

@@ -7,7 +7,6 @@
  */
 
 import { at } from '../../../src/base/assert.ts';
-import type { StreamNames as StreamWitness } from '../../../src/certify/witness.ts';
 import {
   atom,
   binary,
@@ -20,12 +19,13 @@ import {
   sendToSelf,
   variables,
   wildcardsFor,
-} from '../../../src/ir/build.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
-import { int, variable, WILDCARD } from '../../../src/ir/expression.ts';
-import type { Channel, Relation } from '../../../src/ir/program.ts';
-import { type Column, INT } from '../../../src/ir/type.ts';
-import type { Fresh } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/ir/build.ts';
+import type { Clause } from '../../../src/language/ir/clause.ts';
+import { int, variable, WILDCARD } from '../../../src/language/ir/expression.ts';
+import type { Channel, Relation } from '../../../src/language/ir/program.ts';
+import { type Column, INT } from '../../../src/language/ir/type.ts';
+import type { Fresh } from '../../../src/optimizer/rewrite/rule.ts';
+import type { StreamNames as StreamWitness } from '../../../src/proof/certify/witness.ts';
 import { relation, withDistinctNames } from '../cut.ts';
 
 /** A sequence of batches from one component of a member to another. */

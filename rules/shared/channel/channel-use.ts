@@ -13,11 +13,11 @@ import {
   type HeadArgument,
   type Literal,
   variablesIn,
-} from '../../../src/ir/clause.ts';
-import { variablesOf } from '../../../src/ir/expression.ts';
-import type { Channel, Program, Role } from '../../../src/ir/program.ts';
-import { baseRole } from '../../../src/ir/schema.ts';
-import type { PassMatch } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/ir/clause.ts';
+import { variablesOf } from '../../../src/language/ir/expression.ts';
+import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
+import { baseRole } from '../../../src/language/ir/schema.ts';
+import type { PassMatch } from '../../../src/optimizer/rewrite/rule.ts';
 
 /** A clause and the role that it belongs to. */
 export interface LocatedClause {

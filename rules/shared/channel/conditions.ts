@@ -3,16 +3,16 @@
  * Each comment gives a counterexample that the condition excludes.
  */
 
-import { componentOfRole } from '../../../src/analysis/component.ts';
-import { eventClause } from '../../../src/analysis/events.ts';
-import type { Finding } from '../../../src/analysis/finding.ts';
-import { type Atom, atomOf, type Literal } from '../../../src/ir/clause.ts';
-import { variablesOf } from '../../../src/ir/expression.ts';
-import { relationsIn } from '../../../src/ir/schema.ts';
-import { membersOf } from '../../../src/ir/size.ts';
-import type { ConditionResult } from '../../../src/prove/condition-result.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import type { PassCondition, PassMatch } from '../../../src/rewrite/rule.ts';
+import { componentOfRole } from '../../../src/language/analysis/component.ts';
+import { eventClause } from '../../../src/language/analysis/events.ts';
+import type { Finding } from '../../../src/language/analysis/finding.ts';
+import { type Atom, atomOf, type Literal } from '../../../src/language/ir/clause.ts';
+import { variablesOf } from '../../../src/language/ir/expression.ts';
+import { relationsIn } from '../../../src/language/ir/schema.ts';
+import { membersOf } from '../../../src/language/ir/size.ts';
+import type { PassCondition, PassMatch } from '../../../src/optimizer/rewrite/rule.ts';
+import type { ConditionResult } from '../../../src/proof/prove/condition-result.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import {
   type ChannelChange,
   type ClauseChange,

@@ -1,17 +1,20 @@
 /** Helpers for proof obligations that compare a clause before and after a pass. */
 
 import { defined } from '../../../src/base/assert.ts';
-import type { Clause, Literal } from '../../../src/ir/clause.ts';
-import { variable } from '../../../src/ir/expression.ts';
-import type { Channel, Program, Role } from '../../../src/ir/program.ts';
-import { encodeClause } from '../../../src/prove/encode/clause.ts';
-import type { Clause as EncodedClause } from '../../../src/prove/encode/relational.ts';
-import { type ComponentView, viewComponent } from '../../../src/rewrite/component-view.ts';
-import type { PassMatch } from '../../../src/rewrite/rule.ts';
-import * as smt from '../../../src/smt/build.ts';
-import type { Formula, Term } from '../../../src/smt/formula.ts';
-import { type Obligation, obligation } from '../../../src/smt/obligation.ts';
-import { boolSort, functionSymbol } from '../../../src/smt/sort.ts';
+import type { Clause, Literal } from '../../../src/language/ir/clause.ts';
+import { variable } from '../../../src/language/ir/expression.ts';
+import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
+import {
+  type ComponentView,
+  viewComponent,
+} from '../../../src/optimizer/rewrite/component-view.ts';
+import type { PassMatch } from '../../../src/optimizer/rewrite/rule.ts';
+import { encodeClause } from '../../../src/proof/prove/encode/clause.ts';
+import type { Clause as EncodedClause } from '../../../src/proof/prove/encode/relational.ts';
+import * as smt from '../../../src/proof/smt/build.ts';
+import type { Formula, Term } from '../../../src/proof/smt/formula.ts';
+import { type Obligation, obligation } from '../../../src/proof/smt/obligation.ts';
+import { boolSort, functionSymbol } from '../../../src/proof/smt/sort.ts';
 
 /** Returns a view of the whole role as one component, in which clauses can be encoded. */
 export function wholeRoleView(program: Program, role: Role): ComponentView {

@@ -1,10 +1,17 @@
 /** Estimates whether a clause sends several messages per tick that could be combined. */
 
-import { type Component, componentOfRole, derivations } from '../../../src/analysis/component.ts';
-import { inferDependencies, termsOf } from '../../../src/analysis/dependencies/inference.ts';
-import { roleEvents } from '../../../src/analysis/events.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
-import type { Program, Role } from '../../../src/ir/program.ts';
+import {
+  type Component,
+  componentOfRole,
+  derivations,
+} from '../../../src/language/analysis/component.ts';
+import {
+  inferDependencies,
+  termsOf,
+} from '../../../src/language/analysis/dependencies/inference.ts';
+import { roleEvents } from '../../../src/language/analysis/events.ts';
+import type { Clause } from '../../../src/language/ir/clause.ts';
+import type { Program, Role } from '../../../src/language/ir/program.ts';
 
 /**
  * Whether the clause may send, in one tick, several messages that differ only in the given columns.

@@ -1,29 +1,32 @@
 /** Moves an aggregate into a sending clause, for `push-aggregation` and `push-total`. */
 
-import { componentOfRole, namesOf } from '../../../src/analysis/component.ts';
-import { inferDependencies, termsOf } from '../../../src/analysis/dependencies/inference.ts';
-import { volatile } from '../../../src/ir/build.ts';
+import { componentOfRole, namesOf } from '../../../src/language/analysis/component.ts';
+import {
+  inferDependencies,
+  termsOf,
+} from '../../../src/language/analysis/dependencies/inference.ts';
+import { volatile } from '../../../src/language/ir/build.ts';
 import {
   atomOf,
   type Clause,
   type HeadArgument,
   type Literal,
   variablesIn,
-} from '../../../src/ir/clause.ts';
-import { occurrences, replaceClause } from '../../../src/ir/edit.ts';
+} from '../../../src/language/ir/clause.ts';
+import { occurrences, replaceClause } from '../../../src/language/ir/edit.ts';
 import {
   type Expression,
   subexpressions,
   variable,
   variablesOf,
-} from '../../../src/ir/expression.ts';
-import { distinctNames, freshName } from '../../../src/ir/names.ts';
-import { isPartialLiteral, undefinedCase } from '../../../src/ir/partial-operations.ts';
-import type { Program } from '../../../src/ir/program.ts';
-import { isStatic } from '../../../src/ir/schema.ts';
-import type { Column } from '../../../src/ir/type.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import type { PassCondition } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/ir/expression.ts';
+import { distinctNames, freshName } from '../../../src/language/ir/names.ts';
+import { isPartialLiteral, undefinedCase } from '../../../src/language/ir/partial-operations.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
+import { isStatic } from '../../../src/language/ir/schema.ts';
+import type { Column } from '../../../src/language/ir/type.ts';
+import type { PassCondition } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { type ClauseChange, type ColumnsChange, changedSender } from './channel-use.ts';
 
 /**

@@ -4,17 +4,22 @@
  * sender or a reader.
  */
 
-import type { Atom, Clause, Literal } from '../../../src/ir/clause.ts';
-import { type Expression, substitute, variable, variablesOf } from '../../../src/ir/expression.ts';
+import type { Atom, Clause, Literal } from '../../../src/language/ir/clause.ts';
+import {
+  type Expression,
+  substitute,
+  variable,
+  variablesOf,
+} from '../../../src/language/ir/expression.ts';
 import {
   conditionsOf,
   conjuncts,
   isConstant,
   isTriviallyTrue,
   sameExpression,
-} from '../../../src/ir/predicate.ts';
-import { printExpression } from '../../../src/ir/print/expression.ts';
-import type { Channel } from '../../../src/ir/program.ts';
+} from '../../../src/language/ir/predicate.ts';
+import { printExpression } from '../../../src/language/ir/print/expression.ts';
+import type { Channel } from '../../../src/language/ir/program.ts';
 import { columnArguments } from './channel-use.ts';
 
 /**

@@ -3,16 +3,16 @@
  * original clauses, not the generated protocol.
  */
 
-import { hasLattice, persistenceOf } from '../../../src/analysis/clause-shape.ts';
-import { readsOf } from '../../../src/analysis/component.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { groupBy } from '../../../src/base/collections.ts';
-import { atomOf, type Clause } from '../../../src/ir/clause.ts';
-import type { Channel } from '../../../src/ir/program.ts';
-import { no, noBecauseOf, yes } from '../../../src/prove/condition-result.ts';
-import type { ComponentView } from '../../../src/rewrite/component-view.ts';
-import type { Policy } from '../../../src/rewrite/language.ts';
-import type { Condition, Match, Proposal } from '../../../src/rewrite/rule.ts';
+import { hasLattice, persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
+import { readsOf } from '../../../src/language/analysis/component.ts';
+import { atomOf, type Clause } from '../../../src/language/ir/clause.ts';
+import type { Channel } from '../../../src/language/ir/program.ts';
+import type { ComponentView } from '../../../src/optimizer/rewrite/component-view.ts';
+import type { Policy } from '../../../src/optimizer/rewrite/language.ts';
+import type { Condition, Match, Proposal } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, noBecauseOf, yes } from '../../../src/proof/prove/condition-result.ts';
 import { keepsOrder as plainKeepsOrder } from '../conditions.ts';
 import { asComponent } from '../cut.ts';
 import {

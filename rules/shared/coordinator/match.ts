@@ -3,19 +3,24 @@
  * depends only on the other channels is replicated.
  */
 
+import { groupByEach } from '../../../src/base/collections.ts';
+import { reachable } from '../../../src/base/graph.ts';
+import { memoized } from '../../../src/base/memoized.ts';
 import {
   type Component,
   channelsReadBy,
   readersOf,
   referencesOf,
-} from '../../../src/analysis/component.ts';
-import { partitioningPolicies } from '../../../src/analysis/partitioning/policies.ts';
-import { groupByEach } from '../../../src/base/collections.ts';
-import { reachable } from '../../../src/base/graph.ts';
-import { memoized } from '../../../src/base/memoized.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
-import type { Policy } from '../../../src/rewrite/language.ts';
-import { drafterFor, type Proposal, RATE_MIN, type Site } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/analysis/component.ts';
+import { partitioningPolicies } from '../../../src/language/analysis/partitioning/policies.ts';
+import type { Clause } from '../../../src/language/ir/clause.ts';
+import type { Policy } from '../../../src/optimizer/rewrite/language.ts';
+import {
+  drafterFor,
+  type Proposal,
+  RATE_MIN,
+  type Site,
+} from '../../../src/optimizer/rewrite/rule.ts';
 import { asComponent, forwardsOf } from '../cut.ts';
 import { POLICIES_MAX, printPolicy } from '../partitioning.ts';
 import { type Candidate, registerCandidate } from './conditions.ts';

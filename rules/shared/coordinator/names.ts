@@ -2,15 +2,15 @@
  * Names and declares the relations and channels that the barrier protocol in `protocol.ts` uses.
  */
 
-import { referencesOf } from '../../../src/analysis/component.ts';
 import { camelCase } from '../../../src/base/unused-name.ts';
-import type { BarrierNames, CounterNames } from '../../../src/certify/witness.ts';
-import { type Clause, readsOf } from '../../../src/ir/clause.ts';
-import { isConstant } from '../../../src/ir/predicate.ts';
-import type { Channel, Relation } from '../../../src/ir/program.ts';
-import { type Column, INT } from '../../../src/ir/type.ts';
-import type { ComponentView } from '../../../src/rewrite/component-view.ts';
-import type { Fresh } from '../../../src/rewrite/rule.ts';
+import { referencesOf } from '../../../src/language/analysis/component.ts';
+import { type Clause, readsOf } from '../../../src/language/ir/clause.ts';
+import { isConstant } from '../../../src/language/ir/predicate.ts';
+import type { Channel, Relation } from '../../../src/language/ir/program.ts';
+import { type Column, INT } from '../../../src/language/ir/type.ts';
+import type { ComponentView } from '../../../src/optimizer/rewrite/component-view.ts';
+import type { Fresh } from '../../../src/optimizer/rewrite/rule.ts';
+import type { BarrierNames, CounterNames } from '../../../src/proof/certify/witness.ts';
 import { asComponent, relation } from '../cut.ts';
 import {
   readOnDisk,

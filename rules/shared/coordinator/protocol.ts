@@ -19,7 +19,6 @@
  */
 
 import { unusedName } from '../../../src/base/unused-name.ts';
-import type { BarrierNames, CounterNames } from '../../../src/certify/witness.ts';
 import {
   atom,
   binary,
@@ -34,7 +33,7 @@ import {
   sendToSelf,
   variables,
   wildcardsFor,
-} from '../../../src/ir/build.ts';
+} from '../../../src/language/ir/build.ts';
 import {
   type Atom,
   atomsOf,
@@ -42,13 +41,14 @@ import {
   type HeadArgument,
   type Literal,
   variablesIn,
-} from '../../../src/ir/clause.ts';
-import { type Expression, int, variable, WILDCARD } from '../../../src/ir/expression.ts';
-import { variablesOfClause } from '../../../src/ir/names.ts';
-import type { Channel } from '../../../src/ir/program.ts';
-import { type Renaming, renameRelations } from '../../../src/ir/rename.ts';
-import type { ComponentView } from '../../../src/rewrite/component-view.ts';
-import type { Construction, Fresh } from '../../../src/rewrite/rule.ts';
+} from '../../../src/language/ir/clause.ts';
+import { type Expression, int, variable, WILDCARD } from '../../../src/language/ir/expression.ts';
+import { variablesOfClause } from '../../../src/language/ir/names.ts';
+import type { Channel } from '../../../src/language/ir/program.ts';
+import { type Renaming, renameRelations } from '../../../src/language/ir/rename.ts';
+import type { ComponentView } from '../../../src/optimizer/rewrite/component-view.ts';
+import type { Construction, Fresh } from '../../../src/optimizer/rewrite/rule.ts';
+import type { BarrierNames, CounterNames } from '../../../src/proof/certify/witness.ts';
 import {
   barrierWitness,
   broadcasts,

@@ -4,23 +4,29 @@
  * everything else is partitioned.
  */
 
-import { persistenceOf } from '../../../src/analysis/clause-shape.ts';
+import { defined } from '../../../src/base/assert.ts';
+import { canonicalJson } from '../../../src/base/digest.ts';
+import { persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
 import {
   type Component,
   channelsReadBy,
   derivations,
   readersOf,
   referencesOf,
-} from '../../../src/analysis/component.ts';
-import { eventClause, eventRelations } from '../../../src/analysis/events.ts';
-import { defined } from '../../../src/base/assert.ts';
-import { canonicalJson } from '../../../src/base/digest.ts';
-import { plain } from '../../../src/ir/build.ts';
-import { type Atom, atomOf, type Clause, type Literal } from '../../../src/ir/clause.ts';
-import { type Expression, variable } from '../../../src/ir/expression.ts';
-import type { Channel, Program, Relation, Role, StaticRelation } from '../../../src/ir/program.ts';
-import type { Column } from '../../../src/ir/type.ts';
-import type { ComponentView } from '../../../src/rewrite/component-view.ts';
+} from '../../../src/language/analysis/component.ts';
+import { eventClause, eventRelations } from '../../../src/language/analysis/events.ts';
+import { plain } from '../../../src/language/ir/build.ts';
+import { type Atom, atomOf, type Clause, type Literal } from '../../../src/language/ir/clause.ts';
+import { type Expression, variable } from '../../../src/language/ir/expression.ts';
+import type {
+  Channel,
+  Program,
+  Relation,
+  Role,
+  StaticRelation,
+} from '../../../src/language/ir/program.ts';
+import type { Column } from '../../../src/language/ir/type.ts';
+import type { ComponentView } from '../../../src/optimizer/rewrite/component-view.ts';
 import { asComponent } from '../cut.ts';
 
 /**

@@ -4,16 +4,25 @@
  * while, so that a stopped member does not delay every command (ADR 13).
  */
 
-import { awaitedCounts } from '../../../src/ir/awaited-counts.ts';
-import { binary, call, holds, is, lacks, next, now, volatile } from '../../../src/ir/build.ts';
-import { atomOf, type Clause, type Literal } from '../../../src/ir/clause.ts';
-import { parameterValues } from '../../../src/ir/constant.ts';
-import { changeRole } from '../../../src/ir/edit.ts';
-import { type Expression, int, variable } from '../../../src/ir/expression.ts';
-import { freshName } from '../../../src/ir/names.ts';
-import type { Channel, Program, Role } from '../../../src/ir/program.ts';
-import { baseRole } from '../../../src/ir/schema.ts';
-import { membersOf } from '../../../src/ir/size.ts';
+import { awaitedCounts } from '../../../src/language/ir/awaited-counts.ts';
+import {
+  binary,
+  call,
+  holds,
+  is,
+  lacks,
+  next,
+  now,
+  volatile,
+} from '../../../src/language/ir/build.ts';
+import { atomOf, type Clause, type Literal } from '../../../src/language/ir/clause.ts';
+import { parameterValues } from '../../../src/language/ir/constant.ts';
+import { changeRole } from '../../../src/language/ir/edit.ts';
+import { type Expression, int, variable } from '../../../src/language/ir/expression.ts';
+import { freshName } from '../../../src/language/ir/names.ts';
+import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
+import { baseRole } from '../../../src/language/ir/schema.ts';
+import { membersOf } from '../../../src/language/ir/size.ts';
 import type { ClauseChange } from '../channel/channel-use.ts';
 import {
   bodyWithoutDestination,

@@ -1,9 +1,9 @@
 /** Side conditions shared by the passes that send a broadcast to only some of its receivers. */
 
 import { defined } from '../../../src/base/assert.ts';
-import { eventualProperties } from '../../../src/ir/schema.ts';
-import { no, yes } from '../../../src/prove/condition-result.ts';
-import type { PassCondition } from '../../../src/rewrite/rule.ts';
+import { eventualProperties } from '../../../src/language/ir/schema.ts';
+import type { PassCondition } from '../../../src/optimizer/rewrite/rule.ts';
+import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { type ChannelChange, changedChannel } from '../channel/channel-use.ts';
 import type { QuorumChange } from './broadcast.ts';
 

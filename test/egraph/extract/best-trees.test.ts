@@ -1,5 +1,5 @@
 /**
- * Tests `bestTrees` on small grammars. test/extract/cheapest-plan.test.ts compares it with
+ * Tests `bestTrees` on small grammars. test/optimizer/extract/cheapest-plan.test.ts compares it with
  * enumeration.
  */
 import { expect, test } from 'vitest';

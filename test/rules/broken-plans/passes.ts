@@ -1,7 +1,7 @@
 /** Plan mutants for the whole-program passes: at least two for each, on its first example. */
 import { passes } from '../../../rules/index.ts';
 import { defined } from '../../../src/base/assert.ts';
-import type { Scope } from '../../../src/verify/model/scope.ts';
+import type { Scope } from '../../../src/engine/verify/model/scope.ts';
 import { applyChanges, type BrokenPlan, type Change } from './plan.ts';
 import type { PlanMutants } from './refinements.ts';
 

@@ -1,9 +1,9 @@
 /** Generates the text of the plan that one rule makes of a program, and mutates it. */
 import { defined, invariant } from '../../../src/base/assert.ts';
-import { printProgram } from '../../../src/ir/print/program.ts';
-import type { Rule } from '../../../src/rewrite/rule.ts';
-import type { Solver } from '../../../src/smt/solver.ts';
-import { load } from '../../verify/support.ts';
+import { printProgram } from '../../../src/language/ir/print/program.ts';
+import type { Rule } from '../../../src/optimizer/rewrite/rule.ts';
+import type { Solver } from '../../../src/proof/smt/solver.ts';
+import { load } from '../../engine/verify/support.ts';
 import { search } from '../support/apply-rules.ts';
 import { choosing, planProgram } from '../support/choose-plan.ts';
 

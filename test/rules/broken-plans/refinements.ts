@@ -3,7 +3,7 @@
  * messages, lost state and missing forwards.
  */
 
-import type { Scope } from '../../../src/verify/model/scope.ts';
+import type { Scope } from '../../../src/engine/verify/model/scope.ts';
 import { journalled } from '../mutants/journal.ts';
 import type { BrokenPlan } from './plan.ts';
 

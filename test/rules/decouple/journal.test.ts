@@ -6,11 +6,11 @@ import { publishedModel } from '../../../cost-models/index.ts';
 import { decoupleJournal } from '../../../rules/decouple/journal/rule.ts';
 import { at, defined } from '../../../src/base/assert.ts';
 import { optimize, verify } from '../../../src/index.ts';
-import { printProgram } from '../../../src/ir/print/program.ts';
-import { createSolver } from '../../../src/smt/solver.ts';
-import { certify, ruleNamed, stepsOf } from '../../certify/support/steps.ts';
+import { printProgram } from '../../../src/language/ir/print/program.ts';
+import { createSolver } from '../../../src/proof/smt/solver.ts';
+import { load } from '../../engine/verify/support.ts';
+import { certify, ruleNamed, stepsOf } from '../../proof/certify/support/steps.ts';
 import { soak } from '../../support/tiers.ts';
-import { load } from '../../verify/support.ts';
 import { applyChanges } from '../broken-plans/plan.ts';
 
 const solver = createSolver({ workersMax: 1 });

@@ -5,9 +5,9 @@
 import { afterAll, expect, test } from 'vitest';
 import { rules } from '../../../rules/index.ts';
 import { defined } from '../../../src/base/assert.ts';
-import { createSolver } from '../../../src/smt/solver.ts';
+import { createSolver } from '../../../src/proof/smt/solver.ts';
+import { checkPlan, commandSet } from '../../engine/verify/support.ts';
 import { soak } from '../../support/tiers.ts';
-import { checkPlan, commandSet } from '../../verify/support.ts';
 import { applyChanges, planBy } from '../broken-plans/plan.ts';
 import { asks, broken, program, votes } from '../broken-plans/state-machine.ts';
 

@@ -1,7 +1,7 @@
 /**
  * A condition mutant: a rule without one of its conditions, and a program on which that matters.
  */
-import type { Scope } from '../../../src/verify/model/scope.ts';
+import type { Scope } from '../../../src/engine/verify/model/scope.ts';
 
 export interface ConditionMutant {
   readonly rule: string;

@@ -2,13 +2,13 @@
 
 import { equations, rules } from '../../../rules/index.ts';
 import { defined } from '../../../src/base/assert.ts';
-import { printProgram } from '../../../src/ir/print/program.ts';
-import type { Program } from '../../../src/ir/program.ts';
-import { normalize } from '../../../src/rewrite/normalize.ts';
-import type { Solver } from '../../../src/smt/solver.ts';
-import { loadProgram } from '../../../src/syntax/load.ts';
-import type { Scope } from '../../../src/verify/model/scope.ts';
-import { commandSet, load } from '../../verify/support.ts';
+import type { Scope } from '../../../src/engine/verify/model/scope.ts';
+import { printProgram } from '../../../src/language/ir/print/program.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
+import { loadProgram } from '../../../src/language/syntax/load.ts';
+import { normalize } from '../../../src/optimizer/rewrite/normalize.ts';
+import type { Solver } from '../../../src/proof/smt/solver.ts';
+import { commandSet, load } from '../../engine/verify/support.ts';
 import { runFacts, search, verifyTiny } from '../support/apply-rules.ts';
 import { choosing, planProgram } from '../support/choose-plan.ts';
 import type { ConditionMutant } from './condition-mutant.ts';

@@ -5,14 +5,14 @@ import { expect, test } from 'vitest';
 import { publishedModel } from '../../../cost-models/index.ts';
 import { defaultRules as rules } from '../../../rules/index.ts';
 import { batchMessages } from '../../../rules/normalize/batch-messages/rule.ts';
-import { optimize } from '../../../src/optimize.ts';
-import { planProblems } from '../../../src/plan/check.ts';
-import type { PlanDocument } from '../../../src/plan/document.ts';
-import type { Rule } from '../../../src/rewrite/rule.ts';
-import { searchLimits } from '../../../src/rewrite/saturate.ts';
+import { planProblems } from '../../../src/language/plan/check.ts';
+import type { PlanDocument } from '../../../src/language/plan/document.ts';
+import { optimize } from '../../../src/optimizer/optimize.ts';
+import type { Rule } from '../../../src/optimizer/rewrite/rule.ts';
+import { searchLimits } from '../../../src/optimizer/rewrite/saturate.ts';
+import { load } from '../../engine/verify/support.ts';
 import { root } from '../../support/files.ts';
 import { soak } from '../../support/tiers.ts';
-import { load } from '../../verify/support.ts';
 
 async function compiled(
   name: string,

@@ -2,16 +2,16 @@
 import { afterAll, expect, test } from 'vitest';
 import { quorumFirst } from '../../../rules/normalize/quorum-first/rule.ts';
 import { defined } from '../../../src/base/assert.ts';
-import { factsOf, rateOf } from '../../../src/extract/measured-facts.ts';
-import type { Program } from '../../../src/ir/program.ts';
-import { type Normalized, normalize } from '../../../src/rewrite/normalize.ts';
-import { NO_FACTS, type ProgramFacts } from '../../../src/rewrite/program-facts.ts';
-import { measureAtLowRate } from '../../../src/sim/profile/measure-workload.ts';
-import { defaultLoadOptions, measureLoad } from '../../../src/sim/profile/profiler.ts';
-import { createSolver } from '../../../src/smt/solver.ts';
+import { measureAtLowRate } from '../../../src/engine/sim/profile/measure-workload.ts';
+import { defaultLoadOptions, measureLoad } from '../../../src/engine/sim/profile/profiler.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
+import { factsOf, rateOf } from '../../../src/optimizer/extract/measured-facts.ts';
+import { type Normalized, normalize } from '../../../src/optimizer/rewrite/normalize.ts';
+import { NO_FACTS, type ProgramFacts } from '../../../src/optimizer/rewrite/program-facts.ts';
+import { createSolver } from '../../../src/proof/smt/solver.ts';
+import { load } from '../../engine/verify/support.ts';
 import { shipped } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
-import { load } from '../../verify/support.ts';
 
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());

@@ -4,11 +4,11 @@ import { publishedModel } from '../../../cost-models/index.ts';
 import { slowPath } from '../../../rules/normalize/slow-path/rule.ts';
 import { at } from '../../../src/base/assert.ts';
 import { optimize } from '../../../src/index.ts';
-import { printProgram } from '../../../src/ir/print/program.ts';
-import { createSolver } from '../../../src/smt/solver.ts';
-import { certify, ruleNamed, stepsOf } from '../../certify/support/steps.ts';
+import { printProgram } from '../../../src/language/ir/print/program.ts';
+import { createSolver } from '../../../src/proof/smt/solver.ts';
+import { checkPlan, commandSet, load } from '../../engine/verify/support.ts';
+import { certify, ruleNamed, stepsOf } from '../../proof/certify/support/steps.ts';
 import { soak } from '../../support/tiers.ts';
-import { checkPlan, commandSet, load } from '../../verify/support.ts';
 import { applyChanges, planBy } from '../broken-plans/plan.ts';
 
 const solver = createSolver({ workersMax: 1 });

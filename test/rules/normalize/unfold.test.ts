@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { unfoldClause } from '../../../rules/normalize/fuse-clauses/unfold.ts';
 import { defined } from '../../../src/base/assert.ts';
-import { printClause } from '../../../src/ir/print/clause.ts';
-import { load } from '../../verify/support.ts';
+import { printClause } from '../../../src/language/ir/print/clause.ts';
+import { load } from '../../engine/verify/support.ts';
 
 function unfold(definition: string, reader: string): string {
   const program = load(`

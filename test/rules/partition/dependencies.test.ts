@@ -5,16 +5,20 @@
 import { afterAll, expect, test } from 'vitest';
 import { partitionCoHashing } from '../../../rules/partition/co-hashing/rule.ts';
 import { partitionDependencies } from '../../../rules/partition/dependencies/rule.ts';
-import { componentOfRole } from '../../../src/analysis/component.ts';
-import { functionPolicies } from '../../../src/analysis/partitioning/key-functions.ts';
-import { functionKeys, instrument, observedKey } from '../../../src/extract/instrument.ts';
-import { printKeys } from '../../../src/ir/partition-key.ts';
-import { printProgram } from '../../../src/ir/print/program.ts';
-import { visibleIn } from '../../../src/ir/schema.ts';
-import { defaultLoadOptions, measureLoad } from '../../../src/sim/profile/profiler.ts';
-import { createSolver } from '../../../src/smt/solver.ts';
+import { defaultLoadOptions, measureLoad } from '../../../src/engine/sim/profile/profiler.ts';
+import { componentOfRole } from '../../../src/language/analysis/component.ts';
+import { functionPolicies } from '../../../src/language/analysis/partitioning/key-functions.ts';
+import { printKeys } from '../../../src/language/ir/partition-key.ts';
+import { printProgram } from '../../../src/language/ir/print/program.ts';
+import { visibleIn } from '../../../src/language/ir/schema.ts';
+import {
+  functionKeys,
+  instrument,
+  observedKey,
+} from '../../../src/optimizer/extract/instrument.ts';
+import { createSolver } from '../../../src/proof/smt/solver.ts';
+import { load } from '../../engine/verify/support.ts';
 import { shipped } from '../../support/protocols.ts';
-import { load } from '../../verify/support.ts';
 import { queriesOf, search } from '../support/apply-rules.ts';
 import { choosing, planProgram } from '../support/choose-plan.ts';
 

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { interactionFilter } from '../../../rules/shared/coordinator/match.ts';
-import { componentOfRole } from '../../../src/analysis/component.ts';
-import { loadProgram } from '../../../src/syntax/load.ts';
+import { componentOfRole } from '../../../src/language/analysis/component.ts';
+import { loadProgram } from '../../../src/language/syntax/load.ts';
 
 /**
  * Checks whether some clause can combine state that depends on the keyed channels with other state.

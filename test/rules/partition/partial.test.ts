@@ -2,8 +2,8 @@
 import { afterAll, expect, test } from 'vitest';
 import { rules } from '../../../rules/index.ts';
 import { defined } from '../../../src/base/assert.ts';
-import { createSolver } from '../../../src/smt/solver.ts';
-import { checkPlan, commandSet, load } from '../../verify/support.ts';
+import { createSolver } from '../../../src/proof/smt/solver.ts';
+import { checkPlan, commandSet, load } from '../../engine/verify/support.ts';
 import { planBy } from '../broken-plans/plan.ts';
 import { meetsFlush, readsBeforeFlush } from '../broken-plans/protocols.ts';
 import { search } from '../support/apply-rules.ts';

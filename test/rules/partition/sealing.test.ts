@@ -5,11 +5,11 @@
 import { afterAll, expect, test } from 'vitest';
 import { rules } from '../../../rules/index.ts';
 import { defined } from '../../../src/base/assert.ts';
-import { printProgram } from '../../../src/ir/print/program.ts';
-import { planProblems } from '../../../src/plan/check.ts';
-import { createSolver } from '../../../src/smt/solver.ts';
+import { printProgram } from '../../../src/language/ir/print/program.ts';
+import { planProblems } from '../../../src/language/plan/check.ts';
+import { createSolver } from '../../../src/proof/smt/solver.ts';
+import { checkPlan, commandSet, load } from '../../engine/verify/support.ts';
 import { soak } from '../../support/tiers.ts';
-import { checkPlan, commandSet, load } from '../../verify/support.ts';
 import { applyChanges, planBy } from '../broken-plans/plan.ts';
 import { broken, counts, program, raises, two } from '../broken-plans/sealing.ts';
 import { search } from '../support/apply-rules.ts';

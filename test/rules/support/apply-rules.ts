@@ -1,19 +1,23 @@
 /** Helpers that apply rules to small programs and verify the resulting plans. */
-import { certifyStep } from '../../../src/certify/step.ts';
-import type { Program, Relation } from '../../../src/ir/program.ts';
-import { NO_FACTS, type ProgramFacts } from '../../../src/rewrite/program-facts.ts';
-import type { Rule } from '../../../src/rewrite/rule.ts';
+
+import { findAnswerDifference } from '../../../src/engine/sim/compare-answers.ts';
+import type { ClientCommand, CommandSet } from '../../../src/engine/verify/model/command-set.ts';
+import { defaultScope, type Scope } from '../../../src/engine/verify/model/scope.ts';
+import {
+  type ModelCheckResult,
+  modelCheck,
+} from '../../../src/engine/verify/search/model-check.ts';
+import type { Program, Relation } from '../../../src/language/ir/program.ts';
+import { NO_FACTS, type ProgramFacts } from '../../../src/optimizer/rewrite/program-facts.ts';
+import type { Rule } from '../../../src/optimizer/rewrite/rule.ts';
 import {
   type Application,
   type Saturated,
   saturate,
   searchLimits,
-} from '../../../src/rewrite/saturate.ts';
-import { findAnswerDifference } from '../../../src/sim/compare-answers.ts';
-import type { Solver } from '../../../src/smt/solver.ts';
-import type { ClientCommand, CommandSet } from '../../../src/verify/model/command-set.ts';
-import { defaultScope, type Scope } from '../../../src/verify/model/scope.ts';
-import { type ModelCheckResult, modelCheck } from '../../../src/verify/search/model-check.ts';
+} from '../../../src/optimizer/rewrite/saturate.ts';
+import { certifyStep } from '../../../src/proof/certify/step.ts';
+import type { Solver } from '../../../src/proof/smt/solver.ts';
 
 /** Saturates the program with the rules, assuming that every clause fires once per command. */
 export function search(

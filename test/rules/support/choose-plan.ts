@@ -3,20 +3,24 @@ import { defined, invariant } from '../../../src/base/assert.ts';
 import type { Prng } from '../../../src/base/prng.ts';
 import { RandomExtractor } from '../../../src/egraph/extract/extract-random.ts';
 import type { ClassId, NodeId } from '../../../src/egraph/ids.ts';
-import type { Clause } from '../../../src/ir/clause.ts';
-import type { Program } from '../../../src/ir/program.ts';
-import { lowerPlacement } from '../../../src/plan/lower.ts';
-import type { PlacedComponent, PlacedForward, Placement } from '../../../src/plan/placement.ts';
+import type { Clause } from '../../../src/language/ir/clause.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
+import { lowerPlacement } from '../../../src/language/plan/lower.ts';
+import type {
+  PlacedComponent,
+  PlacedForward,
+  Placement,
+} from '../../../src/language/plan/placement.ts';
+import { loadProgram } from '../../../src/language/syntax/load.ts';
+import { printChecked } from '../../../src/language/syntax/round-trip.ts';
 import {
   type ComponentPayload,
   type Forward,
   type Policy,
   restoringLookups,
   termClause,
-} from '../../../src/rewrite/language.ts';
-import type { Saturated } from '../../../src/rewrite/saturate.ts';
-import { loadProgram } from '../../../src/syntax/load.ts';
-import { printChecked } from '../../../src/syntax/round-trip.ts';
+} from '../../../src/optimizer/rewrite/language.ts';
+import type { Saturated } from '../../../src/optimizer/rewrite/saturate.ts';
 
 /** Selects an e-node for each plan class, and a term for each clause class. */
 export interface PlanChoice {

@@ -5,19 +5,19 @@
  */
 
 import { equations, rules } from '../../../rules/index.ts';
-import { mutateProgram, shrinkCandidates } from '../../../src/api/random-programs.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { Prng } from '../../../src/base/prng.ts';
-import { printClause } from '../../../src/ir/print/clause.ts';
-import { printProgram } from '../../../src/ir/print/program.ts';
-import type { Program } from '../../../src/ir/program.ts';
-import type { Rule } from '../../../src/rewrite/rule.ts';
-import { type Saturated, saturate, searchLimits } from '../../../src/rewrite/saturate.ts';
-import type { Solver } from '../../../src/smt/solver.ts';
-import type { Counterexample } from '../../../src/verify/counterexample.ts';
-import type { CommandSet } from '../../../src/verify/model/command-set.ts';
-import type { Scope } from '../../../src/verify/model/scope.ts';
-import { load } from '../../verify/support.ts';
+import type { Counterexample } from '../../../src/engine/verify/counterexample.ts';
+import type { CommandSet } from '../../../src/engine/verify/model/command-set.ts';
+import type { Scope } from '../../../src/engine/verify/model/scope.ts';
+import { printClause } from '../../../src/language/ir/print/clause.ts';
+import { printProgram } from '../../../src/language/ir/print/program.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
+import type { Rule } from '../../../src/optimizer/rewrite/rule.ts';
+import { type Saturated, saturate, searchLimits } from '../../../src/optimizer/rewrite/saturate.ts';
+import type { Solver } from '../../../src/proof/smt/solver.ts';
+import { mutateProgram, shrinkCandidates } from '../../../src/tools/api/random-programs.ts';
+import { load } from '../../engine/verify/support.ts';
 import { passMutants } from '../mutants/passes/all.ts';
 import { refinementMutants } from '../mutants/refinements.ts';
 import { commandsOf, runFacts, tinyScope } from './apply-rules.ts';

@@ -7,8 +7,8 @@ import { printPolicy } from '../../../rules/shared/partitioning.ts';
 import { canonicalJson } from '../../../src/base/digest.ts';
 import { sortedStrings } from '../../../src/base/order.ts';
 import type { ClassId, NodeId } from '../../../src/egraph/ids.ts';
-import type { Saturated } from '../../../src/rewrite/saturate.ts';
-import type { SearchSpace } from '../../../src/rewrite/space.ts';
+import type { Saturated } from '../../../src/optimizer/rewrite/saturate.ts';
+import type { SearchSpace } from '../../../src/optimizer/rewrite/space.ts';
 
 export interface ComponentShape {
   /** The declared channels that it sends. Generated forwards are not listed. */

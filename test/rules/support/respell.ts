@@ -1,9 +1,9 @@
 /** Random edits that keep the meaning of a program, for the metamorphic test. */
 
 import { unfoldClause } from '../../../rules/normalize/fuse-clauses/unfold.ts';
-import { isAggregating, persistenceOf } from '../../../src/analysis/clause-shape.ts';
 import { defined } from '../../../src/base/assert.ts';
 import type { Prng } from '../../../src/base/prng.ts';
+import { isAggregating, persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
 import {
   binary,
   holds,
@@ -13,7 +13,7 @@ import {
   variables,
   volatile,
   wildcardsFor,
-} from '../../../src/ir/build.ts';
+} from '../../../src/language/ir/build.ts';
 import {
   atomOf,
   atomsOf,
@@ -21,16 +21,16 @@ import {
   type Literal,
   readsOf,
   variablesIn,
-} from '../../../src/ir/clause.ts';
-import { changeRole } from '../../../src/ir/edit.ts';
-import { eventRelations, isEventClause } from '../../../src/ir/events.ts';
-import { int, variable } from '../../../src/ir/expression.ts';
-import { freshName, variablesOfClause } from '../../../src/ir/names.ts';
-import { printClause } from '../../../src/ir/print/clause.ts';
-import type { Program, Relation, Role } from '../../../src/ir/program.ts';
-import { channelNamed } from '../../../src/ir/schema.ts';
-import type { Type } from '../../../src/ir/type.ts';
-import { variableTypes } from '../../../src/ir/typing.ts';
+} from '../../../src/language/ir/clause.ts';
+import { changeRole } from '../../../src/language/ir/edit.ts';
+import { eventRelations, isEventClause } from '../../../src/language/ir/events.ts';
+import { int, variable } from '../../../src/language/ir/expression.ts';
+import { freshName, variablesOfClause } from '../../../src/language/ir/names.ts';
+import { printClause } from '../../../src/language/ir/print/clause.ts';
+import type { Program, Relation, Role } from '../../../src/language/ir/program.ts';
+import { channelNamed } from '../../../src/language/ir/schema.ts';
+import type { Type } from '../../../src/language/ir/type.ts';
+import { variableTypes } from '../../../src/language/ir/typing.ts';
 
 /** The clauses that replace one clause, and the relations that they add. */
 interface Replacement {

@@ -4,32 +4,40 @@
  * reduction is applied to the plan, so every enabled step can be drawn.
  */
 import type { Prng } from '../../../src/base/prng.ts';
-import type { Program } from '../../../src/ir/program.ts';
-import { type Counterexample, counterexampleOf } from '../../../src/verify/counterexample.ts';
-import { ClientInterface } from '../../../src/verify/model/client-interface.ts';
-import type { CommandSet } from '../../../src/verify/model/command-set.ts';
-import { crashLossesInPlan } from '../../../src/verify/model/faults.ts';
-import { type GlobalState, GlobalStateTable } from '../../../src/verify/model/global-state.ts';
-import { newOutputs, stepEvents } from '../../../src/verify/model/history-event.ts';
-import { scaleDown } from '../../../src/verify/model/scale-down.ts';
-import type { Scope } from '../../../src/verify/model/scope.ts';
-import type { System } from '../../../src/verify/model/system.ts';
-import { trailOf } from '../../../src/verify/model/trail.ts';
+import {
+  type Counterexample,
+  counterexampleOf,
+} from '../../../src/engine/verify/counterexample.ts';
+import { ClientInterface } from '../../../src/engine/verify/model/client-interface.ts';
+import type { CommandSet } from '../../../src/engine/verify/model/command-set.ts';
+import { crashLossesInPlan } from '../../../src/engine/verify/model/faults.ts';
+import {
+  type GlobalState,
+  GlobalStateTable,
+} from '../../../src/engine/verify/model/global-state.ts';
+import { newOutputs, stepEvents } from '../../../src/engine/verify/model/history-event.ts';
+import { scaleDown } from '../../../src/engine/verify/model/scale-down.ts';
+import type { Scope } from '../../../src/engine/verify/model/scope.ts';
+import type { System } from '../../../src/engine/verify/model/system.ts';
+import { trailOf } from '../../../src/engine/verify/model/trail.ts';
 import {
   type Environment,
   type Transition,
   transitionsOf,
-} from '../../../src/verify/model/transitions.ts';
-import { checkCompleteHistory, checkHistory } from '../../../src/verify/refinement/escalate.ts';
+} from '../../../src/engine/verify/model/transitions.ts';
+import {
+  checkCompleteHistory,
+  checkHistory,
+} from '../../../src/engine/verify/refinement/escalate.ts';
 import {
   type LossAllowance,
   QuiescenceChecker,
-} from '../../../src/verify/refinement/quiescence.ts';
+} from '../../../src/engine/verify/refinement/quiescence.ts';
 import {
   type SetId,
   Specification,
   type TerminalCondition,
-} from '../../../src/verify/refinement/specification.ts';
+} from '../../../src/engine/verify/refinement/specification.ts';
 import {
   type Configuration,
   configurationsOf,
@@ -37,7 +45,8 @@ import {
   type Systems,
   specificationOptionsOf,
   systemOf,
-} from '../../../src/verify/search/configuration.ts';
+} from '../../../src/engine/verify/search/configuration.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
 
 export interface ScheduleReport {
   /** The number of distinct schedules whose history the original also has. */

@@ -3,7 +3,7 @@
  * cancels it, and the invariant is that no order is both accepted and cancelled.
  */
 
-import type { Examples } from '../../../../src/rewrite/rule.ts';
+import type { Examples } from '../../../../src/optimizer/rewrite/rule.ts';
 
 export interface OrdersExample {
   /** Extra clauses for each role, and extra declarations. */

@@ -6,22 +6,31 @@
  */
 
 import { defined } from '../../../../src/base/assert.ts';
-import { atomOf, headVariables, type Literal, variablesIn } from '../../../../src/ir/clause.ts';
-import type { Program } from '../../../../src/ir/program.ts';
-import { channelExposing } from '../../../../src/ir/schema.ts';
-import type { ConditionResult } from '../../../../src/prove/condition-result.ts';
-import { no, yes } from '../../../../src/prove/condition-result.ts';
-import { quorumIntersectionName } from '../../../../src/prove/invariants/axioms.ts';
+import {
+  atomOf,
+  headVariables,
+  type Literal,
+  variablesIn,
+} from '../../../../src/language/ir/clause.ts';
+import type { Program } from '../../../../src/language/ir/program.ts';
+import { channelExposing } from '../../../../src/language/ir/schema.ts';
+import {
+  type PassCondition,
+  type PassMatch,
+  RATE_MIN,
+} from '../../../../src/optimizer/rewrite/rule.ts';
+import type { ConditionResult } from '../../../../src/proof/prove/condition-result.ts';
+import { no, yes } from '../../../../src/proof/prove/condition-result.ts';
+import { quorumIntersectionName } from '../../../../src/proof/prove/invariants/axioms.ts';
 import {
   type InvariantProof,
   proveInvariants,
-} from '../../../../src/prove/invariants/prove-invariants.ts';
-import { type PassCondition, type PassMatch, RATE_MIN } from '../../../../src/rewrite/rule.ts';
-import * as smt from '../../../../src/smt/build.ts';
-import type { Formula, Variable } from '../../../../src/smt/formula.ts';
-import { obligation } from '../../../../src/smt/obligation.ts';
-import type { Solver } from '../../../../src/smt/solver.ts';
-import { boolSort } from '../../../../src/smt/sort.ts';
+} from '../../../../src/proof/prove/invariants/prove-invariants.ts';
+import * as smt from '../../../../src/proof/smt/build.ts';
+import type { Formula, Variable } from '../../../../src/proof/smt/formula.ts';
+import { obligation } from '../../../../src/proof/smt/obligation.ts';
+import type { Solver } from '../../../../src/proof/smt/solver.ts';
+import { boolSort } from '../../../../src/proof/smt/sort.ts';
 import { isDefaultDomain } from '../../channel/channel-use.ts';
 import { hasMachines, sentOften, unwatched } from '../../channel/conditions.ts';
 import {

@@ -3,21 +3,34 @@
  * sizes for the proof of the invariants (ADR 16).
  */
 
-import { binary, call, count, is, now, plain, volatile } from '../../../../src/ir/build.ts';
+import {
+  binary,
+  call,
+  count,
+  is,
+  now,
+  plain,
+  volatile,
+} from '../../../../src/language/ir/build.ts';
 import {
   atomOf,
   atomsOf,
   type Clause,
   type Literal,
   variablesIn,
-} from '../../../../src/ir/clause.ts';
-import { changeRole, mapClauses } from '../../../../src/ir/edit.ts';
-import { type Expression, int, variable, WILDCARD } from '../../../../src/ir/expression.ts';
-import { distinctNames, freshName } from '../../../../src/ir/names.ts';
-import type { Invariant, Program, Relation } from '../../../../src/ir/program.ts';
-import { membersOf } from '../../../../src/ir/size.ts';
-import { INT } from '../../../../src/ir/type.ts';
-import type { PassProposal } from '../../../../src/rewrite/rule.ts';
+} from '../../../../src/language/ir/clause.ts';
+import { changeRole, mapClauses } from '../../../../src/language/ir/edit.ts';
+import {
+  type Expression,
+  int,
+  variable,
+  WILDCARD,
+} from '../../../../src/language/ir/expression.ts';
+import { distinctNames, freshName } from '../../../../src/language/ir/names.ts';
+import type { Invariant, Program, Relation } from '../../../../src/language/ir/program.ts';
+import { membersOf } from '../../../../src/language/ir/size.ts';
+import { INT } from '../../../../src/language/ir/type.ts';
+import type { PassProposal } from '../../../../src/optimizer/rewrite/rule.ts';
 import { broadcasts, type QuorumChange, roundRobinChange, sendToQuorum } from '../broadcast.ts';
 import {
   type Demand,

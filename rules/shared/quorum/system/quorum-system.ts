@@ -4,8 +4,8 @@
  * common phase.
  */
 
-import * as smt from '../../../../src/smt/build.ts';
-import type { Formula } from '../../../../src/smt/formula.ts';
+import * as smt from '../../../../src/proof/smt/build.ts';
+import type { Formula } from '../../../../src/proof/smt/formula.ts';
 
 /**
  * Every command runs the `common` phase, like voting in Paxos. The `rare` phase, like leader

@@ -9,13 +9,13 @@ import {
   type Literal,
   presentAtoms,
   variablesIn,
-} from '../../../../src/ir/clause.ts';
-import { evaluateInteger, parameterValues } from '../../../../src/ir/constant.ts';
-import { type Expression, variablesOf } from '../../../../src/ir/expression.ts';
-import type { Program, Role } from '../../../../src/ir/program.ts';
-import { channelNamed } from '../../../../src/ir/schema.ts';
-import type { Type } from '../../../../src/ir/type.ts';
-import { typeOf, variableTypes } from '../../../../src/ir/typing.ts';
+} from '../../../../src/language/ir/clause.ts';
+import { evaluateInteger, parameterValues } from '../../../../src/language/ir/constant.ts';
+import { type Expression, variablesOf } from '../../../../src/language/ir/expression.ts';
+import type { Program, Role } from '../../../../src/language/ir/program.ts';
+import { channelNamed } from '../../../../src/language/ir/schema.ts';
+import type { Type } from '../../../../src/language/ir/type.ts';
+import { typeOf, variableTypes } from '../../../../src/language/ir/typing.ts';
 import type { LocatedClause } from '../../channel/channel-use.ts';
 
 /** A clause that counts members, such as `tally(count<a>, ..) :- ..`. */

@@ -1,7 +1,7 @@
 /** Pass mutants that run on the pass's own counterexample for the removed condition. */
 import { rules } from '../../../../rules/index.ts';
 import { defined } from '../../../../src/base/assert.ts';
-import type { Scope } from '../../../../src/verify/model/scope.ts';
+import type { Scope } from '../../../../src/engine/verify/model/scope.ts';
 import type { PassMutant } from './mutant.ts';
 
 type Case = readonly [

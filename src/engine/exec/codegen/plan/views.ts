@@ -1,0 +1,175 @@
+/**
+ * Inlines relations that are only read under negation, so that they need no table. The main case is
+ * the relation that `persist r until ..` generates:
+ *
+ *     forget_r(s) :- r(_, s), top(t), s < t
+ *     r(x, s)     :+ r(x, s), !forget_r(s)
+ *
+ * The second clause becomes `r(x, s) :+ r(x, s), !(top(t), s < t)`. Goals of the view that the
+ * reader's body already implies are dropped.
+ */
+
+import { invariant } from '../../../../base/assert.ts';
+import {
+  type Expression,
+  substitute,
+  variable,
+  variablesOf,
+} from '../../../../language/ir/expression.ts';
+import { boundBy, type Goal, isKnown, namesIn } from '../../goal.ts';
+import type { IsTotal } from '../../total.ts';
+import { type ClausePlan, readsOf } from './clause-plan.ts';
+import { isPartial } from './partial.ts';
+import { isConstant } from './solutions.ts';
+
+/** Inlines every `hidden` slot that qualifies, and gives its clauses the strategy `view`. */
+export function inlineViews(
+  clauses: readonly ClausePlan[],
+  hidden: ReadonlySet<number>,
+  isTotal: IsTotal,
+): readonly ClausePlan[] {
+  let plans = clauses;
+  for (const slot of new Set(clauses.map((plan) => plan.slot))) {
+    const views = plans.filter((plan) => plan.slot === slot);
+    const isRead = plans.some((plan) => plan.reads.includes(slot));
+    if (!hidden.has(slot) || !isRead || !views.every(isView)) continue;
+    // An inlined clause is never evaluated on its own, so its faults would go unnoticed.
+    if (views.some((view) => isPartial(view, isTotal))) continue;
+    const changed = plans.map((plan) =>
+      plan.reads.includes(slot) ? withoutViews(plan, views) : plan,
+    );
+    if (changed.includes(null)) continue;
+    plans = changed.flatMap((plan) => {
+      if (plan === null) return [];
+      return [views.includes(plan) ? { ...plan, strategy: 'view' as const } : plan];
+    });
+  }
+  return plans;
+}
+
+/** Whether the clause is a non-recursive `:-` clause whose head has only distinct variables. */
+function isView({ clause, head, strategy, slot, reads }: ClausePlan): boolean {
+  const names = head.row.map((each) => (each.kind === 'variable' ? each.name : null));
+  return (
+    clause.kind === 'now' &&
+    strategy !== 'recompute' &&
+    head.shape === 'plain' &&
+    !names.includes(null) &&
+    new Set(names).size === names.length &&
+    !reads.includes(slot)
+  );
+}
+
+/** Inlines the views into a reader. Returns null if one cannot be expressed as a single goal. */
+function withoutViews(plan: ClausePlan, views: readonly ClausePlan[]): ClausePlan | null {
+  const slot = views[0]?.slot;
+  if (plan.defaultDomains.some((over) => over.slot === slot)) return null;
+  const goals: Goal[] = [];
+  for (const [at, goal] of plan.goals.entries()) {
+    if ((goal.kind !== 'match' && goal.kind !== 'absent') || goal.slot !== slot) {
+      goals.push(goal);
+      continue;
+    }
+    if (goal.kind === 'match' || goal.tests.length > 0) return null;
+    const others = plan.goals.filter((_, other) => other !== at);
+    for (const view of views) {
+      const body = bodyFor(view, goal.args, others, `${plan.index}.${at}.${view.index}`);
+      const negated = body === null ? null : negate(body, others);
+      if (negated === null) return null;
+      goals.push(negated);
+    }
+  }
+  return { ...plan, goals, reads: readsOf(goals, plan.defaultDomains) };
+}
+
+/**
+ * Instantiates the view's body for these arguments, with fresh names for its other variables, and
+ * drops the goals that `others` imply. Returns null if the body or an argument is unsupported.
+ */
+function bodyFor(
+  view: ClausePlan,
+  args: readonly Expression[],
+  others: readonly Goal[],
+  suffix: string,
+): readonly Goal[] | null {
+  const bound = boundBy(others);
+  const names = new Map<string, Expression>();
+  for (const [at, arg] of args.entries()) {
+    const own = view.head.row[at];
+    invariant(own?.kind === 'variable', 'a view has a row of variables');
+    const isGiven = arg.kind === 'variable' ? bound.has(arg.name) : isConstant(arg);
+    if (isGiven) names.set(own.name, arg);
+    else if (arg.kind !== 'variable' && arg.kind !== 'wildcard') return null;
+    // An unbound variable is existential, but its occurrences must stay equal.
+    else if (arg.kind === 'variable') names.set(own.name, variable(`${arg.name}#${suffix}`));
+  }
+  const renamed = (expression: Expression): Expression => {
+    for (const name of variablesOf(expression)) {
+      if (!names.has(name)) names.set(name, variable(`${name}#view ${suffix}`));
+    }
+    return substitute(expression, names);
+  };
+  const body: Goal[] = [];
+  for (const goal of view.goals) {
+    if (goal.kind === 'bind') return null;
+    if (goal.kind === 'test') body.push({ kind: 'test', expression: renamed(goal.expression) });
+    else if (goal.kind === 'match') body.push({ ...goal, args: goal.args.map(renamed) });
+    else body.push({ ...goal, args: goal.args.map(renamed), tests: goal.tests.map(renamed) });
+  }
+  return body.filter((goal, at) => {
+    const rest = body.filter((_, other) => other !== at);
+    return !others.some((other) => isImplied(goal, other, rest));
+  });
+}
+
+/** Whether every fact that matches the reader's goal `by` also satisfies `goal`. */
+function isImplied(goal: Goal, by: Goal, rest: readonly Goal[]): boolean {
+  if (goal.kind !== 'match' || by.kind !== 'match' || goal.slot !== by.slot) return false;
+  const own = rest.flatMap(namesIn);
+  const names = goal.args.flatMap(variablesOf);
+  return goal.args.every((arg, at) => {
+    const actual = by.args[at];
+    if (arg.kind === 'wildcard') return true;
+    if (arg.kind !== 'variable') return false;
+    if (actual?.kind === 'variable' && actual.name === arg.name) return true;
+    const isFree = arg.name.includes('#') && !own.includes(arg.name);
+    return isFree && names.indexOf(arg.name) === names.lastIndexOf(arg.name);
+  });
+}
+
+/** Expresses the negation of a body as one goal, or returns null. */
+function negate(body: readonly Goal[], others: readonly Goal[]): Goal | null {
+  const bound = boundBy(others);
+  const tests = body.flatMap((goal) => (goal.kind === 'test' ? [goal.expression] : []));
+  const [fact, ...more] = body.filter((goal) => goal.kind !== 'test');
+  if (fact === undefined || more.length > 0) return null;
+  if (fact.kind === 'match') {
+    const names = new Set([...bound, ...fact.args.flatMap(variablesOf)]);
+    const isClosed = tests.flatMap(variablesOf).every((name) => names.has(name));
+    const args = tests.length > 0 ? fact.args : withWildcards(fact.args, bound);
+    return isClosed && args !== null ? { kind: 'absent', slot: fact.slot, args, tests } : null;
+  }
+  if (fact.kind !== 'absent' || tests.length > 0 || fact.tests.length > 0) return null;
+  // A double negation becomes a match only if it has no existential variables.
+  const isOne = fact.args.every(
+    (arg) => isConstant(arg) || (arg.kind === 'variable' && bound.has(arg.name)),
+  );
+  return isOne ? { kind: 'match', slot: fact.slot, args: fact.args } : null;
+}
+
+/**
+ * Replaces each single-use existential variable by `_`, since a delta join from a negated goal
+ * needs arguments that are bound or `_`. Returns null if that is not enough, as for `(z, z)`.
+ */
+function withWildcards(
+  args: readonly Expression[],
+  bound: ReadonlySet<string>,
+): readonly Expression[] | null {
+  const names = args.flatMap(variablesOf);
+  const isFree = (name: string): boolean =>
+    !bound.has(name) && names.indexOf(name) === names.lastIndexOf(name);
+  const actual = args.map(
+    (arg): Expression => (arg.kind === 'variable' && isFree(arg.name) ? { kind: 'wildcard' } : arg),
+  );
+  return actual.every((arg) => arg.kind === 'wildcard' || isKnown(arg, bound)) ? actual : null;
+}

@@ -1,0 +1,187 @@
+/**
+ * The general incremental aggregate, used when no specialized code is emitted for a head.
+ *
+ * Rows are inserted and deleted one by one, and a flush visits only the changed groups. A sum is
+ * kept as a running total. Minima and maxima use a heap, so that they survive deletions.
+ */
+
+import { assertNever, defined } from '../../../../base/assert.ts';
+import type { AggregateName } from '../../../../language/ir/clause.ts';
+import { addend, type HeadPart, tupleToValue } from '../../aggregate.ts';
+import { addToSum, exact, type Sum } from '../../arithmetic.ts';
+import type { FaultHandler } from '../../fault.ts';
+import { compareFacts, distinctSorted, type Fact, keyOfValue, type Value } from '../../value.ts';
+import type { Counted } from './tuple-heap.ts';
+import { keyOfColumn, keyOfTuple, TupleHeap, type TupleKey } from './tuple-heap.ts';
+
+/** Receives a head fact that is deleted (-1) or inserted (1). */
+export type Emit = (sign: -1 | 1, head: Fact) => void;
+
+interface Column {
+  /** The distinct tuples of the aggregate's expressions, with their multiplicities. */
+  readonly tuples: Map<TupleKey, Counted>;
+  sum: Sum;
+  readonly heap: TupleHeap | null;
+}
+
+interface Group {
+  readonly plain: Fact;
+  readonly columns: readonly Column[];
+  rows: number;
+  head: Fact | null;
+  isDirty: boolean;
+}
+
+type AggregatePart = Extract<HeadPart, { readonly kind: 'aggregate' }>;
+
+/** The groups of one aggregate clause on one machine. */
+export class GroupTable {
+  readonly #parts: readonly HeadPart[];
+  readonly #aggregates: readonly AggregatePart[];
+  readonly #plain: readonly number[];
+  readonly #onFault: FaultHandler;
+  readonly #groups = new Map<TupleKey, Group>();
+  #dirty: Group[] = [];
+
+  constructor(parts: readonly HeadPart[], onFault: FaultHandler) {
+    this.#parts = parts;
+    this.#onFault = onFault;
+    this.#aggregates = parts.filter((part) => part.kind === 'aggregate');
+    this.#plain = parts.flatMap((part) => (part.kind === 'plain' ? [part.at] : []));
+  }
+
+  /** The number of stored entries: one per aggregate of each group, plus its distinct tuples. */
+  get size(): number {
+    let size = 0;
+    for (const { columns } of this.#groups.values()) {
+      for (const { tuples } of columns) size += 1 + tuples.size;
+    }
+    return size;
+  }
+
+  get isDirty(): boolean {
+    return this.#dirty.length > 0;
+  }
+
+  /** Inserts (`sign` 1) or deletes (-1) a raw row. */
+  change(sign: number, row: Fact): void {
+    const key = keyOfColumns(row, this.#plain);
+    let group = this.#groups.get(key);
+    if (group === undefined) {
+      group = this.#newGroup(row);
+      this.#groups.set(key, group);
+    }
+    if (!group.isDirty) {
+      group.isDirty = true;
+      this.#dirty.push(group);
+    }
+    group.rows += sign;
+    for (const [at, part] of this.#aggregates.entries()) {
+      count(defined(group.columns[at], 'a column for each aggregate'), part, sign, row);
+    }
+  }
+
+  /** Reports the head facts that changed since the last flush. */
+  flush(emit: Emit): void {
+    const dirty = this.#dirty;
+    this.#dirty = [];
+    for (const group of dirty) {
+      group.isDirty = false;
+      const old = group.head;
+      const head = group.rows === 0 ? null : this.#headOf(group);
+      if (group.rows === 0) this.#groups.delete(keyOfColumns(group.plain, this.#plain));
+      if (old !== null && head !== null && compareFacts(old, head) === 0) continue;
+      group.head = head;
+      if (old !== null) emit(-1, old);
+      if (head !== null) emit(1, head);
+    }
+  }
+
+  clear(): void {
+    this.#groups.clear();
+    this.#dirty = [];
+  }
+
+  #newGroup(row: Fact): Group {
+    const columns = this.#aggregates.map(({ aggregate }): Column => {
+      const heap =
+        aggregate === 'max'
+          ? new TupleHeap((a, b) => compareFacts(b, a))
+          : aggregate === 'min' || aggregate === 'choose'
+            ? new TupleHeap(compareFacts)
+            : null;
+      return { tuples: new Map(), sum: 0, heap };
+    });
+    return { plain: row, columns, rows: 0, head: null, isDirty: false };
+  }
+
+  /** Returns the head fact of a group, or null if its fault is skipped. */
+  #headOf(group: Group): Fact | null {
+    const head: Value[] = [];
+    let next = 0;
+    try {
+      for (const part of this.#parts) {
+        if (part.kind !== 'aggregate') head.push(group.plain[part.at] as Value);
+        else head.push(...valuesOf(defined(group.columns[next++], 'a column'), part.aggregate));
+      }
+    } catch (thrown) {
+      this.#onFault(thrown);
+      return null;
+    }
+    return head;
+  }
+}
+
+function count(column: Column, part: AggregatePart, sign: number, row: Fact): void {
+  const { at, width, aggregate } = part;
+  const tuple = row.slice(at, at + width);
+  const key = keyOfTuple(tuple);
+  const existing = column.tuples.get(key);
+  if (existing !== undefined) {
+    existing.times += sign;
+    if (existing.times !== 0) return;
+    column.tuples.delete(key);
+    if (aggregate === 'sum') column.sum = addToSum(column.sum, -addend(existing.tuple));
+    return;
+  }
+  // The changes of a tick arrive in any order, so a deletion may precede its insertion.
+  column.tuples.set(key, { tuple, times: sign });
+  if (aggregate === 'sum') column.sum = addToSum(column.sum, addend(tuple));
+  column.heap?.push(tuple);
+}
+
+function valuesOf(column: Column, aggregate: AggregateName): readonly Value[] {
+  switch (aggregate) {
+    case 'count':
+      return [column.tuples.size];
+    case 'sum':
+      return [exact(Number(column.sum))];
+    case 'min':
+    case 'max':
+      return topOf(column);
+    case 'collect':
+      return [
+        distinctSorted(Array.from(column.tuples.values(), ({ tuple }) => tupleToValue(tuple))),
+      ];
+    case 'choose':
+      return [tupleToValue(topOf(column))];
+    default:
+      return assertNever(aggregate);
+  }
+}
+
+function topOf(column: Column): Fact {
+  const heap = defined(column.heap, 'an extremum has a heap');
+  const { tuples } = column;
+  const isLive = (tuple: Fact): boolean => tuples.has(keyOfTuple(tuple));
+  const all = (): readonly Fact[] => Array.from(tuples.values(), ({ tuple }) => tuple);
+  return heap.top(isLive, tuples.size, all);
+}
+
+function keyOfColumns(row: Fact, columns: readonly number[]): TupleKey {
+  const [first] = columns;
+  if (columns.length === 1) return keyOfColumn(row[first ?? 0] as Value);
+  let key = '';
+  for (const column of columns) key += `${keyOfValue(row[column] as Value)},`;
+  return key;
+}

@@ -1,0 +1,206 @@
+/** Compiles one role of a checked program to the `NodeCode` that its processes run (ADR 6). */
+
+import { defined, invariant } from '../../base/assert.ts';
+import { isPersist } from '../../language/ir/clause.ts';
+import { constantIn } from '../../language/ir/constant.ts';
+import type { Expression } from '../../language/ir/expression.ts';
+import type { Program, Role } from '../../language/ir/program.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
+import { compileExpression, type ExpressionScope, type Frame } from './closures/expression.ts';
+import { type VariableTable, variableTable } from './closures/join.ts';
+import { compileKernel, moduleOf, type RoleSource } from './codegen/compile-kernel.ts';
+import { EMPTY, FactSet, type Merging } from './fact-set.ts';
+import { type ExternalFunctions, functionTable, scopeOf } from './functions.ts';
+import { withoutLatchGuards } from './latches.ts';
+import { type Merge, mergingOf } from './lattice.ts';
+import { type Layout, layoutOf } from './layout.ts';
+import {
+  defaultExecLimits,
+  type ExecLimits,
+  type InitialCode,
+  type NodeCode,
+} from './node-code.ts';
+import type { Fact, Value } from './value.ts';
+
+export interface CompileOptions {
+  readonly functions: ExternalFunctions;
+  /** Returns the number of logical members of the named role. */
+  readonly members: (role: string) => number;
+  /** Whether to count the facts that each clause derives. This makes the code slower. */
+  readonly measure: boolean;
+  readonly limits: ExecLimits;
+  /** The result of `roleSource` for the same role and limits. It saves generating the code. */
+  readonly source?: RoleSource | undefined;
+}
+
+export const defaultCompileOptions: Omit<CompileOptions, 'members'> = {
+  functions: {},
+  measure: false,
+  limits: defaultExecLimits,
+};
+
+/** Generates the code of a role once for all of its processes. The code does not measure. */
+export function roleSource(program: Program, role: Role, limits: ExecLimits): RoleSource {
+  const constant = (expression: Expression): number => constantIn(program, expression);
+  const layout = layoutOf(program, role, constant);
+  const options = { limits, constant, measure: false };
+  const { text, calledFunctions } = moduleOf(program, role, layout, options);
+  const special = withoutLatchGuards(role);
+  if (special === null) return { text, calledFunctions };
+  return { text, calledFunctions, latched: roleSource(program, special.role, limits) };
+}
+
+/** Compiles a role. The program must have passed the checker. */
+export function compileRole(program: Program, role: Role, options: CompileOptions): NodeCode {
+  const call = functionTable(program, options.functions);
+  const scope = (table: VariableTable): ExpressionScope => scopeOf(program, table.at, call);
+  const constant = (expression: Expression): number => constantIn(program, expression);
+  const layout = layoutOf(program, role, constant);
+  const merging = mergings(program, layout, scope);
+  const { measure, limits } = options;
+  const kernel = compileKernel(program, role, layout, { ...options, constant, merging });
+  const { plan } = kernel;
+  const sends = plan.clauses.filter(({ clause }) => clause.kind === 'send');
+  return {
+    role: role.name,
+    slotCount: layout.names.length,
+    names: layout.names,
+    relationCount: layout.relationCount,
+    merging,
+    channels: layout.channels,
+    requests: new Set(
+      program.channels.flatMap(({ name, from }) =>
+        roleNamed(program, from)?.external ? [name] : [],
+      ),
+    ),
+    timers: layout.timers,
+    staticFacts: staticFacts(layout, options, scope),
+    durable: durables(role, layout),
+    sites: layout.sites,
+    initial: initialFacts(role, layout, scope),
+    heldCount: sends.filter(({ strategy }) => strategy !== 'event').length,
+    sends: sends.map(({ clause }) => clause.id),
+    eventSendClause: sends.find(({ strategy }) => strategy === 'event')?.clause.id ?? null,
+    carried: plan.carried,
+    clauseIds: role.clauses.map((clause) => clause.id),
+    isEventClause: plan.clauses.map(({ strategy }) => strategy === 'event'),
+    isEvent: plan.isEvent,
+    measure,
+    limits,
+    kernel: kernel.make,
+    text: kernel.text,
+    persists: plan.clauses.flatMap(({ clause, slot, index }) =>
+      isPersist(clause) ? [{ slot, index }] : [],
+    ),
+    watched: plan.watched,
+    latched: latchedCode(program, role, layout, options),
+  };
+}
+
+function latchedCode(
+  program: Program,
+  role: Role,
+  layout: Layout,
+  options: CompileOptions,
+): NodeCode['latched'] {
+  const special = options.measure ? null : withoutLatchGuards(role);
+  if (special === null) return null;
+  return {
+    slots: special.latches.map((name) => defined(layout.slotOf.get(name), 'a latch is a relation')),
+    compile: () =>
+      compileRole(program, special.role, { ...options, source: options.source?.latched }),
+  };
+}
+
+function evaluateAlone(
+  expression: Expression,
+  me: number,
+  scope: (table: VariableTable) => ExpressionScope,
+): Value {
+  const table = variableTable();
+  const evaluate = compileExpression(expression, scope(table));
+  invariant(table.count() === 0, 'the checker allows no variables here');
+  const frame: Frame = {
+    me,
+    variables: [],
+    slots: [],
+    delta: EMPTY,
+    emit: () => undefined,
+    budget: 0,
+  };
+  return evaluate(frame);
+}
+
+function mergings(
+  program: Program,
+  layout: Layout,
+  scope: (table: VariableTable) => ExpressionScope,
+): readonly (Merging | null)[] {
+  const declared = (name: string): Merge => {
+    const lattice = program.lattices.find((each) => each.name === name);
+    const { parameters, merge } = defined(lattice, `the checker resolves the lattice \`${name}\``);
+    const table = variableTable();
+    for (const parameter of parameters) table.at(parameter);
+    const evaluate = compileExpression(merge, scope(table));
+    return (a, b) =>
+      evaluate({
+        me: 0,
+        variables: [a, b],
+        slots: [],
+        delta: EMPTY,
+        emit: () => undefined,
+        budget: 0,
+      });
+  };
+  return layout.columns.map((columns) => mergingOf(columns, declared));
+}
+
+function durables(role: Role, layout: Layout): NodeCode['durable'] {
+  const carried = new Set(
+    role.clauses.flatMap(({ kind, head }) => (kind === 'next' ? [head.relation] : [])),
+  );
+  return Array.from(layout.stable, ([slot, stableSlot]) => ({
+    slot,
+    stableSlot,
+    carried: carried.has(layout.names[slot] ?? ''),
+  }));
+}
+
+function initialFacts(
+  role: Role,
+  layout: Layout,
+  scope: (table: VariableTable) => ExpressionScope,
+): readonly InitialCode[] {
+  return role.initial.map((initial) => {
+    const slot = defined(
+      layout.slotOf.get(initial.relation),
+      'the checker resolves every relation name',
+    );
+    const fact = (me: number): Fact => initial.args.map((arg) => evaluateAlone(arg, me, scope));
+    return { slot, durable: layout.stable.has(slot), fact };
+  });
+}
+
+/** Returns a function from a member to its static tables and member lists, memoized per member. */
+function staticFacts(
+  layout: Layout,
+  options: CompileOptions,
+  scope: (table: VariableTable) => ExpressionScope,
+): NodeCode['staticFacts'] {
+  const byMember = new Map<number, ReturnType<NodeCode['staticFacts']>>();
+  const make = (me: number): ReturnType<NodeCode['staticFacts']> => [
+    ...layout.statics.map(({ slot, table }) => ({
+      slot,
+      facts: FactSet.of(table.facts.map((row) => row.map((e) => evaluateAlone(e, me, scope)))),
+    })),
+    ...layout.members.map(({ slot, role }) => ({
+      slot,
+      facts: FactSet.of(Array.from({ length: options.members(role) }, (_, member) => [member])),
+    })),
+  ];
+  return (me) => {
+    const found = byMember.get(me) ?? make(me);
+    byMember.set(me, found);
+    return found;
+  };
+}

@@ -1,0 +1,98 @@
+/**
+ * The limits on values that can be sent or stored. The wire format needs them, and the simulator
+ * and the model checker apply them too, so that a program has the same faults everywhere.
+ */
+
+import type { Channel, Program } from '../../language/ir/program.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
+import { latticeType, type Type } from '../../language/ir/type.ts';
+import { elementOf } from '../../language/ir/typing.ts';
+import type { RuntimeFault } from './fault.ts';
+import { entriesOf, itemsOf } from './lattice.ts';
+import { type Fact, isTuple, type Value } from './value.ts';
+
+/** The maximum size of an encoded message, including its tag and the address of a client. */
+export const messageBytesMax: number = 64 << 20;
+
+/**
+ * The maximum size of a message from a client. It is far lower, so that nodes can still send what
+ * they derive from a request that they have accepted.
+ */
+export const requestBytesMax: number = 1 << 20;
+
+/** The maximum nesting of an opaque value. The program fixes the depth of all other types. */
+export const opaqueDepthMax = 32;
+
+/**
+ * Returns the fault of a message that is too large to send, or null. A test checks that the sizes
+ * are those of the wire format.
+ */
+export function oversizeFault(
+  program: Program,
+  { channel, toClients }: { readonly channel: Channel; readonly toClients: boolean },
+  fact: Fact,
+): RuntimeFault | null {
+  let bytes = toClients ? 6 : 2;
+  for (const [at, { type }] of channel.columns.entries()) {
+    bytes += encodedBytes(fact[at] as Value, type, program);
+  }
+  if (bytes <= requestBytesMax) return null;
+  const bytesMax = roleNamed(program, channel.from)?.external ? requestBytesMax : messageBytesMax;
+  if (bytes <= bytesMax) return null;
+  const message = `cannot send \`${channel.name}\`: ${oversizeText(bytes, bytesMax)}`;
+  return { kind: 'message-too-large', message, clause: null, node: null };
+}
+
+/** Explains why a message of this size is refused. */
+export function oversizeText(bytes: number, bytesMax: number): string {
+  return `the message has ${bytes} bytes, but at most ${bytesMax} are allowed`;
+}
+
+function encodedBytes(value: Value, type: Type, program: Program): number {
+  if (type.kind === 'opaque') return opaqueBytes(value);
+  if (type.kind === 'id') return 4;
+  const sizeAs =
+    (of: Type) =>
+    (item: Value): number =>
+      encodedBytes(item, of, program);
+  if (type.kind === 'list') return listBytes(value as Fact, sizeAs(type.item));
+  if (type.kind === 'tuple') {
+    const sizes = type.items.map((item, at) => sizeAs(item)((value as Fact)[at] as Value));
+    // The empty tuple takes one byte.
+    return Math.max(
+      1,
+      sizes.reduce((a, b) => a + b, 0),
+    );
+  }
+  if (type.kind !== 'lattice') return scalarBytes(value as number | boolean | string);
+  const { lattice } = type;
+  if (lattice.kind === 'or') return 1;
+  if (lattice.kind === 'set') return listBytes(itemsOf(value), sizeAs(lattice.of));
+  if (lattice.kind !== 'map') return sizeAs(elementOf(lattice, program))(value);
+  const entry: Type = { kind: 'tuple', items: [lattice.key, latticeType(lattice.value)] };
+  return listBytes(entriesOf(value), sizeAs(entry));
+}
+
+/** An opaque value has a tag byte before each of its parts. A boolean is only a tag. */
+function opaqueBytes(value: Value): number {
+  if (typeof value === 'boolean') return 1;
+  if (typeof value !== 'object') return 1 + scalarBytes(value);
+  if (isTuple(value)) return 1 + listBytes(value, opaqueBytes);
+  if (value.kind === 'set') return 1 + listBytes(value.items, opaqueBytes);
+  return 1 + listBytes(value.entries, ([key, held]) => opaqueBytes(key) + opaqueBytes(held));
+}
+
+function scalarBytes(value: number | boolean | string): number {
+  if (typeof value !== 'string') return typeof value === 'number' ? 8 : 1;
+  const bytes = Buffer.byteLength(value, 'utf8');
+  return countBytes(bytes) + bytes;
+}
+
+function listBytes<T>(items: readonly T[], sizeOf: (item: T) => number): number {
+  return items.reduce((sum, item) => sum + sizeOf(item), countBytes(items.length));
+}
+
+/** A count takes one byte for every 7 bits. */
+function countBytes(count: number): number {
+  return Math.ceil((32 - Math.clz32(count | 1)) / 7);
+}

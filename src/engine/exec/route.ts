@@ -1,0 +1,29 @@
+/**
+ * Routes a message to a partition of the addressed member, by the key `by (e, ..)` of its channel.
+ *
+ * A single integer `e` goes to partition `e mod n`, which is never negative. Any other key goes to
+ * `hash mod n`. The hash is 32-bit FNV-1a over the UTF-8 bytes of the key's canonical text,
+ * followed by the finalizer of MurmurHash3. Existing plans depend on it, so it must not change:
+ * `routeHash(['a'])` is 0x499fde3c and `routeHash([1, 2])` is 0x407a6f66 (test/engine/exec/route.test.ts).
+ */
+import { floorModulo } from './arithmetic.ts';
+import { type Fact, keyOfFact } from './value.ts';
+
+/** Returns the partition, from 0, that receives a message with this key. */
+export function partitionOf(values: Fact, partitions: number): number {
+  if (partitions === 1) return 0;
+  const only = values[0];
+  if (values.length === 1 && typeof only === 'number') return floorModulo(only, partitions);
+  return routeHash(values) % partitions;
+}
+
+/** Hashes a key to an unsigned 32-bit integer. */
+export function routeHash(values: Fact): number {
+  let hash = 0x811c9dc5;
+  for (const byte of Buffer.from(keyOfFact(values), 'utf8')) {
+    hash = Math.imul(hash ^ byte, 0x01000193);
+  }
+  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
+  return (hash ^ (hash >>> 16)) >>> 0;
+}

@@ -1,0 +1,304 @@
+/**
+ * The topology of a program: its nodes, their fault domains, and the routing of messages to nodes.
+ * The simulator, the model checker, the runtime and the client all use this one numbering.
+ *
+ * There is one node (process) for each partition of each member of each role. A member of a base
+ * role, together with all components and partitions split from it, is one fault domain (ADR 1,
+ * docs/theory.md#faults).
+ *
+ * Clients import this module, so it must not depend on the code generator.
+ */
+
+import { at, defined } from '../../base/assert.ts';
+import type { Head } from '../../language/ir/clause.ts';
+import { constantIn } from '../../language/ir/constant.ts';
+import type { Channel, Program, Role } from '../../language/ir/program.ts';
+import { baseRole, channelNamed, outboundChannels, roleNamed } from '../../language/ir/schema.ts';
+import { compileExpression } from './closures/expression.ts';
+import { variableTable } from './closures/join.ts';
+import { EMPTY } from './fact-set.ts';
+import { EvaluationAbort, type RuntimeFault } from './fault.ts';
+import { type ExternalFunctions, functionTable, scopeOf } from './functions.ts';
+import { partitionOf } from './route.ts';
+import type { Fact, Value } from './value.ts';
+
+/** One process of a running program. */
+export interface TopologyNode {
+  /** Index into `Topology.nodes`. */
+  readonly index: number;
+  /**
+   * For example `leader`, `acceptor:2` (member 2) or `acceptorShard:2/1` (member 2, partition 1).
+   */
+  readonly name: string;
+  readonly role: string;
+  /** The member number, which is the value of `me`. */
+  readonly member: number;
+  /** The partition number; 0 if the role is not partitioned. */
+  readonly part: number;
+  /** Index into `Topology.domains`. */
+  readonly domain: number;
+}
+
+/** One member of a base role, with the indexes of all nodes that implement it. */
+export interface FaultDomain {
+  readonly index: number;
+  readonly role: string;
+  readonly member: number;
+  readonly nodes: readonly number[];
+}
+
+/** A channel, with the properties that determine how it is transported. */
+export interface TopologyChannel {
+  /** Index into the program's channels, which identifies the channel on the wire. */
+  readonly index: number;
+  readonly channel: Channel;
+  /**
+   * True for a channel between nodes that is not lossy. Its messages are retransmitted until
+   * acknowledged.
+   */
+  readonly sequenced: boolean;
+  readonly toClients: boolean;
+}
+
+/** Returned by a `Router` when the destination is a client rather than a node. */
+export const TO_CLIENT = -1;
+
+export interface Topology {
+  readonly program: Program;
+  readonly nodes: readonly TopologyNode[];
+  readonly domains: readonly FaultDomain[];
+  readonly channels: ReadonlyMap<string, TopologyChannel>;
+  /** The number of members of each external role that has no declared size. */
+  readonly clients: number;
+  /** Returns the number of members of a role. */
+  readonly members: (role: string) => number;
+  /** Returns the router of a channel. Hot paths should look it up once and keep it. */
+  readonly router: (channel: string) => Router;
+}
+
+/**
+ * Routes a fact that is addressed to member `destination` of the receiving role. Returns a node
+ * index, `TO_CLIENT`, or a `no-such-address` fault.
+ */
+export type Router = (destination: number, fact: Fact) => number | RuntimeFault;
+
+export interface TopologyOptions {
+  readonly clients: number;
+  /** Implementations of external functions, which partition keys may call. */
+  readonly functions: ExternalFunctions;
+}
+
+/**
+ * Builds the topology. Nodes are numbered by role in program order, then by member, then by
+ * partition.
+ */
+export function topologyOf(program: Program, options: TopologyOptions): Topology {
+  const { clients, functions } = options;
+  const counts = new Map(
+    program.roles.map(({ name }) => [name, memberCount(program, name, clients)]),
+  );
+  const members = (role: string): number => defined(counts.get(role), `\`${role}\` is a role`);
+  const nodes: TopologyNode[] = [];
+  const nodesByRole = new Map<string, number[][]>();
+  const domains = new Map<string, FaultDomain & { nodes: number[] }>();
+  for (const role of program.roles) {
+    if (role.external) continue;
+    const parts = partitionCount(program, role);
+    const base = baseRole(program, role.name);
+    const isSingle = role.size === null && members(role.name) === 1;
+    const byMember: number[][] = [];
+    nodesByRole.set(role.name, byMember);
+    for (let member = 0; member < members(role.name); member++) {
+      const key = `${base}:${member}`;
+      const domain = domains.get(key) ?? { index: domains.size, role: base, member, nodes: [] };
+      domains.set(key, domain);
+      const partitions: number[] = [];
+      byMember.push(partitions);
+      for (let part = 0; part < parts; part++) {
+        const index = nodes.length;
+        domain.nodes.push(index);
+        partitions.push(index);
+        const name = `${role.name}${isSingle ? '' : `:${member}`}${parts === 1 ? '' : `/${part}`}`;
+        nodes.push({ index, name, role: role.name, member, part, domain: domain.index });
+      }
+    }
+  }
+  const routers = new Map(
+    program.channels.map((channel) => {
+      const receivers = { members: members(channel.to), nodes: nodesByRole.get(channel.to) ?? [] };
+      return [channel.name, compileRouter(program, channel, receivers, functions)];
+    }),
+  );
+  return {
+    program,
+    nodes,
+    domains: [...domains.values()],
+    channels: new Map(
+      program.channels.map((channel, index) => [channel.name, classify(program, channel, index)]),
+    ),
+    clients,
+    members,
+    router: (name) => defined(routers.get(name), `\`${name}\` is a channel`),
+  };
+}
+
+/**
+ * Returns the number of members of a role. A role split from another has as many as its base role.
+ * A role without a declared size has one member, or `clients` members if it is external.
+ */
+export function memberCount(program: Program, role: string, clients: number): number {
+  const { size, external } = declaredRole(program, baseRole(program, role));
+  if (size !== null) return constantIn(program, size);
+  return external ? clients : 1;
+}
+
+/**
+ * Builds the topology of a real deployment. Any 32-bit number is then an id of an external role
+ * without a declared size, so that messages and stored facts do not depend on the number of clients.
+ */
+export function wireTopology(program: Program, functions: ExternalFunctions): Topology {
+  return topologyOf(program, { clients: 2 ** 32 - 1, functions });
+}
+
+/** Returns the heads of the clauses by which one node may send to another. */
+export function sendsBetween(
+  { program }: Topology,
+  from: TopologyNode,
+  to: TopologyNode,
+): readonly Head[] {
+  return declaredRole(program, from.role).clauses.flatMap(({ kind, head }) => {
+    if (kind !== 'send' || channelNamed(program, head.relation)?.to !== to.role) return [];
+    return head.destination?.kind === 'me' && from.member !== to.member ? [] : [head];
+  });
+}
+
+/**
+ * Returns the index of the node that leads its siblings through restarts and pauses (ADR 31). A node
+ * with state is preferred, since a restart of the hub always restarts the whole member.
+ */
+export function hubOf({ program, domains, nodes }: Topology, node: TopologyNode): number {
+  const siblings = domains[node.domain]?.nodes ?? [];
+  const hasState = (index: number): boolean =>
+    declaredRole(program, at(nodes, index).role).clauses.some(({ kind }) => kind === 'next');
+  return siblings.find(hasState) ?? at(siblings, 0);
+}
+
+/** Returns the nodes that `node` opens a link to: those that it sends messages or pings to. */
+export function linkedNodes(topology: Topology, node: TopologyNode): readonly TopologyNode[] {
+  const isHub = hubOf(topology, node) === node.index;
+  return topology.nodes.filter(
+    (each) =>
+      each.index !== node.index &&
+      ((isHub && each.domain === node.domain) || sendsBetween(topology, node, each).length > 0),
+  );
+}
+
+/** Returns the nodes that a client connects to: those that receive from or send to clients. */
+export function clientFacingNodes(topology: Topology): readonly TopologyNode[] {
+  const { program, nodes } = topology;
+  const external = new Set(program.roles.filter((role) => role.external).map(({ name }) => name));
+  return nodes.filter(
+    (node) =>
+      program.channels.some((each) => external.has(each.from) && each.to === node.role) ||
+      channelsSentBy(topology, node).some(({ toClients }) => toClients),
+  );
+}
+
+function channelsSentBy(topology: Topology, node: TopologyNode): readonly TopologyChannel[] {
+  const role = topology.program.roles.find(({ name }) => name === node.role);
+  const sent = new Set(
+    role?.clauses.flatMap(({ kind, head }) => (kind === 'send' ? [head.relation] : [])),
+  );
+  return outboundChannels(topology.program, node.role)
+    .filter((channel) => sent.has(channel.name))
+    .map((channel) =>
+      defined(topology.channels.get(channel.name), 'the topology has every channel of the program'),
+    );
+}
+
+function partitionCount(program: Program, role: Role): number {
+  return role.parts === null ? 1 : constantIn(program, role.parts);
+}
+
+function declaredRole(program: Program, name: string): Role {
+  return defined(roleNamed(program, name), `\`${name}\` is a role`);
+}
+
+function classify(program: Program, channel: Channel, index: number): TopologyChannel {
+  const toClients = declaredRole(program, channel.to).external;
+  const fromClients = declaredRole(program, channel.from).external;
+  const sequenced = !channel.flags.lossy && !toClients && !fromClients;
+  return { index, channel, sequenced, toClients };
+}
+
+/** The receiving role of a channel. */
+interface Receivers {
+  readonly members: number;
+  /** Node indexes by member, then by partition. Empty for an external role. */
+  readonly nodes: readonly (readonly number[])[];
+}
+
+function compileRouter(
+  program: Program,
+  channel: Channel,
+  { members, nodes }: Receivers,
+  functions: ExternalFunctions,
+): Router {
+  const { name } = channel;
+  const role = declaredRole(program, channel.to);
+  const parts = partitionCount(program, role);
+  const keyOf = compilePartitionKey(program, channel, functions);
+  return (destination, fact) => {
+    if (!Number.isInteger(destination) || destination < 0 || destination >= members) {
+      return noSuchAddress(
+        `\`${name}\` addresses ${channel.to}:${destination}; there are ${members}`,
+      );
+    }
+    if (role.external) return TO_CLIENT;
+    let part = 0;
+    if (parts > 1) {
+      if (channel.route.length === 0) {
+        return noSuchAddress(`\`${name}\` goes to a partitioned role but has no partition key`);
+      }
+      const key = keyOf(fact);
+      if (key === null)
+        return noSuchAddress(`the partition key of \`${name}\` cannot be evaluated`);
+      part = partitionOf(key, parts);
+    }
+    return defined(nodes[destination]?.[part], 'every partition of a member is a node');
+  };
+}
+
+function noSuchAddress(message: string): RuntimeFault {
+  return { kind: 'no-such-address', message, clause: null, node: null };
+}
+
+/**
+ * Compiles the channel's `by` expressions. The compiled function returns null if evaluation fails.
+ */
+export function compilePartitionKey(
+  program: Program,
+  channel: Pick<Channel, 'route'> & { readonly columns: readonly { readonly name: string }[] },
+  functions: ExternalFunctions,
+): (fact: Fact) => Fact | null {
+  const [only, ...others] = channel.route;
+  const column = channel.columns.findIndex(
+    ({ name }) => only?.kind === 'variable' && name === only.name,
+  );
+  // Most keys are one column. V8 can then inline the whole router and allocate nothing.
+  if (column !== -1 && others.length === 0) return (fact) => [fact[column] as Value];
+  const table = variableTable();
+  for (const { name } of channel.columns) table.at(name);
+  const scope = scopeOf(program, table.at, functionTable(program, functions));
+  const evaluators = channel.route.map((expression) => compileExpression(expression, scope));
+  return (fact) => {
+    const variables = [...fact];
+    const frame = { me: 0, variables, slots: [], delta: EMPTY, emit: () => undefined, budget: 0 };
+    try {
+      return evaluators.map((evaluate) => evaluate(frame));
+    } catch (thrown) {
+      if (thrown instanceof EvaluationAbort) return null;
+      throw thrown;
+    }
+  };
+}

@@ -1,0 +1,113 @@
+/**
+ * Orders the obstacles to a missing fact, so that following first premises leads to the likeliest
+ * root cause. The order is a heuristic: a shortest path, on which each kind of obstacle has a cost.
+ */
+
+import { groupByEach } from '../../base/collections.ts';
+import { memoized } from '../../base/memoized.ts';
+import type { LazyStep, Step } from './explanation.ts';
+
+export interface Obstacle extends Omit<Step, 'premises'> {
+  /** The obstacles behind this one. They may form cycles. */
+  readonly causes?: () => readonly Obstacle[];
+  /** The derivations of the facts that the note mentions. */
+  readonly evidence?: () => readonly LazyStep[];
+  /** True if the pattern has only wildcards and ids. By default, as for the obstacle's effect. */
+  readonly isVague?: boolean;
+  /** The position of the clause among those of its head. The usual case tends to come first. */
+  readonly position?: number;
+}
+
+/** The search is cut off here, because `n(x + 1) :+ n(x)` has no last missing premise. */
+const obstaclesMax = 10_000;
+
+/** The cost of ending at an obstacle. A fault of the run explains more than a program's choice. */
+const endCosts: Partial<Record<Step['kind'], number>> = {
+  lost: 0,
+  crashed: 0,
+  failed: 0,
+  'in-flight': 1000,
+  blocked: 2000,
+  timing: 3000,
+  condition: 3000,
+  differs: 3000,
+  'no-input': 4000,
+  underivable: 20_000,
+};
+/** The cost of a step that drops all data, after which the trail may concern other commands. */
+const vagueCost = 2500;
+const truncatedCost = 10_000;
+const circularCost = 1_000_000;
+
+/** Explores the obstacles breadth first, and returns them as an ordered graph without cycles. */
+export function rankCauses(root: Obstacle): LazyStep {
+  const found = new Set([root]);
+  const vague = new Set([root]);
+  const causes = new Map<Obstacle, readonly Obstacle[]>();
+  for (const obstacle of found) {
+    if (found.size >= obstaclesMax && obstacle.causes !== undefined) continue;
+    causes.set(obstacle, obstacle.causes?.() ?? []);
+    for (const cause of causes.get(obstacle) ?? []) {
+      found.add(cause);
+      if (cause.isVague ?? vague.has(obstacle)) vague.add(cause);
+    }
+  }
+  const endCost = (each: Obstacle): number =>
+    endCosts[each.kind] ?? (causes.has(each) ? circularCost : truncatedCost);
+  const costs = new Map([...found].map((each) => [each, endCost(each)]));
+  const via = (effect: Obstacle, cause: Obstacle): number =>
+    (costs.get(cause) ?? 0) +
+    1 +
+    5 * (cause.position ?? 0) +
+    (vague.has(cause) && !vague.has(effect) ? vagueCost : 0);
+  const effects = groupByEach(found, (each) => causes.get(each) ?? []);
+  const changed = new Set([...found].reverse());
+  for (const cause of changed) {
+    changed.delete(cause);
+    for (const effect of effects.get(cause) ?? []) {
+      if (via(effect, cause) >= (costs.get(effect) ?? 0)) continue;
+      costs.set(effect, via(effect, cause));
+      changed.add(effect);
+    }
+  }
+  const acyclic = withoutCycles(root, (each) =>
+    (causes.get(each) ?? []).toSorted((a, b) => via(each, a) - via(each, b)),
+  );
+  const stepOf: (obstacle: Obstacle) => LazyStep = memoized((obstacle: Obstacle): LazyStep => {
+    const { causes: _causes, isVague: _isVague, position: _position, evidence, ...step } = obstacle;
+    if (!causes.has(obstacle)) return { ...step, truncated: true };
+    const own = acyclic.get(obstacle) ?? [];
+    if (own.length === 0 && step.note === undefined)
+      return { ...step, kind: 'circular', note: 'it would have to follow from itself' };
+    const isRootCause = costs.get(obstacle) === endCosts[obstacle.kind];
+    const premises = (): readonly LazyStep[] => {
+      const [facts, deeper] = [evidence?.() ?? [], own.map(stepOf)];
+      return isRootCause ? [...facts, ...deeper] : [...deeper, ...facts];
+    };
+    return { ...step, premises };
+  });
+  return stepOf(root);
+}
+
+/** Drops the back edges of a depth-first search. It is iterative, because paths can be long. */
+function withoutCycles<N>(
+  root: N,
+  successors: (node: N) => readonly N[],
+): ReadonlyMap<N, readonly N[]> {
+  const kept = new Map<N, readonly N[]>();
+  const open = new Set<N>();
+  const stack = [{ node: root, isExit: false }];
+  for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
+    const { node, isExit } = top;
+    if (isExit) open.delete(node);
+    if (kept.has(node)) continue;
+    open.add(node);
+    const forward = successors(node).filter((each) => !open.has(each));
+    kept.set(node, forward);
+    stack.push(
+      { node, isExit: true },
+      ...forward.map((each) => ({ node: each, isExit: false })).reverse(),
+    );
+  }
+  return kept;
+}

@@ -1,0 +1,110 @@
+/** Answers `--why` and `--why-not` about a logged run (ADR 42). */
+
+import { at, defined } from '../../base/assert.ts';
+import { grouped } from '../../base/counted.ts';
+import { keyOfFact } from '../exec/value.ts';
+import {
+  type ClauseSource,
+  causeOf,
+  type Explanation,
+  type LazyStep,
+  listSteps,
+} from './explanation.ts';
+import type { Query } from './query.ts';
+import type { Derivations } from './why.ts';
+import { printTime, whyNot } from './why-not.ts';
+
+export interface ExplainSettings {
+  readonly question: Explanation['question'];
+  readonly stepsMax: number;
+  readonly sourceOf: (clause: string) => ClauseSource;
+}
+
+/** Derives the earliest fact that matches the query, or explains why there is none. */
+export function explainFact(
+  derivations: Derivations,
+  query: Query,
+  { question, stepsMax, sourceOf }: ExplainSettings,
+): Explanation {
+  const found = occurrences(derivations, query).sort((a, b) => a.at - b.at || a.tick - b.tick);
+  const matches = new Set(found.map(({ key }) => key)).size;
+  const [first] = found;
+  const root = first?.derive() ?? whyNot(derivations, query);
+  const steps = listSteps(root, stepsMax);
+  const ids = new Set(steps.flatMap(({ clause }) => clause ?? []));
+  const isMessage = at(query.targets, 0).isChannel;
+  const others = matches > 1 ? ` It is the first of ${grouped(matches)} matching facts.` : '';
+  const summary =
+    first === undefined
+      ? `${query.text} never ${isMessage ? 'arrived' : 'held'}${describeSimilar(derivations, query)}. ${describeCause(root)}`
+      : `${root.fact} ${isMessage ? 'reached' : 'first held at'} ${root.node} at ${printTime(first.at)}.${others}`;
+  return {
+    question,
+    fact: query.text,
+    matches,
+    summary,
+    steps,
+    clauses: Object.fromEntries([...ids].map((id) => [id, sourceOf(id)])),
+  };
+}
+
+interface Occurrence {
+  /** Identifies the node and the fact. */
+  readonly key: string;
+  /** In simulated microseconds. */
+  readonly at: number;
+  readonly tick: number;
+  readonly derive: () => LazyStep;
+}
+
+function occurrences(derivations: Derivations, { targets }: Query): Occurrence[] {
+  const { run } = derivations;
+  return targets.flatMap(({ name, row, nodes, isChannel }): readonly Occurrence[] => {
+    if (isChannel) {
+      return run
+        .messages(name, row)
+        .filter(({ to, reads }) => reads.length > 0 && nodes.includes(to))
+        .map((each) => ({
+          key: keyOfFact([each.to, each.fact]),
+          tick: 0,
+          ...at(each.reads, 0),
+          derive: () => derivations.received(each, 0),
+        }));
+    }
+    return nodes.flatMap((each) => {
+      const node = run.node(each);
+      const slot = defined(node.layout.slotOf.get(name), 'a relation');
+      return at(node.timelines, slot)
+        .find(row, node.always)
+        .map(({ fact, ticks }) => {
+          const tick = at(ticks, 0).from;
+          return {
+            key: keyOfFact([each, fact]),
+            tick,
+            at: at(node.log.ticks, tick).at,
+            derive: () => derivations.held(node, slot, fact, tick),
+          };
+        });
+    });
+  });
+}
+
+/** Names the fact that differs from the missing one only in its last value, if there is just one. */
+function describeSimilar(derivations: Derivations, query: Query): string {
+  const targets = query.targets.flatMap((target) => {
+    const given = target.row.flatMap((pattern, column) => (pattern === null ? [] : [column]));
+    return given.length < 2 ? [] : [{ ...target, row: target.row.with(Math.max(...given), null) }];
+  });
+  const [first, ...others] = occurrences(derivations, { ...query, targets });
+  return first && others.every(({ key }) => key === first.key)
+    ? `, but ${first.derive().fact} did`
+    : '';
+}
+
+function describeCause(root: LazyStep): string {
+  const { fact, node, note, kind } = causeOf(root, ({ premises }) => premises?.()[0]);
+  if (note === undefined) return `The search for a cause reached its limit at ${fact}.`;
+  const place =
+    node === undefined || ['lost', 'in-flight', 'failed'].includes(kind) ? '' : ` at ${node}`;
+  return `Likeliest cause: no ${fact}${place} (${note}).`;
+}

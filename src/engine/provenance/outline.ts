@@ -1,0 +1,166 @@
+/**
+ * Lays an explanation out as rows, for the terminal and the explorer. As in `git log --graph`, a
+ * step's first premise continues its column, and only the other premises branch off.
+ */
+
+import { at } from '../../base/assert.ts';
+import { counted } from '../../base/counted.ts';
+import { causeOf, type Explanation, isObstacle, type Step } from './explanation.ts';
+
+export interface OutlineRow {
+  /** The number of branches between the root and this row, and whether the row starts one. */
+  readonly depth: number;
+  readonly startsBranch: boolean;
+  /** A position in `Explanation.steps`. Null for a row that counts omitted ones. */
+  readonly step: number | null;
+  readonly text: string;
+  readonly note: string;
+  /** True if the step has premises that no row shows. */
+  readonly isFolded: boolean;
+}
+
+interface Item {
+  readonly step: number;
+  readonly notes: readonly string[];
+  premises?: readonly Item[];
+  /** The numbers of premises, and of steps before the first premise, that are left out. */
+  omitted?: number;
+  skipped?: number;
+  /** True if the first premise is a branch too. */
+  endsColumn?: boolean;
+}
+
+const remarks: Partial<Record<Step['kind'], string>> = {
+  kept: 'kept',
+  recovered: 'recovered after a crash',
+  stable: 'on disk',
+  merged: 'lattice merge',
+  request: 'request',
+  timer: 'timer',
+  initial: 'init',
+  static: 'static',
+};
+
+/** Returns at most `rowsMax` rows, or 3 if that is more, starting with the step `root`. */
+export function outline({ steps }: Explanation, rowsMax: number, root = 0): readonly OutlineRow[] {
+  const isFull = rowsMax === Infinity;
+  const premisesOf = (item: Item): readonly Item[] => {
+    const { premises, kind } = at(steps, item.step);
+    if (!isFull && item !== top && ['lost', 'in-flight', 'failed'].includes(kind)) return [];
+    const all = premises.flatMap((each) => itemsOf(steps, each, []));
+    const unique = [...new Map(all.map((each) => [each.step, each])).values()];
+    return isFull ? unique : withDistinctCauses(steps, unique);
+  };
+  const alternatives = itemsOf(steps, root, []);
+  const tops = isFull ? alternatives : withDistinctCauses(steps, alternatives);
+  const top: Item = tops.length === 1 ? at(tops, 0) : { step: root, notes: [] };
+  const trunk = [top];
+  // The trunk of a missing fact ends at its cause, so that evidence cannot displace the cause.
+  const continues = ({ step }: Item): boolean =>
+    isObstacle(at(steps, step)) === isObstacle(at(steps, top.step));
+  for (const item of trunk) trunk.push(...premisesOf(item).slice(0, 1).filter(continues));
+  const kept = Math.max(1, Math.floor(rowsMax / 3));
+  const skipped =
+    trunk.length > Math.max(3, rowsMax) ? trunk.splice(kept, trunk.length - 2 * kept).length : 0;
+  if (skipped > 0) at(trunk, kept - 1).skipped = skipped;
+  let room = rowsMax - trunk.length - Math.sign(skipped);
+  const opened = new Set(trunk.map(({ step }) => step));
+  const branches: Item[] = [];
+  // The trunk's steps take turns, so that one large aggregate cannot use up the room.
+  const sides = trunk.map((item, index) => {
+    const premises = trunk.slice(index + 1, index + 2);
+    const waiting = premisesOf(item).slice(premises.length).reverse();
+    Object.assign(item, { premises, endsColumn: premises.length === 0, omitted: waiting.length });
+    return { item, premises, waiting };
+  });
+  for (const turn of sides) {
+    const side = room > 0 ? turn.waiting.pop() : undefined;
+    if (side === undefined) continue;
+    room--;
+    turn.premises.push(side);
+    turn.item.omitted = turn.waiting.length;
+    branches.push(side);
+    sides.push(turn);
+  }
+  for (const item of branches) {
+    const premises = premisesOf(item);
+    if (opened.has(item.step) || premises.length > room) continue;
+    opened.add(item.step);
+    room -= premises.length;
+    item.premises = premises;
+    branches.push(...premises);
+  }
+  return rowsOf(steps, top, opened);
+}
+
+/** Drops the alternatives that were never possible, or that end at the cause of an earlier one. */
+function withDistinctCauses(steps: readonly Step[], items: readonly Item[]): readonly Item[] {
+  const seen = new Set<string>();
+  return items.filter(({ step }, index) => {
+    if (!isObstacle(at(steps, step))) return true;
+    const { kind, fact } = causeOf(at(steps, step), ({ premises: [first = -1] }) => steps[first]);
+    const isNew = !seen.has(fact);
+    seen.add(fact);
+    return index === 0 || (isNew && kind !== 'circular' && kind !== 'underivable');
+  });
+}
+
+/** Passes over the steps that only move a fact or group alternatives, and keeps their remarks. */
+function itemsOf(
+  steps: readonly Step[],
+  step: number,
+  earlier: readonly string[],
+): readonly Item[] {
+  const { kind, note, premises } = at(steps, step);
+  if (kind === 'member') return [];
+  const notes = [...new Set([...earlier, remarks[kind] ?? note ?? ''])].filter(Boolean);
+  const isLink = ['received', 'kept', 'recovered', 'stable', 'missing'].includes(kind);
+  return isLink && premises.length > 0
+    ? premises.flatMap((each) => itemsOf(steps, each, notes))
+    : [{ step, notes }];
+}
+
+function rowsOf(
+  steps: readonly Step[],
+  top: Item,
+  opened: ReadonlySet<number>,
+): readonly OutlineRow[] {
+  const rows: OutlineRow[] = [];
+  const stack: { item: Item | number; depth: number; startsBranch: boolean }[] = [
+    { item: top, depth: 0, startsBranch: false },
+  ];
+  for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
+    const { item, ...place } = next;
+    if (typeof item === 'number') {
+      rows.push({
+        ...place,
+        step: null,
+        text: `... ${counted(item, 'step')}`,
+        note: '',
+        isFolded: false,
+      });
+      continue;
+    }
+    const step = at(steps, item.step);
+    const isClosed = item.premises === undefined && step.premises.length > 0;
+    const isRepeated = isClosed && opened.has(item.step);
+    rows.push({
+      ...place,
+      step: item.step,
+      text: isObstacle(step) ? `no ${step.fact}` : step.fact,
+      note: [
+        ...item.notes,
+        ...(isRepeated ? ['shown elsewhere'] : []),
+        ...(step.truncated ? ['not explored'] : []),
+      ].join(', '),
+      isFolded: (isClosed && !isRepeated) || (item.omitted ?? 0) > 0,
+    });
+    const others = [...(item.premises ?? [])];
+    const first = item.endsColumn ? undefined : others.shift();
+    for (const each of [first, item.skipped])
+      if (each !== undefined) stack.push({ item: each, depth: place.depth, startsBranch: false });
+    for (const each of others.reverse())
+      stack.push({ item: each, depth: place.depth + 1, startsBranch: true });
+  }
+  return rows;
+}

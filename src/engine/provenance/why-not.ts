@@ -1,0 +1,622 @@
+/**
+ * Negative provenance (Wu et al., "Diagnosing Missing Events in Distributed Systems with Negative
+ * Provenance", SIGCOMM 2014). For each clause that could derive a missing fact, the search takes the
+ * valuation that came closest, and then asks about the premise that it lacked.
+ */
+
+import { at, defined } from '../../base/assert.ts';
+import { groupBy } from '../../base/collections.ts';
+import { counted } from '../../base/counted.ts';
+import {
+  type Clause,
+  isMinOrMax,
+  type Literal,
+  presentAtoms,
+  variablesIn,
+} from '../../language/ir/clause.ts';
+import { variablesOf } from '../../language/ir/expression.ts';
+import { printLiteral } from '../../language/ir/print/clause.ts';
+import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
+import { type Fact, keyOfFact } from '../exec/value.ts';
+import type { LoggedMessage } from '../sim/input-log.ts';
+import { type Obstacle, rankCauses } from './causes.ts';
+import { canReach, extendedBy, towards, type Wanted, wantedInputs } from './contributions.ts';
+import type { LazyStep } from './explanation.ts';
+import { extensions, firings, fromHead, headRow, printBound, type Valuation } from './join.ts';
+import { printPattern, type Row, specificity } from './pattern.ts';
+import type { Query } from './query.ts';
+import type { AtomLiteral, ReplayedNode, ReplayedRun } from './replay.ts';
+import { type Entry, intersection, only, type Ticks } from './timeline.ts';
+import type { Derivations } from './why.ts';
+
+/** The most valuations of a clause among which the closest is chosen. */
+const valuationsMax = 5000;
+
+/** The most unread messages that are listed for one pattern. */
+const messagesMax = 8;
+
+/** Explains why no fact matches a query. */
+export function whyNot(derivations: Derivations, { text, targets }: Query): LazyStep {
+  const search = new Search(derivations);
+  const goals = targets.flatMap(({ name, row, nodes, isChannel, isEverywhere }) => {
+    if (isChannel) return (isEverywhere ? [null] : nodes).map((to) => search.unread(name, row, to));
+    return nodes.map((each) => {
+      const node = derivations.run.node(each);
+      return search.never(node, defined(node.layout.slotOf.get(name), 'a relation'), row);
+    });
+  });
+  return rankCauses({ kind: 'missing', fact: text, causes: () => goals });
+}
+
+/** An attempt to derive a head pattern with one clause. */
+interface Attempt {
+  readonly node: ReplayedNode;
+  readonly clause: Clause;
+  readonly row: Row;
+  /** The printed head pattern. */
+  readonly fact: string;
+}
+
+type Finding = Omit<Obstacle, 'fact'>;
+
+/** A search among the events up to a deadline. Nothing later can have kept a premise from holding. */
+class Search {
+  readonly #why: Derivations;
+  readonly #run: ReplayedRun;
+  readonly #goals: Map<string, Obstacle>;
+  /** In simulated microseconds. */
+  readonly #deadline: number;
+
+  constructor(why: Derivations, deadline = Infinity, goals = new Map<string, Obstacle>()) {
+    this.#why = why;
+    this.#run = why.run;
+    this.#deadline = deadline;
+    this.#goals = goals;
+  }
+
+  /** Returns the search for a premise that was needed in the ticks, or with null at any time. */
+  #until(node: ReplayedNode, needed: Ticks | null): Search {
+    if (needed === null) return this;
+    const deadline = Math.min(this.#deadline, at(node.log.ticks, lastOf(needed)).at);
+    return new Search(this.#why, deadline, this.#goals);
+  }
+
+  /** Returns the ticks of a node up to the deadline. */
+  #inTime(node: ReplayedNode): Ticks {
+    const last = node.log.ticks.findLastIndex((tick) => tick.at <= this.#deadline);
+    return [{ from: 0, to: Math.max(0, last) }];
+  }
+
+  /** Explains why a node, or with null every node, read no matching message. */
+  unread(name: string, row: Row, to: string | null): Obstacle {
+    const run = this.#run;
+    const { program, nodes } = run.topology;
+    const fact = run.printMessage(name, row, to);
+    const { columns, from } = defined(channelNamed(program, name), 'a channel');
+    return this.#goal({ fact, isVague: specificity(row, columns) === 0 }, () => {
+      const losses = this.#losses(name, row, to);
+      if (losses.length > 0) return losses;
+      const sent = run.messages(name, row);
+      const late = sent.find((each) => each.to === to);
+      if (late !== undefined && this.#deadline < Infinity) {
+        const note = `${late.from} sent it at ${printTime(late.at)}, too late for the tick at ${printTime(this.#deadline)}`;
+        return [{ kind: 'timing', fact, note, evidence: () => [this.#why.sent(late)] }];
+      }
+      const [other] = sent;
+      if (roleNamed(program, from)?.external) {
+        if (program.workload === null) {
+          const note =
+            'the program has no workload, so clients send nothing; add a `workload` block';
+          return [{ kind: 'no-input', fact, note }];
+        }
+        if (other === undefined) return [{ kind: 'no-input', fact, note: 'no client sent it' }];
+        return [
+          { kind: 'underivable', fact, note: `${other.from} sent it to ${other.to} instead` },
+        ];
+      }
+      const member = to === null ? null : Number(/:(\d+)/.exec(to)?.[1] ?? 0);
+      const routed = sent.find(({ origin }) => origin?.destination === member);
+      if (routed !== undefined)
+        return [{ kind: 'underivable', fact, note: `its route leads to ${routed.to}` }];
+      return nodes.flatMap((sender) =>
+        (roleNamed(program, sender.role)?.clauses ?? [])
+          .filter(({ kind, head }) => kind === 'send' && head.relation === name)
+          .flatMap((clause) =>
+            this.#attempt({ node: run.node(sender.name), clause, row: [member, ...row], fact }),
+          ),
+      );
+    });
+  }
+
+  /** Explains why a slot held no matching fact in any tick. A clause read it in the `needed` ticks. */
+  never(node: ReplayedNode, slot: number, row: Row, needed: Ticks | null = null): Obstacle {
+    const kind = node.kindOf(slot);
+    if (kind === 'channel') return this.unread(at(node.layout.names, slot), row, node.name);
+    const about = { fact: node.print(slot, row), node: node.name };
+    const isVague = specificity(row, at(node.layout.columns, slot)) === 0;
+    return this.#goal({ ...about, ...(needed && node.at(lastOf(needed))), isVague }, () => {
+      if (node.log.ticks.length === 0)
+        return [{ kind: 'no-input', ...about, note: 'its first tick failed' }];
+      if (kind === 'timer') return [{ kind: 'no-input', ...about, note: 'the timer never fired' }];
+      if (kind === 'static' || kind === 'member')
+        return [{ kind: 'underivable', ...about, note: 'the table has no such row' }];
+      if (kind === 'relation') return this.#underived(node, slot, row, this.#inTime(node), needed);
+      const source = node.sourceOf(slot);
+      const entry = at(node.timelines, source).find(row, node.always).at(-1);
+      if (entry === undefined)
+        return [{ kind: 'premise', ...about, causes: () => [this.never(node, source, row)] }];
+      const event = kind === 'stable' ? 'a tick found it on disk' : 'its delay ended';
+      const last = lastOf(entry.ticks);
+      const end =
+        last === lastOf(node.always) ? 'the process took its last tick' : 'the fact was gone';
+      return [
+        {
+          kind: 'timing',
+          ...about,
+          note: `${end} before ${event}`,
+          causes: () => this.#dropped(node, source, entry.fact, last),
+        },
+      ];
+    });
+  }
+
+  /** Returns the one obstacle for a missing fact, so that the search ends on cycles. */
+  #goal(
+    about: Pick<Obstacle, 'fact' | 'node' | 'tick' | 'isVague'>,
+    find: () => readonly Obstacle[],
+  ): Obstacle {
+    const key = `${this.#deadline} ${about.node} ${about.tick} ${about.fact}`;
+    const causes = (): readonly Obstacle[] => {
+      const found = find();
+      return found.length > 0
+        ? found
+        : [{ kind: 'underivable', ...about, note: 'no clause can derive it' }];
+    };
+    const goal = this.#goals.get(key) ?? {
+      kind: 'missing',
+      ...about,
+      causes,
+    };
+    this.#goals.set(key, goal);
+    return goal;
+  }
+
+  /** Tries each clause of a relation that held no matching fact in the ticks. */
+  #underived(
+    node: ReplayedNode,
+    slot: number,
+    row: Row,
+    ticks: Ticks,
+    needed: Ticks | null,
+  ): readonly Obstacle[] {
+    const fact = node.print(slot, row);
+    const before = ticks !== needed ? ticks : only(lastOf(ticks) - 1);
+    const next =
+      lastOf(before) < 0
+        ? []
+        : node.clausesOf(slot, 'next').filter(({ written }) => written === 'clause');
+    const causes = [
+      ...node
+        .clausesOf(slot, 'now')
+        .flatMap((clause) => this.#attempt({ node, clause, row, fact }, ticks)),
+      ...next.flatMap((clause) => this.#attempt({ node, clause, row, fact }, before)),
+    ];
+    const key = node.keyOf(slot, row);
+    const timeline = at(node.timelines, slot);
+    const other = timeline.find(key, needed === null ? ticks : only(lastOf(needed))).at(-1);
+    if (other === undefined) return causes;
+    const tick = lastOf(needed ?? intersection(other.ticks, ticks));
+    const deeper = (): readonly Obstacle[] => {
+      // No further input takes back what the lattice had merged before it was first read.
+      const held =
+        needed === null
+          ? []
+          : timeline.find(key, only(at(needed, 0).from)).map((each) => each.fact);
+      const lost = this.#lostInputs(node, towards(node, slot, row, held));
+      if (lost.length > 0) return [...lost, ...causes];
+      const isPast = held.length > 0 && held.every((each) => !canReach(node, slot, row, [each]));
+      const areLossesAbsorbed = this.#lostInputs(node, towards(node, slot, row, [])).length > 0;
+      return isPast || areLossesAbsorbed ? [] : causes;
+    };
+    return [
+      {
+        kind: 'differs',
+        fact,
+        ...node.at(tick),
+        note: `the lattice had merged to ${node.print(slot, other.fact)}`,
+        causes: deeper,
+        evidence: () => [this.#why.held(node, slot, other.fact, tick)],
+      },
+    ];
+  }
+
+  #attempt(attempt: Attempt, ticks: Ticks = this.#inTime(attempt.node)): readonly Obstacle[] {
+    const { node, clause, row, fact } = attempt;
+    const start = fromHead(node, clause, row, ticks);
+    if (start === null || node.log.ticks.length === 0) return [];
+    // With a default, the group exists even if the body has no solution.
+    const over = clause.head.args.flatMap((arg): Literal[] =>
+      arg.kind === 'aggregate' && arg.fallback !== null
+        ? [{ kind: 'atom', atom: arg.fallback.over }]
+        : [],
+    );
+    const best = closest(node, over.length > 0 ? { ...start, rest: over } : start);
+    const finding =
+      best.failed === undefined
+        ? this.#ineffective(attempt, best)
+        : this.#failure(node, best, best.failed);
+    const position = node.role.clauses
+      .filter(({ head }) => head.relation === clause.head.relation)
+      .indexOf(clause);
+    return finding === null
+      ? []
+      : [{ fact, node: node.name, clause: clause.id, position, ...finding }];
+  }
+
+  /** Explains why a body that held did not yield the fact. Returns null if a merge absorbed it. */
+  #ineffective({ node, clause, row }: Attempt, solution: Valuation): Finding | null {
+    const tick = lastOf(solution.ticks);
+    if (firings(node, clause, row, tick).length > 0) {
+      if (clause.kind === 'send')
+        return { kind: 'no-input', ...node.at(tick), note: 'the tick that derived it failed' };
+      return clause.kind === 'next' ? interruption(node, tick, this.#deadline) : null;
+    }
+    const group = node.unifier.rowOf(headRow(clause.head), solution.bindings);
+    const others = firings(node, clause, group, tick).map(({ fact }) =>
+      fact.filter((_, column) => group[column] === null),
+    );
+    return {
+      kind: 'differs',
+      ...node.at(tick),
+      note: `the aggregate was ${others
+        .flat()
+        .map((each) => printPattern(each))
+        .join(', ')}`,
+      causes: () => this.#missingRows(node, clause, group, tick),
+    };
+  }
+
+  #failure(node: ReplayedNode, valuation: Valuation, failed: Literal): Finding {
+    const { bindings, matched, ticks } = valuation;
+    if (!('atom' in failed)) return this.#falseCondition(node, valuation, failed);
+    const slot = node.slotOf(failed);
+    const row = node.unifier.rowOf(failed.atom.args, bindings);
+    const timeline = at(node.timelines, slot);
+    const tick = lastOf(ticks);
+    if (failed.kind === 'negated') {
+      const first = at(ticks, 0).from;
+      const { fact } = at(timeline.find(row, only(first)), 0);
+      return {
+        kind: 'blocked',
+        ...node.at(first),
+        note: `blocked by ${node.print(slot, fact)}`,
+        evidence: () => [this.#why.held(node, slot, fact, first)],
+      };
+    }
+    const similar = timeline.find(row, node.always);
+    const entries = similar.filter(({ fact }) =>
+      node.unifier.unify(failed.atom.args, fact, new Map(bindings)),
+    );
+    const read = neededIn(node, valuation, failed);
+    const search = this.#until(node, read);
+    const isChannel = node.kindOf(slot) === 'channel';
+    const helps = (candidate: Row): boolean =>
+      extendedBy(node, valuation, failed, candidate) !== null;
+    const lost = (): readonly Obstacle[] =>
+      search.#losses(at(node.layout.names, slot), row, node.name, helps);
+    if (isChannel && similar.length === 0) {
+      const sent = this.#run.messages(at(node.layout.names, slot), row);
+      if (sent.some(({ to, fact }) => to === node.name && !helps(fact)))
+        return {
+          kind: 'condition',
+          note: `no ${node.print(slot, row)} arrived that satisfies the clause`,
+          causes: lost,
+        };
+    }
+    if (similar.length === 0)
+      return { kind: 'premise', causes: () => [search.never(node, slot, row, read)] };
+    if (entries.length === 0) {
+      // A pattern cannot say that two columns are equal, so one instance stands for all.
+      const instance = new Map(bindings);
+      const { fact } = at(similar, 0);
+      node.unifier.unify(failed.atom.args, fact, instance);
+      const exact = node.unifier.rowOf(failed.atom.args, instance);
+      const causes =
+        timeline.find(exact, node.always).length === 0
+          ? [search.never(node, slot, exact, read)]
+          : [];
+      return {
+        kind: 'condition',
+        note: `no fact has the form ${printLiteral(failed)}`,
+        causes: () => causes,
+      };
+    }
+    const { fact, from, to } = nearest(entries, tick);
+    const others = matched.filter((each) => !['member', 'static'].includes(node.kindOf(each.slot)));
+    const during = printTicks(at(ticks, ticks.length - 1).from, tick);
+    const never =
+      this.#deadline === Infinity ? 'never' : `up to ${printTime(this.#deadline)} never`;
+    const needed =
+      others.length === 0
+        ? `not in ${during}`
+        : `${never} together with ${others.map((each) => node.print(each.slot, each.fact)).join(' and ')} (${during})`;
+    return {
+      kind: 'timing',
+      ...node.at(tick),
+      note: `${node.print(slot, fact)} held in ${printTicks(from, to)}, but ${needed}`,
+      causes: () => (isChannel ? lost() : search.#notThen(node, slot, row, tick)),
+      evidence: () => [this.#why.held(node, slot, fact, from)],
+    };
+  }
+
+  #falseCondition(
+    node: ReplayedNode,
+    valuation: Valuation,
+    failed: Exclude<Literal, AtomLiteral>,
+  ): Finding {
+    const { bindings, matched, ticks } = valuation;
+    const instance =
+      failed.kind === 'condition'
+        ? printBound(failed.expression, bindings)
+        : `${printPattern(bindings.get(failed.variable) ?? null)} = ${printBound(failed.value, bindings)}`;
+    const note = `${printLiteral(failed)} fails as ${instance}`;
+    if (matched.length === 0) return { kind: 'underivable', note };
+    const tick = lastOf(ticks);
+    const tested = variablesIn([failed]);
+    const blamed = matched.filter(({ literal }) =>
+      variablesIn([literal]).some((name) => tested.includes(name)),
+    );
+    const causes = (): readonly Obstacle[] =>
+      blamed.flatMap(({ literal, slot, fact }) => {
+        const row = literal.atom.args.map((arg, column) =>
+          arg.kind === 'wildcard' || variablesOf(arg).some((name) => tested.includes(name))
+            ? null
+            : at(fact, column),
+        );
+        const folds = node
+          .clausesOf(slot, 'now')
+          .filter(({ head }) => head.args.some(({ kind }) => kind === 'aggregate'));
+        const search = this.#until(node, neededIn(node, valuation, literal));
+        if (folds.length > 0)
+          return folds.flatMap((clause) => search.#missingRows(node, clause, fact, tick));
+        const own = variablesIn([literal]);
+        const helps = (candidate: Row): boolean => {
+          const others = new Map([...bindings].filter(([name]) => !own.includes(name)));
+          const retry = { ...valuation, bindings: others, rest: [failed] };
+          return extendedBy(node, retry, literal, candidate) !== null;
+        };
+        return search.#lostInputs(node, { slot, row, helps });
+      });
+    const evidence = (): readonly LazyStep[] =>
+      blamed.map(({ slot, fact }) => this.#why.held(node, slot, fact, tick));
+    return { kind: 'condition', ...node.at(tick), note, causes, evidence };
+  }
+
+  /** Explains why a slot that held a matching fact in some tick held none in this one. */
+  #notThen(node: ReplayedNode, slot: number, row: Row, tick: number): readonly Obstacle[] {
+    const { fact, to } = nearest(at(node.timelines, slot).find(row, node.always), tick);
+    if (to > tick || node.kindOf(slot) !== 'relation' || node.code.isEvent[slot]) return [];
+    const about = { fact: node.print(slot, row), ...node.at(tick) };
+    const dropped = this.#dropped(node, slot, fact, to);
+    const then = only(tick);
+    const causes = dropped.length > 0 ? dropped : this.#underived(node, slot, row, then, then);
+    return causes.length === 0 ? [] : [this.#goal(about, () => causes)];
+  }
+
+  /** Explains why a fact was not carried beyond a tick. */
+  #dropped(node: ReplayedNode, slot: number, row: Fact, tick: number): readonly Obstacle[] {
+    const fact = node.print(slot, row);
+    if (tick > lastOf(this.#inTime(node))) return [];
+    const keepers = node
+      .clausesOf(slot, 'next')
+      .filter((clause) => presentAtoms(clause, clause.head.relation).length > 0);
+    return keepers
+      .flatMap((clause) => this.#attempt({ node, clause, row, fact }, only(tick)))
+      .filter(({ kind }) => kind !== 'no-input')
+      .map((each) =>
+        each.kind === 'blocked'
+          ? { ...each, note: `it was deleted, because keeping it was ${each.note}` }
+          : each,
+      );
+  }
+
+  /**
+   * Explains why a group had no more rows in a tick. An aggregate over the members of a role lacks
+   * particular members. Any other may lack what lost messages would have added.
+   */
+  #missingRows(node: ReplayedNode, clause: Clause, group: Row, tick: number): readonly Obstacle[] {
+    const start = fromHead(node, clause, group, only(tick));
+    if (start === null) return [];
+    const folded = clause.head.args.flatMap((arg) =>
+      arg.kind === 'aggregate' && !isMinOrMax(arg) ? arg.of.flatMap(variablesOf) : [],
+    );
+    const atoms = clause.body.filter(
+      (literal) => literal.kind === 'atom' || literal.kind === 'stable',
+    );
+    const [voter] = atoms.flatMap((literal) =>
+      literal.atom.args.flatMap((arg, column) => {
+        const { type } = at(at(node.layout.columns, node.slotOf(literal)), column);
+        return arg.kind === 'variable' && folded.includes(arg.name) && type.kind === 'id'
+          ? [{ name: arg.name, role: type.role }]
+          : [];
+      }),
+    );
+    if (voter === undefined) {
+      return atoms.flatMap((each) =>
+        this.#lostInputs(node, {
+          slot: node.slotOf(each),
+          row: node.unifier.rowOf(each.atom.args, start.bindings),
+          helps: () => true,
+        }),
+      );
+    }
+    return Array.from({ length: this.#run.topology.members(voter.role) }).flatMap((_, member) => {
+      const best = closest(node, {
+        ...start,
+        bindings: new Map(start.bindings).set(voter.name, member),
+      });
+      if (best.failed === undefined) return [];
+      const fact = `${voter.role}:${member} in ${clause.head.relation}`;
+      return [
+        { fact, node: node.name, clause: clause.id, ...this.#failure(node, best, best.failed) },
+      ];
+    });
+  }
+
+  /** Lists the unread messages from which the node's clauses might have derived a matching fact. */
+  #lostInputs(node: ReplayedNode, wanted: Wanted): readonly Obstacle[] {
+    const losses = wantedInputs(node, wanted).flatMap(({ slot, row, helps }) =>
+      this.#losses(at(node.layout.names, slot), row, node.name, helps).map((each) => ({
+        ...each,
+        isVague: specificity(row, at(node.layout.columns, slot)) === 0,
+      })),
+    );
+    return [...groupBy(losses, ({ fact }) => fact).values()].map((same) => at(same, 0));
+  }
+
+  /** Lists the matching messages of which the receiver read no copy and no retransmission. */
+  #losses(
+    channel: string,
+    row: Row,
+    to: string | null,
+    helps: Wanted['helps'] = () => true,
+  ): readonly Obstacle[] {
+    const sent = this.#run.messages(channel, row).filter((each) => to === null || each.to === to);
+    return [...groupBy(sent, (each) => keyOfFact([each.to, each.fact])).values()]
+      .filter((copies) => copies.every(({ reads }) => reads.length === 0))
+      .map((copies) => copies.filter((each) => (each.loss ?? each).at <= this.#deadline))
+      .filter(([first]) => first !== undefined && helps(first.fact))
+      .slice(0, messagesMax)
+      .map((copies) => {
+        const failed = copies.find(({ loss }) => loss?.reason === 'failed');
+        const last = failed ?? at(copies, copies.length - 1);
+        const { from, origin, loss } = last;
+        const earlier =
+          failed || copies.length === 1
+            ? ''
+            : `; ${counted(copies.length - 1, 'earlier attempt')} did not arrive either`;
+        return {
+          kind: failed ? 'failed' : loss === null ? 'in-flight' : 'lost',
+          fact: this.#run.printMessage(channel, last.fact, last.to),
+          node: from,
+          atMs: last.at / 1000,
+          ...(origin && { tick: origin.tick, clause: origin.clause }),
+          note: `${from} sent it at ${printTime(last.at)}, but ${fateOf(last)}${earlier}`,
+          evidence: () => [this.#why.sent(last)],
+        };
+      });
+  }
+}
+
+/** Returns the valuation that satisfies most literals, and among those the latest. */
+function closest(node: ReplayedNode, start: Valuation): Valuation {
+  const distance = ({ rest, failed }: Valuation): number =>
+    failed === undefined ? -1 : rest.length;
+  let best: Valuation | undefined;
+  let tried = 0;
+  for (const each of extensions(node, start)) {
+    if (
+      best === undefined ||
+      (distance(best) - distance(each) || lastOf(each.ticks) - lastOf(best.ticks)) > 0
+    )
+      best = each;
+    if (++tried === valuationsMax) break;
+  }
+  return defined(best, 'a join has a solution or a dead end');
+}
+
+/**
+ * Returns the ticks in which the rest of a body could have used a premise, or null if it still could
+ * when the run ended. Timers fire again, so they set no bound.
+ */
+function neededIn(
+  node: ReplayedNode,
+  { bindings, matched, rest, ticks }: Valuation,
+  premise: Literal,
+): Ticks | null {
+  const hasEnded = matched.some(
+    ({ literal, slot, fact }) =>
+      literal !== premise &&
+      node.kindOf(slot) !== 'timer' &&
+      (node.code.isEvent[slot] ||
+        lastOf(at(node.timelines, slot).ticksOf(fact)) < lastOf(node.always)),
+  );
+  if (hasEnded) return ticks;
+  // The join may have stopped before it reached the triggering event.
+  for (const literal of rest) {
+    if (literal === premise || literal.kind !== 'atom') continue;
+    const slot = node.slotOf(literal);
+    const row = node.unifier.rowOf(literal.atom.args, bindings);
+    if (!node.code.isEvent[slot] || specificity(row, at(node.layout.columns, slot)) === 0) continue;
+    const events = at(node.timelines, slot)
+      .find(row, ticks)
+      .flatMap((each) => intersection(each.ticks, ticks))
+      .sort((a, b) => a.to - b.to);
+    if (events.length > 0) return [{ from: at(events, 0).from, to: lastOf(events) }];
+  }
+  return null;
+}
+
+/** Returns the last interval before a tick, or else the first after it. */
+function nearest(
+  entries: readonly Entry[],
+  tick: number,
+): { fact: Fact; from: number; to: number } {
+  const all = entries.flatMap(({ fact, ticks }) => ticks.map((each) => ({ fact, ...each })));
+  const earlier = all.filter(({ to }) => to < tick);
+  return earlier.length > 0
+    ? earlier.reduce((a, b) => (a.to >= b.to ? a : b))
+    : all.reduce((a, b) => (a.from <= b.from ? a : b));
+}
+
+/** Returns what kept the next tick from following this one, or null. */
+function interruption(node: ReplayedNode, tick: number, deadline: number): Finding | null {
+  const crash = node.log.crashes.find(({ before }) => before === tick + 1);
+  if (crash !== undefined && crash.at > deadline)
+    return {
+      kind: 'timing',
+      ...node.at(tick),
+      note: `the process took no further tick by ${printTime(deadline)}`,
+    };
+  if (crash !== undefined)
+    return {
+      kind: 'crashed',
+      ...node.at(tick),
+      note: `it was not on disk when ${node.name} crashed at ${printTime(crash.at)}`,
+    };
+  const { fault } = node.log;
+  if (fault !== undefined && tick === lastOf(node.always))
+    return {
+      kind: 'failed',
+      ...node.at(tick),
+      note: `${node.name} failed after this tick: ${fault}`,
+    };
+  return tick === lastOf(node.always)
+    ? { kind: 'no-input', ...node.at(tick), note: 'the process took no further tick' }
+    : null;
+}
+
+function fateOf({ loss, to }: LoggedMessage): string {
+  if (loss === null) return 'it was still in flight when the run ended';
+  if (loss.reason === 'failed') return `${to} failed while processing it: ${loss.fault}`;
+  return {
+    network: 'the network lost it',
+    partition: 'it was lost in a network partition',
+    down: `${to} had crashed when it arrived`,
+    restarted: `${to} had restarted when it arrived`,
+    unread: `${to} crashed before reading it`,
+  }[loss.reason];
+}
+
+function lastOf(ticks: Ticks): number {
+  return at(ticks, ticks.length - 1).to;
+}
+
+function printTicks(from: number, to: number): string {
+  return from === to ? `tick ${from}` : `ticks ${from} to ${to}`;
+}
+
+/** Prints a simulated time, given in microseconds. */
+export function printTime(us: number): string {
+  return `${(us / 1000).toFixed(1)} ms`;
+}

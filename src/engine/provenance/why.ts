@@ -1,0 +1,405 @@
+/**
+ * Reconstructs derivations from a replayed run. A derivation is well-founded: each premise is from
+ * an earlier tick, from a lower stratum, or from an earlier round of its recursion (as in Zhao,
+ * Subotić and Scholz, "Debugging Large-scale Datalog", TOPLAS 2020).
+ */
+
+import { at, defined } from '../../base/assert.ts';
+import { sum } from '../../base/collections.ts';
+import { stronglyConnected } from '../../base/graph.ts';
+import { memoized } from '../../base/memoized.ts';
+import type { Clause } from '../../language/ir/clause.ts';
+import type { Merging } from '../exec/fact-set.ts';
+import { equalValues, type Fact, keyOfFact } from '../exec/value.ts';
+import type { LoggedMessage } from '../sim/input-log.ts';
+import type { LazyStep } from './explanation.ts';
+import { type Firing, firings, type Match, type Overlay, printBound } from './join.ts';
+import { matches, type Row } from './pattern.ts';
+import type { ReplayedNode, ReplayedRun } from './replay.ts';
+import { overlapping, Timeline } from './timeline.ts';
+
+type Derivation = LazyStep & { readonly values: Fact };
+
+export class Derivations {
+  readonly run: ReplayedRun;
+  readonly #of = memoized((node: ReplayedNode) => new NodeDerivations(node, this));
+
+  constructor(run: ReplayedRun) {
+    this.run = run;
+  }
+
+  /** Derives a fact that a slot held in a tick. */
+  held(node: ReplayedNode, slot: number, fact: Fact, tick: number): Derivation {
+    return this.#of(node).held(slot, fact, tick);
+  }
+
+  /** Derives the receipt of a message's copy, which is a position in its `reads`. */
+  received(message: LoggedMessage, copy: number): Derivation {
+    const { channel, fact, to, reads } = message;
+    const { at: atUs, ...tick } = at(reads, copy);
+    return {
+      kind: 'received',
+      fact: this.run.printMessage(channel, fact, null),
+      relation: channel,
+      values: fact,
+      node: to,
+      ...tick,
+      atMs: atUs / 1000,
+      ...(copy > 0 && { note: 'a duplicate' }),
+      premises: () => [this.sent(message)],
+    };
+  }
+
+  readonly sent: (message: LoggedMessage) => Derivation = memoized(
+    (message: LoggedMessage): Derivation => {
+      const { channel, fact, from, to, origin } = message;
+      const common = {
+        fact: this.run.printMessage(channel, fact, to),
+        relation: channel,
+        values: fact,
+      };
+      if (origin === null)
+        return { kind: 'request', ...common, node: from, atMs: message.at / 1000 };
+      const node = this.run.node(from);
+      const clause = defined(
+        node.role.clauses.find(({ id }) => id === origin.clause),
+        'a clause',
+      );
+      const firing = at(firings(node, clause, [origin.destination, ...fact], origin.tick), 0);
+      return { ...this.#of(node).fired(firing, origin.tick), ...common };
+    },
+  );
+}
+
+class NodeDerivations {
+  readonly #node: ReplayedNode;
+  readonly #all: Derivations;
+  /** For each recursive slot, the slots of its strongly connected component. */
+  readonly #components: ReadonlyMap<number, readonly number[]>;
+  readonly #known = new Map<string, Derivation>();
+  /** By slot and fact: the ranges of ticks through which it is known to have been carried. */
+  readonly #carriedThrough = new Map<string, { from: number; to: number }[]>();
+
+  constructor(node: ReplayedNode, all: Derivations) {
+    this.#node = node;
+    this.#all = all;
+    const reads = (slot: number): readonly number[] =>
+      node
+        .clausesOf(slot, 'now')
+        .flatMap(({ body }) =>
+          body.flatMap((each) => (each.kind === 'atom' ? [node.slotOf(each)] : [])),
+        );
+    const cycles = stronglyConnected([...node.role.relations.keys()], reads).filter(
+      ({ cyclic }) => cyclic,
+    );
+    this.#components = new Map(cycles.flatMap(({ nodes }) => nodes.map((slot) => [slot, nodes])));
+  }
+
+  held(slot: number, fact: Fact, tick: number): Derivation {
+    const key = keyOfFact([slot, tick, fact]);
+    const step = this.#known.get(key) ?? this.#derive(slot, fact, tick);
+    this.#known.set(key, step);
+    return step;
+  }
+
+  /** Describes a firing, apart from its head. */
+  fired({ clause, fact, solutions }: Firing, tick: number): Omit<LazyStep, 'fact'> {
+    const node = this.#node;
+    const premises = (): readonly LazyStep[] => {
+      const positive = solutions.flatMap(({ matched }) =>
+        matched.map((each) => this.held(each.slot, each.fact, tick)),
+      );
+      const absent = ofBody.flatMap(({ bindings }) =>
+        clause.body.flatMap((literal) =>
+          literal.kind === 'negated'
+            ? `!${node.print(node.slotOf(literal), node.unifier.rowOf(literal.atom.args, bindings))}`
+            : [],
+        ),
+      );
+      const negative = [...new Set(absent)].map(
+        (text): LazyStep => ({ kind: 'absent', fact: text, ...node.at(tick) }),
+      );
+      return [...byRelevance(positive, fact), ...negative];
+    };
+    // The other solutions are those of `default .. over`.
+    const ofBody = solutions.filter(({ matched }) =>
+      matched.every(({ literal }) => clause.body.includes(literal)),
+    );
+    const conditions = clause.body.flatMap((literal) =>
+      literal.kind === 'condition' && ofBody.length === 1
+        ? printBound(literal.expression, at(ofBody, 0).bindings)
+        : [],
+    );
+    const note = ofBody.length === 0 ? 'the default of an empty group' : conditions.join(', ');
+    return {
+      kind: clause.kind,
+      ...node.at(tick),
+      clause: clause.id,
+      ...(note !== '' && { note }),
+      premises,
+    };
+  }
+
+  #about(slot: number, values: Fact, tick: number): Omit<Derivation, 'kind'> {
+    const node = this.#node;
+    return {
+      fact: node.print(slot, values),
+      relation: at(node.layout.names, slot),
+      values,
+      ...node.at(tick),
+    };
+  }
+
+  #byClause(slot: number, firing: Firing, tick: number): Derivation {
+    return { ...this.fired(firing, tick), ...this.#about(slot, firing.fact, tick) };
+  }
+
+  #derive(slot: number, fact: Fact, tick: number): Derivation {
+    const node = this.#node;
+    const about = this.#about(slot, fact, tick);
+    const kind = node.kindOf(slot);
+    const key = node.keyOf(slot, fact);
+    const source = node.sourceOf(slot);
+    switch (kind) {
+      case 'relation': {
+        const since = this.#carriedSince(slot, fact, tick);
+        if (since < tick)
+          return { kind: 'kept', ...about, premises: () => [this.held(slot, fact, since)] };
+        const component = this.#components.get(slot);
+        if (component !== undefined) {
+          this.#fixpoint(component, tick);
+          return defined(
+            this.#known.get(keyOfFact([slot, tick, fact])),
+            'the fixpoint has the fact',
+          );
+        }
+        const fired = node
+          .clausesOf(slot, 'now')
+          .flatMap((clause) => firings(node, clause, key, tick));
+        return this.#merged(slot, fact, tick, [
+          ...this.#given(slot, key, tick),
+          ...fired.map((each) => this.#byClause(slot, each, tick)),
+        ]);
+      }
+      case 'channel': {
+        const copies = this.#all.run
+          .batch(node.name, tick)
+          .filter((each) => each.channel === about.relation && matches(key, each.fact))
+          .map((each) =>
+            this.#all.received(
+              each,
+              each.reads.findIndex((read) => read.tick === tick),
+            ),
+          );
+        return this.#merged(slot, fact, tick, copies);
+      }
+      case 'stable': {
+        const since = this.#heldSince(slot, fact, tick);
+        return {
+          kind,
+          ...about,
+          premises: () => [this.#merged(source, fact, since, this.#inherited(source, key, since))],
+        };
+      }
+      case 'expired':
+        return {
+          kind,
+          ...about,
+          premises: () => [this.held(source, fact, this.#heldSince(source, fact, tick - 1))],
+        };
+      default:
+        return { kind, ...about };
+    }
+  }
+
+  #heldSince(slot: number, fact: Fact, tick: number): number {
+    return at(
+      overlapping(at(this.#node.timelines, slot).ticksOf(fact), { from: tick, to: tick }),
+      0,
+    ).from;
+  }
+
+  /** Returns the first tick of the chain of `:+` clauses that has carried a fact into `tick`. */
+  #carriedSince(slot: number, fact: Fact, tick: number): number {
+    const clauses = this.#node.clausesOf(slot, 'next');
+    if (clauses.length === 0) return tick;
+    const first = this.#heldSince(slot, fact, tick);
+    if (clauses.some(({ written }) => written === 'persist')) return first;
+    const key = keyOfFact([slot, fact]);
+    const ranges = this.#carriedThrough.get(key) ?? [];
+    this.#carriedThrough.set(key, ranges);
+    let since = tick;
+    const carries = (clause: Clause): boolean =>
+      firings(this.#node, clause, fact, since - 1).some((each) => isCopy(slot, each));
+    for (; since > first; since--) {
+      const range = ranges.find(({ from, to }) => from <= since && since <= to);
+      if (range !== undefined) {
+        range.to = Math.max(range.to, tick);
+        return range.from;
+      }
+      if (!clauses.some(carries)) break;
+    }
+    ranges.push({ from: since, to: tick });
+    return since;
+  }
+
+  /** Derives the matching facts with which a relation starts a tick. */
+  #given(slot: number, row: Row, tick: number): readonly Derivation[] {
+    const { starts, code, member } = this.#node;
+    const initial = code.initial
+      .filter(
+        (each) =>
+          each.slot === slot && starts.has(tick) && (!each.durable || starts.get(tick) === null),
+      )
+      .map(
+        (each): Derivation => ({ kind: 'initial', ...this.#about(slot, each.fact(member), tick) }),
+      )
+      .filter(({ values }) => matches(row, values));
+    return [...initial, ...(code.carried.has(slot) ? this.#inherited(slot, row, tick) : [])];
+  }
+
+  /** Derives the matching facts that the previous tick, or the disk, hands to a tick. */
+  #inherited(slot: number, row: Row, tick: number): readonly Derivation[] {
+    const node = this.#node;
+    const flushed = node.starts.get(tick);
+    if (flushed === null || (flushed !== undefined && !node.layout.stable.has(slot))) return [];
+    const before = flushed ?? tick - 1;
+    const kept = (fact: Fact): Derivation => ({
+      kind: 'kept',
+      ...this.#about(slot, fact, tick),
+      premises: () => [this.held(slot, fact, this.#carriedSince(slot, fact, before))],
+    });
+    const steps = node.code.carried.has(slot)
+      ? node
+          .clausesOf(slot, 'next')
+          .flatMap((clause) => firings(node, clause, row, before))
+          .map((each) =>
+            isCopy(slot, each) ? kept(each.fact) : this.#byClause(slot, each, before),
+          )
+      : at(node.timelines, slot)
+          .find(row, [{ from: before, to: before }])
+          .map(({ fact }) => kept(fact));
+    if (flushed === undefined) return steps;
+    return steps.map((step) => ({
+      kind: 'recovered',
+      ...this.#about(slot, step.values, tick),
+      premises: () => (step.kind === 'kept' ? (step.premises?.() ?? []) : [step]),
+    }));
+  }
+
+  /** Derives a fact from all contributions to its key. Without a lattice, each is that fact. */
+  #merged(
+    slot: number,
+    fact: Fact,
+    tick: number,
+    contributions: readonly Derivation[],
+  ): Derivation {
+    const whole = contributions.find(({ values }) => equalValues(values, fact));
+    if (whole !== undefined) return whole;
+    const merging = defined(this.#node.code.merging[slot] ?? undefined, 'a fact has a derivation');
+    const step: Derivation = {
+      kind: 'merged',
+      ...this.#about(slot, fact, tick),
+      premises: () => irredundant(contributionsOf(step), merging, fact),
+    };
+    mergedFrom.set(step, contributions);
+    return step;
+  }
+
+  /**
+   * Repeats the semi-naive evaluation of a recursion, and keeps the first derivation of each fact.
+   * That includes the intermediate values of lattices, which the replay does not show.
+   */
+  #fixpoint(slots: readonly number[], tick: number): void {
+    const node = this.#node;
+    const tables = (): ReadonlyMap<number, Timeline> =>
+      new Map(slots.map((slot) => [slot, new Timeline()]));
+    const all = tables();
+    const current = new Map<string, Derivation>();
+    const clauses = slots.flatMap((slot) =>
+      node.clausesOf(slot, 'now').map((clause) => ({ slot, clause })),
+    );
+    const fire = (slot: number, clause: Clause, overlay: Overlay) =>
+      firings(node, clause, [], tick, overlay).map(
+        (each) => [slot, this.#byClause(slot, each, tick)] as const,
+      );
+    let round = [
+      ...slots.flatMap((slot) => this.#given(slot, [], tick).map((step) => [slot, step] as const)),
+      ...clauses.flatMap(({ slot, clause }) => fire(slot, clause, (_, read) => all.get(read))),
+    ];
+    while (round.length > 0) {
+      const delta = tables();
+      for (const [slot, step] of round) {
+        const merging = node.code.merging[slot];
+        const key = `${slot} ${(merging?.keyOf ?? keyOfFact)(step.values)}`;
+        const old = current.get(key);
+        const fact = old && merging ? merging.merge(old.values, step.values) : step.values;
+        if (old !== undefined && equalValues(old.values, fact)) continue;
+        const merged = old === undefined ? step : this.#merged(slot, fact, tick, [old, step]);
+        current.set(key, merged);
+        this.#known.set(keyOfFact([slot, tick, fact]), merged);
+        for (const each of [all, delta]) each.get(slot)?.add(fact, { from: tick, to: tick });
+      }
+      round = clauses.flatMap(({ slot, clause }) =>
+        clause.body
+          .filter((literal) => literal.kind === 'atom' && all.has(node.slotOf(literal)))
+          .flatMap((pinned) =>
+            fire(slot, clause, (literal, read) => (literal === pinned ? delta : all).get(read)),
+          ),
+      );
+    }
+  }
+}
+
+/** Whether a firing derives a fact from that same fact. */
+function isCopy(slot: number, { clause, fact, solutions }: Firing): boolean {
+  const isOwn = (match: Match): boolean => match.slot === slot && equalValues(match.fact, fact);
+  return (
+    clause.head.args.every(({ kind }) => kind === 'plain') &&
+    solutions.some(({ matched }) => matched.some(isOwn))
+  );
+}
+
+const mergedFrom = new WeakMap<LazyStep, readonly Derivation[]>();
+
+/** Flattens the merges of earlier ticks into one list, with the latest contribution first. */
+function contributionsOf(merged: Derivation): readonly Derivation[] {
+  const seen = new Set([merged]);
+  const leaves: Derivation[] = [];
+  for (const step of seen) {
+    const [origin = step] = step.kind === 'kept' ? (step.premises?.() ?? []) : [];
+    const parts = mergedFrom.get(origin);
+    if (parts === undefined) leaves.push(step);
+    for (const part of parts ?? []) seen.add(part);
+  }
+  return leaves;
+}
+
+/** Drops each contribution without which the others still merge to the fact. */
+function irredundant(
+  steps: readonly Derivation[],
+  { merge }: Merging,
+  fact: Fact,
+): readonly Derivation[] {
+  const join = (a: Fact | undefined, b: Fact | undefined): Fact | undefined =>
+    a && b ? merge(a, b) : (a ?? b);
+  const suffixes: (Fact | undefined)[] = [undefined];
+  for (const { values } of steps.slice(1).reverse()) suffixes.push(join(values, suffixes.at(-1)));
+  let chosen: Fact | undefined;
+  return steps.filter(({ values }) => {
+    if (equalValues(join(chosen, suffixes.pop()) ?? [], fact)) return false;
+    chosen = join(chosen, values);
+    return true;
+  });
+}
+
+/** Puts first the premise from which the head has most of its data, and among equals a new one. */
+function byRelevance(premises: readonly Derivation[], head: Fact): readonly Derivation[] {
+  const scalars = (fact: Fact): readonly string[] => keyOfFact(fact).match(/[^,(){}]+/g) ?? [];
+  const wanted = new Set(scalars(head));
+  const score = memoized(({ kind, values, premises: own }: Derivation) => {
+    const shared = sum(scalars(values).map((each) => (wanted.has(each) ? each.length : 0)));
+    return own === undefined ? -1 : 2 * shared + Number(kind !== 'kept');
+  });
+  return premises.toSorted((a, b) => score(b) - score(a));
+}

@@ -1,0 +1,145 @@
+/** Accumulates the messages, derived facts and flushes of each process for a load profile. */
+import { at, defined } from '../../../base/assert.ts';
+import { groupBy } from '../../../base/collections.ts';
+import { sortedBy } from '../../../base/order.ts';
+import { type KeySketch, keySketch } from '../../../language/plan/key-sketch.ts';
+import type { KeyDistribution, RoleLoad, Traffic } from '../../../language/plan/load-profile.ts';
+import type { TickStats } from '../../exec/node-state.ts';
+import { type Fact, keyOfValue, sizeOfFact } from '../../exec/value.ts';
+import type { Deployment, Process } from '../deployment.ts';
+
+interface TrafficTotal {
+  messages: number;
+  bytes: number;
+}
+
+interface ProcessTotals {
+  readonly received: Map<string, TrafficTotal>;
+  readonly sent: Map<string, TrafficTotal>;
+  /** Derived facts per clause, in the role's clause order. */
+  readonly derived: number[];
+  syncs: number;
+}
+
+export class LoadCounter {
+  readonly #deployment: Deployment;
+  readonly #totals: readonly ProcessTotals[];
+  readonly #sizesOf: (process: Process) => readonly number[];
+  readonly #initialSizes: readonly (readonly number[])[];
+  readonly #keys = new Map<string, KeySketch>();
+
+  /** `sizesOf` returns the number of facts that a process now keeps in each of its relations. */
+  constructor(deployment: Deployment, sizesOf: (process: Process) => readonly number[]) {
+    this.#deployment = deployment;
+    this.#sizesOf = sizesOf;
+    this.#initialSizes = deployment.processes.map(sizesOf);
+    this.#totals = deployment.processes.map(({ code }) => ({
+      received: new Map(),
+      sent: new Map(),
+      derived: code.clauseIds.map(() => 0),
+      syncs: 0,
+    }));
+  }
+
+  recordReceive(process: number, channel: string, fact: Fact): void {
+    addTo(this.#totalsOf(process).received, channel, { messages: 1, bytes: sizeOfFact(fact) });
+  }
+
+  recordSend(process: number, channel: string, clause: string, fact: Fact): void {
+    const flow = { messages: 1, bytes: sizeOfFact(fact) };
+    addTo(this.#totalsOf(process).sent, clause, flow);
+    this.recordKeys(channel, fact);
+  }
+
+  /** Records a message's column values for the key distributions of its channel. */
+  recordKeys(channel: string, fact: Fact): void {
+    const sketch = this.#keys.get(channel) ?? keySketch();
+    this.#keys.set(channel, sketch);
+    sketch.add(fact.map(keyOfValue));
+  }
+
+  recordTicks(process: Process, ticks: readonly { readonly stats: TickStats | null }[]): void {
+    const sums = this.#totalsOf(process.index);
+    for (const { stats } of ticks) {
+      if (stats === null) continue;
+      if (stats.flushed) sums.syncs += 1;
+      stats.derived.forEach((count, place) => {
+        if (count > 0) sums.derived[place] = (sums.derived[place] ?? 0) + count;
+      });
+    }
+  }
+
+  /** Returns the load per command of each role's busiest process, in program order. */
+  roles(commands: number): readonly RoleLoad[] {
+    return [...groupBy(this.processes(commands), (load) => load.role).values()].map((group) =>
+      group.reduce((a, b) => (workOf(b) > workOf(a) ? b : a)),
+    );
+  }
+
+  /** Returns the load per command of every process. */
+  processes(commands: number): readonly RoleLoad[] {
+    return this.#deployment.processes.map((process) => {
+      const { index, name, role, code } = process;
+      const { received, sent, derived, syncs } = this.#totalsOf(index);
+      const sends = new Set(code.sends);
+      const facts = code.clauseIds
+        .map((clause, place) => [clause, derived[place] ?? 0] as const)
+        .filter(([clause, count]) => count > 0 && !sends.has(clause));
+      const grown = this.#sizesOf(process).flatMap((size, slot) => {
+        const growth = size - at(at(this.#initialSizes, index), slot);
+        return growth > 0 ? [[at(code.names, slot), growth / commands] as const] : [];
+      });
+      return {
+        role,
+        process: name,
+        received: trafficPerCommand(received, commands),
+        sent: trafficPerCommand(sent, commands),
+        derived: Object.fromEntries(
+          sortedBy(facts, ([clause]) => clause).map(([clause, count]) => [
+            clause,
+            count / commands,
+          ]),
+        ),
+        ...(grown.length === 0 ? {} : { grown: Object.fromEntries(grown) }),
+        syncs: syncs / commands,
+      };
+    });
+  }
+
+  keys(): Readonly<Record<string, readonly KeyDistribution[]>> {
+    const sketches = sortedBy(this.#keys, ([channel]) => channel);
+    return Object.fromEntries(
+      sketches.map(([channel, sketch]) => [channel, sketch.distributions()]),
+    );
+  }
+
+  #totalsOf(process: number): ProcessTotals {
+    return defined(this.#totals[process], 'a process of the deployment');
+  }
+}
+
+/** A rough measure of work, messages plus derived facts. It suffices to find a role's leader. */
+function workOf(load: RoleLoad): number {
+  const flows = [...Object.values(load.received), ...Object.values(load.sent)];
+  const derived = Object.values(load.derived).reduce((sum, count) => sum + count, 0);
+  return flows.reduce((sum, { messages }) => sum + messages, derived);
+}
+
+function addTo(sums: Map<string, TrafficTotal>, name: string, { messages, bytes }: Traffic): void {
+  const sum = sums.get(name) ?? { messages: 0, bytes: 0 };
+  sums.set(name, sum);
+  sum.messages += messages;
+  sum.bytes += bytes;
+}
+
+function trafficPerCommand(
+  sums: ReadonlyMap<string, Traffic>,
+  commands: number,
+): Readonly<Record<string, Traffic>> {
+  return Object.fromEntries(
+    sortedBy(sums, ([name]) => name).map(([name, { messages, bytes }]) => [
+      name,
+      { messages: messages / commands, bytes: bytes / commands },
+    ]),
+  );
+}

@@ -1,0 +1,430 @@
+/**
+ * The load profiler, which counts the work that one workload command causes on each process.
+ *
+ * Commands run one at a time, without faults or delay, and each message gets its own tick. Timers
+ * fire at their declared periods against a nominal command rate, so a heartbeat has the weight that
+ * it would have in a busy system. Counting starts after a first command has been answered (so a
+ * leader has been elected) and a warm-up has run.
+ */
+
+import { sum } from '../../../base/collections.ts';
+import { Prng } from '../../../base/prng.ts';
+import { err, ok, type Result } from '../../../base/result.ts';
+import { runToCompletion, type TimeSliced } from '../../../base/time-slice.ts';
+import type { Program } from '../../../language/ir/program.ts';
+import type { BrokenDependencyText } from '../../../language/plan/document.ts';
+import type { CriticalPath, LoadProfile } from '../../../language/plan/load-profile.ts';
+import { describeFault, type RuntimeFault } from '../../exec/fault.ts';
+import type { ExternalFunctions } from '../../exec/functions.ts';
+import type { ArmedTimer } from '../../exec/machine.ts';
+import { defaultExecLimits } from '../../exec/node-code.ts';
+import type { NodeInput } from '../../exec/node-state.ts';
+import { keyOfFact } from '../../exec/value.ts';
+import { type ClientMessage, Clients } from '../clients.ts';
+import { Cluster, type SentMessage, type TickOutput } from '../cluster.ts';
+import {
+  type BrokenDependency,
+  DependencyMonitor,
+  describeBrokenDependency,
+} from '../dependency-monitor.ts';
+import { type Deployment, deployTimeSliced, type Process } from '../deployment.ts';
+import { EventQueue } from '../event-queue.ts';
+import { FastPathProbe } from './fast-path-probe.ts';
+import { LoadCounter } from './load-counter.ts';
+
+export interface LoadOptions {
+  /** The number of commands to count. */
+  readonly commands: number;
+  /** The number of uncounted commands between the first answer and the count. */
+  readonly warmup: number;
+  /** The most clients of the workload that take part. */
+  readonly clientsMax: number;
+  readonly seed: number;
+  readonly functions: ExternalFunctions;
+  /** Commands per second of simulated time, which determines the timers' share of the work. */
+  readonly nominalRate: number;
+  /** Whether to measure `fullTickShares`, for which every role is compiled a second time. */
+  readonly probesFastPath: boolean;
+  readonly limits: LoadLimits;
+}
+
+export interface LoadLimits {
+  /** The most messages that one command or timer may cause. */
+  readonly messagesMax: number;
+  /** The most timers that may fire while one command is pending. */
+  readonly timersMax: number;
+  /**
+   * The work budget, in clauses summed over all ticks. Once it is spent, each phase of the run
+   * stops after one command.
+   */
+  readonly workMax: number;
+}
+
+/** A load profile, with the caveats of the run that produced it. */
+export interface MeasuredLoad extends LoadProfile {
+  /** Declared dependencies that the run broke. */
+  readonly brokenDependencies: readonly BrokenDependencyText[];
+  /** The number of commands that were skipped because of the work budget or an interruption. */
+  readonly commandsLeftOut: number;
+  /** True if the program was too large to run, and the profile comes from `nominalLoad`. */
+  readonly isNominal: boolean;
+}
+
+export const defaultLoadOptions: LoadOptions = {
+  commands: 60,
+  warmup: 10,
+  clientsMax: 16,
+  seed: 0,
+  functions: {},
+  // The rate of the systems that the cost model is fitted to.
+  nominalRate: 50_000,
+  probesFastPath: false,
+  limits: { messagesMax: 100_000, timersMax: 2_000, workMax: 5_000_000 },
+};
+
+/**
+ * Profiles a program, or returns the runtime fault that stopped it. A program without a workload
+ * has a profile without traffic.
+ */
+export function measureLoad(
+  program: Program,
+  options: LoadOptions,
+): Result<MeasuredLoad, RuntimeFault> {
+  return runToCompletion(measureLoadTimeSliced(program, options));
+}
+
+/**
+ * The time-sliced form of `measureLoad`. A slice compiles a role, starts a process or delivers some
+ * messages. After an interruption, each remaining phase runs one command.
+ */
+export function* measureLoadTimeSliced(
+  program: Program,
+  options: LoadOptions,
+): TimeSliced<Result<MeasuredLoad, RuntimeFault>> {
+  const clients = Math.max(1, Math.min(program.workload?.clients ?? 1, options.clientsMax));
+  const { functions } = options;
+  const deployed = (measure: boolean): TimeSliced<Deployment> =>
+    deployTimeSliced(program, { clients, functions, measure, limits: defaultExecLimits });
+  const probe = options.probesFastPath ? new FastPathProbe(yield* deployed(false)) : null;
+  const run = new LoadRun(yield* deployed(true), probe, options);
+  yield* run.boot();
+  yield* run.commands(1);
+  yield* run.chooseMember();
+  yield* run.commands(options.warmup);
+  run.startCounting();
+  const { issued, answered } = yield* run.commands(options.commands);
+  if (run.fault !== null) return err(run.fault);
+  return ok({
+    commands: issued,
+    answered,
+    roles: run.counter.roles(issued),
+    keys: run.counter.keys(),
+    ...(probe === null ? {} : { fullTickShares: probe.fullTickShares() }),
+    path: mostFrequent(run.paths),
+    brokenDependencies: run.brokenDependencies.map(describeBrokenDependency),
+    commandsLeftOut: options.commands - issued,
+    isNominal: false,
+  });
+}
+
+export function describeLoadFault(fault: RuntimeFault): string {
+  return `the program cannot be measured: ${describeFault(fault)}`;
+}
+
+/** The chain of messages that led from a client's command to a message. */
+interface CausalChain {
+  readonly channels: readonly string[];
+  readonly processes: readonly string[];
+  readonly flushes: number;
+}
+
+interface InFlightMessage {
+  readonly sent: Pick<SentMessage, 'channel' | 'fact' | 'address'>;
+  readonly cause: CausalChain;
+}
+
+const messagesPerSlice = 200;
+
+/** The number of commands that `chooseMember` sends to each member. */
+const trialCommands = 3;
+
+/** One profiling run: a cluster on a network that delivers every message instantly. */
+class LoadRun {
+  fault: RuntimeFault | null = null;
+  counter: LoadCounter;
+  paths: CriticalPath[] = [];
+  readonly brokenDependencies: BrokenDependency[] = [];
+  readonly #dependencies: DependencyMonitor;
+  readonly #options: LoadOptions;
+  readonly #cluster: Cluster;
+  readonly #probe: FastPathProbe | null;
+  readonly #clients: Clients;
+  readonly #clientCount: number;
+  readonly #events = new EventQueue();
+  readonly #armed = new Set<string>();
+  readonly #retryUs: number | null;
+  #inFlight: InFlightMessage[] = [];
+  #issued = 0;
+  #work = 0;
+
+  constructor(deployment: Deployment, probe: FastPathProbe | null, options: LoadOptions) {
+    const { program, clients } = deployment;
+    const commands = Number.POSITIVE_INFINITY;
+    const retryMs = program.workload?.retryMs ?? null;
+    this.#options = options;
+    this.#probe = probe;
+    this.#dependencies = new DependencyMonitor(program, (broken) =>
+      this.brokenDependencies.push(broken),
+    );
+    this.#clientCount = clients;
+    this.#cluster = new Cluster(deployment);
+    this.#clients = new Clients(program, { clients, commands }, Prng.fromSeed(options.seed));
+    this.#retryUs = retryMs === null ? null : retryMs * 1000;
+    this.counter = new LoadCounter(deployment, () => []);
+  }
+
+  startCounting(): void {
+    this.counter = new LoadCounter(this.#cluster.deployment, ({ index, code }) =>
+      Array.from({ length: code.relationCount }, (_, slot) =>
+        code.carried.has(slot) ? this.#cluster.machine(index).carriedCount(slot) : 0,
+      ),
+    );
+    this.paths = [];
+    this.#probe?.startCounting();
+  }
+
+  /**
+   * Directs all clients to the member that answers in the fewest hops, since the clients of a busy
+   * system would have found the leader. Every member is tried with the same draws, so the commands
+   * that are counted later do not depend on the number of members.
+   */
+  *chooseMember(): TimeSliced<void> {
+    const { prngState } = this.#clients;
+    let best = { member: 0, hops: Number.POSITIVE_INFINITY };
+    for (let member = 0; member < this.#clients.membersMax; member++) {
+      this.#clients.restorePrng(prngState);
+      this.#clients.targetAll(member);
+      this.paths = [];
+      const { issued } = yield* this.commands(trialCommands);
+      const longest = Math.max(...this.paths.map((path) => path.hops));
+      const hops = this.paths.length < issued ? Number.POSITIVE_INFINITY : longest;
+      if (hops < best.hops) best = { member, hops };
+    }
+    this.#clients.targetAll(best.member);
+  }
+
+  *boot(): TimeSliced<void> {
+    const { processes } = this.#cluster.deployment;
+    for (const { index, code } of processes) {
+      yield;
+      this.#react(index, [], null);
+      for (const [timer, { periodMs }] of code.timers) {
+        // Stagger the phases, so that the timers of different members do not fire together.
+        const phase = Math.floor((periodMs * 1000 * (index + 1)) / (processes.length + 1));
+        this.#events.at(phase, { kind: 'timer', process: index, epoch: 0, timer });
+      }
+    }
+    yield* this.#drain();
+  }
+
+  /**
+   * Runs `count` commands in sequence, or fewer if the work budget is spent or the run is
+   * interrupted. An unanswered command ends the phase, and the remaining ones count as unanswered.
+   */
+  *commands(count: number): TimeSliced<{ readonly issued: number; readonly answered: number }> {
+    const stepUs = Math.floor(1_000_000 / this.#options.nominalRate);
+    const before = this.#clients.answered;
+    const answeredSoFar = (): number => this.#clients.answered - before;
+    for (let done = 0; done < count && this.fault === null; done++) {
+      const isInterrupted = yield;
+      const shouldStop = isInterrupted || this.#work > this.#options.limits.workMax;
+      if (done > 0 && shouldStop) return { issued: done, answered: answeredSoFar() };
+      const due = (this.#issued + 1) * stepUs;
+      yield* this.#fireUntil(due);
+      const client = this.#issued % this.#clientCount;
+      const id = this.#issued++;
+      const answered = this.#clients.answered;
+      const message = this.#clients.issue(client, this.#events.now);
+      if (message === null) return { issued: count, answered: 0 };
+      yield* this.#post(message);
+      if (!(yield* this.#awaitAnswer(answered, client, id))) break;
+    }
+    return { issued: count, answered: answeredSoFar() };
+  }
+
+  /** Fires timers and retries until the command is answered. Returns false if it never is. */
+  *#awaitAnswer(answered: number, client: number, command: number): TimeSliced<boolean> {
+    if (this.#retryUs !== null)
+      this.#events.after(this.#retryUs, { kind: 'retry', client, command });
+    for (let fired = 0; this.#clients.answered === answered; fired++) {
+      if (fired >= this.#options.limits.timersMax || !(yield* this.#fireNext())) return false;
+    }
+    return true;
+  }
+
+  *#fireUntil(time: number): TimeSliced<void> {
+    // A sentinel event advances the clock to `time`.
+    const mark = { kind: 'heal' } as const;
+    this.#events.at(time, mark);
+    for (;;) {
+      const event = this.#events.peek();
+      if (event === mark) {
+        this.#events.next();
+        return;
+      }
+      if (!(yield* this.#fireNext())) return;
+    }
+  }
+
+  /** Processes the next event. Returns false if there is none, or after a runtime fault. */
+  *#fireNext(): TimeSliced<boolean> {
+    const event = this.#events.next();
+    if (event === null || this.fault !== null) return false;
+    if (event.kind === 'timer') {
+      const { process, timer } = event;
+      const { code } = this.#cluster.process(process);
+      this.#react(process, [{ kind: 'timer', timer }], null);
+      this.#events.after((code.timers.get(timer)?.periodMs ?? 0) * 1000 + 1, event);
+    } else if (event.kind === 'expiry') {
+      const { process, site, fact } = event;
+      this.#armed.delete(`${process} ${site} ${keyOfFact(fact)}`);
+      if (!this.#cluster.machine(process).isArmed(site, fact)) return true;
+      this.#react(process, [{ kind: 'expiry', site, fact }], null);
+    } else if (event.kind === 'retry') {
+      const { client, command } = event;
+      const message = this.#clients.retry(client, command, this.#events.now);
+      if (message !== null) yield* this.#post(message);
+      if (message !== null && this.#retryUs !== null) this.#events.after(this.#retryUs, event);
+    }
+    yield* this.#drain();
+    return true;
+  }
+
+  *#post(message: ClientMessage): TimeSliced<void> {
+    const { channels, resolve } = this.#cluster.deployment;
+    const { destination, fact } = message;
+    const channel = channels.get(message.channel)?.channel;
+    const address = resolve(message.channel, destination, fact);
+    if (address.kind === 'nowhere') this.fault = address.fault;
+    if (channel === undefined || address.kind === 'nowhere') return;
+    this.counter.recordKeys(channel.name, fact);
+    this.#dependencies.afterSend(channel.name, fact);
+    const cause = { channels: [channel.name], processes: [], flushes: 0 };
+    this.#inFlight.push({ sent: { channel, fact, address }, cause });
+    yield* this.#drain();
+  }
+
+  /** Delivers all messages in flight, breadth first and in the order in which they were sent. */
+  *#drain(): TimeSliced<void> {
+    let delivered = 0;
+    while (this.#inFlight.length > 0 && this.fault === null) {
+      const batch = this.#inFlight;
+      this.#inFlight = [];
+      for (const { sent, cause } of batch) {
+        delivered += 1;
+        if (delivered % messagesPerSlice === 0) yield;
+        if (sent.address.kind === 'client') this.#answer(sent, sent.address.client, cause);
+        else this.#deliver(sent, sent.address.process, cause);
+      }
+      if (delivered <= this.#options.limits.messagesMax) continue;
+      const { messagesMax } = this.#options.limits;
+      const message = `one command or timer caused more than ${messagesMax} messages`;
+      this.fault = { kind: 'never-settles', message, clause: null, node: null };
+    }
+  }
+
+  #deliver(sent: InFlightMessage['sent'], process: number, cause: CausalChain): void {
+    this.counter.recordReceive(process, sent.channel.name, sent.fact);
+    const input = { kind: 'message', channel: sent.channel.name, fact: sent.fact } as const;
+    this.#react(process, [input], cause);
+  }
+
+  #answer(sent: InFlightMessage['sent'], client: number, cause: CausalChain): void {
+    const { name } = sent.channel;
+    if (!this.#clients.receive(client, name, sent.fact, this.#events.now)) return;
+    // A chain that began with a timer is not the command's critical path.
+    if (cause.channels.length < 2) return;
+    this.paths.push({ hops: cause.channels.length, ...cause });
+  }
+
+  #react(index: number, inputs: readonly NodeInput[], cause: CausalChain | null): void {
+    if (this.fault !== null) return;
+    const process = this.#cluster.process(index);
+    const ticks: TickOutput[] = [];
+    const machine = this.#cluster.machine(index);
+    const onTick = (tick: TickOutput): void => {
+      ticks.push(tick);
+      this.#work += process.code.clauseIds.length;
+      this.#dependencies.afterTick(process, machine);
+    };
+    const reaction = this.#cluster.react(index, inputs, { ticksMax: null, onTick });
+    if (reaction.fault !== null) {
+      this.fault = reaction.fault;
+      return;
+    }
+    this.counter.recordTicks(process, ticks);
+    this.#probe?.repeat(index, inputs, ticks.length, sum(ticks.flatMap(derivedIn)));
+    let flushed = 0;
+    for (const tick of ticks) {
+      for (const sent of tick.sent) {
+        this.counter.recordSend(index, sent.channel.name, sent.clause, sent.fact);
+        this.#dependencies.afterSend(sent.channel.name, sent.fact);
+        this.#inFlight.push({ sent, cause: extendChain(cause, process, sent, flushed) });
+      }
+      if (tick.stats?.flushed === true) flushed += 1;
+    }
+    this.#arm(process, reaction.armed);
+  }
+
+  #arm(process: Process, armed: readonly ArmedTimer[]): void {
+    for (const { site, fact } of armed) {
+      const key = `${process.index} ${site} ${keyOfFact(fact)}`;
+      if (this.#armed.has(key)) continue;
+      this.#armed.add(key);
+      const delayMs = process.code.sites[site]?.delayMs ?? 0;
+      const event = { kind: 'expiry', process: process.index, epoch: 0, site, fact } as const;
+      this.#events.after(delayMs * 1000, event);
+    }
+  }
+}
+
+function derivedIn({ stats }: TickOutput): readonly number[] {
+  return stats?.derived ?? [];
+}
+
+function extendChain(
+  cause: CausalChain | null,
+  process: Process,
+  sent: SentMessage,
+  flushes: number,
+): CausalChain {
+  if (cause === null) return { channels: [], processes: [], flushes: 0 };
+  // A chain that began with a timer stays empty, which is how `#answer` recognizes it.
+  if (cause.channels.length === 0) return cause;
+  return {
+    channels: [...cause.channels, sent.channel.name],
+    processes: [...cause.processes, process.name],
+    flushes: cause.flushes + flushes,
+  };
+}
+
+function mostFrequent(paths: readonly CriticalPath[]): CriticalPath | null {
+  const counts = new Map<string, { readonly path: CriticalPath; count: number }>();
+  for (const path of paths) {
+    const key = `${path.flushes} ${path.channels.join(' ')}`;
+    const entry = counts.get(key) ?? { path, count: 0 };
+    counts.set(key, entry);
+    entry.count += 1;
+  }
+  let best: { readonly key: string; readonly path: CriticalPath; readonly count: number } | null =
+    null;
+  for (const [key, { path, count }] of counts) {
+    const better =
+      best === null ||
+      count > best.count ||
+      (count === best.count &&
+        (path.hops < best.path.hops || (path.hops === best.path.hops && key < best.key)));
+    if (better) best = { key, path, count };
+  }
+  return best?.path ?? null;
+}

@@ -1,0 +1,357 @@
+/**
+ * Deterministic simulation testing: runs a program or a plan under injected faults, monitors its
+ * invariants and dependencies, and reports the outcome.
+ */
+
+import { runToCompletion, type TimeSliced } from '../../base/time-slice.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { eventualProperties, safetyProperties } from '../../language/ir/schema.ts';
+import type { RuntimeFault } from '../exec/fault.ts';
+import type { ExternalFunctions } from '../exec/functions.ts';
+import type { Machine } from '../exec/machine.ts';
+import { defaultExecLimits, type ExecLimits } from '../exec/node-code.ts';
+import { type BrokenDependency, DependencyMonitor } from './dependency-monitor.ts';
+import { deploy, type Process } from './deployment.ts';
+import { type ClientFact, EventualMonitor, type EventualOutcome } from './eventual-monitor.ts';
+import { defaultFaultRates, type FaultName, type FaultRates } from './faults.ts';
+import { eventualTraceMax, healAndCheck, relatedEvents } from './heal.ts';
+import type { History } from './history.ts';
+import type { InputLog } from './input-log.ts';
+import {
+  InvariantMonitor,
+  type InvariantOutcome,
+  isDenial,
+  type Violation,
+} from './invariant-monitor.ts';
+import { SimulationRecorder } from './record-simulation.ts';
+import type { RunRecord } from './run-record.ts';
+import type { SimulatorCounters } from './simulator.ts';
+import { Simulator } from './simulator.ts';
+import type { TraceEvent } from './trace.ts';
+
+export interface SimulationOptions {
+  readonly seed: number;
+  readonly commands: number;
+  /** The number of clients. Null uses the workload's number, but at most 8. */
+  readonly clients: number | null;
+  readonly faults: readonly FaultName[];
+  /** Numbers of the faults to admit (see `FaultFilter`), or null to admit all. */
+  readonly keptFaults: readonly number[] | null;
+  /** The only member that may crash, restart or be isolated, as `role:number`. Null allows any. */
+  readonly victim: string | null;
+  readonly functions: ExternalFunctions;
+  readonly rates: FaultRates;
+  /**
+   * `joint` models the runtime. With `separate`, the other processes of a member keep their state
+   * when one of them dies, which is incorrect.
+   */
+  readonly incarnations: 'joint' | 'separate';
+  readonly limits: SimulationLimits;
+  /** Whether the result has a `run`. That takes time. */
+  readonly records: boolean;
+  /** An empty log for the run to fill, or null. */
+  readonly log: InputLog | null;
+  /** Called after every tick, for checks that invariants cannot express. */
+  readonly onTick: ((process: Process, machine: Machine) => void) | null;
+}
+
+export interface SimulationLimits {
+  readonly exec: ExecLimits;
+  /**
+   * The most ticks, summed over all processes. Long chains of ticks without input do not count.
+   * Between two answers, they may take `chainsMax` times `exec.settleTicksMax` ticks.
+   */
+  readonly ticksMax: number;
+  /** Whether exceeding `exec.settleTicksMax` is a fault. Otherwise it only ends the run. */
+  readonly mustSettle: boolean;
+  /** The run ends after this many simulated microseconds without an answer to any client. */
+  readonly idleUsMax: number;
+  /**
+   * Late messages are still delivered for this many simulated microseconds after the last answer.
+   */
+  readonly drainUsMax: number;
+  /** The number of most recent events that a trace keeps. */
+  readonly traceMax: number;
+}
+
+export const defaultSimulationLimits: SimulationLimits = {
+  exec: defaultExecLimits,
+  ticksMax: 500_000,
+  mustSettle: false,
+  idleUsMax: 20_000_000,
+  drainUsMax: 2_000_000,
+  traceMax: 400,
+};
+
+export const defaultSimulationOptions: SimulationOptions = {
+  seed: 0,
+  commands: 100,
+  clients: null,
+  faults: [],
+  keptFaults: null,
+  victim: null,
+  functions: {},
+  rates: defaultFaultRates,
+  incarnations: 'joint',
+  limits: defaultSimulationLimits,
+  records: false,
+  log: null,
+  onTick: null,
+};
+
+export interface InvariantVerdict {
+  readonly name: string;
+  /** `vacuous` means that the run did not test the invariant, because no facts matched its body. */
+  readonly verdict: InvariantOutcome['verdict'] | 'vacuous';
+  readonly violation: Violation | null;
+  /** Simulated time of the violation in microseconds, or null if the invariant held. */
+  readonly at: number | null;
+}
+
+/**
+ * The reason why a run ended. `ticks` means that a limit on ticks was reached, and `fault` that the
+ * program had a runtime fault.
+ */
+export type SimulationStop =
+  /** Every command was answered, and the system became quiescent or `drainUsMax` passed. */
+  | 'done'
+  /** No event is scheduled, but some commands are unanswered. */
+  | 'stuck'
+  /** No client received an answer for `idleUsMax`. */
+  | 'idle'
+  | 'ticks'
+  /** The caller interrupted the run. */
+  | 'interrupted'
+  | 'fault';
+
+/** The outcome of one run. */
+export interface SimulationResult {
+  readonly seed: number;
+  readonly stop: SimulationStop;
+  readonly history: History;
+  /** One verdict per declared invariant, in program order. */
+  readonly invariants: readonly InvariantVerdict[];
+  /** One outcome per eventual property, in program order. */
+  readonly eventually: readonly EventualOutcome[];
+  /** The violated invariants whose conclusion became true later in the run. */
+  readonly metLate: readonly string[];
+  /**
+   * Declared keys and dependencies that the run broke. Proofs about the program assume that they
+   * hold.
+   */
+  readonly brokenDependencies: readonly BrokenDependency[];
+  /**
+   * Event counts; the numbers of commands requested, issued and answered; and the simulated
+   * duration in microseconds.
+   */
+  readonly figures: SimulatorCounters & {
+    readonly commands: number;
+    readonly issued: number;
+    readonly answered: number;
+    readonly simulatedUs: number;
+  };
+  /** Ids of commands that were sent and never answered. */
+  readonly unanswered: readonly number[];
+  /** The first violation of each violated invariant or eventual property. */
+  readonly violations: readonly Violation[];
+  /** The runtime fault of the program that ended the run, if any. */
+  readonly fault: RuntimeFault | null;
+  /**
+   * The events before the first failure (a violation, broken dependency or runtime fault), or null
+   * if there was none.
+   */
+  readonly trace: readonly TraceEvent[] | null;
+  /** The last events of the run. */
+  readonly lastEvents: readonly TraceEvent[];
+  /** The last steps up to the first failure, or else up to the end. Null without `records`. */
+  readonly run: RunRecord | null;
+  /**
+   * The number of ticks, over all processes, up to the first failure, or null if there was none.
+   */
+  readonly shownAfter: number | null;
+}
+
+const recordedStepsMax = 10_000;
+
+/** Each recorded step costs time in proportion to the state, which longer runs may let grow. */
+const commandsWithStatesMax = 1000;
+
+/** Returns the number of clients in a run whose options leave it open. */
+export function defaultClients({ workload }: Program): number {
+  return Math.min(workload?.clients ?? 1, 8);
+}
+
+/** Simulates one run. The result depends only on the program and the options. */
+export function simulate(program: Program, options: SimulationOptions): SimulationResult {
+  return runToCompletion(simulateTimeSliced(program, options));
+}
+
+/** The time-sliced form of `simulate`, which can be interrupted. */
+export function* simulateTimeSliced(
+  program: Program,
+  options: SimulationOptions,
+): TimeSliced<SimulationResult> {
+  const clients = options.clients ?? defaultClients(program);
+  const { limits, functions } = options;
+  const brokenDependencies: BrokenDependency[] = [];
+  const dependencies = new DependencyMonitor(program, (broken) => brokenDependencies.push(broken));
+  const deployment = deploy(program, {
+    clients,
+    functions: dependencies.watching(functions),
+    measure: false,
+    limits: limits.exec,
+  });
+  const monitor = new InvariantMonitor(deployment, functions);
+  const eventual = new EventualMonitor(deployment, functions);
+  const clientFacts: ClientFact[] = [];
+  const violations: { readonly violation: Violation; readonly at: number }[] = [];
+  let trace: readonly TraceEvent[] | null = null;
+  let shownAfter: number | null = null;
+  let recorded: RunRecord | null = null;
+  const isEventual = eventualProperties(program).length > 0;
+  const lastEvents = (): readonly TraceEvent[] => simulator.trace.last().slice(-limits.traceMax);
+  const markFailure = (): void => {
+    trace ??= lastEvents();
+    shownAfter ??= simulator.ticks;
+    recorded ??= recorder?.finish() ?? null;
+  };
+  const recordViolations = (found: readonly Violation[]): void => {
+    for (const violation of found) violations.push({ violation, at: simulator.now });
+    if (found.length > 0) markFailure();
+  };
+  const simulator = new Simulator(
+    deployment,
+    {
+      seed: options.seed,
+      clients,
+      commands: options.commands,
+      faults: options.faults,
+      keptFaults: options.keptFaults,
+      victim: options.victim,
+      rates: options.rates,
+      incarnations: options.incarnations,
+      batchUs: 500,
+      traceMax: Math.max(limits.traceMax, isEventual ? eventualTraceMax : 0),
+    },
+    {
+      log: options.log,
+      onTick: (process, machine) => {
+        recordViolations(monitor.afterTick(process, machine));
+        dependencies.afterTick(process, machine);
+        if (brokenDependencies.length > 0) markFailure();
+        options.onTick?.(process, machine);
+      },
+      onBatch: ({ member }, inputs) => {
+        for (const input of inputs) {
+          if (input.kind !== 'message' || !eventual.reads.has(input.channel)) continue;
+          clientFacts.push({ ...input, receiver: member });
+        }
+      },
+      onSend: (channel, destination, fact) => {
+        if (
+          eventual.reads.has(channel) &&
+          deployment.resolve(channel, destination, fact).kind === 'client'
+        ) {
+          clientFacts.push({ channel, receiver: destination, fact });
+        }
+        recordViolations(monitor.afterSend(channel, destination, fact));
+        dependencies.afterSend(channel, fact);
+        if (brokenDependencies.length > 0) markFailure();
+      },
+    },
+  );
+  const hasStates = options.commands <= commandsWithStatesMax;
+  const recorder = options.records
+    ? new SimulationRecorder(simulator.cluster, recordedStepsMax, hasStates)
+    : null;
+  simulator.trace.listener = (event) => {
+    recorder?.add(event);
+    options.log?.add(event);
+  };
+  simulator.start();
+  const ended = yield* run(simulator, limits);
+  const heals = isEventual && ['done', 'stuck', 'idle'].includes(ended);
+  const final = heals ? yield* healAndCheck(simulator, eventual, clientFacts) : eventual.unchecked;
+  for (const violation of final.violations) {
+    trace ??= relatedEvents(simulator.trace.last(), violation).slice(-limits.traceMax);
+    // An eventual property fails only at the end, so a replay must not be cut off.
+    shownAfter ??= limits.ticksMax;
+  }
+  recordViolations(final.violations);
+  const stop = (heals ? faultStop(simulator, limits) : null) ?? ended;
+  const fault = stop === 'ticks' ? null : simulator.fault;
+  if (fault !== null) markFailure();
+  return {
+    seed: options.seed,
+    stop,
+    history: simulator.clients.history,
+    invariants: safetyProperties(program).map((each) => {
+      // The body of `=> false` never matches in a correct run, so any command tests it.
+      const isTested = isDenial(each)
+        ? simulator.clients.issued > 0
+        : monitor.matched.has(each.name);
+      return verdictOf(each.name, isTested, violations);
+    }),
+    eventually: final.outcomes,
+    metLate: violations.flatMap(({ violation }) =>
+      monitor.isMetLate(violation) ? [violation.invariant] : [],
+    ),
+    violations: violations.map(({ violation }) => violation),
+    brokenDependencies,
+    figures: {
+      ...simulator.counters,
+      commands: options.commands,
+      issued: simulator.clients.issued,
+      answered: simulator.clients.answered,
+      simulatedUs: simulator.now,
+    },
+    unanswered: simulator.clients.unanswered(),
+    fault,
+    trace,
+    lastEvents: lastEvents(),
+    run: recorded ?? recorder?.finish() ?? null,
+    shownAfter,
+  };
+}
+
+/** Ticks between two checks for an interruption, which is a few tens of milliseconds. */
+const ticksPerSlice = 2000;
+
+/** A command may pass through several processes, each with a chain of the greatest length. */
+const chainsMax = 8;
+
+function* run(simulator: Simulator, limits: SimulationLimits): TimeSliced<SimulationStop> {
+  let sliceEnd = ticksPerSlice;
+  for (;;) {
+    if (simulator.ticks >= sliceEnd) {
+      sliceEnd = simulator.ticks + ticksPerSlice;
+      if (yield) return 'interrupted';
+    }
+    const failed = faultStop(simulator, limits);
+    if (failed !== null) return failed;
+    if (simulator.ticks - simulator.chainTicks >= limits.ticksMax) return 'ticks';
+    if (simulator.idleChainTicks > chainsMax * limits.exec.settleTicksMax) return 'ticks';
+    if (simulator.clients.isDone && (simulator.isQuiescent || simulator.idleUs > limits.drainUsMax))
+      return 'done';
+    if (simulator.idleUs > limits.idleUsMax) return 'idle';
+    if (simulator.advance()) continue;
+    return simulator.clients.isDone ? 'done' : 'stuck';
+  }
+}
+
+function faultStop({ fault }: Simulator, { mustSettle }: SimulationLimits): SimulationStop | null {
+  if (fault === null) return null;
+  return fault.kind === 'tick-limit' && !mustSettle ? 'ticks' : 'fault';
+}
+
+function verdictOf(
+  name: string,
+  isTested: boolean,
+  violations: readonly { readonly violation: Violation; readonly at: number }[],
+): InvariantVerdict {
+  const found = violations.find(({ violation }) => violation.invariant === name);
+  if (found === undefined) {
+    return { name, verdict: isTested ? 'held' : 'vacuous', violation: null, at: null };
+  }
+  return { name, verdict: 'violated', violation: found.violation, at: found.at };
+}

@@ -1,0 +1,106 @@
+/** Traces of simulated runs: the sends, receipts, timers and faults at each node. */
+
+import type { Column } from '../../language/ir/type.ts';
+import type { Fact } from '../exec/value.ts';
+import { printValue } from '../exec/value.ts';
+
+/**
+ * Why a message was lost: the network dropped it, a partition cut its link, its receiver was down,
+ * or it was sent within a member that has restarted since.
+ */
+export type LossReason = 'network' | 'partition' | 'down' | 'restarted';
+
+/** One event at `node`. `at` is simulated time in microseconds. */
+export type TraceEvent =
+  | {
+      readonly kind: 'send';
+      readonly at: number;
+      readonly node: string;
+      readonly to: string;
+      readonly channel: string;
+      readonly fact: Fact;
+      /** The message id, shared by its send, its receipts and its loss. */
+      readonly message: number;
+    }
+  | {
+      readonly kind: 'receive' | 'lost';
+      readonly at: number;
+      readonly node: string;
+      readonly channel: string;
+      readonly fact: Fact;
+      readonly message: number;
+      /** Present for a loss. */
+      readonly reason?: LossReason;
+    }
+  | {
+      readonly kind: 'timer' | 'expiry';
+      readonly at: number;
+      readonly node: string;
+      /** The timer, or the relation whose fact expires. */
+      readonly name: string;
+      readonly fact: Fact;
+    }
+  | {
+      readonly kind: 'crash' | 'restart' | 'isolate' | 'heal';
+      readonly at: number;
+      readonly node: string;
+    };
+
+/** A bounded buffer of the last `max` events of a run. */
+export class Trace {
+  readonly #events: TraceEvent[] = [];
+  readonly #max: number;
+  /** Called for every event, before it takes effect. */
+  listener: ((event: TraceEvent) => void) | null = null;
+
+  constructor(max: number) {
+    this.#max = max;
+  }
+
+  add(event: TraceEvent): void {
+    this.listener?.(event);
+    this.#events.push(event);
+    // Trimming only once per `max` events keeps the amortized cost constant.
+    if (this.#events.length >= 2 * this.#max) this.#events.splice(0, this.#max);
+  }
+
+  last(): readonly TraceEvent[] {
+    return this.#events.slice(-this.#max);
+  }
+}
+
+/**
+ * Prints an event on one line. `columns` returns a channel's columns, so that member ids can be
+ * printed with their role.
+ */
+export function printTraceEvent(
+  event: TraceEvent,
+  columns: (channel: string) => readonly Column[],
+): string {
+  const time = `${(event.at / 1000).toFixed(3)} ms`.padStart(14);
+  switch (event.kind) {
+    case 'send':
+      return `${time}  ${event.node} -> ${event.to}: ${printFact(event.channel, event.fact, columns(event.channel))}`;
+    case 'receive':
+      return `${time}  ${event.node} receives ${printFact(event.channel, event.fact, columns(event.channel))}`;
+    case 'lost':
+      return `${time}  lost on the way to ${event.node}: ${printFact(event.channel, event.fact, columns(event.channel))}`;
+    case 'timer':
+      return `${time}  ${event.node}: timer ${event.name}`;
+    case 'expiry':
+      return `${time}  ${event.node}: time-out of ${event.name}(${event.fact.map((v) => printValue(v)).join(', ')})`;
+    case 'crash':
+      return `${time}  ${event.node} crashes`;
+    case 'restart':
+      return `${time}  ${event.node} restarts`;
+    case 'isolate':
+      return `${time}  ${event.node} is isolated`;
+    case 'heal':
+      return `${time}  ${event.node} is reachable again`;
+  }
+}
+
+/** Prints a fact in the form `relation(1, acceptor:2)`. */
+export function printFact(relation: string, fact: Fact, columns: readonly Column[]): string {
+  return `${relation}(${fact.map((value, at) => printValue(value, columns[at]?.type)).join(', ')})`;
+}

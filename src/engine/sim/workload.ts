@@ -1,0 +1,172 @@
+/**
+ * Generates commands of the declared workload from a seeded random stream. Payloads contain the
+ * command's id, so they are unique.
+ */
+
+import { defined } from '../../base/assert.ts';
+import type { Prng } from '../../base/prng.ts';
+import type { Atom } from '../../language/ir/clause.ts';
+import { constantIn } from '../../language/ir/constant.ts';
+import type { Expression } from '../../language/ir/expression.ts';
+import { LIST } from '../../language/ir/notation.ts';
+import type { Program, WorkloadCommand } from '../../language/ir/program.ts';
+import type { Type } from '../../language/ir/type.ts';
+import { equalValues, type Fact, type Value } from '../exec/value.ts';
+
+export interface Command {
+  readonly client: number;
+  /** Unique within the run. */
+  readonly id: number;
+  readonly channel: string;
+  readonly fact: Fact;
+  /** The number of members of the receiving role. */
+  readonly members: number;
+  /** The member that gets the first attempt, or null for the one that the client uses anyway. */
+  readonly member: number | null;
+  readonly isAnswer: (channel: string, fact: Fact) => boolean;
+}
+
+export interface DrawContext {
+  readonly client: number;
+  readonly id: number;
+  readonly prng: Prng;
+  /** Returns the number of members of a role. */
+  readonly members: (role: string) => number;
+}
+
+/** Limits the workload to `keysMax` keys, so that commands are more likely to conflict. */
+export function withFewerKeys(program: Program, keysMax: number): Program {
+  const { workload } = program;
+  if (workload === null) return program;
+  return { ...program, workload: { ...workload, keys: Math.min(workload.keys, keysMax) } };
+}
+
+/**
+ * Draws one of `keys` keys, uniformly or from a Zipf distribution in which key 0 is the most frequent.
+ * The latter uses rejection-inversion, which needs no table (Hörmann and Derflinger, 1996).
+ */
+export function drawKey(keys: number, zipf: number | undefined, prng: Prng): number {
+  if (zipf === undefined) return prng.below(keys);
+  const q = 1 - zipf;
+  // The integral of x^-zipf from 1, and its inverse.
+  const area = (x: number): number => (q === 0 ? Math.log(x) : Math.expm1(q * Math.log(x)) / q);
+  const inverse = (y: number): number => Math.exp(q === 0 ? y : Math.log1p(q * y) / q);
+  const [low, high] = [area(1.5) - 1, area(keys + 0.5)];
+  for (;;) {
+    const y = low + (prng.below(2 ** 48) / 2 ** 48) * (high - low);
+    const rank = Math.min(Math.max(Math.round(inverse(y)), 1), keys);
+    if (y >= area(rank + 0.5) - rank ** -zipf) return rank - 1;
+  }
+}
+
+/** Draws a command by weight, with its key. Returns null if the workload has no commands. */
+export function drawCommand(program: Program, draw: DrawContext): Command | null {
+  const { workload } = program;
+  if (workload === null) return null;
+  const total = workload.commands.reduce((sum, command) => sum + command.weight, 0);
+  if (total === 0) return null;
+  let rest = draw.prng.below(total);
+  const drawn = workload.commands.find((command) => {
+    rest -= command.weight;
+    return rest < 0;
+  });
+  const kind = defined(drawn, 'the weights add up to the total');
+  const key = drawKey(Math.max(workload.keys, 1), workload.zipf, draw.prng);
+  return commandOf(program, kind, draw, key);
+}
+
+/**
+ * Builds the workload's command on `channel` for `key`. Returns null if there is no such command.
+ */
+export function commandOn(
+  program: Program,
+  channel: string,
+  key: number,
+  draw: DrawContext,
+): Command | null {
+  const kind = program.workload?.commands.find(({ send }) => send.relation === channel);
+  return kind === undefined ? null : commandOf(program, kind, draw, key);
+}
+
+function commandOf(
+  program: Program,
+  kind: WorkloadCommand,
+  draw: DrawContext,
+  key: number,
+): Command {
+  const { send, until } = kind;
+  const types = columnTypes(program, send);
+  const fact = send.args.map((arg, index) =>
+    evaluateArgument(program, arg, types[index], draw, key),
+  );
+  const expected = until.args.map((arg, index) =>
+    arg.kind === 'wildcard'
+      ? null
+      : evaluateArgument(program, arg, columnTypes(program, until)[index], draw, key),
+  );
+  const members = draw.members(kind.to);
+  return {
+    client: draw.client,
+    id: draw.id,
+    channel: send.relation,
+    fact,
+    members,
+    member: kind.toAny === true ? draw.prng.below(members) : null,
+    isAnswer: (channel, answer) =>
+      channel === until.relation &&
+      expected.every(
+        (value, index) => value === null || equalValues(value, answer[index] as Value),
+      ),
+  };
+}
+
+function columnTypes(program: Program, atom: Atom): readonly Type[] {
+  const channel = program.channels.find((each) => each.name === atom.relation);
+  return defined(channel, 'a checked workload names only declared channels').columns.map(
+    (column) => column.type,
+  );
+}
+
+function evaluateArgument(
+  program: Program,
+  arg: Expression,
+  type: Type | undefined,
+  draw: DrawContext,
+  key: number,
+): Value {
+  switch (arg.kind) {
+    case 'me':
+      return draw.client;
+    case 'variable':
+      return valueOfType(arg.name === 'key' ? key : draw.id, type, arg.name === 'key' ? 'k' : '');
+    case 'call': {
+      if (arg.function === LIST && type?.kind === 'list') {
+        return arg.args.map((item) => evaluateArgument(program, item, type.item, draw, key));
+      }
+      const bound = arg.args[0] === undefined ? 1 : Math.max(constantIn(program, arg.args[0]), 1);
+      if (arg.function === 'below') return valueOfType(draw.prng.below(bound), type, 'n');
+      return payload(draw.id, bound);
+    }
+    case 'string':
+    case 'bool':
+      return arg.value;
+    case 'tuple': {
+      const items = type?.kind === 'tuple' ? type.items : [];
+      return arg.items.map((item, index) =>
+        evaluateArgument(program, item, items[index], draw, key),
+      );
+    }
+    default:
+      return constantIn(program, arg);
+  }
+}
+
+/** Converts a number to a column's type. String and opaque columns get it as prefixed text. */
+function valueOfType(number: number, type: Type | undefined, prefix: string): Value {
+  return type?.kind === 'string' || type?.kind === 'opaque' ? `${prefix}${number}` : number;
+}
+
+/** Returns a unique payload of `length` characters, or more if the id needs them. */
+function payload(id: number, length: number): string {
+  return `v${id}`.padEnd(length, '.');
+}

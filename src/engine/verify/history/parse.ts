@@ -1,0 +1,219 @@
+/**
+ * Parses recorded client histories, as Jepsen and `bench` write them (docs/histories.md). It
+ * detects the format, the place of the keys and the model, unless the caller names them.
+ */
+import type { Diagnostic } from '../../../base/diagnostic.ts';
+import { ok, type Result } from '../../../base/result.ts';
+import { type Action, actionsOf, type ClientEvent, lineError } from './client-history.ts';
+import type { ModelName } from './model.ts';
+import {
+  detectFormat,
+  type Entry,
+  entriesOf,
+  type HistoryFormat,
+  MalformedHistory,
+} from './notation.ts';
+import { type ClientValue, isList, isMap, nameOf, printClientValue } from './value.ts';
+
+/** A key is in the field `key`, or each value is a `[key value]` tuple of `jepsen.independent`. */
+export const keyLayouts = ['field', 'tuple'] as const;
+
+/** A setting that is absent or null is detected. */
+export interface HistorySettings {
+  readonly format?: HistoryFormat | null;
+  readonly keys?: (typeof keyLayouts)[number] | null;
+  readonly model?: ModelName | null;
+}
+
+export interface ParsedHistory {
+  /** The events of clients. Those of the fault injector are left out. */
+  readonly events: readonly ClientEvent[];
+  /** The 1-based line number of each event. */
+  readonly lines: readonly number[];
+  readonly format: HistoryFormat;
+  readonly model: ModelName;
+}
+
+/** Parses a history. Returns an error for the first malformed entry. */
+export function parseClientHistory(
+  text: string,
+  settings: HistorySettings = {},
+): Result<ParsedHistory, readonly Diagnostic[]> {
+  try {
+    const format = settings.format ?? detectFormat(text);
+    const records = clientRecords(text, format);
+    const isTuple = (settings.keys ?? detectKeyLayout(records)) === 'tuple';
+    const events = records.map((record) => eventOf(record, isTuple));
+    const lines = records.map(({ line }) => line);
+    const model = settings.model ?? detectModel(events, records);
+    for (const [at, event] of events.entries()) {
+      if (event.type === 'invoke') checkAppends(actionsOf(event), model, lines[at] ?? 0);
+    }
+    return ok({ events, lines, format, model });
+  } catch (thrown) {
+    if (thrown instanceof MalformedHistory) return lineError(thrown.line, thrown.message);
+    throw thrown;
+  }
+}
+
+const types = ['invoke', 'ok', 'fail', 'info'] as const;
+
+const functions = new Map<string | null, Action['f']>([
+  ['read', 'read'],
+  ['get', 'read'],
+  ['r', 'read'],
+  ['write', 'write'],
+  ['put', 'write'],
+  ['set', 'write'],
+  ['w', 'write'],
+  ['cas', 'cas'],
+  ['append', 'append'],
+]);
+
+/** The fields of a client's entry, before its value is interpreted. */
+interface ClientRecord extends Pick<ClientEvent, 'process' | 'type' | 'f' | 'key' | 'value'> {
+  readonly line: number;
+  /** The function as the history spells it. */
+  readonly name: string | null;
+}
+
+function clientRecords(text: string, format: HistoryFormat): readonly ClientRecord[] {
+  const records: ClientRecord[] = [];
+  let latest = Number.NEGATIVE_INFINITY;
+  for (const entry of entriesOf(text, format)) {
+    const fields = fieldsOf(entry, format);
+    const record = recordOf(fields, entry.line);
+    if (record === null) continue;
+    records.push(record);
+    // Jepsen's threads read the clock before they append to the history, so its times may decrease.
+    // In plain JSON lines, a decrease suggests that the logs of several clients were concatenated.
+    const given = fields.get('time') ?? null;
+    if (format !== 'json' || entry.isEnclosed || fields.has('index') || given === null) continue;
+    const time = typeof given === 'number' ? given : Number(printClientValue(given));
+    if (Number.isNaN(time)) throw badField(entry.line, '`time`', given, 'a number');
+    if (time < latest) {
+      const message = `the time ${time} comes after ${latest}: sort the events by time`;
+      throw new MalformedHistory(entry.line, message);
+    }
+    latest = time;
+  }
+  return records;
+}
+
+type Fields = ReadonlyMap<string | null, ClientValue>;
+
+function fieldsOf({ line, value }: Entry, format: HistoryFormat): Fields {
+  if (isMap(value)) return new Map(value.entries.map(([key, field]) => [nameOf(key), field]));
+  throw new MalformedHistory(line, format === 'json' ? 'not a JSON object' : 'not an EDN map');
+}
+
+/** Returns null for an entry of the fault injector, which Jepsen calls the nemesis. */
+function recordOf(fields: Fields, line: number): ClientRecord | null {
+  const actor = fields.get('process') ?? null;
+  const process = typeof actor === 'number' ? actor : nameOf(actor);
+  if (process === 'nemesis') return null;
+  const typeName = nameOf(fields.get('type') ?? null);
+  const type = types.find((each) => each === typeName);
+  if (type === undefined) throw badField(line, '`type`', fields.get('type'), types.join(', '));
+  const value = fields.get('value') ?? null;
+  const named = fields.get('operation') ?? fields.get('f') ?? null;
+  const name = nameOf(named);
+  // Elle's histories may omit the function of a transaction.
+  const isTransaction = name === 'txn' || (named === null && (isList(value) || type !== 'invoke'));
+  const f = isTransaction ? 'txn' : functions.get(name);
+  // No client can have invoked an unknown function, so this entry is a fault or a remark.
+  if (f === undefined && type === 'info') return null;
+  if (f === undefined) {
+    const expected = `${[...functions.keys()].join(', ')} or txn`;
+    throw badField(line, '`operation`', named ?? undefined, expected);
+  }
+  if (process === null) {
+    throw badField(line, '`process`', fields.get('process'), 'a name or an integer');
+  }
+  return { line, process, type, f, name, key: fields.get('key') ?? null, value };
+}
+
+function isPair(value: ClientValue): value is readonly [ClientValue, ClientValue] {
+  return isList(value) && value.length === 2;
+}
+
+/**
+ * A register may hold pairs, so pairs alone do not show tuples. Only a read of `[key nil]` or a cas
+ * of `[key [old new]]` does.
+ */
+function detectKeyLayout(records: readonly ClientRecord[]): HistorySettings['keys'] {
+  const calls = records.filter(({ type }) => type === 'invoke');
+  const isEvidence = ({ f, value }: ClientRecord): boolean =>
+    isPair(value) &&
+    (f === 'read'
+      ? value[1] === null
+      : (f === 'cas' || f === 'txn') && value[0] !== null && !isList(value[0]) && isList(value[1]));
+  const arePairs = calls.every(({ key, value }) => key === null && isPair(value));
+  return arePairs && calls.some(isEvidence) ? 'tuple' : 'field';
+}
+
+function eventOf(record: ClientRecord, isTuple: boolean): ClientEvent {
+  const { line, process, type, f } = record;
+  let { key, value } = record;
+  // Other completions add nothing to their invocation, and their value may be an error message.
+  if (type !== 'invoke' && (type !== 'ok' || (f !== 'read' && f !== 'txn'))) {
+    return { process, type, f, key, value: null };
+  }
+  if (isTuple) {
+    if (!isPair(value)) throw badField(line, '`value`', value, '[key value]; see --keys');
+    [key, value] = value;
+  }
+  if (f !== 'txn') return { process, type, ...actionOf(f, key, value, line) };
+  if (!isList(value)) throw badField(line, 'a transaction', value, 'a list of actions');
+  const actions = value.map((action) => {
+    const [name = null, own = null, argument = null] = isList(action) ? action : [];
+    const kind = functions.get(nameOf(name));
+    if (kind === undefined || own === null) {
+      throw badField(
+        line,
+        'an action',
+        action,
+        '[r key value], [w key value] or [append key value]',
+      );
+    }
+    return actionOf(kind, key === null ? own : [key, own], argument, line);
+  });
+  return { process, type, f, key, value: null, actions };
+}
+
+function actionOf(f: Action['f'], key: ClientValue, value: ClientValue, line: number): Action {
+  if (f !== 'cas') return { f, key, value };
+  if (isPair(value)) return { f, key, value: value[1], expected: value[0] };
+  throw badField(line, 'the value of a cas', value, '[expected value, new value]');
+}
+
+function detectModel(events: readonly ClientEvent[], records: readonly ClientRecord[]): ModelName {
+  const actions = events.flatMap(actionsOf);
+  const hasAppend = actions.some(({ f }) => f === 'append');
+  const isText = actions.every(({ value }) => value === null || typeof value === 'string');
+  if (hasAppend) return isText ? 'string-append' : 'list-append';
+  // Porcupine's key-value store answers a `get` of an unwritten key with the empty string.
+  const results = records.filter(({ name, type }) => name === 'get' && type === 'ok');
+  const hasResult = (result: ClientValue): boolean => results.some(({ value }) => value === result);
+  return isText && hasResult('') && !hasResult(null) ? 'string-append' : 'register';
+}
+
+function checkAppends(actions: readonly Action[], model: ModelName, line: number): void {
+  for (const { f, value } of actions) {
+    if (f !== 'append' || model === 'list-append') continue;
+    if (model === 'register') {
+      throw new MalformedHistory(line, 'a register has no `append`: choose another --model');
+    }
+    if (typeof value !== 'string') throw badField(line, 'the appended value', value, 'a string');
+  }
+}
+
+function badField(
+  line: number,
+  what: string,
+  found: ClientValue | undefined,
+  expected: string,
+): MalformedHistory {
+  const text = found === undefined ? 'missing' : printClientValue(found).slice(0, 60);
+  return new MalformedHistory(line, `${what} is ${text}, expected ${expected}`);
+}

@@ -1,0 +1,91 @@
+/**
+ * Recognizes runs with closed-loop clients, which wait for the response to one command (`until` in
+ * the workload) before they send the next.
+ *
+ * Refinement is checked for the most general clients. A program's own invariants may rely on its
+ * workload, so they are checked only on closed-loop runs without a command from outside the
+ * workload. A retry may still arrive at any time.
+ */
+
+import type { Program } from '../../../language/ir/program.ts';
+import { equalValues, type Value } from '../../exec/value.ts';
+import type { ClientInterface, ClientOutput } from './client-interface.ts';
+import type { ClientCommand, CommandSet } from './command-set.ts';
+import type { GlobalState } from './global-state.ts';
+
+type IsAnswer = (output: ClientOutput) => boolean;
+
+/**
+ * The ordering constraints of one command, which is identified by its bit in `GlobalState.sent`.
+ */
+interface CommandOrder {
+  readonly bit: number;
+  /**
+   * The bits of the same client's later commands. `earlier` lists those that must be answered
+   * first.
+   */
+  readonly later: number;
+  readonly earlier: readonly { readonly bit: number; readonly isAnswer: IsAnswer }[];
+}
+
+export class ClosedLoopClients {
+  readonly #clients: ClientInterface;
+  readonly #orders: readonly CommandOrder[];
+  /** The bits of the commands that the workload excludes. */
+  readonly #excluded: number;
+
+  constructor(clients: ClientInterface, { commands }: CommandSet) {
+    this.#clients = clients;
+    this.#excluded = commands.reduce(
+      (bits, each, at) => bits | (each.isUndeclared ? 1 << at : 0),
+      0,
+    );
+    this.#orders = commands.map((command, index) => {
+      const own = commands.map((each) => each.client === command.client);
+      return {
+        bit: 1 << index,
+        later: own.reduce((bits, isOwn, at) => (isOwn && at > index ? bits | (1 << at) : bits), 0),
+        earlier: commands.slice(0, index).flatMap((each, at) => {
+          const isAnswer = own[at] === true ? answerTo(clients.program, each) : null;
+          return isAnswer === null ? [] : [{ bit: 1 << at, isAnswer }];
+        }),
+      };
+    });
+  }
+
+  /**
+   * Returns whether closed-loop clients could send the commands that are sent between the two
+   * states.
+   */
+  allowsStep({ sent, emitted }: GlobalState, next: GlobalState): boolean {
+    if (sent === next.sent) return true;
+    if ((next.sent & this.#excluded) !== 0) return false;
+    const outputs = emitted.map((id) => this.#clients.output(id));
+    const hasWaited = ({ later, earlier }: CommandOrder): boolean =>
+      (next.sent & later) === 0 &&
+      earlier.every(({ bit, isAnswer }) => (next.sent & bit) === 0 || outputs.some(isAnswer));
+    const fresh = next.sent & ~sent;
+    return this.#orders.every((order) => (fresh & order.bit) === 0 || hasWaited(order));
+  }
+}
+
+/**
+ * Returns a predicate for the response to a command. Null means that the workload has no such
+ * command, so clients do not wait for it.
+ */
+function answerTo({ workload }: Program, command: ClientCommand): IsAnswer | null {
+  const kind = workload?.commands.find(({ send }) => send.relation === command.channel);
+  if (kind === undefined) return null;
+  const { send, until } = kind;
+  const expected = until.args.map((arg): Value | undefined => {
+    if (arg.kind === 'me') return command.client;
+    const index = send.args.findIndex(
+      (each) => each.kind === 'variable' && arg.kind === 'variable' && each.name === arg.name,
+    );
+    return command.fact[index];
+  });
+  return ({ channel, client, fact }) =>
+    channel === until.relation &&
+    client === command.client &&
+    expected.every((value, at) => value === undefined || equalValues(value, fact[at] as Value));
+}

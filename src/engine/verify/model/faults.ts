@@ -1,0 +1,144 @@
+/**
+ * The fault model (docs/theory.md#faults). The processes of one logical member form one fault
+ * domain. If a process with volatile state restarts, the whole member restarts, and the messages
+ * between its processes are lost. A process that passes `restartsAlone` may restart alone; in the
+ * original, this corresponds to the member losing messages.
+ */
+import { groupBy } from '../../../base/collections.ts';
+import { baseRole } from '../../../language/ir/schema.ts';
+import type { LossAllowance } from '../refinement/quiescence.ts';
+import type { CrashTarget } from './crash.ts';
+import type { InputInfo } from './local-steps.ts';
+import type { System } from './system.ts';
+
+/** The faults that one configuration allows. */
+export interface FaultAssignment {
+  /** The name shown in reports. */
+  readonly name: string;
+  readonly duplicates: number;
+  readonly losses: number;
+  readonly crash: { readonly origin: string; readonly target: CrashTarget } | null;
+}
+
+export interface FaultOptions {
+  readonly duplicates: number;
+  readonly losses: number;
+  readonly crashes: number;
+  readonly crashing: string | null;
+  /**
+   * `joint` models the runtime. `separate` lets every process restart alone, whatever its state.
+   * That models a deployment without incarnations, in which splitting volatile state is incorrect.
+   */
+  readonly incarnations: 'joint' | 'separate';
+}
+
+/**
+ * Returns one assignment with message loss, one with duplication, and one for each way in which a
+ * member or process can crash.
+ */
+export function faultAssignments(
+  system: System,
+  options: FaultOptions,
+): readonly FaultAssignment[] {
+  const none = { duplicates: 0, losses: 0, crash: null };
+  const found: FaultAssignment[] = [{ ...none, name: 'none', losses: options.losses }];
+  if (options.duplicates > 0) {
+    found.push({ ...none, name: 'duplicate', duplicates: options.duplicates });
+  }
+  if (options.crashes === 0) return found;
+  const places = system.engine.places.map((place, process) => ({ place, process }));
+  for (const [origin, members] of groupBy(places, (each) => each.place.origin)) {
+    if (options.crashing !== null && options.crashing !== origin) continue;
+    const crash = (processes: readonly number[], how: CrashTarget['how'], name: string): void => {
+      found.push({ ...none, name, crash: { origin, target: { processes, how } } });
+    };
+    const all = members.map((each) => each.process);
+    const alone = members.filter(
+      ({ place }) => options.incarnations === 'separate' || place.durable,
+    );
+    if (alone.length < all.length || all.length === 1) {
+      crash(all, 'restart', `restart of ${origin.replace(' ', ':')}`);
+    }
+    if (all.length > 1) {
+      for (const { place, process } of alone) {
+        crash([process], 'restart', `restart of ${place.label}`);
+      }
+    }
+    crash(all, 'stop', `stop of ${origin.replace(' ', ':')}`);
+  }
+  return found;
+}
+
+/**
+ * Maps a crash of the plan to the original: the same member may crash in the same way, at any time
+ * or not at all.
+ */
+export function originalCrashTargets(
+  system: System,
+  assignment: FaultAssignment,
+): readonly CrashTarget[] {
+  if (assignment.crash === null) return [];
+  const { origin, target } = assignment.crash;
+  const processes = [...system.engine.places.keys()].filter(
+    (process) => system.engine.places[process]?.origin === origin,
+  );
+  // A member that only the plan has corresponds to no crash of the original.
+  return processes.length === 0 ? [] : [{ processes, how: target.how }];
+}
+
+/**
+ * Selects the messages that a crash may lose in the plan: those addressed to the crashed processes,
+ * and those within their member.
+ */
+export function crashLossesInPlan(
+  system: System,
+  assignment: FaultAssignment,
+): LossAllowance['free'] {
+  const { crash } = assignment;
+  if (crash === null) return () => false;
+  const { processes } = crash.target;
+  const group = groupOf(system, assignment);
+  // Internal messages of other members survive, because none of their processes crashed.
+  const isOwn = (message: InputInfo): boolean =>
+    message.kind === 'message' && message.internal && system.place(message.process).group === group;
+  return (message, state) =>
+    state.used.crashes > 0 && (processes.includes(message.process) || isOwn(message));
+}
+
+/**
+ * Selects the messages that a crash may lose in the original: all messages to and from the crashing
+ * member.
+ */
+export function crashLossesInOriginal(
+  system: System,
+  assignment: FaultAssignment,
+): LossAllowance['free'] {
+  const group = groupOf(system, assignment);
+  if (group < 0) return () => false;
+  return (message) =>
+    system.place(message.process).group === group ||
+    (message.kind === 'message' && message.from === group);
+}
+
+/**
+ * Selects the outputs of the original that a crash may lose: those that the crashing role sends on
+ * lossy channels.
+ */
+export function lostOutputs(
+  system: System,
+  assignment: FaultAssignment,
+): (output: number) => boolean {
+  if (assignment.crash === null) return () => false;
+  const [role] = assignment.crash.origin.split(' ');
+  const { program } = system.engine;
+  const lossy = program.channels.filter(
+    (channel) => channel.flags.lossy && baseRole(program, channel.from) === role,
+  );
+  const names = new Set(lossy.map((channel) => channel.name));
+  return (output) => names.has(system.clients.output(output).channel);
+}
+
+function groupOf(system: System, assignment: FaultAssignment): number {
+  const origin = assignment.crash?.origin;
+  return system.engine.places.find((place) => place.origin === origin)?.group ?? -1;
+}

@@ -1,0 +1,89 @@
+/**
+ * Builds the counterexample for a finding of random testing, by replaying the run from its seed.
+ */
+import { defined } from '../../../base/assert.ts';
+import type { Program } from '../../../language/ir/program.ts';
+import type { ExternalFunctions } from '../../exec/functions.ts';
+import type { SimulationResult } from '../../sim/simulate.ts';
+import { printTraceEvent, type TraceEvent } from '../../sim/trace.ts';
+import { type Counterexample, eventuallyHint } from '../counterexample.ts';
+import { ClientInterface } from '../model/client-interface.ts';
+import { type DiagramEvent, drawSpaceTime } from '../space-time.ts';
+import { hotKeys, type RandomFinding, type RandomRun, simulateRun } from './random-run.ts';
+
+export interface Programs {
+  readonly original: Program;
+  readonly plan: Program;
+  readonly functions: ExternalFunctions;
+}
+
+export function randomCounterexample(programs: Programs, finding: RandomFinding): Counterexample {
+  if (finding.shown !== null) return finding.shown;
+  const { run, kind: taskKind } = finding.task;
+  const program = taskKind === 'assumed' ? programs.original : programs.plan;
+  const result = simulateRun(program, run, programs.functions, null, true);
+  const columns = (name: string): Program['channels'][number]['columns'] =>
+    program.channels.find((each) => each.name === name)?.columns ?? [];
+  const clients = new ClientInterface(program);
+  const trace = traceOf(result);
+  const events = trace.map((event) => printTraceEvent(event, columns));
+  const late = result.metLate.find((name) => finding.what === `invariant ${name}`);
+  return {
+    kind: finding.kind,
+    claim: finding.claim,
+    ...(late !== undefined && { hint: eventuallyHint(late) }),
+    culprit: finding.culprit,
+    history: result.history.map(
+      ({ kind, client, channel, fact, to }) =>
+        `client:${client} ${kind === 'send' ? `sends to ${to}` : 'receives'} ${clients.printFact(channel, fact)}`,
+    ),
+    events,
+    diagram: drawSpaceTime(diagramEventsOf(trace, events)),
+    run: defined(result.run, 'the run is recorded'),
+    replay: {
+      commands: [`${run.commands} commands of the workload`],
+      faults: run.faults.length === 0 ? 'none' : run.faults.join(','),
+      seed: run.seed,
+      flags: replayFlags(run),
+      of: taskKind === 'assumed' ? 'original' : 'plan',
+    },
+  };
+}
+
+/** Returns the flags of `sim` that reproduce the run. */
+function replayFlags(run: RandomRun): readonly string[] {
+  const { seed, commands, clients, faults, keptFaults } = run;
+  return [
+    ...['--seed', String(seed), '--commands', String(commands)],
+    ...(clients === null ? [] : ['--clients', String(clients)]),
+    ...['--keys', String(hotKeys), '--rates', 'harsh'],
+    ...['--faults', faults.length === 0 ? 'none' : faults.join(',')],
+    ...(keptFaults === null
+      ? []
+      : ['--only', keptFaults.length === 0 ? 'none' : keptFaults.join(',')]),
+  ];
+}
+
+/**
+ * Returns the events that led to the violation, or the last events if no single event caused it.
+ */
+function traceOf(result: SimulationResult): readonly TraceEvent[] {
+  return result.trace ?? result.lastEvents;
+}
+
+/** Converts a trace to diagram rows. A message is drawn at its arrival, so sends get no row. */
+function diagramEventsOf(
+  trace: readonly TraceEvent[],
+  texts: readonly string[],
+): readonly DiagramEvent[] {
+  const senders = new Map<number, string>();
+  return trace.flatMap((event, at): readonly DiagramEvent[] => {
+    if (event.kind === 'send') {
+      senders.set(event.message, event.node);
+      return [];
+    }
+    const from =
+      event.kind === 'receive' || event.kind === 'lost' ? (senders.get(event.message) ?? '') : '';
+    return [{ at: event.node, from: from === '' ? [] : [from], text: (texts[at] ?? '').trim() }];
+  });
+}

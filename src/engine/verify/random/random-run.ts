@@ -1,0 +1,308 @@
+/**
+ * Simulates one random run and checks it for invariants, declared dependencies, linearizability and
+ * liveness.
+ */
+
+import type { Program } from '../../../language/ir/program.ts';
+import { withoutEventualProperties } from '../../../language/ir/schema.ts';
+import { describeConflict } from '../../../language/plan/describe.ts';
+import type { BrokenDependencyText } from '../../../language/plan/document.ts';
+import type { ExternalFunctions } from '../../exec/functions.ts';
+import { describeBrokenDependency } from '../../sim/dependency-monitor.ts';
+import type { EventualOutcome } from '../../sim/eventual-monitor.ts';
+import { type FaultName, harshFaultRates } from '../../sim/faults.ts';
+import {
+  defaultSimulationLimits,
+  defaultSimulationOptions,
+  type SimulationResult,
+  simulate,
+} from '../../sim/simulate.ts';
+import { withFewerKeys } from '../../sim/workload.ts';
+import { type Counterexample, type Culprit, invariantClaim } from '../counterexample.ts';
+import { checkLinearizable, defaultLinearizabilityLimits } from '../history/linearizability.ts';
+import type { Scope } from '../model/scope.ts';
+import { observedOperations } from './observed-history.ts';
+
+/**
+ * Simulated microseconds without a response after which a command counts as unanswered. This allows
+ * for many timeouts and retries.
+ */
+const idleUsMax = 8_000_000;
+
+/**
+ * Ticks without input within which a process must settle. With the simulator's own limit, each run
+ * of a program that never settles would take seconds.
+ */
+const settleTicksMax = 10_000;
+
+/** The number of keys in the workload. It is small so that commands conflict. */
+export const hotKeys = 3;
+
+export interface RandomRun {
+  readonly seed: number;
+  readonly commands: number;
+  /** Null uses the simulator's default. */
+  readonly clients: number | null;
+  readonly faults: readonly FaultName[];
+  /** The indices of the drawn faults that are injected. Null injects all of them. */
+  readonly keptFaults: readonly number[] | null;
+}
+
+/**
+ * A run and what to check in it.
+ *
+ * - `assumed` runs the original and checks the declared dependencies that proofs assume.
+ * - `checked` runs the plan and checks invariants, dependencies, linearizability and liveness.
+ * - `compared` and `raced` are whole rounds of scheduled runs (scheduled-runs.ts). They use only
+ *   the seed and the number of commands.
+ */
+export interface RandomTask {
+  readonly kind: 'assumed' | 'checked' | 'compared' | 'raced';
+  readonly run: RandomRun;
+}
+
+export interface RandomFinding {
+  readonly kind: 'violated' | 'stalls';
+  /**
+   * Identifies the violated property, such as `invariant agreement`. Shrinking must preserve it.
+   */
+  readonly what: string;
+  readonly claim: string;
+  readonly culprit: Culprit;
+  readonly task: RandomTask;
+  /** The counterexample of a scheduled run. Null for a simulated run, which can be replayed. */
+  readonly shown: Counterexample | null;
+}
+
+/** The counters of one run, or their sums over many. */
+export interface RunCounts {
+  readonly commands: number;
+  readonly answered: number;
+  /**
+   * Histories found linearizable. `linearizabilityUnknown` counts those that exceeded the work
+   * limit.
+   */
+  readonly linearizable: number;
+  readonly linearizabilityUnknown: number;
+}
+
+export interface RandomOutcome extends RunCounts {
+  readonly task: RandomTask;
+  /** The client channels on which a command was sent. */
+  readonly channels: readonly string[];
+  /** The names of the violated invariants. */
+  readonly broken: readonly string[];
+  readonly eventually: readonly EventualOutcome[];
+  readonly dependencies: readonly BrokenDependencyText[];
+  readonly finding: RandomFinding | null;
+  /**
+   * The number of ticks until an invariant or dependency was violated or a runtime error occurred,
+   * or null.
+   */
+  readonly shownAfter: number | null;
+  /** The number of faults drawn. */
+  readonly faults: number;
+}
+
+export interface RandomSubject {
+  readonly original: Program;
+  readonly plan: Program;
+  readonly functions: ExternalFunctions;
+  readonly scope: Scope;
+}
+
+export interface RunLimits {
+  /** Ticks after which the run is cut off. Null uses the simulator's default. */
+  readonly ticksMax: number | null;
+  /**
+   * `thorough` confirms a liveness violation against several seeds of the original, and `quick`
+   * against one.
+   */
+  readonly care: 'thorough' | 'quick';
+}
+
+const thorough: RunLimits = { ticksMax: null, care: 'thorough' };
+
+/**
+ * Returns whether a scope includes a kind of fault. An eventual property holds only under assumptions
+ * about faults, so it is checked only in runs whose faults are in the scope.
+ */
+export function isInScope(fault: FaultName, { losses, duplicates, crashes }: Scope): boolean {
+  if (fault === 'reorder') return true;
+  if (fault === 'duplicate') return duplicates > 0;
+  return (fault === 'loss' || fault === 'partition' ? losses : crashes) > 0;
+}
+
+/** Runs one simulated task. The outcome depends only on the arguments. */
+export function checkRandomRun(
+  subject: RandomSubject,
+  task: RandomTask,
+  limits: RunLimits = thorough,
+): RandomOutcome {
+  const declared = task.kind === 'assumed' ? subject.original : subject.plan;
+  const heals =
+    task.kind === 'checked' && task.run.faults.every((each) => isInScope(each, subject.scope));
+  const program = heals ? declared : withoutEventualProperties(declared);
+  const result = simulateRun(program, task.run, subject.functions, limits.ticksMax);
+  const { figures, shownAfter } = result;
+  const checkResult = checkSimulation(subject, task, result, limits);
+  const counts = task.kind === 'checked';
+  const sends = result.history.filter(({ kind }) => kind === 'send');
+  const culprit = counts ? 'plan' : 'original';
+  return {
+    task,
+    commands: counts ? figures.issued : 0,
+    answered: counts ? figures.answered : 0,
+    linearizable: checkResult.linearizable === 'linearizable' ? 1 : 0,
+    linearizabilityUnknown: checkResult.linearizable === 'unknown' ? 1 : 0,
+    channels: counts ? [...new Set(sends.map(({ channel }) => channel))] : [],
+    broken:
+      task.kind !== 'checked'
+        ? []
+        : result.invariants.flatMap(({ name, verdict }) => (verdict === 'violated' ? [name] : [])),
+    eventually: result.eventually,
+    dependencies: result.brokenDependencies.map(describeBrokenDependency),
+    finding:
+      checkResult.found === null ? null : { ...checkResult.found, culprit, task, shown: null },
+    shownAfter,
+    faults: figures.faults,
+  };
+}
+
+/** Simulates a run. `sim` reproduces it with the flags that the counterexample prints. */
+export function simulateRun(
+  program: Program,
+  run: RandomRun,
+  functions: ExternalFunctions,
+  ticksMax: number | null = null,
+  records = false,
+): SimulationResult {
+  const exec = { ...defaultSimulationLimits.exec, settleTicksMax };
+  const usual = { ...defaultSimulationLimits, exec, mustSettle: true, idleUsMax };
+  const limits = ticksMax === null ? usual : { ...usual, ticksMax };
+  const options = {
+    ...defaultSimulationOptions,
+    ...run,
+    rates: harshFaultRates,
+    limits,
+    functions,
+    records,
+  };
+  return simulate(withFewerKeys(program, hotKeys), options);
+}
+
+interface CheckResult {
+  readonly found: Pick<RandomFinding, 'kind' | 'what' | 'claim'> | null;
+  readonly linearizable: 'linearizable' | 'violated' | 'unknown' | null;
+}
+
+function checkSimulation(
+  subject: RandomSubject,
+  { kind, run }: RandomTask,
+  result: SimulationResult,
+  limits: RunLimits,
+): CheckResult {
+  const nothing: CheckResult = { found: null, linearizable: null };
+  const violated = (what: string, claim: string): CheckResult => {
+    return { ...nothing, found: { kind: 'violated', what, claim } };
+  };
+  if (kind === 'assumed') {
+    const dependency = brokenDependency('original', result);
+    return dependency === null ? nothing : violated(dependency.what, `${dependency.claim}.`);
+  }
+  const [broken] = result.violations;
+  if (broken !== undefined)
+    return violated(`invariant ${broken.invariant}`, invariantClaim(broken));
+  if (result.fault?.kind === 'tick-limit') {
+    const cause = `${result.fault.node} has not settled after ${settleTicksMax} ticks without input`;
+    return violated('fault', `A process fails: ${cause}.`);
+  }
+  if (result.fault !== null) return violated('fault', `A process fails: ${result.fault.message}.`);
+  const dependency = brokenDependency('plan', result);
+  if (dependency !== null) return violated(dependency.what, `${dependency.claim}.`);
+  // A truncated run is incomplete, so neither linearizability nor liveness is checked.
+  if (limits.ticksMax !== null && result.stop === 'ticks') return nothing;
+  const linear = linearizability(subject.original, result);
+  const counted: CheckResult = { ...nothing, linearizable: linear?.kind ?? null };
+  if (linear?.kind === 'violated' && !originalAlsoLosesWrites(subject, run)) {
+    return {
+      ...counted,
+      found: { kind: 'violated', what: 'linearizability', claim: linear.claim },
+    };
+  }
+  if (result.unanswered.length === 0 && result.stop === 'done') return counted;
+  const same = simulateRun(subject.original, run, subject.functions);
+  if (same.unanswered.length > 0 || same.stop !== 'done') return counted;
+  if (limits.care === 'thorough' && !originalAlwaysAnswers(subject, run)) return counted;
+  const claim = 'A command is never answered, and the original answers every one.';
+  return { ...counted, found: { kind: 'stalls', what: 'an answer', claim } };
+}
+
+function brokenDependency(
+  owner: 'original' | 'plan',
+  result: SimulationResult,
+): { readonly what: string; readonly claim: string } | null {
+  const [first] = result.brokenDependencies.map(describeBrokenDependency);
+  if (first === undefined) return null;
+  const { relation, dependency } = first;
+  return {
+    what: `${dependency} of ${relation}`,
+    claim: `The ${owner} breaks the declared ${dependency} of ${relation}: ${describeConflict(first)}`,
+  };
+}
+
+/** Returns whether a run of the original violates the property `what` of a finding. */
+export function violatesAlone(subject: RandomSubject, run: RandomRun, what: string): boolean {
+  const { original, functions } = subject;
+  const result = simulateRun(original, run, functions);
+  switch (what) {
+    case 'an answer':
+      return result.stop !== 'done';
+    case 'fault':
+      return result.fault !== null;
+    case 'linearizability':
+      return linearizability(original, result)?.kind === 'violated';
+    default:
+      return (
+        result.violations.some(({ invariant }) => what === `invariant ${invariant}`) ||
+        (!what.startsWith('invariant ') && result.brokenDependencies.length > 0)
+      );
+  }
+}
+
+/**
+ * Returns whether the original is also non-linearizable under these crash faults, in any of 20
+ * seeds. A member without durable state loses acknowledged writes when it restarts, which is not
+ * the plan's fault.
+ */
+function originalAlsoLosesWrites({ original, functions }: RandomSubject, run: RandomRun): boolean {
+  if (!run.faults.some((fault) => fault === 'restart' || fault === 'crash')) return false;
+  return Array.from({ length: 20 }, (_, at) => run.seed + at).some((seed) => {
+    const same = simulateRun(original, { ...run, seed, keptFaults: null }, functions);
+    return linearizability(original, same)?.kind === 'violated';
+  });
+}
+
+/** Returns whether the original answers every command under these faults, in 5 more seeds. */
+function originalAlwaysAnswers({ original, functions }: RandomSubject, run: RandomRun): boolean {
+  return Array.from({ length: 5 }, (_, at) => run.seed + 1000 + at).every((seed) => {
+    const { stop } = simulateRun(original, { ...run, seed, keptFaults: null }, functions);
+    return stop === 'done';
+  });
+}
+
+type Linearizability =
+  | { readonly kind: 'linearizable' | 'unknown' }
+  | { readonly kind: 'violated'; readonly claim: string };
+
+/** Returns null if the program has no `history` block. */
+function linearizability(original: Program, result: SimulationResult): Linearizability | null {
+  const specification = original.history;
+  if (specification === null) return null;
+  const operations = observedOperations(result.history, specification);
+  const verdict = checkLinearizable(operations, defaultLinearizabilityLimits);
+  if (verdict.kind !== 'violated') return { kind: verdict.kind };
+  const { f, process, value } = verdict.stuck;
+  const claim = `The history is not linearizable: the ${f} of ${value} at key ${verdict.key} (client and command ${process}) has no linearization point.`;
+  return { kind: 'violated', claim };
+}

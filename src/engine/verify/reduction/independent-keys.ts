@@ -1,0 +1,204 @@
+/**
+ * A syntactic analysis that finds independent keys, and splits command sets by them.
+ *
+ * A program is *key-separable* if every relation and channel has a key column such that, in each
+ * clause, all body facts and the head agree on it. An example is the client id of a transaction. A
+ * process then behaves like one process per key, all ticking together. Runs with several keys are
+ * thus the interleavings of single-key runs, and so are their histories. If the plan refines the
+ * original for each key, it does for all keys together (decomposition.ts).
+ *
+ * These constructs make a program inseparable: a join on other columns, an aggregate across keys,
+ * `index` (a rank among all facts of a tick), periodic timers and initial facts (which have no
+ * key), and a `bag` output without the key (equal facts of two keys merge within a tick).
+ */
+
+import type { Atom, Clause, HeadArgument } from '../../../language/ir/clause.ts';
+import type { Expression } from '../../../language/ir/expression.ts';
+import type { Channel, Program, Role } from '../../../language/ir/program.ts';
+import { visibleIn } from '../../../language/ir/schema.ts';
+import { keyOfFact } from '../../exec/value.ts';
+import type { CommandSet } from '../model/command-set.ts';
+
+/** The key column of each channel on which clients send. */
+export type KeyColumns = ReadonlyMap<string, number>;
+
+/** Returns every choice of key columns under which all the programs are key-separable. */
+export function keyColumnsOf(programs: readonly Program[]): readonly KeyColumns[] {
+  const [first] = programs;
+  if (first === undefined) return [];
+  const channels = first.channels.filter((channel) => isExternal(first, channel.from));
+  const choices = channels.reduce<readonly KeyColumns[]>(
+    (result, channel) =>
+      result.flatMap((each) =>
+        channel.columns.map((_, column) => new Map([...each, [channel.name, column]])),
+      ),
+    [new Map()],
+  );
+  if (channels.length === 0 || choices.length > choicesMax) return [];
+  return choices.filter((columns) => programs.every((program) => isKeySeparable(program, columns)));
+}
+
+/** The analysis gives up if there are more candidate choices than this. */
+const choicesMax = 200;
+
+/**
+ * Splits a command set by key, using the choice of columns that gives the most subsets. Returns the
+ * set itself if it cannot be split.
+ */
+export function splitByKey(
+  commandSet: CommandSet,
+  columns: readonly KeyColumns[],
+): readonly CommandSet[] {
+  let best: readonly CommandSet[] = [commandSet];
+  for (const each of columns) {
+    const subsets = new Map<string, CommandSet['commands'][number][]>();
+    for (const command of commandSet.commands) {
+      const value = command.fact[each.get(command.channel) ?? -1];
+      if (value === undefined) return [commandSet];
+      const key = keyOfFact([value]);
+      subsets.set(key, [...(subsets.get(key) ?? []), command]);
+    }
+    if (subsets.size > best.length)
+      best = [...subsets.values()].map((commands) => ({ ...commandSet, commands }));
+  }
+  return best;
+}
+
+/** Returns whether no clause combines two keys, given the key columns of the client channels. */
+function isKeySeparable(program: Program, columns: KeyColumns): boolean {
+  const roles = program.roles.filter((role) => !role.external);
+  if (roles.some((role) => role.timers.length > 0 || role.initial.length > 0)) return false;
+  const clauses = roles.flatMap((role) =>
+    role.clauses.map((clause) => sitesOf(program, role, clause)),
+  );
+  return isConsistent(clauses, columns);
+}
+
+/** The atoms of a clause, each of which must contain the key. */
+interface ClauseSites {
+  /** True if the clause is inseparable for any choice of columns. */
+  readonly isMixed: boolean;
+  readonly sites: readonly Site[];
+  /**
+   * The head arguments that must include the key, for a `bag` or aggregated output to clients. Null
+   * for other clauses.
+   */
+  readonly apart: readonly Expression[] | null;
+}
+
+interface Site {
+  /** A channel, or a relation qualified by its role. */
+  readonly table: string;
+  /**
+   * The variable in each column, or null for any other expression. Each `_` counts as a distinct
+   * variable.
+   */
+  readonly variables: readonly (string | null)[];
+}
+
+function sitesOf(program: Program, role: Role, clause: Clause): ClauseSites {
+  const names = visibleIn(program, role);
+  const { args, relation } = clause.head;
+  let isMixed = args.some((arg) => arg.kind === 'index');
+  const sites: Site[] = [];
+  const read = ({ relation: name, args: columns }: Atom): void => {
+    const visible = names.get(name);
+    if (visible?.kind === 'static' || visible?.kind === 'members') return;
+    if (visible === undefined || visible.kind === 'timer') isMixed = true;
+    const table = visible?.kind === 'channel' ? name : `${role.name} ${name}`;
+    const own = (arg: Expression, at: number): string | null =>
+      arg.kind === 'wildcard' ? `_ ${sites.length} ${at}` : variableOf(arg);
+    sites.push({ table, variables: columns.map(own) });
+  };
+  for (const literal of clause.body) if ('atom' in literal) read(literal.atom);
+  for (const arg of args) {
+    if (arg.kind === 'aggregate' && arg.fallback !== null) read(arg.fallback.over);
+  }
+  if (sites.length === 0) isMixed = true;
+  const plain = args.flatMap(headColumns);
+  const channel = clause.kind === 'send' ? channelOf(program, relation) : null;
+  const columns =
+    channel?.columns ?? role.relations.find((each) => each.name === relation)?.columns;
+  const variables = plain.map((arg, at) =>
+    columns?.[at]?.type.kind === 'lattice' ? null : variableOf(arg),
+  );
+  const toClients = channel !== null && isExternal(program, channel.to);
+  if (!toClients) {
+    sites.push({ table: channel === null ? `${role.name} ${relation}` : relation, variables });
+  }
+  const isMerged = channel?.flags.bag === true || args.some((arg) => arg.kind === 'aggregate');
+  const apart = toClients && isMerged ? plain.filter((arg) => arg !== null) : null;
+  return { isMixed, sites, apart };
+}
+
+/**
+ * Returns the head's expression for each column, or null where an aggregate fills it. `min` and
+ * `max` fill one column per argument.
+ */
+function headColumns(arg: HeadArgument): readonly (Expression | null)[] {
+  if (arg.kind === 'plain') return [arg.value];
+  const fillsAll = arg.kind === 'aggregate' && (arg.aggregate === 'min' || arg.aggregate === 'max');
+  return fillsAll ? arg.of.map(() => null) : [null];
+}
+
+function variableOf(expression: Expression | null): string | null {
+  return expression?.kind === 'variable' ? expression.name : null;
+}
+
+/**
+ * Propagates key columns from table to table, and backtracks where the key variable occurs in two
+ * columns of an atom.
+ */
+function isConsistent(clauses: readonly ClauseSites[], columns: KeyColumns): boolean {
+  const known = new Map(columns);
+  for (let grown = true; grown; ) {
+    grown = false;
+    for (const clause of clauses) {
+      const key = keyVariableOf(clause, known);
+      if (key === 'mixed') return false;
+      if (key === null) continue;
+      for (const { table, variables } of clause.sites) {
+        if (known.has(table)) continue;
+        const places = [...variables.keys()].filter((at) => variables[at] === key);
+        const [first, ...others] = places;
+        if (first === undefined) return false;
+        if (others.length > 0) {
+          return places.some((at) => isConsistent(clauses, new Map([...known, [table, at]])));
+        }
+        known.set(table, first);
+        grown = true;
+      }
+    }
+  }
+  return clauses.every((clause) => {
+    const key = keyVariableOf(clause, known);
+    return key !== null && key !== 'mixed';
+  });
+}
+
+/**
+ * Returns the clause's key variable, `mixed` on a conflict, or null if none of its tables has a key
+ * column yet.
+ */
+function keyVariableOf(clause: ClauseSites, known: KeyColumns): string | 'mixed' | null {
+  if (clause.isMixed) return 'mixed';
+  let key: string | null = null;
+  for (const { table, variables } of clause.sites) {
+    const column = known.get(table);
+    if (column === undefined) continue;
+    const variable = variables[column] ?? null;
+    if (variable === null || (key !== null && key !== variable)) return 'mixed';
+    key = variable;
+  }
+  const { apart } = clause;
+  const isApart = apart === null || apart.some((arg) => variableOf(arg) === key);
+  return key === null || isApart ? key : 'mixed';
+}
+
+function channelOf(program: Program, name: string): Channel | null {
+  return program.channels.find((each) => each.name === name) ?? null;
+}
+
+function isExternal(program: Program, role: string): boolean {
+  return program.roles.find((each) => each.name === role)?.external === true;
+}

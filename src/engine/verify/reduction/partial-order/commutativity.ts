@@ -1,0 +1,275 @@
+/**
+ * The independence check of partial-order reduction (ample-sets.ts): decides whether a message
+ * commutes with everything that its receiver can do before consuming it. It explores every local
+ * state that the receiver can reach through its timers and the inputs that may arrive, and every
+ * batch in each. The answer is no if a work limit is exceeded.
+ */
+import { defined } from '../../../../base/assert.ts';
+import { BatchMemo } from '../../model/caches.ts';
+import { stopped } from '../../model/global-state.ts';
+import type { InputInfo } from '../../model/local-steps.ts';
+import { type System, streamOf } from '../../model/system.ts';
+import { haveSameEffect, isRedundant, runInSequence, subsetsUpTo } from '../batches.ts';
+import type { Multiset, Multisets } from './multisets.ts';
+import { type Edge, SendBounds } from './send-bounds.ts';
+
+/**
+ * The work limit of one process, in batches. Each global state of the search adds
+ * `batchesPerGlobalState`.
+ */
+const initialBatches = 3_000;
+const batchesPerGlobalState = 4;
+
+/**
+ * The work limit of one query, in batches. A larger query would cover most of its process's
+ * behaviour.
+ */
+const batchesPerQuery = 500;
+
+/** The capacity of the commutation cache, in entries. */
+const cacheCapacity = 500_000;
+
+/**
+ * Cache key markers for a message that follows the batch or is part of it. They cannot collide with
+ * input ids.
+ */
+const apart = -1;
+const together = -2;
+
+/**
+ * The maximum number of batches in one local state. With three inputs per tick, it is cubic in the
+ * pending inputs.
+ */
+const batchesPerLocalState = 100;
+
+/**
+ * A query: can `process` consume `message` first, given its other inputs and its remaining timer
+ * firings?
+ */
+export interface CommutativityQuery {
+  readonly process: number;
+  readonly local: number;
+  readonly message: number;
+  /** The other messages that may arrive. */
+  readonly others: Multiset;
+  readonly firings: number;
+  readonly expiries: number;
+}
+
+/** A batch that the process may consume before the message, or that includes it. */
+export interface Batch {
+  readonly local: number;
+  readonly inputs: readonly number[];
+}
+
+interface Following {
+  readonly batches: readonly Batch[];
+  /** The successors that do not consume the message. */
+  readonly edges: readonly Edge<CommutativityQuery>[];
+}
+
+export class CommutativityChecker {
+  readonly #system: System;
+  readonly #multisets: Multisets;
+  readonly #batchMax: number;
+  /** Keyed by query. */
+  readonly #following = new Map<string, Following>();
+  readonly #refuted = new Set<string>();
+  readonly #confirmed = new Set<string>();
+  readonly #reported = new Set<string>();
+  /** Whether a message and a batch commute in a local state. */
+  readonly #same = new BatchMemo<boolean>(cacheCapacity);
+  readonly #sends: SendBounds<CommutativityQuery, string>;
+  /** The number of batches examined for each process. */
+  readonly #spent: number[] = [];
+  #globalStates = 0;
+
+  constructor(system: System, multisets: Multisets, batchMax: number) {
+    this.#system = system;
+    this.#multisets = multisets;
+    this.#batchMax = batchMax;
+    const edges = (query: CommutativityQuery): Following['edges'] =>
+      this.#following.get(keyOf(query))?.edges ?? [];
+    this.#sends = new SendBounds(multisets, { keyOf, edges });
+  }
+
+  /** Raises the work limit for one more global state. */
+  allowMore(): void {
+    this.#globalStates++;
+  }
+
+  commutes(query: CommutativityQuery): boolean {
+    const key = keyOf(query);
+    if (this.#refuted.has(key)) return false;
+    if (this.#confirmed.has(key)) return true;
+    const reached = new Map<string, Reached>([[key, { query, from: null }]]);
+    const refuted = this.#refutedAmong(reached);
+    for (let current = refuted; current !== null; current = reached.get(current)?.from ?? null)
+      this.#refuted.add(current);
+    if (refuted !== null) return false;
+    for (const each of reached.keys()) this.#confirmed.add(each);
+    return true;
+  }
+
+  /**
+   * Bounds what the process can send before it consumes the message. Returns null if the message
+   * does not commute.
+   */
+  sendsBefore(query: CommutativityQuery): Multiset | null {
+    if (!this.commutes(query)) return null;
+    return this.#sends.from(query, () => this.#sends.anyNumberFrom(query));
+  }
+
+  /**
+   * Yields the batches that the process can consume up to the message, skipping queries reported by
+   * earlier calls.
+   */
+  *batchesBefore(query: CommutativityQuery): Generator<Batch> {
+    const reached = [query];
+    for (const each of reached) {
+      const key = keyOf(each);
+      const following = this.#following.get(key);
+      if (following === undefined || this.#reported.has(key)) continue;
+      this.#reported.add(key);
+      yield* following.batches;
+      for (const { to } of following.edges) reached.push(to);
+    }
+  }
+
+  /** Counts the batches that can be formed from this many inputs. */
+  #batchesOf(inputs: number): number {
+    let batches = 0;
+    for (let size = 1, ways = inputs; size <= this.#batchMax; size++) {
+      batches += ways;
+      ways = (ways * (inputs - size)) / (size + 1);
+    }
+    return batches;
+  }
+
+  #isLarge({ process, others }: CommutativityQuery): boolean {
+    return (
+      (this.#spent[process] ?? 0) > initialBatches + batchesPerGlobalState * this.#globalStates ||
+      this.#batchesOf(this.#multisets.distinct(others).length + 1) > batchesPerLocalState
+    );
+  }
+
+  /**
+   * Explores the local states reachable without the message, breadth first. Returns the key of the
+   * first query that fails, or null if none does.
+   */
+  #refutedAmong(reached: Map<string, Reached>): string | null {
+    let spentMax: number | null = null;
+    for (const [key, { query }] of reached) {
+      if (this.#confirmed.has(key)) continue;
+      const spent = this.#spent[query.process] ?? 0;
+      spentMax ??= spent + batchesPerQuery;
+      if (this.#refuted.has(key) || spent > spentMax || this.#isLarge(query)) return key;
+      const following = this.#followingOf(query);
+      if (following === null) return key;
+      this.#following.set(key, following);
+      for (const { to } of following.edges) {
+        const next = keyOf(to);
+        if (!reached.has(next)) reached.set(next, { query: to, from: key });
+      }
+    }
+    return null;
+  }
+
+  /** Expands a query by every batch. Returns null if a batch does not commute with the message. */
+  #followingOf(query: CommutativityQuery): Following | null {
+    const system = this.#system;
+    const { process, local, message } = query;
+    if (system.localState(local) === null) return null;
+    const waiting = this.#othersAt(query).filter((input) => input !== message);
+    const all = [message, ...waiting].sort((a, b) => a - b);
+    const batches: Batch[] = [];
+    const edges: Edge<CommutativityQuery>[] = [];
+    for (const inputs of subsetsUpTo(all, this.#batchMax)) {
+      this.#spent[process] = (this.#spent[process] ?? 0) + 1;
+      if (isOvertaken(system, message, inputs)) continue;
+      if (isRedundant(system, process, local, inputs)) continue;
+      const rest = inputs.filter((input) => input !== message);
+      const firings = query.firings - this.#count(rest, 'timer');
+      const expiries = query.expiries - this.#count(rest, 'expiry');
+      if (firings < 0 || expiries < 0) continue;
+      const cacheKey = [message, rest.length === inputs.length ? apart : together, ...rest];
+      const isSame = this.#same.of(local, cacheKey, () => this.#isSame(query, inputs, rest));
+      if (!isSame) return null;
+      batches.push({ local, inputs });
+      if (rest.length < inputs.length) continue;
+      const { next, flight, queued } = system.advance(process, local, rest);
+      const others = this.#lessOf(query.others, rest);
+      const to = { ...query, local: next, others, firings, expiries };
+      edges.push({ to, sends: this.#multisets.of([...flight, ...queued]) });
+    }
+    return { batches, edges };
+  }
+
+  /**
+   * Returns whether consuming the message before the rest of the batch gives the same state and the
+   * same messages.
+   */
+  #isSame(
+    { process, local, message }: CommutativityQuery,
+    inputs: readonly number[],
+    rest: readonly number[],
+  ): boolean {
+    const system = this.#system;
+    if (rest.length === 0) return system.advance(process, local, inputs).next !== stopped;
+    const first = runInSequence(system, process, local, [message], rest);
+    const whole =
+      rest.length < inputs.length
+        ? system.advance(process, local, inputs)
+        : runInSequence(system, process, local, rest, [message]);
+    return (
+      first !== null &&
+      whole !== null &&
+      first.next !== stopped &&
+      haveSameEffect(system, whole, first)
+    );
+  }
+
+  #lessOf(others: Multiset, taken: readonly number[]): Multiset {
+    const messages = taken.filter((input) => this.#system.input(input).kind === 'message');
+    return defined(
+      this.#multisets.without(others, messages),
+      'a batch contains only available messages',
+    );
+  }
+
+  /** Returns the inputs that may be pending besides the message. */
+  #othersAt(query: CommutativityQuery): readonly number[] {
+    return [...this.#multisets.distinct(query.others), ...ownInputsLeft(this.#system, query)];
+  }
+
+  #count(inputs: readonly number[], kind: InputInfo['kind']): number {
+    return inputs.filter((input) => this.#system.input(input).kind === kind).length;
+  }
+}
+
+/** Returns the timers and expiries of a process that the bounds still allow to fire. */
+export function ownInputsLeft(
+  system: System,
+  { process, local, firings, expiries }: Omit<CommutativityQuery, 'message' | 'others'>,
+): readonly number[] {
+  return system.ownInputs(process, local).filter((input) => {
+    return (system.input(input).kind === 'timer' ? firings : expiries) > 0;
+  });
+}
+
+/** Returns whether the batch has a later message of the same stream without the message itself. */
+function isOvertaken(system: System, message: number, inputs: readonly number[]): boolean {
+  const stream = streamOf(system, message);
+  if (stream < 0 || inputs.includes(message)) return false;
+  return inputs.some((input) => streamOf(system, input) === stream);
+}
+
+/** A query, with the key of the query that led to it. */
+interface Reached {
+  readonly query: CommutativityQuery;
+  readonly from: string | null;
+}
+
+function keyOf({ local, message, others, firings, expiries }: CommutativityQuery): string {
+  return `${local} ${message} ${others} ${firings} ${expiries}`;
+}

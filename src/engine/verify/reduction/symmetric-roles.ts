@@ -1,0 +1,295 @@
+/**
+ * A syntactic analysis that finds the roles whose members are interchangeable. Their ids form a
+ * scalarset (Ip and Dill, "Better Verification Through Symmetry", 1996).
+ *
+ * Such an id may only be copied, joined, compared for equality and counted. It must not be written
+ * as a literal, ordered (`max<s, a>`, `index`), used in arithmetic, passed to a function, sent to a
+ * client, or used to choose a partition.
+ */
+import type { Atom, Clause, HeadArgument, Literal } from '../../../language/ir/clause.ts';
+import type { Expression } from '../../../language/ir/expression.ts';
+import type { Channel, Program, Role } from '../../../language/ir/program.ts';
+import { baseRole, visibleIn } from '../../../language/ir/schema.ts';
+import type { Column, Type } from '../../../language/ir/type.ts';
+
+/**
+ * Returns the names of the symmetric roles. Roles that were split off another role follow that role
+ * and are not listed.
+ */
+export function symmetricRoles(program: Program): readonly string[] {
+  const whole = program.roles.filter((role) => !role.external && role.of === null);
+  return whole.map((role) => role.name).filter((name) => isSymmetric(program, name));
+}
+
+function isSymmetric(program: Program, name: string): boolean {
+  const hidden = program.channels.every((channel) => isHidden(program, name, channel));
+  return hidden && program.roles.every((role) => treatsAlike(program, name, role));
+}
+
+/**
+ * Returns whether the channel hides the role's ids: clients neither see them nor address the role,
+ * and routing does not use them.
+ */
+function isHidden(program: Program, name: string, channel: Channel): boolean {
+  const isExternal = (role: string): boolean =>
+    program.roles.some((each) => each.name === role && each.external);
+  const holds = channel.columns.map((column) => holdsIds(program, name, column.type));
+  if (channel.columns.some(({ type }) => isMerged(program, name, type))) return false;
+  if (isExternal(channel.from) && baseRole(program, channel.to) === name) return false;
+  if (isExternal(channel.from) || isExternal(channel.to)) return !holds.includes(true);
+  const ids = new Set(channel.columns.filter((_, at) => holds[at]).map((column) => column.name));
+  const scope = { ids, isOwn: false };
+  return channel.route.every((expression) => kindOf(expression, scope) === 'other');
+}
+
+function treatsAlike(program: Program, name: string, role: Role): boolean {
+  const tables = [...role.relations, ...role.statics];
+  if (tables.some(({ columns }) => columns.some((each) => isMerged(program, name, each.type)))) {
+    return false;
+  }
+  const isOwn = baseRole(program, role.name) === name;
+  const fits = (relation: string, args: readonly Expression[]): boolean => {
+    const columns = tables.find((each) => each.name === relation)?.columns ?? [];
+    const kinds = args.map((arg) => kindOf(arg, { ids: new Set(), isOwn }));
+    return kinds.every((kind, at) => kind === wanted(program, name, columns[at]));
+  };
+  return (
+    role.initial.every((fact) => fits(fact.relation, fact.args)) &&
+    role.statics.every((table) => table.facts.every((fact) => fits(table.name, fact))) &&
+    role.clauses.every((clause) => isAlike({ program, name, role, isOwn }, clause))
+  );
+}
+
+/**
+ * The classification of an expression: an id of the role (or a tuple with one), an unrelated value,
+ * or a value that distinguishes ids.
+ */
+type Kind = 'id' | 'other' | 'asymmetric';
+
+interface Scope {
+  /** The variables that hold ids. */
+  readonly ids: ReadonlySet<string>;
+  /** True if `me` is such an id. */
+  readonly isOwn: boolean;
+}
+
+interface ClauseContext {
+  readonly program: Program;
+  /** The role whose symmetry is in question. `role` is the role whose clauses are being checked. */
+  readonly name: string;
+  readonly role: Role;
+  readonly isOwn: boolean;
+}
+
+function isAlike(context: ClauseContext, clause: Clause): boolean {
+  const { program, name, isOwn } = context;
+  const ids = idVariables(context, clause.body);
+  if (ids === null) return false;
+  const scope: Scope = { ids, isOwn };
+  const { args, destination, relation } = clause.head;
+  const channel = program.channels.find((each) => each.name === relation);
+  const isSend = clause.kind === 'send';
+  const columns = isSend ? channel?.columns : columnsOf(context, relation);
+  if (columns === undefined) return false;
+  if (isSend && destination !== null) {
+    const toOwn = channel !== undefined && baseRole(program, channel.to) === name;
+    if (kindOf(destination, scope) !== (toOwn ? 'id' : 'other')) return false;
+  }
+  const kinds = args.flatMap((arg) => headKinds(context, arg, scope));
+  return kinds.every((kind, at) => kind === wanted(program, name, columns[at]));
+}
+
+/** Classifies each column that a head argument fills. */
+function headKinds(context: ClauseContext, arg: HeadArgument, scope: Scope): readonly Kind[] {
+  if (arg.kind === 'plain') return [kindOf(arg.value, scope)];
+  const kinds = arg.of.map((each) => kindOf(each, scope));
+  if (arg.kind === 'aggregate' && arg.aggregate === 'count') {
+    const over = arg.fallback === null || matches(context, arg.fallback.over, scope);
+    return [over && !kinds.includes('asymmetric') ? 'other' : 'asymmetric'];
+  }
+  if (!kinds.every((kind) => kind === 'other')) return ['asymmetric'];
+  if (arg.kind === 'aggregate' && arg.fallback !== null) {
+    if (!matches(context, arg.fallback.over, scope)) return ['asymmetric'];
+  }
+  const fillsAll = arg.kind === 'aggregate' && (arg.aggregate === 'min' || arg.aggregate === 'max');
+  return fillsAll ? kinds : ['other'];
+}
+
+/** Returns the variables of a body that hold ids, or null if the body distinguishes ids. */
+function idVariables(context: ClauseContext, body: readonly Literal[]): ReadonlySet<string> | null {
+  const ids = new Set<string>();
+  const scope: Scope = { ids, isOwn: context.isOwn };
+  for (let known = -1; known < ids.size; ) {
+    known = ids.size;
+    for (const literal of body) {
+      if ('atom' in literal) bindIds(context, literal.atom, ids);
+      else if (literal.kind === 'bind' && kindOf(literal.value, scope) === 'id') {
+        ids.add(literal.variable);
+      }
+    }
+  }
+  return body.every((literal) => isPlainLiteral(context, literal, scope)) ? ids : null;
+}
+
+function isPlainLiteral(context: ClauseContext, literal: Literal, scope: Scope): boolean {
+  switch (literal.kind) {
+    case 'condition':
+      return kindOf(literal.expression, scope) === 'other';
+    case 'bind':
+      return kindOf(literal.value, scope) !== 'asymmetric';
+    case 'expired':
+      // A per-fact timer is identified by its fact, and permutations do not rename the ids in it.
+      return (
+        matches(context, literal.atom, scope) &&
+        !columnsOf(context, literal.atom.relation)?.some(({ type }) =>
+          holdsIds(context.program, context.name, type),
+        )
+      );
+    case 'atom':
+    case 'negated':
+    case 'stable':
+      return matches(context, literal.atom, scope);
+  }
+}
+
+function bindIds({ program, name, role }: ClauseContext, atom: Atom, ids: Set<string>): void {
+  const columns = visibleIn(program, role).get(atom.relation)?.columns ?? [];
+  for (const [at, arg] of atom.args.entries()) {
+    const type = columns[at]?.type;
+    if (type !== undefined) bindIn(program, name, arg, type, ids);
+  }
+}
+
+function bindIn(
+  program: Program,
+  name: string,
+  pattern: Expression,
+  type: Type,
+  ids: Set<string>,
+): void {
+  if (!holdsIds(program, name, type)) return;
+  if (pattern.kind === 'variable') ids.add(pattern.name);
+  if (pattern.kind !== 'tuple' || type.kind !== 'tuple') return;
+  for (const [at, item] of pattern.items.entries()) {
+    const inner = type.items[at];
+    if (inner !== undefined) bindIn(program, name, item, inner, ids);
+  }
+}
+
+/** Returns whether the atom has ids in exactly its id columns. */
+function matches(context: ClauseContext, atom: Atom, scope: Scope): boolean {
+  const columns = columnsOf(context, atom.relation);
+  return atom.args.every(
+    (arg, at) =>
+      arg.kind === 'wildcard' ||
+      kindOf(arg, scope) === wanted(context.program, context.name, columns?.[at]),
+  );
+}
+
+function columnsOf(
+  { program, role }: ClauseContext,
+  relation: string,
+): readonly Column[] | undefined {
+  return visibleIn(program, role).get(relation)?.columns;
+}
+
+function wanted(program: Program, name: string, column: Column | undefined): Kind {
+  return column !== undefined && holdsIds(program, name, column.type) ? 'id' : 'other';
+}
+
+function kindOf(expression: Expression, scope: Scope): Kind {
+  switch (expression.kind) {
+    case 'variable':
+      return scope.ids.has(expression.name) ? 'id' : 'other';
+    case 'me':
+      return scope.isOwn ? 'id' : 'other';
+    case 'component':
+      return kindOf(expression.of, scope);
+    case 'tuple': {
+      const kinds = expression.items
+        .filter((item) => item.kind !== 'wildcard')
+        .map((item) => kindOf(item, scope));
+      if (kinds.includes('asymmetric')) return 'asymmetric';
+      return kinds.includes('id') ? 'id' : 'other';
+    }
+    case 'binary': {
+      const kinds = [kindOf(expression.left, scope), kindOf(expression.right, scope)];
+      const isEquality = expression.operator === '==' || expression.operator === '!=';
+      if (isEquality && kinds.every((kind) => kind === 'id')) return 'other';
+      return kinds.every((kind) => kind === 'other') ? 'other' : 'asymmetric';
+    }
+    case 'unary':
+      return kindOf(expression.operand, scope) === 'other' ? 'other' : 'asymmetric';
+    case 'if': {
+      const [then, otherwise] = [expression.then, expression.otherwise].map((each) =>
+        kindOf(each, scope),
+      );
+      const isClear = kindOf(expression.condition, scope) === 'other' && then === otherwise;
+      return isClear && then !== undefined ? then : 'asymmetric';
+    }
+    case 'call':
+      return areOther(expression.args, scope);
+    case 'set':
+      return areOther(expression.items, scope);
+    case 'map':
+      return areOther(
+        expression.entries.flatMap(({ key, value }) => [key, value]),
+        scope,
+      );
+    case 'wildcard':
+    case 'int':
+    case 'bool':
+    case 'string':
+    case 'parameter':
+      return 'other';
+  }
+}
+
+function areOther(list: readonly Expression[], scope: Scope): Kind {
+  return list.every((each) => kindOf(each, scope) === 'other') ? 'other' : 'asymmetric';
+}
+
+/** Returns whether values of the type contain ids of the role `name`. */
+export function holdsIds(program: Program, name: string, type: Type): boolean {
+  switch (type.kind) {
+    case 'id':
+      return baseRole(program, type.role) === name;
+    case 'tuple':
+      return type.items.some((item) => holdsIds(program, name, item));
+    case 'list':
+      return holdsIds(program, name, type.item);
+    case 'lattice':
+      return latticeHolds(program, name, type.lattice);
+    default:
+      return false;
+  }
+}
+
+function latticeHolds(
+  program: Program,
+  name: string,
+  lattice: Extract<Type, { readonly kind: 'lattice' }>['lattice'],
+): boolean {
+  switch (lattice.kind) {
+    case 'max':
+    case 'min':
+    case 'set':
+      return holdsIds(program, name, lattice.of);
+    case 'map':
+      return holdsIds(program, name, lattice.key) || latticeHolds(program, name, lattice.value);
+    case 'lex':
+      return holdsIds(program, name, lattice.version) || latticeHolds(program, name, lattice.value);
+    case 'or':
+      return false;
+    case 'declared': {
+      const declared = program.lattices.find((each) => each.name === lattice.name);
+      return declared === undefined || holdsIds(program, name, declared.element);
+    }
+  }
+}
+
+/** Returns whether the type has ids inside a list or lattice, which orders them. */
+function isMerged(program: Program, name: string, type: Type): boolean {
+  if (type.kind === 'tuple') return type.items.some((item) => isMerged(program, name, item));
+  return (type.kind === 'list' || type.kind === 'lattice') && holdsIds(program, name, type);
+}

@@ -1,0 +1,253 @@
+/** Writes the draft of a wiring file, with everything that the source lets us infer. */
+
+import type { Diagnostic } from '../../../base/diagnostic.ts';
+import { all, map, type Result } from '../../../base/result.ts';
+import { unusedName } from '../../../base/unused-name.ts';
+import { printExpression } from '../../../language/ir/print/expression.ts';
+import { reservedWords } from '../../../language/syntax/parse/keywords.ts';
+import type { Origin } from '../importer.ts';
+import { type DraftRole, draftRole } from './draft-role.ts';
+import { indented, quote, scalar, section } from './draft-text.ts';
+import { inputForms } from './inputs.ts';
+import { type LooseEnd, type Pair, pairEnds, stem } from './pairing.ts';
+import { parseDedalus } from './parse.ts';
+import { isNull, isTransparent, tupleTypesIn, typeFromRust } from './rust.ts';
+import { lowerCamel, type Names, type Port, Setup } from './setup.ts';
+import { atomsOf, declarationsOf, type Pipeline, rulesOf } from './syntax.ts';
+import { fileName } from './translate.ts';
+import { UNKNOWN } from './wiring.ts';
+
+const CLIENT = 'client';
+
+const nameless: Names = { roleAt: () => '', sizeOf: () => '', setting: () => '' };
+
+/** Returns the YAML text, or the syntax errors of the programs. */
+export function draftWiring(programs: readonly Origin[]): Result<string, readonly Diagnostic[]> {
+  const taken = new Set([...reservedWords, CLIENT]);
+  const roles = programs.map((program) =>
+    map(parseDedalus(program), (items): DraftRole => {
+      const file = fileName(program.source);
+      const name = unusedName(lowerCamel(file.replace(/\.\w+$/, '')), taken);
+      taken.add(name);
+      const siblings = programs.filter(({ source }) => fileName(source) === file);
+      const block = siblings.length > 1 ? siblings.indexOf(program) + 1 : undefined;
+      return { name, file, block, items, rules: rulesOf(items) };
+    }),
+  );
+  return map(all(roles), (parsed) => new Draft(parsed).text());
+}
+
+class Draft {
+  readonly #roles: readonly DraftRole[];
+  readonly #senders: readonly LooseEnd[];
+  readonly #receivers: readonly LooseEnd[];
+  readonly #pairs: readonly Pair[];
+  readonly #params = new Map<string, string>();
+  readonly #external = new Set<string>();
+  readonly #channels = new Set<string>();
+  readonly #names: Names = {
+    roleAt: (port) => this.#roleAt(port),
+    sizeOf: (role) =>
+      this.#params.has(`${role}Count`) ? `${role}Count` : this.#names.setting(`${role}Count`),
+    setting: (name) => {
+      if (!this.#params.has(name)) this.#params.set(name, `${UNKNOWN} # an integer`);
+      return name;
+    },
+  };
+
+  constructor(roles: readonly DraftRole[]) {
+    this.#roles = roles;
+    const ends = (direction: 'sink' | 'source'): readonly LooseEnd[] =>
+      roles.flatMap(({ name: role, items, rules }) =>
+        declarationsOf(items, 'async', direction === 'source' ? 'input' : 'async').flatMap(
+          (declaration) => {
+            const { relation, [direction]: pipeline } = declaration;
+            const sending = rules.find(
+              (rule) => rule.operator === ':~' && rule.relation === relation,
+            );
+            const reading = rules.flatMap(atomsOf).find((each) => each.relation === relation);
+            const arity =
+              direction === 'sink' ? sending && sending.args.length - 1 : reading?.args.length;
+            const setup = pipeline && new Setup(pipeline);
+            const isEnd = declaration.kind === 'async' || (setup?.isStream() && arity !== 0);
+            if (arity === undefined || !isEnd || isNull(pipeline)) return [];
+            return [{ role, declaration, arity, port: setup?.port() }];
+          },
+        ),
+      );
+    this.#senders = ends('sink');
+    this.#receivers = ends('source');
+    this.#pairs = pairEnds(
+      this.#senders,
+      this.#receivers,
+      roles.map(({ name }) => name),
+    );
+  }
+
+  text(): string {
+    for (const { name, items } of this.#roles) {
+      // A role that reads its own index has several members.
+      const hasIndex = declarationsOf(items, 'input').some(
+        ({ source }) => source && new Setup(source).input(nameless) === 'me',
+      );
+      this.#params.set(`${name}Count`, `${hasIndex ? 3 : 1} # a guess`);
+    }
+    const requests = this.#receivers.filter((end) => this.#pairs.every(([, to]) => to !== end));
+    const replies = this.#senders.filter((end) => this.#pairs.every(([from]) => from !== end));
+    const outside = new Map([...requests, ...replies].map((end) => [end, this.#channelName(end)]));
+    const channels = [
+      ...requests.flatMap((end) => this.#request(end, outside.get(end) ?? '')),
+      ...this.#pairs.flatMap(([from, to]) => this.#channel(this.#channelName(to), from, to, [])),
+      ...replies.flatMap((end) => this.#channel(outside.get(end) ?? '', end, undefined, [])),
+    ];
+    const ends = this.#receivers.map(({ declaration }) => declaration);
+    const roles = this.#roles.flatMap((role) =>
+      section(role.name, draftRole(role, ends, this.#names)),
+    );
+    const external = [...this.#external].flatMap((name) => [
+      ...(name === CLIENT
+        ? []
+        : [
+            '# No file has this role. If it answers clients, give it a `size` and `rules` instead.',
+          ]),
+      ...section(name, ['external: true']),
+    ]);
+    const reply = replies.find(({ port }) => this.#roleAt(port) === CLIENT);
+    const until = reply
+      ? `${outside.get(reply)}(${Array(reply.arity).fill('_').join(', ')})`
+      : UNKNOWN;
+    const commands = requests
+      .filter(({ port }) => this.#roleAt(port) === CLIENT)
+      .map((end) => {
+        const args = this.#requestColumns(end).map(({ issued }) => issued);
+        return `issue ${outside.get(end)}(${args.join(', ')}) to ${end.role} until ${until}`;
+      });
+    const workload = [
+      '# What clients send, and the reply that completes a command, as in a `workload` block.',
+      'workload: |',
+      ...indented([...commands, 'clients 64']),
+    ];
+    const blocks = [
+      [
+        `# A draft of the wiring. Replace each ${UNKNOWN}, and review the rest, which is inferred.`,
+        '# docs/import-dedalus.md describes every key.',
+      ],
+      section(
+        'params',
+        [...this.#params].map(([name, value]) => `${name}: ${value}`),
+      ),
+      [`# An input is ${inputForms}.`, ...section('roles', [...external, ...roles])],
+      [
+        '# `send` and `receive` say what a pipeline does: `same` if it only encodes or decodes, or a',
+        '# mapping such as `(a, b) -> (a, f(b))`. The first column of a `send` mapping is the address.',
+        '# A channel may lose, repeat and reorder messages, unless it has `declare: reliable ordered`.',
+        ...section('channels', channels),
+      ],
+      commands.length === 0 || replies.length === 0 ? [] : workload,
+    ];
+    return blocks
+      .filter((lines) => lines.length > 0)
+      .map((lines) => `${lines.join('\n')}\n`)
+      .join('\n');
+  }
+
+  /** Returns the role behind a port, or the clients. One that no file has is external. */
+  #roleAt(port: Port | undefined): string {
+    const group = stem(port?.group ?? CLIENT);
+    const ends = this.#pairs.flatMap(
+      ([from, to]) =>
+        [
+          [from, to],
+          [to, from],
+        ] as const,
+    );
+    const peer = ends.find(
+      ([near]) => near.port !== undefined && near.port.group === port?.group,
+    )?.[1].role;
+    const role = this.#roles.find(({ name }) => stem(name) === group)?.name ?? peer;
+    if (role !== undefined) return role;
+    const name = lowerCamel((port?.group ?? CLIENT).replace(/s$/, ''));
+    this.#external.add(name);
+    return name;
+  }
+
+  #channelName({ declaration }: LooseEnd): string {
+    const others = [...reservedWords, CLIENT, ...this.#roles.map(({ name }) => name)];
+    const name = unusedName(declaration.relation, new Set([...others, ...this.#channels]));
+    this.#channels.add(name);
+    return name;
+  }
+
+  #channel(
+    name: string,
+    from: LooseEnd | undefined,
+    to: LooseEnd | undefined,
+    more: readonly string[],
+  ): readonly string[] {
+    const place = (end: LooseEnd | undefined, other: LooseEnd | undefined): string => {
+      if (end === undefined) return this.#roleAt(other?.port);
+      return end.declaration.relation === name
+        ? end.role
+        : `${end.role}.${end.declaration.relation}`;
+    };
+    const mapping = (key: string, pipeline: Pipeline | undefined): readonly string[] =>
+      isTransparent(pipeline) ? [] : [...quote(pipeline), `${key}: ${UNKNOWN}`];
+    const ends = [`from: ${place(from, to)}`, `to: ${place(to, from)}`];
+    const rest = [
+      ...mapping('send', from?.declaration.sink),
+      ...mapping('receive', to?.declaration.source),
+      ...more,
+    ];
+    return rest.length === 0
+      ? [`${name}: { ${ends.join(', ')} }`]
+      : section(name, [...ends, ...rest]);
+  }
+
+  #request(end: LooseEnd, name: string): readonly string[] {
+    const columns = this.#requestColumns(end);
+    const key = columns.filter(({ issued }) => issued === 'me' || issued === 'id');
+    return this.#channel(name, undefined, end, [
+      `columns: ${scalar(new Map(columns.map((column) => [column.name, column.type])))}`,
+      ...(key.length === 2 && this.#roleAt(end.port) === CLIENT
+        ? [
+            `declare: key (${key.map((column) => column.name).join(', ')}) # clients never reuse an id`,
+          ]
+        : []),
+    ]);
+  }
+
+  /** Guesses the columns of a channel from outside, and what a client puts into each. */
+  #requestColumns({
+    role,
+    declaration,
+    arity,
+  }: LooseEnd): readonly { name: string; type: string; issued: string }[] {
+    const rules = this.#roles.find(({ name }) => name === role)?.rules ?? [];
+    const uses = rules.flatMap(atomsOf).filter(({ relation }) => relation === declaration.relation);
+    const rust = tupleTypesIn(declaration.sink, declaration.source).find(
+      ({ length }) => length === arity,
+    );
+    const sends = rules.filter(({ operator }) => operator === ':~');
+    const addresses = sends.flatMap(({ args }) => args[0]?.of.map(printExpression) ?? []);
+    const taken = new Set(reservedWords);
+    const issuedBefore = new Set<string>();
+    return Array.from({ length: arity }, (_, index) => {
+      const variables = uses
+        .flatMap(({ args }) => args.slice(index, index + 1))
+        .filter((arg) => arg.kind === 'variable');
+      const name = unusedName(variables[0]?.name ?? 'value', taken);
+      taken.add(name);
+      const written = typeFromRust(rust?.[index] ?? '_');
+      const type = written === '_' ? 'int' : written.replaceAll('_', 'int');
+      const isAddress = /^client(_?id)?$/i.test(name) || addresses.includes(name);
+      const choices = {
+        int: [...(isAddress ? ['me'] : []), 'id', 'below(10)'],
+        string: ['bytes(16)'],
+        bool: ['true'],
+      }[type] ?? [UNKNOWN];
+      const issued = choices.find((each) => !issuedBefore.has(each)) ?? choices.at(-1) ?? UNKNOWN;
+      issuedBefore.add(issued);
+      return { name, type: issued === 'me' ? this.#roleAt(undefined) : type, issued };
+    });
+  }
+}

@@ -1,0 +1,24 @@
+/** Imports the Dedalus dialect of Hydroflow's `datalog!` macro (docs/import-dedalus.md). */
+
+import { andThen, err, map } from '../../../base/result.ts';
+import type { Importer } from '../importer.ts';
+import { draftWiring } from './draft.ts';
+import { report } from './messages.ts';
+import { programsIn } from './rust.ts';
+import { translateProgram } from './translate.ts';
+import { readWiring } from './wiring.ts';
+
+export const dedalusImporter: Importer = {
+  extensions: ['.rs', '.ded', '.dl'],
+  translate: async ({ files, wiring }) => {
+    const programs = files.flatMap(programsIn);
+    if (
+      !programs.some(({ source, span }) => source.text.slice(span.start, span.end).trim() !== '')
+    ) {
+      return err([report('DD0002', undefined, { files: files.map(({ name }) => name) })]);
+    }
+    if (wiring === undefined)
+      return map(draftWiring(programs), (text) => ({ kind: 'draft', text }));
+    return andThen(readWiring(wiring), (read) => translateProgram(programs, read));
+  },
+};

@@ -1,0 +1,126 @@
+/**
+ * Follows the `let` bindings around a `datalog!` string, to guess what its ports and inputs are.
+ * Only the draft of a wiring file uses these guesses, and the user reviews it.
+ */
+
+import { reachable } from '../../../base/graph.ts';
+import { camelCase } from '../../../base/unused-name.ts';
+import { bracketed, codeAround, compact, splitList } from './rust.ts';
+import type { Pipeline } from './syntax.ts';
+import { UNKNOWN } from './wiring.ts';
+
+/** A port such as `send_to$replicas$0`: the first connection to the group `replicas`. */
+export interface Port {
+  readonly group: string;
+  readonly index: string;
+}
+
+/** Supplies the names that a guess needs from the draft. */
+export interface Names {
+  readonly roleAt: (port: Port) => string;
+  readonly sizeOf: (role: string) => string;
+  /** Declares a parameter for a setting of the Rust program. */
+  readonly setting: (name: string) => string;
+}
+
+const identifier = /(?<![\w.:])[a-z_]\w*\b(?![(:!])/g;
+
+export function lowerCamel(text: string): string {
+  const [first = 'x', ...rest] = text.split(/[^A-Za-z\d]+/).filter((word) => word !== '');
+  return camelCase(/^\d/.test(first) ? `x${first}` : first, ...rest);
+}
+
+export class Setup {
+  readonly #code: string;
+  readonly #bindings: ReadonlyMap<string, string>;
+  readonly #file: string;
+
+  constructor(pipeline: Pipeline) {
+    this.#code = compact(pipeline);
+    this.#file = compact({ ...pipeline, code: codeAround(pipeline.origin.source) });
+    const lets = this.#file.matchAll(/\blet (?:mut )?(\w+)(?::[^=;]*)?=([^;]*);/g);
+    this.#bindings = new Map([...lets].map(([, name = '', value = '']) => [name, value]));
+  }
+
+  /** Returns the port that the stream or sink of the pipeline is connected to. */
+  port(): Port | undefined {
+    return this.#portOf(/(?:source_stream|dest_sink)\((\w+)/.exec(this.#code)?.[1] ?? '');
+  }
+
+  #portOf(code: string): Port | undefined {
+    const values = reachable([code], (each) =>
+      [...each.matchAll(identifier)].flatMap(([name]) =>
+        name === 'ports' ? [] : (this.#bindings.get(name) ?? []),
+      ),
+    );
+    const [, group, index = '0'] = /"\w+\$(\w+)(?:\$(\w+))?"/.exec([...values].join(' ')) ?? [];
+    return group === undefined ? undefined : { group, index };
+  }
+
+  isStream(): boolean {
+    return this.#code.startsWith('source_stream(');
+  }
+
+  /** True if the facts of an `.input` hold only in the first tick. */
+  isOnce(): boolean {
+    return this.#code.startsWith('source_iter(') && !/->persist\b/.test(this.#code);
+  }
+
+  /** Guesses the wiring entry of an input: an expression, `members ROLE`, a range, or rows. */
+  input(names: Names): string | readonly (readonly string[])[] {
+    const source = /^(?:repeat_iter\w*|source_iter)\(/.exec(this.#code)?.[0];
+    const items = source === undefined ? this.#code : bracketed(this.#code, source.length - 1);
+    const rest = source === undefined ? '' : this.#code.slice(source.length + items.length + 1);
+    if (!/^(->(map\(\|(\w+)\|\(\3,\)\)|persist(::<[^>]*>)?\(\)))*$/.test(rest)) return UNKNOWN;
+    const name = simplify(items);
+    const list = simplify(this.#bindings.get(name) ?? name);
+    const port = /^\w+\.keys$/.test(list) ? this.#portOf(list) : undefined;
+    if (port !== undefined) return `members ${names.roleAt(port)}`;
+    const loop =
+      /^\w+$/.test(name) &&
+      new RegExp(String.raw`for (\w+) in 0\.\.([^{]+)\{${name}\.push\(([^;]*)\);\}`).exec(
+        this.#file,
+      );
+    if (loop) {
+      const [, index = '', limit = '', value = ''] = loop;
+      return `${this.#value(value, names, [index])} for ${index} < ${this.#value(limit, names)}`;
+    }
+    if (!/^(vec!)?\[/.test(list)) return UNKNOWN;
+    const rows = splitList(bracketed(list, list.indexOf('['))).map((row) =>
+      (row.startsWith('(') ? splitList(bracketed(row, 0)) : [row]).map((cell) =>
+        this.#value(cell, names),
+      ),
+    );
+    return rows.length === 1 && rows[0]?.length === 1 ? rows.flat().join('') : rows;
+  }
+
+  /** Translates integer arithmetic over bindings, settings and the sizes of ports. */
+  #value(rust: string, names: Names, variables: readonly string[] = [], depth = 0): string {
+    const code = simplify(rust);
+    const term = /[a-z_]\w*(?:\.\w+)*(?:\(\))?/g;
+    if (depth > 8 || !/^[\d+\-*/%()]*$/.test(code.replace(term, '')) || /\w\([^)]/.test(code))
+      return UNKNOWN;
+    const text = code.replace(/[+\-*/%]/g, ' $& ').replace(term, (name) => {
+      if (variables.includes(name)) return name;
+      const port = name.endsWith('.len()') ? this.#portOf(name) : undefined;
+      if (port !== undefined) return names.sizeOf(names.roleAt(port));
+      const [, setting] = /^\w+\.(\w+)$/.exec(name) ?? [];
+      if (setting !== undefined)
+        return /(^|_)index$/.test(setting) ? 'me' : names.setting(lowerCamel(setting));
+      const bound = this.#bindings.get(name);
+      const value = bound === undefined ? UNKNOWN : this.#value(bound, names, [], depth + 1);
+      return value.includes(' ') && name !== code ? `(${value})` : value;
+    });
+    return text.includes(UNKNOWN) ? UNKNOWN : text;
+  }
+}
+
+/** Removes copies, unwrapping and conversions between integer types. */
+function simplify(code: string): string {
+  return code
+    .replace(
+      /\.(clone|unwrap|into|try_into)\(\)| ?\bas [iu](\d+|size)\b|(?<=\d)_?[iu](\d+|size)\b/g,
+      '',
+    )
+    .replace(/\b[iu](?:\d+|size)::(?:try_)?from(?:\(([\w.]+(?:\(\))?)\))?/g, '$1');
+}

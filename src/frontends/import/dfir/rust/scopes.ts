@@ -1,0 +1,256 @@
+/** Rust's name resolution: modules, blocks and `use` declarations. Visibility is ignored. */
+
+import { basename, dirname, parse as parsePath } from 'node:path';
+import type { Source, Span } from '../../../../base/source.ts';
+import { refuse } from '../messages.ts';
+import { child, type Node, operands, optional, segments } from './syntax.ts';
+
+/** A module or a block. */
+interface Scope {
+  readonly source: Source;
+  readonly span: Span;
+  readonly parent: Scope | undefined;
+  /** The name of a module. A block has none. */
+  readonly name: string | undefined;
+  readonly items: Node[];
+  /** The name of a glob import is `*`. */
+  readonly uses: { readonly name: string; readonly path: readonly string[] }[];
+}
+
+/** What a path names. Without an item or a module, `rest` is its full path in a library. */
+export interface Target {
+  /** Has several entries if the name is ambiguous. */
+  readonly items: readonly Node[];
+  readonly module?: Scope;
+  /** The segments after the item, such as a variant. */
+  readonly rest: readonly string[];
+}
+
+const prelude = /^(Option|Some|None|Result|Ok|Err|Vec|String|Box|Default|drop)$/;
+const libraries = /^(std|core|alloc|dfir_rs|hydroflow|lattices)$/;
+
+export class Scopes {
+  readonly #scopes: Scope[] = [];
+  /** The lookups in progress. Imports may be cyclic. */
+  readonly #pending: (readonly [Scope, string])[] = [];
+
+  /** Opens the scope of a block or an inline module. Returns false if it is known already. */
+  open(node: Node, name?: string): boolean {
+    const parent = this.#at(node);
+    if (parent.parent !== undefined && parent.span.start === node.span.start) return false;
+    this.#scopes.push({ source: node.source, span: node.span, parent, name, items: [], uses: [] });
+    return true;
+  }
+
+  define(item: Node): void {
+    this.#at(item).items.push(item);
+  }
+
+  /** Records the argument of a `use` declaration. */
+  use(tree: Node, prefix: readonly string[] = []): void {
+    const inner = optional(tree, 'path') ?? operands(tree)[0];
+    const below = (node: Node | undefined) => [...prefix, ...(node ? segments(node) : [])];
+    const record = (written: readonly string[], alias?: string): void => {
+      const path = written.length > 1 && written.at(-1) === 'self' ? written.slice(0, -1) : written;
+      this.#at(tree).uses.push({ name: alias ?? path.at(-1) ?? '', path });
+    };
+    if (tree.type === 'use_list') for (const each of operands(tree)) this.use(each, prefix);
+    else if (tree.type === 'scoped_use_list')
+      this.use(child(tree, 'list'), below(optional(tree, 'path')));
+    else if (tree.type === 'use_wildcard') record(below(inner), '*');
+    else if (tree.type === 'use_as_clause') record(below(inner), child(tree, 'alias').text);
+    else record(below(tree));
+  }
+
+  /** Resolves a path that is written at `from`. */
+  resolve(path: readonly string[], from: Node): Target {
+    return this.#resolve(path, this.#at(from), false);
+  }
+
+  /** Returns the innermost scope around a node. */
+  #at({ source, span }: Node): Scope {
+    const found = this.#scopes.findLast(
+      (each) =>
+        each.source === source && each.span.start <= span.start && span.end <= each.span.end,
+    );
+    if (found !== undefined) return found;
+    const stem = parsePath(source.name).name;
+    const file: Scope = {
+      source,
+      span: { start: -Infinity, end: Infinity },
+      parent: undefined,
+      name: stem === 'mod' ? basename(dirname(source.name)) : stem,
+      items: [],
+      uses: [],
+    };
+    this.#scopes.push(file);
+    return file;
+  }
+
+  /** `isPrefix` says that the path must name a module or a type. */
+  #resolve(path: readonly string[], from: Scope, isPrefix: boolean): Target {
+    const [first = '', ...rest] = path;
+    const wantsPrefix = isPrefix || rest.length > 0;
+    const isRelative = /^(crate|super|self)$/.test(first) && wantsPrefix;
+    let found = isRelative ? this.#relative(first, from) : undefined;
+    for (let scope: Scope | undefined = from; scope && !found && !isRelative; ) {
+      found = this.#lookUp(scope, first, wantsPrefix);
+      scope = scope.name === undefined ? scope.parent : undefined;
+    }
+    if (libraries.test(first) && found === undefined) return { items: [], rest: path };
+    // The file that declares a module, or imports a name, may be missing from the given ones.
+    if (!isRelative) found ??= this.#anywhere(first, from, wantsPrefix);
+    if (found !== undefined) return this.#descend(found, rest, isPrefix);
+    if (isRelative && rest.length > 0) {
+      const [next = '', ...others] = rest;
+      const guessed = this.#anywhere(next, from, isPrefix || others.length > 0);
+      if (guessed !== undefined) return this.#descend(guessed, others, isPrefix);
+    }
+    return this.#inPackage(path, from, isPrefix);
+  }
+
+  /** A binary refers to the library of its package by the name of the package. */
+  #inPackage(path: readonly string[], from: Scope, isPrefix: boolean): Target {
+    const [first = '', ...rest] = path;
+    const library = rest.length > 0 ? this.#file(/^lib$/, from) : undefined;
+    const inner = library && this.#lookUp(library, rest[0] ?? '', isPrefix || rest.length > 1);
+    const module = rest.length > 1 ? this.#fileModule(rest[0] ?? '', from) : undefined;
+    const own = /^[a-z]/.test(first) && !/^[ui](\d+|size)$/.test(first) && (inner ?? module);
+    return own ? this.#descend(own, rest.slice(1), isPrefix) : { items: [], rest: path };
+  }
+
+  #descend(target: Target, path: readonly string[], isPrefix: boolean): Target {
+    const [name, ...rest] = path;
+    if (name === undefined) return target;
+    const { module } = target;
+    if (module === undefined) return { ...target, rest: [...target.rest, ...path] };
+    const wantsPrefix = isPrefix || rest.length > 0;
+    const found =
+      name === 'super'
+        ? this.#relative(name, module)
+        : (this.#lookUp(module, name, wantsPrefix) ??
+          (wantsPrefix ? this.#fileModule(name, module) : undefined));
+    return found
+      ? this.#descend(found, rest, isPrefix)
+      : { items: [], rest: [module.name ?? '', ...path] };
+  }
+
+  #relative(keyword: string, from: Scope): Target | undefined {
+    const moduleOf = (scope: Scope): Scope =>
+      scope.name === undefined && scope.parent ? moduleOf(scope.parent) : scope;
+    const fileOf = (scope: Scope): Scope => (scope.parent ? fileOf(scope.parent) : scope);
+    const own = moduleOf(from);
+    let module: Scope | undefined = own;
+    if (keyword === 'crate') {
+      const isRoot = /^(main|lib)$/.test(fileOf(from).name ?? '');
+      const isAlone = this.#scopes.every(({ source }) => source === from.source);
+      module = isRoot || isAlone ? fileOf(from) : this.#file(/^(main|lib)$/, from);
+    } else if (keyword === 'super') {
+      const folder = dirname(own.source.name);
+      const above = basename(basename(own.source.name) === 'mod.rs' ? dirname(folder) : folder);
+      module = own.parent
+        ? moduleOf(own.parent)
+        : (this.#fileModule(above, own)?.module ?? this.#file(/^(main|lib)$/, own));
+    }
+    return module && { items: [], module, rest: [] };
+  }
+
+  /** Looks a name up among the items and imports of one scope. */
+  #lookUp(scope: Scope, name: string, isPrefix: boolean): Target | undefined {
+    const items = itemsOf(scope, name, isPrefix);
+    if (items.length > 0) return { items, rest: [] };
+    const module = this.#scopes.find((each) => each.parent === scope && each.name === name);
+    if (module !== undefined && isPrefix) return { items: [], module, rest: [] };
+    if (this.#pending.some(([s, n]) => s === scope && n === name)) return undefined;
+    this.#pending.push([scope, name]);
+    try {
+      const named = scope.uses.filter((each) => each.name === name);
+      const imported = named.map(({ path }) => this.#resolve(path, scope, isPrefix));
+      const [first] = imported;
+      if (first) return { ...first, items: [...new Set(imported.flatMap((each) => each.items))] };
+      return this.#throughGlobs(scope, name, isPrefix);
+    } finally {
+      this.#pending.pop();
+    }
+  }
+
+  #throughGlobs(scope: Scope, name: string, isPrefix: boolean): Target | undefined {
+    for (const { path } of scope.uses.filter((each) => each.name === '*')) {
+      const { module, items } = this.#globbed(path, scope);
+      const found = module && this.#lookUp(module, name, isPrefix);
+      if (found) return found;
+      const [owner] = items;
+      if (owner?.type === 'enum_item' && partOf(owner, name)) return { items, rest: [name] };
+    }
+    return undefined;
+  }
+
+  /** Resolves the path of a glob import, but not through other globs of the same scope. */
+  #globbed(path: readonly string[], scope: Scope): Target {
+    if (this.#pending.some(([s, n]) => s === scope && n === '*')) return { items: [], rest: path };
+    this.#pending.push([scope, '*']);
+    try {
+      return this.#resolve(path, scope, true);
+    } finally {
+      this.#pending.pop();
+    }
+  }
+
+  /** Finds a name that is not in scope as a file, or at the top of any file. */
+  #anywhere(name: string, from: Scope, isPrefix: boolean): Target | undefined {
+    if (prelude.test(name)) return undefined;
+    const files = this.#scopes.filter(({ parent }) => parent === undefined);
+    const items = files.flatMap((file) => itemsOf(file, name, isPrefix));
+    if (items.length > 0) return { items, rest: [] };
+    return isPrefix ? this.#fileModule(name, from) : undefined;
+  }
+
+  #fileModule(name: string, from: Scope): Target | undefined {
+    const module = /^\w+$/.test(name) ? this.#file(new RegExp(`^${name}$`), from) : undefined;
+    return module && { items: [], module, rest: [] };
+  }
+
+  /** Finds the file of a module: below the file of `from`, or else in the nearest folder. */
+  #file(name: RegExp, from: Scope): Scope | undefined {
+    const own = from.source.name.replace(/\.rs$/, '').split(/[\\/]/);
+    const nearness = ({ source }: Scope): number => {
+      const folders = source.name.split(/[\\/]/).slice(0, -1);
+      const differs = folders.findIndex((folder, index) => folder !== own[index]);
+      return differs < 0 ? folders.length : differs - 0.5;
+    };
+    return this.#scopes
+      .filter((each) => each.parent === undefined && name.test(each.name ?? ''))
+      .toSorted((a, b) => nearness(b) - nearness(a))[0];
+  }
+}
+
+export function isTypeItem({ type }: Node): boolean {
+  return /^(struct|enum|type)_item$/.test(type);
+}
+
+function itemsOf({ items }: Scope, name: string, isPrefix: boolean): readonly Node[] {
+  return items.filter(
+    (item) => optional(item, 'name')?.text === name && (!isPrefix || isTypeItem(item)),
+  );
+}
+
+/** Returns a field of a struct, or a variant of an enum. */
+export function partOf(item: Node, name: string): Node | undefined {
+  return operands(optional(item, 'body')).find((part) => optional(part, 'name')?.text === name);
+}
+
+/** Returns the one definition of the name at `at`, if any. Refuses several different ones. */
+export function unambiguous(definitions: readonly Node[], at: Node): Node | undefined {
+  const [first] = definitions;
+  if (first === undefined || definitions.every(({ text }) => text === first.text)) return first;
+  const places = definitions.map(
+    ({ source, span }) =>
+      `${basename(source.name)}:${source.text.slice(0, span.start).split('\n').length}`,
+  );
+  refuse(
+    at,
+    `the ambiguous name \`${optional(first, 'name')?.text}\``,
+    `it is defined at ${places.join(' and ')}`,
+    'name its module in a `use`, or rename or remove the definitions that do not apply',
+  );
+}

@@ -1,0 +1,176 @@
+/**
+ * Symbolic execution of a method (King, 1976). The method runs once for each path, and the outcomes
+ * are merged along the tree of branch decisions.
+ */
+
+import type ts from 'typescript';
+import { groupBy } from '../../../base/collections.ts';
+import { camelCase } from '../../../base/unused-name.ts';
+import type { Expression } from '../../../language/ir/expression.ts';
+import { sameExpression } from '../../../language/ir/predicate.ts';
+import { printExpression } from '../../../language/ir/print/expression.ts';
+import {
+  type Cell,
+  type Hazard,
+  type Method,
+  type Typed,
+  valueAfter,
+  type Write,
+} from '../model.ts';
+import { call, FALSE, ite, literal, nth, replaceCalls, startsWith, TRUE, zeroOf } from '../term.ts';
+import { Heap, isScalar, reference, Undefined, type Value } from './heap.ts';
+import { Interpreter, Thrown } from './interpreter.ts';
+import { type Shape, spanOf, Unsupported } from './shape.ts';
+
+const pathsMax = 512;
+
+export interface Subject {
+  readonly declaration: ts.ClassDeclaration;
+  /** The type of `this`. */
+  readonly shape: Shape;
+  readonly cells: readonly Cell[];
+}
+
+export interface Behaviour extends Pick<Method, 'writes' | 'results' | 'hazards'> {
+  /** Each operand of arithmetic, with the condition under which it is used. */
+  readonly operands: readonly (Omit<Hazard, 'problem'> & { readonly term: Expression })[];
+}
+
+interface Path {
+  readonly heap: Heap;
+  readonly results: Map<string, Typed>;
+  readonly operands: Interpreter['operands'];
+  failure?: Undefined;
+}
+
+type Body = (interpreter: Interpreter, heap: Heap, self: Value) => Value;
+/** Combines one expression per path. Undefined means that any value will do on that path. */
+type Merge = (pick: (path: Path) => Expression | undefined) => Expression;
+
+export function execute(subject: Subject, body: Body): Behaviour {
+  const paths: Path[] = [];
+  for (let script: readonly boolean[] = []; ; ) {
+    const path = follow(subject, body, script);
+    if (paths.push(path) > pathsMax) {
+      throw new Unsupported(`this method has more than ${pathsMax} paths`, 'split it');
+    }
+    const taken = path.heap.decisions.map(({ holds }) => holds);
+    if (!taken.includes(true)) break;
+    script = [...taken.slice(0, taken.lastIndexOf(true)), false];
+  }
+  const merge: Merge = (pick) => mergeFrom(0, paths, pick, subject.cells) ?? FALSE;
+  const only = (path: Path): Expression => merge((other) => literal(other === path));
+  return {
+    writes: writesOf(paths, merge),
+    results: resultsOf(paths, merge),
+    hazards: paths.flatMap((path) =>
+      path.failure?.node
+        ? [{ when: only(path), span: spanOf(path.failure.node), problem: path.failure.message }]
+        : [],
+    ),
+    operands: paths.flatMap((path) => {
+      const when = only(path);
+      return path.operands.map(({ term, node }) => ({ term, when, span: spanOf(node) }));
+    }),
+  };
+}
+
+function follow({ declaration, shape }: Subject, body: Body, script: readonly boolean[]): Path {
+  const heap = new Heap(script);
+  const self = reference(heap.load({ shape, path: 'this', keys: [] }));
+  const interpreter = new Interpreter(heap, declaration, self);
+  const path: Path = { heap, results: new Map(), operands: interpreter.operands };
+  try {
+    const returned = body(interpreter, heap, self);
+    if (returned !== self) flatten(returned, [], path);
+  } catch (thrown) {
+    if (thrown instanceof Thrown) path.results.set('threw', { term: TRUE, type: 'bool' });
+    else if (thrown instanceof Undefined && thrown.node) path.failure = thrown;
+    else throw thrown;
+  }
+  return path;
+}
+
+function flatten(value: Value, fields: readonly string[], path: Path): void {
+  if (value == null) return;
+  path.results.set(camelCase('defined', ...fields), { term: TRUE, type: 'bool' });
+  if (isScalar(value)) path.results.set(camelCase('value', ...fields), value);
+  else if (value.kind === 'record') {
+    for (const [name, field] of path.heap.fields(value)) flatten(field, [...fields, name], path);
+  } else throw new Unsupported('this method returns a collection', 'return an entry or the size');
+}
+
+function mergeFrom(
+  depth: number,
+  paths: readonly Path[],
+  pick: Parameters<Merge>[0],
+  cells: readonly Cell[],
+): Expression | undefined {
+  const condition = nth(paths, 0).heap.decisions[depth]?.condition;
+  if (condition === undefined) return pick(nth(paths, 0));
+  const [then, otherwise] = [true, false].map((side) =>
+    mergeFrom(
+      depth + 1,
+      paths.filter(({ heap }) => heap.decisions[depth]?.holds === side),
+      pick,
+      cells,
+    ),
+  );
+  if (then === undefined || otherwise === undefined) return then ?? otherwise;
+  // The cells of an absent entry are zero, so `m.get(k) ?? 0` need not read whether `m` has `k`.
+  const ifAbsent = replaceCalls(then, (read) => {
+    const cell = cells.find(({ name }) => name === read.function);
+    const isInside =
+      condition.kind === 'call' &&
+      cell?.presence?.includes(condition.function) &&
+      sameExpression(startsWith(read.args, condition.args), TRUE);
+    return isInside && cell ? zeroOf(cell.type) : undefined;
+  });
+  return sameExpression(ifAbsent, otherwise) ? then : ite(condition, then, otherwise);
+}
+
+function writesOf(paths: readonly Path[], merge: Merge): readonly Write[] {
+  const targets = groupBy(
+    paths.flatMap((path) => path.heap.writes.map((write) => ({ path, write }))),
+    ({ write }) => printExpression(call(write.cell, ...write.keys)),
+  );
+  return [...targets.values()]
+    .map((group): Write => {
+      const { cell, keys } = nth(group, 0).write;
+      const writers = new Set(group.map(({ path }) => path));
+      const final = ({ heap }: Path): Expression =>
+        valueAfter(
+          heap.writes.filter((write) => write.keys.length <= keys.length),
+          cell,
+          keys,
+        );
+      return {
+        cell,
+        keys,
+        guard: merge((path) => (path.failure ? undefined : literal(writers.has(path)))),
+        value: merge((path) => (writers.has(path) ? final(path) : undefined)),
+      };
+    })
+    .sort((a, b) => a.keys.length - b.keys.length);
+}
+
+function resultsOf(all: readonly Path[], merge: Merge): Method['results'] {
+  const paths = all.filter(({ failure }) => failure === undefined);
+  const columns = groupBy(
+    paths.flatMap(({ results }) => [...results]),
+    ([name]) => name,
+  );
+  const returning = paths.filter(({ results }) => !results.has('threw'));
+  return [...columns].flatMap(([name, values]) => {
+    const { type } = nth(values, 0)[1];
+    if (values.some(([, value]) => value.type !== type)) {
+      throw new Unsupported('this method returns values of several types', 'return one type');
+    }
+    const implied = name === 'defined' ? returning : columns.get('defined');
+    if (name.startsWith('defined') && values.length === implied?.length) return [];
+    const term = merge(({ failure, results }) =>
+      failure ? undefined : (results.get(name)?.term ?? zeroOf(type)),
+    );
+    return [{ name, type, term }];
+  });
+}

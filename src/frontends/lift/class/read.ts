@@ -1,0 +1,263 @@
+/** Parses a TypeScript file, and turns its class into a model. The class is never run. */
+
+import ts from 'typescript';
+import type { Diagnostic } from '../../../base/diagnostic.ts';
+import { err, ok, type Result } from '../../../base/result.ts';
+import { type Source, span } from '../../../base/source.ts';
+import { camelCase, unusedName } from '../../../base/unused-name.ts';
+import { type Expression, int, variable } from '../../../language/ir/expression.ts';
+import { expressionWords } from '../../../language/syntax/parse/keywords.ts';
+import { liftMessages } from '../messages.ts';
+import {
+  answersFromState,
+  type Cell,
+  type ClassModel,
+  cellsRead,
+  initially,
+  type Method,
+  type Parameter,
+  termsOf,
+  updatesOf,
+  valueAfter,
+  type Write,
+} from '../model.ts';
+import { and, binary, constantOf, infinity, or, subterms } from '../term.ts';
+import { create, Heap, isScalar, type Reference, reference, type Value } from './heap.ts';
+import { hasModifier, Interpreter, located, Thrown } from './interpreter.ts';
+import { type Behaviour, execute, type Subject } from './paths.ts';
+import {
+  cellsOf,
+  nameOf,
+  optionalIf,
+  outside,
+  type Shape,
+  shapeOf,
+  spanOf,
+  Unsupported,
+} from './shape.ts';
+
+type Field = ts.PropertyDeclaration | ts.ParameterDeclaration;
+type Executed = Method & Behaviour;
+
+/** Reads the only class of a file. The error is its first syntax error or unsupported construct. */
+export function readClass({ text }: Source): Result<ClassModel, Diagnostic> {
+  const [error] = ts.transpileModule(text, { reportDiagnostics: true }).diagnostics ?? [];
+  if (error !== undefined) {
+    const { start = 0, length = 0, messageText } = error;
+    const problem = ts.flattenDiagnosticMessageText(messageText, ' ').replace(/\.$/, '');
+    return err(liftMessages.report('LF0001', span(start, start + length), { problem }));
+  }
+  try {
+    const file = ts.createSourceFile('class.ts', text, ts.ScriptTarget.Latest, true);
+    const [declaration, second] = file.statements.filter(ts.isClassDeclaration);
+    if (declaration === undefined || second !== undefined) {
+      throw new Unsupported(
+        'the file must declare exactly one class',
+        'give each class its own file',
+        second,
+      );
+    }
+    return ok(located(declaration, () => modelOf(declaration)));
+  } catch (thrown) {
+    if (!(thrown instanceof Unsupported)) throw thrown;
+    const { node, message: problem, help } = thrown;
+    return err(liftMessages.report('LF0002', node && spanOf(node), { problem, help }));
+  }
+}
+
+function modelOf(declaration: ts.ClassDeclaration): ClassModel {
+  const foreign =
+    declaration.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword) ??
+    [declaration, ...declaration.members].flatMap(
+      (each: ts.Node) => (ts.canHaveDecorators(each) && ts.getDecorators(each)) || [],
+    )[0];
+  if (foreign !== undefined) throw outside(foreign, 'write all behaviour in the class itself');
+  const members = declaration.members.filter((each) => !hasModifier(each, ts.ModifierFlags.Static));
+  const subject = construct(declaration, members);
+  const visible = members.filter(
+    (each) =>
+      !hasModifier(each, ts.ModifierFlags.NonPublicAccessibilityModifier) &&
+      !each.name?.getText().startsWith('#'),
+  );
+  const methods = visible
+    .filter((each) => ts.isMethodDeclaration(each) || ts.isAccessor(each))
+    .map((each) => located(each, () => methodOf(subject, each)));
+  if (!methods.some(answersFromState)) {
+    for (const field of visible.filter(ts.isPropertyDeclaration)) {
+      const name = nameOf(field.name);
+      if (!subject.cells.some((cell) => cell.name === `this.${name}`)) continue;
+      const behaviour = execute(subject, (_, heap, self) => heap.field(reference(self), name));
+      methods.push({ name, parameters: [], ...behaviour });
+    }
+  }
+  const twice = methods.find(
+    ({ name }, at) => methods.findIndex((each) => each.name === name) < at,
+  );
+  if (twice) throw new Unsupported(`two methods are named \`${twice.name}\``, 'rename one');
+  const tag = ts.getJSDocTags(declaration).find(({ tagName }) => tagName.text === 'order');
+  const model = slice({
+    name: declaration.name?.text ?? 'Anonymous',
+    cells: subject.cells,
+    methods: withFiniteOperands(subject.cells, methods),
+    ...(tag && { order: { text: ts.getTextOfJSDocComment(tag.comment) ?? '', span: spanOf(tag) } }),
+  });
+  if (updatesOf(model).length > 0) return model;
+  throw new Unsupported(
+    'no method returns anything that a method changes',
+    'give the class a public update and a public query',
+  );
+}
+
+/** Runs the initializers and the constructor, which yields the cells with their initial values. */
+function construct(declaration: ts.ClassDeclaration, members: readonly ts.ClassElement[]): Subject {
+  const creator = members.find(ts.isConstructorDeclaration);
+  const required = creator?.parameters.find((each) => !each.initializer && !each.questionToken);
+  if (required) throw outside(required, 'give it a default value: all replicas start alike');
+  const fields: readonly Field[] = [
+    ...(creator?.parameters ?? []).filter((each) =>
+      ts.isParameterPropertyDeclaration(each, each.parent),
+    ),
+    ...members.filter(ts.isPropertyDeclaration),
+  ];
+  const [heap, self] = [new Heap([]), create('record')];
+  const interpreter = new Interpreter(heap, declaration, self);
+  try {
+    for (const { name, initializer } of fields) {
+      self.fields.set(nameOf(name), initializer && interpreter.value(initializer));
+    }
+    if (creator) interpreter.invoke(creator, []);
+  } catch (thrown) {
+    throw thrown instanceof Thrown
+      ? new Unsupported('the constructor throws', 'change its default values')
+      : thrown;
+  }
+  const shapes = new Map<string, Shape>();
+  const cells = fields.flatMap((field) =>
+    located(field, () => {
+      const [name, shape] = [nameOf(field.name), fieldShape(field, self)];
+      shapes.set(name, shape);
+      heap.store({ shape, path: `this.${name}`, keys: [] }, self.fields.get(name), true);
+      if (heap.writes.some(({ keys }) => keys.length > 0)) {
+        throw outside(field, 'a collection must start empty');
+      }
+      return cellsOf(shape, `this.${name}`, []).map((cell) => ({
+        ...cell,
+        initial: initially([cell], valueAfter(heap.writes, cell.name, [])),
+      }));
+    }),
+  );
+  return { declaration, shape: { kind: 'record', fields: shapes }, cells };
+}
+
+function fieldShape(field: Field, self: Reference): Shape {
+  const { type, initializer } = field;
+  if (type !== undefined) return optionalIf(field, shapeOf(type));
+  if (initializer && ts.isNewExpression(initializer)) return shapeOf(initializer);
+  const infer = (value: Value): Shape => {
+    if (isScalar(value)) return { kind: 'scalar', type: value.type };
+    if (value?.kind !== 'record' || value === self) throw outside(field, 'declare its type');
+    return {
+      kind: 'record',
+      fields: new Map([...value.fields].map(([name, each]) => [name, infer(each)])),
+    };
+  };
+  return infer(self.fields.get(nameOf(field.name)));
+}
+
+function methodOf(subject: Subject, node: ts.MethodDeclaration | ts.AccessorDeclaration): Executed {
+  // The generated clauses have their own uses for these names.
+  const taken = new Set([...expressionWords, '_', 'c', 'req', 'replicas']);
+  const parameters = node.parameters.map((parameter): Parameter => {
+    const typed = parameter.type ?? parameter.initializer;
+    const shape = typed && shapeOf(typed);
+    if (shape?.kind !== 'scalar' || parameter.questionToken) {
+      throw outside(parameter, 'make it a required parameter of type number, string or boolean');
+    }
+    const name = unusedName(nameOf(parameter.name), taken);
+    taken.add(name);
+    return { name, type: shape.type };
+  });
+  const args = parameters.map(({ name, type }) => ({ term: variable(name), type }));
+  return {
+    name: ts.isSetAccessor(node) ? camelCase('set', nameOf(node.name)) : nameOf(node.name),
+    parameters,
+    ...execute(subject, (interpreter) => interpreter.invoke(node, args)),
+  };
+}
+
+/** Adds a hazard for each operand of arithmetic into which `Infinity` may flow. */
+function withFiniteOperands(
+  cells: readonly Cell[],
+  methods: readonly Executed[],
+): readonly Method[] {
+  const infinite = new Set<string>();
+  const mayBeInfinite = (term: Expression): boolean =>
+    cellsRead(term).some((cell) => infinite.has(cell)) ||
+    subterms(term).some((sub) => sub.kind === 'int' && Math.abs(sub.value) === infinity);
+  const flows = [
+    ...cells.map(({ name, initial }) => ({ cell: name, value: initial })),
+    ...methods.flatMap(({ writes }) => writes),
+  ];
+  for (let size = -1; size < infinite.size; ) {
+    size = infinite.size;
+    for (const { cell, value } of flows) if (mayBeInfinite(value)) infinite.add(cell);
+  }
+  return methods.map(({ operands, ...method }) => ({
+    ...method,
+    hazards: [
+      ...method.hazards,
+      ...operands
+        .filter(({ term }) => mayBeInfinite(term))
+        .map(({ term, when, span }) => ({
+          when: and(
+            when,
+            or(binary('==', term, int(infinity)), binary('==', term, int(-infinity))),
+          ),
+          span,
+          problem: 'an operand here can be infinite',
+        })),
+    ],
+  }));
+}
+
+/** Inlines the cells that never change, and drops those on which no result depends. */
+function slice(model: ClassModel): ClassModel {
+  const written = new Set(model.methods.flatMap(({ writes }) => writes.map(({ cell }) => cell)));
+  const constant = model.cells.filter(({ name }) => !written.has(name));
+  const inline = (term: Expression): Expression => initially(constant, term);
+  const live = new Set<string>();
+  for (;;) {
+    const methods = model.methods.map(
+      (method): Method => ({
+        ...method,
+        writes: method.writes
+          .map(({ cell, keys, guard, value }) => ({
+            cell,
+            keys: keys.map(inline),
+            guard: inline(guard),
+            value: inline(value),
+          }))
+          .filter(({ cell, guard }) => live.has(cell) && constantOf(guard) !== false),
+        results: method.results.map((result) => ({ ...result, term: inline(result.term) })),
+        hazards: method.hazards.map((hazard) => ({ ...hazard, when: inline(hazard.when) })),
+      }),
+    );
+    const cells = model.cells.filter(({ name }) => live.has(name));
+    const terms = methods.flatMap((each) => [
+      ...termsOf(each),
+      ...each.hazards.map(({ when }) => when),
+    ]);
+    for (const name of [
+      ...terms.flatMap(cellsRead),
+      ...cells.flatMap(({ counts }) => counts ?? []),
+    ])
+      live.add(name);
+    // A number that changes only with the membership of a collection may be a copy of its size.
+    for (const { name, counts = '', keys } of model.cells) {
+      const mayCopy = (write: Write): boolean =>
+        write.keys.length === keys.length && cellsRead(write.guard).includes(counts);
+      if (methods.some(({ writes }) => writes.some(mayCopy))) live.add(name);
+    }
+    if (live.size === cells.length) return { ...model, cells, methods };
+  }
+}

@@ -1,0 +1,146 @@
+/** Draws sample histories, and runs the model of a class on them. */
+
+import { Prng } from '../../base/prng.ts';
+import type { Expression } from '../../language/ir/expression.ts';
+import { type ClassModel, cellNamed, type Method, termsOf, updatesOf } from './model.ts';
+import {
+  constantOf,
+  type Datum,
+  evaluate,
+  infinity,
+  type Scalar,
+  type ScalarType,
+  subterms,
+} from './term.ts';
+
+export interface Invocation {
+  readonly method: Method;
+  readonly args: ReadonlyMap<string, Datum>;
+}
+
+interface Entry {
+  readonly cell: string;
+  readonly keys: readonly Datum[];
+  readonly value: Datum;
+}
+
+/** An immutable state of a class, as the list of its writes. */
+export class State {
+  readonly #model: ClassModel;
+  readonly entries: readonly Entry[];
+
+  constructor(model: ClassModel, entries: readonly Entry[] = []) {
+    this.#model = model;
+    this.entries = entries;
+  }
+
+  read(cell: string, keys: readonly Datum[]): Datum {
+    const entry = this.entries.findLast(
+      (each) => each.cell === cell && each.keys.every((key, at) => key === keys[at]),
+    );
+    return entry?.value ?? evaluate(cellNamed(this.#model, cell).initial, new Map());
+  }
+
+  evaluate(term: Expression, variables: ReadonlyMap<string, Datum>): Datum {
+    return evaluate(term, variables, (cell, keys) => this.read(cell, keys));
+  }
+
+  after(...calls: readonly Invocation[]): State {
+    return calls.reduce<State>((state, { method, args }) => {
+      const of = (term: Expression): Datum => state.evaluate(term, args);
+      const written = method.writes
+        .filter(({ guard }) => of(guard))
+        .map(({ cell, keys, value }) => ({ cell, keys: keys.map(of), value: of(value) }));
+      return new State(this.#model, [...state.entries, ...written]);
+    }, this);
+  }
+
+  /** Describes the outcome of a call in this state, such as `returns 3` or `throws`. */
+  answer({ method, args }: Invocation): string {
+    const row = new Map(method.results.map(({ name, term }) => [name, this.evaluate(term, args)]));
+    if (row.get('threw') === true) return 'throws';
+    if (row.get('defined') === false) return 'returns nothing';
+    const values = [...row].filter(([name]) => name !== 'threw' && name !== 'defined');
+    const text = values.map(([, value]) => JSON.stringify(value)).join(', ');
+    if (values.length === 0) return 'succeeds';
+    return values.length === 1 ? `returns ${text}` : `returns (${text})`;
+  }
+}
+
+export function printCalls(...calls: readonly Invocation[]): string {
+  const texts = calls.map(
+    ({ method, args }) =>
+      `${method.name}(${[...args.values()].map((arg) => JSON.stringify(arg)).join(', ')})`,
+  );
+  if (texts.length <= 6) return texts.join('; ');
+  return [...texts.slice(0, 2), `${texts.length - 3} more calls`, texts.at(-1)].join('; ');
+}
+
+/** The distinct finite constants of a class. */
+export function constantsOf({ cells, methods }: ClassModel): readonly Scalar[] {
+  const terms = [...cells.map(({ initial }) => initial), ...methods.flatMap(termsOf)];
+  const values = terms.flatMap(subterms).flatMap((term) => constantOf(term) ?? []);
+  return [...new Set(values)].filter((value) => value !== infinity && value !== -infinity);
+}
+
+/** Calls with arguments from one small domain, so that keys collide and timestamps tie. */
+export interface Sample {
+  readonly history: readonly Invocation[];
+  /** Draws a further call of one of the methods. */
+  readonly draw: (methods: readonly Method[]) => Invocation;
+}
+
+/** The most calls in a sample. */
+export const longHistoryMax = 128;
+
+/**
+ * Yields about `count` samples, the same ones each time. The first ones are short and have small
+ * positive arguments, so that examples are easy to read. Later ones use the class's constants, and
+ * the last ones repeat one update until it reaches a constant, which may be a capacity.
+ */
+export function* samples(model: ClassModel, count: number): Generator<Sample> {
+  const prng = Prng.fromSeed(0);
+  const updates = updatesOf(model);
+  const constants = constantsOf(model);
+  const numbers = constants.filter((value) => typeof value === 'number');
+  const ints = [
+    ...new Set([-3, -2, -1, 0, 1, 2, 3, 7, ...numbers.flatMap((n) => [n - 1, n, n + 1])]),
+  ];
+  const strings = [
+    ...new Set(['', 'a', 'b', 'c', ...constants.filter((value) => typeof value === 'string')]),
+  ];
+  const drawing =
+    (int: readonly number[], string: readonly string[]): Sample['draw'] =>
+    (methods) => {
+      const domain: Record<ScalarType, readonly Scalar[]> = { int, string, bool: [false, true] };
+      const method = prng.pick(methods);
+      return {
+        method,
+        args: new Map(method.parameters.map(({ name, type }) => [name, prng.pick(domain[type])])),
+      };
+    };
+  for (let at = 0; at < count; at++) {
+    const stage = Math.floor((10 * at) / count);
+    const draw =
+      stage < 3
+        ? drawing([1, 2], ['a', 'b'])
+        : drawing(
+            prng.shuffle(ints).slice(0, 2 + (at % 3)),
+            prng.shuffle(strings).slice(0, 2 + (at % 2)),
+          );
+    yield {
+      draw,
+      history: Array.from({ length: stage < 3 ? stage : stage - 3 }, () => draw(updates)),
+    };
+  }
+  for (const length of ints.filter((n) => n > 1 && n <= longHistoryMax)) {
+    for (const method of updates) {
+      const distinct = Array.from({ length }, (_, at) => drawing([at + 3], [`x${at}`])([method]));
+      const repeated = distinct.map(() => drawing([1], ['a'])([method]));
+      for (let round = 0; round < 16; round++) {
+        const draw = drawing([1, 2], ['a', 'b']);
+        yield { history: round % 2 ? distinct : repeated, draw };
+      }
+    }
+  }
+}

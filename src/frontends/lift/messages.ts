@@ -1,0 +1,39 @@
+/** The diagnostics of `lift`. */
+
+import { defineMessages, type Messages } from '../../base/diagnostic.ts';
+
+interface Table {
+  LF0001: { problem: string };
+  LF0002: { problem: string; help: string };
+  LF0003: { problem: string; calls: string };
+  LF0004: { problem: string };
+}
+
+export const liftMessages: Messages<Table> = defineMessages<Table>()({
+  LF0001: { title: 'TypeScript syntax error', render: ({ problem }) => ({ message: problem }) },
+  LF0002: {
+    title: 'construct outside the subset',
+    render: ({ problem, help }) => ({
+      message: problem,
+      notes: [{ message: 'docs/lift.md describes the subset of TypeScript that can be lifted' }],
+      help: [help],
+    }),
+  },
+  LF0003: {
+    title: 'value outside the subset',
+    render: ({ problem, calls }) => ({
+      message: problem,
+      notes: [{ message: `this happens in ${calls}` }],
+      help: ['test for this case first'],
+    }),
+  },
+  LF0004: {
+    title: 'invalid order',
+    render: ({ problem }) => ({
+      message: problem,
+      help: [
+        'write a timestamp (`time`), a ranking (`add < remove`) or both (`time, add < remove`)',
+      ],
+    }),
+  },
+});

@@ -1,0 +1,318 @@
+/**
+ * Recovers the lattices, deltas and answers from the text of a generated program, so that the proof
+ * is about what is written. A clause of any other form than the expected ones is rejected.
+ */
+
+import { err, ok, type Result } from '../../../base/result.ts';
+import type { Atom, Clause, Literal } from '../../../language/ir/clause.ts';
+import {
+  type Expression,
+  int,
+  substitute,
+  variable,
+  variablesOf,
+} from '../../../language/ir/expression.ts';
+import { printClause } from '../../../language/ir/print/clause.ts';
+import { printExpression } from '../../../language/ir/print/expression.ts';
+import type { Role } from '../../../language/ir/program.ts';
+import { BOOL, type Lattice } from '../../../language/ir/type.ts';
+import { loadProgram } from '../../../language/syntax/load.ts';
+import { type Delta, lookup, type Summary, splitKeys } from '../design.ts';
+import { gossipStatements } from '../emit/gossip.ts';
+import type { Replicated } from '../emit/replicated.ts';
+import { type Cell, keyVariables, type Method } from '../model.ts';
+import { and, binary, call, constantOf, nth, or, type ScalarType, tuple } from '../term.ts';
+
+export interface Implementation {
+  readonly summaries: readonly Summary[];
+  /** The columns of each method's reply. They read summaries, and the sizes in `members`. */
+  readonly replies: ReadonlyMap<Method, readonly Expression[]>;
+  /** For each size, the condition on the key variables under which the program counts an entry. */
+  readonly members: ReadonlyMap<Cell, Expression>;
+}
+
+class Mismatch extends Error {}
+
+function check(holds: unknown, culprit: Clause | string): asserts holds {
+  if (holds) return;
+  throw new Mismatch(
+    `${typeof culprit === 'string' ? culprit : `\`${printClause(culprit)}\``} has an unexpected form`,
+  );
+}
+
+/** The error names the part of the program that has an unexpected form. */
+export function readBack(emitted: Replicated): Result<Implementation, string> {
+  const loaded = loadProgram({ name: '<lifted>', text: emitted.text });
+  if (loaded.kind === 'err') return err(`the program does not load: ${loaded.error[0]?.message}`);
+  try {
+    const role = loaded.value.program.roles.find(({ external }) => !external);
+    const dense = (text: string): string => text.replace(/\s/g, '');
+    const gossip = gossipStatements([...emitted.tables.values()]).join('');
+    check(
+      role && (emitted.tables.size === 0 || dense(emitted.text).includes(`${dense(gossip)}}`)),
+      'the gossip',
+    );
+    const reader = new Reader(role, emitted);
+    return ok({
+      summaries: [...emitted.tables].map(([name, table]) => reader.summary(name, table.name)),
+      replies: new Map(
+        [...emitted.channels].map(([method, channel]) => [method, reader.reply(method, channel)]),
+      ),
+      members: new Map(
+        [...emitted.members].map(([size, relation]) => [size, reader.membership(relation)]),
+      ),
+    });
+  } catch (thrown) {
+    if (thrown instanceof Mismatch) return err(thrown.message);
+    throw thrown;
+  }
+}
+
+/** The fact from which a clause starts. The terms in `identity` determine all its `terms`. */
+interface Root {
+  readonly relation: string;
+  readonly terms: readonly Expression[];
+  readonly identity: readonly Expression[];
+}
+
+const request = [variable('c'), variable('req')];
+
+function requestRoot({ parameters }: Method, relation: string): Root {
+  return {
+    relation,
+    terms: [...request, ...parameters.map(({ name }) => variable(name))],
+    identity: request,
+  };
+}
+
+function same(a: readonly Expression[], b: readonly Expression[]): boolean {
+  return printExpression(call('all', ...a)) === printExpression(call('all', ...b));
+}
+
+function firstAtom({ body: [first] }: Clause): Atom | undefined {
+  return first?.kind === 'atom' ? first.atom : undefined;
+}
+
+/** The destination, if there is one, and the plain arguments. */
+function headOf({ head: { destination, args } }: Clause): readonly Expression[] {
+  return [
+    ...(destination ? [destination] : []),
+    ...args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : [])),
+  ];
+}
+
+function mergeOf(lattice: Lattice): Pick<Summary, 'merge' | 'type'> {
+  if (lattice.kind === 'or') return { merge: 'max', type: BOOL };
+  if (lattice.kind === 'max' || lattice.kind === 'min')
+    return { merge: lattice.kind, type: lattice.of };
+  check(lattice.kind === 'lex' && lattice.value.kind === 'min', 'a lattice');
+  return { merge: 'lex', type: { kind: 'tuple', items: [lattice.version, lattice.value.of] } };
+}
+
+class Reader {
+  readonly #role: Role;
+  readonly #emitted: Replicated;
+
+  constructor(role: Role, emitted: Replicated) {
+    this.#role = role;
+    this.#emitted = emitted;
+  }
+
+  summary(name: string, relation: string): Summary {
+    const lattice = this.#lattice(relation);
+    const width = lattice.keys.length;
+    const clauses = this.#deriving(relation);
+    const deltas = [...this.#emitted.channels].flatMap(([method, channel]) =>
+      clauses
+        .filter((clause) => firstAtom(clause)?.relation === channel)
+        .map((clause): Delta => {
+          const { head, guard } = this.#plain(clause, requestRoot(method, channel));
+          const [keys, value] = [head.slice(0, width), nth(head, head.length - 1)];
+          const isStateless = clause.body.slice(1).every(({ kind }) => kind === 'condition');
+          const used = [...keys, value, guard].flatMap(variablesOf);
+          check(isStateless && !used.includes('c') && !used.includes('req'), clause);
+          check(same(head.slice(width, -1), lattice.merge === 'sum' ? request : []), clause);
+          return { method: method.name, keys, guard, value };
+        }),
+    );
+    // The other two clauses are those of the gossip: `persist`, and the merge of a message.
+    check(clauses.length === deltas.length + 2, `a clause for ${relation}`);
+    // The proof gives a call one position in a timed sum.
+    const position = ({ keys }: Delta): readonly Expression[] => splitKeys(lattice, keys)[1];
+    check(
+      deltas.every((a) =>
+        deltas.every((b) => a.method !== b.method || same(position(a), position(b))),
+      ),
+      `a position in ${relation}`,
+    );
+    return { name, ...lattice, deltas };
+  }
+
+  reply(method: Method, channel: string): readonly Expression[] {
+    let clause = this.#only(`${channel}Reply`);
+    const [stored, ...more] = clause.body;
+    if (method.writes.length > 0) {
+      check(
+        stored?.kind === 'stable' && more.length === 0 && same(stored.atom.args, headOf(clause)),
+        clause,
+      );
+      clause = this.#only(stored.atom.relation);
+    }
+    const { head, guard } = this.#plain(clause, requestRoot(method, channel));
+    check(constantOf(guard) === true && same(head.slice(0, 2), request), clause);
+    return head.slice(2);
+  }
+
+  membership(relation: string): Expression {
+    const clause = this.#only(relation);
+    const keys = keyVariables(clause.head.args);
+    const domain = firstAtom(clause)?.relation ?? '';
+    const { head, guard } = this.#plain(clause, { relation: domain, terms: keys, identity: keys });
+    check(clause.kind === 'now' && same(head, keys), clause);
+    const sources = this.#deriving(domain).map((source) => {
+      const atom = firstAtom(source);
+      const summary = atom && this.#summaryIn(atom.relation);
+      check(atom && summary && source.kind === 'now' && source.body.length === 1, source);
+      check(same(headOf(source), keys) && same(atom.args, [...keys, { kind: 'wildcard' }]), source);
+      return binary('>', call('size', lookup(summary, keys)), int(0));
+    });
+    return and(or(...sources), guard);
+  }
+
+  #lattice(relation: string): Omit<Summary, 'name' | 'deltas'> {
+    const declared = this.#role.relations.find(({ name }) => name === relation);
+    const types = declared?.columns.map(({ type }) => type) ?? [];
+    const last = types.pop();
+    check(declared?.durable && last?.kind === 'lattice', `the declaration of ${relation}`);
+    const { merge, type } = mergeOf(last.lattice);
+    const isSum = types.at(-2)?.kind === 'id' && merge === 'max';
+    const keys = (isSum ? types.slice(0, -2) : types).map(({ kind }) => kind as ScalarType);
+    check(
+      keys.every((kind) => ['int', 'bool', 'string'].includes(kind)),
+      `a key of ${relation}`,
+    );
+    const isTimed = isSum && declared.columns.at(-4)?.name === 'rank';
+    return { keys, merge: isSum ? 'sum' : merge, type, isTimed };
+  }
+
+  #summaryIn(relation: string): string | undefined {
+    return [...this.#emitted.tables].find(([, table]) => table.name === relation)?.[0];
+  }
+
+  #deriving(relation: string): readonly Clause[] {
+    return this.#role.clauses.filter(({ head }) => head.relation === relation);
+  }
+
+  #only(relation: string): Clause {
+    const [clause, ...more] = this.#deriving(relation);
+    check(clause && more.length === 0, `the definition of ${relation}`);
+    return clause;
+  }
+
+  #plain(clause: Clause, root: Root): { head: readonly Expression[]; guard: Expression } {
+    check(
+      clause.head.args.every(({ kind }) => kind === 'plain'),
+      clause,
+    );
+    const { bound, guard } = this.#unfold(clause, clause.body, root);
+    return { head: headOf(clause).map((term) => substitute(term, bound)), guard };
+  }
+
+  /** Interprets a body that consists of the root, lookups and conditions. */
+  #unfold(
+    clause: Clause,
+    [first, ...rest]: readonly Literal[],
+    root: Root,
+  ): { bound: ReadonlyMap<string, Expression>; guard: Expression } {
+    const bound = new Map<string, Expression>();
+    const bind = (pattern: Expression, value: Expression): void => {
+      if (pattern.kind === 'wildcard') return;
+      check(pattern.kind === 'variable' && !bound.has(pattern.name), clause);
+      bound.set(pattern.name, value);
+    };
+    check(first?.kind === 'atom' && first.atom.relation === root.relation, clause);
+    for (const [at, arg] of first.atom.args.entries()) bind(arg, nth(root.terms, at));
+    const conditions = rest.flatMap((literal) => {
+      if (literal.kind === 'condition') return [literal.expression];
+      check(literal.kind === 'atom', clause);
+      const { relation, args } = literal.atom;
+      check(isIdentity(args.slice(0, -1), bound, root), clause);
+      bind(nth(args, args.length - 1), this.#aggregate(this.#only(relation), root));
+      return [];
+    });
+    return { bound, guard: substitute(and(...conditions), bound) };
+  }
+
+  /** Interprets a lookup: an aggregate over the facts of one relation that have given keys. */
+  #aggregate(clause: Clause, root: Root): Expression {
+    const last = clause.body.at(-1);
+    const filter = last?.kind === 'condition' ? last.expression : undefined;
+    const body = filter ? clause.body.slice(0, -1) : clause.body;
+    const [result, source] = [clause.head.args.at(-1), body.at(-1)];
+    check(
+      clause.kind === 'now' &&
+        result?.kind === 'aggregate' &&
+        result.fallback &&
+        source?.kind === 'atom',
+      clause,
+    );
+    const { bound, guard } = this.#unfold(clause, body.slice(0, -1), root);
+    const groups = this.#unfold(clause, [{ kind: 'atom', atom: result.fallback.over }], root);
+    check(
+      constantOf(guard) === true &&
+        [bound, groups.bound].every((each) => isIdentity(headOf(clause), each, root)),
+      clause,
+    );
+
+    const { relation, args } = source.atom;
+    const summary = this.#summaryIn(relation);
+    const lattice = summary === undefined ? undefined : this.#lattice(relation);
+    const isSum = lattice?.merge === 'sum';
+    const rest = args.slice(isSum ? -3 : -1);
+    const [exact, position] = splitKeys(lattice ?? {}, args.slice(0, -rest.length));
+    const since =
+      filter?.kind === 'binary' && filter.right.kind === 'tuple' ? filter.right.items : [];
+    check(
+      same(
+        filter ? [filter] : [],
+        lattice?.isTimed ? [binary('>', tuple(position), tuple(since))] : [],
+      ),
+      clause,
+    );
+    const keys = [...exact, ...since];
+    const free = [...position, ...rest].flatMap((arg) =>
+      arg.kind === 'variable' && !bound.has(arg.name) ? [arg.name] : [],
+    );
+    check(
+      new Set(free).size === position.length + rest.length && same(result.of, rest.toReversed()),
+      clause,
+    );
+    check(
+      keys.every(
+        (key) => key.kind !== 'wildcard' && variablesOf(key).every((name) => bound.has(name)),
+      ),
+      clause,
+    );
+    const expected = isSum ? 'sum 0' : summary === undefined ? 'count 0' : 'collect []';
+    check(`${result.aggregate} ${printExpression(result.fallback.value)}` === expected, clause);
+    const at = keys.map((key) => substitute(key, bound));
+    if (summary !== undefined) return lookup(summary, at);
+    const size = [...this.#emitted.members].find(([, name]) => name === relation)?.[0];
+    check(size, clause);
+    return call(size.name, ...at);
+  }
+}
+
+function isIdentity(
+  terms: readonly Expression[],
+  bound: ReadonlyMap<string, Expression>,
+  root: Root,
+): boolean {
+  return (
+    terms.flatMap(variablesOf).every((name) => bound.has(name)) &&
+    same(
+      terms.map((term) => substitute(term, bound)),
+      root.identity,
+    )
+  );
+}

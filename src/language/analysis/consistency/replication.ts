@@ -1,0 +1,354 @@
+/**
+ * Shows that all members of a role end up with the same facts in a persisted relation. Each clause
+ * must either copy a fact that some member already has, or derive one that is certain to reach every
+ * member. The second is shown by following one arbitrary fact through symbolic ticks, so it covers
+ * gossip of states, deltas and operations, with relays, buffers, batches and acknowledgements.
+ */
+
+import { at } from '../../../base/assert.ts';
+import { memoized } from '../../../base/memoized.ts';
+import { atom, call } from '../../ir/build.ts';
+import type { Atom } from '../../ir/clause.ts';
+import { type Expression, variablesOf } from '../../ir/expression.ts';
+import { isCallOf } from '../../ir/notation.ts';
+import { printAtom } from '../../ir/print/clause.ts';
+import type { Role } from '../../ir/program.ts';
+import { membersOf, partitionsOf } from '../../ir/size.ts';
+import { isAggregating } from '../clause-shape.ts';
+import { flushOf } from './batching.ts';
+import {
+  type Dataflow,
+  headColumns,
+  isLatticeColumn,
+  type Producer,
+  positiveAtoms,
+  type Stream,
+} from './dataflow.ts';
+import { mergeGrowth } from './growth.ts';
+import { collectedBy, elementwiseClauses, listsIn, nonEmpty } from './lists.ts';
+import {
+  evaluateTick,
+  lowerBound,
+  type Message,
+  memberTerms,
+  merged,
+  type Tick,
+  type TickResult,
+} from './symbolic-tick.ts';
+import {
+  COLLECTED,
+  hasSubterm,
+  type Premises,
+  replaced,
+  sameTerm,
+  termKey,
+  Unknowns,
+} from './terms.ts';
+
+/** Limits on the clauses between a fact and its origin, and on the ticks that spread it. */
+const depthMax = 6;
+const ticksMax = 64;
+const originsMax = 600;
+
+/** Topologies that depend on ordinals, such as rings, are followed up to this many members. */
+const concreteMembersMax = 16;
+
+/** Checks that a clause only derives facts that some member already holds. */
+export function isCopy(flow: Dataflow, producer: Producer): boolean {
+  return new Spread(flow, producer.target, true).isCopy(producer);
+}
+
+/** Returns the clauses with a fact that may not reach every member. */
+export function gossipGaps(flow: Dataflow, state: Stream): readonly Producer[] {
+  const { program } = flow;
+  const isSmall = program.roles.every(({ name }) => membersOf(program, name) <= concreteMembersMax);
+  const spreads = (each: Producer): boolean =>
+    (isSmall ? [true, false] : [true]).some((isGeneric) =>
+      new Spread(flow, state, isGeneric).isShared(each),
+    );
+  return state.producers.filter((each) => !isCopy(flow, each) && !spreads(each));
+}
+
+/** A tick in which some premises hold, and the fact of the state that may result from it. */
+interface Origin {
+  readonly tick: Tick;
+  readonly goal: readonly Expression[];
+}
+
+class Spread {
+  readonly #flow: Dataflow;
+  readonly #state: Stream;
+  readonly #isGeneric: boolean;
+  readonly #unknowns = new Unknowns();
+  #origins = 0;
+
+  constructor(flow: Dataflow, state: Stream, isGeneric: boolean) {
+    this.#flow = flow;
+    this.#state = state;
+    this.#isGeneric = isGeneric;
+  }
+
+  isCopy(producer: Producer): boolean {
+    return this.#allOrigins(
+      producer,
+      (head) => head,
+      (origin) => this.#isHeld(origin),
+      0,
+    );
+  }
+
+  isShared(producer: Producer): boolean {
+    const test = (origin: Origin): boolean => this.#isHeld(origin) || this.#reachesAll(origin);
+    return this.#allOrigins(producer, (head) => head, test, 0);
+  }
+
+  /** Checks that the tick of a clause passes the test, or else every tick that can lead to it. */
+  #allOrigins(
+    { role, clause: { id } }: Producer,
+    goalOf: (head: readonly Expression[]) => readonly Expression[] | null,
+    test: (origin: Origin) => boolean,
+    depth: number,
+    member?: Expression,
+  ): boolean {
+    const clause = elementwiseClauses(role).get(id);
+    if (clause === undefined) return true;
+    const element = collectedBy(clause);
+    if (
+      depth > depthMax ||
+      this.#origins++ > originsMax ||
+      (isAggregating(clause) && element === null)
+    )
+      return false;
+    const columns = headColumns(clause).map((each) =>
+      element && each.kind === 'wildcard' ? call(COLLECTED, element) : each,
+    );
+    const members = member ? [member] : memberTerms(this.#flow, role.name, this.#isGeneric);
+    return members.slice(0, this.#isGeneric ? 1 : undefined).every((me) => {
+      const instance = this.#unknowns.instance(clause.body, me);
+      const goal = goalOf(columns.map(instance.term));
+      const mentions = (is: (sub: Expression) => boolean) =>
+        goal?.some((each) => hasSubterm(each, is));
+      // A default has no valuation, so only an element of a list says anything about the body.
+      if (goal === null || mentions((sub) => isCallOf(COLLECTED, sub))) return false;
+      if (
+        element !== null &&
+        !goalOf(headColumns(clause))
+          ?.flatMap(listsIn)
+          .some(({ kind }) => kind === 'wildcard')
+      )
+        return false;
+      const lists = goal.flatMap(listsIn);
+      const conditions = [...instance.conditions, ...lists.map(nonEmpty)];
+      if (test({ tick: this.#tick(role, me, { ...instance, conditions }), goal })) return true;
+      return [...instance.present, ...instance.stored].some((fact) => {
+        const source = this.#flow.at(role, fact.relation);
+        const isRemote = source.channel !== null;
+        // One generic sender stands for all only as long as the fact does not name the receiver.
+        if (isRemote && this.#isGeneric && mentions((sub) => sameTerm(sub, me))) return false;
+        const before = (head: readonly Expression[]): readonly Expression[] | null => {
+          // Two enumerations need not take the same element.
+          if (lists.length > 0 && head.flatMap(listsIn).length > 0) return null;
+          const inHead = (sub: Expression) =>
+            sub.kind === 'variable'
+              ? head[fact.args.findIndex((arg) => sameTerm(arg, sub))]
+              : undefined;
+          return goal.map((each) => replaced(each, inHead));
+        };
+        return (
+          new Set(lists.map(termKey)).size <= 1 &&
+          this.#passesOn(source, fact, goal) &&
+          source.producers.every((each) =>
+            this.#allOrigins(each, before, test, depth + 1, isRemote ? undefined : me),
+          )
+        );
+      });
+    });
+  }
+
+  /** Checks that the goal is the merge of what each derivation of `fact` contributes to it. */
+  #passesOn(source: Stream, fact: Atom, goal: readonly Expression[]): boolean {
+    if (source === this.#state || source.producers.length === 0 || source.initial.length > 0)
+      return false;
+    const own = fact.args.flatMap(variablesOf);
+    return goal.every(
+      (term, to) =>
+        variablesOf(term).every((name) => own.includes(name)) &&
+        fact.args.every((arg, from) => {
+          if (!isLatticeColumn(source, from) || !hasSubterm(term, (sub) => sameTerm(sub, arg)))
+            return true;
+          return (
+            sameTerm(term, arg) &&
+            mergeGrowth(source.columns[from]?.type) === mergeGrowth(this.#state.columns[to]?.type)
+          );
+        }),
+    );
+  }
+
+  #tick(role: Role, me: Expression, premises: Premises): Tick {
+    return { ...premises, role, me, id: this.#unknowns.fresh(), isGeneric: this.#isGeneric };
+  }
+
+  #isHeld({ tick, goal }: Origin, facts: readonly Atom[] = tick.present): boolean {
+    const state = this.#state;
+    const includes = ({ relation, args }: Atom): boolean =>
+      relation === state.name &&
+      args.every((arg, column) => sameTerm(lowerBound(state, column, arg), goal[column]));
+    return tick.role === state.role && facts.some(includes);
+  }
+
+  #reachesAll({ tick: first, goal }: Origin): boolean {
+    const missing = new Set(
+      memberTerms(this.#flow, this.#state.role.name, this.#isGeneric).map(termKey),
+    );
+    const [ticks, seen] = [[first], new Set<string>()];
+    for (let index = 0; index < Math.min(ticks.length, ticksMax); index++) {
+      const tick = at(ticks, index);
+      const result = evaluateTick(this.#flow, tick);
+      if (this.#isHeld({ tick, goal }, [...result.facts, ...result.next]))
+        missing.delete(termKey(tick.me));
+      for (const peer of this.#retransmitted({ tick, goal }, result)) missing.delete(termKey(peer));
+      if (missing.size === 0) return true;
+      for (const { to, fact } of this.#arriving(tick, result)) {
+        const arrival = this.#arrival(tick, { to, fact });
+        // Messages that differ only in when their values were merged lead to the same conclusions.
+        const key = `${termKey(to)} ${printAtom(atom(fact.relation, fact.args.map(withoutMerges)))}`;
+        if (arrival.role.external || seen.has(key)) continue;
+        seen.add(key);
+        ticks.push(arrival);
+      }
+    }
+    return false;
+  }
+
+  #arrival({ role, conditions }: Tick, { to, fact }: Omit<Message, 'clause'>): Tick {
+    const { role: receiver } = this.#flow.at(role, fact.relation);
+    return this.#later({ role: receiver, me: to, conditions }, [fact]);
+  }
+
+  /** Returns another tick, in which some facts hold after further merges. */
+  #later(
+    { role, me, conditions }: Pick<Tick, 'role' | 'me' | 'conditions'>,
+    facts: readonly Atom[],
+  ): Tick {
+    const tick = this.#tick(role, me, { present: [], absent: [], conditions });
+    const present = facts.map(({ relation, args }) =>
+      merged(this.#flow.at(role, relation), args, tick.id),
+    );
+    return { ...tick, present };
+  }
+
+  /** Checks that a message of a timer's tick is sent again in the next such tick. */
+  #isRepeated(role: Role, { clause }: Message): boolean {
+    return positiveAtoms(clause).some(({ relation }) => this.#flow.at(role, relation).isEvent);
+  }
+
+  #isDerived(origin: Origin): boolean {
+    const { facts, next } = evaluateTick(this.#flow, origin.tick);
+    return this.#isHeld(origin, [...facts, ...next]);
+  }
+
+  /** Returns the members to which a timer sends the goal until they are known to hold it. */
+  #retransmitted({ tick, goal }: Origin, { facts, next }: TickResult): readonly Expression[] {
+    const { role } = tick;
+    const state = [...facts, ...next].filter(
+      ({ relation }) => this.#flow.at(role, relation).isPersisted,
+    );
+    return role.timers.flatMap(({ name }) => {
+      const firing = this.#later(tick, [atom(name, []), ...state]);
+      return evaluateTick(this.#flow, firing).undecided.flatMap(({ question }) => {
+        if (!('relation' in question) || question.args.length !== goal.length + 1) return [];
+        return question.args.filter(
+          (peer, column) =>
+            this.#isHeld({ tick, goal }, [
+              atom(this.#state.name, question.args.toSpliced(column, 1)),
+            ]) &&
+            this.#isReceipt(this.#flow.at(role, question.relation), column) &&
+            evaluateTick(this.#flow, { ...firing, absent: [question] }).sent.some(
+              (each) =>
+                sameTerm(each.to, peer) &&
+                this.#isRepeated(role, each) &&
+                this.#isDerived({ tick: this.#arrival(tick, each), goal }),
+            ),
+        );
+      });
+    });
+  }
+
+  /** Checks that the member in `column` holds the state's fact that the other columns form. */
+  #isReceipt({ columns, initial, producers, kind }: Stream, column: number): boolean {
+    const reordered = <T>(all: readonly T[]): readonly T[] => [
+      ...all.toSpliced(column, 1),
+      at(all, column),
+    ];
+    const mergesAlike = reordered(columns).every(({ type }, index) =>
+      ['fixed', mergeGrowth(this.#state.columns[index]?.type)].includes(mergeGrowth(type)),
+    );
+    const test = (origin: Origin): boolean =>
+      sameTerm(origin.tick.me, origin.goal.at(-1)) && this.#isDerived(origin);
+    return (
+      kind === 'relation' &&
+      mergesAlike &&
+      initial.length === 0 &&
+      producers.every((each) => this.#allOrigins(each, reordered, test, 0))
+    );
+  }
+
+  /**
+   * Returns the messages that members of a role send each other, unchanged, at every firing of a
+   * timer. Such a message arrives again and again, so its receiver can rely on it as on a timer.
+   */
+  readonly #pulls = memoized((role: Role): readonly Message[] => {
+    const flow = this.#flow;
+    // A message may reach only one partition, which need not be the one that holds the fact.
+    if (partitionsOf(flow.program, role.name) > 1) return [];
+    return memberTerms(flow, role.name, this.#isGeneric)
+      .flatMap((me) =>
+        role.timers.map(({ name }) => this.#later({ role, me, conditions: [] }, [atom(name, [])])),
+      )
+      .flatMap((firing) => evaluateTick(flow, firing).sent)
+      .filter(
+        (message) =>
+          this.#isRepeated(role, message) &&
+          flow.at(role, message.fact.relation).role === role &&
+          message.fact.args.flatMap(variablesOf).length === 0,
+      );
+  });
+
+  /** Returns the messages that are certain to arrive because of a tick, even if others are lost. */
+  #arriving(tick: Tick, { facts, next, sent }: TickResult): readonly Message[] {
+    const { role } = tick;
+    const streamOf = ({ relation }: Atom): Stream => this.#flow.at(role, relation);
+    const kept = (all: readonly Atom[]) => all.filter((fact) => streamOf(fact).isPersisted);
+    const later = (present: readonly Atom[]): readonly Message[] =>
+      evaluateTick(this.#flow, this.#later(tick, present)).sent;
+    const state = kept([...facts, ...next]);
+    const flushed = [...facts, ...next].flatMap((fact) => {
+      const flush = flushOf(this.#flow, streamOf(fact), fact.args);
+      // The flush may come in this very tick, which does not have the facts of the next one yet.
+      return flush === null
+        ? []
+        : later([fact, flush, ...(next.includes(fact) ? state : kept(facts))]);
+    });
+    const once = [
+      ...sent,
+      ...flushed,
+      ...(next.length > 0 ? later([...kept(facts), ...next]) : []),
+    ];
+    const pulls = this.#pulls(role).flatMap(({ to, fact }) => (sameTerm(to, tick.me) ? fact : []));
+    const repeated = [...role.timers.map(({ name }) => atom(name, [])), ...pulls]
+      .flatMap((event) => later([event, ...state]))
+      .filter((message) => this.#isRepeated(role, message));
+    return [
+      ...once.filter(({ fact }) => streamOf(fact).channel?.flags.lossy === false),
+      ...repeated,
+    ];
+  }
+}
+
+function withoutMerges(term: Expression): Expression {
+  return replaced(term, (sub) =>
+    sub.kind === 'call' && sub.function.startsWith('#merged')
+      ? withoutMerges(at(sub.args, 0))
+      : undefined,
+  );
+}

@@ -1,0 +1,407 @@
+/**
+ * Shows that a clause reads only data that is already complete: a seal, in the sense of Blazes
+ * (Alvaro et al., ICDE 2014). Negation and aggregation of such data are monotone.
+ *
+ * The argument assumes that the body holds now, takes an arbitrary matching fact of a later tick,
+ * and shows that this fact holds now too. It unfolds both into their derivations, and equates terms
+ * by functional dependencies (the chase of Maier, Mendelzon and Sagiv, 1979). A fact holds now if
+ *
+ * - a fact with its key holds now;
+ * - a count over a finite domain that includes its key has reached the size of the domain; or
+ * - its absence would derive a fact that is known to be absent.
+ */
+
+import { at } from '../../../base/assert.ts';
+import { atom, binary, call } from '../../ir/build.ts';
+import { type Atom, type Clause, widthOf } from '../../ir/clause.ts';
+import { type Expression, int, variablesOf, WILDCARD } from '../../ir/expression.ts';
+import type { Role } from '../../ir/program.ts';
+import { isStatic, roleNamed } from '../../ir/schema.ts';
+import { membersOf } from '../../ir/size.ts';
+import { variableTypes } from '../../ir/typing.ts';
+import { isAggregating } from '../clause-shape.ts';
+import {
+  type Dataflow,
+  defaultAtoms,
+  groupColumns,
+  isView,
+  type Producer,
+  type Stream,
+} from './dataflow.ts';
+import { entails, inequalitiesOf, slackOf } from './inequalities.ts';
+import {
+  covers,
+  type Instance,
+  type Premises,
+  replaced,
+  sameTerm,
+  termKey,
+  Unknowns,
+} from './terms.ts';
+
+/** The number of nested clauses that an argument unfolds, and the number of all that it unfolds. */
+const depthMax = 5;
+const unfoldingsMax = 400;
+
+/** What is assumed in one branch of an argument. */
+class Knowledge {
+  /** The facts that hold now, and those that hold in some tick. */
+  now: readonly Atom[] = [];
+  ever: readonly Atom[] = [];
+  absent: readonly Atom[] = [];
+  tests: readonly Expression[] = [];
+  values = new Map<string, Expression>();
+
+  copy(): Knowledge {
+    return Object.assign(new Knowledge(), this, { values: new Map(this.values) });
+  }
+
+  resolve(term: Expression): Expression {
+    return replaced(term, (sub) => {
+      const value = sub.kind === 'variable' ? this.values.get(sub.name) : undefined;
+      return value && this.resolve(value);
+    });
+  }
+
+  get conditions(): readonly Expression[] {
+    return this.tests.map((each) => this.resolve(each));
+  }
+
+  same(a: Expression, b: Expression): boolean {
+    return sameTerm(this.resolve(a), this.resolve(b));
+  }
+
+  covers(pattern: Atom, fact: Atom): boolean {
+    const resolved = ({ relation, args }: Atom): Atom =>
+      atom(
+        relation,
+        args.map((arg) => this.resolve(arg)),
+      );
+    return pattern.relation === fact.relation && covers(resolved(pattern), resolved(fact));
+  }
+
+  /** Records an equality by defining the younger unknown. Other equalities are forgotten. */
+  equate(one: Expression, other: Expression): void {
+    const [a, b] = [this.resolve(one), this.resolve(other)];
+    if (a.kind === 'wildcard' || b.kind === 'wildcard') return;
+    const isFirst = a.kind === 'variable' && (b.kind !== 'variable' || a.name > b.name);
+    const [unknown, value] = isFirst ? [a, b] : [b, a];
+    if (unknown.kind === 'variable' && !variablesOf(value).includes(unknown.name)) {
+      this.values.set(unknown.name, value);
+    }
+  }
+}
+
+/** A count that has reached the size of its domain, so its body holds for each value in it. */
+interface FullCount {
+  readonly producer: Producer;
+  readonly fact: Atom;
+  readonly column: number;
+  readonly counted: Expression;
+  readonly includes: (known: Knowledge, value: Expression) => boolean;
+}
+
+/** Answers questions about the ticks after one in which the body of a clause holds. */
+export class Seals {
+  readonly #flow: Dataflow;
+  readonly #role: Role;
+  readonly #keepsFacts: (stream: Stream) => boolean;
+  readonly #unknowns = new Unknowns();
+  readonly #known = new Knowledge();
+  readonly #body: Instance;
+  readonly #counts: readonly FullCount[];
+  #unfoldings = 0;
+
+  /** `keepsFacts` tells whether every fact of a stream, once it holds, holds unchanged for ever. */
+  constructor(
+    flow: Dataflow,
+    role: Role,
+    body: Clause['body'],
+    keepsFacts: (stream: Stream) => boolean,
+  ) {
+    this.#flow = flow;
+    this.#role = role;
+    this.#keepsFacts = keepsFacts;
+    this.#body = this.#unknowns.instance(body);
+    this.#assume(this.#known, this.#body, true);
+    this.#counts = this.#known.now.flatMap((fact) => this.#fullCounts(fact));
+  }
+
+  /** Checks that the facts that match an atom of the body never change again. */
+  isFinal(pattern: Atom): boolean {
+    const fact = atom(pattern.relation, pattern.args.map(this.#body.term));
+    const isFull = this.#counts.some(
+      (count) => this.#known.covers(fact, count.fact) && this.#isOnlyResult(count),
+    );
+    this.#unfoldings = 0;
+    return isFull || this.#isFinal(this.#known, fact, 0);
+  }
+
+  /** Checks that the group of the head never gains or loses a valuation. */
+  isGroupFinal(producer: Producer): boolean {
+    const group = atom(producer.target.name, groupColumns(producer).map(this.#body.term));
+    this.#unfoldings = 0;
+    return this.#derivesNothingNew(this.#known, producer, group, 0);
+  }
+
+  /** A full count stays full if its body stays true, but other aggregates beside it may change. */
+  #isOnlyResult({ producer, column }: FullCount): boolean {
+    return (
+      groupColumns(producer).every(({ kind }, index) => index === column || kind !== 'wildcard') &&
+      producer.clause.body.every(({ kind }) => kind !== 'negated') &&
+      this.#flow.readBy(producer).every(this.#keepsFacts)
+    );
+  }
+
+  #stream({ relation }: Atom): Stream {
+    return this.#flow.at(this.#role, relation);
+  }
+
+  /** Checks that the facts of a relation are exactly those that its clauses derive in this tick. */
+  #isDerived(stream: Stream): boolean {
+    if (!stream.isPersisted) return isView(stream);
+    // Persistence adds nothing to clauses that never retract a fact.
+    const lasts = (source: Stream): boolean =>
+      !source.isEvent &&
+      (source.isPersisted ||
+        isStatic(source.kind) ||
+        this.#keepsFacts(source) ||
+        (isView(source) && this.#flow.sourcesOf(source).every(this.#keepsFacts)));
+    return (
+      this.#keepsFacts(stream) &&
+      isView({ ...stream, isPersisted: false }) &&
+      this.#flow.sourcesOf(stream).every(lasts)
+    );
+  }
+
+  #onlyProducer(fact: Atom): Producer | undefined {
+    const stream = this.#stream(fact);
+    return stream.producers.length === 1 && this.#isDerived(stream)
+      ? stream.producers[0]
+      : undefined;
+  }
+
+  /** Returns an arbitrary valuation that contributes to a fact. */
+  #derivation(known: Knowledge, producer: Producer, { args }: Atom): Instance {
+    const instance = this.#unknowns.instance(producer.clause.body);
+    for (const [column, value] of groupColumns(producer).entries()) {
+      known.equate(instance.term(value), at(args, column));
+    }
+    return instance;
+  }
+
+  /** Adds premises, with the bodies of the clauses that alone can have derived them. */
+  #assume(known: Knowledge, premises: Premises, isNow: boolean, depth = 0): void {
+    known.ever = [...known.ever, ...premises.present];
+    known.tests = [...known.tests, ...premises.conditions];
+    if (isNow) {
+      known.now = [...known.now, ...premises.present];
+      known.absent = [...known.absent, ...premises.absent];
+    }
+    for (const test of premises.conditions) {
+      if (test.kind === 'binary' && test.operator === '==') known.equate(test.left, test.right);
+    }
+    for (const fact of depth < depthMax ? premises.present : []) {
+      const producer = this.#onlyProducer(fact);
+      if (producer === undefined || this.#unfoldings++ > unfoldingsMax) continue;
+      const instance = this.#derivation(known, producer, fact);
+      this.#assume(known, this.#groups(producer, instance) ?? instance, isNow, depth + 1);
+    }
+    if (depth === 0) this.#chase(known);
+  }
+
+  /** Returns what defines the groups of an aggregate with a default, or null for other clauses. */
+  #groups({ clause }: Producer, { term }: Instance): Premises | null {
+    const present = defaultAtoms(clause).map(({ relation, args }) =>
+      this.#unknowns.filled(atom(relation, args.map(term))),
+    );
+    return present.length === 0 ? null : { present, absent: [], conditions: [] };
+  }
+
+  #chase(known: Knowledge): void {
+    const pairs = known.ever.flatMap((a, index) =>
+      known.ever.slice(index + 1).flatMap((b) => (a.relation === b.relation ? [{ a, b }] : [])),
+    );
+    for (let size = -1; size !== known.values.size; ) {
+      size = known.values.size;
+      for (const { a, b } of pairs) {
+        const equal = [...a.args.keys()].filter((c) => known.same(at(a.args, c), at(b.args, c)));
+        for (const column of this.#flow.determined(this.#stream(a), equal)) {
+          known.equate(at(a.args, column), at(b.args, column));
+        }
+      }
+    }
+  }
+
+  #isFinal(outer: Knowledge, pattern: Atom, depth: number): boolean {
+    const stream = this.#stream(pattern);
+    if (isStatic(stream.kind)) return true;
+    if (depth > depthMax || this.#unfoldings++ > unfoldingsMax) return false;
+    if (this.#keepsFacts(stream) && this.#holdsNow(outer, this.#unknowns.filled(pattern)))
+      return true;
+    return (
+      this.#isDerived(stream) &&
+      stream.producers.every((each) => this.#derivesNothingNew(outer, each, pattern, depth + 1))
+    );
+  }
+
+  #derivesNothingNew(outer: Knowledge, producer: Producer, pattern: Atom, depth: number): boolean {
+    const { head, body } = producer.clause;
+    // A rank depends on other groups, and these literals depend on time.
+    if (head.args.some(({ kind }) => kind === 'index')) return false;
+    if (body.some(({ kind }) => kind === 'stable' || kind === 'expired')) return false;
+    const matched = outer.copy();
+    const instance = this.#derivation(matched, producer, pattern);
+    return [instance, this.#groups(producer, instance)].every((premises) => {
+      if (premises === null) return true;
+      const known = matched.copy();
+      this.#assume(known, premises, false);
+      return [...premises.present, ...premises.absent].every((each) =>
+        this.#isFinal(known, each, depth),
+      );
+    });
+  }
+
+  /** Checks that a fact holds now if it ever holds. */
+  #holdsNow(outer: Knowledge, fact: Atom): boolean {
+    const known = outer.copy();
+    this.#assume(known, { present: [fact], absent: [], conditions: [] }, false);
+    const isKnown = (): boolean => known.now.some((each) => known.covers(fact, each));
+    if (isKnown()) return true;
+    for (const count of this.#counts) {
+      for (const value of fact.args.filter((arg) => count.includes(known, known.resolve(arg)))) {
+        const instance = this.#derivation(known, count.producer, count.fact);
+        known.equate(instance.term(count.counted), value);
+        this.#assume(known, instance, true);
+      }
+    }
+    const present = known.absent.flatMap((absent) => this.#notMissing(known, absent, fact));
+    this.#assume(known, { present, absent: [], conditions: [] }, true);
+    return isKnown();
+  }
+
+  /** From `!missing(k)` and `missing(k) :- due(k, n), !got(k, n, _)`, concludes a `got` like `fact`. */
+  #notMissing(known: Knowledge, absent: Atom, fact: Atom): readonly Atom[] {
+    return this.#stream(absent).producers.flatMap((producer) => {
+      const { clause } = producer;
+      const isTimed = clause.body.some(({ kind }) => kind === 'stable' || kind === 'expired');
+      if (clause.kind !== 'now' || isAggregating(clause) || isTimed) return [];
+      const oldest = termKey(this.#unknowns.fresh());
+      const { present, absent: lacking, conditions, term } = this.#unknowns.instance(clause.body);
+      const [lacked] = lacking;
+      if (lacking.length !== 1 || lacked?.relation !== fact.relation) return [];
+      // Chooses values for the variables of the clause only, so that nothing new is assumed.
+      const matched = (before: Knowledge, pattern: Atom, target: Atom): Knowledge => {
+        const after = before.copy();
+        for (const [column, arg] of pattern.args.entries()) {
+          const own = after.resolve(arg);
+          if (own.kind === 'variable' && own.name > oldest)
+            after.equate(own, target.args[column] ?? WILDCARD);
+        }
+        return after;
+      };
+      const head = atom(absent.relation, groupColumns(producer).map(term));
+      let choices = [matched(matched(known, head, absent), lacked, fact)];
+      for (const each of present) {
+        const { kind } = this.#stream(each);
+        if (kind === 'members' && roleNamed(this.#flow.program, each.relation)?.external === false)
+          continue;
+        const facts = (kind === 'static' ? known.ever : known.now).filter(
+          (f) => f.relation === each.relation,
+        );
+        choices = choices.flatMap((choice) =>
+          facts.flatMap((f) => [matched(choice, each, f)].filter((next) => next.covers(each, f))),
+        );
+      }
+      const choice = choices.find(
+        (each) =>
+          each.covers(absent, head) &&
+          conditions.every((test) => each.tests.some((t) => each.same(t, test))),
+      );
+      if (choice === undefined) return [];
+      return [
+        this.#unknowns.filled(
+          atom(
+            fact.relation,
+            lacked.args.map((arg) => choice.resolve(arg)),
+          ),
+        ),
+      ];
+    });
+  }
+
+  #fullCounts(fact: Atom): readonly FullCount[] {
+    const producer = this.#onlyProducer(fact);
+    if (producer === undefined) return [];
+    const { args } = producer.clause.head;
+    return args.flatMap((arg, index) => {
+      if (arg.kind !== 'aggregate' || arg.aggregate !== 'count' || arg.of.length !== 1) return [];
+      if (arg.fallback !== null && !sameTerm(arg.fallback.value, int(0))) return [];
+      const column = args.slice(0, index).reduce((total, each) => total + widthOf(each), 0);
+      const [counted, result] = [at(arg.of, 0), this.#known.resolve(at(fact.args, column))];
+      return this.#domains(producer, fact, counted)
+        .filter(({ size }) => entails(this.#flow.program, this.#known.conditions, [size, result]))
+        .map(({ includes }) => ({ producer, fact, column, counted, includes }));
+    });
+  }
+
+  /** Returns the finite sets that contain every counted value of a group. */
+  #domains(
+    producer: Producer,
+    fact: Atom,
+    counted: Expression,
+  ): readonly (Pick<FullCount, 'includes'> & { readonly size: Expression })[] {
+    const { program } = this.#flow;
+    const types = variableTypes(program, this.#role, producer.clause.body);
+    const type = counted.kind === 'variable' ? types.get(counted.name) : undefined;
+    const group = this.#known.copy();
+    const oldest = termKey(this.#unknowns.fresh());
+    const instance = this.#derivation(group, producer, fact);
+    this.#assume(group, instance, false);
+    const value = group.resolve(instance.term(counted));
+    // A bound must be the same for all valuations, so it may only mention what was known before.
+    const isShared = (term: Expression): boolean =>
+      variablesOf(term).every((name) => name < oldest);
+    const bounds = (sign: 1 | -1): readonly Expression[] =>
+      (type?.kind === 'int' ? group.conditions.flatMap(inequalitiesOf) : [])
+        .filter((each) => slackOf(program, each).get(termKey(value)) === sign)
+        .filter(
+          (each) =>
+            [...slackOf(program, each).keys()].filter((key) => key.includes(termKey(value)))
+              .length === 1,
+        )
+        .map(([low, high]) => (sign === 1 ? binary(low, '-', high) : binary(high, '-', low)))
+        .map((bound) => replaced(bound, (sub) => (sameTerm(sub, value) ? int(0) : undefined)))
+        .filter(isShared);
+    const ranges = bounds(1).flatMap((low) =>
+      bounds(-1).map((high) => ({
+        size: binary(binary(high, '-', low), '+', int(1)),
+        includes: (known: Knowledge, each: Expression) =>
+          entails(program, known.conditions, [known.resolve(low), each]) &&
+          entails(program, known.conditions, [each, known.resolve(high)]),
+      })),
+    );
+    const collections = group.conditions
+      .flatMap((test) =>
+        test.kind === 'call' && test.function === 'contains' && sameTerm(test.args[1], value)
+          ? [at(test.args, 0)]
+          : [],
+      )
+      .filter(isShared)
+      .map((items) => ({
+        size: call('size', items),
+        includes: (known: Knowledge, each: Expression) =>
+          known.tests.some((test) => known.same(test, call('contains', items, each))),
+      }));
+    if (type?.kind !== 'id' || roleNamed(program, type.role)?.external)
+      return [...ranges, ...collections];
+    const includes = (known: Knowledge, each: Expression): boolean =>
+      known.ever.some((f) =>
+        this.#stream(f).columns.some(
+          ({ type: its }, column) =>
+            its.kind === 'id' && its.role === type.role && known.same(at(f.args, column), each),
+        ),
+      );
+    return [...collections, { size: int(membersOf(program, type.role)), includes }];
+  }
+}

@@ -1,0 +1,237 @@
+/** The consistency of each output, as far as it follows from the clauses alone (ADR 39). */
+
+import { componentsByNode, reachable } from '../../../base/graph.ts';
+import { memoized } from '../../../base/memoized.ts';
+import { type Clause, expressionsIn } from '../../ir/clause.ts';
+import type { Expression } from '../../ir/expression.ts';
+import { headExpressions } from '../../ir/pattern.ts';
+import type { Program } from '../../ir/program.ts';
+import { membersOf } from '../../ir/size.ts';
+import { isAggregating } from '../clause-shape.ts';
+import { isAlwaysAnswered } from './answers.ts';
+import { requestOf } from './batching.ts';
+import {
+  type Dataflow,
+  dataflowOf,
+  isView,
+  listed,
+  type Producer,
+  type Stream,
+} from './dataflow.ts';
+import { gossipCause } from './gossip-cause.ts';
+import { hasHomePartition, mentionsMe } from './placement.ts';
+import { type Cause, remedies, type StreamKind, streamKinds } from './properties.ts';
+import { gossipGaps } from './replication.ts';
+import { streamsOf } from './streams.ts';
+import { hasSubterm } from './terms.ts';
+
+export interface StaticVerdict {
+  readonly channel: string;
+  readonly consistency: 'confluent' | 'convergent' | 'unknown';
+  readonly reason: string;
+  /** What stands in the way of a verdict. It is empty unless the consistency is `unknown`. */
+  readonly causes: readonly Cause[];
+}
+
+/** Returns a verdict for each channel to clients. It needs neither the solver nor a run. */
+export const staticVerdicts: (program: Program) => readonly StaticVerdict[] = memoized(
+  (program) => {
+    const flow = dataflowOf(program);
+    return flow.outputs.map((output) => verdictOf(flow, output));
+  },
+);
+
+function verdictOf(flow: Dataflow, output: Stream): StaticVerdict {
+  const streams = streamsOf(flow);
+  const { kind, causes: races } = streams.of(output);
+  const channel = output.name;
+  const readers = readersBehind(flow, output);
+  const snapshots = readers.flatMap((each) => streams.ofClause(each)?.snapshots ?? []);
+  const causes =
+    kind === 'racing'
+      ? races
+      : kind === 'events'
+        ? repetitions(flow, output)
+        : [
+            ...unanswered(flow, output),
+            ...divergences(flow, snapshots),
+            ...endlessGrowth(flow, snapshots),
+          ];
+  if (causes[0] !== undefined)
+    return { channel, consistency: 'unknown', reason: causes[0].text, causes };
+  if (kind === 'reads') {
+    const reason = `answers every request from converging state (${listed(snapshots)}), and may be stale`;
+    return { channel, consistency: 'convergent', reason, causes };
+  }
+  const upstream = [...reachable([output], flow.sourcesOf)];
+  const sealed = upstream
+    .flatMap(({ producers }) => producers)
+    .flatMap((each) => streams.ofClause(each)?.sealed ?? []);
+  const inputs = upstream.filter(({ isInput }) => isInput);
+  const monotone = inputs.length > 0 ? `is monotone in ${listed(inputs)}` : 'depends on no input';
+  const reason =
+    sealed.length > 0 ? `waits for a seal before it reads ${listed(sealed)}` : monotone;
+  return { channel, consistency: 'confluent', reason, causes };
+}
+
+/** Returns the clauses that look at state on the way from a request to the output. */
+function readersBehind(flow: Dataflow, output: Stream): readonly Producer[] {
+  const streams = streamsOf(flow);
+  const path = reachable([output], (each) =>
+    flow.sourcesOf(each).filter((source) => streams.of(source).kind === 'reads'),
+  );
+  return [...path]
+    .flatMap(({ producers }) => producers)
+    .filter((each) => streams.ofClause(each)?.snapshots.length);
+}
+
+/** A `bag` counts repeats, so each fact must answer its own message, which must arrive once. */
+function repetitions(flow: Dataflow, { channel, producers }: Stream): readonly Cause[] {
+  const isOnce = (producer: Producer): boolean => {
+    const request = requestOf(flow, producer);
+    if (!request?.channel.isInput || request.channel.channel?.flags.duplicating) return false;
+    return (
+      producers.length === 1 &&
+      flow.determined(
+        request.channel,
+        request.copies.filter((each) => each >= 0),
+      ).size === request.channel.columns.length
+    );
+  };
+  return (channel?.flags.bag ? producers : [])
+    .filter((each) => !isOnce(each))
+    .map(({ clause }) => ({
+      clause: clause.id,
+      sensitiveTo: 'duplication',
+      text: 'it may send a fact several times, and a `bag` counts each',
+      remedies: [],
+    }));
+}
+
+function unanswered(flow: Dataflow, output: Stream): readonly Cause[] {
+  const streams = streamsOf(flow);
+  // A clause that continues a read is covered by the one that starts it.
+  const starts = readersBehind(flow, output).filter(({ role, clause }) =>
+    clause.body.every(
+      (each) =>
+        each.kind !== 'atom' || streams.of(flow.at(role, each.atom.relation)).kind !== 'reads',
+    ),
+  );
+  return starts.flatMap((reader) => {
+    // Outputs such as `found` and `notFound` answer a request together.
+    const partial = flow.outputs.filter(
+      (each) => streams.of(each).kind === 'reads' && !isAlwaysAnswered(flow, reader, [each]),
+    );
+    if (!partial.includes(output) || isAlwaysAnswered(flow, reader, partial)) return [];
+    const answer = remedies.answer(requestOf(flow, reader)?.channel.name ?? '');
+    return (streams.ofClause(reader)?.causes ?? []).map((cause) => ({
+      ...cause,
+      remedies: [...cause.remedies, answer],
+    }));
+  });
+}
+
+/** Returns the clauses because of which replicas may end with different facts in `state`. */
+function divergences(flow: Dataflow, state: readonly Stream[]): readonly Cause[] {
+  const isLocal = (stream: Stream): boolean =>
+    isView(stream) ||
+    flow.sourcesOf(stream).every((each) => streamsOf(flow).of(each).kind !== 'events');
+  const isOwn = ({ clause }: Producer): boolean =>
+    [...headExpressions(clause.head), ...clause.body.flatMap(expressionsIn)].some(mentionsMe);
+  const gapsOf = (stream: Stream): readonly Producer[] => {
+    if (!isLocal(stream) && !hasHomePartition(flow, stream)) return stream.producers;
+    if (membersOf(flow.program, stream.role.name) === 1) return [];
+    if (stream.initial.flat().some(mentionsMe)) return stream.producers;
+    return isLocal(stream) ? stream.producers.filter(isOwn) : gossipGaps(flow, stream);
+  };
+  return [...reachable(state, (each) => (isLocal(each) ? flow.sourcesOf(each) : []))]
+    .flatMap(gapsOf)
+    .map((gap) => gossipCause(flow, gap));
+}
+
+/** Returns the clauses that compute new values in a cycle through time, as a clock does. */
+function endlessGrowth(flow: Dataflow, state: readonly Stream[]): readonly Cause[] {
+  const contributors = ({ producers }: Stream) =>
+    producers.filter((each) => streamsOf(flow).ofClause(each));
+  const sources = (stream: Stream) => contributors(stream).flatMap((each) => flow.readBy(each));
+  const upstream = [...reachable(state, sources)];
+  const cycles = componentsByNode(upstream, sources);
+  return upstream
+    .flatMap(contributors)
+    .filter((producer) => {
+      const cycle = cycles.get(producer.target) ?? [];
+      const inCycle = (each: Producer): boolean =>
+        flow.readBy(each).some((read) => cycle.includes(read));
+      const takesTime = cycle.some(({ producers }) =>
+        producers.some((each) => each.clause.kind !== 'now' && inCycle(each)),
+      );
+      return takesTime && inCycle(producer) && inventsValues(producer.clause);
+    })
+    .map(({ clause, target: { name } }) => ({
+      clause: clause.id,
+      sensitiveTo: 'order',
+      text: `it feeds new values back into \`${name}\`, which may never stop changing`,
+      remedies: [remedies.threshold(name)],
+    }));
+}
+
+function inventsValues(clause: Clause): boolean {
+  const computes = (term: Expression): boolean =>
+    term.kind === 'binary' ||
+    (term.kind === 'call' && !['union', 'min', 'max'].includes(term.function));
+  const bound = clause.body.flatMap((each) => (each.kind === 'bind' ? [each.value] : []));
+  return (
+    isAggregating(clause) ||
+    [...headExpressions(clause.head), ...bound].some((each) => hasSubterm(each, computes))
+  );
+}
+
+export interface StreamReport {
+  /** The role that holds the relation or receives the channel. */
+  readonly role: string;
+  readonly name: string;
+  readonly kind: StreamKind;
+  /** The columns whose values change as messages arrive, such as lattices and counts. */
+  readonly moving: readonly string[];
+  /** What the facts that the stream holds over time may depend on. */
+  readonly sensitiveTo: readonly Cause['sensitiveTo'][];
+  /** All of the above as a phrase. */
+  readonly text: string;
+}
+
+/** Reports the properties of each relation and channel. */
+export const reportStreams: (program: Program) => readonly StreamReport[] = memoized((program) => {
+  const flow = dataflowOf(program);
+  return flow.streams
+    .filter(({ kind }) => kind !== 'members')
+    .map((stream) => {
+      const { kind, columns, causes } = streamsOf(flow).of(stream);
+      const moving = stream.columns
+        .filter((_, at) => kind !== 'racing' && columns[at] !== 'fixed')
+        .map(({ name }) => name);
+      // A duplicate is a late message, so it matters wherever an event races with other facts.
+      const isRepeated =
+        kind !== 'settling' &&
+        [...reachable([stream], flow.sourcesOf)]
+          .flatMap(({ producers }) => producers)
+          .filter(({ clause }) => causes.some((each) => each.clause === clause.id))
+          .flatMap((each) => [
+            ...reachable(flow.readBy(each), (read) =>
+              read.isPersisted ? [] : flow.sourcesOf(read),
+            ),
+          ])
+          .some(({ channel }) => channel?.flags.duplicating);
+      const sensitiveTo = [
+        ...new Set([
+          ...causes.map((each) => each.sensitiveTo),
+          ...(isRepeated ? (['duplication'] as const) : []),
+        ]),
+      ];
+      const text = [
+        streamKinds[kind],
+        ...(moving.length > 0 ? [`intermediate values of ${moving.join(', ')} vary`] : []),
+        ...(sensitiveTo.length > 0 ? [`sensitive to ${sensitiveTo.join(', ')}`] : []),
+      ].join('; ');
+      return { role: stream.role.name, name: stream.name, kind, moving, sensitiveTo, text };
+    });
+});

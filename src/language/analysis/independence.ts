@@ -1,0 +1,85 @@
+/**
+ * Independence of components. Two components of one role can run on different processes without a
+ * new channel if neither can observe the other (docs/theory.md#decoupling).
+ *
+ * They must also have disjoint references. Suppose that `o@c(x) :~ in(x)` runs apart from
+ * `s(x) :+ in(x); neg@c(x) :~ q(x), !s(x)`. A client that has received o(1) can then still receive
+ * neg(1), because the two processes handle `in(1)` at different times
+ * (docs/theory.md#equations-and-refinements). A timer is also a reference (docs/theory.md#timers).
+ */
+
+import { sortedStrings } from '../../base/order.ts';
+import type { Clause } from '../ir/clause.ts';
+import { type Component, interfaceOf, type ReadMode, readsOf } from './component.ts';
+
+/**
+ * An edge of the dependency graph. The mode `aggregate` marks a positive read in a clause with an
+ * aggregate or an index, where more facts may retract a result.
+ */
+export interface DependenceEdge {
+  readonly reader: string;
+  readonly read: string;
+  readonly mode: ReadMode | 'aggregate';
+  readonly clause: Clause;
+}
+
+/** Returns one edge per read, from the head of the clause to the name that it reads. */
+export function dependenceEdges(component: Component): readonly DependenceEdge[] {
+  return component.clauses.flatMap((clause) => {
+    const folds = clause.head.args.some((arg) => arg.kind !== 'plain');
+    return readsOf(component, clause).map((read) => ({
+      reader: clause.head.relation,
+      read: read.relation,
+      mode: folds && read.mode === 'positive' ? ('aggregate' as const) : read.mode,
+      clause,
+    }));
+  });
+}
+
+export type Independence =
+  | { readonly kind: 'independent' }
+  | {
+      readonly kind: 'dependent';
+      /** Names that both components reference. */
+      readonly shared: readonly string[];
+      /**
+       * Relations that one component derives and the other reads. For `independent`, only those
+       * that the second derives.
+       */
+      readonly consumed: readonly string[];
+    };
+
+/**
+ * Checks that `first` is independent of `second`. This is not symmetric: `second` may read from
+ * `first`.
+ */
+export function independent(first: Component, second: Component): Independence {
+  return verdict(sharedReferences(first, second), consumedFrom(first, second));
+}
+
+/** Checks independence in both directions. */
+export function mutuallyIndependent(first: Component, second: Component): Independence {
+  const consumed = [...consumedFrom(first, second), ...consumedFrom(second, first)];
+  return verdict(sharedReferences(first, second), consumed);
+}
+
+function sharedReferences(first: Component, second: Component): readonly string[] {
+  const others = new Set(interfaceOf(second).references);
+  return interfaceOf(first).references.filter((name) => others.has(name));
+}
+
+/**
+ * Returns the relations that `reader` references and `producer` derives. Channels are excluded,
+ * because a message is an input of its receiver.
+ */
+function consumedFrom(reader: Component, producer: Component): readonly string[] {
+  const derived = new Set(
+    producer.clauses.filter((each) => each.kind !== 'send').map((each) => each.head.relation),
+  );
+  return interfaceOf(reader).references.filter((name) => derived.has(name));
+}
+
+function verdict(shared: readonly string[], consumed: readonly string[]): Independence {
+  if (shared.length === 0 && consumed.length === 0) return { kind: 'independent' };
+  return { kind: 'dependent', shared: sortedStrings(shared), consumed: sortedStrings(consumed) };
+}

@@ -1,0 +1,69 @@
+/** Finds the clauses of a role that can never fire, and those whose results nothing observes. */
+
+import { reachable } from '../../base/graph.ts';
+import { type Clause, type Literal, readsOf } from './clause.ts';
+import { isAlwaysFalse } from './constant.ts';
+import type { Channel, Program, Role } from './program.ts';
+import { relationsIn, roleNamed } from './schema.ts';
+
+/** Checks whether no client and no clause sends on the channel. */
+export function isSilent(program: Program, { name, from }: Channel): boolean {
+  const isSent = ({ kind, head }: Clause): boolean => kind === 'send' && head.relation === name;
+  return (
+    roleNamed(program, from)?.external !== true &&
+    !program.roles.some(({ clauses }) => clauses.some(isSent))
+  );
+}
+
+/**
+ * Returns the role without its dead clauses, and without negations of relations that are always
+ * empty. Unchanged clauses keep their identity. The result sends the same messages and writes the
+ * same facts to disk, and it faults no more often. No message may arrive on the `silent` channels.
+ */
+export function withoutDeadCode(program: Program, role: Role, silent: readonly string[]): Role {
+  const empty = emptyRelations(program, role, silent);
+  const firing = role.clauses
+    .filter((clause) => canFire(program, clause, empty))
+    .map((clause) => {
+      const isTrue = (each: Literal) => each.kind === 'negated' && empty.has(each.atom.relation);
+      const body = clause.body.filter((each) => !isTrue(each));
+      return body.length === 0 || body.length === clause.body.length ? clause : { ...clause, body };
+    });
+  const observed = [
+    ...firing.filter(({ kind }) => kind === 'send').flatMap(readsOf),
+    ...role.relations.filter(({ durable }) => durable).map(({ name }) => name),
+    ...program.invariants.flatMap(relationsIn),
+  ];
+  const live = reachable(observed, (name) =>
+    firing.filter(({ head }) => head.relation === name).flatMap(readsOf),
+  );
+  return {
+    ...role,
+    initial: role.initial.filter(({ relation }) => live.has(relation)),
+    clauses: firing.filter(({ kind, head }) => kind === 'send' || live.has(head.relation)),
+  };
+}
+
+/** Returns the greatest set of names that no initial fact and no firing clause can fill. */
+function emptyRelations(program: Program, role: Role, silent: readonly string[]) {
+  const empty = new Set([...silent, ...role.relations.map(({ name }) => name)]);
+  for (const { relation } of role.initial) empty.delete(relation);
+  for (let size = -1; size !== empty.size; ) {
+    size = empty.size;
+    for (const clause of role.clauses) {
+      if (canFire(program, clause, empty)) empty.delete(clause.head.relation);
+    }
+  }
+  return empty;
+}
+
+function canFire(program: Program, { head, body }: Clause, empty: ReadonlySet<string>): boolean {
+  // A default derives facts although the body has no solution.
+  if (head.args.some((arg) => arg.kind === 'aggregate' && arg.fallback !== null)) return true;
+  return body.every((literal) => {
+    if (literal.kind === 'condition') return !isAlwaysFalse(program, literal.expression);
+    return (
+      literal.kind === 'bind' || literal.kind === 'negated' || !empty.has(literal.atom.relation)
+    );
+  });
+}

@@ -1,0 +1,153 @@
+/** Name lookup in a program: roles, channels, and the relations that a role's clauses can read. */
+
+import { groupBy } from '../../base/collections.ts';
+import { memoized } from '../../base/memoized.ts';
+import { atomOf } from './clause.ts';
+import type { Channel, Dependency, Invariant, Program, Role } from './program.ts';
+import { type Column, printType } from './type.ts';
+
+/** The schema of something that a body atom can read. `members` is the member list of a role. */
+export interface Visible {
+  readonly kind: 'relation' | 'channel' | 'timer' | 'members' | 'static';
+  readonly name: string;
+  readonly columns: readonly Column[];
+  readonly dependencies: readonly Dependency[];
+}
+
+/** Returns the role that `role` is a component of, or `role` itself if it is not a component. */
+export function baseRole({ roles }: Program, role: string): string {
+  return rolesByName(roles).get(role)?.of ?? role;
+}
+
+// These indexes keep lookups constant-time in programs with thousands of roles.
+const rolesByName = memoized(
+  (roles: readonly Role[]) => new Map(roles.map((role) => [role.name, role])),
+);
+const channelsByName = memoized(
+  (channels: readonly Channel[]) => new Map(channels.map((channel) => [channel.name, channel])),
+);
+const channelsTo = memoized((channels: readonly Channel[]) => groupBy(channels, ({ to }) => to));
+const channelsFrom = memoized((channels: readonly Channel[]) =>
+  groupBy(channels, ({ from }) => from),
+);
+
+export function roleNamed({ roles }: Pick<Program, 'roles'>, name: string): Role | undefined {
+  return rolesByName(roles).get(name);
+}
+
+export function channelNamed({ channels }: Program, name: string): Channel | undefined {
+  return channelsByName(channels).get(name);
+}
+
+/** Returns the channels that the role receives. */
+export function inboundChannels({ channels }: Program, role: string): readonly Channel[] {
+  return channelsTo(channels).get(role) ?? [];
+}
+
+/** Returns the channels that the role may send on: its own and those of its base role. */
+export function outboundChannels(program: Program, role: string): readonly Channel[] {
+  const { channels } = program;
+  const base = baseRole(program, role);
+  const own = channelsFrom(channels).get(role) ?? [];
+  if (own.length === 0 || base === role) return channelsFrom(channels).get(base) ?? [];
+  return channels.filter(({ from }) => from === role || from === base);
+}
+
+/**
+ * Returns a channel that exposes the role's members to clients, or undefined if there is none. Such
+ * a channel has an external role at one end, and has `role` at an end or in a column type.
+ */
+export function channelExposing(program: Program, role: string): Channel | undefined {
+  return program.channels.find(({ from, to, columns }) => {
+    const ends = [from, to].map((end) => baseRole(program, end));
+    const named = columns.flatMap(({ type }) => printType(type).split(/\W+/));
+    const touchesClient = ends.some((end) => roleNamed(program, end)?.external === true);
+    return touchesClient && [...ends, ...named].includes(role);
+  });
+}
+
+/** The names in scope in a role. Role names have the lowest priority and are listed last. */
+export interface VisibleNames {
+  readonly get: (name: string) => Visible | undefined;
+  readonly keys: () => readonly string[];
+  /** Lists everything in scope except the roles. */
+  readonly own: () => Iterable<Visible>;
+}
+
+const scopeCache = new WeakMap<Role, { program: Program; names: VisibleNames }>();
+
+/**
+ * Returns the names that a role's clauses can read: relations, static relations, timers, inbound
+ * channels and roles.
+ */
+export function visibleIn(program: Program, role: Role): VisibleNames {
+  // Cached, because this is called for every clause and programs are immutable.
+  const cached = scopeCache.get(role);
+  if (cached?.program === program) return cached.names;
+  const own = ownNames(program, role);
+  const names: VisibleNames = {
+    get: (name) => own.get(name) ?? memberLists(program.roles).get(name),
+    keys: () => [...new Set([...own.keys(), ...memberLists(program.roles).keys()])],
+    own: () => own.values(),
+  };
+  scopeCache.set(role, { program, names });
+  return names;
+}
+
+function ownNames(program: Program, role: Role): ReadonlyMap<string, Visible> {
+  const names = new Map<string, Visible>();
+  const add = (visible: Visible): void => {
+    if (!names.has(visible.name)) names.set(visible.name, visible);
+  };
+  for (const relation of role.relations) add({ kind: 'relation', ...relation });
+  for (const table of role.statics) add({ kind: 'static', ...table });
+  for (const timer of role.timers) {
+    add({ kind: 'timer', name: timer.name, columns: [], dependencies: [] });
+  }
+  for (const channel of inboundChannels(program, role.name)) {
+    add({ ...channel, kind: 'channel' });
+  }
+  return names;
+}
+
+/**
+ * The member lists of all roles. All scopes share this map; a copy per role would take quadratic
+ * space.
+ */
+const memberLists = memoized((roles: readonly Role[]): ReadonlyMap<string, Visible> => {
+  const byName = new Map<string, Visible>();
+  for (const { name, of } of roles) {
+    if (byName.has(name)) continue;
+    const columns = [{ name: 'member', type: { kind: 'id', role: of ?? name } as const }];
+    byName.set(name, { kind: 'members', name, columns, dependencies: [] });
+  }
+  return byName;
+});
+
+/**
+ * Returns true if the facts never change. Every node has a copy of them, so reading them does not
+ * tie a clause to a component (docs/theory.md#correctness).
+ */
+export function isStatic(kind: Visible['kind']): boolean {
+  return kind === 'static' || kind === 'members';
+}
+
+/** Returns the relations and channels that an invariant mentions. */
+export function relationsIn({ body, conclusion }: Invariant): readonly string[] {
+  return [...body, ...conclusion].flatMap((literal) => atomOf(literal)?.relation ?? []);
+}
+
+/** Returns the declared invariants, which must hold at every moment of a run. */
+export function safetyProperties({ invariants }: Program): readonly Invariant[] {
+  return invariants.filter(({ scope }) => scope !== 'eventually');
+}
+
+/** Returns the `eventually` properties, which must hold in quiescent states. */
+export function eventualProperties({ invariants }: Program): readonly Invariant[] {
+  return invariants.filter(({ scope }) => scope === 'eventually');
+}
+
+export function withoutEventualProperties(program: Program): Program {
+  const invariants = safetyProperties(program);
+  return invariants.length === program.invariants.length ? program : { ...program, invariants };
+}

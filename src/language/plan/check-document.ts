@@ -1,0 +1,124 @@
+/**
+ * Checks that a plan document is consistent, which catches manual edits. The program in `ir` is
+ * authoritative: it must be a deployment of the original, and the other fields must agree with it.
+ */
+
+import type { Diagnostic } from '../../base/diagnostic.ts';
+import type { Program } from '../ir/program.ts';
+import { machinesOf } from '../ir/size.ts';
+import { planProblems, structureProblems } from './check.ts';
+import { describeChannels, describeRoles, type RoleDescription } from './describe.ts';
+import type { Deployment, PlanDocument } from './document.ts';
+import { codecMessages } from './messages.ts';
+
+export interface DocumentPrograms {
+  /** The program loaded from `program.text` with `program.parameters`. */
+  readonly original: Program;
+  /** The program loaded from `ir`. */
+  readonly plan: Program;
+}
+
+/**
+ * How a plan will be used. A plan that is about to be verified gets only the structural checks, so
+ * that the refinement checker can show its other errors with a counterexample.
+ */
+export type PlanUse = 'trusted' | 'to-verify';
+
+/** Returns the document's inconsistencies (PL0106, PL0107). `file` names it in diagnostics. */
+export function checkDocument(
+  document: PlanDocument,
+  { original, plan }: DocumentPrograms,
+  file: string,
+  use: PlanUse = 'trusted',
+): readonly Diagnostic[] {
+  const check = use === 'to-verify' ? structureProblems : planProblems;
+  const problems = check(original, plan, document.cost.routeClients).map((problem) =>
+    codecMessages.report('PL0106', undefined, { file, problem }),
+  );
+  if (problems.length > 0) return problems;
+  const contradictions = [
+    ...differences('program.parameters', document.program.parameters, parametersOf(original)),
+    ...deploymentDifferences('original', document.original, original),
+    ...deploymentDifferences('plan', document.plan, plan),
+    ...differences('plan.channels', document.plan.channels, describeChannels(original, plan)),
+  ];
+  return contradictions.map(({ field, found, expected }) =>
+    codecMessages.report('PL0107', undefined, { file, field, found, expected }),
+  );
+}
+
+interface Difference {
+  readonly field: string;
+  readonly found: string;
+  /** The value that follows from the program text. */
+  readonly expected: string;
+}
+
+function deploymentDifferences(
+  field: 'original' | 'plan',
+  { machines, roles, predicted }: Deployment,
+  program: Program,
+): readonly Difference[] {
+  const described = describeRoles(program);
+  const found = [
+    ...differences(
+      `${field}.roles`,
+      roles.map(pickFields(comparedFields)),
+      described.map(pickFields(comparedFields)),
+    ),
+    ...differences(`${field}.machines`, machines, machinesOf(program)),
+  ];
+  const names = described.map((role) => role.name);
+  return names.includes(predicted.bottleneck)
+    ? found
+    : [
+        ...found,
+        {
+          field: `${field}.predicted.bottleneck`,
+          found: formatValue(predicted.bottleneck),
+          expected: `one of ${names.join(', ')}`,
+        },
+      ];
+}
+
+/**
+ * The role fields to compare. Clauses are excluded, because the original's are listed in normalized
+ * form and the plan's are verified from `ir`.
+ */
+const comparedFields = ['name', 'origin', 'instances', 'of', 'partitionKey'];
+
+function pickFields(keys: readonly string[]): (role: RoleDescription) => object {
+  return (role) => Object.fromEntries(keys.map((key) => [key, Reflect.get(role, key)]));
+}
+
+function parametersOf({ parameters }: Program): Readonly<Record<string, number>> {
+  return Object.fromEntries(parameters.map(({ name, value }) => [name, value]));
+}
+
+/** Returns the innermost fields at which two JSON values differ. */
+function differences(field: string, found: unknown, expected: unknown): readonly Difference[] {
+  if (Object.is(found, expected)) return [];
+  if (!isObject(found) || !isObject(expected) || Array.isArray(found) !== Array.isArray(expected)) {
+    return [{ field, found: formatValue(found), expected: formatValue(expected) }];
+  }
+  const keys = [...new Set([...Object.keys(expected), ...Object.keys(found)])];
+  return keys.flatMap((key) =>
+    differences(
+      Array.isArray(expected) ? `${field}[${key}]` : `${field}.${key}`,
+      Reflect.get(found, key),
+      Reflect.get(expected, key),
+    ),
+  );
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}
+
+const valueLengthMax = 60;
+
+function formatValue(value: unknown): string {
+  if (value === undefined) return 'missing';
+  const text = JSON.stringify(value);
+  return text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}…` : text;
+}

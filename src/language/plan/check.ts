@@ -1,0 +1,228 @@
+/**
+ * Checks that a plan is a well-formed deployment of a program. The checks use only the two
+ * programs, because extraction may have bugs and a saved plan may have been edited. The plan's
+ * behaviour is checked separately, by the refinement checker in `src/engine/verify`.
+ */
+
+import { groupBy } from '../../base/collections.ts';
+import { atomOf, type Clause } from '../ir/clause.ts';
+import type { Parameter, Program, Role } from '../ir/program.ts';
+import { baseRole, channelExposing } from '../ir/schema.ts';
+import { membersOf, partitionsOf } from '../ir/size.ts';
+
+/**
+ * Returns a phrase for each problem, or an empty list if the plan is well formed. `routeClients`
+ * allows it to redirect clients within a member.
+ */
+export function planProblems(
+  base: Program,
+  plan: Program,
+  routeClients = false,
+): readonly string[] {
+  return [
+    ...structureProblems(base, plan, routeClients),
+    ...missingSends(base, plan),
+    ...splitRelations(plan),
+  ];
+}
+
+/**
+ * Returns only the problems that prevent verification. Errors in clauses are left to the refinement
+ * checker.
+ */
+export function structureProblems(
+  base: Program,
+  plan: Program,
+  routeClients = false,
+): readonly string[] {
+  return [
+    ...changedDeclarations(base, plan),
+    ...changedChannels(base, plan, routeClients),
+    ...missingRoles(base, plan),
+    ...partitioningProblems(base, plan),
+  ];
+}
+
+/**
+ * A plan must keep the parameters, types, functions, lattices, workload and history declaration.
+ */
+function changedDeclarations(base: Program, plan: Program): readonly string[] {
+  const declarations = [
+    [
+      'parameters',
+      base.parameters.map(constantOf),
+      plan.parameters.filter((each) => !isPartitionCount(each, base, plan)).map(constantOf),
+    ],
+    ['opaque types', base.opaqueTypes, plan.opaqueTypes],
+    ['functions', base.functions, plan.functions],
+    ['lattices', base.lattices, plan.lattices],
+    ['workload', base.workload, plan.workload],
+    ['history', base.history, plan.history],
+  ] as const;
+  return declarations.flatMap(([what, before, after]) =>
+    isSame(before, after) ? [] : [`it changes the ${what}`],
+  );
+}
+
+/**
+ * Returns true for a new parameter that holds a component's number of partitions, which clauses use
+ * to send to every partition. Its value is 1, or a role declares it as its `parts`.
+ */
+function isPartitionCount({ name, value }: Parameter, base: Program, plan: Program): boolean {
+  const counts = ({ parts }: Role): boolean => parts?.kind === 'parameter' && parts.name === name;
+  return (
+    !base.parameters.some((each) => each.name === name) && (value === 1 || plan.roles.some(counts))
+  );
+}
+
+function constantOf({ name, value }: Parameter): readonly [string, number] {
+  return [name, value];
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  return JSON.stringify(a) === JSON.stringify(b);
+}
+
+/**
+ * Channels must keep their flags. A client channel must also keep its columns, and its receiver if
+ * clients send it. An internal channel may lose columns, or become a relation of its receiver. One
+ * within a member may disappear.
+ */
+function changedChannels(base: Program, plan: Program, routeClients: boolean): readonly string[] {
+  const external = new Set(base.roles.filter((role) => role.external).map((role) => role.name));
+  const planned = byName(plan.channels);
+  return base.channels.flatMap((channel) => {
+    const { name, columns, flags, from, to } = channel;
+    const inPlan = planned.get(name);
+    const isInner = !external.has(from) && !external.has(to);
+    if (inPlan === undefined) {
+      const member = baseRole(base, to);
+      const mayGo = isInner && (baseRole(base, from) === member || isDerivedBy(plan, member, name));
+      return mayGo ? [] : [`it has no channel \`${name}\``];
+    }
+    const known = columns.filter((each) => inPlan.columns.some((other) => isSame(each, other)));
+    if (!isSame([inPlan.columns, inPlan.flags], [isInner ? known : columns, flags])) {
+      return [`channel \`${name}\` has different columns or flags`];
+    }
+    const isRedirected = routeClients
+      ? baseRole(plan, inPlan.to) !== baseRole(base, to)
+      : inPlan.to !== to;
+    return external.has(from) && isRedirected
+      ? [`clients send \`${name}\` to \`${to}\`, not to \`${inPlan.to}\``]
+      : [];
+  });
+}
+
+function isDerivedBy({ roles }: Program, member: string, name: string): boolean {
+  return roles.some(
+    (role) => memberOf(role) === member && role.relations.some((each) => each.name === name),
+  );
+}
+
+/**
+ * Every original role that is not a component of another must keep its name and member count. It
+ * may gain members only if clients cannot observe that.
+ */
+function missingRoles(base: Program, plan: Program): readonly string[] {
+  const planned = byName(plan.roles);
+  return base.roles.flatMap(({ name, of, size }) => {
+    const inPlan = planned.get(name);
+    if (inPlan === undefined) return of === null ? [`the plan has no \`${name}\``] : [];
+    if (isSame(inPlan.size, size)) return [];
+    const hasGrown =
+      membersOf(plan, name) > membersOf(base, name) && channelExposing(base, name) === undefined;
+    return hasGrown ? [] : [`\`${name}\` has a different number of members`];
+  });
+}
+
+/** Every remaining channel that a role sent on must still be sent on by one of its components. */
+function missingSends(base: Program, plan: Program): readonly string[] {
+  const written = new Set(base.roles.map((role) => role.name));
+  const members = groupBy(plan.roles, memberOf);
+  const [planned, channels] = [byName(plan.roles), byName(plan.channels)];
+  return base.roles.flatMap((role) => {
+    const home = planned.has(role.name) ? role.name : memberOf(role);
+    const components = (members.get(memberOf(role)) ?? []).filter(
+      ({ name }) => name === home || !written.has(name),
+    );
+    const heads = new Set(components.flatMap((component) => component.clauses.map(headOf)));
+    const lost = role.clauses.filter(
+      (clause) =>
+        clause.kind === 'send' && channels.has(clause.head.relation) && !heads.has(headOf(clause)),
+    );
+    return lost.map(
+      (clause) => `no component of \`${role.name}\` sends \`${clause.head.relation}\``,
+    );
+  });
+}
+
+function headOf(clause: Clause): string {
+  return `${clause.kind} ${clause.head.relation}`;
+}
+
+/**
+ * A relation that two components of a member derive is really two relations, so neither component
+ * may read it.
+ */
+function splitRelations(plan: Program): readonly string[] {
+  const members = groupBy(plan.roles, memberOf);
+  return plan.roles.flatMap((role) => {
+    const siblings = (members.get(memberOf(role)) ?? []).filter((each) => each !== role);
+    const others = new Set(
+      siblings.flatMap((each) =>
+        each.clauses.filter(isState).map((clause) => clause.head.relation),
+      ),
+    );
+    const own = new Set(role.clauses.filter(isState).map((clause) => clause.head.relation));
+    const split = [...readNames(role)].filter((name) => own.has(name) && others.has(name));
+    return split.map(
+      (name) =>
+        `\`${name}\` is derived in \`${role.name}\` and in another component of the same member`,
+    );
+  });
+}
+
+/** Returns the role that a component belongs to, or the role itself if it is not a component. */
+function memberOf({ name, of }: Role): string {
+  return of ?? name;
+}
+
+function byName<T extends { readonly name: string }>(list: readonly T[]): ReadonlyMap<string, T> {
+  return new Map(list.map((each) => [each.name, each]));
+}
+
+function isState(clause: Clause): boolean {
+  return clause.kind !== 'send';
+}
+
+function readNames(role: Role): ReadonlySet<string> {
+  return new Set(
+    role.clauses.flatMap((clause) => clause.body.flatMap((each) => atomOf(each)?.relation ?? [])),
+  );
+}
+
+/**
+ * A component that the plan partitions must have no timers or initial facts, and a route on every
+ * inbound channel. The program's own partitions may have both.
+ */
+function partitioningProblems(base: Program, plan: Program): readonly string[] {
+  return plan.roles.flatMap((role) => {
+    if (partitionsOf(plan, role.name) <= 1 || partitionsOf(base, role.name) > 1) return [];
+    const unrouted = plan.channels.filter(
+      (channel) => channel.to === role.name && channel.route.length === 0,
+    );
+    return [
+      ...role.timers.map(
+        (timer) =>
+          `\`${role.name}\` is partitioned, and each partition would have a timer \`${timer.name}\``,
+      ),
+      ...role.initial.map(
+        (fact) =>
+          `\`${role.name}\` is partitioned, and each partition would start with \`${fact.relation}\``,
+      ),
+      ...unrouted.map(
+        (channel) => `\`${channel.name}\` has no route to a partition of \`${role.name}\``,
+      ),
+    ];
+  });
+}

@@ -1,0 +1,233 @@
+/**
+ * Reads and writes plan documents as JSON. The reader reports all errors at once and ignores
+ * unknown fields.
+ */
+
+import { z } from 'zod';
+import type { Diagnostic } from '../../base/diagnostic.ts';
+import { sha256 } from '../../base/digest.ts';
+import { describeJson, fieldName, parseJson, valueAt } from '../../base/json-document.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import { PLAN_SCHEMA, type PlanDocument } from './document.ts';
+import { codecMessages } from './messages.ts';
+
+const amount = z.number().nonnegative();
+const count = z.int().nonnegative();
+const texts = z.array(z.string());
+
+const prediction = z.object({
+  throughput: amount,
+  latencyMs: amount.exactOptional(),
+  dollarsPerHour: amount.exactOptional(),
+  bottleneck: z.string(),
+});
+
+const role = z.object({
+  name: z.string(),
+  origin: z.string(),
+  by: z.string(),
+  instances: z.int().positive(),
+  of: z.int().positive(),
+  partitionKey: texts,
+  clauses: texts,
+  utilization: amount.exactOptional(),
+});
+
+const summary = z.object({
+  machines: count,
+  roles: z.array(role.omit({ clauses: true })),
+  predicted: prediction,
+  traffic: z
+    .array(z.object({ from: z.string(), to: z.string(), messages: z.record(z.string(), amount) }))
+    .exactOptional(),
+});
+
+const deployment = summary.extend({ roles: z.array(role) });
+
+const runnerUp = summary.extend({ lost: z.string() });
+
+const channel = z.object({
+  name: z.string(),
+  from: z.string(),
+  to: z.string(),
+  route: z.string(),
+  introduced: z.boolean(),
+});
+
+const query = z.object({
+  id: z.string(),
+  kind: z.literal('instance'),
+  lemma: z.string(),
+  verdict: z.enum(['proved', 'refuted', 'unknown']),
+  claim: z.string(),
+  solver: z.string(),
+});
+
+const certificate = z.object({
+  verdict: z.enum(['certified', 'partial']),
+  assumptions: texts,
+  digest: z.string(),
+});
+
+const figures = z.object({ throughput: amount, machines: count });
+
+const step = z.object({
+  rule: z.string(),
+  at: z.string(),
+  summary: z.string(),
+  witness: z.looseObject({}),
+  before: figures,
+  after: figures,
+  deployment: summary.exactOptional(),
+  ir: z.string(),
+  status: z.enum(['certified', 'uncertified']),
+  open: texts,
+  obligations: z.array(query),
+  assumptions: texts.exactOptional(),
+});
+
+const declined = z.object({
+  rule: z.string(),
+  at: z.string(),
+  condition: z.string(),
+  reason: z.string(),
+  verdict: z.enum(['refuted', 'unknown', 'not-applicable']),
+  counterexample: texts,
+  blockedBy: z
+    .object({ channel: z.string(), flag: z.enum(['ordered', 'bag', 'lossy', 'duplicating']) })
+    .exactOptional(),
+});
+
+const span = z.object({ start: count, end: count });
+
+const obstacle = z.object({ rule: z.string(), line: z.int().positive(), span, reason: z.string() });
+
+const blocked = obstacle.extend({
+  role: z.string(),
+  counterexample: texts,
+  gainIfUnblocked: amount,
+  basis: z.enum(['prediction', 'bound']),
+  throughput: amount,
+  machines: count,
+  togetherWith: texts.exactOptional(),
+  suggestion: z.string().exactOptional(),
+  edits: z.array(span.extend({ text: z.string() })).exactOptional(),
+  option: z.literal('--route-clients').exactOptional(),
+});
+
+const diagnosis = z.object({ role: z.string(), legal: texts, obstacles: z.array(obstacle) });
+
+const brokenDependency = z.object({
+  relation: z.string(),
+  dependency: z.string(),
+  node: z.string().exactOptional(),
+  facts: z.tuple([z.string(), z.string()]),
+});
+
+const frontierPoint = z.object({
+  machines: count,
+  throughput: amount,
+  latencyMs: amount.exactOptional(),
+  dollarsPerHour: amount.exactOptional(),
+  deployment: summary.exactOptional(),
+});
+
+const search = z.object({
+  enodes: count,
+  eclasses: count,
+  iterations: count,
+  stop: z.enum(['saturated', 'iterations', 'nodes', 'matches', 'time', 'interrupted']),
+  rules: z.record(z.string(), count),
+  cutOff: z.record(z.string(), count),
+  optimal: z.boolean(),
+  elapsedMs: amount.exactOptional(),
+});
+
+const cost = z.object({
+  objective: z.enum(['throughput', 'latency', 'machines', 'dollars']),
+  model: z.string(),
+  machinesMax: count.exactOptional(),
+  target: amount.exactOptional(),
+  routeClients: z.literal(true).exactOptional(),
+});
+
+const schema: z.ZodType<PlanDocument> = z.object({
+  schema: z.literal(PLAN_SCHEMA),
+  version: z.string(),
+  seed: z.int(),
+  program: z.object({
+    // The name is used in file names, so it must not be a path.
+    name: z.string().regex(/^[^/\\\p{Cc}]*[^/\\\p{Cc}.][^/\\\p{Cc}]*$/u),
+    parameters: z.record(z.string(), z.int()),
+    sha256: z.string(),
+    text: z.string(),
+  }),
+  ir: z.string(),
+  cost,
+  original: deployment,
+  plan: deployment.extend({ channels: z.array(channel) }),
+  runnerUp: runnerUp.exactOptional(),
+  frontier: z.array(frontierPoint),
+  trace: z.array(step),
+  declined: z.array(declined),
+  brokenDependencies: z.array(brokenDependency).exactOptional(),
+  search,
+  // Earlier versions wrote plans without advice.
+  blocked: z.array(blocked).default([]),
+  diagnoses: z.array(diagnosis).default([]),
+  replication: z.array(z.string()).exactOptional(),
+  certificate,
+});
+
+/** Returns the text that `--json` prints and `--out` writes. */
+export function writePlan(document: PlanDocument): string {
+  return `${JSON.stringify(document, null, 2)}\n`;
+}
+
+/** Parses a plan document. `file` names the text in diagnostics (PL0101 to PL0105). */
+export function readPlan(text: string, file: string): Result<PlanDocument, readonly Diagnostic[]> {
+  const data = parseJson(text);
+  if (data.kind === 'ok') return planOf(data.value, file);
+  return err([codecMessages.report('PL0101', undefined, { file, problem: data.error })]);
+}
+
+/** Validates parsed JSON as a plan document, including the hash of the program text. */
+function planOf(data: unknown, file: string): Result<PlanDocument, readonly Diagnostic[]> {
+  const found = valueAt(data, ['schema']);
+  if (found !== PLAN_SCHEMA) {
+    const parameters = { file, found: describeJson(found), expected: PLAN_SCHEMA };
+    return err([codecMessages.report('PL0102', undefined, parameters)]);
+  }
+  const parsed = schema.safeParse(data);
+  if (!parsed.success) {
+    return err(parsed.error.issues.map((issue) => problemOf(issue, data, file)));
+  }
+  const { program } = parsed.data;
+  if (sha256(program.text) !== program.sha256) {
+    return err([codecMessages.report('PL0105', undefined, { file })]);
+  }
+  return ok(parsed.data);
+}
+
+function problemOf(issue: z.core.$ZodIssue, data: unknown, file: string): Diagnostic {
+  const field = fieldName(issue.path);
+  const value = valueAt(data, issue.path);
+  if (value === undefined) return codecMessages.report('PL0103', undefined, { file, field });
+  const parameters = { file, field, found: describeJson(value), expected: expectedOf(issue) };
+  return codecMessages.report('PL0104', undefined, parameters);
+}
+
+function expectedOf(issue: z.core.$ZodIssue): string {
+  switch (issue.code) {
+    case 'invalid_type':
+      return `a value of type ${issue.expected}`;
+    case 'invalid_value':
+      return `one of ${issue.values.map(String).join(', ')}`;
+    case 'too_small':
+      return `at least ${issue.minimum}`;
+    case 'invalid_format':
+      return 'a name without slashes';
+    default:
+      return 'another value';
+  }
+}

@@ -1,0 +1,284 @@
+/**
+ * The plan document (`compart/plan@1`), which `optimize --json` prints and later commands read.
+ *
+ * It is self-contained: it holds the original program's text, the plan as a program, the
+ * predictions, and the certificate of each step. A figure that was not computed is absent, never 0.
+ * The field names are part of the file format.
+ */
+
+import type { ObligationVerdict, RejectedRewrite, SearchReport } from '../../base/search-record.ts';
+import type { Span } from '../../base/source.ts';
+
+export const PLAN_SCHEMA = 'compart/plan@1';
+
+/** The compiler's version. A test checks that it matches package.json. */
+export const VERSION = '0.1.0';
+
+export interface PlanDocument {
+  readonly schema: typeof PLAN_SCHEMA;
+  /** The version of the compiler that wrote the document. */
+  readonly version: string;
+  /** The seed of the optimizer's simulated runs. */
+  readonly seed: number;
+  /** The original program. */
+  readonly program: ProgramReference;
+  /** The plan as the source text of a program. */
+  readonly ir: string;
+  /** What is proved about `ir`, in sum. `trace` has the details. */
+  readonly certificate: Certificate;
+  /** The objective and constraints that the plan was chosen for. */
+  readonly cost: CostRequest;
+  /** The deployment of the original program. */
+  readonly original: Deployment;
+  /** The deployment of `ir`. */
+  readonly plan: Deployment & { readonly channels: readonly PlanChannel[] };
+  /** The second-best plan. Absent if no other plan was found. */
+  readonly runnerUp?: RunnerUp;
+  /** The Pareto front of machines against throughput, by ascending machines. */
+  readonly frontier: readonly FrontierPoint[];
+  /** The rewrites that lead from the original to the plan, in order. */
+  readonly trace: readonly TraceStep[];
+  /** The rejected rewrites, each with its reason. */
+  readonly declined: readonly RejectedRewrite[];
+  /**
+   * Declared dependencies that the profiling run broke, although proofs may assume them. Absent if
+   * there are none.
+   */
+  readonly brokenDependencies?: readonly BrokenDependencyText[];
+  /** The size of the search and the reason why it ended. */
+  readonly search: SearchReport;
+  /** The rewrites that would relieve the bottleneck if they were legal, largest gain first. */
+  readonly blocked: readonly BlockedRewrite[];
+  /** For each role of the plan, why it is not divided further. Empty after an interrupt. */
+  readonly diagnoses: readonly RoleDiagnosis[];
+  /** Sentences on how lattice state is replicated, or why it is not. Absent if there is none. */
+  readonly replication?: readonly string[];
+}
+
+/** A part of the original program that prevents a rewrite. */
+export interface Obstacle {
+  readonly rule: string;
+  /** The 1-based line on which `span` starts, in the main file or an imported one. */
+  readonly line: number;
+  /** Offsets into `program.text`. */
+  readonly span: Span;
+  /** The cause, in the names of the original program. */
+  readonly reason: string;
+}
+
+export interface BlockedRewrite extends Obstacle {
+  /** The role of the original program. */
+  readonly role: string;
+  /** Facts that must meet, but have different keys. Empty if none is known. */
+  readonly counterexample: readonly string[];
+  /** `throughput` divided by that of the original program. */
+  readonly gainIfUnblocked: number;
+  /**
+   * A `prediction` is the uncertified result of following `suggestion`. A `bound` assumes that the
+   * blocked work divides evenly at no cost, and may use up to twice the machine limit.
+   */
+  readonly basis: 'prediction' | 'bound';
+  /** Commands per second, if the rewrite were unblocked. */
+  readonly throughput: number;
+  readonly machines: number;
+  /** The roles of other bottlenecks that the bound assumes to be relieved as well. */
+  readonly togetherWith?: readonly string[];
+  /** What to do, and how it changes the meaning of the program. Absent if no remedy is known. */
+  readonly suggestion?: string;
+  /** The suggestion as changes of `program.text`, to be applied one after the other. */
+  readonly edits?: readonly Replacement[];
+  /** The suggestion as an option of the command line. */
+  readonly option?: '--route-clients';
+}
+
+/** Replaces a span of a text. */
+export interface Replacement extends Span {
+  readonly text: string;
+}
+
+export interface RoleDiagnosis {
+  /** The role of the plan. */
+  readonly role: string;
+  /** The rules that could split or partition the role further. */
+  readonly legal: readonly string[];
+  readonly obstacles: readonly Obstacle[];
+}
+
+export interface Certificate {
+  /** `certified` if every step is, for runs of any length. */
+  readonly verdict: 'certified' | 'partial';
+  /** Declared facts that the plan relies on, and that are not proved. */
+  readonly assumptions: readonly string[];
+  /**
+   * `sha256:` and a hash of all texts, witnesses and recorded results. It reveals edits. It is not
+   * a signature, so only the checker can tell whether the record is true.
+   */
+  readonly digest: string;
+}
+
+/** Two facts that violate a declared dependency, printed in source syntax. */
+export interface BrokenDependencyText {
+  readonly relation: string;
+  /** The dependency, such as `key (id)` or `(id) -> (x, y)`. */
+  readonly dependency: string;
+  /** The process that held both facts in one tick. Absent if the dependency is about the run. */
+  readonly node?: string;
+  readonly facts: readonly [string, string];
+}
+
+export interface ProgramReference {
+  readonly name: string;
+  /** The value of every parameter, after overrides. */
+  readonly parameters: Readonly<Record<string, number>>;
+  /** The SHA-256 hash of `text`. */
+  readonly sha256: string;
+  /** The source text. */
+  readonly text: string;
+}
+
+/** The quantity to optimize. Throughput is maximized, and the others are minimized. */
+export type Objective = 'throughput' | 'latency' | 'machines' | 'dollars';
+
+export interface CostRequest {
+  readonly objective: Objective;
+  /** The name of the cost model. */
+  readonly model: string;
+  /** The machine cap. Absent if the request was for the fewest machines that reach the target. */
+  readonly machinesMax?: number;
+  /** The required throughput, in commands per second. */
+  readonly target?: number;
+  /** Present if clients must follow the receivers and routes of the plan's channels. */
+  readonly routeClients?: true;
+}
+
+/** The cost model's predictions for a deployment. */
+export interface Prediction {
+  /** The rate at which the busiest machine saturates, in commands per second. */
+  readonly throughput: number;
+  /** The latency of one command in an unloaded system, in milliseconds. */
+  readonly latencyMs?: number;
+  /** The price of all machines, in dollars per hour. */
+  readonly dollarsPerHour?: number;
+  /** The role whose machines saturate first. */
+  readonly bottleneck: string;
+}
+
+/** The roles of a program, with its machine count and predicted performance. */
+export interface Deployment {
+  /** The number of machines: one per process, excluding clients. */
+  readonly machines: number;
+  readonly roles: readonly PlanRole[];
+  readonly predicted: Prediction;
+  /** Absent in plans of earlier versions. */
+  readonly traffic?: readonly RoleTraffic[];
+}
+
+/** A deployment without its clauses: enough to draw it. */
+export interface DeploymentSummary extends Omit<Deployment, 'roles'> {
+  readonly roles: readonly Omit<PlanRole, 'clauses'>[];
+}
+
+/** The channels from one role to another. Either may be a role of clients. */
+export interface RoleTraffic {
+  readonly from: string;
+  readonly to: string;
+  /**
+   * By channel: the predicted messages per command that the busiest member of `from` sends, or
+   * that the busiest member of `to` receives, whichever is more.
+   */
+  readonly messages: Readonly<Record<string, number>>;
+}
+
+export interface PlanRole {
+  readonly name: string;
+  /** The role of the original program that this role is a component of. */
+  readonly origin: string;
+  /** The rule that created the role, or `original`. */
+  readonly by: string;
+  /** The number of partitions (processes) per member. */
+  readonly instances: number;
+  /** The number of members. The role uses `instances * of` machines. */
+  readonly of: number;
+  /** The expressions that route messages to a partition. Empty if the role is not partitioned. */
+  readonly partitionKey: readonly string[];
+  /** The role's clauses, as source text. */
+  readonly clauses: readonly string[];
+  /** The utilization of the role's busiest machine at the predicted throughput, from 0 to 1. */
+  readonly utilization?: number;
+}
+
+export interface PlanChannel {
+  readonly name: string;
+  readonly from: string;
+  readonly to: string;
+  /** How the receiving process is chosen, such as `member` or `member, id mod 5`. */
+  readonly route: string;
+  /** True for a channel that a rewrite introduced. */
+  readonly introduced: boolean;
+}
+
+/** A summary of the second-best plan under the same cap. */
+export interface RunnerUp extends DeploymentSummary {
+  /** The reason why it ranks second, such as `1 machine more for the same throughput`. */
+  readonly lost: string;
+}
+
+/** One plan on the Pareto front. */
+export interface FrontierPoint {
+  readonly machines: number;
+  /** Predicted throughput, in commands per second. */
+  readonly throughput: number;
+  /** Predicted unloaded latency, in milliseconds. */
+  readonly latencyMs?: number;
+  readonly dollarsPerHour?: number;
+  /** The plan, which is not certified unless it is the chosen one. */
+  readonly deployment?: DeploymentSummary;
+}
+
+/** A solver query that the certificate checker ran. */
+export interface QueryRecord {
+  /** `sha256:` followed by the hash of the query. */
+  readonly id: string;
+  /** Every query is about the programs of this step. */
+  readonly kind: 'instance';
+  readonly lemma: string;
+  readonly verdict: ObligationVerdict;
+  readonly claim: string;
+  readonly solver: string;
+}
+
+/** What the certificate checker found for one step. A plan never contains a refuted step. */
+export interface StepResult {
+  readonly status: 'certified' | 'uncertified';
+  /** What remains to be proved. Empty if the step is certified. */
+  readonly open: readonly string[];
+  readonly obligations: readonly QueryRecord[];
+  /** Those of `certificate.assumptions` that the checker used for this step. Absent if none. */
+  readonly assumptions?: readonly string[];
+}
+
+/** A plan whose steps have not been checked yet. */
+export interface UncheckedPlan extends Omit<PlanDocument, 'certificate' | 'trace'> {
+  readonly trace: readonly Omit<TraceStep, keyof StepResult>[];
+}
+
+/** What a node's folder keeps of a step. It tells `migrate` where the step has put stored facts. */
+export type StepRecord = Pick<TraceStep, 'rule' | 'summary' | 'witness'>;
+
+/** One rewrite on the way from the original to the plan. */
+export interface TraceStep extends StepResult {
+  readonly rule: string;
+  /** The role that the rule was applied to, as named before the step. */
+  readonly at: string;
+  readonly summary: string;
+  /** The rule's hints for the certificate checker, which validates them (`certify/witness.ts`). */
+  readonly witness: unknown;
+  /** Predicted throughput (commands per second) and machines before the step. */
+  readonly before: { readonly throughput: number; readonly machines: number };
+  /** The same figures after the step. */
+  readonly after: { readonly throughput: number; readonly machines: number };
+  /** The deployment after the step. */
+  readonly deployment?: DeploymentSummary;
+  /** The source text of the whole program after the step. */
+  readonly ir: string;
+}

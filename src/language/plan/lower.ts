@@ -1,0 +1,288 @@
+/**
+ * Lowers a placement to an ordinary program. Each component becomes a role `of` its original role,
+ * each channel is addressed to the component that reads it, and channels to partitioned components
+ * get routes.
+ */
+
+import { defined } from '../../base/assert.ts';
+import { groupBy } from '../../base/collections.ts';
+import { camelCase, unusedName } from '../../base/unused-name.ts';
+import { type Atom, atomOf, type Clause, type HeadArgument, type Literal } from '../ir/clause.ts';
+import { int } from '../ir/expression.ts';
+import { namesIn, withoutCapture } from '../ir/names.ts';
+import { keyExpression } from '../ir/partition-key.ts';
+import type { Channel, Invariant, Program, Role } from '../ir/program.ts';
+import { relationsIn } from '../ir/schema.ts';
+import type { PlacedComponent, Placement } from './placement.ts';
+
+export interface Lowered {
+  readonly program: Program;
+  /** The name of each component's role, in placement order. */
+  readonly roles: readonly string[];
+}
+
+/**
+ * Lowers a placement of `base`. Lemmas are dropped, and so are `now` invariants whose relations do
+ * not all belong to one role.
+ */
+export function lowerPlacement(base: Program, placement: Placement): Lowered {
+  const names = nameComponents(base, placement);
+  const renamed = placement.components.map((component) => ({
+    ...component,
+    clauses: relayedReads(component, placement),
+  }));
+  const named = renamed.map((component, index) => ({
+    component,
+    name: defined(names[index], 'every component has a name'),
+  }));
+  const namedByRole = groupBy(named, ({ component }) => component.role);
+  const componentsOf = groupBy(placement.components, (component) => component.role);
+  const watched = new Set(base.invariants.flatMap(relationsIn));
+  const roles = base.roles.flatMap((role) => {
+    const lowered = namedByRole.get(role.name);
+    if (lowered === undefined) return [role];
+    const siblings = componentsOf.get(role.name) ?? [];
+    return lowered.map(({ component, name }) =>
+      roleOf(role, component, { siblings, placement, name, watched }),
+    );
+  });
+  const readers = new Map<string, { readonly name: string; readonly component: PlacedComponent }>();
+  for (const { component, name } of named) {
+    for (const clause of component.clauses) {
+      for (const atom of atomsReadBy(clause)) readers.set(atom.relation, { name, component });
+    }
+  }
+  const indexed: Indexed = {
+    roles: new Map(base.roles.map((role) => [role.name, role])),
+    components: componentsOf,
+    placement,
+  };
+  const counts = countsOf(placement, readers);
+  const channels = [...base.channels, ...usedForwards(placement)].map((channel) =>
+    channelOf(sentByMember(channel, indexed), indexed, readers),
+  );
+  const invariants = base.invariants.filter((each) => isStillLocal(each, roles));
+  const parameters = [
+    ...base.parameters,
+    ...counts.map(({ parameter, instances }) => {
+      return { name: parameter, definition: int(instances), value: instances };
+    }),
+  ];
+  const counted = roles.map((role): Role => {
+    const count = counts.find((each) => each.role === role.name);
+    if (count === undefined || role.parts === null) return role;
+    return { ...role, parts: { kind: 'parameter', name: count.parameter } };
+  });
+  const program = { ...base, parameters, roles: counted, channels, invariants, lemmas: [] };
+  return { program: withoutCapture(program), roles: names };
+}
+
+interface PartitionCount {
+  readonly parameter: string;
+  /** The role whose number of partitions the parameter holds. */
+  readonly role: string;
+  readonly instances: number;
+}
+
+/** Returns the distinct parameters through which clauses refer to a number of partitions. */
+function countsOf(
+  { forwards }: Placement,
+  readers: ReadonlyMap<string, { readonly name: string; readonly component: PlacedComponent }>,
+): readonly PartitionCount[] {
+  const found = new Map<string, PartitionCount>();
+  for (const { channel, counts } of forwards) {
+    const reader = readers.get(channel.name);
+    if (counts === undefined || reader === undefined) continue;
+    const { instances } = reader.component;
+    found.set(counts, { parameter: counts, role: reader.name, instances });
+  }
+  return [...found.values()];
+}
+
+/** A placement, with its components and the base program's roles indexed by role name. */
+interface Indexed {
+  readonly roles: ReadonlyMap<string, Role>;
+  readonly components: ReadonlyMap<string, readonly PlacedComponent[]>;
+  readonly placement: Placement;
+}
+
+/**
+ * Returns a component's clauses, with each read of a relayed channel redirected to the relay's
+ * output.
+ */
+function relayedReads(component: PlacedComponent, placement: Placement): readonly Clause[] {
+  const relays = new Map(
+    placement.forwards
+      .filter((forward) => forward.relays !== null && component.relayed.includes(forward.relays))
+      .map((forward) => [forward.relays, forward.channel.name]),
+  );
+  if (relays.size === 0) return component.clauses;
+  const rename = (atom: Atom): Atom => ({
+    ...atom,
+    relation: relays.get(atom.relation) ?? atom.relation,
+  });
+  const renameGroups = (arg: HeadArgument): HeadArgument =>
+    arg.kind === 'aggregate' && arg.fallback !== null
+      ? { ...arg, fallback: { ...arg.fallback, over: rename(arg.fallback.over) } }
+      : arg;
+  return component.clauses.map((clause) => ({
+    ...clause,
+    head: { ...clause.head, args: clause.head.args.map(renameGroups) },
+    body: clause.body.map(
+      (literal): Literal =>
+        literal.kind === 'condition' || literal.kind === 'bind'
+          ? literal
+          : { ...literal, atom: rename(literal.atom) },
+    ),
+  }));
+}
+
+function usedForwards(placement: Placement): readonly Channel[] {
+  const sent = new Set(
+    placement.components.flatMap((component) =>
+      component.clauses.map((clause) => clause.head.relation),
+    ),
+  );
+  return placement.forwards.map((each) => each.channel).filter((each) => sent.has(each.name));
+}
+
+interface RoleContext {
+  readonly siblings: readonly PlacedComponent[];
+  readonly placement: Placement;
+  readonly name: string;
+  /** The relations that invariants mention. */
+  readonly watched: ReadonlySet<string>;
+}
+
+function roleOf(
+  role: Role,
+  component: PlacedComponent,
+  { siblings, placement, name, watched }: RoleContext,
+): Role {
+  const read = new Set(component.clauses.flatMap(atomsReadBy).map((atom) => atom.relation));
+  const derived = new Set(component.clauses.map((clause) => clause.head.relation));
+  const used = (each: string): boolean => read.has(each) || derived.has(each);
+  const elsewhere = new Set(
+    siblings
+      .filter((other) => other !== component && !isSameComponent(other, component))
+      .flatMap((other) => other.clauses.map((clause) => clause.head.relation)),
+  );
+  // A relation that an equation has removed disappears, unless an invariant needs it.
+  const isRemoved = (each: string): boolean =>
+    !watched.has(each) && role.clauses.some(({ head }) => head.relation === each);
+  const owned = (each: string): boolean =>
+    used(each) || (component.home && !elsewhere.has(each) && !isRemoved(each));
+  const relations = [
+    ...role.relations.filter((relation) => owned(relation.name)),
+    ...placement.kept.filter((relation) => used(relation.name)),
+  ];
+  const { statics, timers, initial, external } = role;
+  return {
+    name,
+    external,
+    size: component.home ? role.size : null,
+    of: component.home ? role.of : (role.of ?? role.name),
+    parts: component.instances > 1 ? int(component.instances) : component.home ? role.parts : null,
+    relations,
+    statics: statics.filter((table) => read.has(table.name)),
+    timers: timers.filter((timer) => read.has(timer.name)),
+    initial: initial.filter((fact) => relations.some((each) => each.name === fact.relation)),
+    clauses: component.clauses.map((clause, index) => ({ ...clause, id: `${name}.${index + 1}` })),
+  };
+}
+
+function isSameComponent(a: PlacedComponent, b: PlacedComponent): boolean {
+  return a.role === b.role && a.home === b.home && a.clauses[0]?.id === b.clauses[0]?.id;
+}
+
+function channelOf(
+  channel: Channel,
+  { roles, components: componentsOf, placement }: Indexed,
+  readers: ReadonlyMap<string, { readonly name: string; readonly component: PlacedComponent }>,
+): Channel {
+  const reader = readers.get(channel.name);
+  if (reader === undefined) return routeUnread(channel, componentsOf);
+  const { component, name } = reader;
+  if (component.policy === null || component.instances <= 1) {
+    const parts = roles.get(component.role)?.parts ?? null;
+    return { ...channel, to: name, route: parts === null ? [] : channel.route };
+  }
+  const relays = placement.forwards.find((each) => each.channel.name === channel.name)?.relays;
+  const key = defined(
+    component.policy[channel.name] ?? component.policy[relays ?? ''],
+    `the policy names \`${channel.name}\``,
+  );
+  const columns = channel.columns.map((column) => column.name);
+  const terms = key.length === 0 ? [0] : key;
+  return {
+    ...channel,
+    to: name,
+    route: terms.map((term) => keyExpression(term, columns)),
+  };
+}
+
+/**
+ * If a role is itself a component, the components cut from it belong to the same member. A channel
+ * that one of them sends is therefore declared as coming from the member's role.
+ */
+function sentByMember(channel: Channel, { roles, components }: Indexed): Channel {
+  const whole = roles.get(channel.from)?.of ?? null;
+  const isSentByMoved = (components.get(channel.from) ?? []).some(
+    (component) =>
+      !component.home &&
+      component.clauses.some(
+        (clause) => clause.kind === 'send' && clause.head.relation === channel.name,
+      ),
+  );
+  return whole !== null && isSentByMoved ? { ...channel, from: whole } : channel;
+}
+
+/** A channel that no clause reads may go to any partition, so it gets a constant route. */
+function routeUnread(channel: Channel, componentsOf: Indexed['components']): Channel {
+  const home = componentsOf.get(channel.to)?.find((component) => component.home);
+  const needsRoute = home !== undefined && home.instances > 1 && channel.route.length === 0;
+  return needsRoute ? { ...channel, route: [int(0)] } : channel;
+}
+
+/**
+ * A `now` invariant is about one process, so it survives only if one role has all its relations.
+ */
+function isStillLocal(invariant: Invariant, roles: readonly Role[]): boolean {
+  if (invariant.scope !== 'now') return true;
+  const names = relationsIn(invariant);
+  return roles.some((role) =>
+    names.every((name) => role.relations.some((relation) => relation.name === name)),
+  );
+}
+
+/**
+ * Names the components. The home component keeps the role's name. The others are named after the
+ * first channel that they send, preferring channels of the original that leave the member.
+ */
+function nameComponents(base: Program, placement: Placement): readonly string[] {
+  const introduced = new Set(placement.forwards.map((forward) => forward.channel.name));
+  const taken = new Set([
+    ...namesIn(base),
+    ...introduced,
+    ...placement.kept.map(({ name }) => name),
+  ]);
+  return placement.components.map((component) => {
+    if (component.home) return component.role;
+    const sends = component.clauses.filter((clause) => clause.kind === 'send');
+    const old = sends.filter((clause) => !introduced.has(clause.head.relation));
+    const main =
+      old.find(({ head }) => head.destination?.kind !== 'me') ??
+      old[0] ??
+      sends[0] ??
+      component.clauses[0];
+    const name = unusedName(camelCase(component.role, main?.head.relation ?? 'Part'), taken);
+    taken.add(name);
+    return name;
+  });
+}
+
+/** Returns the atoms that a clause reads: its body, and the groups of aggregates with defaults. */
+function atomsReadBy({ head, body }: Clause): readonly Atom[] {
+  const groups = head.args.map((arg) => (arg.kind === 'aggregate' ? arg.fallback?.over : null));
+  return [...body.map(atomOf), ...groups].filter((atom) => atom !== null && atom !== undefined);
+}

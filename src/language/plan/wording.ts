@@ -1,0 +1,85 @@
+/** Sentences about a plan that the terminal reports and the explorer share. */
+
+import { counted } from '../../base/counted.ts';
+import { rate } from '../../base/figures.ts';
+import type { BlockedRewrite, PlanDocument } from './document.ts';
+
+/** States the predicted value of the objective. For `machines`, that is the throughput. */
+export function gainText({ original, plan, cost }: PlanDocument): string {
+  const [before, after] = [original.predicted, plan.predicted];
+  const factor = (from = 0, to = 0): string =>
+    `${(from === to ? 1 : to / from).toFixed(2)}x predicted`;
+  if (cost.objective === 'latency') return `${factor(before.latencyMs, after.latencyMs)} latency`;
+  if (cost.objective === 'dollars')
+    return `${factor(before.dollarsPerHour, after.dollarsPerHour)} cost`;
+  return `${factor(before.throughput, after.throughput)} throughput`;
+}
+
+/** Counts the certified rewrites and their obligations. */
+export function proofText({ trace }: PlanDocument): string {
+  const certified = trace.filter(({ status }) => status === 'certified');
+  const queries = certified
+    .flatMap(({ obligations }) => obligations)
+    .filter(({ verdict }) => verdict === 'proved');
+  const proved = `for runs of any length; Z3 proved ${counted(queries.length, 'obligation')}`;
+  const count = `${certified.length} of ${counted(trace.length, 'rewrite')} certified`;
+  return certified.length === 0 ? count : `${count} ${proved}`;
+}
+
+/** Names a blocked rewrite and its gain. */
+export function blockedHeading({ cost }: PlanDocument, blocked: BlockedRewrite): string {
+  const { rule, role, basis, gainIfUnblocked, machines, option, togetherWith = [] } = blocked;
+  const dividing = rule.startsWith('partition/') ? 'Partitioning' : 'Splitting';
+  const what = `${rule.startsWith('replicate/') ? 'Replicating' : dividing} ${role}`;
+  const gain = `${gainIfUnblocked.toFixed(2)}x`;
+  const isOver = machines > (cost.machinesMax ?? machines);
+  const size = `on ${counted(machines, 'machine')}${isOver ? ' (over the limit)' : ''}`;
+  if (basis === 'prediction') {
+    const both = option !== undefined && blocked.edits !== undefined ? ' and the edit below' : '';
+    return `${what}, with ${option ?? 'the edit below'}${both}: ${gain} predicted ${size}`;
+  }
+  const names = togetherWith.map((other) => (other === role ? `the rest of ${role}` : other));
+  const others = names.length === 0 ? '' : ` along with ${names.join(' and ')}`;
+  return `${what}${others}: at most ${gain} ${size}, with an even split`;
+}
+
+/** Returns null if the counterexample has fewer than two facts. */
+export function counterexampleText({ counterexample }: BlockedRewrite): string | null {
+  if (counterexample.length < 2) return null;
+  return `For example, ${counterexample.join(' and ')} must be on one process.`;
+}
+
+export function asSentence(text: string): string {
+  return `${text.replace(/^[a-z]/, (first) => first.toUpperCase())}.`;
+}
+
+/** Says that no plan meets the request. */
+export function failureText({ cost: { target, machinesMax } }: PlanDocument): string {
+  const within = machinesMax === undefined ? '' : ` on ${counted(machinesMax, 'machine')}`;
+  return `no plan ${target === undefined ? 'fits' : `reaches ${rate(target)}`}${within}`;
+}
+
+/** Returns false if the document holds the original only because no plan meets the request. */
+export function meetsRequest({ plan, cost }: PlanDocument): boolean {
+  // Extraction compares whole picoseconds, so the throughput may fall short by a rounding error.
+  const isFastEnough = plan.predicted.throughput * 1.001 >= (cost.target ?? 0);
+  return isFastEnough && plan.machines <= (cost.machinesMax ?? plan.machines);
+}
+
+/** Says why a program is unchanged. Returns null if its blocked rewrites do. */
+export function whyUnchanged(document: PlanDocument): string | null {
+  const { blocked, original, search, frontier, cost, runnerUp } = document;
+  const within = frontier.filter(({ machines }) => machines <= (cost.machinesMax ?? machines));
+  const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
+  const isTooSmall = cost.objective === 'throughput' && cost.target === undefined && gain >= 1.005;
+  if (!isTooSmall && (blocked.length > 0 || search.stop !== 'saturated')) return null;
+  // The tolerance first selects the smallest plan that is as good as the fastest.
+  const chosenGain = (runnerUp?.predicted.throughput ?? 0) / original.predicted.throughput;
+  const why =
+    chosenGain > 1 && chosenGain < gain
+      ? `A smaller one, with ${chosenGain.toFixed(2)}x, is within the cost model's error of both that plan and the original.`
+      : 'That gain is within the error of the cost model.';
+  return isTooSmall
+    ? `The fastest plan is predicted to give ${gain.toFixed(2)}x. ${why}`
+    : `No rewrite helps under this cost model and machine limit. \`trace --why-not ${original.predicted.bottleneck}\` says why.`;
+}

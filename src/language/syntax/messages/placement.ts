@@ -1,0 +1,169 @@
+/** Errors about roles, channels and the placement of relations (IR05xx). */
+
+import { match } from 'ts-pattern';
+import type { MessageTable } from '../../../base/diagnostic.ts';
+import type { Span } from '../../../base/source.ts';
+import { didYouMean } from '../../../base/suggest.ts';
+import type { ClauseKind } from '../../ir/clause.ts';
+import { type Column, printType } from '../../ir/type.ts';
+import { declaredHere } from './type.ts';
+
+export type PlacementTable = {
+  IR0501: { role: string };
+  IR0502: { name: string; kind: ClauseKind; declared: Span | null };
+  IR0503: {
+    name: string;
+    role: string;
+    owner: string;
+    columns: readonly Column[];
+    declared: Span | null;
+  };
+  IR0504: { name: string; role: string; from: string; to: string; declared: Span | null };
+  IR0505: { name: string; role: string; from: string; declared: Span | null };
+  IR0506: { name: string; to: string };
+  IR0507: { name: string };
+  IR0508: { name: string; isOwn: boolean; channels: readonly string[] };
+  IR0509: { name: string; to: string; columns: readonly Column[] };
+  IR0510: { name: string; to: string };
+  IR0511: {
+    name: string;
+    of: string;
+    problem: 'external' | 'sized-part' | 'part-of-part' | 'part-of-external';
+  };
+  IR0513: { name: string };
+  IR0514: { name: string; to: string };
+};
+
+export const placementMessages: MessageTable<PlacementTable> = {
+  IR0501: {
+    title: 'external role with a block',
+    render: ({ role }) => ({
+      message: `the external role \`${role}\` cannot have a block`,
+      help: ['remove `external` or the block; the workload describes what external roles send'],
+    }),
+  },
+  IR0502: {
+    title: 'channel derived like a relation',
+    render: ({ name, kind, declared }) => ({
+      message: `\`${name}\` is a channel, so it must be sent with \`:~\``,
+      label: `\`${kind === 'now' ? ':-' : ':+'}\` can only derive a relation of this role`,
+      labels: declaredHere(declared),
+      help: [`write \`${name}@x(..) :~ ..\`, where \`x\` is the id of the receiver`],
+    }),
+  },
+  IR0503: {
+    title: 'relation of another role',
+    render: ({ name, role, owner, columns, declared }) => ({
+      message: `\`${name}\` belongs to role \`${owner}\`, so role \`${role}\` cannot access it`,
+      label: `used in \`${role}\``,
+      labels: declared === null ? [] : [{ span: declared, message: `declared in \`${owner}\`` }],
+      help: [
+        `send it: \`channel ${name}Sent(${columns
+          .map((column) => `${column.name}: ${printType(column.type)}`)
+          .join(
+            ', ',
+          )}): ${owner} -> ${role}\` and, in \`${owner}\`, \`${name}Sent@x(..) :~ ${name}(..), ${role}(x)\``,
+      ],
+    }),
+  },
+  IR0504: {
+    title: 'channel read by the wrong role',
+    render: ({ name, role, from, to, declared }) => ({
+      message: `\`${name}\` is received by \`${to}\`, not by \`${role}\``,
+      label: `read in \`${role}\``,
+      labels: declaredHere(declared),
+      help: [
+        `only the role after \`->\` can read a channel; declare another one: \`channel ..(..): ${from} -> ${role}\``,
+      ],
+    }),
+  },
+  IR0505: {
+    title: 'channel sent by the wrong role',
+    render: ({ name, role, from, declared }) => ({
+      message: `\`${name}\` is sent by \`${from}\`, not by \`${role}\``,
+      label: `sent from \`${role}\``,
+      labels: declaredHere(declared),
+      help: ['only the role before `->`, and roles declared `of` it, can send on a channel'],
+    }),
+  },
+  IR0506: {
+    title: 'message without a destination',
+    render: ({ name, to }) => ({
+      message: `the message \`${name}\` has no destination`,
+      label: 'expected `@` and the id of the receiver',
+      help: [`write \`${name}@x(..) :~ .., ${to}(x)\` to send it to every \`${to}\``],
+    }),
+  },
+  IR0507: {
+    title: 'destination on a relation',
+    render: ({ name }) => ({
+      message: `\`${name}\` is not a channel, so it cannot have a destination`,
+      help: ['remove `@..`, or declare a channel and send on it with `:~`'],
+    }),
+  },
+  IR0508: {
+    title: 'message without a channel',
+    render: ({ name, isOwn, channels }) => ({
+      message: isOwn
+        ? `\`:~\` needs a channel, but \`${name}\` is a relation of this role`
+        : `unknown channel \`${name}\``,
+      help: isOwn
+        ? ['write `:-` to derive it in the same tick, or `:+` for the next tick']
+        : didYouMean(name, channels).length > 0
+          ? didYouMean(name, channels)
+          : [`declare it: \`channel ${name}(..): SENDER -> RECEIVER\``],
+    }),
+  },
+  IR0509: {
+    title: 'missing route to a partitioned role',
+    render: ({ name, to, columns }) => ({
+      message: `role \`${to}\` is partitioned, but channel \`${name}\` has no \`by\` to select a partition`,
+      help: [
+        `add \`by (${columns[0]?.name ?? '..'})\`: messages with equal values there go to the same partition`,
+      ],
+    }),
+  },
+  IR0510: {
+    title: 'route to an unpartitioned role',
+    render: ({ name, to }) => ({
+      message: `channel \`${name}\` has a \`by\`, but role \`${to}\` is not partitioned`,
+      help: [`remove \`by (..)\`, or declare \`role ${to} .. parts N\``],
+    }),
+  },
+  IR0511: {
+    title: 'invalid role declaration',
+    render: ({ name, of, problem }) =>
+      match(problem)
+        .with('external', () => ({
+          message: `the external role \`${name}\` cannot have a size, \`of\` or \`parts\``,
+          help: ['set the number of clients in the workload: `clients 64`'],
+        }))
+        .with('sized-part', () => ({
+          message: `role \`${name}\` has the same members as \`${of}\`, so it cannot have its own size`,
+          help: ['write `parts N` for N processes per member'],
+        }))
+        .with('part-of-part', () => ({
+          message: `role \`${name}\` is declared \`of\` a role that has an \`of\` itself`,
+          help: ['after `of`, name the base role that has the members'],
+        }))
+        .with('part-of-external', () => ({
+          message: `role \`${name}\` cannot be a component of the external role \`${of}\``,
+          help: ['after `of`, name a role that is not external'],
+        }))
+        .exhaustive(),
+  },
+  IR0513: {
+    title: 'channel between external roles',
+    render: ({ name }) => ({
+      message: `both ends of \`${name}\` are external roles, so no clause can use it`,
+      help: ['remove the channel, or connect one end to a role with clauses'],
+    }),
+  },
+  IR0514: {
+    title: '`stale` on a channel that is not an output',
+    render: ({ name, to }) => ({
+      message: `\`${name}\` goes to \`${to}\`, but only an output to clients can be \`stale\``,
+      help: ['move `stale` to the channel that carries the answer to the client'],
+    }),
+  },
+};

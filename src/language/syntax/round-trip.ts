@@ -1,0 +1,49 @@
+/**
+ * Prints a generated program and checks that its text loads as the same program. A plan is handed
+ * on as text, so a difference would change the plan after it was chosen and checked.
+ */
+
+import { invariant } from '../../base/assert.ts';
+import { canonicalJson } from '../../base/digest.ts';
+import type { Clause } from '../ir/clause.ts';
+import { renameInClause } from '../ir/edit.ts';
+import { variable } from '../ir/expression.ts';
+import { variablesOfClause } from '../ir/names.ts';
+import { expandBody } from '../ir/pattern.ts';
+import { printProgram } from '../ir/print/program.ts';
+import type { Program } from '../ir/program.ts';
+import { loadProgram } from './load.ts';
+
+/** Returns the program's text. Throws an `InvariantError` if the text means something else. */
+export function printChecked(program: Program): string {
+  const text = printProgram(program);
+  const loaded = loadProgram({ name: `${program.name}.ir`, text });
+  const problem = loaded.kind === 'ok' ? '' : loaded.error[0]?.message;
+  invariant(loaded.kind === 'ok', `the printed plan loads (${problem})`);
+  const again = meaningOf(loaded.value.program);
+  for (const [part, meaning] of meaningOf(program)) {
+    invariant(again.get(part) === meaning, `the printed plan has the same ${part}`);
+  }
+  return text;
+}
+
+/** Describes each part of a program, without what the text leaves open, such as clause ids. */
+function meaningOf({ name: _, parameters, roles, ...rest }: Program): ReadonlyMap<string, string> {
+  const parts: readonly (readonly [string, unknown])[] = [
+    ['parameters', parameters.map(({ name, value }) => [name, value])],
+    ...roles.map((role) => {
+      const clauses = role.clauses.map(normalClause);
+      return [`role \`${role.name}\``, { ...role, clauses }] as const;
+    }),
+    ...Object.entries(rest),
+  ];
+  return new Map(parts.map(([part, value]) => [part, canonicalJson(value)]));
+}
+
+/** Numbers the variables, because `persist` and tuple patterns make up their names. */
+function normalClause(clause: Clause): unknown {
+  const plain = { ...clause, body: expandBody(clause, () => [], new Set()) };
+  const numbers = new Map(variablesOfClause(plain).map((name, at) => [name, variable(`${at}`)]));
+  const { kind, head, body } = renameInClause(plain, new Map(), numbers);
+  return { kind, head, body };
+}

@@ -1,0 +1,215 @@
+/**
+ * Finds what keeps one process of a plan from being partitioned or split.
+ *
+ * The analysis reads the clauses as the user wrote them, not those that rewrites generated. Every
+ * cause therefore has a place in the source, also if no rule matched.
+ */
+
+import { at, defined } from '../../base/assert.ts';
+import { groupBy } from '../../base/collections.ts';
+import { sortedStrings } from '../../base/order.ts';
+import type { BlockingFlag, RejectedRewrite } from '../../base/search-record.ts';
+import type { Span } from '../../base/source.ts';
+import { persistenceOf } from '../../language/analysis/clause-shape.ts';
+import { derivations, interfaceOf, readersOf } from '../../language/analysis/component.ts';
+import { atomsOf, type Clause, readsOf } from '../../language/ir/clause.ts';
+import type { Role } from '../../language/ir/program.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
+import type { LoadProfile } from '../../language/plan/load-profile.ts';
+import type { Checked } from '../../language/syntax/load.ts';
+import type { Leaf } from '../extract/plan-table.ts';
+import {
+  busyNames,
+  type Cause,
+  PARTITION_RULE,
+  type Subject,
+  spanIn,
+  usesSourceNames,
+} from './cause.ts';
+import { delayEdit, flagEdit, flagWord } from './edits.ts';
+import { keyConflicts } from './key-conflicts.ts';
+import { splitCauses } from './shared-names.ts';
+
+export interface DiagnosisInput {
+  readonly checked: Checked;
+  readonly profile: LoadProfile;
+  readonly declined: readonly RejectedRewrite[];
+  readonly routeClients: boolean;
+}
+
+export interface Diagnosis {
+  /** The role of the source that the process belongs to. */
+  readonly role: string;
+  /** What in the program prevents a partitioning, most fundamental first. */
+  readonly partition: readonly Cause[];
+  /** The channel that clients send to the process, unless they may be redirected. */
+  readonly clients: readonly Cause[];
+  readonly split: readonly Cause[];
+}
+
+/** Diagnoses a leaf of a plan. Returns null if it belongs to a role that a pass added. */
+export function diagnose(input: DiagnosisInput, leaf: Leaf): Diagnosis | null {
+  const { checked, profile } = input;
+  const { program } = checked;
+  const role = roleNamed(program, leaf.view.component.role);
+  if (role === undefined) return null;
+  const component = { program, role, clauses: writtenClauses(role, leaf) };
+  const subject = { checked, profile, component };
+  const partition = partitionCauses(input, subject, leaf);
+  const clients = input.routeClients ? [] : clientCauses(checked, leaf);
+  return {
+    role: role.name,
+    partition: partition.length + clients.length > 0 ? partition : [lastResort(subject, leaf)],
+    clients,
+    split: [...splitCauses(subject), ...diskCauses(input, subject)],
+  };
+}
+
+/**
+ * Returns the source clauses that a leaf runs. A rewrite may give a clause a new id and head, so it
+ * is also recognized by what it reads. A leaf without any source id only passes messages on.
+ */
+function writtenClauses(role: Role, { view: { component } }: Leaf): readonly Clause[] {
+  const ids = new Set(component.clauses.map(({ id }) => id));
+  if (!role.clauses.some(({ id }) => ids.has(id))) return [];
+  const readsText = (clause: Clause): string => sortedStrings(readsOf(clause)).join();
+  const bodies = new Set(component.clauses.map(readsText));
+  return role.clauses.filter((clause) => ids.has(clause.id) || bodies.has(readsText(clause)));
+}
+
+function lastResort({ checked, component: { role } }: Subject, { view }: Leaf): Cause {
+  const written = new Set(role.clauses.map(({ id }) => id));
+  const reason = view.component.clauses.every(({ id }) => written.has(id))
+    ? `the clauses of \`${role.name}\` have a key, but no enabled rule used it within the search limits`
+    : `this part of \`${role.name}\` exchanges messages with another part, in a protocol that an earlier rewrite added and no rule partitions`;
+  return { rule: PARTITION_RULE, span: roleSpan(checked, role), reason };
+}
+
+function partitionCauses(input: DiagnosisInput, subject: Subject, leaf: Leaf): readonly Cause[] {
+  const { role } = subject.component;
+  if (role.parts !== null) {
+    const reason = `\`${role.name}\` declares its own partitions, and rewrites leave their number alone`;
+    return [{ rule: PARTITION_RULE, span: roleSpan(input.checked, role), reason }];
+  }
+  const conflicts = keyConflicts(subject, 'busy');
+  const flags = flagCauses(input, subject, leaf);
+  if (conflicts.length > 0) {
+    // The conflicts remain after any edit, so only moving a busy channel elsewhere can help.
+    return [...conflicts, ...flags.filter(({ isBusy }) => isBusy).map(({ cause }) => cause)];
+  }
+  const keyless = [...timerCauses(subject), ...initialCauses(subject)];
+  const found = [
+    ...(keyless.length > 0 ? keyless : keyConflicts(subject, 'all')),
+    ...flags.map(({ cause }) => cause),
+  ];
+  return found.length > 0 ? found : otherRefusals(input, role);
+}
+
+function timerCauses(subject: Subject): readonly Cause[] {
+  const { component } = subject;
+  const kept = new Set(
+    component.clauses
+      .flatMap((clause) => persistenceOf(clause)?.relation ?? [])
+      .filter((name) => busyNames(subject).has(name)),
+  );
+  return component.role.timers.flatMap(({ name }) => {
+    const [clause] = readersOf(component).get(name) ?? [];
+    if (clause === undefined) return [];
+    const firing = atomsOf(clause).find(({ relation }) => relation === name) ?? clause;
+    return {
+      rule: PARTITION_RULE,
+      span: spanIn(subject, clause, firing),
+      reason: `the timer \`${name}\` acts on all keys at once, but partitions have no common clock`,
+      edit: delayEdit(component.role.name, name, kept),
+    };
+  });
+}
+
+function initialCauses({ checked, component }: Subject): readonly Cause[] {
+  const { references } = interfaceOf(component);
+  return component.role.initial
+    .filter(({ relation }) => references.includes(relation))
+    .slice(0, 1)
+    .map((fact) => ({
+      rule: PARTITION_RULE,
+      span: checked.spans.node(fact) ?? roleSpan(checked, component.role),
+      reason: `every partition would start with its own copy of this \`${fact.relation}\` fact`,
+    }));
+}
+
+/** Locates the durable relations that the search refused to move to another process. */
+function diskCauses(
+  { checked, declined }: DiagnosisInput,
+  { component }: Subject,
+): readonly Cause[] {
+  const { role } = component;
+  const refusals = declined.filter((r) => r.at === role.name && r.condition === 'nothing-on-disk');
+  return role.relations.flatMap(({ name }) => {
+    const refusal = refusals.find(({ reason }) => reason.includes(`\`${name}\``));
+    const span = checked.spans.relation(role.name, name);
+    if (refusal === undefined || span === undefined || !derivations(component).has(name)) return [];
+    const reason = `\`${name}\` is on disk, and after a crash the disks of two processes could disagree`;
+    return [{ rule: refusal.rule, span, reason }];
+  });
+}
+
+const flagReasons: Readonly<Record<BlockingFlag['flag'], string>> = {
+  ordered: 'must keep its order, but separate processes have no common order',
+  bag: 'counts every copy of a message, but two processes could each send the same one',
+  duplicating: 'must not repeat a message, but two processes could each send the same one',
+  lossy: 'must not lose a message, but a crash loses what is on its way between two processes',
+};
+
+/** Returns the guarantees of channels that made the search reject a rewrite of the role. */
+export function blockingFlags(
+  checked: Checked,
+  declined: readonly RejectedRewrite[],
+  role: string,
+): readonly { readonly channel: string; readonly cause: Cause }[] {
+  const causes = declined.flatMap(({ rule, at: place, blockedBy }) => {
+    const word = place === role && blockedBy !== undefined && flagWord(checked, blockedBy);
+    if (!word) return [];
+    const { channel, flag } = blockedBy;
+    const reason = `\`${channel}\` ${flagReasons[flag]}`;
+    return [{ channel, cause: { rule, span: word.span, reason, edit: flagEdit(blockedBy) } }];
+  });
+  return [...groupBy(causes, ({ cause }) => cause.edit.id).values()].map((same) => at(same, 0));
+}
+
+function flagCauses({ checked, declined }: DiagnosisInput, subject: Subject, { view }: Leaf) {
+  const used = new Set(view.component.clauses.flatMap((c) => [c.head.relation, ...readsOf(c)]));
+  return blockingFlags(checked, declined, view.component.role)
+    .filter(({ channel }) => used.has(channel))
+    .map(({ channel, cause }) => ({ cause, isBusy: busyNames(subject).has(channel) }));
+}
+
+function clientCauses({ program, spans }: Checked, { view, load }: Leaf): readonly Cause[] {
+  const sent = load.arrivals.filter(({ channel }) =>
+    view.channels.some(({ name, from }) => name === channel && roleNamed(program, from)?.external),
+  );
+  const most = Math.max(...sent.map(({ messages }) => messages));
+  const channel = sent.find(({ messages }) => messages === most)?.channel;
+  const span = channel === undefined ? undefined : spans.channel(channel);
+  if (span === undefined) return [];
+  const reason = `clients send \`${channel}\` to one address, so one process receives all of it`;
+  return [{ rule: PARTITION_RULE, span, reason }];
+}
+
+/** Falls back on a condition that has no explanation of its own here, in the rule's words. */
+function otherRefusals({ checked, declined }: DiagnosisInput, role: Role): readonly Cause[] {
+  return declined
+    .filter(({ rule, at: place }) => place === role.name && rule.startsWith('partition/'))
+    .filter(({ condition }) => condition !== 'keyed-inputs' && condition !== 'redirectable')
+    .filter(({ reason, blockedBy }) => !blockedBy && usesSourceNames(reason, checked.source))
+    .slice(0, 1)
+    .map(({ rule, reason }) => {
+      const named = /`(\w+)`/.exec(reason)?.[1] ?? '';
+      const { spans } = checked;
+      const span = spans.relation(role.name, named) ?? spans.channel(named);
+      return { rule, span: span ?? roleSpan(checked, role), reason };
+    });
+}
+
+function roleSpan({ spans }: Checked, { name }: Role): Span {
+  return defined(spans.role(name), 'source roles have a span');
+}

@@ -1,0 +1,261 @@
+/**
+ * Finds the clauses in which facts of different keys meet, so that no partitioning exists.
+ *
+ * Single clauses are examined first. If each has a key by itself, bisection finds the first clause
+ * that contradicts the ones before it.
+ */
+
+import { at } from '../../base/assert.ts';
+import { groupBy } from '../../base/collections.ts';
+import { reachable } from '../../base/graph.ts';
+import { sortedBy } from '../../base/order.ts';
+import { namesOf, readersOf, readsOf } from '../../language/analysis/component.ts';
+import { inferDependencies } from '../../language/analysis/dependencies/inference.ts';
+import {
+  type CoLocation,
+  type CoLocationTerms,
+  coLocationTerms,
+  resolveCoLocation,
+} from '../../language/analysis/partitioning/co-location.ts';
+import { withKeyFunctions } from '../../language/analysis/partitioning/key-functions.ts';
+import { keyColumns } from '../../language/analysis/partitioning/policies.ts';
+import { type Clause, headVariables } from '../../language/ir/clause.ts';
+import { variablesOf } from '../../language/ir/expression.ts';
+import { encodeClauses } from '../../proof/prove/encode/clause.ts';
+import { dependenciesIn } from '../../proof/prove/encode/dependencies.ts';
+import { columnVariable, coPartition } from '../../proof/prove/lemmas/co-partition.ts';
+import {
+  busyNames,
+  type Cause,
+  isBusy,
+  PARTITION_RULE,
+  quoted,
+  type Subject,
+  spanIn,
+} from './cause.ts';
+
+/** The most clauses that are reported. The first is the cause, and later ones often follow from it. */
+const conflictsMax = 3;
+
+/**
+ * Returns the conflicts, most fundamental first. The scope `busy` covers only the clauses and
+ * relations that commands keep busy, because a rewrite can replicate state that rarely changes.
+ */
+export function keyConflicts(subject: Subject, scope: 'busy' | 'all'): readonly Cause[] {
+  const { component } = subject;
+  const all = coLocationTerms(component, inferDependencies(component.program));
+  const terms = scope === 'all' ? all : all.flatMap((each) => busyPart(subject, each));
+  const constraints = terms.map((each) => resolveCoLocation(each, new Map()));
+  const global = constraints.flatMap(({ clause }) => globalOperator(subject, clause));
+  if (global.length === 0 && keyColumns(withKeyFunctions(component, terms)) !== null) return [];
+  const single = constraints
+    .filter(({ clause }) => !global.some((each) => each.clause === clause))
+    .filter((each) => keyColumns([each]) === null)
+    .flatMap((each) => conflictIn(subject, each, new Map()));
+  const found = [...global, ...single];
+  const ranked = sortedBy(
+    found.length > 0 ? found : firstContradiction(subject, constraints),
+    ({ kind }) => kinds.indexOf(kind),
+  );
+  return [...groupBy(ranked, ({ cause }) => cause.reason).values()]
+    .slice(0, conflictsMax)
+    .map((same) => at(same, 0).cause);
+}
+
+const kinds = ['numbering', 'sequence', 'total', 'meeting'] as const;
+
+interface Conflict {
+  readonly kind: (typeof kinds)[number];
+  readonly clause: Clause;
+  readonly cause: Cause;
+}
+
+/** Restricts a constraint to busy relations, and to columns that vary in the workload. */
+function busyPart(subject: Subject, terms: CoLocationTerms): readonly CoLocationTerms[] {
+  if (!isBusy(subject, terms.clause)) return [];
+  const atoms = terms.atoms
+    .filter(({ relation }) => busyNames(subject).has(relation))
+    .map(({ relation, columns }) => ({
+      relation,
+      columns: columns.map((term, index) => (isConstant(subject, relation, index) ? null : term)),
+    }));
+  return [{ ...terms, atoms }];
+}
+
+function isConstant({ profile }: Subject, channel: string, column: number): boolean {
+  return profile.keys[channel]?.[column]?.distinct === 1;
+}
+
+/** Reports an `index`, or an aggregate without groups. Both need all facts in one place. */
+function globalOperator(subject: Subject, clause: Clause): readonly Conflict[] {
+  const { head } = clause;
+  const name = quoted(subject, head.relation);
+  const conflict = (kind: Conflict['kind'], reason: string): readonly Conflict[] => [
+    { kind, clause, cause: { rule: PARTITION_RULE, span: spanIn(subject, clause, head), reason } },
+  ];
+  if (head.args.some(({ kind }) => kind === 'index')) {
+    return conflict('numbering', `${name} numbers its facts in one sequence, across all keys`);
+  }
+  if (head.args.length > 0 && head.args.every(({ kind }) => kind === 'aggregate')) {
+    return conflict('total', `${name} aggregates the facts of all keys into one value`);
+  }
+  return [];
+}
+
+function firstContradiction(
+  subject: Subject,
+  constraints: readonly CoLocation[],
+): readonly Conflict[] {
+  let [fitting, failing] = [0, constraints.length];
+  while (failing - fitting > 1) {
+    const middle = (fitting + failing) >> 1;
+    if (keyColumns(constraints.slice(0, middle)) === null) failing = middle;
+    else fitting = middle;
+  }
+  const keys = keyColumns(constraints.slice(0, fitting)) ?? new Map();
+  return conflictIn(subject, at(constraints, fitting), keys);
+}
+
+/** An atom of a clause, with the values that its key can have there. */
+interface Side {
+  readonly relation: string;
+  readonly node: object;
+  /** The variables of each argument. */
+  readonly variables: readonly (readonly string[])[];
+  readonly values: readonly (number | null)[];
+  /** The key that other clauses need, such as ``by `k` ``. Empty if they leave it open. */
+  readonly by: string;
+}
+
+/** Explains a clause that has no key, given the key columns that other clauses need. */
+function conflictIn(
+  subject: Subject,
+  constraint: CoLocation,
+  keys: ReadonlyMap<string, number>,
+): readonly Conflict[] {
+  const { clause, group } = constraint;
+  const sides = sidesOf(subject, constraint, keys);
+  const pairs = sides
+    .flatMap((left, index) => sides.slice(index + 1).map((right) => [left, right] as const))
+    .filter(([left, right]) => !left.values.some((v) => v !== null && right.values.includes(v)));
+  const name = ({ relation }: Pick<Side, 'relation'>): string => quoted(subject, relation);
+  const conflict = (
+    kind: Conflict['kind'],
+    node: object,
+    reason: string,
+    pair: readonly Side[],
+  ) => {
+    const span = spanIn(subject, clause, node);
+    const cause = { rule: PARTITION_RULE, span, reason, ...exampleOf(subject, clause, pair) };
+    return [{ kind, clause, cause }];
+  };
+
+  const fed = clause.kind === 'next' && pairs.length > 0 ? downstream(subject, clause) : null;
+  const chain = pairs.find(
+    ([left, right]) => right.node === clause.head && fed?.has(left.relation),
+  );
+  if (chain !== undefined && keys.size === 0) {
+    const reason = `${name(clause.head)} puts all commands in one order, because each of its facts follows from the one before`;
+    return conflict('sequence', clause.head, reason, chain);
+  }
+  const [pair] = pairs;
+  if (pair !== undefined) {
+    const reason = meetingText(subject, pair);
+    return conflict('meeting', pair[1].node, reason, pair);
+  }
+  const split = sides.find(({ values }) => !values.some((v) => v !== null && group?.has(v)));
+  if (group !== null && split !== undefined) {
+    const key = split.by === '' ? '' : `, which other clauses partition ${split.by}`;
+    const reason = `each group of ${name(clause.head)} combines several keys of ${name(split)}${key}`;
+    return conflict('total', clause.head, reason, []);
+  }
+  const names = [...new Set(sides.map(name))].join(', ');
+  return conflict('meeting', clause.head, `no choice of keys for ${names} suits this clause`, []);
+}
+
+function meetingText(subject: Subject, pair: readonly [Side, Side]): string {
+  const [left, right] = pair.map(({ relation }) => quoted(subject, relation));
+  const keyed = pair.filter(({ by }) => by !== '');
+  if (keyed.length > 0 && left !== right) {
+    const needs = keyed.map(({ relation, by }) => `${quoted(subject, relation)} ${by}`);
+    return `other clauses partition ${needs.join(' and ')}, but ${left} and ${right} meet here without that key`;
+  }
+  if (left === right) return `facts of ${left} with different keys meet here`;
+  const shared = pair[0].variables.flat().filter((v) => pair[1].variables.flat().includes(v));
+  const [constant] = pair.flatMap(({ relation, variables }) =>
+    variables
+      .flatMap((names, index) => (isConstant(subject, relation, index) ? names : []))
+      .filter((name) => shared.includes(name)),
+  );
+  if (constant === undefined) return `${left} and ${right} meet here without a common key`;
+  return `all commands meet in one place here: ${left} and ${right} share only \`${constant}\`, which has one value in the workload`;
+}
+
+function sidesOf(
+  subject: Subject,
+  { clause, atoms }: CoLocation,
+  keys: ReadonlyMap<string, number>,
+): readonly Side[] {
+  // The atoms of a constraint are some of the clause's reads, in order, and then perhaps its head.
+  const reads = readsOf(subject.component, clause).filter((read) =>
+    atoms.some(({ relation }) => relation === read.relation),
+  );
+  return atoms.map(({ relation, values }, index) => {
+    const key = keys.get(relation);
+    const column = key === undefined ? undefined : columnsOf(subject, relation)[key];
+    return {
+      relation,
+      node: reads[index]?.atom ?? clause.head,
+      variables: reads[index]?.atom.args.map(variablesOf) ?? [headVariables(clause)],
+      values: values.map((value, place) => (key === undefined || key === place ? value : null)),
+      by: column === undefined ? '' : `by \`${column.name}\``,
+    };
+  });
+}
+
+function columnsOf({ component }: Subject, relation: string) {
+  return namesOf(component).get(relation)?.columns ?? [];
+}
+
+/** Returns the head of a clause and the relations that depend on it. */
+function downstream({ component }: Subject, { head }: Clause): ReadonlySet<string> {
+  return reachable([head.relation], (name) =>
+    (readersOf(component).get(name) ?? []).flatMap((each) =>
+      each.kind === 'send' ? [] : [each.head.relation],
+    ),
+  );
+}
+
+/** Asks for a derivation in which the two atoms differ in their most plausible keys. */
+function exampleOf(
+  subject: Subject,
+  clause: Clause,
+  pair: readonly Side[],
+): Pick<Cause, 'example'> {
+  const { component } = subject;
+  const columns = new Map(
+    pair.map(({ relation, values }) => {
+      const usable = [...values.keys()].filter((index) => values[index] !== null);
+      const types = columnsOf(subject, relation);
+      return [
+        relation,
+        usable.findLast((i) => types[i]?.type.kind === 'int') ?? usable[0],
+      ] as const;
+    }),
+  );
+  const isShown = ({ node }: Side): boolean =>
+    node === clause.head || clause.body.some((each) => each.kind === 'atom' && each.atom === node);
+  if (pair.length === 0 || !pair.every(isShown)) return {};
+  if ([...columns.values()].includes(undefined)) return {};
+  const query = () => {
+    const encoded = at(encodeClauses(component, clause, dependenciesIn(component)), 0);
+    const keys = [...encoded.body, encoded.head].flatMap(({ relation }) => {
+      const column = columns.get(relation.name);
+      return column === undefined
+        ? []
+        : [[relation.name, [columnVariable(relation, column)]] as const];
+    });
+    return coPartition({ rule: PARTITION_RULE, clause: encoded, keys: new Map(keys) });
+  };
+  return { example: { query, relations: [...columns.keys()] } };
+}

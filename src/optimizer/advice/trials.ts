@@ -1,0 +1,140 @@
+/**
+ * Tries edits: each edited text is loaded and optimized like the original, so the promised gain is
+ * the one that the user gets. Single edits come first. One that does not pay is combined with the
+ * others, and with those that its own search asks for (breadth-first search).
+ */
+
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
+import type { FaultName } from '../../engine/sim/faults.ts';
+import { defaultSimulationOptions, simulate } from '../../engine/sim/simulate.ts';
+import {
+  checkLinearizable,
+  defaultLinearizabilityLimits,
+} from '../../engine/verify/history/linearizability.ts';
+import { observedOperations } from '../../engine/verify/random/observed-history.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { applyReplacements } from '../../language/plan/changes.ts';
+import type { UncheckedPlan } from '../../language/plan/document.ts';
+import type { Checked } from '../../language/syntax/load.ts';
+import type { Cause } from './cause.ts';
+import { blockingFlags } from './diagnose.ts';
+import type { AppliedEdit, Edit } from './edits.ts';
+
+export interface TrialContext {
+  readonly checked: Checked;
+  readonly seed: number;
+  readonly functions: ExternalFunctions;
+  readonly signal: AbortSignal | undefined;
+  /** Loads an edited text with the options of the original. Returns null if it has errors. */
+  readonly load: (text: string) => Checked | null;
+  /** Returns the best plan of an edited program for the same request, or null if that fails. */
+  readonly planOf: (edited: Checked, routeClients?: boolean) => Promise<UncheckedPlan | null>;
+}
+
+/** A cause of a role's limit. */
+export interface Suspect {
+  readonly role: string;
+  readonly cause: Cause;
+}
+
+/** Edits that pay. The first of them removes the suspect's cause. */
+export interface Trial extends Suspect {
+  readonly edits: readonly AppliedEdit[];
+  readonly plan: UncheckedPlan;
+  /** A property that simulated runs violate only after the edits, or null if none was found. */
+  readonly breaks: string | null;
+}
+
+/** A trial repeats the search, so larger programs get fewer, but at least one. */
+const limits = { trials: 6, clauses: 240 };
+
+/** Returns the sets of edits with which the plan exceeds `throughputMin` commands per second. */
+export async function tryEdits(
+  context: TrialContext,
+  suspects: readonly Suspect[],
+  throughputMin: number,
+): Promise<readonly Trial[]> {
+  const { checked, signal } = context;
+  const size = checked.program.roles.flatMap(({ clauses }) => clauses).length;
+  let left = Math.max(1, Math.min(limits.trials, Math.floor(limits.clauses / size)));
+  const known = suspects.flatMap(({ cause }) => cause.edit ?? []);
+  const roles = [...new Set(suspects.map(({ role }) => role))];
+  const queue = suspects.flatMap((suspect) =>
+    suspect.cause.edit === undefined ? [] : [{ suspect, edits: [suspect.cause.edit] }],
+  );
+  const tried = new Set<string>();
+  const paying = new Set<string>();
+  const trials: Trial[] = [];
+  for (const { suspect, edits } of queue) {
+    const ids = edits.map(({ id }) => id);
+    const key = ids.toSorted().join();
+    if (left === 0 || tried.has(key) || ids.some((id) => paying.has(id))) continue;
+    tried.add(key);
+    const result = applyAll(context, edits);
+    if (result === null) continue;
+    left -= 1;
+    const plan = await context.planOf(result.edited);
+    if (signal?.aborted === true) break;
+    if (plan === null) continue;
+    if (plan.plan.predicted.throughput > throughputMin) {
+      for (const id of ids) paying.add(id);
+      const breaks = newViolation(context, result.edited.program);
+      trials.push({ ...suspect, edits: result.applied, plan, breaks });
+      continue;
+    }
+    const asked = roles
+      .flatMap((role) => blockingFlags(result.edited, plan.declined, role))
+      .flatMap(({ cause }) => cause.edit ?? []);
+    const further = [...asked, ...known].filter(({ id }) => !ids.includes(id));
+    queue.push(...further.map((edit) => ({ suspect, edits: [...edits, edit] })));
+  }
+  return trials;
+}
+
+function applyAll(
+  { checked, load }: TrialContext,
+  edits: readonly Edit[],
+): { readonly edited: Checked; readonly applied: readonly AppliedEdit[] } | null {
+  let edited = checked;
+  const applied: AppliedEdit[] = [];
+  for (const edit of edits) {
+    const next = edit.applyTo(edited);
+    const loaded = next && load(applyReplacements(edited.source.text, next.replacements));
+    if (next === null || loaded === null) return null;
+    edited = loaded;
+    applied.push(next);
+  }
+  return { edited, applied };
+}
+
+/** A loss can stop a client for good, so one run has none. */
+const faultSets: readonly (readonly FaultName[])[] = [
+  ['duplicate', 'reorder'],
+  ['loss', 'duplicate', 'reorder'],
+];
+
+/** Tests whether the protocol needs the guarantee that an edit gives up. Passing is no proof. */
+function newViolation(context: TrialContext, edited: Program): string | null {
+  const violations = (program: Program): readonly string[] =>
+    faultSets.flatMap((faults) => violationsIn(program, faults, context));
+  const found = violations(edited);
+  const before = found.length === 0 ? [] : violations(context.checked.program);
+  return found.find((each) => !before.includes(each)) ?? null;
+}
+
+function violationsIn(
+  program: Program,
+  faults: readonly FaultName[],
+  { seed, functions }: TrialContext,
+): readonly string[] {
+  const run = simulate(program, { ...defaultSimulationOptions, seed, functions, faults });
+  const operations = program.history && observedOperations(run.history, program.history);
+  const order = operations && checkLinearizable(operations, defaultLinearizabilityLimits);
+  return [
+    ...run.invariants.flatMap(({ name, violation }) =>
+      violation === null ? [] : [`the invariant \`${name}\``],
+    ),
+    ...run.brokenDependencies.map(({ relation }) => `a declared dependency of \`${relation}\``),
+    ...(order?.kind === 'violated' ? ['linearizability'] : []),
+  ];
+}

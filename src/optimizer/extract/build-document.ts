@@ -1,0 +1,319 @@
+/**
+ * Builds the plan document of an extracted plan: the original and planned deployments, the Pareto
+ * front, and the trace of rewrites with their witnesses.
+ */
+
+import { at, defined } from '../../base/assert.ts';
+import { canonicalJson, sha256 } from '../../base/digest.ts';
+import type { Source } from '../../base/source.ts';
+import { runToCompletion } from '../../base/time-slice.ts';
+import { printProgram } from '../../language/ir/print/program.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
+import { describeChannels, describeRoles, summarize } from '../../language/plan/describe.ts';
+import {
+  type BrokenDependencyText,
+  type CostRequest,
+  type Deployment,
+  type DeploymentSummary,
+  type FrontierPoint,
+  PLAN_SCHEMA,
+  type PlanDocument,
+  type PlanRole,
+  type RunnerUp,
+  type TraceStep,
+  type UncheckedPlan,
+  VERSION,
+} from '../../language/plan/document.ts';
+import { lowerPlacement } from '../../language/plan/lower.ts';
+import { explainRunnerUp } from '../../language/plan/runner-up.ts';
+import { splitsOf } from '../rewrite/clause-splits.ts';
+import type { PassStep } from '../rewrite/normalize.ts';
+import type { Application, Saturated } from '../rewrite/saturate.ts';
+import { baselineOf } from './baseline.ts';
+import { leavesOfTree, type PlanForest } from './cheapest-plan.ts';
+import type { Measured } from './component-load.ts';
+import type { CostModel } from './cost-model.ts';
+import type { Extracted } from './extract.ts';
+import { forestAfterSteps, originalForest, placeForest, respelled, stepsOf } from './place.ts';
+import type { Leaf } from './plan-table.ts';
+import { type Forecast, predictPlacement } from './predict.ts';
+import { passWitness, refinementWitness } from './step-witness.ts';
+import { trafficOf } from './traffic.ts';
+
+export interface DocumentContext {
+  readonly source: Source;
+  readonly seed: number;
+  /** Prints the plan, and checks that its text means the same. */
+  readonly print: (plan: Program) => string;
+  /** Findings from profiling the original program. */
+  readonly run: RunFindings;
+  /**
+   * The input of each whole-program pass, starting with the original. Empty if no pass was applied.
+   */
+  readonly before: readonly Measured[];
+}
+
+export interface RunFindings {
+  readonly brokenDependencies: readonly BrokenDependencyText[];
+  /** The number of commands that the profiler skipped. */
+  readonly commandsLeftOut: number;
+  /** True if the program was too large to run, so that its profile is nominal. */
+  readonly isNominal: boolean;
+}
+
+type UncheckedStep = UncheckedPlan['trace'][number];
+
+/** Describes an extracted plan. The certificate and the advice are added later. */
+export function documentOf(
+  extracted: Extracted,
+  saturated: Saturated,
+  { source, seed, print, before, run }: DocumentContext,
+): UncheckedPlan {
+  const { table, request } = extracted;
+  const { base } = table.searched;
+  const uncut = lowerForest(extracted, originalForest(table));
+  const baselines = [...before.map((each) => lowerBaseline(each, table.model)), uncut];
+  const original = baselines[0] ?? uncut;
+  const refinements = traceOf(extracted, saturated);
+  // Without a refinement, the plan is exactly the program that the last pass produced.
+  const plan =
+    refinements.length === 0
+      ? { ...uncut, program: { ...base, lemmas: [] } }
+      : lowerForest(extracted, extracted.forest);
+  const cost: CostRequest = {
+    objective: request.objective,
+    model: table.model.name,
+    ...(extracted.isCapped ? { machinesMax: extracted.machinesMax } : {}),
+    ...(request.target === null ? {} : { target: request.target }),
+    ...(saturated.space.introduced.routeClients === true && redirectsClients(base, plan.program)
+      ? { routeClients: true }
+      : {}),
+  };
+  return {
+    schema: PLAN_SCHEMA,
+    version: VERSION,
+    seed,
+    program: {
+      name: base.name,
+      parameters: Object.fromEntries(base.parameters.map(({ name, value }) => [name, value])),
+      sha256: sha256(source.text),
+      text: source.text,
+    },
+    ir: print(plan.program),
+    cost,
+    original: deploymentOf(original),
+    plan: { ...deploymentOf(plan), channels: describeChannels(original.program, plan.program) },
+    ...runnerUpOf(extracted, plan, cost),
+    frontier: extracted.front.map((forest) => frontierPoint(lowerForest(extracted, forest))),
+    trace: [...passSteps(saturated.normalized.steps, baselines), ...refinements],
+    declined: saturated.declined,
+    ...(run.brokenDependencies.length === 0 ? {} : { brokenDependencies: run.brokenDependencies }),
+    search: searchReportOf(extracted, saturated, run),
+    blocked: [],
+    diagnoses: [],
+  };
+}
+
+function redirectsClients(base: Program, plan: Program): boolean {
+  const addresses = (program: Program): string =>
+    canonicalJson(
+      program.channels
+        .filter(({ from }) => roleNamed(program, from)?.external)
+        .map(({ to, route }) => [to, route]),
+    );
+  return addresses(base) !== addresses(plan);
+}
+
+/** Reports how the search ended, including what the profiler and the extraction cut off. */
+function searchReportOf(
+  { optimal, interrupted, pointsLeftOut }: Extracted,
+  { report }: Saturated,
+  { commandsLeftOut, isNominal }: RunFindings,
+): PlanDocument['search'] {
+  return {
+    ...report,
+    stop: interrupted ? 'interrupted' : report.stop,
+    cutOff: {
+      ...report.cutOff,
+      ...(commandsLeftOut === 0 ? {} : { [commandsKey(isNominal)]: commandsLeftOut }),
+      ...(pointsLeftOut ? { 'parts of the front': 1 } : {}),
+    },
+    optimal,
+  };
+}
+
+function commandsKey(isNominal: boolean): string {
+  const measured = 'commands of the measured run';
+  return isNominal
+    ? `${measured} (too long a program: each clause counts once a command)`
+    : measured;
+}
+
+/**
+ * Describes the second-best plan. If the cap leaves no equally good plan and there is no target, it
+ * is the next slower plan on the Pareto front.
+ */
+function runnerUpOf(
+  extracted: Extracted,
+  plan: LoweredPlan,
+  cost: CostRequest,
+): { readonly runnerUp?: RunnerUp } {
+  const { front, forest, machinesMax } = extracted;
+  const slower = front.filter(
+    (each) => each.machines <= machinesMax && each.period > forest.period,
+  );
+  const next = extracted.runnerUp ?? (cost.target === undefined ? slower.at(-1) : undefined);
+  if (next === undefined || !extracted.reached) return {};
+  const second = lowerForest(extracted, next);
+  const lost = explainRunnerUp(deploymentOf(plan), deploymentOf(second), cost);
+  return { runnerUp: { ...summaryOfPlan(second), lost } };
+}
+
+function frontierPoint(plan: LoweredPlan): FrontierPoint {
+  const { forecast } = plan;
+  const { throughput, latencyMs, dollarsPerHour } = forecast.prediction;
+  return {
+    machines: forecast.machines,
+    throughput,
+    ...(latencyMs === undefined ? {} : { latencyMs }),
+    ...(dollarsPerHour === undefined ? {} : { dollarsPerHour }),
+    deployment: summaryOfPlan(plan),
+  };
+}
+
+function summaryOfPlan(plan: LoweredPlan): DeploymentSummary {
+  return summarize(deploymentOf(plan), describeChannels(plan.base, plan.program));
+}
+
+function deploymentOf({ program, forecast, by, leaves }: LoweredPlan): Deployment {
+  const predicted = new Map(forecast.roles.map((each) => [each.role, each]));
+  const roles = describeRoles(program).map((role): PlanRole => {
+    const { name, origin, ...facts } = role;
+    const prediction = predicted.get(name);
+    return {
+      name,
+      origin,
+      by: by.get(name) ?? 'original',
+      ...facts,
+      ...(prediction === undefined ? {} : { utilization: prediction.utilization }),
+    };
+  });
+  const traffic = trafficOf(program, leaves);
+  return { machines: forecast.machines, roles, predicted: forecast.prediction, traffic };
+}
+
+interface LoweredPlan {
+  readonly program: Program;
+  readonly forecast: Forecast;
+  /** The name of each component's role, in placement order. */
+  readonly roles: readonly string[];
+  readonly by: ReadonlyMap<string, string>;
+  readonly leaves: ReadonlyMap<string, Leaf>;
+  /** The program before any refinement. */
+  readonly base: Program;
+}
+
+/**
+ * Lowers a plan to a program, and predicts its performance from the loads that it was chosen by.
+ */
+function lowerForest(
+  { table, path }: Pick<Extracted, 'table' | 'path'>,
+  forest: PlanForest,
+): LoweredPlan {
+  const { base } = table.searched;
+  const placed = placeForest(table, forest);
+  const { program, roles } = lowerPlacement(base, placed.placement);
+  const by = new Map(
+    roles.map((role, at) => [
+      role,
+      defined(placed.placement.components[at], 'every role comes from a component').by,
+    ]),
+  );
+  const forecast = predictPlacement(base, placed, path, table.model);
+  const inOrder = forest.trees.flatMap(leavesOfTree);
+  const leaves = new Map(roles.map((role, index) => [role, at(inOrder, index).leaf]));
+  return { program, forecast, roles, by, leaves, base };
+}
+
+function lowerBaseline(measured: Measured, model: CostModel): LoweredPlan {
+  const baseline = runToCompletion(baselineOf(measured, model));
+  return lowerForest(baseline, baseline.forest);
+}
+
+/**
+ * Returns the trace steps of the whole-program passes. `baselines` has one more entry than `steps`.
+ */
+function passSteps(
+  steps: readonly PassStep[],
+  baselines: readonly LoweredPlan[],
+): readonly UncheckedStep[] {
+  return steps.map((step, index): UncheckedStep => {
+    const before = defined(baselines[index], 'the program before each step is measured');
+    const after = defined(baselines[index + 1], 'the program after each step is measured');
+    return {
+      rule: step.rule.name,
+      at: step.at,
+      summary: step.summary,
+      witness: passWitness(step),
+      before: figures(before),
+      after: figures(after),
+      deployment: summaryOfPlan(after),
+      ir: printProgram(step.match.after),
+    };
+  });
+}
+
+/**
+ * Returns the trace steps of the plan's rewrites, each with its witness, the predictions before and
+ * after it, and the resulting program.
+ */
+function traceOf(extracted: Extracted, saturated: Saturated): readonly UncheckedStep[] {
+  const { table, forest } = extracted;
+  const steps = stepsOf(forest);
+  let before = lowerForest(extracted, forestAfterSteps(table, forest, 0));
+  return steps.flatMap((step, index): readonly UncheckedStep[] => {
+    const after = lowerForest(extracted, forestAfterSteps(table, forest, index + 1));
+    const application = defined(
+      saturated.applications.get(step.node),
+      'every step has an application',
+    );
+    const at = defined(before.roles[step.position], 'a step rewrites a component');
+    const respellings = application.respellings.map(({ view, ...equation }): UncheckedStep => {
+      const { base } = table.searched;
+      const placed = placeForest(table, forestAfterSteps(table, forest, index));
+      const { placement } = respelled(base, placed, step.position, view);
+      // Lowering drops the invariants that a cut may invalidate, but an equation keeps all.
+      const { invariants } = index === 0 ? base : before.program;
+      const program = { ...lowerPlacement(base, placement).program, invariants };
+      before = { ...before, program };
+      const same = figures(before);
+      const deployment = summaryOfPlan(before);
+      return { ...equation, at, before: same, after: same, deployment, ir: printProgram(program) };
+    });
+    const traceStep: UncheckedStep = {
+      rule: application.rule.name,
+      at,
+      summary: summaryOf(application),
+      witness: refinementWitness(application, before, after.roles, step.position),
+      before: figures(before),
+      after: figures(after),
+      deployment: summaryOfPlan(after),
+      ir: printProgram(after.program),
+    };
+    before = after;
+    return [...respellings, traceStep];
+  });
+}
+
+/** Summarizes a rewrite, including each clause that it split and the operator where it did so. */
+function summaryOf({ match }: Application): string {
+  const splits = splitsOf(match).map(
+    ({ clause, below, forward }) => `splits ${clause} above \`${below}\` (\`${forward}\`)`,
+  );
+  return [match.proposal.summary, ...splits].join('; ');
+}
+
+function figures({ forecast }: LoweredPlan): TraceStep['before'] {
+  return { throughput: forecast.prediction.throughput, machines: forecast.machines };
+}

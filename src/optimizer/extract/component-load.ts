@@ -1,0 +1,246 @@
+/**
+ * Estimates a component's work per command from the profile of the whole program. The estimate does
+ * not depend on how the rest of the program is cut.
+ *
+ * Figures are for one process that runs the whole component of the busiest member. `skew.ts` gives
+ * the share that remains after partitioning.
+ */
+
+import { groupBy, sum } from '../../base/collections.ts';
+import { memoized } from '../../base/memoized.ts';
+import type { Clause } from '../../language/ir/clause.ts';
+import { atomsOf } from '../../language/ir/clause.ts';
+import { eventRelations } from '../../language/ir/events.ts';
+import type { Expression } from '../../language/ir/expression.ts';
+import { headOperators, operators } from '../../language/ir/operator.ts';
+import type { Channel, Program } from '../../language/ir/program.ts';
+import { channelNamed, inboundChannels, roleNamed } from '../../language/ir/schema.ts';
+import { partitionsOf } from '../../language/ir/size.ts';
+import type {
+  KeyDistribution,
+  LoadProfile,
+  RoleLoad,
+  Traffic,
+} from '../../language/plan/load-profile.ts';
+import type { ComponentView } from '../rewrite/component-view.ts';
+import { chargedTo, mapWork, type Work } from './cost-model.ts';
+import { functionTime, type RouteTimes } from './function-time.ts';
+import { observedChannel, observedKey } from './instrument.ts';
+
+/** A program with its load profile. */
+export interface Measured {
+  /** The profiled program, without the observers that `instrument` adds. */
+  readonly program: Program;
+  readonly profile: LoadProfile;
+  /** The cost of routes that a plan adds to the program. */
+  readonly routeTimes?: RouteTimes;
+}
+
+export interface ComponentLoad {
+  /** Units of work per command. */
+  readonly work: Work;
+  /** Microseconds per command in functions with a declared cost. No cost model scales it. */
+  readonly functionTime: number;
+  readonly arrivals: readonly Arrival[];
+  /** The traffic of the role's send clauses, by clause id. */
+  readonly sent?: RoleLoad['sent'];
+}
+
+/** The traffic on a channel that the component reads. */
+export interface Arrival {
+  readonly channel: string;
+  /** Messages per command. */
+  readonly messages: number;
+  /** The distribution of each column. */
+  readonly keys: readonly KeyDistribution[];
+  /** Returns the distribution of a function of the columns, if some plan uses it as a key. */
+  readonly functions?: (of: Expression) => KeyDistribution | undefined;
+}
+
+const loadsByRole = memoized(
+  (roles: readonly RoleLoad[]) => new Map(roles.map((load) => [load.role, load])),
+);
+
+/** Returns the work and inbound traffic of a component. A role without a profile has none. */
+export function componentLoad(view: ComponentView, measured: Measured): ComponentLoad {
+  const load = loadsByRole(measured.profile.roles).get(view.component.role);
+  if (load === undefined) return { work: mapWork(() => 0), functionTime: 0, arrivals: [] };
+  const isExternal = (role: string | undefined): boolean =>
+    role !== undefined && roleNamed(measured.program, role)?.external === true;
+  const received = readChannels(view).map((channel) =>
+    receivedOn(channel, view, {
+      ...measured,
+      load,
+      isNew: channelNamed(measured.program, channel.name) === undefined,
+    }),
+  );
+  const fromClients = received.filter(({ channel }) => isExternal(channel.from));
+  const sends = sentBy(view, load);
+  const toClients = sends.filter(({ channel }) => isExternal(channel?.to));
+  const facts = view.component.clauses.filter((clause) => clause.kind !== 'send');
+  const durable = durableOf(view);
+  const messages = sum(received.map((each) => each.traffic.messages));
+  // If the role is already partitioned, the profiled process sees only a share of the commands.
+  const processes = partitionsOf(measured.program, view.component.role);
+  const count = (clauses: readonly Clause[]): number =>
+    sum(clauses.map((clause) => load.derived[clause.id] ?? 0));
+  const work: Work = {
+    wake: Math.min(1, messages * processes) / processes,
+    receive: messages,
+    send: sum(sends.map((each) => each.traffic.messages)),
+    fromClient: sum(fromClients.map((each) => each.traffic.messages)),
+    toClient: sum(toClients.map((each) => each.traffic.messages)),
+    held: sum(sends.filter((each) => each.held).map((each) => each.traffic.messages)),
+    byte: sum([...received, ...sends].map((each) => each.traffic.bytes)),
+    fact: count(facts),
+    aggregate: count(facts.filter(aggregates)),
+    sync: Math.min(load.syncs, count(facts.filter((clause) => writesToDisk(durable, clause)))),
+    stored: count(insertions(facts)),
+    retained: retainedFacts(view, load),
+    fullTick: count(facts) * (measured.profile.fullTickShares?.[view.component.role] ?? 0),
+  };
+  const arrivals = received.map(({ channel, traffic, keys }) => {
+    const functions = (of: Expression): KeyDistribution | undefined =>
+      measured.profile.keys[observedKey(channel.name, of)]?.at(-1);
+    return { channel: channel.name, messages: traffic.messages, keys, functions };
+  });
+  const time = functionTime(view, load, measured.routeTimes);
+  return { work, functionTime: time, arrivals, sent: load.sent };
+}
+
+/** Returns the load of each role of the profiled program itself, except for the clients. */
+export function roleLoads(measured: Measured): ReadonlyMap<string, ComponentLoad> {
+  const { program } = measured;
+  const loads = program.roles
+    .filter((role) => !role.external)
+    .map((role) => {
+      const component = { role: role.name, relayed: [], observed: [], clauses: role.clauses };
+      return [role.name, componentLoad({ component, program, role }, measured)] as const;
+    });
+  return new Map(loads);
+}
+
+interface Received {
+  readonly channel: Channel;
+  readonly traffic: Traffic;
+  readonly keys: readonly KeyDistribution[];
+}
+
+/**
+ * Returns the traffic on an inbound channel. A forward has the traffic that its observer counted. A
+ * relayed channel has the traffic that the relay receives, but its sender is the role itself, so it
+ * has no client surcharge.
+ */
+function receivedOn(
+  channel: Channel,
+  view: ComponentView,
+  { profile, load, isNew }: Pick<Measured, 'profile'> & { load: RoleLoad; isNew: boolean },
+): Received {
+  const none = { messages: 0, bytes: 0 };
+  if (isNew) {
+    const keys = profile.keys[observedChannel(channel.name)] ?? [];
+    return { channel, traffic: load.sent[channel.name] ?? none, keys };
+  }
+  const keys = profile.keys[channel.name] ?? [];
+  const relayed = view.component.relayed.includes(channel.name);
+  const from = relayed ? view.component.role : channel.from;
+  return { channel: { ...channel, from }, traffic: load.received[channel.name] ?? none, keys };
+}
+
+function readChannels(view: ComponentView): readonly Channel[] {
+  const read = new Set(view.component.clauses.flatMap(atomsOf).map((atom) => atom.relation));
+  return inboundChannels(view.program, view.component.role).filter((channel) =>
+    read.has(channel.name),
+  );
+}
+
+interface SendTraffic {
+  readonly channel: Channel | undefined;
+  readonly traffic: Traffic;
+  readonly held: boolean;
+}
+
+function sentBy(view: ComponentView, load: RoleLoad): readonly SendTraffic[] {
+  const waiting = flushDependentRelations(view.component.clauses);
+  return view.component.clauses
+    .filter((clause) => clause.kind === 'send')
+    .map((clause) => ({
+      channel: channelNamed(view.program, clause.head.relation),
+      traffic: load.sent[clause.id] ?? { messages: 0, bytes: 0 },
+      held: dependsOnFlush(clause, waiting),
+    }));
+}
+
+/**
+ * Returns the relations that are derived, directly or not, from a completed flush, as in
+ * `answers :- owed(n), stable promised(n)`.
+ */
+function flushDependentRelations(clauses: readonly Clause[]): ReadonlySet<string> {
+  const waiting = new Set<string>();
+  for (let before = -1; before < waiting.size; ) {
+    before = waiting.size;
+    for (const clause of clauses) {
+      if (clause.kind === 'now' && dependsOnFlush(clause, waiting))
+        waiting.add(clause.head.relation);
+    }
+  }
+  return waiting;
+}
+
+function dependsOnFlush(clause: Clause, waiting: ReadonlySet<string>): boolean {
+  return clause.body.some(
+    (literal) =>
+      literal.kind === 'stable' || (literal.kind === 'atom' && waiting.has(literal.atom.relation)),
+  );
+}
+
+function aggregates(clause: Clause): boolean {
+  return headOperators(clause.head).some((name) => chargedTo[operators[name].cost] === 'aggregate');
+}
+
+function durableOf({ role }: ComponentView): ReadonlySet<string> {
+  return new Set(role.relations.flatMap(({ durable, name }) => (durable ? [name] : [])));
+}
+
+/** Returns true if the clause keeps facts of its own relation for the next tick. */
+function carries({ kind, head, body }: Clause): boolean {
+  return (
+    kind === 'next' &&
+    body.some((literal) => literal.kind === 'atom' && literal.atom.relation === head.relation)
+  );
+}
+
+/** Returns the clauses that add facts to a relation which is kept. */
+function insertions(clauses: readonly Clause[]): readonly Clause[] {
+  const kept = new Set(clauses.filter(carries).map(({ head }) => head.relation));
+  return clauses.filter((clause) => kept.has(clause.head.relation) && !carries(clause));
+}
+
+/**
+ * Returns the facts per command that go into relations from which the profiling run deleted nothing.
+ * Two kinds of relation do not count. A table that inputs overwrite grows only until it has seen
+ * every key. And the engine keeps a log in a ring buffer if it is in memory, is filled by `:+`
+ * clauses, and is truncated.
+ */
+function retainedFacts(view: ComponentView, load: RoleLoad): number {
+  const { clauses } = view.component;
+  const events = eventRelations(view.program, view.role);
+  const durable = durableOf(view);
+  const byRelation = groupBy(insertions(clauses), ({ head }) => head.relation);
+  const counts = [...byRelation].map(([relation, inserting]) => {
+    const guards = clauses
+      .filter((clause) => clause.head.relation === relation && carries(clause))
+      .flatMap(({ body }) => body.filter((literal) => literal.kind === 'negated'));
+    const isOverwritten = guards.some(({ atom }) => events.has(atom.relation));
+    const isAppended = !durable.has(relation) && inserting.every(({ kind }) => kind === 'next');
+    if (isOverwritten || (isAppended && guards.length > 0)) return 0;
+    const inserted = sum(inserting.map(({ id }) => load.derived[id] ?? 0));
+    return (load.grown?.[relation] ?? 0) >= 0.99 * inserted ? inserted : 0;
+  });
+  return sum(counts);
+}
+
+/** A clause that only persists a durable fact writes nothing. */
+function writesToDisk(durable: ReadonlySet<string>, clause: Clause): boolean {
+  return durable.has(clause.head.relation) && !carries(clause);
+}

@@ -1,0 +1,136 @@
+/**
+ * The types of cost models, which price processor work, network hops and machine hours.
+ *
+ * The figures are in JSON files under `cost-models/`, with their provenance. `cost-model-file.ts`
+ * reads them, `component-load.ts` counts the work, and `predict.ts` makes the predictions.
+ */
+
+import type { CostClass } from '../../language/ir/operator.ts';
+
+/** All work terms, in the order in which reports list them. */
+export const workTerms = [
+  'wake',
+  'receive',
+  'send',
+  'fromClient',
+  'toClient',
+  'held',
+  'byte',
+  'fact',
+  'aggregate',
+  'sync',
+  'stored',
+  'retained',
+  'fullTick',
+] as const;
+
+/**
+ * A unit of work of one process. The terms add up, since a process runs one tick at a time.
+ *
+ * - `wake`: a command that the process takes part in. It covers waking up, reading the inbox and
+ *   scheduling the tick, and is shared by all messages of the command.
+ * - `receive`, `send`: one message.
+ * - `fromClient`, `toClient`: a surcharge for a message from or to a client, because client
+ *   connections are many and each carries little traffic.
+ * - `held`: a surcharge for a send that depends on `stable r`. The message is held until the flush
+ *   completes, and then handled again.
+ * - `byte`: one byte received or sent.
+ * - `fact`: one derived fact, including the operators of the clause's body.
+ * - `aggregate`: a surcharge for a fact whose head aggregates or numbers, which rereads its group.
+ * - `sync`: a tick that writes to disk. It covers the log record and the system call; waiting for
+ *   the disk takes no processor time.
+ * - `stored`: a surcharge for a fact that outlives its tick, and so is indexed and later deleted.
+ * - `retained`: a further surcharge for a fact that outlives many commands, such as an entry of a
+ *   log. Its table outgrows the caches, and the garbage collector copies and traces it.
+ * - `fullTick`: a surcharge for a fact whose input leaves the engine's fast path. Such a fact passes
+ *   through tables instead of local variables.
+ */
+export type WorkTerm = (typeof workTerms)[number];
+
+/**
+ * The term that each class of operators is charged to, in addition to the derived fact. Null means
+ * that `fact` already covers it.
+ */
+export const chargedTo: Readonly<Record<CostClass, WorkTerm | null>> = {
+  free: null,
+  fact: null,
+  probe: null,
+  group: 'aggregate',
+  sort: 'aggregate',
+  state: null,
+  disk: 'sync',
+  timer: null,
+  message: 'send',
+};
+
+/** A value per term: either units per command, or microseconds of processor time per unit. */
+export type Work = Readonly<Record<WorkTerm, number>>;
+
+export interface LatencyCosts {
+  /** One-way delay of a message on an unloaded network, in milliseconds. */
+  readonly hopMs: number;
+  /** Mean of the random part of `hopMs`, in milliseconds. It determines the wait for a quorum. */
+  readonly jitterMs: number;
+  /** Duration of a flush to disk, in milliseconds. */
+  readonly syncMs: number;
+}
+
+/**
+ * The costs that an engine pays once for all inputs that have queued up. A saturated process always
+ * has a queue, so each command bears only a small part of them.
+ */
+export interface Batching {
+  /** The received messages that share a tick at a saturated process. It is 1 without batching. */
+  readonly messages: number;
+  /** Microseconds per tick: waking up, reading the sockets and writing to them. */
+  readonly tick: number;
+  /** Microseconds per flush of the log. */
+  readonly flush: number;
+}
+
+/** A cost model. The field names are those of the `compart/cost-model@1` file format. */
+export interface CostModel {
+  readonly name: string;
+  /** A description of the machine that the figures apply to. */
+  readonly machine: string;
+  /** Microseconds of processor time per unit of each term. */
+  readonly work: Work;
+  readonly batching: Batching;
+  readonly latency: LatencyCosts;
+  readonly dollarsPerMachineHour: number;
+  /**
+   * The model's relative error in throughput or latency, as a fraction. No machines are added for a
+   * gain within the tolerance.
+   */
+  readonly tolerance: number;
+  /** True if a machine cap that the user sets overrides the tolerance, as in published studies. */
+  readonly spendsWholeCap: boolean;
+  /** For each group of figures, its source and how it was measured or fitted. */
+  readonly provenance: Readonly<Record<string, string>>;
+}
+
+export const NO_WORK: Work = mapWork(() => 0);
+
+export function mapWork(value: (term: WorkTerm) => number): Work {
+  const entries = workTerms.map((term) => [term, value(term)] as const);
+  return Object.fromEntries(entries) as Record<WorkTerm, number>;
+}
+
+/** Returns the microseconds per unit of each term at a saturated process. */
+export function unitCosts({ work, batching }: Pick<CostModel, 'work' | 'batching'>): Work {
+  const { messages, tick, flush } = batching;
+  return { ...work, receive: work.receive + tick / messages, sync: work.sync + flush / messages };
+}
+
+/** Returns the relative gain that does not justify more machines under the given cap, or none. */
+export function toleranceOf(
+  { tolerance, spendsWholeCap }: Pick<CostModel, 'tolerance' | 'spendsWholeCap'>,
+  machinesMax: number | null,
+): number {
+  return machinesMax !== null && spendsWholeCap ? 0 : tolerance;
+}
+
+/** Returns the processor time that `work` takes at the given unit costs, in microseconds. */
+export function timeOf(work: Work, costs: Work): number {
+  return workTerms.reduce((sum, term) => sum + work[term] * costs[term], 0);
+}

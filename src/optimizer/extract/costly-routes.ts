@@ -1,0 +1,84 @@
+/**
+ * Extraction for programs whose partitioning keys may call a function with a declared cost.
+ *
+ * The sender computes a route, so its time depends on how the receiver is partitioned, and the
+ * dynamic program of `cheapest-plan.ts` cannot express that. Instead, a set of expensive routes is
+ * fixed for each extraction. Their senders pay for them, and all others are excluded. The set
+ * starts with all routes and shrinks to those that the plan uses, and that plan competes with the
+ * best one without any. With several expensive routes, this need not find the best subset.
+ */
+
+import type { TimeSliced } from '../../base/time-slice.ts';
+import type { NodeId } from '../../egraph/ids.ts';
+import type { Measured } from './component-load.ts';
+import { type Extracted, type ExtractRequest, extractPlan } from './extract.ts';
+import { declaresCosts, evaluationTimer, type RouteTimes } from './function-time.ts';
+import { isBetter, type PlanOutcome } from './if-cheaper.ts';
+import { placeForest, stepsOf } from './place.ts';
+import {
+  leavesOf,
+  type PlanTable,
+  planTable,
+  type SearchedSpace,
+  spaceWithout,
+} from './plan-table.ts';
+import { predictPlacement } from './predict.ts';
+
+/** Like `extractPlan`, but the senders of a plan pay for the routes that it adds. */
+export function* extractWithRouteCosts(
+  searched: SearchedSpace,
+  measured: Measured,
+  given: Measured,
+  request: ExtractRequest,
+): TimeSliced<Extracted> {
+  const routes = declaresCosts(searched.base)
+    ? costlyRoutes(yield* planTable(searched, measured, request.model))
+    : new Map<NodeId, RouteTimes>();
+  const extractWith = (allowed: readonly NodeId[]): TimeSliced<Extracted> => {
+    const routeTimes = new Map<string, number>();
+    for (const [channel, time] of allowed.flatMap((node) => [...(routes.get(node) ?? [])])) {
+      routeTimes.set(channel, Math.max(time, routeTimes.get(channel) ?? 0));
+    }
+    const isExcluded = (node: NodeId): boolean => routes.has(node) && !allowed.includes(node);
+    const space = spaceWithout(searched.space, isExcluded);
+    return extractPlan({ ...searched, space }, { ...measured, routeTimes }, given, request);
+  };
+  const free = yield* extractWith([]);
+  for (let allowed = [...routes.keys()]; allowed.length > 0; ) {
+    const paid = yield* extractWith(allowed);
+    const used = stepsOf(paid.forest).flatMap(({ node }) => (routes.has(node) ? [node] : []));
+    if (used.length === allowed.length) {
+      return isBetter(outcomeOf(paid), outcomeOf(free), request) ? paid : free;
+    }
+    allowed = used;
+  }
+  return free;
+}
+
+/** Returns the machines and predictions of an extracted plan, without building its document. */
+export function outcomeOf({ table, forest, path, reached }: Extracted): PlanOutcome {
+  const placed = placeForest(table, forest);
+  const { machines, prediction } = predictPlacement(table.searched.base, placed, path, table.model);
+  return { reached, document: { plan: { machines, predicted: prediction } } };
+}
+
+/** Returns the partitionings whose keys take time to compute, with the channels that they route. */
+function costlyRoutes(table: PlanTable): ReadonlyMap<NodeId, RouteTimes> {
+  const timeOf = evaluationTimer(table.searched.base.functions);
+  const nodes = table.roles.flatMap((role) => role.classes.flatMap((each) => each.nodes));
+  const forwards = nodes.flatMap((node) => (node.kind === 'cut' ? node.forwards : []));
+  const found = new Map<NodeId, RouteTimes>();
+  for (const { partitioning, load, view } of leavesOf(table)) {
+    if (partitioning === null) continue;
+    const times = load.arrivals.flatMap(({ channel }) => {
+      const key = partitioning.policy[channel] ?? [];
+      const time = timeOf(key.filter((term) => typeof term !== 'number'));
+      const carriers = view.component.relayed.includes(channel)
+        ? forwards.filter(({ relays }) => relays === channel).map(({ name }) => name)
+        : [channel];
+      return time === 0 ? [] : carriers.map((name) => [name, time] as const);
+    });
+    if (times.length > 0) found.set(partitioning.node, new Map(times));
+  }
+  return found;
+}

@@ -1,0 +1,98 @@
+/**
+ * Keeps rewrites out of the plan after the certificate checker has refused them. The optimizer then
+ * extracts the next best plan.
+ *
+ * A rewrite that fails a conservative condition is *doubted*. It is offered to extraction, and stays
+ * in the final space only if the checker has certified it.
+ */
+
+import {
+  CERTIFICATE_CONDITION,
+  type RejectedRewrite,
+  rejectionKey,
+} from '../../base/search-record.ts';
+import type { Argument } from '../../proof/certify/witness.ts';
+import { type ConditionResult, no, yes } from '../../proof/prove/condition-result.ts';
+import type { Match, PassMatch, Rule } from '../rewrite/rule.ts';
+import type { Application, Saturated } from '../rewrite/saturate.ts';
+import { type PlanSpace, spaceWithout } from './plan-table.ts';
+
+/** After this many refusals a whole rule is excluded, because each one costs an extraction. */
+const refusalsMax = 6;
+
+export class Exclusions {
+  /** One record per refusal. */
+  readonly rejected: RejectedRewrite[] = [];
+  readonly #applications = new Set<Application>();
+  readonly #passes = new Set<string>();
+  /** The checker's verdict on each doubt that a plan has raised. */
+  readonly #doubts = new Map<string, boolean>();
+  #offersDoubted = true;
+
+  /** Returns the exclusions for a plan that will not be certified. */
+  static withoutDoubted(): Exclusions {
+    const exclusions = new Exclusions();
+    exclusions.#offersDoubted = false;
+    return exclusions;
+  }
+
+  /** Records a verdict for all rewrites with the same doubt. A refusal is final. */
+  resolve(doubt: RejectedRewrite, isCertified: boolean): void {
+    const key = rejectionKey(doubt);
+    this.#doubts.set(key, isCertified && this.#doubts.get(key) !== false);
+  }
+
+  /** Checks whether the checker has certified a rewrite in spite of this rejection. */
+  isOverruled(record: RejectedRewrite): boolean {
+    return this.#doubts.get(rejectionKey(record)) === true;
+  }
+
+  /** Stops offering the rewrites whose doubts are open. Returns true if there were any. */
+  closeDoubts({ applications }: Saturated): boolean {
+    const wereOffered = this.#offersDoubted;
+    this.#offersDoubted = false;
+    const isOpen = ({ doubt }: Application) =>
+      doubt !== null && !this.#doubts.has(rejectionKey(doubt));
+    return wereOffered && [...applications.values()].some(isOpen);
+  }
+
+  /**
+   * Excludes a step. `application` is null for a pass. Later passes build on its result, so a pass
+   * is excluded as a whole and the search is repeated.
+   */
+  add(record: RejectedRewrite, application: Application | null): void {
+    this.rejected.push(record);
+    if (application === null) this.#passes.add(record.rule);
+    else this.#applications.add(application);
+  }
+
+  /** Returns the rules to search with. */
+  rulesLeft(rules: readonly Rule[]): readonly Rule[] {
+    return rules.filter(({ name }) => !this.#passes.has(name));
+  }
+
+  /** Returns the searched space without the excluded refinements. */
+  spaceLeft({ space, applications }: Saturated): PlanSpace {
+    const isExcluded = (application: Application | undefined): boolean =>
+      application !== undefined &&
+      (this.#applications.has(application) ||
+        (application.doubt !== null &&
+          !(this.#doubts.get(rejectionKey(application.doubt)) ?? this.#offersDoubted)) ||
+        this.rejected.filter(({ rule }) => rule === application.rule.name).length >= refusalsMax);
+    return spaceWithout(space, (node) => isExcluded(applications.get(node)));
+  }
+}
+
+/** Makes a rule reject the matches for which it has no argument that the checker could certify. */
+export function requiringWitness(rule: Rule): Rule {
+  if (rule.kind === 'equation') return rule;
+  const name = CERTIFICATE_CONDITION;
+  const check = ({ kind }: Argument): ConditionResult =>
+    kind === 'none' ? no('the certificate checker has no proof for it') : yes();
+  if (rule.kind === 'program') {
+    const holds = (match: PassMatch): ConditionResult => check(rule.witness(match));
+    return { ...rule, where: [...rule.where, { name, holds }] };
+  }
+  const holds = (match: Match): ConditionResult => check(rule.witness(match));
+  return { ...rule, where: [...rule.where, { name, holds }] };
+}

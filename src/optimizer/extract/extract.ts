@@ -1,0 +1,235 @@
+/**
+ * Extraction: selects the best plan in the searched space for an objective, and computes the Pareto
+ * front of machines against throughput (docs/theory.md#extraction).
+ */
+
+import { compareNumbers, sorted } from '../../base/order.ts';
+import type { TimeSliced } from '../../base/time-slice.ts';
+import type { Objective } from '../../language/plan/document.ts';
+import { baselineOf } from './baseline.ts';
+import { cheapestForest, type PlanForest, secondCheapestForest } from './cheapest-plan.ts';
+import type { Measured } from './component-load.ts';
+import { type CostModel, toleranceOf } from './cost-model.ts';
+import { type CommandPath, commandPath } from './critical-path.ts';
+import { searchByLatencyTimeSliced } from './latency.ts';
+import { originalForest, placeForest } from './place.ts';
+import type { SearchedSpace } from './plan-table.ts';
+import { type PlanTable, planTable } from './plan-table.ts';
+import { predictPlacement } from './predict.ts';
+import { fastestWithin, paretoFrontTimeSliced, type Sweep, sweep } from './throughput.ts';
+
+export interface ExtractRequest {
+  readonly objective: Objective;
+  readonly model: CostModel;
+  /** The machine cap. Null uses three times the original's machines. */
+  readonly machinesMax: number | null;
+  /**
+   * The required throughput in commands per second. If null, the `machines` and `dollars`
+   * objectives keep the original's throughput, and the others have no requirement.
+   */
+  readonly target: number | null;
+}
+
+export interface Extracted {
+  readonly table: PlanTable;
+  readonly request: ExtractRequest;
+  /** The machine cap, with the default applied. */
+  readonly machinesMax: number;
+  /** False if the request is for the fewest machines that reach a target, without a cap. */
+  readonly isCapped: boolean;
+  /** The chosen plan, or the original if no plan meets the request. */
+  readonly forest: PlanForest;
+  /** The Pareto front, by ascending machines up to twice the cap. */
+  readonly front: readonly PlanForest[];
+  /** True if an interruption left points out of the front. */
+  readonly pointsLeftOut: boolean;
+  /** True if the caller interrupted the extraction. */
+  readonly interrupted: boolean;
+  /** The critical path of a command in the base program. */
+  readonly path: CommandPath | null;
+  /** False if no plan under the cap reaches the target. */
+  readonly reached: boolean;
+  /**
+   * The fewest machines that reach the target. Null if there is no target or no plan reaches it.
+   */
+  readonly machinesNeeded: number | null;
+  /** The second-best plan under the cap, or null if there is none. */
+  readonly runnerUp: PlanForest | null;
+  /**
+   * True if the plan is optimal in the searched space. The dynamic program always is (see
+   * `cheapest-plan.ts`), and the latency search is unless it was cut off.
+   */
+  readonly optimal: boolean;
+}
+
+const FRONT_FACTOR = 2;
+const DEFAULT_CAP_FACTOR = 3;
+const PICOSECONDS_PER_SECOND = 1e12;
+
+/**
+ * Extracts the best plan. An interruption thins out the Pareto front and cuts the latency search
+ * short.
+ *
+ * `measured` is the base program of the searched space. `given` is the original before any
+ * whole-program pass, which sets the default cap and the throughput to keep.
+ */
+export function* extractPlan(
+  searched: SearchedSpace,
+  measured: Measured,
+  given: Measured,
+  request: ExtractRequest,
+): TimeSliced<Extracted> {
+  const table = yield* planTable(searched, measured, request.model);
+  const original = originalForest(table);
+  const baseline = yield* baselineOf(given, request.model);
+  const machinesMax = request.machinesMax ?? DEFAULT_CAP_FACTOR * baseline.forest.machines;
+  const periodSweep = sweep(table, FRONT_FACTOR * machinesMax);
+  const { points, complete } = yield* paretoFrontTimeSliced(
+    periodSweep,
+    FRONT_FACTOR * machinesMax,
+    machinesMax,
+  );
+  const path = commandPath(measured);
+  const problem = {
+    table,
+    request,
+    machinesMax,
+    path,
+    period: baseline.forest.period,
+    periodSweep,
+    front: points,
+  };
+  const { ranked, optimal, machinesNeeded } = yield* rankPlans(problem);
+  const isInterrupted = yield;
+  const [best, second] = ranked;
+  return {
+    table,
+    request,
+    machinesMax,
+    isCapped: isCapped(request),
+    front: best === undefined ? points : withPlan(points, best),
+    pointsLeftOut: !complete,
+    interrupted: isInterrupted,
+    path,
+    forest: best ?? original,
+    reached: best !== undefined,
+    machinesNeeded,
+    runnerUp: second ?? null,
+    optimal,
+  };
+}
+
+/**
+ * Adds the chosen plan to the front unless it is dominated. A sampled or interrupted front may lack
+ * it.
+ */
+function withPlan(front: readonly PlanForest[], plan: PlanForest): readonly PlanForest[] {
+  const isDominated = front.some(
+    ({ machines, period }) => machines <= plan.machines && period <= plan.period,
+  );
+  if (isDominated) return front;
+  return sorted([...front, plan], (a, b) => compareNumbers(a.machines, b.machines));
+}
+
+/** A target lifts the default cap, except for the `latency` objective. */
+function isCapped({ objective, machinesMax, target }: ExtractRequest): boolean {
+  return machinesMax !== null || target === null || objective === 'latency';
+}
+
+interface Problem {
+  readonly table: PlanTable;
+  readonly request: ExtractRequest;
+  readonly machinesMax: number;
+  readonly path: CommandPath | null;
+  /** The original's picoseconds per command. */
+  readonly period: number;
+  readonly periodSweep: Sweep;
+  readonly front: readonly PlanForest[];
+}
+
+interface Ranking {
+  /** Plans that meet the cap and the target, best first. Empty if there are none. */
+  readonly ranked: readonly PlanForest[];
+  readonly machinesNeeded: number | null;
+  readonly optimal: boolean;
+}
+
+function* rankPlans(problem: Problem): TimeSliced<Ranking> {
+  const { request, machinesMax, table } = problem;
+  const { objective, target } = request;
+  if (objective === 'latency') return yield* rankByLatency(problem);
+  if (objective === 'throughput' && target === null) {
+    return { ranked: rankByThroughput(problem), machinesNeeded: null, optimal: true };
+  }
+  // All machines have the same price, so the fewest machines also cost the fewest dollars.
+  const period = target === null ? problem.period : PICOSECONDS_PER_SECOND / target;
+  const cap = isCapped(request) ? machinesMax : Number.POSITIVE_INFINITY;
+  const machinesNeeded = target === null ? null : (cheapestForest(table, period)?.machines ?? null);
+  // Of the plans with the fewest machines, only the fastest is not dominated.
+  const fewest = cheapestForest(table, period)?.machines;
+  const fastest = fewest === undefined ? null : fastestWithin(sweep(table, fewest), fewest);
+  const ranked = cheapestAt(table, Math.min(period, fastest?.period ?? period), cap);
+  return { ranked, machinesNeeded, optimal: true };
+}
+
+/**
+ * Returns the best plan and a runner-up. Machines are spent only on gains above the model's
+ * tolerance, so the best plan is the smallest one within the tolerance of the fastest. If it does
+ * not beat the original by the tolerance either, the original is best. A larger plan that was passed
+ * over in this way is the runner-up.
+ */
+function rankByThroughput({
+  table,
+  request,
+  machinesMax,
+  periodSweep,
+}: Problem): readonly PlanForest[] {
+  const best = fastestWithin(periodSweep, machinesMax);
+  if (best === null) return [];
+  const margin = 1 + toleranceOf(request.model, request.machinesMax);
+  const smallestNear = ({ period }: PlanForest): PlanForest => {
+    const machines = cheapestForest(table, period * margin)?.machines ?? machinesMax;
+    return fastestWithin(periodSweep, machines) ?? best;
+  };
+  const small = smallestNear(best);
+  const smaller = smallestNear(small);
+  const isSmallest = fastestWithin(periodSweep, smaller.machines - 1) === null;
+  const [chosen, larger] =
+    isSmallest && smaller.machines < small.machines ? [smaller, small] : [small, best];
+  const [first, second] = cheapestAt(table, chosen.period, machinesMax);
+  const next = chosen.machines < larger.machines ? larger : second;
+  return [first, next].filter((forest) => forest !== undefined);
+}
+
+/** Returns the two cheapest plans for a period, as far as they fit under the cap. */
+function cheapestAt(table: PlanTable, period: number, cap: number): readonly PlanForest[] {
+  return [cheapestForest(table, period), secondCheapestForest(table, period)]
+    .filter((forest) => forest !== null)
+    .filter((forest) => forest.machines <= cap);
+}
+
+function* rankByLatency({
+  table,
+  request,
+  machinesMax,
+  path,
+  front,
+}: Problem): TimeSliced<Ranking> {
+  const { base } = table.searched;
+  const period =
+    request.target === null ? Number.POSITIVE_INFINITY : PICOSECONDS_PER_SECOND / request.target;
+  const latencyOf = (forest: PlanForest): number => {
+    const { prediction } = predictPlacement(base, placeForest(table, forest), path, table.model);
+    return prediction.latencyMs ?? 0;
+  };
+  const { ranked, complete } = yield* searchByLatencyTimeSliced(table, {
+    cap: machinesMax,
+    period,
+    tolerance: toleranceOf(request.model, request.machinesMax),
+    latencyOf,
+    known: front,
+  });
+  const machinesNeeded =
+    request.target === null ? null : (cheapestForest(table, period)?.machines ?? null);
+  return { ranked, machinesNeeded, optimal: complete };
+}

@@ -1,0 +1,179 @@
+/**
+ * Finds the plan with the lowest unloaded latency.
+ *
+ * Latency belongs to one path and is not a sum over components, so plans are enumerated.
+ * Partitioning does not shorten a command, so only the cuts vary, and each leaf gets the processes
+ * that the throughput target requires. The enumeration is bounded and reports whether it was
+ * complete.
+ */
+
+import { compareNumbers, inOrder, sorted } from '../../base/order.ts';
+import { runToCompletion, type TimeSliced } from '../../base/time-slice.ts';
+import type { ClassId } from '../../egraph/ids.ts';
+import {
+  cheapestForest,
+  forestOf,
+  type PlanForest,
+  type PlanTree,
+  placeLeaf,
+} from './cheapest-plan.ts';
+import type { Cut, Leaf, PlanTable, RoleTable } from './plan-table.ts';
+
+export interface LatencySearchOptions {
+  /** The most machines that a plan may use. */
+  readonly cap: number;
+  /** The most picoseconds per command that any process may spend. */
+  readonly period: number;
+  /** A fraction of the lowest latency. The smallest plan within it is ranked first. */
+  readonly tolerance: number;
+  readonly latencyOf: (forest: PlanForest) => number;
+  /** Plans that are ranked in addition to the enumerated ones, regardless of the limit. */
+  readonly known: readonly PlanForest[];
+}
+
+export interface LatencyRanking {
+  /** The plans under the cap, best first. */
+  readonly ranked: readonly PlanForest[];
+  /** True if every combination of cuts was tried. */
+  readonly complete: boolean;
+}
+
+/** The most combinations of cuts, over all roles, that are enumerated. */
+const forestsMax = 512;
+
+/** Ranks the plans of `table` by latency, then by machines. */
+export function searchByLatency(table: PlanTable, options: LatencySearchOptions): LatencyRanking {
+  return runToCompletion(searchByLatencyTimeSliced(table, options));
+}
+
+/**
+ * The time-sliced form of `searchByLatency`, with one plan per slice. After an interruption, only
+ * the cheapest plan and the known plans are still rated.
+ */
+export function* searchByLatencyTimeSliced(
+  table: PlanTable,
+  options: LatencySearchOptions,
+): TimeSliced<LatencyRanking> {
+  const { cap, period, tolerance, latencyOf, known } = options;
+  const perRole = table.roles.map((role) => treesOf(role, period));
+  let forests: readonly (readonly PlanTree[])[] = [[]];
+  let complete = perRole.every((trees) => trees.complete);
+  for (const { trees } of perRole) {
+    const longer = forests.flatMap((forest) => trees.map((tree) => [...forest, tree]));
+    if (longer.length > forestsMax) complete = false;
+    forests = longer.slice(0, forestsMax);
+  }
+  // Including the cheapest plan ensures a result whenever some plan meets the target.
+  const cheapest = cheapestForest(table, period);
+  const found = [...forests.map(forestOf), ...(cheapest === null ? [] : [cheapest]), ...known];
+  const rated: RatedPlan[] = [];
+  for (const [index, forest] of found.entries()) {
+    if (forest.machines > cap || forest.period > period) continue;
+    const isInterrupted = yield;
+    if (isInterrupted && index < forests.length) complete = false;
+    else rated.push({ forest, index, latency: latencyOf(forest) });
+  }
+  const ranked = sorted(
+    rated,
+    inOrder(
+      (a, b) => compareNumbers(a.latency, b.latency),
+      (a, b) => compareNumbers(a.forest.machines, b.forest.machines),
+      (a, b) => compareNumbers(a.index, b.index),
+    ),
+  );
+  const first = fewestMachinesNear(ranked, tolerance);
+  return { ranked: distinct([...first, ...ranked].map(({ forest }) => forest)), complete };
+}
+
+interface RatedPlan {
+  readonly forest: PlanForest;
+  readonly index: number;
+  readonly latency: number;
+}
+
+/** Returns the smallest plan within `tolerance` of the first, as a list of at most one element. */
+function fewestMachinesNear(ranked: readonly RatedPlan[], tolerance: number): readonly RatedPlan[] {
+  const latencyMax = (ranked[0]?.latency ?? 0) * (1 + tolerance);
+  const near = ranked.filter(({ latency }) => latency <= latencyMax);
+  return sorted(near, (a, b) => compareNumbers(a.forest.machines, b.forest.machines)).slice(0, 1);
+}
+
+interface Trees {
+  readonly trees: readonly PlanTree[];
+  readonly complete: boolean;
+}
+
+/** Enumerates up to `forestsMax` trees of a role, using the cheapest leaf of each class. */
+function treesOf(role: RoleTable, period: number): Trees {
+  const nodes = new Map(role.classes.map((each) => [each.id, each.nodes]));
+  const leaves = new Map(role.classes.map(({ id, nodes }) => [id, cheapestLeaf(nodes, period)]));
+  const feasible = feasibleClasses(role, leaves);
+  function* expand(id: ClassId, ancestors: readonly ClassId[]): Iterable<PlanTree> {
+    // Using a class below itself only adds components to the inner tree.
+    if (ancestors.includes(id)) return;
+    const leaf = leaves.get(id);
+    if (leaf !== undefined && leaf !== null) yield leaf;
+    const inside = [...ancestors, id];
+    for (const cut of nodes.get(id) ?? []) {
+      if (cut.kind === 'leaf' || !feasible.has(cut.stay) || !feasible.has(cut.move)) continue;
+      for (const stay of expand(cut.stay, inside)) {
+        for (const move of expand(cut.move, inside)) {
+          yield { kind: 'cut', cut, plan: id, stay, move };
+        }
+      }
+    }
+  }
+  const trees: PlanTree[] = [];
+  for (const tree of expand(role.root, [])) {
+    if (trees.length === forestsMax) return { trees, complete: false };
+    trees.push(tree);
+  }
+  return { trees, complete: true };
+}
+
+/**
+ * Returns the classes that have a plan within the period, so that enumeration can prune the rest.
+ */
+function feasibleClasses(
+  role: RoleTable,
+  leaves: ReadonlyMap<ClassId, PlanTree | null>,
+): ReadonlySet<ClassId> {
+  const feasible = new Set<ClassId>();
+  for (let before = -1; before < feasible.size; ) {
+    before = feasible.size;
+    for (const { id, nodes } of role.classes) {
+      const isFeasible = nodes.some((node) =>
+        node.kind === 'leaf'
+          ? leaves.get(id) !== null
+          : feasible.has(node.stay) && feasible.has(node.move),
+      );
+      if (isFeasible) feasible.add(id);
+    }
+  }
+  return feasible;
+}
+
+function cheapestLeaf(nodes: readonly (Leaf | Cut)[], period: number): PlanTree | null {
+  const placed = nodes.flatMap((node) => {
+    const choice = node.kind === 'leaf' ? placeLeaf(node, period) : null;
+    return choice === null ? [] : [choice];
+  });
+  const [best] = sorted(placed, (a, b) => compareNumbers(a.cost.machines, b.cost.machines));
+  return best?.tree ?? null;
+}
+
+/** Removes duplicates: the cheapest plan is usually among the enumerated ones. */
+function distinct(forests: readonly PlanForest[]): readonly PlanForest[] {
+  const seen = new Set<string>();
+  return forests.filter((forest) => {
+    const key = forest.trees.map(treeKey).join(' ');
+    if (seen.has(key)) return false;
+    seen.add(key);
+    return true;
+  });
+}
+
+function treeKey(tree: PlanTree): string {
+  if (tree.kind === 'leaf') return `${tree.leaf.key}*${tree.processes}`;
+  return `${tree.cut.node}(${treeKey(tree.stay)} ${treeKey(tree.move)})`;
+}

@@ -1,0 +1,117 @@
+/**
+ * Predicts throughput, latency and price under a cost model, for a profiled program or for a
+ * placement that has not been run. Throughput is the rate at which the busiest process saturates.
+ */
+
+import { defined } from '../../base/assert.ts';
+import type { Diagnostic } from '../../base/diagnostic.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { machinesOf } from '../../language/ir/size.ts';
+import type { Prediction } from '../../language/plan/document.ts';
+import type { CriticalPath } from '../../language/plan/load-profile.ts';
+import { lowerPlacement } from '../../language/plan/lower.ts';
+import { type Measured, roleLoads } from './component-load.ts';
+import { type CostModel, timeOf, unitCosts } from './cost-model.ts';
+import { type CommandPath, pathCost } from './critical-path.ts';
+import { costModelMessages } from './messages.ts';
+import type { Placed } from './place.ts';
+
+export interface RolePrediction {
+  readonly role: string;
+  /** Processor time per command on the role's busiest process. */
+  readonly microseconds: number;
+  /** That process's utilization at the predicted throughput, from 0 to 1. */
+  readonly utilization: number;
+}
+
+/** The prediction for a deployment, with its breakdown by role. */
+export interface Forecast {
+  readonly prediction: Prediction;
+  readonly machines: number;
+  readonly roles: readonly RolePrediction[];
+}
+
+/** Predicts a program's performance from its own profile. */
+export function predict(measured: Measured, model: CostModel): Forecast {
+  const { program, profile } = measured;
+  const times = [...roleLoads(measured)].map(([role, { work, functionTime }]) => {
+    return { role, microseconds: timeOf(work, unitCosts(model)) + functionTime };
+  });
+  // The path was measured in this program, so it needs no extra hops.
+  return forecast({ program, times, path: profile.path, model, senderOf: () => null });
+}
+
+/** Like `predict`, but returns CM0006 if the program has zero cost under the model. */
+export function checkedPrediction(
+  measured: Measured,
+  model: CostModel,
+): Result<Forecast, readonly Diagnostic[]> {
+  const forecast = predict(measured, model);
+  if (forecast.prediction.throughput > 0) return ok(forecast);
+  const parameters = { program: measured.program.name, model: model.name };
+  return err([costModelMessages.report('CM0006', undefined, parameters)]);
+}
+
+/**
+ * Predicts a placement's performance from the loads that it was chosen by. `path` is the base
+ * program's critical path.
+ */
+export function predictPlacement(
+  base: Program,
+  placed: Placed,
+  path: CommandPath | null,
+  model: CostModel,
+): Forecast {
+  const { program, roles } = lowerPlacement(base, placed.placement);
+  const times = roles.map((role, index) => {
+    const picoseconds = defined(
+      placed.periods[index],
+      'a placement has a period for each component',
+    );
+    return { role, microseconds: picoseconds / 1e6 };
+  });
+  const holders = new Map<string, string>();
+  for (const [index, { clauses }] of placed.placement.components.entries()) {
+    const role = defined(roles[index], 'every component has a role');
+    for (const { id } of clauses) if (!holders.has(id)) holders.set(id, role);
+  }
+  const senderOf = (index: number): string | null =>
+    holders.get(path?.senders[index - 1] ?? '') ?? null;
+  return forecast({ program, times, path, model, senderOf });
+}
+
+type RoleTime = Omit<RolePrediction, 'utilization'>;
+
+interface ForecastInput {
+  readonly program: Program;
+  readonly times: readonly RoleTime[];
+  readonly path: CriticalPath | null;
+  readonly model: CostModel;
+  readonly senderOf: (index: number) => string | null;
+}
+
+function forecast({ program, times, path, model, senderOf }: ForecastInput): Forecast {
+  const machines = machinesOf(program);
+  const busiest = times.reduce<RoleTime | null>(
+    (most, each) => (most === null || each.microseconds > most.microseconds ? each : most),
+    null,
+  );
+  const microseconds = busiest?.microseconds ?? 0;
+  const timeOfRole = new Map(times.map((each) => [each.role, each.microseconds]));
+  const lookups = { timeOf: (role: string) => timeOfRole.get(role) ?? 0, senderOf };
+  const latency = path === null ? null : pathCost(program, path, model, lookups);
+  return {
+    prediction: {
+      throughput: microseconds === 0 ? 0 : 1e6 / microseconds,
+      ...(latency === null ? {} : { latencyMs: latency.latencyMs }),
+      dollarsPerHour: machines * model.dollarsPerMachineHour,
+      bottleneck: busiest?.role ?? '',
+    },
+    machines,
+    roles: times.map((each) => ({
+      ...each,
+      utilization: microseconds === 0 ? 0 : each.microseconds / microseconds,
+    })),
+  };
+}

@@ -1,0 +1,98 @@
+/**
+ * Prints the e-graph of a search in the format of egraph-serialize, with readable operators. Each
+ * e-node also says what extraction made of it (`ENodeNotes`).
+ */
+
+import { at } from '../../base/assert.ts';
+import { counted } from '../../base/counted.ts';
+import type { ClassId, NodeId } from '../../egraph/ids.ts';
+import { printSerialized, serialize } from '../../egraph/serialize.ts';
+import { term } from '../../egraph/term.ts';
+import { clauseOperators, printHead, printLiteral } from '../../language/ir/print/clause.ts';
+import {
+  type ClausePayload,
+  type ComponentPayload,
+  literalsOf,
+  type Payload,
+} from '../rewrite/language.ts';
+import type { Saturated } from '../rewrite/saturate.ts';
+import type { SearchSpace } from '../rewrite/space.ts';
+import { machinesByNode, type PlanTree } from './cheapest-plan.ts';
+import type { Extracted } from './extract.ts';
+import type { Cut, Leaf } from './plan-table.ts';
+
+export interface ENodeNotes {
+  /** Present if the e-node is part of the plan. */
+  readonly chosen?: true;
+  /**
+   * The machines of the cheapest plan that starts with this e-node and is as fast as the chosen
+   * plan, or null if there is none. Absent unless extraction has costed the e-node.
+   */
+  readonly machines?: number | null;
+  /** The predicted CPU time per command of the component, before partitioning, in microseconds. */
+  readonly microseconds?: number;
+}
+
+export function printEGraph(saturated: Saturated, extracted: Extracted): string {
+  const { space, roots } = saturated;
+  const { egraph } = space;
+  const notes = notesOf(space, extracted);
+  const graph = serialize(egraph, {
+    roots: [...roots.values()],
+    opText: (_, id) => operatorText(saturated, id),
+    typeOf: (id) => sortOf(egraph.node(space.oldest(id)).op),
+    extraOf: (id) => notes.get(id) ?? {},
+  });
+  return printSerialized(graph);
+}
+
+function sortOf(op: string): string {
+  if (op === 'clause' || op === 'component') return op;
+  return ['unit', 'scan', 'join', 'anti', 'filter', 'bind'].includes(op) ? 'body' : 'plan';
+}
+
+function operatorText({ space, applications }: Saturated, id: NodeId): string {
+  const { op, payload, children } = space.egraph.node(id);
+  if (op === 'clause') {
+    const { head, kind } = payload as ClausePayload;
+    return `${printHead(head)} ${clauseOperators[kind]}`;
+  }
+  if (op === 'component') {
+    return `${(payload as ComponentPayload).role}, ${counted(children.length, 'clause')}`;
+  }
+  const details =
+    sortOf(op) === 'body'
+      ? literalsOf(term<Payload>(op, [], payload)).map(printLiteral)[0]
+      : applications.get(id)?.match.proposal.summary;
+  return details === undefined ? op : `${op}: ${details}`;
+}
+
+function notesOf(space: SearchSpace, { table, forest }: Extracted): Map<NodeId, ENodeNotes> {
+  const { egraph } = space;
+  const notes = new Map<NodeId, ENodeNotes>();
+  const idOf = (node: Leaf | Cut, plan: ClassId): NodeId =>
+    node.kind === 'cut' ? node.node : (node.partitioning?.node ?? space.oldest(plan));
+  for (const role of table.roles) {
+    const costs = machinesByNode(role, forest.period);
+    for (const { id, nodes } of role.classes) {
+      for (const node of nodes) {
+        const time = node.kind === 'leaf' && { microseconds: node.picoseconds / 1e6 };
+        notes.set(idOf(node, id), { machines: costs.get(node) ?? null, ...time });
+      }
+    }
+  }
+  const choose = (id: NodeId): void => void notes.set(id, { ...notes.get(id), chosen: true });
+  // Below a component, the plan uses the oldest form of each class (`SearchSpace.termOf`).
+  const chooseTerm = (id: NodeId): void => {
+    if (notes.has(id)) return;
+    choose(id);
+    for (const child of egraph.node(id).children) chooseTerm(space.oldest(child));
+  };
+  const visit = (tree: PlanTree, plan: ClassId): void => {
+    choose(idOf(tree.kind === 'cut' ? tree.cut : tree.leaf, plan));
+    if (tree.kind === 'leaf') chooseTerm(tree.leaf.component);
+    else for (const side of ['stay', 'move'] as const) visit(tree[side], tree.cut[side]);
+  };
+  for (const [index, { root }] of table.roles.entries()) visit(at(forest.trees, index), root);
+  return notes;
+}

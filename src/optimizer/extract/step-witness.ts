@@ -1,0 +1,47 @@
+/** Completes a rule's argument to a witness, by adding which roles replace which. */
+
+import { at } from '../../base/assert.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
+import type { Witness } from '../../proof/certify/witness.ts';
+import { inferredAbout } from '../rewrite/inferred.ts';
+import type { PassStep } from '../rewrite/normalize.ts';
+import type { Application } from '../rewrite/saturate.ts';
+
+/** Returns the witness of a whole-program pass. */
+export function passWitness({ rule, match }: PassStep): Witness {
+  // A component that a pass removes now runs in the role that it belongs to.
+  const fused = match.before.roles.flatMap(({ name, of }) =>
+    of !== null && roleNamed(match.after, name) === undefined ? [[name, [of]] as const] : [],
+  );
+  return { subject: null, roles: Object.fromEntries(fused), argument: rule.witness(match) };
+}
+
+/**
+ * Returns the witness of a refinement of the component at `position`. `before` and `after` name the
+ * components in placement order. Lowering names a component after what it sends, so a cut may
+ * rename others too.
+ */
+export function refinementWitness(
+  { rule, match }: Application,
+  { program, roles: before }: { readonly program: Program; readonly roles: readonly string[] },
+  after: readonly string[],
+  position: number,
+): Witness {
+  const added = after.length - before.length;
+  const roles = before.flatMap((name, index): (readonly [string, readonly string[]])[] => {
+    if (index === position) return [[name, after.slice(index, index + 1 + added)]];
+    const renamed = at(after, index < position ? index : index + added);
+    return renamed === name ? [] : [[name, [renamed]]];
+  });
+  const [subject, argument] = [at(before, position), rule.witness(match)];
+  const isKeyed = 'keys' in argument && Object.keys(argument.keys).length > 0;
+  const inferred = isKeyed ? inferredAbout(program, subject) : null;
+  return {
+    subject,
+    roles: Object.fromEntries(roles),
+    argument,
+    ...(inferred && { inferred }),
+    ...(match.site.routeClients === true ? { routeClients: true } : {}),
+  };
+}

@@ -1,0 +1,106 @@
+/**
+ * Finds the fastest plan under a machine cap, and the Pareto front of machines against throughput.
+ *
+ * The cheapest plan changes only at periods where some component needs another process. The machine
+ * count does not increase with the period, so binary search over these breakpoints finds the exact
+ * optimum.
+ */
+
+import { compareNumbers, sorted } from '../../base/order.ts';
+import { runToCompletion, type TimeSliced } from '../../base/time-slice.ts';
+import { cheapestForest, type PlanForest, processesMax } from './cheapest-plan.ts';
+import { leavesOf, type PlanTable, periodOf } from './plan-table.ts';
+
+/** The cheapest plan at each breakpoint, computed lazily and cached. */
+export interface Sweep {
+  /** The breakpoints in picoseconds per command, ascending. */
+  readonly periods: readonly number[];
+  /** Returns the cheapest plan at `periods[index]`, or null if there is none. */
+  readonly at: (index: number) => PlanForest | null;
+}
+
+/** Collects the breakpoints of all process counts that fit in `machinesMax` machines. */
+export function sweep(table: PlanTable, machinesMax: number): Sweep {
+  const found = new Set<number>();
+  for (const leaf of leavesOf(table)) {
+    const affordable = Math.floor(machinesMax / leaf.machines);
+    const most = leaf.partitioning === null ? 1 : Math.min(affordable, processesMax);
+    for (let processes = 1; processes <= most; processes++) found.add(periodOf(leaf, processes));
+  }
+  const periods = sorted(found, compareNumbers);
+  const cache = new Map<number, PlanForest | null>();
+  const at = (index: number): PlanForest | null => {
+    const cached = cache.get(index);
+    if (cached !== undefined) return cached;
+    const forest = cheapestForest(table, periods[index] ?? 0);
+    cache.set(index, forest);
+    return forest;
+  };
+  return { periods, at };
+}
+
+/** Returns the cheapest of the plans with the highest throughput, or null if none fits the cap. */
+export function fastestWithin(sweep: Sweep, machinesMax: number): PlanForest | null {
+  const fits = (at: number): boolean => {
+    const forest = sweep.at(at);
+    return forest !== null && forest.machines <= machinesMax;
+  };
+  let to = sweep.periods.length - 1;
+  if (to < 0 || !fits(to)) return null;
+  for (let from = 0; from < to; ) {
+    const middle = (from + to) >> 1;
+    if (fits(middle)) to = middle;
+    else from = middle + 1;
+  }
+  return sweep.at(to);
+}
+
+/**
+ * A longer Pareto front is sampled at about this many points. Each takes about twenty plan
+ * searches.
+ */
+const frontPointsMax = 48;
+
+/**
+ * Returns the Pareto front by ascending machines, up to the cap. A front that spans more than
+ * `frontPointsMax` machine counts is sampled on a logarithmic scale, downwards from the fastest
+ * plan.
+ */
+export function paretoFront(sweep: Sweep, machinesMax: number): readonly PlanForest[] {
+  return runToCompletion(paretoFrontTimeSliced(sweep, machinesMax, machinesMax)).points;
+}
+
+export interface ParetoFront {
+  readonly points: readonly PlanForest[];
+  /** False if an interruption left points out. */
+  readonly complete: boolean;
+}
+
+/**
+ * The time-sliced form of `paretoFront`, with one point per slice. After an interruption, it adds
+ * only the fastest plan under `cap` and the smallest plan.
+ */
+export function* paretoFrontTimeSliced(
+  sweep: Sweep,
+  machinesMax: number,
+  cap: number,
+): TimeSliced<ParetoFront> {
+  const fastest = fastestWithin(sweep, machinesMax);
+  if (fastest === null) return { points: [], complete: true };
+  const most = fastest.machines;
+  const fewest = sweep.at(sweep.periods.length - 1)?.machines ?? most;
+  const isFine = most - fewest <= frontPointsMax;
+  const factor = (fewest / most) ** (1 / frontPointsMax);
+  const front: PlanForest[] = [fastest];
+  let complete = true;
+  for (let last = most; ; ) {
+    const fine = isFine ? last - 1 : Math.max(Math.floor(last * factor), fewest);
+    const isInterrupted = yield;
+    const next = !isInterrupted ? fine : last > cap ? cap : fewest;
+    if (next < Math.min(fine, last - 1)) complete = false;
+    const forest = fastestWithin(sweep, Math.min(next, last - 1));
+    if (forest === null) return { points: front.reverse(), complete };
+    front.push(forest);
+    last = forest.machines;
+  }
+}

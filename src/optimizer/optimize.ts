@@ -1,0 +1,469 @@
+/**
+ * The optimizer's pipeline, from source text to a plan document:
+ *
+ *     load -> measure -> saturate -> measure the cuts -> extract -> certify -> advise
+ *
+ * The search is repeated without each pass that was applied by default, and the better plan
+ * is kept. With `routeClients`, it also runs with and without redirecting clients, because a relay
+ * may still be the better choice. Only the best plan is certified. If the checker refuses one of its
+ * steps, the step is excluded and the next best plan is extracted.
+ */
+
+import { at, defined, invariant } from '../base/assert.ts';
+import { counted } from '../base/counted.ts';
+import { type Diagnostic, hasErrors } from '../base/diagnostic.ts';
+import { memoized } from '../base/memoized.ts';
+import { err, ok, type Result } from '../base/result.ts';
+import { CERTIFICATE_CONDITION } from '../base/search-record.ts';
+import type { Source } from '../base/source.ts';
+import { runTimeSliced } from '../base/time-slice.ts';
+import type { ExternalFunctions } from '../engine/exec/functions.ts';
+import { findAnswerDifference } from '../engine/sim/compare-answers.ts';
+import {
+  measureAtLowRate,
+  measureEach,
+  measureWorkload,
+} from '../engine/sim/profile/measure-workload.ts';
+import type { MeasuredLoad } from '../engine/sim/profile/profiler.ts';
+import type { Program } from '../language/ir/program.ts';
+import { machinesOf } from '../language/ir/size.ts';
+import { staleStores } from '../language/ir/stale.ts';
+import { planProblems } from '../language/plan/check.ts';
+import type {
+  FrontierPoint,
+  Objective,
+  PlanDocument,
+  UncheckedPlan,
+} from '../language/plan/document.ts';
+import { type Checked, loadProgram } from '../language/syntax/load.ts';
+import { printChecked } from '../language/syntax/round-trip.ts';
+import { certifyLink, linksOf, withCertificate } from '../proof/certify/chain.ts';
+import type { StepCertificate } from '../proof/certify/proof.ts';
+import { certifyStep } from '../proof/certify/step.ts';
+import { createSolver, type Solver } from '../proof/smt/solver.ts';
+import { advise } from './advice/advise.ts';
+import { documentOf } from './extract/build-document.ts';
+import { predictClientRouting } from './extract/client-routing.ts';
+import type { CostModel } from './extract/cost-model.ts';
+import { extractWithRouteCosts } from './extract/costly-routes.ts';
+import { Exclusions, requiringWitness } from './extract/exclusions.ts';
+import type { Extracted } from './extract/extract.ts';
+import { isBetter, onlyIfCheaper } from './extract/if-cheaper.ts';
+import { functionKeys, instrument } from './extract/instrument.ts';
+import { factsOf, rateOf } from './extract/measured-facts.ts';
+import { stepsOf } from './extract/place.ts';
+import { checkedPrediction } from './extract/predict.ts';
+import { bestReplicaCount } from './extract/replica-count.ts';
+import { checkLaws } from './lattice/check.ts';
+import type { Rule } from './rewrite/rule.ts';
+import {
+  type Application,
+  type Progress,
+  type Saturated,
+  type SearchLimits,
+  saturate,
+} from './rewrite/saturate.ts';
+import { usedCuts } from './rewrite/used-cuts.ts';
+
+export interface OptimizeRequest {
+  /** The program's text, which includes the files that it imports (see `linkImports`). */
+  readonly source: Source;
+  /** Values that override the program's parameters. */
+  readonly set?: Readonly<Record<string, number>>;
+  readonly objective: Objective;
+  readonly model: CostModel;
+  readonly rules: readonly Rule[];
+  /** The machine limit. Null means three times the machines of the original. */
+  readonly machinesMax: number | null;
+  /** The target throughput in commands per second. Null means as high as possible. */
+  readonly target: number | null;
+  readonly seed: number;
+  readonly limits: SearchLimits;
+  readonly functions: ExternalFunctions;
+  /** Leaves out every rewrite that the checker does not certify. */
+  readonly certifiedOnly?: boolean;
+  /**
+   * Allows plans in which clients address components and partitions themselves. If the plan does,
+   * it has `cost.routeClients`, and its certificate lists the routes as assumptions.
+   */
+  readonly routeClients?: boolean;
+  /** Aborting it ends the job with the best plan so far. Unchecked steps are `uncertified`. */
+  readonly signal?: AbortSignal;
+  /** Aborting it ends only the search. The best plan so far is still certified. */
+  readonly searchSignal?: AbortSignal;
+  readonly onProgress?: (event: OptimizeEvent) => void;
+}
+
+export type Phase = 'load' | 'measure' | 'saturate' | 'extract' | 'certify' | 'advise';
+
+export type OptimizeEvent =
+  | { readonly kind: 'phase'; readonly phase: Phase; readonly text: string }
+  | { readonly kind: 'progress'; readonly progress: Progress };
+
+export interface Optimized {
+  readonly document: PlanDocument;
+  readonly saturated: Saturated;
+  readonly extracted: Extracted;
+  /** False if no plan within the machine limit reaches the target throughput. */
+  readonly reached: boolean;
+  /** The checker's results, with the queries that `document` only names. */
+  readonly certificates: readonly StepCertificate[];
+}
+
+/**
+ * Finds the best plan for a program under the request's objective and cost model. Returns
+ * diagnostics if the program does not load, violates a lattice law, or cannot be measured or
+ * costed.
+ */
+export async function optimize(
+  request: OptimizeRequest,
+): Promise<Result<Optimized, readonly Diagnostic[]>> {
+  report(request, 'load', request.source.name);
+  const loaded = loadProgram(request.source, { set: request.set ?? {} });
+  if (loaded.kind === 'err') return loaded;
+  const base = loaded.value.program;
+
+  // The solver takes a second to start, so start it while the program is being measured.
+  const solver = createSolver();
+  void solver.warm();
+  try {
+    const laws = await checkLaws(loaded.value, solver, request.functions, request.signal);
+    if (hasErrors(laws)) return err(laws);
+    report(request, 'measure', `${base.name} as written`);
+    const input = await measuredInput(loaded.value, request);
+    if (input.kind === 'err') return input;
+    return await bestCheckedPlan(input.value, request, solver);
+  } finally {
+    await solver.dispose();
+  }
+}
+
+function report(request: OptimizeRequest, phase: Phase, text: string): void {
+  request.onProgress?.({ kind: 'phase', phase, text });
+}
+
+/** The original program with its profile. */
+interface Input {
+  readonly program: Program;
+  readonly profile: MeasuredLoad;
+}
+
+/** An input with its source text. */
+interface LoadedInput extends Input {
+  readonly checked: Checked;
+}
+
+async function measuredInput(
+  checked: Checked,
+  request: OptimizeRequest,
+): Promise<Result<LoadedInput, readonly Diagnostic[]>> {
+  const probesFastPath = request.model.work.fullTick > 0;
+  const profile = await measureWorkload(checked.program, { ...request, probesFastPath });
+  if (profile.kind === 'err') return profile;
+  const input = { checked, program: checked.program, profile: profile.value };
+  const costs = checkedPrediction(input, request.model);
+  return costs.kind === 'err' ? costs : ok(input);
+}
+
+/** The best plan of one search, before its steps are checked. */
+interface Candidate {
+  readonly document: UncheckedPlan;
+  readonly saturated: Saturated;
+  readonly extracted: Extracted;
+  readonly reached: boolean;
+  /** The refinement that each step after the passes makes, or prepares by an equation. */
+  readonly refinements: readonly Application[];
+  /** Predicts the best plan of the same search if clients routed their own messages. */
+  readonly ifClientsRouted: () => Promise<FrontierPoint | null>;
+}
+
+/** Extracts the best plan of a finished search. */
+type Extractor = (exclusions: Exclusions) => Promise<Candidate>;
+
+/** Extracts plans until the checker accepts one. Each round excludes a rewrite, so this ends. */
+async function bestCheckedPlan(
+  input: LoadedInput,
+  given: OptimizeRequest,
+  solver: Solver,
+): Promise<Result<Optimized, readonly Diagnostic[]>> {
+  const { certifiedOnly = false, signal, searchSignal } = given;
+  const request = {
+    ...given,
+    rules: certifiedOnly ? given.rules.map(requiringWitness) : given.rules,
+    signal: AbortSignal.any([signal, searchSignal].filter((each) => each !== undefined)),
+  };
+  const exclusions = new Exclusions();
+  const bestCandidate = candidateFinder(input, request, solver);
+  for (;;) {
+    const found = await bestCandidate(exclusions);
+    if (found.kind === 'err') return found;
+    const best = found.value;
+    // The front and the runner-up must not rest on doubted rewrites that nobody has checked.
+    const isDoubted = best.refinements.some(({ doubt }) => doubt !== null);
+    if (!isDoubted && exclusions.closeDoubts(best.saturated)) continue;
+    const { trace } = best.document;
+    report(request, 'certify', counted(trace.length, 'rewrite'));
+    // After an interrupt, a plan without rewrites is the last resort, so it is always checked.
+    const stop = trace.length === 0 ? undefined : signal;
+    const links = linksOf(best.document);
+    const results = await Promise.all(links.map((link) => certifyLink(link, solver, stop)));
+    if (excludeRefused(best, results, exclusions, certifiedOnly)) continue;
+    if (exclusions.closeDoubts(best.saturated)) continue;
+
+    const { after } = at(links, links.length - 1);
+    const isRefuted = results.some(({ status }) => status === 'refuted');
+    invariant(after.kind === 'ok' && !isRefuted, 'printing a program keeps its meaning');
+    const [problem] = planProblems(input.program, after.value, best.document.cost.routeClients);
+    invariant(problem === undefined, problem ?? '');
+    const { declined, search: stopped } = best.document;
+    const plan: UncheckedPlan = {
+      ...best.document,
+      ...(await adviceFor(best, input, request, solver)),
+      declined: [
+        ...exclusions.rejected,
+        ...declined.filter((each) => !exclusions.isOverruled(each)),
+      ],
+      search: signal?.aborted === true ? { ...stopped, stop: 'interrupted' } : stopped,
+    };
+    const document = withCertificate(plan, results, solver.engine, assumedBy(best, results));
+    const { saturated, extracted, reached } = best;
+    return ok({ document, saturated, extracted, reached, certificates: results });
+  }
+}
+
+/** Excludes the steps of a plan that the checker has refused. Returns true if there were any. */
+function excludeRefused(
+  { document, saturated, refinements }: Candidate,
+  results: readonly StepCertificate[],
+  exclusions: Exclusions,
+  certifiedOnly: boolean,
+): boolean {
+  const refused = document.trace.filter((step, index) => {
+    const { status, problems } = at(results, index);
+    const application = refinements[index - saturated.normalized.steps.length] ?? null;
+    if (application?.doubt != null) {
+      exclusions.resolve(application.doubt, status === 'certified');
+      return status !== 'certified';
+    }
+    if (status === 'certified' || (status === 'uncertified' && !certifiedOnly)) return false;
+    const record = {
+      rule: step.rule,
+      at: step.at,
+      condition: CERTIFICATE_CONDITION,
+      reason: `${step.summary}: ${problems.join('; ')}`,
+      verdict: status === 'refuted' ? status : 'unknown',
+      counterexample: [],
+    } as const;
+    exclusions.add(record, application);
+    return true;
+  });
+  return refused.length > 0;
+}
+
+/** Finds the blocked rewrites of a plan. Edited programs are searched, but not certified. */
+function adviceFor(
+  best: Candidate,
+  { checked, profile }: LoadedInput,
+  request: OptimizeRequest,
+  solver: Solver,
+): ReturnType<typeof advise> {
+  const { seed, functions, signal, routeClients = false } = request;
+  const load = (text: string): Checked | null => {
+    const loaded = loadProgram({ ...request.source, text }, { set: request.set ?? {} });
+    return loaded.kind === 'ok' ? loaded.value : null;
+  };
+  const planOf = async (edited: Checked, routes = routeClients): Promise<UncheckedPlan | null> => {
+    report(request, 'advise', 'the gain of an edit');
+    const silent = {
+      ...request,
+      source: edited.source,
+      routeClients: routes,
+      onProgress: () => undefined,
+    };
+    const input = await measuredInput(edited, silent);
+    if (input.kind === 'err') return null;
+    const found = await candidateFinder(input.value, silent, solver)(Exclusions.withoutDoubted());
+    return found.kind === 'ok' ? found.value.document : null;
+  };
+  const options = {
+    seed,
+    functions,
+    signal,
+    routeClients,
+    replicates: request.rules.some(replicates),
+  };
+  return advise({ ...best, ...options, checked, profile, solver, load, planOf });
+}
+
+/** Returns a function that finds the best plan without the excluded steps. It reuses searches. */
+function candidateFinder(
+  input: Input,
+  request: OptimizeRequest,
+  solver: Solver,
+): (exclusions: Exclusions) => Promise<Result<Candidate, readonly Diagnostic[]>> {
+  const searches = new Map<string, Result<Extractor, readonly Diagnostic[]>>();
+  const best = async (exclusions: Exclusions, routeClients: boolean) => {
+    const bestWith = async (rules: readonly Rule[], replicas: number) => {
+      const key = [
+        routeClients,
+        rules.some(replicates) && replicas,
+        ...rules.map(({ name }) => name),
+      ].join();
+      // The searches for further numbers of replicas share one line of progress.
+      const quiet = replicas > 2 ? { onProgress: () => undefined } : {};
+      const searched =
+        searches.get(key) ??
+        (await search(input, { ...request, rules, routeClients, ...quiet }, replicas, solver));
+      searches.set(key, searched);
+      return searched.kind === 'err' ? searched : ok(await searched.value(exclusions));
+    };
+    const withBestPasses = async (rules: readonly Rule[], replicas: number) => {
+      const found = await bestWith(rules, replicas);
+      if (found.kind === 'err') return found;
+      return ok(
+        await onlyIfCheaper(found.value, { ...request, rules }, (fewer) =>
+          bestWith(fewer, replicas),
+        ),
+      );
+    };
+    const rules = exclusions.rulesLeft(request.rules);
+    // A search with two replicas shows whether the pass applies, and so whether to try other numbers.
+    const twice = staleStores(input.program).length > 0 ? await bestWith(rules, 2) : null;
+    const steps = twice?.kind === 'ok' ? twice.value.saturated.normalized.steps : [];
+    if (!steps.some(({ rule }) => replicates(rule))) return withBestPasses(rules, 2);
+    const single = await withBestPasses(
+      rules.filter((rule) => !replicates(rule)),
+      1,
+    );
+    if (single.kind === 'err') return single;
+    return ok(
+      await bestReplicaCount(single.value, (count) => withBestPasses(rules, count), request.signal),
+    );
+  };
+  return async (exclusions) => {
+    if (request.routeClients !== true) return best(exclusions, false);
+    const routed = await best(exclusions, true);
+    if (routed.kind === 'err' || request.signal?.aborted === true) return routed;
+    const fixed = await best(exclusions, false);
+    if (fixed.kind === 'err' || isBetter(routed.value, fixed.value, request)) return routed;
+    // In a tie, clients need not learn routes. If neither plan has any, the routed search has the
+    // better reasons for its rejections.
+    const needsRoutes = routed.value.document.cost.routeClients === true;
+    return needsRoutes || isBetter(fixed.value, routed.value, request) ? fixed : routed;
+  };
+}
+
+function replicates(rule: Rule): boolean {
+  return rule.kind === 'program' && rule.replicates === true;
+}
+
+/**
+ * Lists what the side conditions of uncertified steps assume. The analyses do not record which
+ * declared dependencies they use, so all unproved ones are listed.
+ */
+function assumedBy(
+  { saturated, refinements }: Candidate,
+  results: readonly StepCertificate[],
+): readonly string[] {
+  const open = [...saturated.normalized.steps, ...refinements].filter(
+    (_, index) => at(results, index).status !== 'certified',
+  );
+  if (open.length === 0) return [];
+  const declared = saturated.dependencies
+    .filter(({ standing }) => standing === 'given' || standing === 'monitored')
+    .map(({ text, relation, role }) => `\`${text}\` of \`${relation}\` at \`${role}\``);
+  return [...open.flatMap(({ assumed }) => assumed), ...declared];
+}
+
+/** Saturates with the request's rules, and measures the cuts that were found. */
+async function search(
+  input: Input,
+  request: OptimizeRequest,
+  replicas: number,
+  solver: Solver,
+): Promise<Result<Extractor, readonly Diagnostic[]>> {
+  const { program: base, profile: original } = input;
+  const slowProfile = memoized((changed: Program) => measureAtLowRate(changed, request));
+  // The search asks about guesses, and the slow strategies would spend minutes on a wrong one.
+  const quick: Solver = {
+    ...solver,
+    checkValidity: (query, options) => solver.checkValidity(query, { ...options, isQuick: true }),
+  };
+  report(request, 'saturate', `${request.rules.length} rules`);
+  const saturated = await saturate(base, {
+    rules: request.rules,
+    solver,
+    limits: request.limits,
+    routeClients: request.routeClients ?? false,
+    certifies: async (before, after, witness) => {
+      const { status } = await certifyStep(before, after, witness, quick, request.signal);
+      return status === 'certified';
+    },
+    rate: (role, clause) => rateOf(original, role, clause),
+    facts: {
+      ...factsOf(original),
+      difference: (before, after) => findAnswerDifference(before, after, request),
+      rateWithTimeouts: (after, role, clause) => {
+        const profile = slowProfile(after);
+        return profile === null ? null : rateOf(profile, role, clause);
+      },
+      certify: certifyStep,
+      fits: (after) => machinesOf(after) <= (request.machinesMax ?? Number.POSITIVE_INFINITY),
+      optimizesLatency: request.objective === 'latency',
+      replicas,
+    },
+    ...(request.signal === undefined ? {} : { signal: request.signal }),
+    onProgress: (progress) => request.onProgress?.({ kind: 'progress', progress }),
+  });
+
+  const { forwards, constructions } = usedCuts(saturated.space, saturated.applications.values());
+  report(request, 'measure', counted(forwards.length + constructions.length, 'possible cut'));
+  const { program, steps } = saturated.normalized;
+  const keys = functionKeys(saturated.applications.values());
+  const { introduced } = saturated.space;
+  const observed = instrument(program, forwards, constructions, introduced, keys);
+  const cuts = forwards.length + constructions.length + keys.length;
+  const isAsWritten = cuts === 0 && steps.length === 0;
+  const profile = isAsWritten ? ok(original) : await measureWorkload(observed, request);
+  if (profile.kind === 'err') return profile;
+  const intermediate = await measureEach(
+    steps.slice(0, -1).map(({ match }) => match.after),
+    request,
+  );
+  if (intermediate.kind === 'err') return intermediate;
+
+  const roots = [...saturated.roots].map(([role, plan]) => ({ role, plan }));
+  // Observers would keep every input off the fast path, so changed programs inherit its shares.
+  const { fullTickShares = {} } = original;
+  const withShares = (each: Input): Input => ({
+    program: each.program,
+    profile: { ...each.profile, fullTickShares },
+  });
+  const measured = withShares({ program, profile: profile.value });
+  return ok(async (exclusions) => {
+    report(request, 'extract', `the plan for ${request.objective}`);
+    const searched = { base: program, space: exclusions.spaceLeft(saturated), roots };
+    const extracted = await runTimeSliced(
+      extractWithRouteCosts(searched, measured, input, request),
+      request.signal,
+    );
+    const document = documentOf(extracted, saturated, {
+      source: request.source,
+      seed: request.seed,
+      print: printChecked,
+      run: original,
+      before: steps.length === 0 ? [] : [input, ...intermediate.value.map(withShares)],
+    });
+    const refinements = stepsOf(extracted.forest).flatMap(({ node }) => {
+      const application = defined(saturated.applications.get(node), 'a step has an application');
+      return [...application.respellings.map(() => application), application];
+    });
+    const ifClientsRouted = (): Promise<FrontierPoint | null> =>
+      runTimeSliced(
+        predictClientRouting(extracted, { ...searched, introduced }, measured, input),
+        request.signal,
+      );
+    const { reached } = extracted;
+    return { document, saturated, extracted, reached, refinements, ifClientsRouted };
+  });
+}

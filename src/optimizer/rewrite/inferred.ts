@@ -1,0 +1,52 @@
+/** Lists the inferred dependencies that a partitioning may rely on, for its witness. */
+
+import { defined } from '../../base/assert.ts';
+import { columnsOf } from '../../language/analysis/dependencies/congruence.ts';
+import { equationsOf, inferDependencies } from '../../language/analysis/dependencies/inference.ts';
+import { expressionOf } from '../../language/analysis/partitioning/key-functions.ts';
+import { readsOf } from '../../language/ir/clause.ts';
+import type { Program, Role } from '../../language/ir/program.ts';
+import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
+import type { ColumnEquation, Inferred } from '../../proof/certify/witness.ts';
+
+/**
+ * Returns the dependencies of the names that a role reads, and the equations of all facts that
+ * these are derived from. Null if there are none.
+ */
+export function inferredAbout(program: Program, name: string): Inferred | null {
+  const subject = defined(roleNamed(program, name), 'a step rewrites a role');
+  const inferred = inferDependencies(program);
+  const read = [...new Set(subject.clauses.flatMap(readsOf))];
+  const dependencies = read.flatMap((relation) =>
+    equationsOf(inferred, name, relation, 'tick')
+      .filter(({ term }) => expressionOf(term, isChannelKey) === null)
+      .map(({ column, term }) => ({ role: name, relation, from: columnsOf(term), to: column })),
+  );
+
+  const equations: ColumnEquation[] = [];
+  const seen = new Set<string>();
+  const collect = (role: Role, relation: string): void => {
+    const key = `${role.name} ${relation}`;
+    if (seen.has(key)) return;
+    seen.add(key);
+    const own = equationsOf(inferred, role.name, relation, 'ever').flatMap(({ column, term }) => {
+      const value = expressionOf(term, isChannelKey);
+      // The checker reads the declarations of a channel itself.
+      const isDeclared = value?.kind === 'call' && value.function.startsWith(`key:${relation}:`);
+      return value === null || isDeclared ? [] : { role: role.name, relation, column, value };
+    });
+    equations.push(...own);
+    if (own.length === 0) return;
+    for (const each of channelNamed(program, relation) === undefined ? [role] : program.roles) {
+      const deriving = each.clauses.filter(({ head }) => head.relation === relation);
+      for (const source of deriving.flatMap(readsOf)) collect(each, source);
+    }
+  };
+  for (const relation of read) collect(subject, relation);
+  return equations.length + dependencies.length === 0 ? null : { equations, dependencies };
+}
+
+/** Checks whether a symbol is the function of a declared key. A table's key names its role too. */
+function isChannelKey(symbol: string): boolean {
+  return /^key:[^/]*$/.test(symbol);
+}

@@ -1,0 +1,235 @@
+/**
+ * Finds functional tails: cuts through a clause's body such that everything above the cut depends
+ * only on one forwarded fact and static data. Tails are read from the e-graph, so equations that
+ * move a static join, a condition or a bind outwards expose cuts that the source text does not
+ * have.
+ */
+
+import { canonicalJson } from '../../base/digest.ts';
+import { by, compareNumbers, compareStrings, inOrder, sorted } from '../../base/order.ts';
+import type { ClassId } from '../../egraph/ids.ts';
+import { type Term, term } from '../../egraph/term.ts';
+import { componentOfRole } from '../../language/analysis/component.ts';
+import { roleEvents } from '../../language/analysis/events.ts';
+import { atomOf, variablesIn } from '../../language/ir/clause.ts';
+import { type Expression, variablesOf } from '../../language/ir/expression.ts';
+import { isPartialLiteral } from '../../language/ir/partial-operations.ts';
+import { conjuncts } from '../../language/ir/predicate.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
+import { membersOf } from '../../language/ir/size.ts';
+import {
+  type ClausePayload,
+  columnsOf,
+  type Forward,
+  literalsOf,
+  type Payload,
+  type ScanPayload,
+  scanOf,
+  UNIT,
+} from './language.ts';
+import type { Tail } from './rule.ts';
+import type { SearchSpace } from './space.ts';
+
+/** The maximum number of cuts considered per clause. */
+const TAILS_MAX = 6;
+
+type Operator =
+  | { readonly kind: 'join'; readonly scan: Term<Payload> }
+  | { readonly kind: 'filter' | 'bind'; readonly payload: Payload };
+
+/**
+ * Returns the tails of a sending clause, best first: fewest moved conditions, then most moved
+ * operators, then fewest forwarded columns. A clause that aggregates has none.
+ */
+export function functionalTails(
+  space: SearchSpace,
+  clause: ClassId,
+  role: string,
+): readonly Tail[] {
+  const root = space.egraph.node(space.oldest(clause));
+  const payload = root.payload as ClausePayload;
+  const body = root.children[0];
+  if (payload.kind !== 'send' || body === undefined) return [];
+  if (payload.head.args.some((arg) => arg.kind !== 'plain')) return [];
+  const tails = new Map<string, Tail>();
+  const seen = new Set<string>();
+  const events = roleEvents(componentOfRole(space.base, role));
+  const isEvent = (name: string): boolean =>
+    events.has(name) || space.introduced.channels.has(name);
+  const isUseful = (below: Term<Payload>, above: readonly Operator[]): boolean =>
+    !readsOnlyStatic(below) &&
+    movesWork(space, below, above) &&
+    keepsLookups(space.base, below, above, isEvent);
+  const visit = (id: ClassId, above: readonly Operator[]): void => {
+    const key = `${space.egraph.find(id)}:${canonicalJson(above)}`;
+    if (seen.has(key) || seen.size > 64) return;
+    seen.add(key);
+    const tail = makeTail(payload, space.termOf(id), above);
+    if (
+      tail !== null &&
+      isUseful(tail.below, above) &&
+      keepsGuards(space.base, tail.below, above)
+    ) {
+      tails.set(canonicalJson([tail.columns, tail.below, tail.moved]), tail);
+    }
+    for (const node of space.egraph.nodesOf(id)) {
+      const { op, payload: own, children } = space.egraph.node(node);
+      const [first, second] = children;
+      if (first === undefined || own === undefined) {
+        if (op !== 'join' || first === undefined || second === undefined) continue;
+        const scan = space.termOf(second);
+        if (isStaticScan(scan)) visit(first, [...above, { kind: 'join', scan }]);
+        continue;
+      }
+      if (op === 'filter' || op === 'bind') visit(first, [...above, { kind: op, payload: own }]);
+    }
+  };
+  visit(body, []);
+  return sorted(
+    tails.values(),
+    inOrder(
+      // A condition that stays below the cut reduces the number of forwarded facts.
+      by((tail: Tail) => tail.moved.filter((each) => each === 'filter').length),
+      (a, b) => compareNumbers(b.moved.length, a.moved.length),
+      by((tail: Tail) => tail.columns.length),
+      (a, b) => compareStrings(canonicalJson(a.below), canonicalJson(b.below)),
+    ),
+  ).slice(0, TAILS_MAX);
+}
+
+/**
+ * A cut pays only if the moved operators multiply messages (a join with several static facts) or
+ * call a function. Other cuts, and forwards of forwards, are legal but only add a hop, so they are
+ * not proposed.
+ */
+function movesWork(space: SearchSpace, below: Term<Payload>, above: readonly Operator[]): boolean {
+  if (below.op === 'scan') {
+    const { relation } = below.payload as ScanPayload;
+    if (space.introduced.channels.has(relation)) return false;
+  }
+  return above.some((operator) => {
+    if (operator.kind !== 'join') return JSON.stringify(operator.payload).includes('"call"');
+    const { relation } = operator.scan.payload as ScanPayload;
+    const members = space.base.roles.find((role) => role.name === relation);
+    return members === undefined || members.size !== null || members.external;
+  });
+}
+
+/**
+ * Every literal of a clause guards its partial operations. If one of those stays below the cut, no
+ * operator that can be false may move (docs/theory.md#partial-operations).
+ */
+function keepsGuards(program: Program, below: Term<Payload>, above: readonly Operator[]): boolean {
+  if (!literalsOf(below).some((literal) => isPartialLiteral(program, literal))) return true;
+  const bound = new Set(columnsOf(below));
+  // Variables that range over several members. One test `v != me` for each cannot be false.
+  const several = new Set<string>();
+  return above.toReversed().every((operator) => {
+    if (operator.kind === 'filter') return several.delete(otherThanMe(operator.payload));
+    if (operator.kind !== 'join') {
+      bound.add((operator.payload as { variable: string }).variable);
+      return true;
+    }
+    // Listing the members of a role cannot be false, because every role has a member.
+    const { relation, args } = operator.scan.payload as ScanPayload;
+    const isFree = args.every(
+      (arg) => arg.kind === 'wildcard' || (arg.kind === 'variable' && !bound.has(arg.name)),
+    );
+    for (const name of columnsOf(operator.scan)) bound.add(name);
+    if (!isFree || roleNamed(program, relation) === undefined) return false;
+    if (membersOf(program, relation) > 1)
+      for (const name of columnsOf(operator.scan)) several.add(name);
+    return true;
+  });
+}
+
+/** Returns `v` for the filter `v != me`, and otherwise an empty name. */
+function otherThanMe(payload: Payload): string {
+  const { expression: test } = payload as { expression?: Expression };
+  if (test?.kind !== 'binary' || test.operator !== '!=') return '';
+  const [one, other] = test.left.kind === 'me' ? [test.right, test.left] : [test.left, test.right];
+  return one.kind === 'variable' && other.kind === 'me' ? one.name : '';
+}
+
+/**
+ * A moved equation or table may supply the key by which a stored relation below the cut is looked
+ * up, as in `ask(c, k), cell(k + 1, x)`. The staying side would then scan that relation.
+ */
+function keepsLookups(
+  program: Program,
+  below: Term<Payload>,
+  above: readonly Operator[],
+  isEvent: (relation: string) => boolean,
+): boolean {
+  const literals = literalsOf(below);
+  const atoms = literals.filter(
+    (literal) => literal.kind !== 'negated' && atomOf(literal) !== null,
+  );
+  const keys = above.flatMap((operator) => {
+    if (operator.kind !== 'join') return equatedVariables(operator.payload);
+    const isTable =
+      roleNamed(program, (operator.scan.payload as ScanPayload).relation) === undefined;
+    // A single atom is not looked up: its changes drive the clause.
+    return isTable && atoms.length > 1 ? [...columnsOf(operator.scan)] : [];
+  });
+  return keys.every((name) => {
+    const [only, ...others] = atoms.filter((literal) => variablesIn([literal]).includes(name));
+    const relation = only === undefined ? undefined : atomOf(only)?.relation;
+    return relation === undefined || others.length > 0 || isEvent(relation);
+  });
+}
+
+/** Returns the variables that are a whole side of an equation in a filter. */
+function equatedVariables(payload: Payload): readonly string[] {
+  const { expression } = payload as { expression?: Expression };
+  return (expression === undefined ? [] : conjuncts(expression)).flatMap((each) =>
+    each.kind === 'binary' && each.operator === '=='
+      ? [each.left, each.right].flatMap((side) => (side.kind === 'variable' ? [side.name] : []))
+      : [],
+  );
+}
+
+function isStaticScan(body: Term<Payload>): boolean {
+  return body.op === 'scan' && (body.payload as ScanPayload).rigid;
+}
+
+function readsOnlyStatic(body: Term<Payload>): boolean {
+  if (body.op === 'scan') return isStaticScan(body);
+  return body.children.every(readsOnlyStatic);
+}
+
+function makeTail(
+  payload: ClausePayload,
+  below: Term<Payload>,
+  above: readonly Operator[],
+): Tail | null {
+  const needed = new Set([
+    ...payload.head.args.flatMap((arg) => (arg.kind === 'plain' ? variablesOf(arg.value) : [])),
+    ...(payload.head.destination === null ? [] : variablesOf(payload.head.destination)),
+    ...above.flatMap(variablesUsed),
+  ]);
+  const columns = [...columnsOf(below)].filter((name) => needed.has(name));
+  return {
+    below,
+    columns,
+    rest: (forward: Forward) => {
+      let body = scanOf(forward.name, forward.columns);
+      for (const operator of [...above].reverse()) body = apply(operator, body);
+      return term<Payload>('clause', [body.op === 'unit' ? UNIT : body], payload);
+    },
+    moved: above.map((operator) => operator.kind),
+  };
+}
+
+function apply(operator: Operator, body: Term<Payload>): Term<Payload> {
+  if (operator.kind === 'join') return term<Payload>('join', [body, operator.scan]);
+  return term<Payload>(operator.kind, [body], operator.payload);
+}
+
+function variablesUsed(operator: Operator): readonly string[] {
+  if (operator.kind === 'join') return [...columnsOf(operator.scan)];
+  const payload = operator.payload as { expression?: Expression; value?: Expression };
+  const expression = payload.expression ?? payload.value;
+  return expression === undefined ? [] : variablesOf(expression);
+}

@@ -1,0 +1,190 @@
+/**
+ * Gives meaning to `count`, `sum`, `min` and `max`, for arguments that compare aggregates of
+ * different inputs. Each result is a function of the group, with axioms that hold for finite sets.
+ */
+
+import { at } from '../../base/assert.ts';
+import { type AggregateName, type Clause, widthOf } from '../../language/ir/clause.ts';
+import type { Program, Role } from '../../language/ir/program.ts';
+import { coerce, uninterpreted } from '../prove/encode/sorts.ts';
+import * as smt from '../smt/build.ts';
+import type { Formula } from '../smt/formula.ts';
+import { intSort, type Sort, sortKey } from '../smt/sort.ts';
+import { type AggregateInput, headSorts, isInRange } from './clause.ts';
+import { precedes } from './execution.ts';
+import { all, arbitrary, type Fact, type FactSet, some } from './logic.ts';
+import type { Proof } from './proof.ts';
+import { type Contents, type Derivation, pick, Tick, union } from './tick.ts';
+import type { Operator } from './witness.ts';
+
+/** States that the first tuple is at least as good as the second, lexicographically. */
+export function isAsGood(operator: 'min' | 'max', one: Fact, other: Fact): Formula {
+  return smt.not(operator === 'max' ? precedes(one, other) : precedes(other, one));
+}
+
+/** States that the integer in a column of some fact is out of range. */
+export function overflows(sorts: readonly Sort[], facts: FactSet, column: number): Formula {
+  return some(sorts, (fact) => smt.and([facts(fact), smt.not(isInRange(at(fact, column)))]));
+}
+
+/** An aggregate over a set of values for each group. */
+interface Fold extends AggregateInput {
+  readonly operator: Operator;
+  readonly groupSorts: readonly Sort[];
+}
+
+type Results = (group: Fact) => Fact;
+
+/** The aggregates of one argument. Each count and sum is related to all earlier ones. */
+export class Aggregates {
+  readonly #proof: Proof;
+  readonly #earlier: (readonly [Fold, Results])[] = [];
+
+  constructor(proof: Proof) {
+    this.#proof = proof;
+  }
+
+  /** Returns the results for each group. They are arbitrary for a group without values. */
+  results(fold: Fold): Results {
+    const { operator } = fold;
+    const isTotal = operator === 'count' || operator === 'sum';
+    const named =
+      (name: string): Results =>
+      (group) =>
+        (isTotal ? [intSort] : fold.sorts).map((sort, index) =>
+          uninterpreted(name, [smt.integer(index), ...group], sort),
+        );
+    const kindOf = (each: Fold): string => [each.operator, ...each.sorts.map(sortKey)].join();
+    const peers = this.#earlier.filter(([other]) => kindOf(other) === kindOf(fold));
+    const axiom = (name: string): Formula =>
+      isTotal
+        ? smt.and([
+            hasTotal(fold, named(name)),
+            ...peers.map((peer) => comparesTotals([fold, named(name)], peer)),
+          ])
+        : isBest(operator, fold, named(name));
+    const results = named(this.#proof.declare(`the ${operator}`, axiom));
+    this.#earlier.push([fold, results]);
+    return results;
+  }
+}
+
+function isBest(operator: 'min' | 'max', { groupSorts, sorts, holds }: Fold, best: Results) {
+  return all(groupSorts, (group) =>
+    all(sorts, (value) =>
+      smt.implies(
+        holds(group, value),
+        smt.and([holds(group, best(group)), isAsGood(operator, best(group), value)]),
+      ),
+    ),
+  );
+}
+
+/** Constrains nothing, but makes the solver consider the total of each group that has a value. */
+function hasTotal({ groupSorts, sorts, holds }: Fold, total: Results): Formula {
+  return all(groupSorts, (group) =>
+    all(sorts, (value) => smt.implies(holds(group, value), arbitrary('is a total')(total(group)))),
+  );
+}
+
+/** States that equal sets have equal totals, and that a subset has no larger count. */
+function comparesTotals(
+  [one, totalOfOne]: readonly [Fold, Results],
+  [other, totalOfOther]: readonly [Fold, Results],
+): Formula {
+  return all(one.groupSorts, (first) =>
+    all(other.groupSorts, (second) => {
+      const [left, right] = [at(totalOfOne(first), 0), at(totalOfOther(second), 0)];
+      const within = all(one.sorts, (v) =>
+        smt.implies(one.holds(first, v), other.holds(second, v)),
+      );
+      const around = all(one.sorts, (v) =>
+        smt.implies(other.holds(second, v), one.holds(first, v)),
+      );
+      if (one.operator === 'sum') {
+        return smt.implies(smt.and([within, around]), smt.equal(left, right));
+      }
+      return smt.and([
+        smt.implies(within, smt.atMost(left, right)),
+        smt.implies(around, smt.atMost(right, left)),
+      ]);
+    }),
+  );
+}
+
+function isOperator(name: AggregateName): name is Operator {
+  return name !== 'collect' && name !== 'choose';
+}
+
+/**
+ * A tick in which the `chosen` clauses with aggregates derive a set of facts, as plain clauses do.
+ * The contents must not mention a variable of an enclosing quantifier.
+ */
+export class AggregatingTick extends Tick {
+  readonly #aggregates: Aggregates;
+  readonly #chosen: (clause: Clause) => boolean;
+  readonly #derivations = new Map<Clause, Derivation>();
+
+  constructor(
+    { program, role }: { readonly program: Program; readonly role: Role },
+    contents: Contents,
+    aggregates: Aggregates,
+    chosen: (clause: Clause) => boolean = () => true,
+  ) {
+    super(program, role, contents);
+    this.#aggregates = aggregates;
+    this.#chosen = chosen;
+  }
+
+  override isPlain(clause: Clause): boolean {
+    const isKnown = clause.head.args.every(
+      (arg) =>
+        arg.kind === 'plain' ||
+        (arg.kind === 'aggregate' && isOperator(arg.aggregate) && arg.fallback === null),
+    );
+    return super.isPlain(clause) || (isKnown && this.#chosen(clause));
+  }
+
+  override derivation(clause: Clause): Derivation {
+    const known = this.#derivations.get(clause) ?? this.#evaluate(super.derivation(clause));
+    this.#derivations.set(clause, known);
+    return known;
+  }
+
+  /** A clause also faults if one of its sums is out of range. */
+  override faults(clauses: readonly Clause[] = this.role.clauses): readonly Formula[] {
+    return clauses.map((clause) => {
+      const isSum = clause.head.args.flatMap((arg) =>
+        Array<boolean>(widthOf(arg)).fill(arg.kind === 'aggregate' && arg.aggregate === 'sum'),
+      );
+      const sorts = headSorts(this, clause);
+      const sums = [...isSum.keys()].filter((index) => isSum[index] && this.isPlain(clause));
+      const offset = sorts.length - isSum.length;
+      return smt.or([
+        ...super.faults([clause]),
+        ...sums.map((index) => overflows(sorts, union([this.derivation(clause)]), offset + index)),
+      ]);
+    });
+  }
+
+  #evaluate(derivation: Derivation): Derivation {
+    const { clause, isEvent } = derivation;
+    if (derivation.kind === 'plain' || !this.isPlain(clause)) return derivation;
+    const { groupColumns, groups, inputs } = derivation.aggregation;
+    const groupSorts = pick(headSorts(this, clause), groupColumns);
+    const results = clause.head.args
+      .flatMap((arg) =>
+        arg.kind === 'aggregate' && isOperator(arg.aggregate) ? arg.aggregate : [],
+      )
+      .map((operator, i) => this.#aggregates.results({ ...at(inputs, i), operator, groupSorts }));
+    const facts: FactSet = (fact) => {
+      const group = pick(fact, groupColumns);
+      const values = results.flatMap((each) => each(group));
+      const equations = fact
+        .filter((_, index) => !groupColumns.includes(index))
+        .map((column, index) => smt.equal(column, coerce(at(values, index), column.sort)));
+      return smt.and([groups(group), ...equations]);
+    };
+    return { clause, isEvent, kind: 'plain', facts };
+  }
+}

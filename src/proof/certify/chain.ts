@@ -1,0 +1,166 @@
+/**
+ * The chain of texts in a plan: the user's program, the program after each step, and the plan's
+ * `ir`. Refinement is transitive, so the plan refines the program if every link is certified.
+ *
+ * Every program is parsed from its text here. Nothing that the optimizer holds in memory is used.
+ */
+
+import { at } from '../../base/assert.ts';
+import { canonicalJson, sha256 } from '../../base/digest.ts';
+import { err, mapErr, ok, type Result } from '../../base/result.ts';
+import type { Program } from '../../language/ir/program.ts';
+import type {
+  PlanDocument,
+  ProgramReference,
+  TraceStep,
+  UncheckedPlan,
+} from '../../language/plan/document.ts';
+import { loadProgram } from '../../language/syntax/load.ts';
+import type { Solver } from '../smt/solver.ts';
+import { withInheritedDependencies } from './dependencies.ts';
+import type { StepCertificate } from './proof.ts';
+import { certifyStep } from './step.ts';
+import { parseWitness, type Witness } from './witness.ts';
+
+/** The parts of a plan that the checker reads. */
+export interface Chain {
+  readonly program: Pick<ProgramReference, 'name' | 'text' | 'parameters'>;
+  readonly trace: readonly Pick<TraceStep, 'witness' | 'ir'>[];
+  readonly ir: string;
+}
+
+/** Two consecutive programs and the witness between them. A text that does not load is an error. */
+export interface Link {
+  readonly before: Result<Program, string>;
+  readonly after: Result<Program, string>;
+  readonly witness: unknown;
+}
+
+const unchanged: Witness = { subject: null, roles: {}, argument: { kind: 'equivalent' } };
+
+/** Returns one link per step. A plan without steps has one link, from the program to `ir`. */
+export function linksOf({ program, trace, ir }: Chain): readonly Link[] {
+  const load = (text: string, set: ProgramReference['parameters']): Link['after'] => {
+    const loaded = loadProgram({ name: `${program.name}.ir`, text }, { set });
+    if (loaded.kind === 'ok') return ok(loaded.value.program);
+    return mapErr(loaded, (all) => all.find((each) => each.severity === 'error')?.message ?? '');
+  };
+  const steps = trace.length === 0 ? [{ witness: unchanged, ir }] : trace;
+  let before = load(program.text, program.parameters);
+  return steps.map(({ witness, ir }) => {
+    const loaded = load(ir, {});
+    // A text that does not load refutes its step, so what follows it does not matter.
+    const after =
+      loaded.kind === 'ok' && before.kind === 'ok'
+        ? ok(withInheritedDependencies(before.value, loaded.value))
+        : loaded;
+    const link = { before, after, witness };
+    before = after;
+    return link;
+  });
+}
+
+/** Parses a witness. One that is nested too deeply overflows the stack, and is invalid too. */
+function readWitness(json: unknown): Result<Witness, string> {
+  try {
+    return parseWitness(json);
+  } catch {
+    return err('it is nested too deeply');
+  }
+}
+
+/** Checks one link. It never throws, because a link may come from an edited file. */
+export async function certifyLink(
+  { before, after, witness }: Link,
+  solver: Solver,
+  signal?: AbortSignal,
+): Promise<StepCertificate> {
+  const without = (status: StepCertificate['status'], problem: string): StepCertificate => ({
+    status,
+    checks: [],
+    assumptions: [],
+    problems: [problem],
+  });
+  const parsed = readWitness(witness);
+  if (parsed.kind === 'err') return without('refuted', `the witness is invalid: ${parsed.error}`);
+  if (after.kind === 'err') return without('refuted', `its text does not load: ${after.error}`);
+  if (before.kind === 'err') return without('uncertified', 'the text before it does not load');
+  const isAborted = (): boolean => signal?.aborted === true;
+  const interrupted = 'the check was interrupted';
+  if (isAborted()) return without('uncertified', interrupted);
+  try {
+    const found = await certifyStep(before.value, after.value, parsed.value, solver, signal);
+    // The checker cannot tell a query that was cut short from one that has no proof.
+    if (found.status !== 'uncertified' || !isAborted()) return found;
+    return { ...found, problems: [interrupted] };
+  } catch (thrown) {
+    return without('uncertified', `the checker failed: ${String(thrown)}`);
+  }
+}
+
+/**
+ * Records the results for the links of a plan. `solver` names the engine. `assumed` adds to the
+ * assumptions that the checker reports.
+ */
+export function withCertificate(
+  plan: UncheckedPlan,
+  results: readonly StepCertificate[],
+  solver: string,
+  assumed: readonly string[],
+): PlanDocument {
+  const trace = plan.trace.map((step, index): TraceStep => {
+    const { status, problems, checks, assumptions } = at(results, index);
+    const obligations = checks.map(({ obligation: { id, lemma, title }, verdict }) => {
+      return { id, kind: 'instance', lemma, verdict, claim: title, solver } as const;
+    });
+    const recorded = status === 'certified' ? status : 'uncertified';
+    const used = assumptions.length === 0 ? {} : { assumptions };
+    return { ...step, status: recorded, open: problems, obligations, ...used };
+  });
+  const certificate = {
+    verdict: results.every(({ status }) => status === 'certified') ? 'certified' : 'partial',
+    assumptions: [...new Set([...results.flatMap((each) => each.assumptions), ...assumed])],
+    digest: '',
+  } as const;
+  const document = { ...plan, trace, certificate };
+  return { ...document, certificate: { ...certificate, digest: digestOf(document) } };
+}
+
+/** Hashes everything that a certificate speaks about or states. Predictions are left out. */
+export function digestOf({ program, trace, ir, certificate }: PlanDocument): string {
+  const steps = trace.map(({ rule, witness, ir, status, open, obligations }) => {
+    return [rule, readWitness(witness), ir, status, open, obligations];
+  });
+  const { verdict, assumptions } = certificate;
+  const covered = [program.text, program.parameters, steps, ir, verdict, assumptions];
+  return `sha256:${sha256(canonicalJson(covered))}`;
+}
+
+/** Describes how a plan differs from the one that its certificate is for, or returns null. */
+export function findEdit(document: PlanDocument): string | null {
+  const last = document.trace.at(-1);
+  if (last !== undefined && last.ir !== document.ir) {
+    return `\`ir\` is not the program that step ${document.trace.length}, the last one, produces`;
+  }
+  if (digestOf(document) === document.certificate.digest) return null;
+  return 'the texts, witnesses or recorded results do not match `certificate.digest`';
+}
+
+/**
+ * Lists what a plan's record claims beyond `results`, which come from checking its links again. A
+ * record may claim less, for example after an interrupt.
+ */
+export function unfoundedClaims(
+  { trace, certificate }: PlanDocument,
+  results: readonly StepCertificate[],
+): readonly string[] {
+  return results.flatMap(({ status, assumptions }, index) => {
+    const step = trace[index];
+    if (certificate.verdict !== 'certified' && step?.status !== 'certified') return [];
+    const name = step === undefined ? '`ir`' : `step ${index + 1}`;
+    if (status !== 'certified') return [`${name} is recorded as certified, but is ${status}`];
+    return assumptions
+      .filter((each) => !certificate.assumptions.includes(each))
+      .map((each) => `${name} relies on an assumption that is not recorded: ${each}`);
+  });
+}

@@ -1,0 +1,341 @@
+/**
+ * The meaning of one clause in first-order logic: the facts that it derives, the values that it
+ * aggregates, and the condition under which it faults (docs/language.md). The caller decides how
+ * each atom is read, so one clause can be evaluated in any tick and on any partition.
+ */
+
+import { at, defined } from '../../base/assert.ts';
+import { memoized } from '../../base/memoized.ts';
+import {
+  type Atom,
+  type Clause,
+  expressionsIn,
+  type Literal,
+  widthOf,
+} from '../../language/ir/clause.ts';
+import { constantIn } from '../../language/ir/constant.ts';
+import {
+  type Expression,
+  substitute as replaceVariables,
+  subexpressions,
+  WILDCARD,
+} from '../../language/ir/expression.ts';
+import { keyColumn } from '../../language/ir/partition-key.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { channelNamed, visibleIn } from '../../language/ir/schema.ts';
+import { variableTypes } from '../../language/ir/typing.ts';
+import { expressionEncoder, type Scope } from '../prove/encode/clause.ts';
+import { coerce, sortOf } from '../prove/encode/sorts.ts';
+import * as smt from '../smt/build.ts';
+import type { Formula, Term } from '../smt/formula.ts';
+import { boolSort, intSort, namedSort, type Sort, sameSort, sortKey } from '../smt/sort.ts';
+import { type Fact, type FactSet, replace, some, sortsOf } from './logic.ts';
+
+/** What an atom reads: the facts of this tick, those on disk, or those whose delay expires. */
+export interface Source {
+  readonly kind: 'atom' | 'stable' | 'expired';
+  readonly relation: string;
+  /** The delay of an expiry, and 0 for the other kinds. */
+  readonly delayMs: number;
+}
+
+export type Reader = (source: Source) => FactSet;
+
+/** The inputs of a head with aggregates or an index. Equal inputs give equal facts. */
+export interface Aggregation {
+  /** The operators and their positions. Only clauses of the same shape can be compared. */
+  readonly shape: string;
+  /** The columns of the head that identify a group. */
+  readonly groupColumns: readonly number[];
+  /** The groups that produce a fact. */
+  readonly groups: FactSet;
+  /** For each aggregate, its values in a group, followed by its default if it has one. */
+  readonly inputs: readonly AggregateInput[];
+}
+
+export interface AggregateInput {
+  readonly sorts: readonly Sort[];
+  readonly holds: (group: Fact, value: Fact) => Formula;
+}
+
+/** Returns the sorts of the facts that a clause derives. A message starts with its destination. */
+export function headSorts({ program, role }: Scope, { kind, head }: Clause): readonly Sort[] {
+  if (kind === 'send') return messageSorts({ program }, head.relation);
+  return sortsOf(defined(visibleIn(program, role).get(head.relation), 'declared').columns);
+}
+
+/** Returns the sorts of a channel's destination and columns. */
+export function messageSorts({ program }: Pick<Scope, 'program'>, name: string): readonly Sort[] {
+  const { to, columns } = defined(channelNamed(program, name), 'the channel is declared');
+  const member = program.roles.find((role) => role.name === to)?.of ?? to;
+  return [namedSort(member), ...sortsOf(columns)];
+}
+
+export function isAggregating({ head }: Clause): boolean {
+  return head.args.some((arg) => arg.kind !== 'plain');
+}
+
+/** Returns the facts that a clause without aggregates derives. */
+export function derivedBy(scope: Scope, clause: Clause, read: Reader): FactSet {
+  const body = new Body(scope, clause.body, read);
+  const values = headColumns(clause).map((each) => defined(each, 'the head has no aggregate'));
+  return (fact) => body.yields(values, fact);
+}
+
+/** Returns the inputs of a clause with aggregates or an index. */
+export function aggregationOf(scope: Scope, clause: Clause, read: Reader): Aggregation {
+  const body = new Body(scope, clause.body, read);
+  const columns = headColumns(clause);
+  const plain = columns.filter((each) => each !== null);
+  // An index ranks all values of the tick, so there is one group.
+  const isRanked = clause.head.args.some((arg) => arg.kind === 'index');
+  const group = isRanked ? [] : plain;
+  const input = (of: Body, values: readonly Expression[]): AggregateInput => ({
+    sorts: values.map((value) => of.sortOf(value)),
+    holds: (key, value) => of.yields([...group, ...values], [...key, ...value]),
+  });
+  const sources: Body[] = [];
+  const inputs = clause.head.args.flatMap((arg) => {
+    if (arg.kind === 'plain') return [];
+    const values = input(body, isRanked ? [...plain, ...arg.of] : arg.of);
+    if (arg.kind === 'index' || arg.fallback === null) return [values];
+    const over = new Body(scope, [{ kind: 'atom', atom: arg.fallback.over }], read);
+    sources.push(over);
+    return [values, input(over, [arg.fallback.value])];
+  });
+  const operators = clause.head.args.map((arg) =>
+    arg.kind === 'aggregate' ? [arg.aggregate, arg.fallback !== null] : arg.kind,
+  );
+  return {
+    shape: JSON.stringify([operators, inputs.map(({ sorts }) => sorts.map(sortKey))]),
+    groupColumns: isRanked ? [] : [...columns.keys()].filter((index) => columns[index] !== null),
+    groups: (key) =>
+      smt.or((sources.length > 0 ? sources : [body]).map((of) => of.yields(group, key))),
+    inputs,
+  };
+}
+
+/**
+ * States that a clause faults: in some valuation no literal is false, and a literal or an argument
+ * of the head is undefined (ADR 20).
+ */
+export function faultOf(scope: Scope, clause: Clause, read: Reader): Formula {
+  const plain = headColumns(clause).filter((each) => each !== null);
+  const folded = clause.head.args.flatMap((arg) => (arg.kind === 'plain' ? [] : arg.of));
+  const fallbacks = clause.head.args.flatMap((arg) =>
+    arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback] : [],
+  );
+  const only = (atom: Atom): Body => new Body(scope, [{ kind: 'atom', atom }], read);
+  // A clause with a default has no valuations while the relation after `over` is empty.
+  const hasGroups = fallbacks.map(({ over }) =>
+    only({ ...over, args: over.args.map(() => WILDCARD) }).yields([], []),
+  );
+  return smt.or([
+    smt.and([new Body(scope, clause.body, read).faults([...plain, ...folded]), ...hasGroups]),
+    ...fallbacks.map(({ over, value }) => only(over).faults([...plain, value])),
+  ]);
+}
+
+/** The values of expressions over the columns of a fact. */
+export interface ColumnFunction {
+  readonly of: (fact: Fact) => Fact;
+  readonly isUndefined: FactSet;
+}
+
+/** Encodes expressions whose variables, named `names`, are the columns of a relation or channel. */
+export function columnFunction(
+  scope: Scope,
+  relation: string,
+  names: readonly string[],
+  values: readonly Expression[],
+): ColumnFunction {
+  // A column may have the name of a parameter that a called function reads.
+  const args = names.map((_, index) => keyColumn(index));
+  const byName = new Map(names.map((name, index) => [name, at(args, index)]));
+  const renamed = values.map((value) => replaceVariables(value, byName));
+  const literal: Literal = { kind: 'atom', atom: { relation, args, at: null } };
+  const body = new Body(scope, [literal], () => () => smt.truth);
+  const valuation = (fact: Fact) =>
+    new Map(names.map((_, index) => [`#${index}`, at(fact, index)]));
+  return {
+    of: (fact) => renamed.map((value) => body.term(value, valuation(fact))),
+    isUndefined: (fact) => smt.or(renamed.map((value) => body.isUndefined(value, valuation(fact)))),
+  };
+}
+
+/** Returns the expression of each column of the head, or null where an aggregate fills it. */
+function headColumns({ head }: Clause): readonly (Expression | null)[] {
+  const columns = head.args.flatMap((arg) =>
+    arg.kind === 'plain' ? [arg.value] : Array<null>(widthOf(arg)).fill(null),
+  );
+  return head.destination === null ? columns : [head.destination, ...columns];
+}
+
+type Valuation = ReadonlyMap<string, Term>;
+
+type AtomLiteral = Extract<Literal, { readonly atom: Atom }>;
+
+/** The values of parameters. A number of partitions stays symbolic, so a proof holds for any. */
+const constantsOf = memoized(({ parameters, roles }: Program): Valuation => {
+  const counts = roles.map(({ parts }) => (parts?.kind === 'parameter' ? parts.name : ''));
+  const fixed = parameters.filter(({ name }) => !counts.includes(name));
+  return new Map(fixed.map(({ name, value }) => [name, smt.integer(value)]));
+});
+
+class Body {
+  readonly #scope: Scope;
+  readonly #literals: readonly Literal[];
+  readonly #read: Reader;
+  readonly #encode: (of: Expression) => Term;
+  readonly #bindings = new Map<string, Expression>();
+  /** The variables that positive atoms bind. All others stand for their bindings. */
+  readonly #variables = new Map<string, Sort>();
+
+  constructor(scope: Scope, literals: readonly Literal[], read: Reader) {
+    this.#scope = scope;
+    this.#literals = literals;
+    this.#read = read;
+    this.#encode = memoized(expressionEncoder(scope, literals));
+    for (const literal of literals) {
+      if (literal.kind === 'bind') this.#bindings.set(literal.variable, literal.value);
+    }
+    for (const [name, type] of variableTypes(scope.program, scope.role, literals)) {
+      if (!this.#bindings.has(name)) this.#variables.set(name, sortOf(type));
+    }
+  }
+
+  sortOf(value: Expression): Sort {
+    return this.#encode(value).sort;
+  }
+
+  /** States that the body has a solution in which `values` equal `fact`. */
+  yields(values: readonly Expression[], fact: Fact): Formula {
+    // A variable that equals a column needs no quantifier.
+    const known = new Map<string, Term>();
+    for (const [index, value] of values.entries()) {
+      if (value.kind !== 'variable' || known.has(value.name)) continue;
+      const sort = this.#variables.get(value.name);
+      if (sort !== undefined && sameSort(sort, at(fact, index).sort)) {
+        known.set(value.name, at(fact, index));
+      }
+    }
+    return this.#solution(known, (valuation) =>
+      smt.and([
+        ...this.#literals.map((literal) => this.#holds(literal, valuation, () => smt.falsity)),
+        ...fact.map((column, index) =>
+          smt.equal(column, coerce(this.term(at(values, index), valuation), column.sort)),
+        ),
+      ]),
+    );
+  }
+
+  /** States that a valuation falsifies no literal and leaves a literal or a value undefined. */
+  faults(values: readonly Expression[]): Formula {
+    const operands = [...this.#literals.flatMap(expressionsIn), ...values];
+    return this.#solution(new Map(), (valuation) => {
+      const isUndefined = (of: Expression): Formula => this.isUndefined(of, valuation);
+      const fails = smt.or(operands.map(isUndefined));
+      if (fails.kind === 'boolean' && !fails.value) return fails;
+      const literals = this.#literals.map((each) => this.#holds(each, valuation, isUndefined));
+      return smt.and([...literals, fails]);
+    });
+  }
+
+  term(value: Expression, valuation: Valuation): Term {
+    const known = value.kind === 'variable' ? valuation.get(value.name) : undefined;
+    if (known !== undefined) return known;
+    const constants = constantsOf(this.#scope.program);
+    return replace(this.#encode(value), (name) => valuation.get(name) ?? constants.get(name));
+  }
+
+  /** States that evaluating the expression divides by zero, overflows or misapplies `single`. */
+  isUndefined(value: Expression, valuation: Valuation): Formula {
+    const inner = (of: Expression): Formula => this.isUndefined(of, valuation);
+    const term = (of: Expression, sort: Sort): Term => coerce(this.term(of, valuation), sort);
+    if (value.kind === 'variable') {
+      const bound = this.#bindings.get(value.name);
+      return bound === undefined ? smt.falsity : inner(bound);
+    }
+    if (value.kind === 'if') {
+      const branch = smt.ite(
+        term(value.condition, boolSort),
+        inner(value.then),
+        inner(value.otherwise),
+      );
+      return smt.or([inner(value.condition), branch]);
+    }
+    if (value.kind === 'binary' && (value.operator === '&&' || value.operator === '||')) {
+      const left = term(value.left, boolSort);
+      const continues = value.operator === '&&' ? left : smt.not(left);
+      return smt.or([inner(value.left), smt.and([continues, inner(value.right)])]);
+    }
+    const causes = subexpressions(value).map(inner);
+    if (value.kind === 'call') {
+      const called = this.#scope.program.functions.find(({ name }) => name === value.function);
+      if (called !== undefined && called.body !== null) {
+        const args = called.parameters.map(({ name }, i) => [name, at(value.args, i)] as const);
+        causes.push(inner(replaceVariables(called.body, new Map(args))));
+      } else if (called === undefined && value.function === 'single') {
+        const size = term({ ...value, function: 'size' }, intSort);
+        causes.push(smt.not(smt.equal(size, smt.integer(1))));
+      }
+    } else if (value.kind === 'binary' && ['/', '%'].includes(value.operator)) {
+      causes.push(smt.equal(term(value.right, intSort), smt.integer(0)));
+    } else if (value.kind === 'binary' && ['+', '-', '*'].includes(value.operator)) {
+      causes.push(smt.not(isInRange(term(value, intSort))));
+    }
+    return smt.or(causes);
+  }
+
+  #solution(known: Valuation, body: (valuation: Valuation) => Formula): Formula {
+    const unknown = [...this.#variables].filter(([name]) => !known.has(name));
+    return some(
+      unknown.map(([, sort]) => sort),
+      (values) =>
+        body(new Map([...known, ...unknown.map(([name], i) => [name, at(values, i)] as const)])),
+    );
+  }
+
+  /** States that the literal is not false, given which of its operands are undefined. */
+  #holds(
+    literal: Literal,
+    valuation: Valuation,
+    isUndefined: (of: Expression) => Formula,
+  ): Formula {
+    if (literal.kind === 'bind') return smt.truth;
+    const unknown = expressionsIn(literal).map(isUndefined);
+    if (literal.kind === 'condition') {
+      return smt.or([...unknown, coerce(this.term(literal.expression, valuation), boolSort)]);
+    }
+    if (literal.kind !== 'negated') return this.#matches(literal, valuation, isUndefined);
+    return smt.or([...unknown, smt.not(this.#matches(literal, valuation, () => smt.falsity))]);
+  }
+
+  /** States that some fact matches the atom. An undefined argument or item matches anything. */
+  #matches(literal: AtomLiteral, valuation: Valuation, isUndefined: (of: Expression) => Formula) {
+    const { program, role } = this.#scope;
+    const { relation, args } = literal.atom;
+    const sorts = sortsOf(defined(visibleIn(program, role).get(relation), 'declared').columns);
+    const facts = this.#read({
+      kind: literal.kind === 'negated' ? 'atom' : literal.kind,
+      relation,
+      delayMs: literal.kind === 'expired' ? constantIn(program, literal.delayMs) : 0,
+    });
+    const column = (arg: Expression, any: Term): Term => {
+      const { sort } = any;
+      if (arg.kind === 'wildcard') return any;
+      if (arg.kind !== 'tuple' || sort.kind !== 'datatype') {
+        return smt.ite(isUndefined(arg), any, coerce(this.term(arg, valuation), sort));
+      }
+      const items = arg.items.map((item, i) => column(item, smt.field(any, sort.name, `${i}`)));
+      return smt.tuple(sort, items);
+    };
+    return some(sorts, (any) => facts(args.map((arg, index) => column(arg, at(any, index)))));
+  }
+}
+
+/** States that an integer term is a value of the language's `int`. */
+export function isInRange(term: Term): Formula {
+  const limit = Number.MAX_SAFE_INTEGER;
+  return smt.and([smt.atMost(smt.integer(-limit), term), smt.atMost(term, smt.integer(limit))]);
+}

@@ -1,0 +1,134 @@
+/**
+ * The obligation about messages in flight. It follows one arbitrary message, and counts its copies
+ * in the original and in the plan (docs/certificates.md#messages-in-flight).
+ */
+
+import { at } from '../../base/assert.ts';
+import type { Channel, ChannelFlags, Program } from '../../language/ir/program.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
+import * as smt from '../smt/build.ts';
+import type { Formula, Term } from '../smt/formula.ts';
+import { boolSort, intSort } from '../smt/sort.ts';
+import { some } from './logic.ts';
+import { demand, type Proof } from './proof.ts';
+
+/** How the plan delays a channel's messages inside a member. */
+export interface Detour {
+  /** Whether the member is the receiver or the sender of the channel. */
+  readonly at: 'receiver' | 'sender';
+  /** The guarantees of the extra stage: an internal channel, or a buffer. */
+  readonly flags: Pick<ChannelFlags, 'lossy' | 'duplicating'>;
+  /** True if the plan may send again a message that the original has already sent. */
+  readonly repeats: boolean;
+  /** True if a correct plan may fail the obligation, for a reason that it does not model. */
+  readonly isSufficient?: boolean;
+}
+
+/** The guarantees of a relation that buffers messages. */
+export const buffered: Detour['flags'] = { lossy: false, duplicating: false };
+
+/**
+ * Checks whether nobody can observe that a message is sent again. A duplicating channel may deliver
+ * it again anyway, and a history has only the first arrival of an output.
+ */
+export function hidesRepeats(program: Program, { flags, to }: Channel): boolean {
+  return roleNamed(program, to)?.external === true ? !flags.bag : flags.duplicating;
+}
+
+/** Shows that the original's channel can do whatever the channel and the detour do together. */
+export function simulatesDetour(
+  proof: Proof,
+  program: Program,
+  channel: Channel,
+  detour: Detour,
+): void {
+  demand(!channel.flags.ordered, `\`${channel.name}\` is ordered, but its messages may overtake`);
+  const { add, and, atMost, boolean, equal, implies, integer, less, or, subtract, variable } = smt;
+  const [zero, one] = [integer(0), integer(1)];
+  const count = (name: string): Term => variable(name, intSort);
+  const [copies, first, second] = [count('original'), count('first stage'), count('second stage')];
+  const [firstNext, secondNext] = [count('first stage, next'), count('second stage, next')];
+  const wasSent = variable('was sent', boolSort);
+  const batch = count('copies in the batch');
+  const mayRepeat = hidesRepeats(program, channel);
+  const { lossy } = channel.flags;
+  const [early, late] =
+    detour.at === 'receiver' ? [channel.flags, detour.flags] : [detour.flags, channel.flags];
+
+  const related = (original: Term, plan: Term, sent: Formula): Formula =>
+    and([
+      atMost(zero, original),
+      implies(less(zero, plan), sent),
+      or([boolean(mayRepeat), atMost(plan, original)]),
+      // Progress: a message that the original must deliver is still on its way in the plan.
+      or([boolean(lossy), implies(less(zero, original), less(zero, plan))]),
+    ]);
+  const becomes = (a: Term, b: Term): Formula => and([equal(firstNext, a), equal(secondNext, b)]);
+  const takes = (stage: Term): Formula => and([atMost(one, batch), atMost(batch, stage)]);
+  const [more, fewer] = [(n: Term) => add([n, one]), (n: Term) => subtract(n, one)];
+  // The original may lose copies silently only on a lossy channel.
+  const keeps = (expected: Term) => (next: Term) =>
+    lossy ? atMost(next, expected) : equal(next, expected);
+  const steps: readonly [plan: Formula, original: (next: Term) => Formula, sent?: Formula][] = [
+    // The message is sent, or sent again.
+    [becomes(more(first), second), keeps(more(copies)), smt.truth],
+    [and([boolean(detour.repeats), wasSent, becomes(more(first), second)]), keeps(copies)],
+    // Copies that share a batch pass to the second stage as one.
+    [and([takes(first), becomes(subtract(first, batch), more(second))]), keeps(copies)],
+    // A stage loses or duplicates a copy.
+    [and([boolean(early.lossy), takes(first), becomes(fewer(first), second)]), keeps(copies)],
+    [and([boolean(late.lossy), takes(second), becomes(first, fewer(second))]), keeps(copies)],
+    [
+      and([
+        boolean(early.duplicating && !channel.flags.duplicating),
+        takes(first),
+        becomes(more(first), second),
+      ]),
+      keeps(copies),
+    ],
+    [
+      and([
+        boolean(late.duplicating && !channel.flags.duplicating),
+        takes(second),
+        becomes(first, more(second)),
+      ]),
+      keeps(copies),
+    ],
+    // The receiver gets the message in both programs.
+    [
+      and([takes(second), becomes(first, subtract(second, batch))]),
+      (next) => (mayRepeat ? and([wasSent, atMost(next, copies)]) : less(next, copies)),
+    ],
+    // The member crashes and loses the detour. The original loses only messages addressed to it.
+    detour.at === 'receiver'
+      ? [
+          and([atMost(zero, firstNext), atMost(firstNext, first), equal(secondNext, zero)]),
+          (next) => atMost(next, copies),
+        ]
+      : [becomes(zero, second), keeps(copies)],
+  ];
+  const simulated = steps.map(([plan, original, sent = wasSent]) =>
+    implies(
+      plan,
+      some([intSort], (next) =>
+        and([original(at(next, 0)), related(at(next, 0), add([firstNext, secondNext]), sent)]),
+      ),
+    ),
+  );
+  proof.claim({
+    lemma: 'in-flight',
+    title: `the original can delay, lose and repeat \`${channel.name}\` as the plan does, also in a crash`,
+    goal: and(simulated),
+    given: [
+      {
+        text: 'the copies in flight are related',
+        formula: and([
+          atMost(zero, first),
+          atMost(zero, second),
+          related(copies, add([first, second]), wasSent),
+        ]),
+      },
+    ],
+    isSufficient: detour.isSufficient ?? false,
+  });
+}

@@ -1,0 +1,250 @@
+/**
+ * A fully defined tick: every relation is a formula over the facts that the tick starts with and
+ * the batch that it receives. Ticks can be chained, because each gives the facts of the next one.
+ *
+ * Lattice and recursive relations, and the results of `sum`, `collect`, `choose` and `index`, stay
+ * arbitrary. That only makes fewer claims provable.
+ */
+
+import { at, defined } from '../../base/assert.ts';
+import { reachable } from '../../base/graph.ts';
+import { type Clause, namesReadBy } from '../../language/ir/clause.ts';
+import type { Program, Role } from '../../language/ir/program.ts';
+import { hasLattice } from '../../language/ir/type.ts';
+import { less, uninterpreted } from '../prove/encode/sorts.ts';
+import * as smt from '../smt/build.ts';
+import type { Formula, Term } from '../smt/formula.ts';
+import { intSort, type Sort } from '../smt/sort.ts';
+import { type Aggregation, headSorts, type Source } from './clause.ts';
+import { all, arbitrary, type Fact, type FactSet, hasSorts, some } from './logic.ts';
+import { demand, type Proof } from './proof.ts';
+import { clausesOf, type Derivation, relationNamed, Tick } from './tick.ts';
+
+export const nothing: FactSet = () => smt.falsity;
+
+/** What a tick starts with. */
+export interface Situation {
+  /** Tells the symbols of this tick from those of other ticks in the same query. */
+  readonly label: string;
+  /** The facts that the previous tick kept. For a durable relation they are also on disk. */
+  readonly kept: (relation: string) => FactSet;
+  /** The batch, by channel or timer. */
+  readonly input: (name: string) => FactSet;
+  /** Whether the initial facts of a relation hold. By default they do not. */
+  readonly initializes?: (relation: string) => Formula;
+  /** Replaces the contents of some sources. Delays that it does not mention do not expire. */
+  readonly override?: (source: Source) => FactSet | null;
+}
+
+/** A finite set for each group, with its number of elements. */
+export interface CountedSet {
+  readonly sorts: readonly Sort[];
+  readonly holds: (group: Fact, value: Fact) => Formula;
+  readonly size: (group: Fact) => Term;
+}
+
+/** States that a subset is no larger than its superset, and as large only if they are equal. */
+export function subsetLemma(
+  groups: readonly Sort[],
+  inner: CountedSet,
+  outer: CountedSet,
+): Formula {
+  return all(groups, (group) => {
+    const within = (one: CountedSet, other: CountedSet): Formula =>
+      all(inner.sorts, (value) => smt.implies(one.holds(group, value), other.holds(group, value)));
+    const [small, large] = [inner.size(group), outer.size(group)];
+    return smt.implies(
+      within(inner, outer),
+      smt.and([smt.atMost(small, large), smt.iff(smt.equal(small, large), within(outer, inner))]),
+    );
+  });
+}
+
+export class Execution {
+  readonly tick: Tick;
+  readonly #proof: Proof;
+  readonly #situation: Situation;
+  readonly #relations = new Map<string, FactSet>();
+  readonly #results = new Map<Clause, FactSet>();
+  readonly #counts = new Map<Clause, CountedSet>();
+
+  constructor(proof: Proof, program: Program, role: Role, situation: Situation) {
+    this.#proof = proof;
+    this.#situation = situation;
+    this.tick = new Tick(program, role, (source) => this.#contents(source));
+  }
+
+  /** Returns the facts of a relation, channel or timer in this tick. */
+  facts(name: string): FactSet {
+    const [facts, sorts] = [this.tick.facts(name), this.tick.sorts(name)];
+    return (fact) => {
+      demand(hasSorts(fact, sorts), `\`${name}\` does not have the expected columns`);
+      return facts(fact);
+    };
+  }
+
+  /** Returns the facts that this tick keeps for the next one. */
+  next(name: string): FactSet {
+    const isMerged = hasLattice(this.tick.columns(name)) && this.#isCarried(name);
+    if (isMerged) return arbitrary(`${this.#situation.label} next ${name}`);
+    return this.union(this.tick.derivations('next', name));
+  }
+
+  /** Returns the facts that the derivations produce together. */
+  union(derivations: readonly Derivation[]): FactSet {
+    const sets = derivations.map((each) =>
+      each.kind === 'plain' ? each.facts : this.#result(each),
+    );
+    return (fact) => smt.or(sets.map((set) => set(fact)));
+  }
+
+  /** Returns the sets that a relation counts. Its only clause must be a `count`. */
+  counted(name: string): CountedSet {
+    const [only, ...others] = this.tick.derivations('now', name);
+    demand(
+      only?.kind === 'aggregate' && others.length === 0 && operatorOf(only.clause) === 'count',
+      `\`${name}\` is not a count`,
+    );
+    this.#result(only);
+    return defined(this.#counts.get(only.clause), 'a count has its sets');
+  }
+
+  #isCarried(name: string): boolean {
+    return clausesOf(this.tick.role, 'next', name).length > 0;
+  }
+
+  #contents(source: Source): FactSet {
+    const { label, kept, input, override } = this.#situation;
+    const { relation: name } = source;
+    const given = override?.(source) ?? null;
+    if (given !== null) return given;
+    if (source.kind === 'expired') return nothing;
+    if (source.kind === 'stable') {
+      return this.#isCarried(name) ? kept(name) : arbitrary(`${label} stable ${name}`);
+    }
+    if (relationNamed(this.tick.role, name) === undefined) return input(name);
+    const known = this.#relations.get(name) ?? this.#relation(name);
+    this.#relations.set(name, known);
+    return known;
+  }
+
+  #relation(name: string): FactSet {
+    const { tick } = this;
+    const { label, kept, initializes } = this.#situation;
+    const defining = (each: string): readonly string[] =>
+      clausesOf(tick.role, 'now', each).flatMap((clause) =>
+        namesReadBy({ ...clause, body: clause.body.filter(isOfThisTick) }),
+      );
+    if (hasLattice(tick.columns(name)) || reachable(defining(name), defining).has(name)) {
+      return arbitrary(`${label} holds ${name}`);
+    }
+    const initial = tick.role.initial
+      .filter(({ relation }) => relation === name)
+      .map(({ args }) => {
+        const values = args.map((value) => ({ kind: 'plain', value }) as const);
+        const head = { relation: name, args: values, destination: null };
+        return tick.derivation({ id: name, kind: 'now', head, body: [], written: 'clause' });
+      });
+    const derived = this.union(tick.derivations('now', name));
+    const facts: FactSet = (fact) =>
+      smt.or([
+        this.#isCarried(name) ? kept(name)(fact) : smt.falsity,
+        smt.and([initializes?.(name) ?? smt.falsity, this.union(initial)(fact)]),
+        derived(fact),
+      ]);
+    // Naming a flag keeps formulas small. Naming a larger relation would hide it from E-matching.
+    if (tick.columns(name).length > 0) return facts;
+    const flag = facts([]);
+    return flag.kind === 'boolean'
+      ? () => flag
+      : this.#proof.define(`${label} ${name}`, [], () => flag);
+  }
+
+  #result({ clause, aggregation }: Extract<Derivation, { kind: 'aggregate' }>): FactSet {
+    const known = this.#results.get(clause) ?? this.#aggregate(clause, aggregation);
+    this.#results.set(clause, known);
+    return known;
+  }
+
+  #aggregate(clause: Clause, { groupColumns, groups, inputs }: Aggregation): FactSet {
+    const sorts = headSorts(this.tick, clause);
+    const groupSorts = groupColumns.map((column) => at(sorts, column));
+    const groupOf = (fact: Fact): Fact => groupColumns.map((column) => at(fact, column));
+    const resultOf = (fact: Fact): Fact => fact.filter((_, index) => !groupColumns.includes(index));
+    const operator = operatorOf(clause);
+    const hint = `${this.#situation.label} ${operator} of ${clause.head.relation}`;
+    const [values, fallback] = [at(inputs, 0), inputs[1]];
+    if (operator === 'count') {
+      const sizeIn = (name: string) => (group: Fact) => uninterpreted(name, group, intSort);
+      const isInhabited = (name: string, group: Fact): Formula =>
+        smt.less(smt.integer(0), sizeIn(name)(group));
+      const name = this.#proof.declare(hint, (own) =>
+        all(groupSorts, (group) =>
+          smt.and([
+            smt.atMost(smt.integer(0), sizeIn(own)(group)),
+            smt.iff(
+              isInhabited(own, group),
+              some(values.sorts, (value) => values.holds(group, value)),
+            ),
+          ]),
+        ),
+      );
+      this.#counts.set(clause, { ...values, size: sizeIn(name) });
+      return (fact) => {
+        const [group, result] = [groupOf(fact), resultOf(fact)];
+        const empty = fallback?.holds(group, result) ?? smt.falsity;
+        const isSize = smt.equalAll(result, [sizeIn(name)(group)]);
+        return smt.and([groups(group), smt.ite(isInhabited(name, group), isSize, empty)]);
+      };
+    }
+    if ((operator === 'min' || operator === 'max') && fallback === undefined) {
+      const bestIn = (name: string, group: Fact): Fact =>
+        values.sorts.map((sort, index) =>
+          uninterpreted(name, [smt.integer(index), ...group], sort),
+        );
+      const name = this.#proof.declare(hint, (own) =>
+        all(groupSorts, (group) =>
+          all(values.sorts, (value) => {
+            const best = bestIn(own, group);
+            const isBetter = operator === 'min' ? precedes(value, best) : precedes(best, value);
+            const isBest = smt.and([values.holds(group, best), smt.not(isBetter)]);
+            return smt.implies(values.holds(group, value), isBest);
+          }),
+        ),
+      );
+      return (fact) => {
+        const [group, result] = [groupOf(fact), resultOf(fact)];
+        return smt.and([values.holds(group, result), smt.equalAll(result, bestIn(name, group))]);
+      };
+    }
+    const isResult = arbitrary(this.#proof.declare(hint, () => smt.truth));
+    return (fact) => smt.and([groups(groupOf(fact)), isResult(fact)]);
+  }
+}
+
+function isOfThisTick({ kind }: Clause['body'][number]): boolean {
+  return kind !== 'stable' && kind !== 'expired';
+}
+
+/** Returns the head's aggregate, or `other` if it has an index or several aggregates. */
+export function operatorOf({ head }: Clause): string {
+  const [only, ...others] = head.args.filter((arg) => arg.kind !== 'plain');
+  return only?.kind === 'aggregate' && others.length === 0 ? only.aggregate : 'other';
+}
+
+/** Compares two tuples lexicographically. */
+export function precedes([first, ...rest]: Fact, [other, ...others]: Fact): Formula {
+  if (first === undefined || other === undefined) return smt.falsity;
+  const isLess = first.sort.kind === 'int' ? smt.less(first, other) : less(first, other);
+  return smt.or([isLess, smt.and([smt.equal(first, other), precedes(rest, others)])]);
+}
+
+/** Relates the counts that a relation has in two ticks, if it is defined by one `count`. */
+export function countLemmas(one: Execution, other: Execution, name: string): readonly Formula[] {
+  const [only, ...others] = one.tick.derivations('now', name);
+  if (only?.kind !== 'aggregate' || others.length > 0 || operatorOf(only.clause) !== 'count')
+    return [];
+  const groups = only.aggregation.groupColumns.map((column) => at(one.tick.sorts(name), column));
+  const [first, second] = [one.counted(name), other.counted(name)];
+  return [subsetLemma(groups, first, second), subsetLemma(groups, second, first)];
+}

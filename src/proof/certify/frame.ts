@@ -1,0 +1,165 @@
+/**
+ * The frame of a step: everything that its argument does not account for must be unchanged, up to
+ * the spelling of clauses.
+ */
+
+import { canonicalJson } from '../../base/digest.ts';
+import { namesReadBy } from '../../language/ir/clause.ts';
+import { printExpression } from '../../language/ir/print/expression.ts';
+import type { Channel, Program, Role } from '../../language/ir/program.ts';
+import { baseRole, channelNamed, relationsIn, roleNamed } from '../../language/ir/schema.ts';
+import { membersOf, partitionsOf } from '../../language/ir/size.ts';
+import { sameTypes } from './compare.ts';
+import { equivalent } from './product.ts';
+import { covered, demand } from './proof.ts';
+import { type Accounted, imagesOf, type Step } from './rewrite.ts';
+import { sentBy } from './tick.ts';
+
+/** Checks the declarations and the roles that the argument has not accounted for. */
+export function checkFrame(step: Step, accounted: Accounted): void {
+  const { before, after } = step;
+  checkDefinitions(step);
+  checkSpecification(step, accounted);
+  const images = new Set(before.roles.flatMap((role) => imagesOf(step, role)));
+  for (const role of after.roles) {
+    const isAdded = accounted.added?.includes(role.name) === true;
+    demand(images.has(role) || isAdded, `the role \`${role.name}\` has no origin`);
+  }
+  const owners = new Map<Role, string>();
+  for (const role of before.roles) {
+    const isAccounted = accounted.roles.includes(role.name);
+    for (const image of imagesOf(step, role)) {
+      checkMembers(step, role, image, accounted);
+      const other = owners.get(image);
+      demand(
+        other === undefined ||
+          (other !== role.name && isAccounted && accounted.roles.includes(other)),
+        `\`${image.name}\` replaces two roles`,
+      );
+      owners.set(image, role.name);
+    }
+    if (!isAccounted) checkUnchanged(step, role, accounted);
+  }
+  for (const { name } of [...before.channels, ...after.channels]) {
+    if (!accounted.channels.includes(name)) checkChannel(step, name, accounted);
+  }
+  for (const name of accounted.channels) {
+    const ends = [before, after].flatMap((program) => {
+      const channel = channelNamed(program, name);
+      return [channel?.from, channel?.to].map((end) => roleNamed(program, end ?? ''));
+    });
+    demand(!ends.some((end) => end?.external), `clients would see the change to \`${name}\``);
+  }
+}
+
+function checkDefinitions({ before, after, proof }: Step): void {
+  for (const { name, value } of before.parameters) {
+    const kept = after.parameters.find((each) => each.name === name);
+    demand(kept?.value === value, `the parameter \`${name}\` changed`);
+  }
+  for (const key of ['functions', 'lattices', 'opaqueTypes'] as const) {
+    const kept = new Set(after[key].map((each) => JSON.stringify(each)));
+    const isKept = before[key].every((each) => kept.has(JSON.stringify(each)));
+    demand(isKept, 'a function, lattice or type changed');
+  }
+  const declared = new Set(before.functions.map(({ name }) => name));
+  for (const { name, body } of after.functions) {
+    // A new function could shadow a built-in one.
+    demand(declared.has(name), `the function \`${name}\` is new`);
+    covered(body !== null || !['as', 'less'].includes(name), `the encoding reserves \`${name}\``);
+    if (body === null) proof.assume(`the external function \`${name}\` is pure and total`);
+  }
+}
+
+/**
+ * `sim`, `verify` and `run` check a plan against its own invariants and history, so a step must keep
+ * them. A `now` invariant is about one tick, and may be dropped if a cut separates its relations.
+ */
+function checkSpecification({ before, after }: Step, accounted: Accounted): void {
+  demand(canonicalJson(before.history) === canonicalJson(after.history), 'the history changed');
+  const isCut = before.roles.length < after.roles.length || accounted.partitioned !== undefined;
+  for (const invariant of before.invariants) {
+    const kept = after.invariants.find(({ name }) => name === invariant.name);
+    const mayChange = relationsIn(invariant).some((name) => accounted.channels.includes(name));
+    demand(
+      kept === undefined
+        ? isCut && invariant.scope === 'now'
+        : mayChange || canonicalJson(kept) === canonicalJson(invariant),
+      `the invariant \`${invariant.name}\` is not kept`,
+    );
+  }
+}
+
+/** An image runs in the same member, and has new partitions only if the argument allows them. */
+function checkMembers({ before, after }: Step, role: Role, image: Role, accounted: Accounted) {
+  const member = baseRole(before, role.name);
+  demand(
+    baseRole(after, image.name) === member &&
+      image.external === role.external &&
+      membersOf(after, member) === membersOf(before, member),
+    `\`${image.name}\` does not have the members of \`${role.name}\``,
+  );
+  demand(
+    accounted.partitioned === image.name ||
+      partitionsOf(after, image.name) === partitionsOf(before, role.name),
+    `the number of partitions of \`${image.name}\` changed`,
+  );
+}
+
+function checkUnchanged(step: Step, role: Role, accounted: Accounted): void {
+  const [image, ...others] = imagesOf(step, role);
+  demand(image !== undefined && others.length === 0, `\`${role.name}\` was split or removed`);
+  const used = [role, image].flatMap((each) => [
+    ...sentBy([each]),
+    ...each.clauses.flatMap(namesReadBy).filter((name) => !isLocal(each, name)),
+  ]);
+  const changed = used.find((name) => accounted.channels.includes(name));
+  demand(changed === undefined, `\`${role.name}\` uses \`${changed}\`, which the step changes`);
+  if (textOf(role) !== textOf(image)) equivalent(step, role, image);
+}
+
+function isLocal({ relations, statics, timers }: Role, name: string): boolean {
+  return [...relations, ...statics, ...timers].some((each) => each.name === name);
+}
+
+function textOf(role: Role): string {
+  return JSON.stringify({ ...role, clauses: role.clauses.map((each) => ({ ...each, id: '' })) });
+}
+
+function checkChannel(step: Step, name: string, accounted: Accounted): void {
+  const { before, after } = step;
+  const [old, kept] = [channelNamed(before, name), channelNamed(after, name)];
+  demand(old !== undefined, `the channel \`${name}\` is new`);
+  demand(kept !== undefined, `the channel \`${name}\` is missing`);
+  demand(
+    sameTypes(old.columns, kept.columns) &&
+      flagsOf(old) === flagsOf(kept) &&
+      baseRole(before, old.from) === baseRole(after, kept.from),
+    `the declaration of \`${name}\` changed`,
+  );
+  const receiver = roleNamed(before, old.to);
+  demand(
+    receiver !== undefined && imagesOf(step, receiver).some((image) => image.name === kept.to),
+    `\`${name}\` has another receiver`,
+  );
+  const isSameRoute = routeOf(before, old) === routeOf(after, kept);
+  demand(isSameRoute || accounted.partitioned === kept.to, `the route of \`${name}\` changed`);
+  if (roleNamed(before, old.from)?.external !== true) return;
+  if (isSameRoute && kept.to === old.to) return;
+  // The arguments hold for any sender that follows the plan's text, which a client need not do.
+  demand(step.witness.routeClients, `clients send \`${name}\` and cannot be redirected`);
+  // A later step may rename the receiver, so the assumption does not name it.
+  if (kept.to !== old.to)
+    step.proof.assume(`clients send \`${name}\` to the component that reads it`);
+  if (isSameRoute || kept.route.length === 0) return;
+  step.proof.assume(`clients route \`${name}\` by ${kept.route.map(printExpression).join(', ')}`);
+}
+
+function flagsOf({ flags }: Channel): string {
+  return [flags.lossy, flags.duplicating, flags.ordered, flags.bag, flags.stale].join();
+}
+
+function routeOf(program: Program, { route, columns, to }: Channel): string {
+  if (partitionsOf(program, to) === 1) return '';
+  return JSON.stringify([route, columns.map(({ name }) => name)]);
+}

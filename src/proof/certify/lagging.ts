@@ -1,0 +1,232 @@
+/**
+ * The argument for a cut behind which some relations lag: they hold a subset of the original's
+ * facts, and catch up when the forwards arrive (docs/certificates.md#lagging-relations).
+ *
+ * The two processes are first joined into one role in which forwards take no time. That role must
+ * equal the original. A delay is then harmless if the clauses that can observe it are monotonic, in
+ * relations that only grow.
+ */
+
+import { reachable } from '../../base/graph.ts';
+import { plain } from '../../language/ir/build.ts';
+import { type Clause, isPersist, namesReadBy } from '../../language/ir/clause.ts';
+import { type Expression, substitute } from '../../language/ir/expression.ts';
+import { printClause } from '../../language/ir/print/clause.ts';
+import type { Channel, Program, Role } from '../../language/ir/program.ts';
+import { inboundChannels } from '../../language/ir/schema.ts';
+import { hasLattice } from '../../language/ir/type.ts';
+import { and, implies, not, or, truth } from '../smt/build.ts';
+import { Aggregates, AggregatingTick } from './aggregates.ts';
+import { headSorts, isAggregating } from './clause.ts';
+import { buffered, hidesRepeats, simulatesDetour } from './delivery.ts';
+import { all, arbitrary } from './logic.ts';
+import { equivalent, mayDerive } from './product.ts';
+import { covered, demand } from './proof.ts';
+import { type Accounted, addedChannels, cutOf, oldChannel, type Step } from './rewrite.ts';
+import { unwatched } from './thinning.ts';
+import {
+  arbitraryTick,
+  clausesOf,
+  isRead,
+  relationNamed,
+  type Tick,
+  union,
+  usesRelation,
+} from './tick.ts';
+
+/** The two processes as one role. */
+interface Joined {
+  readonly program: Program;
+  readonly role: Role;
+  /** The relations that depend on a forward. */
+  readonly late: ReadonlySet<string>;
+  /** The relations that the plan persists. The joined role persists only those of the original. */
+  readonly kept: ReadonlySet<string>;
+}
+
+/** The argument for a cut whose forwards are stored in persisted relations. */
+export function lagging(step: Step): Accounted {
+  const { role, staying, moved } = cutOf(step);
+  const forwards = addedChannels(step, [staying, moved]);
+  const joined = join(step.after, role, [staying, moved], forwards);
+  for (const name of joined.late) unwatched(step, name);
+  isMonotonic(step, joined);
+  equivalent({ ...step, after: joined.program }, role, joined.role);
+  for (const clause of joined.role.clauses.filter(({ kind }) => kind === 'send')) {
+    if (moved.clauses.includes(clause) || reads(clause, joined.late)) {
+      maySendLate(step, joined, clause);
+    }
+  }
+  return { roles: [role.name], channels: forwards.map(({ name }) => name) };
+}
+
+function join(
+  after: Program,
+  original: Role,
+  processes: readonly [staying: Role, moved: Role],
+  forwards: readonly Channel[],
+): Joined {
+  const [staying, moved] = processes;
+  const clauses = processes.flatMap((each) => each.clauses);
+  const names = new Set(forwards.map(({ name }) => name));
+  const local = clauses.filter((each) => !reads(each, names) && !names.has(each.head.relation));
+  const arrivals = forwards.flatMap((forward) => arrivalsOf(forward, clauses));
+  const kept = new Set(local.filter(isPersist).map(({ head }) => head.relation));
+  const stored = arrivals.map(({ head }) => head.relation);
+  for (const name of stored) covered(kept.has(name), `\`${name}\` forgets forwarded facts`);
+  const late = reachable(stored, (name) =>
+    local.flatMap((each) =>
+      each.kind !== 'send' && namesReadBy(each).includes(name) ? each.head.relation : [],
+    ),
+  );
+  // Persisting a relation that grows anyway changes nothing. `isMonotonic` shows that it does.
+  const isAdded = (clause: Clause): boolean =>
+    isPersist(clause) &&
+    late.has(clause.head.relation) &&
+    !persists(original, clause.head.relation);
+  const statics = processes.flatMap((each) => each.statics);
+  const role: Role = {
+    ...staying,
+    relations: processes.flatMap((of) => of.relations.filter(({ name }) => usesRelation(of, name))),
+    timers: processes.flatMap((of) => of.timers.filter(({ name }) => isRead(of, name))),
+    statics: [...new Map(statics.map((each) => [JSON.stringify(each), each])).values()],
+    initial: processes.flatMap((each) => each.initial),
+    clauses: [...local.filter((each) => !isAdded(each)), ...arrivals],
+  };
+  const program: Program = {
+    ...after,
+    roles: after.roles.map((each) => (each === staying ? role : each)),
+    channels: after.channels
+      .filter(({ name }) => !names.has(name))
+      .map((each) => (each.to === moved.name ? { ...each, to: staying.name } : each)),
+  };
+  const inputs = inboundChannels(program, role.name);
+  const declared = [...role.relations, ...role.timers, ...role.statics, ...inputs];
+  const shared = declared.find((one, index) =>
+    declared.slice(index + 1).some(({ name }) => name === one.name),
+  );
+  covered(shared === undefined, `both processes have \`${shared?.name}\``);
+  return { program, role, late, kept };
+}
+
+/** Replaces the forward by the body of each sender, in each clause that receives it. */
+function arrivalsOf({ name, flags, columns }: Channel, clauses: readonly Clause[]): Clause[] {
+  demand(!flags.lossy, `\`${name}\` may lose facts that are never sent again`);
+  covered(!hasLattice(columns), `\`${name}\` merges its facts on arrival`);
+  const receivers = clauses.filter((each) => namesReadBy(each).includes(name));
+  demand(receivers.length > 0, `no clause receives \`${name}\``);
+  return receivers.flatMap((receiver) => {
+    const pattern = patternOf(receiver);
+    covered(
+      pattern !== null && receiver.kind !== 'send',
+      `\`${printClause(receiver)}\` does more than store a forwarded fact`,
+    );
+    return clauses
+      .filter(({ head }) => head.relation === name)
+      .map((sender): Clause => {
+        const values = valuesOf(sender);
+        demand(sender.head.destination?.kind === 'me', `\`${name}\` leaves the member`);
+        covered(
+          !isAggregating(sender) && values.every(({ kind }) => kind === 'variable'),
+          `\`${printClause(sender)}\` does more than forward its variables`,
+        );
+        const sent = new Map(values.map((value, index) => [pattern[index] ?? '', value]));
+        const args = valuesOf(receiver).map((value) => plain(substitute(value, sent)));
+        return { ...receiver, head: { ...receiver.head, args }, body: sender.body };
+      });
+  });
+}
+
+/** Shows that a late clause derives only more, and still faults, when its inputs have grown. */
+function isMonotonic({ proof }: Step, joined: Joined): void {
+  const { role, late, kept } = joined;
+  const aggregates = new Aggregates(proof);
+  const tick = (label: string): AggregatingTick =>
+    new AggregatingTick(
+      joined,
+      ({ kind, relation, delayMs }) => {
+        if (kind === 'atom' && isFunction(relation)) return null;
+        const own = arbitrary(`${label} ${kind} ${delayMs} ${relation}`);
+        const grows = kind === 'atom' ? growing.has(relation) : persists(role, relation);
+        if (!grows || kind === 'expired') return own;
+        const old = arbitrary(`earlier ${kind} ${delayMs} ${relation}`);
+        return (fact) => or([old(fact), own(fact)]);
+      },
+      aggregates,
+    );
+  const [earlier, later] = [tick('earlier'), tick('later')];
+  const isFunction = (name: string): boolean => earlier.isView(name) && !kept.has(name);
+  const deriving = (name: string): readonly Clause[] =>
+    persists(role, name) ? [] : [...clausesOf(role, 'now', name), ...clausesOf(role, 'next', name)];
+  const observers = role.clauses.filter((each) => reads(each, late) && !isPersist(each));
+  const upstream = reachable([...late, ...observers.flatMap(namesReadBy)], (name) =>
+    deriving(name).flatMap(namesReadBy),
+  );
+  const growing = new Set(
+    [...upstream].filter((name) => relationNamed(role, name) !== undefined && !isFunction(name)),
+  );
+  for (const { name, columns, durable } of role.relations) {
+    covered(!durable || !late.has(name), `a crash could leave \`${name}\` incomplete on disk`);
+    if (!growing.has(name)) continue;
+    covered(!hasLattice(columns), `late facts meet the lattice in \`${name}\``);
+    const startsEmpty = !durable && role.initial.every(({ relation }) => relation !== name);
+    covered(startsEmpty || persists(role, name), `\`${name}\` may lose its first facts`);
+  }
+  for (const clause of new Set([...observers, ...[...growing].flatMap(deriving)])) {
+    const derives = (of: AggregatingTick) => union([of.derivation(clause)]);
+    const faults = (of: AggregatingTick) => or(of.faults([clause]));
+    proof.claim({
+      lemma: 'monotonic',
+      title: `\`${printClause(clause)}\` loses no result when its inputs grow`,
+      goal: and([
+        // The clauses that read a function are checked with its definition.
+        isFunction(clause.head.relation)
+          ? truth
+          : all(headSorts(joined, clause), (f) => implies(derives(earlier)(f), derives(later)(f))),
+        reads(clause, late) ? implies(faults(earlier), faults(later)) : truth,
+      ]),
+      // The lost results may be garbage.
+      isSufficient: true,
+    });
+  }
+}
+
+/** Shows that the original's network can hold the clause's messages until the plan sends them. */
+function maySendLate(step: Step, { program, role }: Joined, clause: Clause): void {
+  const channel = oldChannel(step, clause.head.relation);
+  const repeats = hidesRepeats(step.before, channel);
+  simulatesDetour(step.proof, step.before, channel, { at: 'sender', flags: buffered, repeats });
+  if (repeats) return;
+  const tick: Tick = arbitraryTick(program, role, (name) => !tick.isView(name));
+  const others = clausesOf(role, 'send', channel.name).filter((each) => each !== clause);
+  step.proof.claim({
+    lemma: 'one-sender',
+    title: `no other clause sends a late \`${channel.name}\` message in the same tick`,
+    goal: all(headSorts(tick, clause), (message) => {
+      const sends = (each: Clause) => mayDerive(tick.derivation(each), message);
+      return not(and([sends(clause), or(others.map(sends))]));
+    }),
+    // The receiver may ignore duplicates.
+    isSufficient: true,
+  });
+}
+
+function reads(clause: Clause, names: ReadonlySet<string>): boolean {
+  return namesReadBy(clause).some((name) => names.has(name));
+}
+
+function valuesOf({ head }: Clause): readonly Expression[] {
+  return head.args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : []));
+}
+
+/** Returns the variables of the clause's only atom, or null unless it maps each fact to one. */
+function patternOf(clause: Clause): readonly string[] | null {
+  const [only, ...others] = clause.body;
+  if (only?.kind !== 'atom' || others.length > 0 || isAggregating(clause)) return null;
+  const names = only.atom.args.flatMap((arg) => (arg.kind === 'variable' ? arg.name : []));
+  return new Set(names).size === only.atom.args.length ? names : null;
+}
+
+function persists(role: Role, name: string): boolean {
+  return clausesOf(role, 'next', name).some(isPersist);
+}

@@ -1,0 +1,387 @@
+/**
+ * Arguments in which the original's state is the disjoint union of its processes' states: another
+ * spelling, a cut with nothing in common, and partitioning by a key.
+ *
+ * When one process takes a batch, the original takes the same batch. The other processes are
+ * settled, so their shares of the original's tick change nothing and send nothing
+ * (docs/certificates.md#independent-processes).
+ */
+
+import { at, defined } from '../../base/assert.ts';
+import type { Expression } from '../../language/ir/expression.ts';
+import { type Keys, keyExpression } from '../../language/ir/partition-key.ts';
+import type { Role } from '../../language/ir/program.ts';
+import { channelNamed, inboundChannels } from '../../language/ir/schema.ts';
+import { uninterpreted } from '../prove/encode/sorts.ts';
+import { and, boolean, equal, falsity, implies, not, variable } from '../smt/build.ts';
+import type { Formula, Term } from '../smt/formula.ts';
+import { intSort } from '../smt/sort.ts';
+import { columnFunction, isInRange, messageSorts } from './clause.ts';
+import {
+  type Comparison,
+  derivationsOf,
+  everything,
+  noNewFaults,
+  PARTITION,
+  type PerPartition,
+  type Share,
+  sameMessages,
+  sameRelation,
+  sameTimers,
+  sameTypes,
+} from './compare.ts';
+import { hidesRepeats } from './delivery.ts';
+import { all, type Fact, type FactSet, mentions } from './logic.ts';
+import { hasDisk } from './own-messages.ts';
+import { demand } from './proof.ts';
+import { storesRepeats } from './redundancy.ts';
+import { type Accounted, cutOf, imagesOf, oldChannel, type Step, subjectOf } from './rewrite.ts';
+import {
+  arbitraryTick,
+  type Derivation,
+  isRead,
+  relationNamed,
+  sentBy,
+  Tick,
+  usesRelation,
+} from './tick.ts';
+
+/** A role after the step, and the part of the original that it runs. */
+export interface Process {
+  readonly role: Role;
+  /** Maps the names of its relations and channels to the original's, where they differ. */
+  readonly originals?: ReadonlyMap<string, string>;
+  /** The facts of a relation or channel that each partition holds. Null if it has no key. */
+  readonly share?: (name: string) => Share | null;
+  /** True to give the solver the simulation relation as hypotheses, instead of substituting it. */
+  readonly isNamed?: boolean;
+  /** Returns the facts of a name that is not a share of the original's, and otherwise null. */
+  readonly supplies?: (name: string, original: Tick) => FactSet | null;
+}
+
+/** Shows that two roles have the same ticks. */
+export function equivalent(step: Step, role: Role, image: Role): void {
+  product(step, role, [{ role: image }]);
+}
+
+/** The argument for a cut whose components share no input and no relation. */
+export function split(step: Step): Accounted {
+  const { role, staying, moved } = cutOf(step);
+  product(step, role, [{ role: staying }, { role: moved, isNamed: true }]);
+  return { roles: [role.name], channels: [] };
+}
+
+/** The argument for partitioning. The routes give the keys of channels, and `keys` all others. */
+export function partition(step: Step, keys: Keys): Accounted {
+  const role = subjectOf(step);
+  const [image, ...others] = imagesOf(step, role);
+  demand(image !== undefined && others.length === 0, `\`${role.name}\` is cut as well`);
+  const inputs = inboundChannels(step.after, image.name).map(({ name }) => name);
+  const found = keysOf(step, image, keys, inputs);
+  product(step, role, [{ role: image, share: (name) => shareBy(found.get(name)) }]);
+  return { roles: [role.name], channels: [], partitioned: image.name };
+}
+
+/** The partition that a key selects. Nothing is assumed of it, or of the number of partitions. */
+export function partitionOf(key: Fact): Term {
+  return uninterpreted('partition of', key, intSort);
+}
+
+/** A number that no key selects. */
+export const NO_PARTITION: Term = variable('no partition', intSort);
+
+/** The partitioning key of a fact. */
+export type Key = (fact: Fact) => Fact;
+
+/** Returns the facts whose key selects a partition, or null if they have no key. */
+export function shareBy(key: Key | undefined): Share | null {
+  if (key === undefined) return null;
+  return (partition) => (fact) =>
+    partition === NO_PARTITION ? falsity : equal(partitionOf(key(fact)), partition);
+}
+
+/**
+ * Returns the keys of the relations and of the channels `inputs` of a partitioned role. Also shows
+ * that every message on those channels has a route.
+ */
+export function keysOf(
+  { after, proof }: Step,
+  role: Role,
+  keys: Keys,
+  inputs: readonly string[],
+): ReadonlyMap<string, Key> {
+  const scope = new Tick(after, role, () => null);
+  const found = new Map<string, Key>();
+  const listed = (name: string) => (names: readonly string[]) =>
+    (Object.hasOwn(keys, name) ? (keys[name] ?? []) : []).map((term) => keyExpression(term, names));
+  const keyOf = (name: string, route: (names: readonly string[]) => readonly Expression[]) => {
+    const columns = scope.columns(name);
+    const names = columns.map((column) => column.name);
+    const key = columnFunction(scope, name, names, route(names));
+    const any = scope.sorts(name).map((sort, index) => variable(`column ${index}`, sort));
+    const merged = any.filter((_, index) => at(columns, index).type.kind === 'lattice');
+    const isMerged = key.of(any).some((term) => mentions(term, merged));
+    demand(!isMerged, `the key of \`${name}\` uses a lattice column`);
+    return key;
+  };
+  for (const name of inputs) {
+    const channel = defined(channelNamed(after, name), 'an input is a channel');
+    // A single partition has no routes, and any key will do.
+    const key = keyOf(name, role.parts === null ? listed(name) : () => channel.route);
+    if (isRead(role, name)) {
+      demand(!channel.flags.ordered, `\`${name}\` is ordered, but has several receivers`);
+      found.set(name, key.of);
+    }
+    proof.claim({
+      lemma: 'routes',
+      title: `the route of \`${name}\` is defined for every message`,
+      goal: all(scope.sorts(name), (fact) =>
+        implies(
+          and(fact.filter(({ sort }) => sort.kind === 'int').map(isInRange)),
+          not(key.isUndefined(fact)),
+        ),
+      ),
+      // A sender may never produce the values for which the route is undefined.
+      isSufficient: true,
+    });
+  }
+  for (const name of Object.keys(keys)) {
+    if (relationNamed(role, name) !== undefined) found.set(name, keyOf(name, listed(name)).of);
+  }
+  return found;
+}
+
+/** The ticks of the original and of its processes, related by the simulation relation. */
+export interface RelatedTicks extends Comparison {
+  readonly ticks: readonly PerPartition<Tick>[];
+}
+
+/** Returns an arbitrary tick of `role`, and the ticks in which each process holds its share. */
+export function relatedTicks(
+  { before, after, proof, inferred }: Step,
+  role: Role,
+  processes: readonly Process[],
+  label = '',
+): RelatedTicks {
+  const isShared = (name: string): boolean =>
+    usesRelation(role, name) && processes.some((process) => holderOf(process, name) !== undefined);
+  const original = arbitraryTick(before, role, isShared, label);
+  const ticks = processes.map((process): PerPartition<Tick> => {
+    const named = new Map<string, ReturnType<Tick['read']>>();
+    return (partition) => {
+      const tick: Tick = new Tick(after, process.role, (source) => {
+        const supplied = source.kind === 'atom' && process.supplies?.(source.relation, original);
+        if (supplied) return supplied;
+        const name = process.originals?.get(source.relation) ?? source.relation;
+        const isRelation = relationNamed(process.role, source.relation) !== undefined;
+        if (isRelation && !isShared(name)) return null;
+        const inputs = [...inboundChannels(before, role.name), ...role.timers];
+        demand(
+          isRelation || inputs.some((each) => each.name === name),
+          `the original does not receive \`${name}\``,
+        );
+        demand(
+          sameTypes(tick.columns(source.relation), original.columns(name)),
+          `the columns of \`${name}\` changed`,
+        );
+        const share = process.share === undefined ? everything : process.share(name);
+        demand(share !== null, `\`${name}\` has no partitioning key`);
+        const facts = original.read({ ...source, relation: name });
+        const own = (fact: Fact) => and([facts(fact), share(partition)(fact)]);
+        if (process.isNamed !== true || process.share !== undefined) return own;
+        const key = `${label}${source.kind} ${source.delayMs} ${source.relation}`;
+        const hint = `${source.relation} at ${process.role.name}`;
+        const set = named.get(key) ?? proof.define(hint, original.sorts(name), own);
+        named.set(key, set);
+        return set;
+      });
+      return tick;
+    };
+  });
+  return { proof, original, ticks, premises: inferred(original) };
+}
+
+/** Returns the process's name for a relation of the original, or undefined if it has none. */
+function holderOf({ role, originals }: Process, name: string): string | undefined {
+  return role.relations
+    .map((relation) => relation.name)
+    .find((own) => (originals?.get(own) ?? own) === name && usesRelation(role, own));
+}
+
+/**
+ * Shows that the processes keep their shares of the original's state, and add no fault. The caller
+ * accounts for the relations `except`, which only one of the programs has.
+ */
+export function sameState(
+  related: RelatedTicks,
+  processes: readonly Process[],
+  except: readonly string[] = [],
+): void {
+  const { original, ticks } = related;
+  for (const { name, durable } of original.role.relations) {
+    if (!usesRelation(original.role, name) || except.includes(name)) continue;
+    const holders = processes.flatMap((process, index) => {
+      const own = holderOf(process, name);
+      return own === undefined ? [] : [{ process, own, tick: at(ticks, index) }];
+    });
+    demand(holders.length > 0 || !durable, `\`${name}\` is no longer written to disk`);
+    const isUnread = holders.every(({ process, own }) => !isRead(process.role, own));
+    if (holders.length > 0 && isUnread && holders.every(({ own }) => own === name)) {
+      const images = holders.map(({ tick }) => tick);
+      // The original's clauses may still read it, in which case it must be complete at one process.
+      if (!isRead(original.role, name)) {
+        sameRelation(related, name, images, null);
+        continue;
+      }
+    }
+    for (const { process, own, tick } of holders) {
+      const share = process.share === undefined ? everything : process.share(name);
+      demand(share !== null || isUnread, `\`${name}\` has no partitioning key`);
+      sameRelation(related, name, [tick], share, own);
+    }
+    const isCopied = holders.length > 1 && (durable || expires(original.role, name));
+    demand(!isCopied, `several processes have the disk or the delays of \`${name}\``);
+  }
+  for (const [index, process] of processes.entries()) {
+    const tick = at(ticks, index)(PARTITION);
+    for (const { name } of process.role.relations) {
+      const isState = usesRelation(process.role, name) && !tick.isView(name);
+      const isOld = usesRelation(original.role, process.originals?.get(name) ?? name);
+      demand(
+        !isState || isOld || except.includes(name),
+        `\`${name}\` has no counterpart in the original`,
+      );
+    }
+    noNewFaults(related, process.role.name, tick.faults());
+  }
+  const isPartitioned = processes.some(({ share }) => share !== undefined);
+  sameTimers(
+    original,
+    ticks.map((tick) => tick(PARTITION)),
+    isPartitioned,
+  );
+}
+
+/** Shows that one process sends the original's messages on all channels but `except`. */
+export function sameOutputs(step: Step, related: RelatedTicks, except: readonly string[]): void {
+  const tick = at(related.ticks, 0);
+  for (const name of sentBy([related.original.role, tick(PARTITION).role])) {
+    if (except.includes(name)) continue;
+    sameMessages(related, oldChannel(step, name).name, derivationsOf(tick, 'send', name));
+  }
+}
+
+function expires({ clauses }: Role, name: string): boolean {
+  return clauses.some(({ body }) =>
+    body.some((literal) => literal.kind === 'expired' && literal.atom.relation === name),
+  );
+}
+
+/** Shows that the processes together have the ticks of the original. */
+export function product(step: Step, role: Role, processes: readonly Process[]): void {
+  const related = relatedTicks(step, role, processes);
+  sameState(related, processes);
+  for (const name of sentBy([role, ...processes.map((process) => process.role)])) {
+    const channel = oldChannel(step, name);
+    const images = related.ticks.flatMap((tick) => derivationsOf(tick, 'send', name));
+    sameMessages(related, name, images);
+    if (processes.some(({ share }) => share !== undefined)) senderExists(step, name, images);
+    for (const process of processes) returnsToSender(step, process, name, images);
+    const senders = processes.filter((process) => sentBy([process.role]).includes(name));
+    if (senders.length <= 1 && senders.every(({ share }) => share === undefined)) continue;
+    demand(!channel.flags.ordered, `\`${name}\` is ordered, but has several senders`);
+    if (hidesRepeats(step.before, channel) || storesRepeats(step, channel)) continue;
+    oneSender(step, role, processes, name);
+  }
+}
+
+/**
+ * Shows that a partition without facts derives only the messages that every partition derives.
+ * `sameMessages` finds a partition for each message, but there may be none with that number.
+ */
+export function senderExists(
+  step: Step,
+  channel: string,
+  images: readonly PerPartition<Derivation>[],
+): void {
+  const holds = (message: Fact) => (image: PerPartition<Derivation>) =>
+    implies(mayDerive(image(NO_PARTITION), message), mayDerive(image(PARTITION), message));
+  step.proof.claim({
+    lemma: 'messages',
+    title: `no \`${channel}\` message needs a partition without facts`,
+    goal: all(messageSorts({ program: step.before }, channel), (message) =>
+      and(images.map(holds(message))),
+    ),
+  });
+}
+
+/** Shows that a partition with a disk itself receives what it sends to its own member. */
+function returnsToSender(
+  step: Step,
+  { role, share }: Process,
+  channel: string,
+  images: readonly PerPartition<Derivation>[],
+): void {
+  const isOwn = channelNamed(step.after, channel)?.to === role.name ? share?.(channel) : null;
+  if (isOwn == null || !hasDisk(role)) return;
+  const { me } = new Tick(step.after, role, () => null);
+  step.proof.claim({
+    lemma: 'crash',
+    title: `a \`${channel}\` message to the own member stays on its partition`,
+    goal: all(messageSorts({ program: step.after }, channel).slice(1), (fact) =>
+      and(
+        images.map((image) =>
+          implies(mayDerive(image(PARTITION), [me, ...fact]), isOwn(PARTITION)(fact)),
+        ),
+      ),
+    ),
+    isSufficient: true,
+  });
+}
+
+/**
+ * Shows that a message which is sent when it becomes derivable can be derived by only one process,
+ * in whichever ticks. Otherwise a second process would send it again.
+ */
+function oneSender(step: Step, role: Role, processes: readonly Process[], channel: string) {
+  const sorts = messageSorts({ program: step.before }, channel);
+  const related = ['', 'later '].map((label) => relatedTicks(step, role, processes, label));
+  const [one, other] = related.map(({ ticks }) =>
+    ticks.flatMap((tick, process) =>
+      derivationsOf(tick, 'send', channel)
+        .filter((image) => !image(PARTITION).isEvent)
+        .map((image) => ({ process, image })),
+    ),
+  );
+  const second = variable('another partition', intSort);
+  const goal = all(sorts, (message) =>
+    and(
+      (one ?? []).flatMap((first) =>
+        (other ?? []).map(({ process, image }) =>
+          implies(
+            and([mayDerive(first.image(PARTITION), message), mayDerive(image(second), message)]),
+            and([
+              boolean(first.process === process),
+              at(processes, process).share === undefined ? boolean(true) : equal(PARTITION, second),
+            ]),
+          ),
+        ),
+      ),
+    ),
+  );
+  step.proof.claim({
+    lemma: 'one-sender',
+    title: `two processes never send the same \`${channel}\` message`,
+    goal,
+    premises: () => related.flatMap(({ premises = [] }) => premises),
+    // The receiver may ignore duplicates.
+    isSufficient: true,
+  });
+}
+
+/** States a necessary condition for deriving the fact. */
+export function mayDerive(derivation: Derivation, fact: Fact): Formula {
+  if (derivation.kind === 'plain') return derivation.facts(fact);
+  const { groups, groupColumns } = derivation.aggregation;
+  return groups(groupColumns.map((column) => at(fact, column)));
+}

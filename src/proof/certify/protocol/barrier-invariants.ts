@@ -1,0 +1,353 @@
+/**
+ * The inductive invariants of barrier rounds. They are hints: the solver proves them of the emitted
+ * clauses, so an error here cannot certify a wrong plan.
+ *
+ * During a round, each partition is in exactly one phase, which is a message in flight or a fact:
+ *
+ *     lock -> locking -> locked -> lockedBy -> settled -> unlock -> unlocked -> turn -> taken -> takenBy
+ */
+
+import { at } from '../../../base/assert.ts';
+import { memoized } from '../../../base/memoized.ts';
+import * as smt from '../../smt/build.ts';
+import type { Formula, Term } from '../../smt/formula.ts';
+import { intSort, type Sort } from '../../smt/sort.ts';
+import { type CountedSet, subsetLemma } from '../execution.ts';
+import { all, type Fact, type FactSet, some } from '../logic.ts';
+import type { BarrierNames } from '../witness.ts';
+import { barrierVariable } from './barrier.ts';
+import type { Bound, Hints } from './induction.ts';
+import {
+  credit,
+  isPartition,
+  type Member,
+  pendingInputs,
+  type Statement,
+  settling,
+  sortsIn,
+  type Transition,
+} from './member.ts';
+import { ONLY, type State, variableFor } from './state.ts';
+
+const { and, equal, equalAll, iff, implies, not, or } = smt;
+
+/** `hasBatches` states that a partition has sent batches which are not yet acknowledged. */
+export function barrierHints(
+  member: Member,
+  names: BarrierNames,
+  hasBatches: (state: State, partition: Term) => Formula,
+): Hints {
+  return {
+    name: 'the barrier',
+    bounds: (state) => bounds(member, names, state),
+    invariants: (state) => invariants(member, names, state, hasBatches),
+    orders: [],
+    lemmas: (transition) => lemmas(transition, names),
+    unsettled: (state, side, partition) => {
+      const { coordinator, process } = names;
+      if (side === 'moved') {
+        const isLocking = state.keeps(side, partition, process.locking, partition);
+        return [and([isLocking, not(hasBatches(state, partition))])];
+      }
+      const isWanted = hasHeldInput(member, names, state);
+      return [
+        and([isWanted, not(state.keeps(side, ONLY, coordinator.busy))]),
+        not(state.holds(barrierVariable.begun)),
+      ];
+    },
+  };
+}
+
+function hasHeldInput(member: Member, { payloads }: BarrierNames, state: State): Formula {
+  const buffers = payloads.filter(({ kind }) => kind === 'input').map(({ held }) => held);
+  return or(
+    buffers.map((held) =>
+      some(sortsIn(member, 'staying', held), (fact) => state.keeps('staying', ONLY, held, ...fact)),
+    ),
+  );
+}
+
+function bounds(member: Member, names: BarrierNames, state: State): readonly Bound[] {
+  const { coordinator, process, channel, payloads, sums } = names;
+  const { inFlight, kept } = variableFor;
+  const { payload, shares: reported, behind } = barrierVariable;
+  const sizes = payloads.map((_, index) => state.sizes(payload(index))([]));
+  const shareSizes = (p: Term) => sums.map((_, index) => state.sizes(reported(index))([p]));
+  /** The variable holds at most the fact `only(p)` of each partition, whose number is in `column`. */
+  const one = (variable: string, column: number, only: (p: Term) => Fact): Bound => ({
+    variable,
+    sorts: only(ONLY).map(() => intSort),
+    holds: (fact) => and([isPartition(at(fact, column)), equalAll(fact, only(at(fact, column)))]),
+  });
+  return [
+    ...[channel.lock, channel.locked, channel.turn].map((name) =>
+      one(inFlight(name), 0, (p) => [p]),
+    ),
+    one(inFlight(channel.unlock), 0, (p) => [p, ...sizes]),
+    one(inFlight(channel.taken), 0, (p) => [p, ...shareSizes(p)]),
+    one(kept('moved', process.locking), 0, (p) => [p, p]),
+    one(kept('moved', process.unlocked), 0, (p) => [p, p, ...sizes]),
+    one(kept('staying', coordinator.lockedBy), 1, (p) => [ONLY, p]),
+    one(kept('staying', coordinator.takenBy), 1, (p) => [ONLY, p, ...shareSizes(p)]),
+    {
+      variable: inFlight(channel.settled),
+      sorts: sizes.map(() => intSort),
+      holds: (fact) => equalAll(fact, sizes),
+    },
+    ...payloads.flatMap(({ sent, received, now }, index) =>
+      [inFlight(sent), kept('moved', received)].map(
+        (variable): Bound => ({
+          variable,
+          sorts: [intSort, ...sortsIn(member, 'moved', now)],
+          holds: ([p = ONLY, ...fact]) =>
+            and([isPartition(p), state.holds(behind, p), state.holds(payload(index), ...fact)]),
+        }),
+      ),
+    ),
+    ...sums.flatMap(({ sent, received, shares }, index): readonly Bound[] => {
+      const sorts = [intSort, ...sortsIn(member, 'moved', shares)];
+      const isReported: FactSet = (share) =>
+        and([isPartition(at(share, 0)), state.holds(reported(index), ...share)]);
+      return [
+        { variable: inFlight(sent), sorts, holds: isReported },
+        {
+          variable: kept('staying', received),
+          sorts: [intSort, ...sorts],
+          holds: ([only = ONLY, ...share]) => and([equal(only, ONLY), isReported(share)]),
+        },
+      ];
+    }),
+  ];
+}
+
+function invariants(
+  member: Member,
+  names: BarrierNames,
+  state: State,
+  hasBatches: (state: State, partition: Term) => Formula,
+): readonly Statement[] {
+  const { coordinator, process, channel, payloads, gates, sums } = names;
+  const variable = barrierVariable;
+  const stays = (relation: string, ...fact: Fact) =>
+    state.keeps('staying', ONLY, relation, ...fact);
+  const keeps = (p: Term, relation: string, ...fact: Fact) =>
+    state.keeps('moved', p, relation, ...fact);
+  const each = (body: (p: Term) => Formula) => all([intSort], (fact) => body(at(fact, 0)));
+  const exists = (body: (p: Term) => Formula) =>
+    some([intSort], (fact) => and([isPartition(at(fact, 0)), body(at(fact, 0))]));
+
+  const sizes = payloads.map((_, index) => state.sizes(variable.payload(index))([]));
+  const shareSizes = (p: Term) => sums.map((_, index) => state.sizes(variable.shares(index))([p]));
+  const isUnlocking = state.inFlight(channel.settled, ...sizes);
+  const phasesOf = memoized((p: Term) => ({
+    lock: state.inFlight(channel.lock, p),
+    locking: keeps(p, process.locking, p),
+    locked: state.inFlight(channel.locked, p),
+    lockedBy: stays(coordinator.lockedBy, p),
+    settled: and([isUnlocking, isPartition(p)]),
+    unlock: state.inFlight(channel.unlock, p, ...sizes),
+    unlocked: keeps(p, process.unlocked, p, ...sizes),
+    turn: state.inFlight(channel.turn, p),
+    taken: state.inFlight(channel.taken, p, ...shareSizes(p)),
+    takenBy: stays(coordinator.takenBy, p, ...shareSizes(p)),
+  }));
+  const isIn = (p: Term, first: number, last: number): Formula =>
+    or(Object.values(phasesOf(p)).slice(first, last + 1));
+  const [LOCK, LOCKING, LOCKED, LOCKED_BY, SETTLED, UNLOCKED, TURN, TAKEN, TAKEN_BY] = [
+    0, 1, 2, 3, 4, 6, 7, 8, 9,
+  ];
+  const [begun, inRound, busy] = [
+    state.holds(variable.begun),
+    state.holds(variable.inRound),
+    stays(coordinator.busy),
+  ];
+  const inFlightTo = (p: Term, sent: string, sorts: readonly Sort[]): Formula =>
+    some(sorts, (fact) => state.inFlight(sent, p, ...fact));
+  const shareSorts = (shares: string) => sortsIn(member, 'moved', shares);
+
+  const statements: readonly (readonly [string, Formula])[] = [
+    [
+      'the flags of the coordinator follow the rounds',
+      and([
+        iff(stays(coordinator.begun), begun),
+        implies(inRound, busy),
+        implies(busy, begun),
+        implies(isUnlocking, inRound),
+        implies(state.holds(settling('staying'), ONLY), isUnlocking),
+      ]),
+    ],
+    [
+      'a partition is in at most one phase',
+      each((p) =>
+        and(
+          Object.values(phasesOf(p)).map((phase, index) =>
+            implies(phase, not(isIn(p, index + 1, TAKEN_BY))),
+          ),
+        ),
+      ),
+    ],
+    [
+      'every partition takes part in locking',
+      each((p) => iff(isIn(p, LOCK, LOCKED_BY), and([isPartition(p), busy, not(inRound)]))),
+    ],
+    [
+      'every partition takes part in a round',
+      each((p) => iff(isIn(p, SETTLED, TAKEN_BY), and([isPartition(p), inRound]))),
+    ],
+    [
+      'the phase tells whether a partition is behind',
+      each((p) =>
+        and([
+          iff(state.holds(variable.behind, p), isIn(p, SETTLED, UNLOCKED)),
+          iff(state.holds(variable.unreported, p), isIn(p, SETTLED, TURN)),
+          iff(state.holds(variable.started, p), keeps(p, process.started)),
+        ]),
+      ),
+    ],
+    [
+      'a partition is free unless it is locked',
+      each((p) =>
+        and([
+          iff(keeps(p, process.free), and([isPartition(p), begun, not(isIn(p, LOCKING, TURN))])),
+          implies(state.holds(settling('moved'), p), keeps(p, process.free)),
+        ]),
+      ),
+    ],
+    [
+      'a locked partition has no batch in flight',
+      each((p) => implies(hasBatches(state, p), and([begun, not(isIn(p, LOCKED, TURN))]))),
+    ],
+    [
+      'no message of a round is mistaken for one of the previous tick',
+      and([
+        implies(state.remembers('staying', ONLY, channel.lock), and([busy, not(inRound)])),
+        not(state.remembers('staying', ONLY, channel.unlock)),
+        ...[channel.settled, ...payloads.map(({ sent }) => sent)].map((name) =>
+          implies(state.remembers('staying', ONLY, name), isUnlocking),
+        ),
+        each((p) => implies(state.remembers('moved', p, channel.locked), not(phasesOf(p).locking))),
+      ]),
+    ],
+    [
+      'each message of a round that is still to come has a cause',
+      and([
+        implies(and([begun, not(busy)]), state.holds(credit(channel.lock), ONLY)),
+        implies(isUnlocking, state.holds(credit(channel.unlock), ONLY)),
+        each((p) => implies(phasesOf(p).locking, state.holds(credit(channel.locked), p))),
+        implies(and([busy, not(inRound)]), hasHeldInput(member, names, state)),
+      ]),
+    ],
+    [
+      'the coordinator waits only for a partition that has yet to lock',
+      implies(
+        and([busy, not(inRound)]),
+        exists((p) => not(phasesOf(p).lockedBy)),
+      ),
+    ],
+    [
+      'the coordinator waits only for a partition that has yet to report',
+      implies(
+        inRound,
+        exists((p) =>
+          or([
+            not(phasesOf(p).takenBy),
+            ...sums.map(({ sent, shares }) => inFlightTo(p, sent, shareSorts(shares))),
+          ]),
+        ),
+      ),
+    ],
+    [
+      'a partition waits only for facts in flight',
+      each((p) =>
+        implies(
+          phasesOf(p).unlocked,
+          or(payloads.map(({ sent, now }) => inFlightTo(p, sent, sortsIn(member, 'moved', now)))),
+        ),
+      ),
+    ],
+    ...payloads.map(({ sent, received, now }, index): readonly [string, Formula] => [
+      `each fact of a round is in flight on \`${sent}\` or has arrived`,
+      each((p) =>
+        all(sortsIn(member, 'moved', now), (fact) =>
+          isInOnePlace(
+            and([state.holds(variable.behind, p), state.holds(variable.payload(index), ...fact)]),
+            state.inFlight(sent, p, ...fact),
+            keeps(p, received, ...fact),
+          ),
+        ),
+      ),
+    ]),
+    ...sums.map(({ sent, received, shares }, index): readonly [string, Formula] => [
+      `each reported share is in flight on \`${sent}\` or has arrived`,
+      each((p) =>
+        all(shareSorts(shares), (share) =>
+          isInOnePlace(
+            and([isIn(p, TAKEN, TAKEN_BY), state.holds(variable.shares(index), p, ...share)]),
+            state.inFlight(sent, p, ...share),
+            stays(received, p, ...share),
+          ),
+        ),
+      ),
+    ]),
+    ...gates.map(({ of, held }): readonly [string, Formula] => [
+      `\`${held}\` holds the waiting inputs of a locked partition`,
+      each((p) =>
+        all(sortsIn(member, 'moved', of), (fact) =>
+          and([
+            iff(state.holds(pendingInputs(of), p, ...fact), keeps(p, held, ...fact)),
+            implies(keeps(p, held, ...fact), and([isPartition(p), not(keeps(p, process.free))])),
+          ]),
+        ),
+      ),
+    ]),
+    ...payloads
+      .filter(({ kind }) => kind === 'input')
+      .map(({ of, held }): readonly [string, Formula] => [
+        `\`${held}\` holds the waiting inputs`,
+        each((p) =>
+          all(sortsIn(member, 'staying', of), (fact) =>
+            and([
+              iff(
+                state.holds(pendingInputs(of), p, ...fact),
+                and([equal(p, ONLY), stays(held, ...fact)]),
+              ),
+              implies(stays(held, ...fact), begun),
+            ]),
+          ),
+        ),
+      ]),
+  ];
+  return statements.map(([text, formula]) => ({ text, formula }));
+}
+
+/** States that a fact that is `due` is either in flight or buffered, and that no other fact is. */
+export function isInOnePlace(due: Formula, inFlight: Formula, buffered: Formula): Formula {
+  return and([iff(due, or([inFlight, buffered])), not(and([inFlight, buffered]))]);
+}
+
+function lemmas(transition: Transition, names: BarrierNames): readonly Formula[] {
+  const { member, before, side } = transition;
+  const { coordinator, payloads, sums } = names;
+  if (side === 'moved') {
+    return payloads.map(({ receivedCount, now }, index) => {
+      const sorts = transition.sorts(now);
+      const whole = before.counted(barrierVariable.payload(index), sorts);
+      return subsetLemma([], transition.counted(receivedCount, sorts), whole);
+    });
+  }
+  const partitions: CountedSet = {
+    sorts: [intSort],
+    holds: (_, value) => isPartition(at(value, 0)),
+    size: () => member.partitions,
+  };
+  return [
+    ...[coordinator.lockedCount, coordinator.takenCount].map((name) =>
+      subsetLemma([], transition.counted(name, [intSort]), partitions),
+    ),
+    ...sums.map(({ receivedCount, shares }, index) => {
+      const sorts = sortsIn(member, 'moved', shares);
+      const whole = before.counted(barrierVariable.shares(index), sorts);
+      return subsetLemma([intSort], transition.counted(receivedCount, sorts), whole);
+    }),
+  ];
+}

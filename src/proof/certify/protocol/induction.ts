@@ -1,0 +1,269 @@
+/**
+ * Proves by induction that the generated clauses of a member meet their specifications, for runs of
+ * any length and any number of partitions (docs/certificates.md#protocols). The invariants that
+ * make the specifications inductive are hints, and are not trusted.
+ */
+
+import { at } from '../../../base/assert.ts';
+import { uninterpreted } from '../../prove/encode/sorts.ts';
+import * as smt from '../../smt/build.ts';
+import { type Formula, sameTerm, type Term } from '../../smt/formula.ts';
+import { intSort, type Sort } from '../../smt/sort.ts';
+import { all, arbitrary, type FactSet, hasSorts, sortsOf } from '../logic.ts';
+import { partitionOf } from '../product.ts';
+import {
+  type Effect,
+  isPartition,
+  type Member,
+  type Specification,
+  type Statement,
+  Transition,
+} from './member.ts';
+import { fifo, network, type SendOrder } from './network.ts';
+import { ONLY, type Side, State, variableFor } from './state.ts';
+
+/** Untrusted help for the induction. Wrong hints can only make it fail. */
+export interface Hints {
+  /** The protocol that the hints are about, such as `the barrier`. */
+  readonly name: string;
+  /**
+   * Invariants that say which facts a variable can hold. The solver gets them as part of the
+   * variable, which spares it most instantiations.
+   */
+  readonly bounds: (state: State) => readonly Bound[];
+  readonly invariants: (state: State) => readonly Statement[];
+  readonly orders: readonly SendOrder[];
+  /** Instances of `subsetLemma`. */
+  readonly lemmas: (transition: Transition) => readonly Formula[];
+  /**
+   * The reasons why a tick of the process has an effect even without input. Such a tick leads to an
+   * earlier reason, or to none.
+   */
+  readonly unsettled: (state: State, side: Side, partition: Term) => readonly Formula[];
+}
+
+/** States that every fact of a variable satisfies a condition. */
+export interface Bound {
+  readonly variable: string;
+  readonly sorts: readonly Sort[];
+  readonly holds: FactSet;
+}
+
+/** States the obligations of the induction. */
+export function proveProtocol(
+  member: Member,
+  specifications: readonly Specification[],
+  hints: readonly Hints[],
+): void {
+  const induction = new Induction(member, specifications, hints);
+  induction.starts();
+  for (const side of ['staying', 'moved'] as const) {
+    induction.steps(side);
+    induction.settles(side);
+  }
+  induction.neverDeadlocks();
+}
+
+class Induction {
+  readonly #member: Member;
+  readonly #specifications: readonly Specification[];
+  readonly #hints: readonly Hints[];
+  /** The state before a tick. */
+  readonly #state: State;
+  /** The induction hypotheses, for each of the hints. */
+  readonly #hypotheses: readonly (readonly Statement[])[];
+
+  constructor(member: Member, specifications: readonly Specification[], hints: readonly Hints[]) {
+    this.#member = member;
+    this.#specifications = specifications;
+    this.#hints = hints;
+    this.#state = boundedState(hints);
+    this.#hypotheses = hints.map((each) => each.invariants(this.#state));
+  }
+
+  /** The initial state is empty, so it is within all bounds. */
+  starts(): void {
+    const invariants = this.#hints.flatMap((each) => each.invariants(State.initial));
+    this.#member.step.proof.claim({
+      lemma: 'initial',
+      title: 'the invariants of the protocol hold at the start and after a crash',
+      goal: smt.and(invariants.map(({ formula }) => formula)),
+      given: routingFacts(this.#member),
+    });
+  }
+
+  /** Every tick of a component meets the specifications and preserves the invariants. */
+  steps(side: Side): void {
+    const { step, roles, channels } = this.#member;
+    const { transition, effects, after, common, specific } = this.#tick(side, false);
+    const tick = `a tick of \`${roles[side].name}\``;
+    const everything = [...common, ...specific.flat()];
+    const claim = (
+      lemma: string,
+      title: string,
+      given: readonly Statement[],
+      prefix: string,
+      parts: readonly Statement[],
+    ): void =>
+      step.proof.claimAll(
+        { lemma, title: `${tick} ${title}`, given },
+        parts
+          .filter((part) => !given.some(({ formula }) => sameTerm(formula, part.formula)))
+          .map(({ text, formula }) => ({
+            title: `${prefix} ${tick}, ${text}`,
+            goal: formula,
+            given: everything,
+          })),
+      );
+    const permits = new Map(effects.flatMap((each) => each.permits ?? []));
+    claim('protocol', 'meets the specification of the protocol', everything, 'in', [
+      ...effects.flatMap((each) => each.requirements),
+      ...channels.map(({ name }) => ({
+        text: `\`${name}\` is sent only when the protocol advances`,
+        formula: smt.implies(transition.sendsOn(name), permits.get(name) ?? smt.falsity),
+      })),
+    ]);
+    for (const [index, { name, bounds, invariants }] of this.#hints.entries()) {
+      const given = [...common, ...at(specific, index)];
+      const bounded = bounds(after).map(({ variable, sorts, holds }) => ({
+        text: `\`${variable}\` stays within its bounds`,
+        formula: all(sorts, (fact) => smt.implies(after.set(variable)(fact), holds(fact))),
+      }));
+      claim('invariant', `preserves the invariants of ${name}`, given, 'after', [
+        ...bounded,
+        ...invariants(after),
+      ]);
+    }
+  }
+
+  /** A tick without input changes the generated relations exactly if it has ticks left to go. */
+  settles(side: Side): void {
+    const { transition, after, common, specific } = this.#tick(side, true);
+    const { partition, before } = transition;
+    const isUnchanged = transition
+      .carried()
+      .map((name) =>
+        all(transition.sorts(name), (fact) =>
+          smt.iff(
+            before.keeps(side, partition, name, ...fact),
+            after.keeps(side, partition, name, ...fact),
+          ),
+        ),
+      );
+    const left = this.#ticksLeft(before, side, partition);
+    this.#member.step.proof.claim({
+      lemma: 'progress',
+      title: `the protocol of \`${this.#member.roles[side].name}\` settles without input`,
+      goal: smt.ite(
+        smt.and(isUnchanged),
+        smt.atMost(left, ONLY),
+        smt.less(this.#ticksLeft(after, side, partition), left),
+      ),
+      given: [...common, ...specific.flat()],
+    });
+  }
+
+  neverDeadlocks(): void {
+    const state = this.#state;
+    const isSettled = (side: Side, partition: Term): Formula =>
+      smt.atMost(this.#ticksLeft(state, side, partition), ONLY);
+    const isQuiescent = smt.and([
+      ...this.#member.channels.map(({ name, columns }) =>
+        all(sortsOf(columns), (message) => smt.not(state.inFlight(name, ...message))),
+      ),
+      isSettled('staying', ONLY),
+      all([intSort], ([number = ONLY]) =>
+        smt.implies(isPartition(number), isSettled('moved', number)),
+      ),
+    ]);
+    for (const { name, isFinished } of this.#specifications) {
+      this.#member.step.proof.claim({
+        lemma: 'progress',
+        title: `${name} cannot deadlock: when no message is in flight, nothing is waiting`,
+        goal: smt.implies(isQuiescent, isFinished(state)),
+        given: [...routingFacts(this.#member), ...this.#hypotheses.flat()],
+      });
+    }
+  }
+
+  #ticksLeft(state: State, side: Side, partition: Term): Term {
+    return this.#hints
+      .flatMap((each) => each.unsettled(state, side, partition))
+      .reduce((rest, reason, index) => smt.ite(reason, smt.integer(index + 1), rest), ONLY);
+  }
+
+  /** Returns a tick, with the hypotheses that all hints share and those of each. */
+  #tick(side: Side, isIdle: boolean) {
+    const member = this.#member;
+    const transition = new Transition(member, side, isIdle, this.#state, this.#specifications);
+    const repeating = this.#specifications.flatMap((each) => each.repeating ?? []);
+    const orders = this.#hints.flatMap((each) => each.orders);
+    const effects = [
+      ...member.channels.flatMap((channel): readonly Effect[] => {
+        if (repeating.includes(channel.name)) return [network(transition, channel, true)];
+        const order = orders.find((each) => each.channel === channel.name);
+        return [
+          network(transition, channel, false),
+          ...(order === undefined ? [] : [fifo(transition, channel, order)]),
+        ];
+      }),
+      ...this.#specifications.map((each) => each.effect(transition)),
+    ];
+    const kept = transition
+      .carried()
+      .map((name) => transition.local(variableFor.kept(side, name), transition.run.next(name)));
+    const common = [
+      ...routingFacts(member),
+      { text: 'the process exists', formula: isPartition(transition.partition) },
+      ...effects.flatMap((each) => each.established ?? []),
+    ];
+    const specific = this.#hints.map(({ lemmas }, index) => [
+      ...at(this.#hypotheses, index),
+      ...lemmas(transition).map((formula) => ({
+        text: 'a subset of the same size is the whole set',
+        formula,
+      })),
+    ]);
+    return {
+      transition,
+      effects,
+      common,
+      specific,
+      after: this.#state.with([{ sets: kept }, ...effects]),
+    };
+  }
+}
+
+/** Returns an arbitrary state within the bounds. A bound must not depend on its own variable. */
+function boundedState(hints: readonly Hints[]): State {
+  const state: State = new State(
+    (name) => (fact) =>
+      smt.and([
+        arbitrary(`state ${name}`)(fact),
+        ...bounds
+          .filter(({ variable, sorts }) => variable === name && hasSorts(fact, sorts))
+          .map(({ holds }) => holds(fact)),
+      ]),
+    (name) => (group) => uninterpreted(`size of ${name}`, group, intSort),
+  );
+  const bounds: Bound[] = [];
+  bounds.push(...hints.flatMap((each) => each.bounds(state)));
+  return state;
+}
+
+/** Partitions are numbered from 0, and a key that is such a number selects that partition. */
+function routingFacts(member: Member): readonly Statement[] {
+  const numbers = all([intSort], ([number = ONLY]) =>
+    smt.iff(
+      isPartition(number),
+      smt.and([smt.atMost(ONLY, number), smt.less(number, member.partitions)]),
+    ),
+  );
+  const routes = all([intSort], (key) =>
+    smt.implies(isPartition(at(key, 0)), smt.equal(partitionOf(key), at(key, 0))),
+  );
+  return [
+    { text: 'partitions are numbered from 0', formula: smt.and([isPartition(ONLY), numbers]) },
+    { text: 'a partition is addressed by its number', formula: routes },
+  ];
+}

@@ -1,0 +1,379 @@
+/**
+ * Aggregates across partitions (ADR 9). Each partition computes its share in a round, and the
+ * coordinator combines the shares after the round (docs/certificates.md#sums).
+ */
+
+import { at } from '../../../base/assert.ts';
+import { type Clause, namesReadBy } from '../../../language/ir/clause.ts';
+import * as smt from '../../smt/build.ts';
+import type { Formula, Term } from '../../smt/formula.ts';
+import { intSort } from '../../smt/sort.ts';
+import { type Aggregation, messageSorts } from '../clause.ts';
+import { PARTITION } from '../compare.ts';
+import { Execution, nothing, operatorOf } from '../execution.ts';
+import { all, arbitrary, type FactSet, some } from '../logic.ts';
+import { NO_PARTITION } from '../product.ts';
+import { covered, demand } from '../proof.ts';
+import { clausesOf, relationNamed, sentBy, Tick, union } from '../tick.ts';
+import type { BarrierNames, CounterNames } from '../witness.ts';
+import type { Layout, Ticks } from './layout.ts';
+import { behavesAs } from './registers.ts';
+import type { Side } from './state.ts';
+
+const { and, equal, iff, implies, not, or } = smt;
+
+type Sum = BarrierNames['sums'][number];
+
+/** Returns the generated relations of a component that the obligations of this file determine. */
+export function sumRelations(barrier: BarrierNames | null, side: Side): readonly string[] {
+  if (barrier === null || barrier.sums.length === 0) return [];
+  const { sums, snapshots, counters } = barrier;
+  return side === 'moved'
+    ? [
+        ...sums.flatMap(({ of, shares, gathers }) =>
+          gathers === undefined ? [of, shares] : [shares],
+        ),
+        ...Object.values(counters.process),
+      ]
+    : [
+        ...sums.map(({ total }) => total),
+        ...snapshots.map(({ copy }) => copy),
+        ...Object.values(counters.coordinator),
+      ];
+}
+
+/**
+ * Shows that the coordinator sends, after a round, what the original's clauses derive from the sums
+ * in the ticks of that round. Returns those clauses and their counterparts.
+ */
+export function sumsAgree(layout: Layout, barrier: BarrierNames, ticks: Ticks): readonly Clause[] {
+  const { sums, snapshots, counters, coordinator } = barrier;
+  if (sums.length === 0) return [];
+  const { proof, original, staying } = ticks;
+  const moved = ticks.moved(PARTITION);
+  const isTriggered = or(
+    sums.map(({ trigger }) => some(original.sorts(trigger), original.facts(trigger))),
+  );
+  counts(ticks, staying, counters.coordinator, isTriggered);
+  counts(ticks, moved, counters.process, isTriggered);
+  const ends = staying.facts(coordinator.ends)([]);
+  for (const sum of sums) {
+    const { gathers } = sum;
+    if (gathers === undefined) sharesAddUp(ticks, sum, ends);
+    isTransient(layout, sum.trigger);
+    behavesAs(proof, moved, sum.shares, 'collects the shares of a round', {
+      now: ([number = PARTITION, ...fact]) =>
+        and([
+          gathers === undefined ? smt.truth : moved.facts(counters.process.counts)([]),
+          moved.facts(counters.process.number)([number]),
+          moved.facts(gathers ?? sum.of)(fact),
+        ]),
+      next: (fact) =>
+        and([moved.facts(sum.shares)(fact), not(moved.facts(barrier.process.opens)([]))]),
+    });
+  }
+  for (const { of, copy, isStable } of snapshots) {
+    const source = original.read({ kind: isStable ? 'stable' : 'atom', relation: of, delayMs: 0 });
+    behavesAs(proof, staying, copy, `records \`${of}\` in each tick of a round that has sums`, {
+      now: ([number = PARTITION, ...fact]) =>
+        and([
+          staying.facts(counters.coordinator.counts)([]),
+          staying.facts(counters.coordinator.number)([number]),
+          source(fact),
+        ]),
+      next: (fact) => and([staying.facts(copy)(fact), not(ends)]),
+    });
+  }
+
+  /** The original's tick with the given number, as the coordinator has recorded it. */
+  const recorded = (number: Term, gathering?: Sum): Tick =>
+    new Tick(original.program, original.role, ({ kind, relation }): FactSet => {
+      if (kind === 'atom' && relation === gathering?.gathers) {
+        const received = staying.facts(gathering.received);
+        return (fact) => some([intSort], (partition) => received([...partition, number, ...fact]));
+      }
+      const total = sums.find(({ of }) => of === relation && kind === 'atom')?.total;
+      const copy =
+        total ??
+        snapshots.find(
+          ({ of, isStable }) => of === relation && kind === (isStable ? 'stable' : 'atom'),
+        )?.copy;
+      demand(
+        copy !== undefined && kind !== 'expired',
+        `\`${relation}\` is read together with a sum, but not recorded`,
+      );
+      return (fact) => staying.facts(copy)([number, ...fact]);
+    });
+  const gathered = sums.flatMap((sum) =>
+    sum.gathers === undefined
+      ? []
+      : aggregatesGathered(layout, ticks, sum, ends, (number) => recorded(number, sum)),
+  );
+  const reading = ({ clauses }: Tick['role'], names: readonly string[]) =>
+    clauses.filter(
+      (clause) =>
+        clause.kind === 'send' && namesReadBy(clause).some((name) => names.includes(name)),
+    );
+  const originals = reading(
+    original.role,
+    sums.map(({ of }) => of),
+  );
+  const images = reading(
+    staying.role,
+    sums.map(({ total }) => total),
+  );
+  for (const { body, head } of originals) {
+    const needsSum = body.some(
+      (each) =>
+        each.kind === 'atom' &&
+        sums.some(({ of, trigger }) => [of, trigger].includes(each.atom.relation)),
+    );
+    demand(needsSum, `\`${head.relation}\` may be sent in a tick without sums`);
+  }
+  const inSomeTick = (holds: (tick: Tick) => Formula): Formula =>
+    some([intSort], (number) => holds(recorded(at(number, 0))));
+  for (const name of sentBy([{ ...original.role, clauses: [...originals, ...images] }])) {
+    const sends = (tick: Tick, clauses: readonly Clause[]): FactSet =>
+      union(
+        clauses
+          .filter(({ head }) => head.relation === name)
+          .map((clause) => tick.derivation(clause)),
+      );
+    proof.claim({
+      lemma: 'messages',
+      title: `the same \`${name}\` messages are sent for the sums of a round`,
+      goal: all(messageSorts(original, name), (message) =>
+        iff(
+          sends(staying, images)(message),
+          and([ends, inSomeTick((tick) => sends(tick, originals)(message))]),
+        ),
+      ),
+    });
+  }
+  proof.claim({
+    lemma: 'faults',
+    title: 'the clauses that read sums divide by zero or overflow only where the original does',
+    goal: implies(
+      or(staying.faults(images)),
+      and([ends, inSomeTick((tick) => or(tick.faults(originals)))]),
+    ),
+  });
+  return [...originals, ...images, ...gathered];
+}
+
+/** Shows that a process numbers the ticks in which a trigger holds, from 0. */
+function counts({ proof }: Ticks, tick: Tick, names: CounterNames, isTriggered: Formula): void {
+  const [counted, number] = [tick.facts(names.counted), tick.facts(names.number)];
+  const isCounted = tick.facts(names.counts)([]);
+  behavesAs(proof, tick, names.counts, 'holds when a sum can', { now: () => isTriggered });
+  behavesAs(proof, tick, names.number, 'is the number of the tick', {
+    now: (fact) =>
+      or([counted(fact), and([equal(at(fact, 0), smt.integer(0)), not(some([intSort], counted))])]),
+  });
+  behavesAs(proof, tick, names.counted, 'counts the ticks in which a sum can hold', {
+    next: (fact) =>
+      smt.ite(isCounted, number([smt.subtract(at(fact, 0), smt.integer(1))]), counted(fact)),
+  });
+}
+
+/** Returns the aggregate that is a relation's only clause. */
+function aggregateOf(
+  tick: Tick,
+  name: string,
+): Aggregation & { readonly operator: string; readonly clause: Clause } {
+  const [only, ...others] = tick.derivations('now', name);
+  const { role } = tick;
+  demand(
+    only?.kind === 'aggregate' && others.length === 0 && clausesOf(role, 'next', name).length === 0,
+    `\`${name}\` is not defined by one aggregate`,
+  );
+  const isInitial = role.initial.some(({ relation }) => relation === name);
+  covered(
+    !isInitial && relationNamed(role, name)?.durable === false,
+    `the sum \`${name}\` is stored`,
+  );
+  return { ...only.aggregation, operator: operatorOf(only.clause), clause: only.clause };
+}
+
+/** Shows that the total combines the partitions' results into the result of the original. */
+function sharesAddUp(ticks: Ticks, { of, trigger, total, received }: Sum, ends: Formula): void {
+  const { proof, original, staying } = ticks;
+  const whole = aggregateOf(original, of);
+  const shareAt = (partition: Term) => aggregateOf(ticks.moved(partition), of);
+  const combined = aggregateOf(staying, total);
+  const { operator, groupColumns, inputs } = whole;
+  const sorts = original.sorts(of);
+  const isCount = operator === 'count';
+  const [values, fallback] = [at(inputs, 0), inputs[1]];
+  covered(
+    sorts.length === groupColumns.length + 1 &&
+      (isCount || (['min', 'max'].includes(operator) && fallback === undefined)),
+    `the shares of \`${of}\` cannot be combined`,
+  );
+  demand(
+    shareAt(PARTITION).shape === whole.shape &&
+      combined.operator === (isCount ? 'sum' : operator) &&
+      combined.inputs.length === 1 &&
+      combined.groupColumns.join() === [0, ...groupColumns.map((column) => column + 1)].join(),
+    `\`${total}\` does not combine the shares of \`${of}\``,
+  );
+  const groupSorts = groupColumns.map((column) => at(sorts, column));
+  const other = smt.variable('another partition', intSort);
+  const isIn = (partition: Term): Aggregation['inputs'][number]['holds'] =>
+    at(shareAt(partition).inputs, 0).holds;
+  proof.claim({
+    lemma: 'tick',
+    title: `the partitions divide the values of \`${of}\` among them, and only when \`${trigger}\` holds`,
+    goal: all(groupSorts, (group) =>
+      and([
+        implies(whole.groups(group), some(original.sorts(trigger), original.facts(trigger))),
+        all(values.sorts, (value) =>
+          and([
+            iff(
+              values.holds(group, value),
+              some([intSort], (partition) => isIn(at(partition, 0))(group, value)),
+            ),
+            // There may be no partition without facts.
+            implies(isIn(NO_PARTITION)(group, value), isIn(PARTITION)(group, value)),
+            implies(
+              and([smt.boolean(isCount), isIn(PARTITION)(group, value), isIn(other)(group, value)]),
+              equal(PARTITION, other),
+            ),
+          ]),
+        ),
+        // Every partition reports each group of a default, so the default must add nothing.
+        ...(fallback === undefined
+          ? []
+          : [
+              iff(shareAt(PARTITION).groups(group), whole.groups(group)),
+              all([intSort], (value) =>
+                implies(
+                  or([
+                    fallback.holds(group, value),
+                    at(shareAt(PARTITION).inputs, 1).holds(group, value),
+                  ]),
+                  equal(at(value, 0), smt.integer(0)),
+                ),
+              ),
+            ]),
+      ]),
+    ),
+    premises: () => original.premises(clausesOf(original.role, 'now', of).flatMap(namesReadBy)),
+  });
+  const resultColumn = [...sorts.keys()].find((column) => !groupColumns.includes(column)) ?? 0;
+  proof.claim({
+    lemma: 'protocol',
+    title: `\`${total}\` combines one share of each partition when a round ends`,
+    goal: all([intSort, ...groupSorts], ([number = PARTITION, ...group]) =>
+      all(at(combined.inputs, 0).sorts, (value) => {
+        const fact = group.toSpliced(resultColumn, 0, at(value, 0));
+        const isShare: FactSet = (partition) =>
+          staying.facts(received)([...partition, number, ...fact]);
+        // A sum is over distinct values, so equal counts must be told apart by their partitions.
+        const isInput = isCount ? isShare(value.slice(1)) : some([intSort], isShare);
+        return iff(at(combined.inputs, 0).holds([number, ...group], value), and([ends, isInput]));
+      }),
+    ),
+  });
+  demand(
+    at(combined.inputs, 0).sorts.length === (isCount ? 2 : 1),
+    `\`${total}\` folds other columns`,
+  );
+}
+
+/**
+ * Shows that the total is the original's aggregate in each recorded tick, whose facts of the gathered
+ * relation are those of all partitions together. Returns the coordinator's clause.
+ */
+function aggregatesGathered(
+  layout: Layout,
+  { proof, original, staying }: Ticks,
+  { of, trigger, total, gathers = '' }: Sum,
+  ends: Formula,
+  recorded: (number: Term) => Tick,
+): Clause {
+  demand(layout.relationsAt('moved').includes(gathers), `\`${gathers}\` is not partitioned`);
+  const [whole, combined] = [aggregateOf(original, of), aggregateOf(staying, total)];
+  demand(
+    combined.shape === withTickColumn(whole.shape) &&
+      !layout.barrier?.sums.some((each) => namesReadBy(whole.clause).includes(each.of)),
+    `\`${total}\` is not the aggregate of \`${of}\``,
+  );
+  const groupSorts = whole.groupColumns.map((column) => at(original.sorts(of), column));
+  proof.claim({
+    lemma: 'tick',
+    title: `\`${of}\` holds only when \`${trigger}\` does`,
+    goal: implies(
+      some(groupSorts, whole.groups),
+      some(original.sorts(trigger), original.facts(trigger)),
+    ),
+    premises: () => original.premises(namesReadBy(whole.clause)),
+  });
+  const sameInTick: FactSet = ([number = PARTITION, ...group]) => {
+    const wanted = aggregateOf(recorded(number), of);
+    return and([
+      iff(combined.groups([number, ...group]), wanted.groups(group)),
+      ...wanted.inputs.map(({ sorts, holds }, index) =>
+        all(sorts, (value) =>
+          iff(at(combined.inputs, index).holds([number, ...group], value), holds(group, value)),
+        ),
+      ),
+    ]);
+  };
+  proof.claim({
+    lemma: 'protocol',
+    title: `\`${total}\` aggregates the \`${gathers}\` facts of all partitions when a round ends`,
+    goal: implies(ends, all([intSort, ...groupSorts], sameInTick)),
+  });
+  // A sum of some of the facts could overflow where that of all of them does not.
+  const values = at(combined.inputs, 0);
+  proof.claim({
+    lemma: 'faults',
+    title: `\`${total}\` divides by zero or overflows only where the original does`,
+    goal: and([
+      implies(
+        some([intSort, ...groupSorts], (group) =>
+          some(values.sorts, (value) => values.holds(group, value)),
+        ),
+        ends,
+      ),
+      implies(
+        or(staying.faults([combined.clause])),
+        some([intSort], (number) => or(recorded(at(number, 0)).faults([whole.clause]))),
+      ),
+    ]),
+  });
+  return combined.clause;
+}
+
+/** Returns the shape of an aggregation with one more plain column in front. */
+function withTickColumn(shape: string): string {
+  const [operators, inputs] = JSON.parse(shape) as [readonly unknown[], unknown];
+  return JSON.stringify([['plain', ...operators], inputs]);
+}
+
+/** Shows that a replicated relation is empty while the coordinator is settled, between rounds. */
+function isTransient(layout: Layout, trigger: string): void {
+  const { step, cut, barrier } = layout;
+  const replicated = barrier?.copies.map(({ of }) => of) ?? [];
+  const isInput = barrier?.payloads.some(({ kind, of }) => kind === 'input' && of === trigger);
+  demand(isInput === true || replicated.includes(trigger), `\`${trigger}\` is not replicated`);
+  const kept = (name: string): FactSet => arbitrary(`kept ${name}`);
+  const run = new Execution(step.proof, step.before, cut.role, {
+    label: 'settled',
+    kept,
+    input: () => nothing,
+  });
+  step.proof.claim({
+    lemma: 'rounds',
+    title: `\`${trigger}\` holds only during a round`,
+    goal: not(some(run.tick.sorts(trigger), run.facts(trigger))),
+    given: replicated
+      .filter((name) => clausesOf(cut.role, 'next', name).length > 0)
+      .map((name) => ({
+        text: `\`${name}\` has settled`,
+        formula: all(run.tick.sorts(name), (fact) => iff(run.next(name)(fact), kept(name)(fact))),
+      })),
+    isSufficient: true,
+  });
+}

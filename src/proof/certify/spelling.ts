@@ -1,0 +1,127 @@
+/**
+ * Arguments for equations that hold only in the states that a role can reach
+ * (docs/certificates.md#spellings).
+ */
+
+import { reachable } from '../../base/graph.ts';
+import { namesReadBy } from '../../language/ir/clause.ts';
+import { isSilent, withoutDeadCode } from '../../language/ir/dead-code.ts';
+import type { Role } from '../../language/ir/program.ts';
+import { hasLattice } from '../../language/ir/type.ts';
+import { and, falsity, iff, not, or } from '../smt/build.ts';
+import { messageSorts } from './clause.ts';
+import { countLemmas, Execution, nothing, type Situation } from './execution.ts';
+import { all, arbitrary, type FactSet } from './logic.ts';
+import { equivalent, relatedTicks, sameOutputs, sameState } from './product.ts';
+import { covered, demand } from './proof.ts';
+import { internalRole } from './redundancy.ts';
+import { type Accounted, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
+import { clausesOf, relationNamed, Tick, union } from './tick.ts';
+import type { DeadCode, Triggered } from './witness.ts';
+
+/** The argument for removing dead code. What is left must have the ticks of the plan's role. */
+export function deadCode(step: Step, { role: name, silent }: DeadCode): Accounted {
+  const role = internalRole(step, name);
+  for (const each of silent) {
+    demand(isSilent(step.before, oldChannel(step, each)), `\`${each}\` has a sender`);
+  }
+  equivalent(step, withoutDeadCode(step.before, role, silent), onlyImageOf(step, role));
+  return { roles: [name], channels: [] };
+}
+
+/**
+ * The argument for sending on an event instead of on a change. Both roles have the same facts in
+ * every tick. They must also send the same messages in a tick, whichever tick came before it.
+ */
+export function triggered(step: Step, { role: name, channel, record }: Triggered): Accounted {
+  const role = internalRole(step, name);
+  const image = onlyImageOf(step, role);
+  checkRecord(role, image, record);
+  const supplies = (each: string) => (each === record ? arbitrary('the record') : null);
+  const processes = [{ role: image, supplies }];
+  const related = relatedTicks(step, role, processes);
+  sameState(related, processes, [record]);
+  sameOutputs(step, related, [oldChannel(step, channel).name]);
+
+  /** The plan's tick, which has the original's facts. Its own views are unfolded. */
+  const imageOf = ({ tick }: Execution, recorded: FactSet): Tick =>
+    new Tick(step.after, image, (source) => {
+      if (source.relation !== record) {
+        const isNew =
+          relationNamed(image, source.relation) && !relationNamed(role, source.relation);
+        return isNew ? null : tick.read(source);
+      }
+      covered(source.kind === 'atom', `a delay reads \`${record}\``);
+      return recorded;
+    });
+  const compare = (when: string, earlier: Execution | null, later: Execution): void => {
+    const planEarlier = earlier && imageOf(earlier, arbitrary('the record'));
+    const planLater = imageOf(later, union(planEarlier?.derivations('next', record) ?? []));
+    const wanted = sent(channel, earlier?.tick ?? null, later.tick);
+    const found = sent(channel, planEarlier, planLater);
+    const lemmas = role.relations.flatMap((each) =>
+      earlier !== null && feeds(role, each.name, channel)
+        ? countLemmas(earlier, later, each.name)
+        : [],
+    );
+    step.proof.claim({
+      lemma: 'messages',
+      title: `the same \`${channel}\` messages are sent ${when}`,
+      goal: all(messageSorts(later.tick, channel), (each) => iff(wanted(each), found(each))),
+      given: lemmas.map((formula) => ({ text: 'a subset has no larger count', formula })),
+      // The counterexample may start in a state that no run reaches.
+      isSufficient: true,
+    });
+  };
+
+  const run = (label: string, situation: Partial<Situation>): Execution =>
+    new Execution(step.proof, step.before, role, {
+      label,
+      kept: (relation) => arbitrary(`kept ${relation}`),
+      input: (input) => arbitrary(`${label} receives ${input}`),
+      initializes: (relation) => arbitrary(`initializes ${relation}`)([]),
+      override: ({ kind, relation, delayMs }) =>
+        kind === 'expired' ? arbitrary(`${label} ${delayMs} since ${relation}`) : null,
+      ...situation,
+    });
+  const restored = (relation: string): FactSet =>
+    relationNamed(role, relation)?.durable === true ? arbitrary(`kept ${relation}`) : nothing;
+  compare('after a start', null, run('first', { kept: restored, input: () => nothing }));
+  const earlier = run('earlier', {});
+  const later = run('later', { kept: (each) => earlier.next(each), initializes: () => falsity });
+  compare('in any later tick', earlier, later);
+  return { roles: [name], channels: [] };
+}
+
+function checkRecord(role: Role, image: Role, record: string): void {
+  const declared = relationNamed(image, record);
+  demand(
+    declared?.durable === false &&
+      relationNamed(role, record) === undefined &&
+      clausesOf(image, 'now', record).length === 0 &&
+      image.initial.every(({ relation }) => relation !== record),
+    `\`${record}\` is not a new volatile relation that records the previous tick`,
+  );
+  covered(!hasLattice(declared.columns), `\`${record}\` merges what it records`);
+  // A record that fed itself could keep the role from settling.
+  covered(!feeds(image, record, record), `\`${record}\` is derived from itself`);
+}
+
+/** Checks whether the clauses of `target` read `source`, directly or through other relations. */
+function feeds({ clauses }: Role, source: string, target: string): boolean {
+  const sourcesOf = (name: string): readonly string[] =>
+    clauses.filter(({ head }) => head.relation === name).flatMap(namesReadBy);
+  return reachable(sourcesOf(target), sourcesOf).has(source);
+}
+
+/** Returns the messages of the later tick. A clause without an event omits those of the earlier. */
+function sent(channel: string, earlier: Tick | null, later: Tick): FactSet {
+  return (message) =>
+    or(
+      later.derivations('send', channel).map((each) => {
+        const remembered =
+          each.isEvent || earlier === null ? [] : [earlier.derivation(each.clause)];
+        return and([union([each])(message), not(union(remembered)(message))]);
+      }),
+    );
+}

@@ -1,0 +1,108 @@
+/**
+ * Certifies one rewrite step by translation validation (Pnueli, Siegel and Singerman, 1998): given
+ * the programs before and after the step and an untrusted witness, Z3 proves the conditions of a
+ * forward simulation (ADR 19, docs/certificates.md).
+ */
+
+import { match } from 'ts-pattern';
+import { InvariantError } from '../../base/assert.ts';
+import { memoized } from '../../base/memoized.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { baseRole } from '../../language/ir/schema.ts';
+import type { Solver } from '../smt/solver.ts';
+import { combined } from './combining.ts';
+import { withInheritedDependencies } from './dependencies.ts';
+import { relay, tail } from './forwarding.ts';
+import { checkFrame } from './frame.ts';
+import { fusion } from './fusion.ts';
+import { InferredPremises } from './inferred.ts';
+import { journal } from './journal.ts';
+import { lagging } from './lagging.ts';
+import { mapping } from './mapping.ts';
+import { ownMessagesStay } from './own-messages.ts';
+import { partition, split } from './product.ts';
+import { Mismatch, NotCovered, Proof, type StepCertificate } from './proof.ts';
+import { protocol } from './protocol/argument.ts';
+import { derivedOnce, sentIfBest, sentOnce } from './redundancy.ts';
+import { replicated } from './replication.ts';
+import type { Accounted, Step } from './rewrite.ts';
+import { sharing } from './sharing.ts';
+import { slowPath } from './slow-path.ts';
+import { deadCode, triggered } from './spelling.ts';
+import { tree } from './tree.ts';
+import type { Witness } from './witness.ts';
+
+/** Decides whether `after` refines `before`. Never throws because of a wrong witness. */
+export async function certifyStep(
+  before: Program,
+  after: Program,
+  witness: Witness,
+  solver: Solver,
+  signal?: AbortSignal,
+): Promise<StepCertificate> {
+  const proof = new Proof();
+  const original = withMemberIds(before);
+  const plan = withMemberIds(withInheritedDependencies(before, after));
+  try {
+    const premises = witness.inferred && new InferredPremises(original, witness.inferred);
+    const inferred: Step['inferred'] = (tick) => premises?.about(tick) ?? [];
+    const step: Step = { before: original, after: plan, witness, proof, inferred };
+    checkFrame(step, argue(step));
+    return await proof.discharge(witness.argument.kind, solver, signal);
+  } catch (error) {
+    const failed = (status: StepCertificate['status'], problem: string): StepCertificate => ({
+      status,
+      checks: [],
+      assumptions: [],
+      problems: [problem],
+    });
+    if (error instanceof Mismatch) return failed('refuted', error.message);
+    if (error instanceof NotCovered) return failed('uncertified', error.message);
+    // The witness names columns or relations that do not fit the programs.
+    if (error instanceof InvariantError) {
+      return failed('refuted', `the witness does not fit the programs (${error.message})`);
+    }
+    throw error;
+  }
+}
+
+/** Gives each type of ids one name. The name of a component denotes the ids of its member. */
+const withMemberIds = memoized(
+  (program: Program): Program =>
+    JSON.parse(
+      JSON.stringify(program, (_, value) =>
+        value?.kind === 'id' ? { ...value, role: baseRole(program, value.role) } : value,
+      ),
+    ),
+);
+
+function argue(step: Step): Accounted {
+  const { subject, argument } = step.witness;
+  // Nothing depends on the follower of a journal, and its argument excludes messages from it.
+  if (subject !== null && !['none', 'journal'].includes(argument.kind)) ownMessagesStay(step);
+  return match(argument)
+    .with({ kind: 'none' }, () => {
+      throw new NotCovered('the certificate checker has no argument for this rule');
+    })
+    .with({ kind: 'equivalent' }, () => ({ roles: [], channels: [] }))
+    .with({ kind: 'dead-code' }, (names) => deadCode(step, names))
+    .with({ kind: 'triggered' }, (names) => triggered(step, names))
+    .with({ kind: 'split' }, () => split(step))
+    .with({ kind: 'partition' }, ({ keys }) => partition(step, keys))
+    .with({ kind: 'protocol' }, (witness) => protocol(step, witness))
+    .with({ kind: 'journal' }, (names) => journal(step, names))
+    .with({ kind: 'relay' }, () => relay(step))
+    .with({ kind: 'tail' }, () => tail(step))
+    .with({ kind: 'lagging' }, () => lagging(step))
+    .with({ kind: 'derived-once' }, (names) => derivedOnce(step, names))
+    .with({ kind: 'sent-once' }, (names) => sentOnce(step, names))
+    .with({ kind: 'sent-if-best' }, (names) => sentIfBest(step, names))
+    .with({ kind: 'combined' }, (names) => combined(step, names))
+    .with({ kind: 'slow-path' }, (names) => slowPath(step, names))
+    .with({ kind: 'mapping' }, ({ channel, images }) => mapping(step, channel, images))
+    .with({ kind: 'sharing' }, (names) => sharing(step, names))
+    .with({ kind: 'fusion' }, ({ first, second }) => fusion(step, first, second))
+    .with({ kind: 'tree' }, (names) => tree(step, names))
+    .with({ kind: 'replicated' }, (names) => replicated(step, names))
+    .exhaustive();
+}

@@ -1,0 +1,515 @@
+/**
+ * Witnesses: what a rule tells the certificate checker about one step. Nothing in a witness is
+ * trusted. A wrong one can only make the proof fail.
+ */
+
+import { z } from 'zod';
+import { err, ok, type Result } from '../../base/result.ts';
+import type { Expression } from '../../language/ir/expression.ts';
+import type { Keys } from '../../language/ir/partition-key.ts';
+
+/** The checker's own symbols have a space, a dot or a quote, so no witness can refer to them. */
+const symbol = z.string().regex(/^[^\s."]+$/);
+
+const name = z.string();
+
+const expression: z.ZodType<Expression> = z.lazy(() =>
+  z.discriminatedUnion('kind', [
+    z.object({ kind: z.enum(['variable', 'parameter']), name: symbol }),
+    z.object({ kind: z.enum(['wildcard', 'me']) }),
+    z.object({ kind: z.literal('int'), value: z.int() }),
+    z.object({ kind: z.literal('bool'), value: z.boolean() }),
+    z.object({ kind: z.literal('string'), value: z.string() }),
+    z.object({
+      kind: z.literal('binary'),
+      operator: z.enum(['+', '-', '*', '/', '%', '==', '!=', '<', '<=', '>', '>=', '&&', '||']),
+      left: expression,
+      right: expression,
+    }),
+    z.object({ kind: z.literal('unary'), operator: z.enum(['-', '!']), operand: expression }),
+    z.object({
+      kind: z.literal('if'),
+      condition: expression,
+      then: expression,
+      otherwise: expression,
+    }),
+    z.object({ kind: z.literal('call'), function: symbol, args: list(expression) }),
+    z.object({ kind: z.enum(['tuple', 'set']), items: list(expression) }),
+    z.object({ kind: z.literal('component'), of: expression, index: z.int().nonnegative() }),
+    z.object({
+      kind: z.literal('map'),
+      entries: list(z.object({ key: expression, value: expression })),
+    }),
+  ]),
+);
+
+function list<T extends z.ZodType>(item: T) {
+  return z.array(item).readonly();
+}
+
+/** An object with a value for each name. `z.record` would drop the name `__proto__`. */
+function byName<T>(value: z.ZodType<T>) {
+  return z
+    .custom<object>((json) => typeof json === 'object' && json !== null && !Array.isArray(json))
+    .transform((json): unknown => Object.entries(json))
+    .pipe(z.array(z.tuple([name, value])))
+    .transform((entries) => Object.fromEntries(entries));
+}
+
+/** The partitioning key of each relation (`ir/partition-key.ts`). */
+const keys = byName(list(z.union([z.int().nonnegative(), expression])));
+
+const channelImage = z.object({
+  channel: name,
+  where: list(expression),
+  joins: z.object({ table: name, args: list(expression) }).exactOptional(),
+  neverSentBy: list(z.string()).exactOptional(),
+});
+
+const columns = list(z.int().nonnegative());
+
+const order = z.object({ operator: z.enum(['min', 'max']), ranked: columns, free: columns });
+
+const orders = byName(order);
+
+/** An object with a name in each of the fields. */
+function names<const K extends string>(...fields: K[]) {
+  return z.object(
+    Object.fromEntries(fields.map((field) => [field, name])) as Record<K, typeof name>,
+  );
+}
+
+const counter = names('counts', 'number', 'counted');
+const transfer = names('of', 'sent', 'received', 'receivedCount', 'size');
+
+const barrier: z.ZodType<BarrierNames> = z.object({
+  coordinator: names(
+    'begun',
+    'each',
+    'busy',
+    'lockedBy',
+    'lockedCount',
+    'round',
+    'takenBy',
+    'takenCount',
+    'ends',
+  ),
+  process: names('free', 'locking', 'unlocked', 'takes', 'opens', 'started'),
+  channel: names('lock', 'locked', 'settled', 'unlock', 'turn', 'taken'),
+  payloads: list(
+    transfer.extend({
+      kind: z.enum(['input', 'seed', 'disk']),
+      fresh: name.exactOptional(),
+      taken: name,
+      now: name,
+      held: name,
+    }),
+  ),
+  gates: list(names('of', 'now', 'held')),
+  copies: list(names('of', 'copy')),
+  diskCopies: list(names('of', 'copy')),
+  sums: list(
+    transfer.extend({ trigger: name, shares: name, total: name, gathers: name.exactOptional() }),
+  ),
+  snapshots: list(names('of', 'copy').extend({ isStable: z.boolean() })),
+  counters: z.object({ coordinator: counter, process: counter }),
+  recoveryTicks: z.literal([0, 1, 2]),
+});
+
+const stream: z.ZodType<StreamNames> = names(
+  'opens',
+  'last',
+  'batch',
+  'wakeUp',
+  'size',
+  'taking',
+).extend({
+  crossings: list(transfer.extend({ delta: name, applied: name })),
+  acknowledgements: names('open', 'closed', 'waits', 'done', 'taken')
+    .extend({ held: list(names('of', 'copy')) })
+    .nullable(),
+});
+
+const journalPart = names('stored', 'sent', 'received');
+
+const journal = names('writes', 'written', 'applied', 'ack').extend({
+  kind: z.literal('journal'),
+  header: journalPart,
+  crossings: list(journalPart.extend(names('of', 'size', 'receivedCount', 'taken').shape)),
+});
+
+const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('none') }),
+  z.object({ kind: z.literal('equivalent') }),
+  z.object({ kind: z.literal('dead-code'), role: name, silent: list(name) }),
+  z.object({ kind: z.literal('triggered'), role: name, channel: name, record: name }),
+  z.object({ kind: z.literal('split') }),
+  z.object({ kind: z.literal('relay') }),
+  z.object({ kind: z.literal('tail') }),
+  z.object({ kind: z.literal('lagging') }),
+  z.object({ kind: z.literal('derived-once'), role: name, relation: name, record: name, orders }),
+  z.object({ kind: z.literal('sent-once'), role: name, channel: name, record: name, orders }),
+  z.object({
+    kind: z.literal('sent-if-best'),
+    role: name,
+    channel: name,
+    orders,
+    repeatOrders: orders,
+  }),
+  z.object({
+    kind: z.literal('combined'),
+    role: name,
+    channel: name,
+    operator: z.enum(['count', 'sum', 'min', 'max']),
+    groups: columns,
+    of: columns,
+    results: columns,
+    orders,
+  }),
+  names('role', 'channel', 'shared', 'ready', 'waiting', 'raise').extend({
+    kind: z.literal('slow-path'),
+    order,
+  }),
+  z.object({ kind: z.literal('mapping'), channel: name, images: list(channelImage) }),
+  z.object({ kind: z.literal('sharing'), role: name, removed: name, kept: name }),
+  z.object({ kind: z.literal('fusion'), first: name, second: name }),
+  z.object({
+    kind: z.literal('tree'),
+    root: name,
+    channel: name,
+    branch: name,
+    counter: name,
+    queue: name,
+    pause: name,
+  }),
+  journal,
+  names('role', 'table').extend({
+    kind: z.literal('replicated'),
+    replicas: z.int().positive(),
+    inputs: list(names('of', 'assigned')),
+    state: list(names('of', 'delta', 'dirty', 'due', 'gossip')),
+  }),
+  z.object({ kind: z.literal('partition'), keys }),
+  z.object({
+    kind: z.literal('protocol'),
+    keys,
+    barrier: barrier.nullable(),
+    stream: stream.nullable(),
+  }),
+]);
+
+/** Selects the argument that shows a step to be a refinement (docs/certificates.md). */
+export type Argument =
+  /** The checker has no argument for the rule, so the step stays uncertified. */
+  | { readonly kind: 'none' }
+  /** Only the spelling of clauses changed. */
+  | { readonly kind: 'equivalent' }
+  | DeadCode
+  | Triggered
+  | { readonly kind: 'split' }
+  | { readonly kind: 'relay' }
+  | { readonly kind: 'tail' }
+  | { readonly kind: 'lagging' }
+  | DerivedOnce
+  | SentOnce
+  | SentIfBest
+  | Combined
+  | SlowPath
+  | { readonly kind: 'mapping'; readonly channel: string; readonly images: readonly ChannelImage[] }
+  | Sharing
+  /** The role `first` sends the messages that become facts, and `second` reads them. */
+  | { readonly kind: 'fusion'; readonly first: string; readonly second: string }
+  | BroadcastTree
+  | ProtocolWitness
+  | JournalNames
+  | Replicated
+  | { readonly kind: 'partition'; readonly keys: Keys };
+
+/** The role loses clauses that never fire, or whose results nothing observes. */
+export interface DeadCode {
+  readonly kind: 'dead-code';
+  readonly role: string;
+  /** The role's inbound channels that have no sender. */
+  readonly silent: readonly string[];
+}
+
+/** The role sends on `channel` when an event occurs, instead of when a body becomes true. */
+export interface Triggered {
+  readonly kind: 'triggered';
+  readonly role: string;
+  readonly channel: string;
+  /** The new relation that holds what the previous tick derived. */
+  readonly record: string;
+}
+
+/** A channel of the plan that carries some messages, and some columns, of an old channel. */
+export interface ChannelImage {
+  readonly channel: string;
+  /** The conditions on a message, over the names of the columns and the variables of `joins`. */
+  readonly where: readonly Expression[];
+  /** A pattern that must match a row of one of the receiver's static tables. */
+  readonly joins?: { readonly table: string; readonly args: readonly Expression[] };
+  /** The texts of the original's sending clauses that have no counterpart on this channel. */
+  readonly neverSentBy?: readonly string[];
+}
+
+/** The readers of the relation `removed` read `kept` instead. */
+export interface Sharing {
+  readonly kind: 'sharing';
+  readonly role: string;
+  readonly removed: string;
+  readonly kept: string;
+}
+
+/** The role `root` sends `channel` through the partitions of the new role `branch`. */
+export interface BroadcastTree {
+  readonly kind: 'tree';
+  readonly root: string;
+  readonly channel: string;
+  readonly branch: string;
+  /** The relation in which the root numbers its ticks. */
+  readonly counter: string;
+  /** The relation in which a branch keeps the messages that it has not forwarded. */
+  readonly queue: string;
+  /** The relation that holds while a branch rests. */
+  readonly pause: string;
+}
+
+/**
+ * A fact is as good as another if its `ranked` columns are lexicographically no worse, and all
+ * others except the `free` ones are equal. Columns are counted from 0.
+ */
+export interface Order {
+  readonly operator: 'min' | 'max';
+  readonly ranked: readonly number[];
+  readonly free: readonly number[];
+}
+
+/** The relations and channels of which the plan keeps only the best facts. */
+export type Orders = Readonly<Record<string, Order>>;
+
+/** The role does not derive the facts of `relation` again that the new relation `record` holds. */
+export interface DerivedOnce {
+  readonly kind: 'derived-once';
+  readonly role: string;
+  readonly relation: string;
+  readonly record: string;
+  readonly orders: Orders;
+}
+
+/** The role does not send the messages again that the new relation `record` holds. */
+export interface SentOnce {
+  readonly kind: 'sent-once';
+  readonly role: string;
+  readonly channel: string;
+  readonly record: string;
+  /** The receiver's relations in which a repeated message may restore a dominated fact. */
+  readonly orders: Orders;
+}
+
+/** The role omits messages that are dominated by others of the same tick. */
+export interface SentIfBest {
+  readonly kind: 'sent-if-best';
+  readonly role: string;
+  readonly channel: string;
+  /** The channel, and the receiver's relations that then lack dominated facts. */
+  readonly orders: Orders;
+  /** The receiver's relations in which a repeated message may restore a dominated fact. */
+  readonly repeatOrders: Orders;
+}
+
+/** The aggregates whose results the checker can compare. */
+export type Operator = 'count' | 'sum' | 'min' | 'max';
+
+/** The role sends one aggregate for each group of messages. Columns are those of the original. */
+export interface Combined {
+  readonly kind: 'combined';
+  readonly role: string;
+  readonly channel: string;
+  readonly operator: Operator;
+  /** The columns that identify a group. */
+  readonly groups: readonly number[];
+  /** The columns that are aggregated. */
+  readonly of: readonly number[];
+  /** The columns that hold the result. The channel keeps only these and those of the group. */
+  readonly results: readonly number[];
+  /** The receiver's relations that then lack dominated facts. */
+  readonly orders: Orders;
+}
+
+/**
+ * The role's clauses read `ready` instead of `channel`. A message that would change the relation
+ * `shared` stays in `waiting` until the role has sent itself the new fact on `raise`.
+ */
+export interface SlowPath
+  extends Names<'role' | 'channel' | 'shared' | 'ready' | 'waiting' | 'raise'> {
+  readonly kind: 'slow-path';
+  /** A fact changes nothing if `shared` has one that is as good. */
+  readonly order: Order;
+}
+
+/** A cut whose components run a generated protocol: barrier rounds, a batch stream, or both. */
+export interface ProtocolWitness {
+  readonly kind: 'protocol';
+  readonly keys: Keys;
+  readonly barrier: BarrierNames | null;
+  readonly stream: StreamNames | null;
+}
+
+type Names<K extends string> = Readonly<Record<K, string>>;
+
+/** A generated relation `copy` that stands for the original's relation or channel `of`. */
+export type Copy = Names<'of' | 'copy'>;
+
+/**
+ * The transfer of a set of facts of `of`. The sender counts them (`size`) and sends them (`sent`).
+ * The receiver buffers them (`received`) and counts them too (`receivedCount`).
+ */
+export type Transfer = Names<'of' | 'size' | 'sent' | 'received' | 'receivedCount'>;
+
+/** A counter of the ticks in which `counts` holds. `number` is its value, and `counted` keeps it. */
+export type CounterNames = Names<'counts' | 'number' | 'counted'>;
+
+/** The generated names of barrier rounds, as `rules/shared/coordinator/names.ts` describes them. */
+export interface BarrierNames {
+  readonly coordinator: Names<
+    | 'begun'
+    | 'each'
+    | 'busy'
+    | 'lockedBy'
+    | 'lockedCount'
+    | 'round'
+    | 'takenBy'
+    | 'takenCount'
+    | 'ends'
+  >;
+  readonly process: Names<'free' | 'locking' | 'unlocked' | 'takes' | 'opens' | 'started'>;
+  readonly channel: Names<'lock' | 'locked' | 'settled' | 'unlock' | 'turn' | 'taken'>;
+  /**
+   * What a round broadcasts. The coordinator applies `taken`, and a partition applies `now`. If an
+   * input has a relation `fresh`, only the messages in it wait for a round.
+   */
+  readonly payloads: readonly (Transfer &
+    Names<'taken' | 'now' | 'held'> & {
+      readonly kind: 'input' | 'seed' | 'disk';
+      readonly fresh?: string;
+    })[];
+  /** The keyed inputs. A partition buffers them in `held`, and applies `now`. */
+  readonly gates: readonly Names<'of' | 'now' | 'held'>[];
+  readonly copies: readonly Copy[];
+  readonly diskCopies: readonly Copy[];
+  /**
+   * The aggregates across partitions. Each holds only together with its replicated `trigger`. With
+   * `gathers`, the shares are the facts of that relation, and the coordinator aggregates them.
+   */
+  readonly sums: readonly (Transfer &
+    Names<'trigger' | 'shares' | 'total'> & { readonly gathers?: string })[];
+  readonly snapshots: readonly (Copy & { readonly isStable: boolean })[];
+  readonly counters: Readonly<Record<'coordinator' | 'process', CounterNames>>;
+  /**
+   * The ticks after a restart in which a partition makes up for a round that it missed. It is 0 if
+   * no round changes the disk of a partition.
+   */
+  readonly recoveryTicks: 0 | 1 | 2;
+}
+
+/** The generated names of a batch stream, as `rules/shared/batching` describes them. */
+export interface StreamNames
+  extends Names<'opens' | 'last' | 'batch' | 'wakeUp' | 'size' | 'taking'> {
+  /** What a batch carries: `delta` at the sender, and `applied` at the receiver. */
+  readonly crossings: readonly (Transfer & Names<'delta' | 'applied'>)[];
+  /** Null if the staying component sends the batches. `held` buffers the moved one's outputs. */
+  readonly acknowledgements:
+    | (Names<'open' | 'closed' | 'waits' | 'done' | 'taken'> & { readonly held: readonly Copy[] })
+    | null;
+}
+
+/** Numbered facts that the sender has on disk (`stored`) and sends. The receiver buffers them. */
+export type JournalPart = Names<'stored' | 'sent' | 'received'>;
+
+/**
+ * The generated names of a journal, as `rules/decouple/journal/protocol.ts` describes them. The
+ * sender adds an entry in each tick in which `writes` holds, and counts them in `written`. The
+ * receiver counts them in `applied`, and reports that number on `ack`.
+ */
+export interface JournalNames extends Names<'writes' | 'written' | 'applied' | 'ack'> {
+  readonly kind: 'journal';
+  /** The number of facts of each crossing in an entry. */
+  readonly header: JournalPart;
+  /** What an entry holds: the facts of `of` at the sender, which become `taken` at the receiver. */
+  readonly crossings: readonly (JournalPart & Names<'of' | 'size' | 'receivedCount' | 'taken'>)[];
+}
+
+/** The writes to `of` wait in `delta`. Their key is `dirty` until it is `due` to be sent on `gossip`. */
+export type GossipNames = Names<'of' | 'delta' | 'dirty' | 'due' | 'gossip'>;
+
+/** The generated names of a replicated store. The static relation `table` lists the replicas. */
+export interface Replicated extends Names<'role' | 'table'> {
+  readonly kind: 'replicated';
+  readonly replicas: number;
+  /** `assigned` holds each message of the channel `of`, with the replica that takes it. */
+  readonly inputs: readonly Names<'of' | 'assigned'>[];
+  readonly state: readonly GossipNames[];
+}
+
+/** A column of every fact of a role's relation, or of every message that the role receives. */
+export interface ColumnEquation {
+  readonly role: string;
+  readonly relation: string;
+  readonly column: number;
+  /**
+   * The column's value, over the variables `#0`, `#1` and so on. The function `key:put:0,1:2` gives
+   * column 2 of a `put` message from columns 0 and 1, if the channel declares that dependency.
+   */
+  readonly value: Expression;
+}
+
+/** A functional dependency among the facts that a role holds in one tick. */
+export interface TickDependency extends Names<'role' | 'relation'> {
+  readonly from: readonly number[];
+  readonly to: number;
+}
+
+/** What the rule may have inferred about the program before the step. */
+export interface Inferred {
+  readonly equations: readonly ColumnEquation[];
+  readonly dependencies: readonly TickDependency[];
+}
+
+/** The witness of one step. */
+export interface Witness {
+  /**
+   * The roles after the step that replace each role before it, such as the staying and the moved
+   * component of a cut. Roles that are not listed keep their names.
+   */
+  readonly roles: Readonly<Record<string, readonly string[]>>;
+  /** The role before the step that a refinement rewrote, or null for a pass. */
+  readonly subject: string | null;
+  readonly argument: Argument;
+  readonly inferred?: Inferred;
+  /** Allows the step to redirect clients. The certificate then lists each redirect. */
+  readonly routeClients?: true;
+}
+
+const column = z.int().nonnegative();
+
+const inferred = z.object({
+  equations: list(z.object({ role: name, relation: name, column, value: expression })),
+  dependencies: list(z.object({ role: name, relation: name, from: columns, to: column })),
+});
+
+const witness = z.object({
+  roles: byName(list(name)),
+  subject: name.nullable(),
+  argument,
+  inferred: inferred.exactOptional(),
+  routeClients: z.literal(true).exactOptional(),
+});
+
+/** Reads a witness from a plan document. The error names the first field that is wrong. */
+export function parseWitness(json: unknown): Result<Witness, string> {
+  const parsed = witness.safeParse(json);
+  if (parsed.success) return ok(parsed.data);
+  const [issue] = parsed.error.issues;
+  return err(`${['witness', ...(issue?.path ?? [])].join('.')}: ${issue?.message}`);
+}

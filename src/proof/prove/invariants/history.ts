@@ -1,0 +1,262 @@
+/**
+ * Over-approximates all runs of a program by one Datalog program (ADR 11). Its facts are every fact
+ * that a node ever held and every message ever sent, with the node as an extra first column. In
+ * this folder, "history" means that set of facts.
+ *
+ * Negated atoms are dropped, because absence in one tick implies nothing about a whole run. This
+ * admits histories that no run has, so a property of all histories holds for every run.
+ */
+
+import { assertNever } from '../../../base/assert.ts';
+import type { Atom, Clause, Head, HeadArgument, Literal } from '../../../language/ir/clause.ts';
+import {
+  type Expression,
+  mapSubexpressions,
+  variable,
+  WILDCARD,
+} from '../../../language/ir/expression.ts';
+import { expandBody } from '../../../language/ir/pattern.ts';
+import type { Invariant, Program, Relation, Role } from '../../../language/ir/program.ts';
+import { baseRole, type Visible, visibleIn } from '../../../language/ir/schema.ts';
+import { type Column, printType } from '../../../language/ir/type.ts';
+import type { Scope } from '../encode/clause.ts';
+
+export interface History {
+  /** A synthetic role with all relations and channels of the program, used to encode clauses. */
+  readonly scope: Scope;
+  /** The clauses that derive each name. A name without an entry may hold any fact. */
+  readonly clauses: ReadonlyMap<string, readonly Clause[]>;
+  /** The column indexes of the declared keys of each client channel. */
+  readonly clientKeys: ReadonlyMap<string, readonly (readonly number[])[]>;
+  /** The names of the channels. */
+  readonly messages: ReadonlySet<string>;
+  /** Returns the name that a role's relation has in the history. */
+  readonly nameOf: (role: Role, name: string) => string;
+}
+
+/** These cannot clash with names of the program. */
+const node = '@';
+const emptyHead = '=>';
+
+const stablePrefix = 'stable ';
+
+/** Returns the history's name for the flushed facts of a durable relation. */
+export function stableName(relation: string): string {
+  return stablePrefix + relation;
+}
+
+/** The inverse of `stableName`. Returns null for any other name. */
+export function unstableName(name: string): string | null {
+  return name.startsWith(stablePrefix) ? name.slice(stablePrefix.length) : null;
+}
+
+export function historyOf(program: Program): History {
+  const nameOf = namesByRole(program);
+  const relations = new Map<string, Relation>();
+  const clauses = new Map<string, Clause[]>();
+  const declare = (name: string, columns: readonly Column[], role: string): void => {
+    const at: Column = { name: node, type: { kind: 'id', role: baseRole(program, role) } };
+    // If several roles share the name, any node type will do, because no invariant may locate its
+    // facts.
+    const first = relations.get(name)?.columns[0] ?? at;
+    relations.set(name, { name, columns: [first, ...columns], dependencies: [], durable: false });
+  };
+  const add = (clause: Clause): void => {
+    const name = clause.head.relation;
+    // A merged lattice value need not be any derived value, so the relation stays unconstrained.
+    if (relations.get(name)?.columns.some(({ type }) => type.kind === 'lattice') === true) return;
+    clauses.set(name, [...(clauses.get(name) ?? []), clause]);
+  };
+  for (const { name, columns, to } of program.channels) declare(name, columns, to);
+  for (const role of program.roles) {
+    for (const { name, columns } of role.statics) declare(nameOf(role, name), columns, role.name);
+    for (const { name, columns, durable } of role.relations) {
+      const held = nameOf(role, name);
+      declare(held, columns, role.name);
+      if (durable) declare(stableName(held), columns, role.name);
+    }
+  }
+  for (const [name, { columns }] of relations) {
+    const held = relations.get(stableName(name));
+    if (held !== undefined) add(flushClause(name, columns.length));
+  }
+  for (const role of program.roles) {
+    const translator = new HistoryTranslator(program, role, (name) => nameOf(role, name));
+    for (const clause of role.clauses)
+      if (clause.written === 'clause') add(translator.clause(clause));
+    for (const { relation, args } of role.initial) {
+      const head = { relation, args: args.map(plain), destination: null };
+      const id = `init ${relation}`;
+      add(translator.clause({ id, kind: 'now', head, body: [], written: 'clause' }));
+    }
+  }
+  relations.set(emptyHead, { name: emptyHead, columns: [], dependencies: [], durable: false });
+  const role: Role = {
+    name: 'history',
+    external: false,
+    size: null,
+    of: null,
+    parts: null,
+    relations: [...relations.values()],
+    statics: [],
+    timers: [],
+    initial: [],
+    clauses: [],
+  };
+  const scope = { program: { ...program, channels: [] }, role };
+  const messages = new Set(program.channels.map(({ name }) => name));
+  return { scope, clauses, clientKeys: clientKeysOf(program), messages, nameOf };
+}
+
+/**
+ * Qualifies a name with its role if two roles use it with different columns. Invariants cannot
+ * mention such names.
+ */
+function namesByRole({ roles }: Program): (role: Role, name: string) => string {
+  const columns = new Map<string, Set<string>>();
+  for (const role of roles) {
+    for (const each of [...role.relations, ...role.statics]) {
+      const types = each.columns.map(({ type }) => printType(type)).join();
+      columns.set(each.name, (columns.get(each.name) ?? new Set()).add(types));
+    }
+  }
+  return (role, name) => ((columns.get(name)?.size ?? 0) > 1 ? `${role.name}.${name}` : name);
+}
+
+/**
+ * Collects the keys of client channels. A key is a dependency that determines all other columns.
+ */
+function clientKeysOf({ channels, roles }: Program): History['clientKeys'] {
+  const clients = new Set(roles.filter((role) => role.external).map((role) => role.name));
+  const sent = channels.filter(({ from }) => clients.has(from));
+  return new Map(
+    sent.map(({ name, columns, dependencies }) => {
+      const names = columns.map((column) => column.name);
+      const keys = dependencies.filter(
+        ({ from, to }) => new Set([...from, ...to]).size === names.length,
+      );
+      return [name, keys.map(({ from }) => from.map((column) => names.indexOf(column) + 1))];
+    }),
+  );
+}
+
+/** Builds the clause that derives a `stable` fact from the fact itself. */
+function flushClause(relation: string, width: number): Clause {
+  const args = Array.from({ length: width }, (_, at) => variable(`x${at}`));
+  return {
+    id: `flush of ${relation}`,
+    kind: 'now',
+    head: { relation: stableName(relation), args: args.map(plain), destination: null },
+    body: [{ kind: 'atom', atom: { relation, args, at: null } }],
+    written: 'clause',
+  };
+}
+
+/** Translates the clauses of a role to history clauses, in which the first column is the node. */
+class HistoryTranslator {
+  readonly #role: Role;
+  readonly #base: string;
+  readonly #kinds: (name: string) => Visible['kind'];
+  readonly #nameOf: (relation: string) => string;
+
+  constructor(program: Program, role: Role, nameOf: (relation: string) => string) {
+    const visible = visibleIn(program, role);
+    this.#role = role;
+    this.#base = baseRole(program, role.name);
+    this.#kinds = (name) => visible.get(name)?.kind ?? 'relation';
+    this.#nameOf = nameOf;
+  }
+
+  clause(clause: Clause): Clause {
+    const { destination, relation, args } = clause.head;
+    const at = destination === null ? variable('me') : meAsVariable(destination);
+    const name = clause.kind === 'send' ? relation : this.#nameOf(relation);
+    const head: Head = {
+      relation: name,
+      args: [plain(at), ...args.map((arg) => this.#argument(arg))],
+      destination: null,
+    };
+    const me: Atom = { relation: this.#base, args: [variable('me')], at: null };
+    const body = clause.body.flatMap((literal) => this.#literal(literal));
+    const id = clause.id.includes('.') ? clause.id : `${this.#role.name}: ${clause.id}`;
+    return { ...clause, id, kind: 'now', head, body: [{ kind: 'atom', atom: me }, ...body] };
+  }
+
+  #literal(literal: Literal): readonly Literal[] {
+    switch (literal.kind) {
+      case 'condition':
+        return [{ ...literal, expression: meAsVariable(literal.expression) }];
+      case 'bind':
+        return [{ ...literal, value: meAsVariable(literal.value) }];
+      case 'negated':
+        return [];
+      case 'stable':
+        return [stableLiteral(this.#located(literal.atom))];
+      case 'atom':
+      case 'expired':
+        return this.#kinds(literal.atom.relation) === 'timer'
+          ? []
+          : [{ kind: 'atom', atom: this.#located(literal.atom) }];
+      default:
+        return assertNever(literal);
+    }
+  }
+
+  #argument(arg: HeadArgument): HeadArgument {
+    if (arg.kind === 'plain') return plain(meAsVariable(arg.value));
+    const of = arg.of.map(meAsVariable);
+    if (arg.kind === 'index' || arg.fallback === null) return { ...arg, of };
+    const over = this.#located(arg.fallback.over);
+    return { ...arg, of, fallback: { value: meAsVariable(arg.fallback.value), over } };
+  }
+
+  #located(atom: Atom): Atom {
+    const args = atom.args.map(meAsVariable);
+    const kind = this.#kinds(atom.relation);
+    if (kind === 'members') return { ...atom, args };
+    const relation = kind === 'channel' ? atom.relation : this.#nameOf(atom.relation);
+    return { ...atom, relation, args: [variable('me'), ...args] };
+  }
+}
+
+function stableLiteral(atom: Atom): Literal {
+  return { kind: 'atom', atom: { ...atom, relation: stableName(atom.relation) } };
+}
+
+function plain(value: Expression): HeadArgument {
+  return { kind: 'plain', value };
+}
+
+function meAsVariable(expression: Expression): Expression {
+  return expression.kind === 'me' ? variable('me') : mapSubexpressions(expression, meAsVariable);
+}
+
+/**
+ * Translates an invariant to two clauses with an empty head: its premise, and its premise with its
+ * conclusion.
+ */
+export function asClauses(
+  { program, role }: Scope,
+  { name, body, conclusion }: Invariant,
+): { readonly premise: Clause; readonly whole: Clause } {
+  const columns = (relation: string): readonly string[] =>
+    visibleIn(program, role)
+      .get(relation)
+      ?.columns.map((column) => column.name) ?? [];
+  const parameters = new Set(program.parameters.map((parameter) => parameter.name));
+  const located = (literal: Literal): Literal => {
+    if (literal.kind === 'condition' || literal.kind === 'bind') return literal;
+    const { relation, args, at } = literal.atom;
+    const isRole = program.roles.some((each) => each.name === relation);
+    const atom: Atom = { relation, args: isRole ? args : [at ?? WILDCARD, ...args], at: null };
+    return literal.kind === 'stable' ? stableLiteral(atom) : { kind: 'atom', atom };
+  };
+  const head: Head = { relation: emptyHead, args: [], destination: null };
+  const clause = (literals: readonly Literal[]): Clause => {
+    const written: Clause = { id: name, kind: 'now', head, body: literals, written: 'clause' };
+    return { ...written, body: expandBody(written, columns, parameters) };
+  };
+  // Expand the premise first, so that its variables do not depend on the conclusion.
+  const premise = clause(body.map(located));
+  return { premise, whole: clause([...premise.body, ...conclusion.map(located)]) };
+}

@@ -1,0 +1,385 @@
+/**
+ * The induction step for proofs by ticks (ADR 12). It relates an arbitrary tick of one node, the
+ * previous tick of that node, and the history of all nodes up to those ticks.
+ */
+import { defined } from '../../../base/assert.ts';
+import { sha256 } from '../../../base/digest.ts';
+import {
+  and,
+  atMost,
+  equal,
+  exists,
+  forall,
+  implies,
+  integer,
+  not,
+  or,
+  variable,
+} from '../../smt/build.ts';
+import { type Formula, type Term, termKey } from '../../smt/formula.ts';
+import { namedSort, sortKey } from '../../smt/sort.ts';
+import { substitute, substitution } from '../../smt/substitute.ts';
+import type { Atom, Relation } from '../encode/relational.ts';
+import { uninterpreted } from '../encode/sorts.ts';
+import { isIn, setSort, sizeOf, subsetAxioms } from './cardinality.ts';
+import { Matcher } from './claim.ts';
+import { type History, stableName } from './history.ts';
+import type { Origins } from './origins.ts';
+import { encodedRelation, type RoleClauses, sentName } from './role-clauses.ts';
+import { type Conjunction, type CountedFacts, everName, type Statement } from './statement.ts';
+import {
+  bodyFormula,
+  columnVariables,
+  existsOf,
+  forAllOf,
+  type NamedFormula,
+  predicate,
+  Tick,
+} from './tick.ts';
+
+/**
+ * A prefix of the run. The values are part of SMT symbol names.
+ *
+ * - `earlier`: before the node's previous tick.
+ * - `once`: before the current tick.
+ * - `by now`: up to and including the current tick.
+ * - `ever`: up to an arbitrary later time.
+ */
+export type Horizon = 'earlier' | 'once' | 'by now' | 'ever';
+
+/** States that a fact was held or sent within the horizon. */
+export function historyFact(until: Horizon, { relation, args }: Atom): Formula {
+  return predicate(`${until} ${relation.name}`, args);
+}
+
+/** How a statement's atoms are read: plain atoms in `tick`, and history atoms up to `until`. */
+export interface View {
+  readonly tick: Tick | null;
+  readonly until: Horizon;
+  /** Other horizons for individual premises, by index. */
+  readonly except?: ReadonlyMap<number, Horizon>;
+}
+
+/** Translates a statement to a closed formula. */
+export function statementFormula(statement: Statement, { tick, until, except }: View): Formula {
+  const { premise, conclusion, counted } = statement;
+  const holds =
+    (at: (index: number) => Horizon) =>
+    (atom: Atom, index: number): Formula =>
+      everName(atom.relation.name) === null
+        ? (tick?.atom(atom) ?? and([]))
+        : pastFact(at(index), atom);
+  const given = conjunctionFormula(
+    premise,
+    holds((index) => except?.get(index) ?? until),
+    { tick, until },
+  );
+  const concluded = conjunctionFormula(
+    conclusion,
+    holds(() => until),
+    { tick, until },
+  );
+  const sizes = substitution(
+    counted === null ? [] : [[counted.number, sizeOf(countedSet(counted, until))] as const],
+  );
+  return forAllOf(premise, implies(given, existsOf(conclusion, substitute(concluded, sizes))));
+}
+
+function conjunctionFormula(
+  part: Conjunction,
+  holds: (atom: Atom, at: number) => Formula,
+  { tick, until }: Pick<View, 'tick' | 'until'>,
+): Formula {
+  const never = part.never.map(({ atom, others }) => not(exists(others, pastFact(until, atom))));
+  return and([bodyFormula(part, holds, tick), ...never]);
+}
+
+/** Like `historyFact`, for an atom whose name has the `ever` prefix of statements. */
+function pastFact(until: Horizon, { relation, args }: Atom): Formula {
+  const name = everName(relation.name) ?? relation.name;
+  return historyFact(until, { relation: { ...relation, name }, args });
+}
+
+function countedFormula({ facts }: CountedFacts, until: Horizon): Formula {
+  return conjunctionFormula(facts, (atom) => pastFact(until, atom), { tick: null, until });
+}
+
+/**
+ * Returns the term for a counted set. It is named by a hash of its definition, so equal sets share
+ * a name.
+ */
+function countedSet(counted: CountedFacts, until: Horizon): Term {
+  const { element, group } = counted;
+  return uninterpreted(countedName(counted, until), group, setSort(element.sort));
+}
+
+function countedName(counted: CountedFacts, until: Horizon): string {
+  const content = [countedFormula(counted, 'ever'), counted.element, ...counted.group];
+  return `${until} counted ${sha256(content.map(termKey).join()).slice(0, 12)}`;
+}
+
+/** Checks that a statement counts nothing, or counts the same set as `other`. */
+export function countsSame({ counted }: Statement, other: Statement): boolean {
+  if (counted === null) return true;
+  return (
+    other.counted !== null && countedName(counted, 'ever') === countedName(other.counted, 'ever')
+  );
+}
+
+/**
+ * Returns the axioms of a counted set, for each horizon at which `isNamed` reports that it is used.
+ */
+export function countingAxioms(
+  counted: CountedFacts,
+  isNamed: (name: string) => boolean,
+): readonly NamedFormula[] {
+  const horizons: readonly Horizon[] = ['earlier', 'once', 'by now', 'ever'];
+  const used = horizons.filter((until) => isNamed(countedName(counted, until)));
+  const { element, group } = counted;
+  const hasSize = (until: Horizon): Formula =>
+    atMost(integer(0), sizeOf(countedSet(counted, until)));
+  // Mentioning a set at one horizon triggers instantiation for the same set at the previous
+  // horizon.
+  const triggers = used.slice(1).map((until, at) => {
+    const before = defined(used[at], 'the previous horizon exists');
+    return forAllOf({ variables: group }, implies(hasSize(until), hasSize(before)));
+  });
+  const contents = used.flatMap((until) => membershipAxioms(counted, until, hasSize(until)));
+  const sets = subsetAxioms(element.sort);
+  return [
+    ...[...contents, ...triggers].map((formula, at) => ({
+      name: `${countedName(counted, 'ever')}, ${at}`,
+      formula,
+    })),
+    ...sets.map((formula, at) => ({ name: `sets of ${sortKey(element.sort)}, ${at}`, formula })),
+  ];
+}
+
+function membershipAxioms(
+  counted: CountedFacts,
+  until: Horizon,
+  hasSize: Formula,
+): readonly Formula[] {
+  const { element, facts, group } = counted;
+  const set = countedSet(counted, until);
+  const formula = countedFormula(counted, until);
+  const any = variable('any', element.sort);
+  const matcher = new Matcher(facts.variables);
+  matcher.add([element], [any]);
+  const ofAny = and([...matcher.equations, formula].map((each) => matcher.of(each)));
+  // `hasSize` acts as a trigger, so this is instantiated only for sets that are mentioned.
+  const isAnyIn = implies(hasSize, forAllOf(facts, implies(formula, isIn(element, set))));
+  const isOfSome = implies(isIn(any, set), existsOf(facts, ofAny));
+  return [hasSize, isAnyIn, isOfSome].map((each) => forAllOf({ variables: [...group, any] }, each));
+}
+
+/** Two consecutive ticks of one node of a role, and their relation to the history. */
+export class InductionStep {
+  readonly role: RoleClauses;
+  /**
+   * The relevant history relations: those that statements mention, and those that the role carries
+   * over.
+   */
+  readonly origins: Origins;
+  readonly now: Tick;
+  readonly before: Tick;
+  readonly #history: History;
+  readonly #me: Term;
+
+  constructor(history: History, role: RoleClauses, origins: Origins) {
+    this.role = role;
+    this.origins = origins;
+    this.#history = history;
+    this.now = new Tick(role, 'now');
+    this.before = new Tick(role, 'before');
+    this.#me = variable('me', namedSort(role.scope.role.name));
+  }
+
+  /** The hypotheses about the current tick. */
+  get present(): readonly NamedFormula[] {
+    return [
+      ...this.role.scope.role.relations.flatMap((each) =>
+        this.now.definition(encodedRelation(each)),
+      ),
+      ...this.#names().flatMap((each) => this.#currentHistory(each)),
+    ];
+  }
+
+  /** The hypotheses about the previous tick, and about the state that the current tick inherits. */
+  get previous(): readonly NamedFormula[] {
+    return [
+      ...this.#startAxioms(),
+      ...this.role.scope.role.relations.flatMap((each) => {
+        const relation = encodedRelation(each);
+        return [
+          ...this.before.definition(relation),
+          ...(this.role.next.has(each.name) ? this.before.nextTickDefinition(relation) : []),
+          ...this.#kept(relation, each.durable),
+        ];
+      }),
+      ...this.#names().flatMap((each) => this.#previousHistory(each)),
+    ];
+  }
+
+  #names(): readonly Relation[] {
+    return this.#history.scope.role.relations
+      .filter(({ name }) => this.origins.names.has(name))
+      .map(encodedRelation);
+  }
+
+  get #isFlushLost(): Formula {
+    return predicate('the last flush is lost', []);
+  }
+
+  /**
+   * A node that restarts before its first flush is in its initial state, although its messages may
+   * have been sent.
+   */
+  #startAxioms(): readonly NamedFormula[] {
+    const { now, before } = this;
+    const again = and([now.isRestart, this.#isFlushLost, before.isFirst]);
+    return [
+      { name: 'first ticks', formula: equal(now.isFirst, or([this.begins, again])) },
+      { name: 'a beginning is no restart', formula: not(and([this.begins, now.isRestart])) },
+    ];
+  }
+
+  get begins(): Formula {
+    return predicate('the node begins', []);
+  }
+
+  /**
+   * Defines the facts that a tick starts with: those left by the previous tick, or after a restart
+   * those on disk.
+   */
+  #kept(relation: Relation, isDurable: boolean): readonly NamedFormula[] {
+    const { now, before } = this;
+    const { name } = relation;
+    const isLeft = this.role.next.has(name);
+    if (!isLeft && !isDurable) return [];
+    const args = columnVariables(relation);
+    const left = isLeft ? before.leaves(name, args) : before.holds(name, args);
+    const isNone = isDurable ? now.isFirst : or([now.isFirst, now.isRestart]);
+    const isOlder = isDurable ? and([now.isRestart, this.#isFlushLost]) : or([]);
+    const kept = now.kept(name, args);
+    const forAllFacts = (formula: Formula): Formula => forall(args, formula);
+    return [
+      forAllFacts(not(and([isNone, kept]))),
+      forAllFacts(not(and([before.isFirst, before.kept(name, args)]))),
+      forAllFacts(implies(and([kept, not(isOlder)]), left)),
+      forAllFacts(implies(and([kept, isOlder]), before.kept(name, args))),
+      ...(isLeft
+        ? [
+            forAllFacts(implies(and([left, not(isNone), not(isOlder)]), kept)),
+            forAllFacts(implies(and([before.kept(name, args), not(isNone), isOlder]), kept)),
+          ]
+        : []),
+    ].map((formula, at) => ({ name: `${name} from tick to tick, ${at}`, formula }));
+  }
+
+  /** States how the current tick extends the history of a relation. */
+  #currentHistory(relation: Relation): readonly NamedFormula[] {
+    const args = columnVariables(relation);
+    const at = (until: Horizon): Formula => historyFact(until, { relation, args });
+    const producer = this.#producerOf(relation.name);
+    return this.#historyAxioms(relation, 'now', [
+      implies(at('once'), at('by now')),
+      this.#records(relation, this.now, 'by now'),
+      implies(at('by now'), or([at('once'), producer?.happens(this.now, args) ?? or([])])),
+      this.#arrives(relation, this.now, 'once'),
+    ]);
+  }
+
+  #previousHistory(relation: Relation): readonly NamedFormula[] {
+    const args = columnVariables(relation);
+    const at = (until: Horizon): Formula => historyFact(until, { relation, args });
+    const producer = this.#producerOf(relation.name);
+    const happened = producer?.happens(this.before, args) ?? or([]);
+    return this.#historyAxioms(relation, 'before', [
+      implies(at('earlier'), at('once')),
+      or([this.begins, this.#records(relation, this.before, 'once')]),
+      implies(
+        and([at('once'), producer?.isExclusive(args) ?? or([])]),
+        and([not(this.begins), or([at('earlier'), happened])]),
+      ),
+      this.#arrives(relation, this.before, 'earlier'),
+    ]);
+  }
+
+  #historyAxioms(
+    relation: Relation,
+    when: string,
+    laws: readonly Formula[],
+  ): readonly NamedFormula[] {
+    const variables = columnVariables(relation);
+    return laws.map((formula, at) => ({
+      name: `history of ${relation.name} ${when}, ${at}`,
+      formula: forAllOf({ variables }, formula),
+    }));
+  }
+
+  /** States that the facts which a tick holds or sends are in the history from then on. */
+  #records(relation: Relation, tick: Tick, until: Horizon): Formula {
+    const producer = this.#producerOf(relation.name);
+    if (producer === null) return and([]);
+    const [node = this.#me, ...args] = columnVariables(relation);
+    // Use `me` directly, so that the solver need not find the instance.
+    const all = producer.isHeld ? [this.#me, ...args] : [node, ...args];
+    return implies(producer.happens(tick, all), historyFact(until, { relation, args: all }));
+  }
+
+  #arrives(relation: Relation, tick: Tick, until: Horizon): Formula {
+    const { name } = relation;
+    if (!this.role.channels.has(name)) return and([]);
+    const [, ...args] = columnVariables(relation);
+    return implies(
+      tick.holds(name, args),
+      historyFact(until, { relation, args: [this.#me, ...args] }),
+    );
+  }
+
+  /** Checks whether the node can hold or send facts with this name. */
+  produces(name: string | null): boolean {
+    return name !== null && this.#producerOf(name) !== null;
+  }
+
+  /** Checks whether the name is that of one of the role's relations in the history. */
+  holds(name: string): boolean {
+    return this.#producerOf(name)?.isHeld === true;
+  }
+
+  /** Describes how this node produces facts with this name, or returns null if it does not. */
+  #producerOf(name: string): Producer | null {
+    const me = this.#me;
+    const { role } = this.role.scope;
+    const ofRelation = (happens: Producer['happens']): Producer => ({
+      isHeld: true,
+      happens: (tick, [node = me, ...args]) => and([equal(node, me), happens(tick, args)]),
+      isExclusive: ([node = me]) => equal(node, me),
+    });
+    const held = role.relations.find((each) => this.#history.nameOf(role, each.name) === name);
+    if (held !== undefined) return ofRelation((tick, args) => tick.holds(held.name, args));
+    const flushed = role.relations.find(
+      (each) => each.durable && stableName(this.#history.nameOf(role, each.name)) === name,
+    );
+    if (flushed !== undefined) return ofRelation((tick, args) => tick.kept(flushed.name, args));
+    if (!this.role.now.has(sentName(name))) return null;
+    const senders = this.role.senderColumns(name);
+    return {
+      isHeld: false,
+      happens: (tick, args) => tick.holds(sentName(name), args),
+      isExclusive: (args) => or(senders.map((at) => equal(args[at] ?? me, me))),
+    };
+  }
+}
+
+interface Producer {
+  /** Whether the first column is this node. For a message it is the destination instead. */
+  readonly isHeld: boolean;
+  /**
+   * States that the node holds or sends the fact in this tick. `args` starts with the node column.
+   */
+  readonly happens: (tick: Tick, args: readonly Term[]) => Formula;
+  /** States that no other node can have held or sent the fact. */
+  readonly isExclusive: (args: readonly Term[]) => Formula;
+}

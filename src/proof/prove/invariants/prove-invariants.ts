@@ -1,0 +1,211 @@
+/**
+ * Proves declared invariants for every run, of any length, with any faults and any number of nodes.
+ *
+ * Induction on ticks is tried first, with the declared lemmas (`tick-induction.ts`). The fallback
+ * is induction on derivations (`derivation-induction.ts`), which finds its own auxiliary claims
+ * (`auxiliary-claims.ts`). Both are incomplete, so an unproved invariant may still hold and is left
+ * to the model checker.
+ */
+
+import { defined } from '../../../base/assert.ts';
+import type { Invariant, Program } from '../../../language/ir/program.ts';
+import { withoutEventualProperties } from '../../../language/ir/schema.ts';
+import type { Obligation } from '../../smt/obligation.ts';
+import type { ObligationResult } from '../../smt/query-file.ts';
+import type { Solver } from '../../smt/solver.ts';
+import { auxiliaryClaims } from './auxiliary-claims.ts';
+import { type Claim, claimKey, claimOf, derivationsOf } from './claim.ts';
+import { type Case, casesOf, obligationOf } from './derivation-induction.ts';
+import { type History, historyOf } from './history.ts';
+import { proveByTicks } from './tick-induction.ts';
+
+export interface InvariantProof {
+  readonly invariant: Invariant;
+  readonly outcome: ProvedInvariant | UnprovedInvariant;
+}
+
+export interface ProvedInvariant {
+  readonly kind: 'proved';
+  /** The method: induction on ticks, or induction on derivations (`origins`). */
+  readonly by: 'ticks' | 'origins';
+  /** The names of the other claims that the proof uses. */
+  readonly restsOn: readonly string[];
+  /** The obligations of the proof, all of them proved. */
+  readonly answered: readonly ObligationResult[];
+}
+
+export interface UnprovedInvariant {
+  readonly kind: 'not shown';
+  readonly reason: string;
+}
+
+/** The maximum number of claims explored for one invariant. */
+const claimsMax = 60;
+
+/**
+ * Returns an outcome for each invariant and lemma, in program order. Induction on derivations takes
+ * invariants with fewer premises first, because later proofs can use them.
+ */
+export async function proveInvariants(
+  declared: Program,
+  solver: Solver,
+  signal?: AbortSignal,
+): Promise<readonly InvariantProof[]> {
+  // An eventual property is false at some moments, so it is neither a goal nor a hypothesis.
+  const program = withoutEventualProperties(declared);
+  const history = historyOf(program);
+  const outcomes = new Map<Invariant, ProvedInvariant | UnprovedInvariant>();
+  for (const [invariant, found] of await proveByTicks(program, solver, signal)) {
+    outcomes.set(invariant, { kind: 'proved', by: 'ticks', ...found });
+  }
+  const claims = program.invariants
+    .filter(({ scope }) => scope === 'ever')
+    .map((invariant) => ({ invariant, claim: claimOf(history, invariant) }))
+    .sort((a, b) => a.claim.premises.length - b.claim.premises.length);
+  const proved = claims.flatMap(({ invariant, claim }) => (outcomes.has(invariant) ? [claim] : []));
+  for (const { invariant, claim } of claims) {
+    if (outcomes.has(invariant)) continue;
+    const outcome = await new Search({ history, solver, signal, proved }).prove(claim);
+    if (outcome.kind === 'proved') proved.push(claim);
+    outcomes.set(invariant, outcome);
+  }
+  const notInductive = unproved(
+    'the declared invariants do not imply that every tick preserves it',
+  );
+  return [...program.invariants, ...program.lemmas].map((invariant) => ({
+    invariant,
+    outcome: outcomes.get(invariant) ?? notInductive,
+  }));
+}
+
+interface Context {
+  readonly history: History;
+  readonly solver: Solver;
+  readonly signal: AbortSignal | undefined;
+  /** Claims that are already proved. */
+  readonly proved: readonly Claim[];
+}
+
+/** One case of a claim's induction, and the state of the search for its proof. */
+interface CaseState {
+  readonly found: Case;
+  /** The result without any induction hypothesis. */
+  readonly alone: CaseResult;
+  /** The remaining candidate hypotheses, starting with the current one. Null until first needed. */
+  candidates: readonly Claim[] | null;
+  /** The result with the current candidate, or null if it was not checked yet. */
+  withCandidate: CaseResult | null;
+}
+
+interface CaseResult {
+  readonly isProved: boolean;
+  /** Null if the case was trivial. */
+  readonly answered: ObligationResult | null;
+}
+
+/**
+ * Searches for a set of claims in which every case is proved alone or from one claim of the set. A
+ * claim with an unprovable case is marked dead, and the cases that used it backtrack to their next
+ * candidate.
+ */
+class Search {
+  readonly #context: Context;
+  readonly #cases = new Map<string, readonly CaseState[]>();
+  readonly #dead = new Set<string>();
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  async prove(claim: Claim): Promise<ProvedInvariant | UnprovedInvariant> {
+    const root = claimKey(claim);
+    for (;;) {
+      const found = await this.#attempt(claim);
+      if (found !== null) return found;
+      if (this.#isAborted()) return unproved('interrupted');
+      if (this.#dead.has(root))
+        return unproved('it does not follow from the derivations of its facts alone');
+      if (this.#cases.size > claimsMax)
+        return unproved(`the proof needs more than ${claimsMax} auxiliary claims`);
+    }
+  }
+
+  /**
+   * Tries to close the set. Returns null after marking a claim dead, at the claim limit, or on
+   * abort.
+   */
+  async #attempt(root: Claim): Promise<ProvedInvariant | null> {
+    const taken = new Map([[claimKey(root), root]]);
+    const answered: ObligationResult[] = [];
+    for (const [text, claim] of taken) {
+      const states = await this.#casesOf(text, claim);
+      if (this.#cases.size > claimsMax || this.#isAborted()) return null;
+      for (const state of states) {
+        const answer = state.alone.isProved ? state.alone : await this.#findHypothesis(state);
+        if (this.#isAborted()) return null;
+        if (answer === null) {
+          this.#dead.add(text);
+          return null;
+        }
+        if (answer.answered !== null) answered.push(answer.answered);
+        const reason = state.alone.isProved ? undefined : state.candidates?.[0];
+        if (reason !== undefined) taken.set(claimKey(reason), reason);
+      }
+    }
+    const [, ...others] = taken.values();
+    return { kind: 'proved', by: 'origins', restsOn: others.map(({ name }) => name), answered };
+  }
+
+  /** Advances to the first live candidate that proves the case. Returns null if none is left. */
+  async #findHypothesis(state: CaseState): Promise<CaseResult | null> {
+    state.candidates ??= auxiliaryClaims(state.found);
+    for (;;) {
+      const [reason] = state.candidates;
+      if (reason === undefined) return null;
+      if (!this.#dead.has(claimKey(reason))) {
+        const usable = { proved: this.#context.proved, assumed: [reason] };
+        state.withCandidate ??= (await this.#check([obligationOf(state.found, usable)]))[0] ?? null;
+        if (state.withCandidate?.isProved === true) return state.withCandidate;
+      }
+      state.candidates = state.candidates.slice(1);
+      state.withCandidate = null;
+    }
+  }
+
+  async #casesOf(text: string, claim: Claim): Promise<readonly CaseState[]> {
+    const known = this.#cases.get(text);
+    if (known !== undefined) return known;
+    const { history, proved } = this.#context;
+    const cases = casesOf(claim, (relation, copy) => derivationsOf(history, relation, copy));
+    const alone = await this.#check(
+      cases.map((each) => obligationOf(each, { proved, assumed: [] })),
+    );
+    const states = cases.map((found, at): CaseState => {
+      const answer = defined(alone[at], 'an answer for each case');
+      return { found, alone: answer, candidates: null, withCandidate: null };
+    });
+    this.#cases.set(text, states);
+    return states;
+  }
+
+  async #check(obligations: readonly (Obligation | null)[]): Promise<readonly CaseResult[]> {
+    const { solver, signal } = this.#context;
+    const options = signal === undefined ? {} : { signal };
+    const nontrivial = obligations.flatMap((each) => each ?? []);
+    const verdicts = await solver.checkMany(nontrivial, options);
+    const found = new Map(nontrivial.map((each, at) => [each, verdicts[at]]));
+    return obligations.map((obligation): CaseResult => {
+      if (obligation === null) return { isProved: true, answered: null };
+      const verdict = found.get(obligation) ?? { kind: 'unknown', reason: 'not asked' };
+      return { isProved: verdict.kind === 'proved', answered: { obligation, verdict } };
+    });
+  }
+
+  #isAborted(): boolean {
+    return this.#context.signal?.aborted === true;
+  }
+}
+
+function unproved(reason: string): UnprovedInvariant {
+  return { kind: 'not shown', reason };
+}

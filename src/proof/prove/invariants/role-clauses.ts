@@ -1,0 +1,146 @@
+/**
+ * The encoded clauses of one role, grouped by their heads. A send becomes a same-tick clause for a
+ * relation of outgoing messages.
+ */
+
+import { groupBy } from '../../../base/collections.ts';
+import { atomOf, type Clause } from '../../../language/ir/clause.ts';
+import type {
+  InitialFact,
+  Invariant,
+  Program,
+  Relation,
+  Role,
+} from '../../../language/ir/program.ts';
+import { inboundChannels, outboundChannels, visibleIn } from '../../../language/ir/schema.ts';
+import type { Column } from '../../../language/ir/type.ts';
+import { encodeClauses, type Scope } from '../encode/clause.ts';
+import * as smt from '../encode/relational.ts';
+import { sortOf } from '../encode/sorts.ts';
+import type { History } from './history.ts';
+
+/**
+ * Returns the name of the relation of outgoing messages. The space prevents a clash with program
+ * names.
+ */
+export function sentName(channel: string): string {
+  return `sent ${channel}`;
+}
+
+/**
+ * An encoded clause. The default case of an aggregate applies only to groups for which `unless` has
+ * no row.
+ */
+export interface RoleClause extends smt.Clause {
+  readonly unless?: smt.Clause;
+}
+
+export class RoleClauses {
+  /**
+   * The role, extended by a relation for each outbound channel, with the destination as first
+   * column.
+   */
+  readonly scope: Scope;
+  readonly now: ReadonlyMap<string, readonly RoleClause[]>;
+  readonly next: ReadonlyMap<string, readonly RoleClause[]>;
+  readonly initial: readonly smt.Atom[];
+  /** The inbound channels. */
+  readonly channels: ReadonlySet<string>;
+
+  constructor(program: Program, role: Role) {
+    const sent = outboundChannels(program, role.name).map(({ name, columns, to }): Relation => {
+      const addressee: Column = { name: 'to', type: { kind: 'id', role: to } };
+      const all = [addressee, ...columns];
+      return { name: sentName(name), columns: all, dependencies: [], durable: false };
+    });
+    const scope = { program, role: { ...role, relations: [...role.relations, ...sent] } };
+    const encode = (clauses: readonly Clause[]): readonly RoleClause[] =>
+      clauses.flatMap((clause): readonly RoleClause[] => {
+        const [first, empty] = encodeClauses(scope, clause, () => []);
+        if (first === undefined || empty === undefined) return first === undefined ? [] : [first];
+        return [first, { ...empty, negated: [], unless: first }];
+      });
+    const byHead = (clauses: readonly Clause[]): ReadonlyMap<string, readonly RoleClause[]> =>
+      groupBy(encode(clauses), ({ head }) => head.relation.name);
+    this.scope = scope;
+    this.now = byHead(role.clauses.filter(({ kind }) => kind !== 'next').map(asDerivation));
+    this.next = byHead(role.clauses.filter(({ kind }) => kind === 'next'));
+    this.initial = encode(role.initial.map(asClause)).map(({ head }) => head);
+    this.channels = new Set(inboundChannels(program, role.name).map(({ name }) => name));
+  }
+
+  /** Checks that the role can read every single-tick atom of the invariant. */
+  canEvaluate({ body, conclusion }: Invariant): boolean {
+    return [...body, ...conclusion].every((literal) => {
+      const atom = atomOf(literal);
+      return (
+        atom === null ||
+        atom.ever === true ||
+        visibleIn(this.scope.program, this.scope.role).get(atom.relation) !== undefined
+      );
+    });
+  }
+
+  /** Returns the history names of the relations that have next-tick clauses. */
+  carriedNames(history: History): readonly string[] {
+    const { role } = this.scope;
+    return role.relations
+      .filter(({ name }) => this.next.has(name))
+      .map(({ name }) => history.nameOf(role, name));
+  }
+
+  /** Checks whether the body of a clause depends on its head within one tick. */
+  isRecursive({ head, body }: smt.Clause): boolean {
+    const seen = new Set(body.map(({ relation }) => relation.name));
+    for (const each of seen) {
+      if (each === head.relation.name) return true;
+      for (const clause of this.now.get(each) ?? []) {
+        for (const { relation } of clause.body) seen.add(relation.name);
+      }
+    }
+    return false;
+  }
+
+  /** Returns the kind of a name in the role, such as `relation`, `static` or `members`. */
+  kindOf(name: string): string {
+    return visibleIn(this.scope.program, this.scope.role).get(name)?.kind ?? 'relation';
+  }
+
+  /** Returns the columns of a channel that every sending clause fills with `me`. */
+  senderColumns(channel: string): readonly number[] {
+    const [first, ...others] = (this.now.get(sentName(channel)) ?? []).map(({ head }) =>
+      head.args.map((arg) => arg.kind === 'variable' && arg.name === 'me'),
+    );
+    return (first ?? []).flatMap((isMe, at) =>
+      isMe && at > 0 && others.every((each) => each[at] === true) ? [at] : [],
+    );
+  }
+}
+
+export function encodedRelation({ name, columns }: Relation): smt.Relation {
+  return smt.relation(
+    name,
+    columns.map((column) => [column.name, sortOf(column.type)] as const),
+  );
+}
+
+function asClause({ relation, args }: InitialFact): Clause {
+  const head = {
+    relation,
+    args: args.map((value) => ({ kind: 'plain', value }) as const),
+    destination: null,
+  };
+  return { id: `init ${relation}`, kind: 'now', head, body: [], written: 'clause' };
+}
+
+/** Turns a send into a clause that derives the outgoing message in the same tick. */
+function asDerivation(clause: Clause): Clause {
+  const { relation, args, destination } = clause.head;
+  if (destination === null) return clause;
+  const to = { kind: 'plain', value: destination } as const;
+  return {
+    ...clause,
+    kind: 'now',
+    head: { relation: sentName(relation), args: [to, ...args], destination: null },
+  };
+}

@@ -1,0 +1,149 @@
+/**
+ * Encodes the laws of declared lattices. A merge must be commutative, associative and
+ * idempotent. Otherwise the value of a column depends on the order of messages, and clauses that
+ * read it are not monotonic. Rules that rely on such a column include these laws in their
+ * conditions.
+ *
+ * If a merge calls an external function, its laws cannot be proved and are reported as assumptions.
+ */
+
+import { volatile } from '../../language/ir/build.ts';
+import type { Clause } from '../../language/ir/clause.ts';
+import { type Expression, subexpressions, variable } from '../../language/ir/expression.ts';
+import type { LatticeDeclaration, Program, Role } from '../../language/ir/program.ts';
+import type { Lattice, Type } from '../../language/ir/type.ts';
+import * as smt from '../smt/build.ts';
+import type { Term } from '../smt/formula.ts';
+import type { Obligation } from '../smt/obligation.ts';
+import { substitute, substitution } from '../smt/substitute.ts';
+import { encodeClause } from './encode/clause.ts';
+import { orderAxioms } from './encode/order-axioms.ts';
+import { sortOf } from './encode/sorts.ts';
+import { latticeLaws } from './lemmas/lattice.ts';
+
+/** Returns the obligations for commutativity, associativity and idempotence, in that order. */
+export function lawsOf(program: Program, declaration: LatticeDeclaration): readonly Obligation[] {
+  const [left, right] = declaration.parameters;
+  const merged = mergeTerm(program, declaration);
+  const sort = sortOf(declaration.element);
+  const [a, b] = [smt.variable(left, sort), smt.variable(right, sort)];
+  const merge = (one: Term, other: Term): Term =>
+    substitute(
+      merged,
+      substitution([
+        [a, one],
+        [b, other],
+      ]),
+    );
+  const lemma = { rule: 'lattice', name: declaration.name, sort, merge };
+  return latticeLaws(lemma).map((plain, index) => {
+    const given = orderAxioms([plain.goal]);
+    return given.length === 0 ? plain : (latticeLaws({ ...lemma, given })[index] ?? plain);
+  });
+}
+
+/** Encodes the merge as a term over its two parameters, by way of a synthetic clause. */
+function mergeTerm(program: Program, { element, parameters, merge }: LatticeDeclaration): Term {
+  const [left, right] = parameters;
+  const columns = [left, right].map((name) => ({ name, type: element }));
+  const pair = volatile('pair', columns);
+  const whole = { ...pair, name: 'merged', columns: [{ name: 'value', type: element }] };
+  const role: Role = {
+    name: 'merge',
+    external: false,
+    size: null,
+    of: null,
+    parts: null,
+    relations: [pair, whole],
+    statics: [],
+    timers: [],
+    initial: [],
+    clauses: [],
+  };
+  const clause: Clause = {
+    id: 'merge',
+    kind: 'now',
+    head: { relation: 'merged', args: [{ kind: 'plain', value: merge }], destination: null },
+    body: [
+      {
+        kind: 'atom',
+        atom: { relation: 'pair', args: [variable(left), variable(right)], at: null },
+      },
+    ],
+    written: 'clause',
+  };
+  const [term] = encodeClause({ program, role }, clause, () => []).head.args;
+  return term ?? smt.truth;
+}
+
+/** Returns the external functions that the merge calls, directly or indirectly. */
+export function externalFunctions(
+  program: Program,
+  { merge }: LatticeDeclaration,
+): readonly string[] {
+  const found = new Set<string>();
+  const seen = new Set<string>();
+  const collect = (expression: Expression): void => {
+    for (const name of callsIn(expression)) {
+      if (seen.has(name)) continue;
+      seen.add(name);
+      const declared = program.functions.find((each) => each.name === name);
+      if (declared === undefined) continue;
+      if (declared.body === null) found.add(name);
+      else collect(declared.body);
+    }
+  };
+  collect(merge);
+  return [...found];
+}
+
+function callsIn(expression: Expression): readonly string[] {
+  const inner = subexpressions(expression).flatMap(callsIn);
+  return expression.kind === 'call' ? [expression.function, ...inner] : inner;
+}
+
+/**
+ * Returns the obligations and the assumptions for all declared lattices in the given column types.
+ */
+export function lawsNeeded(
+  program: Program,
+  types: readonly Type[],
+): { readonly obligations: readonly Obligation[]; readonly assumed: readonly string[] } {
+  const lattices = latticesIn(program, types).map((declaration) => ({
+    declaration,
+    external: externalFunctions(program, declaration),
+  }));
+  return {
+    obligations: lattices.flatMap(({ declaration, external }) =>
+      external.length === 0 ? lawsOf(program, declaration) : [],
+    ),
+    assumed: lattices.flatMap(({ declaration, external }) =>
+      external.length === 0 ? [] : [assumption(declaration, external)],
+    ),
+  };
+}
+
+function assumption({ name }: LatticeDeclaration, external: readonly string[]): string {
+  const functions = external.map((each) => `\`${each}\``).join(', ');
+  return `\`${name}\` is commutative, associative and idempotent with the implementation of ${functions}`;
+}
+
+/** Returns the declared lattices that occur in the given types. */
+function latticesIn(program: Program, types: readonly Type[]): readonly LatticeDeclaration[] {
+  const names = new Set(
+    types.flatMap((type) => (type.kind === 'lattice' ? declaredLatticesIn(type.lattice) : [])),
+  );
+  return program.lattices.filter(({ name }) => names.has(name));
+}
+
+function declaredLatticesIn(lattice: Lattice): readonly string[] {
+  switch (lattice.kind) {
+    case 'declared':
+      return [lattice.name];
+    case 'map':
+    case 'lex':
+      return declaredLatticesIn(lattice.value);
+    default:
+      return [];
+  }
+}

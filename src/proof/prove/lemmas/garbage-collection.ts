@@ -1,0 +1,132 @@
+/**
+ * The garbage collection lemma: a deleted fact could not have taken part in any later derivation
+ * (docs/theory.md#garbage-collection). The program then derives the same facts as one that deletes
+ * nothing.
+ *
+ * The obligation spans two ticks. The fact is deleted in the first, and a clause reads it in a
+ * later one. Inflationary facts of the first tick still hold then, with their columns moved in the
+ * known direction. For example, `served(k) :- low(m), pending(k, n), n >= m` cannot read a fact
+ * that was deleted for `n < m` if `low` only rises. With `n <= m` the lemma is refuted.
+ *
+ * Dependencies of the relation itself are not assumed, because they may fail without the deletions.
+ */
+
+import { defined } from '../../../base/assert.ts';
+import { and, atLeast, atMost, equal, not, variable } from '../../smt/build.ts';
+import type { Formula, Term } from '../../smt/formula.ts';
+import { type Hypothesis, type Obligation, obligation } from '../../smt/obligation.ts';
+import {
+  type Atom,
+  absenceInstances,
+  atom,
+  type Clause,
+  copyClause,
+  fdInstances,
+  type NegatedAtom,
+  showAtoms,
+} from '../encode/relational.ts';
+import { mergeHypotheses } from './functional-dependency.ts';
+
+/** How a column of an inflationary fact may change. `free` means that nothing is known. */
+export type Drift = 'fixed' | 'up' | 'down' | 'free';
+
+export interface GarbageCollectionLemma {
+  readonly rule: string;
+  /** A clause whose body is one condition for a deletion, and whose head is the deleted fact. */
+  readonly deletion: Clause;
+  /** A clause that reads the relation. `at` selects the positive or negated atom. */
+  readonly reader: Clause;
+  readonly at: { readonly kind: 'atom' | 'negated'; readonly index: number };
+  /** The drift of each column of each inflationary relation. */
+  readonly inflationary: ReadonlyMap<string, readonly Drift[]>;
+}
+
+export function deletedFactIsDead(lemma: GarbageCollectionLemma): Obligation {
+  const { rule, at, inflationary } = lemma;
+  const deletion = withoutDependencies(
+    copyClause(lemma.deletion, '1'),
+    lemma.deletion.head.relation.name,
+  );
+  const reader = withoutDependencies(
+    copyClause(lemma.reader, '2'),
+    lemma.deletion.head.relation.name,
+  );
+  const read: NegatedAtom = defined(
+    at.kind === 'atom' ? reader.body[at.index] : reader.negated[at.index],
+    'an atom of the clause',
+  );
+  const later = deletion.body.flatMap((each, index) => laterFact(each, index, inflationary));
+  const present = [...reader.body, ...later.map((each) => each.atom)];
+  const holds: readonly Formula[] = [
+    ...deletion.conditions.map(({ formula }) => formula),
+    ...absenceInstances(deletion.body, deletion.negated).map(({ formula }) => formula),
+    ...later.map((each) => each.drifts),
+    ...read.args.flatMap((arg, index) => {
+      const kept = deletion.head.args[index];
+      return arg === null || kept === undefined ? [] : [equal(arg, kept)];
+    }),
+    ...reader.conditions.map(({ formula }) => formula),
+    ...absenceInstances(
+      present,
+      reader.negated.filter((_, index) => at.kind === 'atom' || index !== at.index),
+    ).map(({ formula }) => formula),
+  ];
+  const hypotheses: readonly Hypothesis[] = [
+    ...fdInstances(deletion.body),
+    ...fdInstances(present),
+  ];
+  const { name } = deletion.head.relation;
+  return obligation({
+    rule,
+    lemma: 'forgetting',
+    title: `${reader.name} derives nothing from a ${name} that ${lemma.deletion.name} deleted`,
+    hypotheses: mergeHypotheses(hypotheses),
+    goal: not(and(holds)),
+    show: [
+      ...showAtoms(deletion.body, 'given up: '),
+      ...showAtoms([deletion.head], 'given up: '),
+      ...showAtoms([...reader.body, reader.head], 'later: '),
+    ],
+  });
+}
+
+/** Returns the later version of a static or inflationary fact, and nothing for any other fact. */
+function laterFact(
+  { relation, args }: Atom,
+  index: number,
+  inflationary: ReadonlyMap<string, readonly Drift[]>,
+): readonly { readonly atom: Atom; readonly drifts: Formula }[] {
+  const drifts = relation.constant
+    ? relation.columns.map((): Drift => 'fixed')
+    : inflationary.get(relation.name);
+  if (drifts === undefined) return [];
+  const terms = args.map((arg, column): readonly [Term, Formula | null] => {
+    const drift = drifts[column] ?? 'free';
+    if (drift === 'fixed') return [arg, null];
+    const moved = variable(`${relation.name} (${index}.${column}) later`, arg.sort);
+    if (drift === 'free' || arg.sort.kind !== 'int') return [moved, null];
+    return [moved, drift === 'up' ? atLeast(moved, arg) : atMost(moved, arg)];
+  });
+  return [
+    {
+      atom: atom(
+        relation,
+        terms.map(([term]) => term),
+      ),
+      drifts: and(terms.flatMap(([, formula]) => (formula === null ? [] : [formula]))),
+    },
+  ];
+}
+
+function withoutDependencies(clause: Clause, name: string): Clause {
+  const freed = <A extends NegatedAtom>(each: A): A =>
+    each.relation.name === name
+      ? { ...each, relation: { ...each.relation, dependencies: [] } }
+      : each;
+  return {
+    ...clause,
+    head: freed(clause.head),
+    body: clause.body.map(freed),
+    negated: clause.negated.map(freed),
+  };
+}

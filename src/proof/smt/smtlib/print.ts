@@ -1,0 +1,169 @@
+/** Prints declarations, terms and whole statements as SMT-LIB 2.6. */
+
+import { invariant } from '../../../base/assert.ts';
+import type { Compound, Formula, Term } from '../formula.ts';
+import type { DatatypeSort } from '../sort.ts';
+import type { Declarations } from './declaration.ts';
+import { createNames, type Names } from './names.ts';
+
+export function printDeclarations(declarations: Declarations, names: Names): readonly string[] {
+  return [
+    ...declarations.sorts.map((name) => `(declare-sort ${names.sort({ kind: 'named', name })} 0)`),
+    ...declarations.datatypes.map((datatype) => printDatatype(datatype, names)),
+    ...declarations.functions.map((symbol) => {
+      const parameters = symbol.parameters.map(names.sort).join(' ');
+      return `(declare-fun ${names.function(symbol)} (${parameters}) ${names.sort(symbol.result)})`;
+    }),
+  ];
+}
+
+function printDatatype(datatype: DatatypeSort, names: Names): string {
+  const constructors = datatype.constructors.map(({ name: tag, fields }) => {
+    const columns = fields.map(
+      ({ name, sort }) => ` (${names.field(datatype.name, tag, name)} ${names.sort(sort)})`,
+    );
+    return `(${names.tag(datatype.name, tag)}${columns.join('')})`;
+  });
+  return `(declare-datatypes ((${names.sort(datatype)} 0)) ((${constructors.join(' ')})))`;
+}
+
+/** The minimum length of a definition, in characters. Shorter terms are more readable inline. */
+const definedLengthMin = 40;
+
+/**
+ * Emits a `define-fun` for each shared subterm outside quantifiers, innermost first. This shrinks
+ * the text of a bounded model to about a tenth.
+ */
+function printDefinitions(formulas: readonly Formula[], names: Names): readonly string[] {
+  const seen = new Set<Compound>();
+  const repeated = new Set<Compound>();
+  const inner: Compound[] = [];
+  const walk = (term: Term): void => {
+    if (term.kind !== 'compound') return;
+    if (seen.has(term)) {
+      repeated.add(term);
+      return;
+    }
+    seen.add(term);
+    if (term.operator.kind !== 'forall' && term.operator.kind !== 'exists') term.args.forEach(walk);
+    inner.push(term);
+  };
+  formulas.forEach(walk);
+  return inner.flatMap((term) => {
+    if (!repeated.has(term)) return [];
+    const text = printCompound(term, names);
+    if (text.length < definedLengthMin) return [];
+    return [`(define-fun ${names.define(term)} () ${names.sort(term.sort)} ${text})`];
+  });
+}
+
+export function printTerm(term: Term, names: Names): string {
+  switch (term.kind) {
+    case 'boolean':
+      return `${term.value}`;
+    case 'integer':
+      return printInteger(term.value);
+    case 'variable':
+      return names.variable(term);
+    case 'compound':
+      return names.defined(term) ?? printCompound(term, names);
+  }
+}
+
+function printInteger(value: number): string {
+  return value < 0 ? `(- ${-value})` : `${value}`;
+}
+
+function printCompound(term: Compound, names: Names): string {
+  const { operator } = term;
+  // Definitions refer to constants, whose names a quantifier may rebind.
+  const isBinding = operator.kind === 'forall' || operator.kind === 'exists';
+  const inner = isBinding ? { ...names, defined: () => undefined } : names;
+  const args = term.args.map((arg) => printTerm(arg, inner));
+  const head = printOperator(term, names);
+  if (args.length === 0) return head;
+  switch (operator.kind) {
+    case 'scale':
+      return `(* ${printInteger(operator.factor)} ${args.join(' ')})`;
+    case 'div':
+    case 'mod':
+      return `(${operator.kind} ${args.join(' ')} ${operator.divisor})`;
+    default:
+      return `(${head} ${args.join(' ')})`;
+  }
+}
+
+/** Prints the head of a compound term. */
+function printOperator({ operator, args, sort }: Compound, names: Names): string {
+  switch (operator.kind) {
+    case 'apply':
+      return names.function(operator.function);
+    case 'construct':
+      return names.tag(datatypeName(sort), operator.tag);
+    case 'field':
+      return names.field(datatypeName(args[0]?.sort), operator.tag, operator.field);
+    case 'has-tag':
+      return `(_ is ${names.tag(datatypeName(args[0]?.sort), operator.tag)})`;
+    case 'forall':
+    case 'exists': {
+      const bound = operator.variables.map((v) => `(${names.variable(v)} ${names.sort(v.sort)})`);
+      return `${operator.kind} (${bound.join(' ')})`;
+    }
+    case 'equal':
+      return '=';
+    case 'implies':
+      return '=>';
+    case 'add':
+      return '+';
+    case 'at-most':
+      return '<=';
+    case 'less':
+      return '<';
+    default:
+      return operator.kind;
+  }
+}
+
+function datatypeName(sort: Term['sort'] | undefined): string {
+  invariant(sort?.kind === 'datatype', 'constructors and fields belong to datatypes');
+  return sort.name;
+}
+
+/** The printed hypotheses and goals of an obligation, shared by its id and all of its scripts. */
+export interface Statement {
+  /** The declarations, followed by the definitions of shared terms. */
+  readonly preamble: readonly string[];
+  readonly hypotheses: readonly string[];
+  readonly goals: readonly string[];
+}
+
+export function printStatement(
+  declarations: Declarations,
+  hypotheses: readonly { readonly formula: Formula }[],
+  goals: readonly Formula[],
+): Statement {
+  const names = createNames();
+  const declared = printDeclarations(declarations, names);
+  const formulas = hypotheses.map(({ formula }) => formula);
+  const definitions = printDefinitions([...formulas, ...goals], names);
+  return {
+    preamble: [...declared, ...definitions],
+    hypotheses: formulas.map((formula) => printTerm(formula, names)),
+    goals: goals.map((goal) => printTerm(goal, names)),
+  };
+}
+
+/**
+ * Returns the text that identifies an obligation. It has no options, comments or hypothesis names.
+ */
+export function canonicalText({ preamble, hypotheses, goals }: Statement): string {
+  return lines([
+    ...preamble,
+    ...hypotheses.map((hypothesis) => `(assert ${hypothesis})`),
+    ...goals.map((goal) => `(assert (not ${goal}))`),
+  ]);
+}
+
+export function lines(parts: readonly string[]): string {
+  return `${parts.join('\n')}\n`;
+}

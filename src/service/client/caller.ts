@@ -1,0 +1,366 @@
+/**
+ * Turns the messages of one external role into calls.
+ *
+ * Programs assume that each client has one request outstanding and that its request ids increase.
+ * A call therefore borrows one of a range of client ids, or waits for one. If the program allows it,
+ * the same request goes to the next member whenever its reply is late or its connection breaks.
+ */
+import { at } from '../../base/assert.ts';
+import type { Prng } from '../../base/prng.ts';
+import type { Fact } from '../../engine/exec/value.ts';
+import type { ClientRange } from '../wire/identity.ts';
+import type { Clock } from '../wire/stream.ts';
+import { NodeConnections, type NodeConnectionsOptions } from './connection.ts';
+import type { Endpoint, Prepared } from './endpoint.ts';
+import { ClientError, type ClientErrorCode } from './errors.ts';
+import type { ServiceNode } from './service.ts';
+
+export interface CallerOptions {
+  readonly range: ClientRange;
+  readonly nodes: readonly ServiceNode[];
+  readonly connections: Omit<NodeConnectionsOptions, keyof ClientRange | 'onAnswer' | 'onChange'>;
+  readonly nextId: () => number;
+  /** The most calls, and the most bytes of them, that may wait for a client id. */
+  readonly queueMax: number;
+  readonly queueBytesMax: number;
+  /** Called for a reply that completes no call. */
+  readonly onUnmatched: (channel: string, fact: Fact) => void;
+  /** Called when a connection opens, closes or fails to open. */
+  readonly onChange: (node: string, problem: string | null) => void;
+}
+
+export interface Request extends Prepared {
+  readonly endpoint: Endpoint;
+  readonly timeoutMs: number;
+  /** The only member that may get the request, or null to let the caller choose. */
+  readonly member: number | null;
+}
+
+interface Call {
+  readonly request: Request;
+  readonly began: number;
+  readonly resolve: (result: object | undefined) => void;
+  readonly reject: (error: ClientError) => void;
+  client: number;
+  partition: number;
+  /** The member that was chosen first, and the one that got the latest attempt or gets the next. */
+  firstMember: number;
+  member: number;
+  attempts: number;
+  /** The node that got the latest attempt, or -1 while the request waits for a connection. */
+  node: number;
+  /** The time of the next attempt. */
+  dueAt: number;
+}
+
+/** One timer serves all calls, which costs far less than a timer for each. */
+const sweepMs = 20;
+
+/**
+ * If no reply at all comes for this long, the connections are opened again. A host that vanishes
+ * does not close them, and TCP would take minutes to give up.
+ */
+const silenceMs = 4000;
+
+/**
+ * A call waits one more retry interval for each this many bytes that it has sent. A large request
+ * is slow in itself, and its copies would make it slower.
+ */
+const bytesPerRetry = 256 << 10;
+
+const refusalCodes: Readonly<Record<string, ClientErrorCode>> = {
+  forbidden: 'forbidden',
+  'unknown-sender': 'forbidden',
+  'plan-hash': 'mismatch',
+  'protocol-version': 'mismatch',
+  'wrong-node': 'mismatch',
+  untrusted: 'mismatch',
+};
+
+export class Caller {
+  readonly #options: CallerOptions;
+  readonly #clock: Clock;
+  readonly #prng: Prng;
+  readonly #connections: NodeConnections;
+  /** The calls that have a client id, by that id. */
+  readonly #open = new Map<number, Call>();
+  readonly #waiting = new Set<Call>();
+  #waitingBytes = 0;
+  /** Ids that were used before. Reusing the latest keeps a program's state per client small. */
+  readonly #free: number[] = [];
+  /** Ids that may still get an old reply or have an old request in transit. They are used last. */
+  readonly #resting = new Set<number>();
+  #used = 0;
+  #cancelSweep: (() => void) | null = null;
+  /** The time of the first attempt since the latest reply, or null if there was none. */
+  #silentSince: number | null = null;
+  #openedAt = 0;
+  #isDraining = false;
+  /** The number of times that a request was sent again. */
+  retries = 0;
+
+  constructor(options: CallerOptions) {
+    this.#options = options;
+    this.#clock = options.connections.clock;
+    this.#prng = options.connections.prng;
+    this.#connections = new NodeConnections({
+      ...options.connections,
+      ...options.range,
+      onAnswer: (client, channel, fact) => this.#receive(client, channel, fact),
+      onChange: (node, problem) => this.#connectionChanged(node, problem),
+    });
+  }
+
+  get inFlight(): number {
+    return this.#open.size;
+  }
+
+  get queued(): number {
+    return this.#waiting.size;
+  }
+
+  get connected(): number {
+    return this.#options.nodes.filter((_, index) => this.#connections.isOpen(index)).length;
+  }
+
+  /** Returns null if every role has a member whose nodes are all connected, or else the reason. */
+  whyNotReady(): ClientError | null {
+    const nodes = this.#options.nodes.map((node, index) => ({ ...node, index }));
+    for (const role of new Set(nodes.map((node) => node.role))) {
+      const own = nodes.filter((node) => node.role === role);
+      const down = own.filter(({ index }) => !this.#connections.isOpen(index));
+      if (own.every(({ member }) => down.some((node) => node.member === member))) {
+        return this.#unreachable(down.map(({ index }) => index));
+      }
+    }
+    return null;
+  }
+
+  call(request: Request): Promise<object | undefined> {
+    return new Promise((resolve, reject) => {
+      const call: Call = {
+        request,
+        began: this.#clock.now(),
+        resolve,
+        reject,
+        client: -1,
+        partition: 0,
+        firstMember: 0,
+        member: 0,
+        attempts: 0,
+        node: -1,
+        dueAt: 0,
+      };
+      this.#cancelSweep ??= this.#clock.after(sweepMs, () => this.#sweep());
+      const { range, queueMax, queueBytesMax } = this.#options;
+      if (this.#open.size < range.count) this.#begin(call);
+      else if (
+        this.#waiting.size < queueMax &&
+        this.#waitingBytes + request.bytes <= queueBytesMax
+      ) {
+        this.#waiting.add(call);
+        this.#waitingBytes += request.bytes;
+      } else reject(this.#overloaded());
+    });
+  }
+
+  close(): void {
+    this.#cancelSweep?.();
+    this.#connections.close();
+    for (const { attempts, reject } of [...this.#open.values(), ...this.#waiting]) {
+      reject(
+        attempts === 0
+          ? new ClientError('closed', 'the client was closed before the request was sent')
+          : new ClientError('interrupted', 'the client was closed; the request may take effect'),
+      );
+    }
+    this.#open.clear();
+    this.#waiting.clear();
+  }
+
+  #begin(call: Call): void {
+    const { endpoint, fact, member } = call.request;
+    const { channel, preferred } = endpoint;
+    call.client = this.#takeId();
+    this.#open.set(call.client, call);
+    const partition = endpoint.complete(fact, call.client, this.#options.nextId());
+    if (partition === null) {
+      const message = `the partition key of ${channel.name} is undefined for this input`;
+      this.#fail(call, new ClientError('invalid-value', message));
+      return;
+    }
+    call.partition = partition;
+    call.member =
+      member ?? (channel.toAny ? this.#prng.below(channel.receivers.length) : preferred.member);
+    call.firstMember = call.member;
+    this.#attempt(call);
+  }
+
+  #takeId(): number {
+    const { first, count } = this.#options.range;
+    const free = this.#free.pop();
+    if (free !== undefined) return free;
+    if (this.#used < count) return first + this.#used++;
+    const [oldest = first] = this.#resting;
+    this.#resting.delete(oldest);
+    return oldest;
+  }
+
+  /** Sends the request to the first connected member that may get it, or leaves it for a sweep. */
+  #attempt(call: Call): void {
+    const { endpoint, fact } = call.request;
+    const { retryMs, until, receivers } = endpoint.channel;
+    call.node = -1;
+    call.dueAt = 0;
+    if (retryMs === null && until.length > 0 && this.#isConnecting()) return;
+    for (let skipped = 0; skipped < choicesOf(call); skipped++) {
+      const member = (call.member + skipped) % receivers.length;
+      const node = endpoint.nodeOf(member, call.partition);
+      if (!this.#connections.sendTo(node, endpoint.codec, fact)) continue;
+      if (call.attempts > 0) this.retries += 1;
+      call.attempts += 1;
+      call.member = member;
+      call.node = node;
+      const slowness = 1 + Math.floor((call.attempts * call.request.bytes) / bytesPerRetry);
+      call.dueAt = this.#clock.now() + (retryMs ?? Number.POSITIVE_INFINITY) * slowness;
+      if (until.length === 0) this.#succeed(call, undefined);
+      else this.#silentSince ??= this.#clock.now();
+      return;
+    }
+    if (call.attempts > 0) return;
+    const error = this.#unreachable(this.#candidates(call));
+    if (error.code !== 'unavailable') this.#fail(call, error);
+  }
+
+  /**
+   * True while nodes are coming up. A node drops its reply to a client that has not connected yet,
+   * so a request that cannot be repeated waits until every node has been dialed again.
+   */
+  #isConnecting(): boolean {
+    const { redialMaxMs } = this.#options.connections.limits;
+    return !this.#connections.isReady && this.#clock.now() - this.#openedAt < 2 * redialMaxMs;
+  }
+
+  #retry(call: Call): void {
+    if (call.node !== -1 && choicesOf(call) > 1) {
+      call.member = (call.member + 1) % call.request.endpoint.channel.receivers.length;
+    }
+    this.#attempt(call);
+  }
+
+  #receive(client: number, channel: string, fact: Fact): void {
+    const call = this.#open.get(client);
+    const isSent = call !== undefined && call.attempts > 0;
+    const result = isSent ? call.request.endpoint.resultOf(call.request.fact, channel, fact) : null;
+    if (call === undefined || result === null) {
+      this.#options.onUnmatched(channel, fact);
+      return;
+    }
+    this.#silentSince = null;
+    if (call.member !== call.firstMember) call.request.endpoint.preferred.member = call.member;
+    this.#succeed(call, result);
+  }
+
+  #succeed(call: Call, result: object | undefined): void {
+    call.resolve(result);
+    this.#release(call, call.request.endpoint.isExact);
+  }
+
+  #fail(call: Call, error: ClientError): void {
+    call.reject(error);
+    this.#release(call, call.attempts === 0);
+  }
+
+  #release({ client }: Call, isClean: boolean): void {
+    this.#open.delete(client);
+    if (isClean) this.#free.push(client);
+    else this.#resting.add(client);
+    // A call can end as soon as it begins, so recursion would be as deep as the queue is long.
+    if (this.#isDraining || this.#waiting.size === 0) return;
+    this.#isDraining = true;
+    for (const next of this.#waiting) {
+      if (this.#open.size >= this.#options.range.count) break;
+      this.#dequeue(next);
+      this.#begin(next);
+    }
+    this.#isDraining = false;
+  }
+
+  #dequeue(call: Call): void {
+    this.#waiting.delete(call);
+    this.#waitingBytes -= call.request.bytes;
+  }
+
+  #connectionChanged(node: number, problem: string | null): void {
+    if (problem === null) this.#openedAt = this.#clock.now();
+    for (const call of [...this.#open.values()]) {
+      const isLost = call.node === node && call.request.endpoint.channel.retryMs !== null;
+      if (problem === null ? call.node === -1 : isLost) this.#retry(call);
+    }
+    this.#options.onChange(at(this.#options.nodes, node).name, problem);
+  }
+
+  #sweep(): void {
+    const now = this.#clock.now();
+    for (const call of this.#waiting) {
+      if (now - call.began < call.request.timeoutMs) continue;
+      this.#dequeue(call);
+      call.reject(this.#overloaded());
+    }
+    let isLate = false;
+    for (const call of [...this.#open.values()]) {
+      const isExpired = now - call.began >= call.request.timeoutMs;
+      if (!isExpired && now < call.dueAt) continue;
+      isLate ||= call.node !== -1;
+      if (isExpired) this.#fail(call, this.#expired(call));
+      else this.#retry(call);
+    }
+    if (isLate && now - (this.#silentSince ?? now) > silenceMs) {
+      this.#silentSince = null;
+      this.#connections.reconnect();
+    }
+    const isIdle = this.#open.size === 0;
+    this.#cancelSweep = isIdle ? null : this.#clock.after(sweepMs, () => this.#sweep());
+  }
+
+  #expired(call: Call): ClientError {
+    if (call.attempts === 0) return this.#unreachable(this.#candidates(call));
+    const { endpoint, timeoutMs } = call.request;
+    const tries = call.attempts === 1 ? '' : ` and ${call.attempts} attempts`;
+    const message = `${endpoint.channel.name} got no reply after ${timeoutMs} ms${tries}`;
+    return new ClientError('timeout', `${message}; it may or may not take effect`);
+  }
+
+  #candidates(call: Call): readonly number[] {
+    const { endpoint } = call.request;
+    return Array.from({ length: choicesOf(call) }, (_, skipped) =>
+      endpoint.nodeOf((call.member + skipped) % endpoint.channel.receivers.length, call.partition),
+    );
+  }
+
+  /** The code is `unavailable`, unless all nodes have refused for a reason that will not pass. */
+  #unreachable(nodes: readonly number[]): ClientError {
+    const problems = nodes.map((node) => this.#connections.problemOf(node) ?? 'it is too busy');
+    const codes = problems.map((problem) => refusalCodes[problem.split(':', 1)[0] ?? '']);
+    const code = codes.includes(undefined) ? undefined : codes[0];
+    const texts = nodes
+      .slice(0, 3)
+      .map((node, index) => `${at(this.#options.nodes, node).name} (${problems[index]})`);
+    return new ClientError(code ?? 'unavailable', `cannot reach ${texts.join(' or ')}`);
+  }
+
+  #overloaded(): ClientError {
+    const { count } = this.#options.range;
+    const message = `all ${count} client ids are in use, and ${this.#waiting.size} calls are waiting`;
+    return new ClientError('overloaded', message);
+  }
+}
+
+/**
+ * Returns the number of members that may get a request. Members are interchangeable only if the
+ * workload says so, with `retry` or `to any`.
+ */
+function choicesOf({ request: { endpoint, member } }: Call): number {
+  const { retryMs, toAny, receivers } = endpoint.channel;
+  return member === null && (toAny || retryMs !== null) ? receivers.length : 1;
+}

@@ -1,0 +1,200 @@
+/** The client of a service: one method that sends a request and resolves with its reply. */
+import { Prng } from '../../base/prng.ts';
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
+import type { ClientRange } from '../wire/identity.ts';
+import { defaultWireLimits } from '../wire/limits.ts';
+import type { Address, Clock, Dial } from '../wire/stream.ts';
+import { Caller } from './caller.ts';
+import { codecOf, Endpoint } from './endpoint.ts';
+import { ClientError } from './errors.ts';
+import type { Operations, Service } from './service.ts';
+import { dataOf, quoted } from './shape.ts';
+
+/** The settings that have defaults. */
+export interface ClientSettings {
+  /** The time that a call may take, including its retries. The default is 10,000 ms. */
+  readonly timeoutMs?: number;
+  /** The most calls that may wait while all client ids are in use. The default is 10,000. */
+  readonly queueMax?: number;
+  /** The `extern` functions that partition keys call. */
+  readonly functions?: ExternalFunctions;
+  /** Called for each reply that completes no call, which includes the copies of replies. */
+  readonly onMessage?: (channel: string, columns: unknown) => void;
+  /** Called with null when a connection opens, and with the reason when one fails or closes. */
+  readonly onConnection?: (node: string, problem: string | null) => void;
+}
+
+/** The effects that a client needs. Tests supply a virtual network and clock. */
+export interface ClientEnvironment {
+  /** The client ids to use, with at most one range for each external role. */
+  readonly ranges: readonly ClientRange[];
+  readonly addressOf: (node: string) => Address | null;
+  readonly dial: Dial;
+  readonly clock: Clock;
+  readonly defer: (call: () => void) => void;
+  /** Returns a request id that is larger than all that these clients have ever used. */
+  readonly nextId: () => number;
+  /** Tells this process from any other that uses the same client ids. */
+  readonly token: string;
+  readonly seed: number;
+}
+
+export interface CallOptions {
+  readonly timeoutMs?: number;
+  /** Sends the request only to this member of the receiving role. */
+  readonly member?: number;
+}
+
+export interface ClientStatistics {
+  /** Calls that have a client id, and calls that wait for one. */
+  readonly inFlight: number;
+  readonly queued: number;
+  /** The number of times so far that a request was sent again. */
+  readonly retries: number;
+  /** Open connections to nodes. */
+  readonly connections: number;
+}
+
+const defaults = { timeoutMs: 10_000, queueMax: 10_000, queueBytesMax: 64 << 20 };
+
+/** Connects on construction, and keeps reconnecting until `close`. */
+export class Client<Typed extends Operations = Operations> {
+  readonly service: Service<Typed>;
+  readonly #clock: Clock;
+  readonly #timeoutMs: number;
+  readonly #endpoints = new Map<string, Endpoint>();
+  readonly #callers = new Map<string, Caller>();
+  readonly #watchers = new Set<() => void>();
+  #isClosed = false;
+
+  constructor(service: Service<Typed>, environment: ClientEnvironment, settings: ClientSettings) {
+    const { ranges, addressOf, dial, clock, defer, nextId, token, seed } = environment;
+    const { functions = {}, onMessage, onConnection } = settings;
+    this.service = service;
+    this.#clock = clock;
+    this.#timeoutMs = settings.timeoutMs ?? defaults.timeoutMs;
+    const preferences = new Map<string, { member: number }>();
+    for (const channel of service.requests) {
+      // Channels to the same nodes learn from each other's failovers.
+      const receivers = channel.receivers.join();
+      const preferred = preferences.get(receivers) ?? { member: 0 };
+      preferences.set(receivers, preferred);
+      this.#endpoints.set(channel.name, new Endpoint(service, channel, { functions, preferred }));
+    }
+    const addresses = service.nodes.map(({ name }) => addressOf(name));
+    const connections = {
+      plan: service.plan,
+      nodes: service.nodes.map(({ name }, index) => ({ name, index })),
+      codecs: service.replies.map((channel) => codecOf(service, channel)),
+      addresses: () => addresses,
+      limits: { ...defaultWireLimits, redialMaxMs: 250 },
+      prng: Prng.fromSeed(seed),
+      token,
+      dial,
+      clock,
+      defer,
+    };
+    for (const range of ranges) {
+      const caller = new Caller({
+        range,
+        nodes: service.nodes,
+        connections,
+        nextId,
+        queueMax: settings.queueMax ?? defaults.queueMax,
+        queueBytesMax: defaults.queueBytesMax,
+        onUnmatched: (channel, fact) => {
+          if (onMessage === undefined) return;
+          const fields = service.replies.find(({ name }) => name === channel)?.columns ?? [];
+          defer(() => onMessage(channel, dataOf({ kind: 'record', fields }, fact)));
+        },
+        onChange: (node, problem) => {
+          for (const watcher of this.#watchers) watcher();
+          if (onConnection !== undefined) defer(() => onConnection(node, problem));
+        },
+      });
+      this.#callers.set(range.role, caller);
+    }
+  }
+
+  /**
+   * Sends a request, and resolves with the columns of its reply. Neither includes the client id or
+   * the request id. On a one-way channel, it resolves with `undefined` once the request is handed to
+   * a connection. Rejects with `ClientError`.
+   */
+  call<Channel extends keyof Typed & string>(
+    channel: Channel,
+    input: Typed[Channel]['input'],
+    options: CallOptions = {},
+  ): Promise<Typed[Channel]['output']> {
+    try {
+      return this.#call(channel, input, options);
+    } catch (thrown) {
+      return Promise.reject(thrown);
+    }
+  }
+
+  /** Returns null if some member of each role that clients deal with is connected, or else why not. */
+  whyNotReady(): ClientError | null {
+    if (this.#isClosed) return new ClientError('closed', 'the client is closed');
+    const problems = Array.from(this.#callers.values(), (caller) => caller.whyNotReady());
+    return problems.find((problem) => problem !== null) ?? null;
+  }
+
+  /** Waits until the client is ready. Rejects at the timeout, or if the nodes refuse this client. */
+  ready(timeoutMs: number = this.#timeoutMs): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const check = (isLast = false): void => {
+        const problem = this.whyNotReady();
+        if (problem?.code === 'unavailable' && !isLast) return;
+        cancel();
+        this.#watchers.delete(check);
+        if (problem === null) resolve();
+        else reject(problem);
+      };
+      const cancel = this.#clock.after(Math.min(timeoutMs, 2 ** 31 - 1), () => check(true));
+      this.#watchers.add(check);
+      check();
+    });
+  }
+
+  statistics(): ClientStatistics {
+    const total = (of: (caller: Caller) => number): number =>
+      [...this.#callers.values()].reduce((sum, caller) => sum + of(caller), 0);
+    return {
+      inFlight: total(({ inFlight }) => inFlight),
+      queued: total(({ queued }) => queued),
+      retries: total(({ retries }) => retries),
+      connections: total(({ connected }) => connected),
+    };
+  }
+
+  /** Rejects all outstanding calls, and closes the connections. */
+  close(): void {
+    this.#isClosed = true;
+    for (const caller of this.#callers.values()) caller.close();
+    for (const watcher of this.#watchers) watcher();
+  }
+
+  #call(channel: string, input: unknown, options: CallOptions): Promise<unknown> {
+    if (this.#isClosed) throw new ClientError('closed', 'the client is closed');
+    const endpoint = this.#endpoints.get(channel);
+    if (endpoint === undefined) {
+      const known = [...this.#endpoints.keys()].join(', ');
+      const message = `${this.service.name} has no request ${quoted(channel)}; it has ${known}`;
+      throw new ClientError('unknown-channel', message);
+    }
+    const { role, receivers } = endpoint.channel;
+    const caller = this.#callers.get(role);
+    if (caller === undefined) {
+      const message = `${channel} is sent by the role ${role}, and this client has no id of it`;
+      throw new ClientError('forbidden', message);
+    }
+    const { timeoutMs = this.#timeoutMs, member = null } = options;
+    if (member !== null && !(Number.isInteger(member) && member in receivers)) {
+      throw new ClientError('invalid-value', `member must be from 0 to ${receivers.length - 1}`);
+    }
+    if (!(timeoutMs > 0)) throw new ClientError('invalid-value', 'timeoutMs must be above 0');
+    const { fact, bytes } = endpoint.prepare(input);
+    return caller.call({ fact, bytes, endpoint, timeoutMs, member });
+  }
+}

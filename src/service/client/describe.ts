@@ -1,0 +1,285 @@
+/**
+ * Derives the service description of a program.
+ *
+ * The replies that complete a request come from the workload's `issue .. until`, or else from the
+ * `history`. A channel that neither mentions follows a convention: its request id is the integer
+ * named `id`, and it is completed by the replies whose `id` the clauses derive from that.
+ */
+import { clientFacingNodes, type Topology, wireTopology } from '../../engine/exec/topology.ts';
+import { type Atom, atomOf, type Clause } from '../../language/ir/clause.ts';
+import { constantIn } from '../../language/ir/constant.ts';
+import { type Expression, subexpressions, variablesOf } from '../../language/ir/expression.ts';
+import type { Channel, Program } from '../../language/ir/program.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
+import { type Column, latticeType, type SourceTypes, type Type } from '../../language/ir/type.ts';
+import { elementOf } from '../../language/ir/typing.ts';
+import { CHANNEL_0 } from '../wire/handshake.ts';
+import { planHash } from '../wire/plan-hash.ts';
+import { leavesOf, senderPath } from '../wire/service.ts';
+import {
+  type Completion,
+  type Condition,
+  type Field,
+  type Path,
+  type RequestChannel,
+  SERVICE_SCHEMA,
+  type Service,
+  type ServiceChannel,
+  type ValueType,
+} from './service.ts';
+
+/**
+ * With the `source` types of the original program, records have field
+ * names and variants have names. Without them, they are tuples and integers.
+ */
+export function describeService(program: Program, source?: SourceTypes): Service {
+  const topology = wireTopology(program, {});
+  const isExternal = (role: string): boolean => roleNamed(program, role)?.external === true;
+  const channelOf = (channel: Channel, role: string): ServiceChannel => ({
+    name: channel.name,
+    tag: CHANNEL_0 + program.channels.indexOf(channel),
+    role,
+    columns: fieldsOf(source?.channels.get(channel.name) ?? channel.columns, topology, source),
+  });
+  const replies = program.channels
+    .filter(({ from, to }) => isExternal(to) && !isExternal(from))
+    .map((channel) => channelOf(channel, channel.to));
+  const requests = program.channels
+    .filter(({ from, to }) => isExternal(from) && !isExternal(to))
+    .map((channel) => requestOf(topology, channel, channelOf(channel, channel.from), replies));
+  const keys = requests.flatMap(({ key }) => key);
+  return {
+    schema: SERVICE_SCHEMA,
+    name: program.name.replace(/\.plan$/, ''),
+    plan: planHash(program),
+    nodes: clientFacingNodes(topology).map(({ name, role, member }) => ({ name, role, member })),
+    requests,
+    replies,
+    ...(keys.every(({ kind }) => kind === 'variable')
+      ? {}
+      : { declarations: declarationsFor(program, keys) }),
+  };
+}
+
+function fieldsOf(columns: readonly Column[], topology: Topology, source?: SourceTypes): Field[] {
+  const typeOf = (type: Type): ValueType => {
+    switch (type.kind) {
+      case 'id':
+        return { ...type, count: topology.members(type.role) };
+      case 'opaque': {
+        const { name } = type;
+        const fields = source?.records.get(name);
+        const variants = source?.enums.get(name);
+        if (fields !== undefined) {
+          return { kind: 'record', name, fields: fieldsOf(fields, topology, source) };
+        }
+        return variants === undefined ? type : { kind: 'enum', name, variants };
+      }
+      case 'tuple':
+        return { kind: 'tuple', items: type.items.map(typeOf) };
+      case 'list':
+        return { kind: 'list', item: typeOf(type.item) };
+      case 'lattice': {
+        const { lattice } = type;
+        if (lattice.kind === 'or') return { kind: 'bool' };
+        if (lattice.kind === 'set') return { kind: 'set', item: typeOf(lattice.of) };
+        if (lattice.kind === 'map') {
+          const value = typeOf(latticeType(lattice.value));
+          return { kind: 'map', key: typeOf(lattice.key), value };
+        }
+        const written =
+          lattice.kind === 'declared' ? source?.lattices.get(lattice.name) : undefined;
+        return typeOf(written ?? elementOf(lattice, topology.program));
+      }
+      default:
+        return type;
+    }
+  };
+  return columns.map(({ name, type }) => ({ name, type: typeOf(type) }));
+}
+
+function requestOf(
+  { program, nodes, members }: Topology,
+  channel: Channel,
+  described: ServiceChannel,
+  replies: readonly ServiceChannel[],
+): RequestChannel {
+  const client = senderPath(program, channel);
+  const commands = program.workload?.commands.filter(({ send }) => send.relation === channel.name);
+  const operations = program.history?.operations.filter(
+    ({ call }) => call.relation === channel.name,
+  );
+  const named = idsOf(described.columns);
+  const issued = (commands ?? []).flatMap(({ send }) => placesOf(send.args, 'id'));
+  const pairs = (operations ?? []).map(({ call, reply, key, value }) => ({
+    reply,
+    shared: leavesOf(call.args).flatMap(({ leaf, path }) =>
+      leaf.kind === 'variable' && placesOf(reply.args, leaf.name).length > 0
+        ? [{ name: leaf.name, path, isData: leaf.name === key || leaf.name === value }]
+        : [],
+    ),
+  }));
+  const echoed = pairs
+    .flatMap(({ shared }) => shared)
+    .filter(({ path, isData }) => !isData && typeAt(described.columns, path)?.kind === 'int')
+    .map(({ path }) => path);
+  const declared = commands?.length ? issued : operations?.length ? echoed : named;
+  // A command such as `put(me, id, id)` uses the id as data too.
+  const id = declared.find((path) => named.some(samePath(path))) ?? declared[0] ?? null;
+  let until: readonly Completion[];
+  if (commands?.length) {
+    until = commands.map((each) => completionOf(program, each.until, { me: client, id }));
+  } else if (pairs.length > 0) {
+    until = pairs.map(({ reply, shared }) =>
+      completionOf(
+        program,
+        reply,
+        Object.fromEntries(shared.map(({ name, path }) => [name, path])),
+      ),
+    );
+  } else until = id === null ? [] : derivedReplies(program, channel, id, replies);
+  // Only the request id lets a program recognize a copy, and lets a client ignore its reply.
+  const mayRetry = channel.flags.duplicating && until.every((each) => carriesId(each, id));
+  return {
+    ...described,
+    receivers: Array.from({ length: members(channel.to) }, (_, member) =>
+      nodes
+        .filter((node) => node.role === channel.to && node.member === member)
+        .map(({ name }) => name),
+    ),
+    key: channel.route,
+    toAny: commands?.some(({ toAny }) => toAny === true) ?? false,
+    client,
+    id,
+    retryMs: mayRetry && until.length > 0 ? (program.workload?.retryMs ?? null) : null,
+    until: [...new Map(until.map((each) => [JSON.stringify(each), each])).values()],
+  };
+}
+
+function carriesId({ where }: Completion, id: Path | null): boolean {
+  return id !== null && where.some((each) => 'request' in each && samePath(id)(each.request));
+}
+
+function samePath(path: Path): (other: Path) => boolean {
+  return (other) => other.join() === path.join();
+}
+
+/** Converts a reply pattern. `places` says where the request holds the variables and `me`. */
+function completionOf(
+  program: Program,
+  { relation, args }: Atom,
+  places: Readonly<Record<string, Path | null>>,
+): Completion {
+  const where = leavesOf(args).flatMap(({ leaf, path: at }): Condition[] => {
+    if (leaf.kind === 'parameter') return [{ at, value: constantIn(program, leaf) }];
+    if ('value' in leaf) return [{ at, value: leaf.value }];
+    const name = leaf.kind === 'variable' ? leaf.name : leaf.kind;
+    const request = Object.hasOwn(places, name) ? places[name] : null;
+    return request ? [{ at, request }] : [];
+  });
+  return { channel: relation, where };
+}
+
+function placesOf(args: readonly Expression[], variable: string): readonly Path[] {
+  return leavesOf(args)
+    .filter(({ leaf }) => leaf.kind === 'variable' && leaf.name === variable)
+    .map(({ path }) => path);
+}
+
+/** Returns the places of the integer columns and record fields named `id`, outermost first. */
+function idsOf(fields: readonly Field[]): readonly Path[] {
+  return fields
+    .flatMap(({ name, type }, at): Path[] => {
+      if (type.kind === 'record') return idsOf(type.fields).map((path) => [at, ...path]);
+      return name === 'id' && type.kind === 'int' ? [[at]] : [];
+    })
+    .sort((a, b) => a.length - b.length);
+}
+
+function typeAt(fields: readonly Field[], path: Path): ValueType | undefined {
+  const partOf = (type: ValueType | undefined, at: number): ValueType | undefined => {
+    if (type?.kind === 'record') return type.fields[at]?.type;
+    return type?.kind === 'tuple' ? type.items[at] : undefined;
+  };
+  return path.reduce(partOf, { kind: 'record', name: '', fields });
+}
+
+/** Follows the column of the request id through the clauses, and returns the replies it reaches. */
+function derivedReplies(
+  program: Program,
+  channel: Channel,
+  id: Path,
+  replies: readonly ServiceChannel[],
+): readonly Completion[] {
+  const reached = new Set([`${channel.name} ${id[0]}`]);
+  const channels = new Set(program.channels.map(({ name }) => name));
+  for (let size = 0; size < reached.size; ) {
+    size = reached.size;
+    for (const role of program.roles) {
+      const column = (relation: string, at: number): string =>
+        `${channels.has(relation) ? '' : `${role.name}.`}${relation} ${at}`;
+      for (const clause of role.clauses) {
+        const isReached = (relation: string, at: number) => reached.has(column(relation, at));
+        for (const at of derivedColumns(clause, isReached)) {
+          reached.add(column(clause.head.relation, at));
+        }
+      }
+    }
+  }
+  return replies.flatMap(({ name, role, columns }) => {
+    const at = idsOf(columns).find(([column]) => reached.has(`${name} ${column}`));
+    const isReply = at !== undefined && role === channel.from;
+    return isReply ? [{ channel: name, where: [{ at, request: id }] }] : [];
+  });
+}
+
+/** Returns the columns of the head whose values depend on a reached column of the body. */
+function derivedColumns(
+  { head, body }: Clause,
+  isReached: (relation: string, column: number) => boolean,
+): readonly number[] {
+  const variables = new Set(
+    body.flatMap((literal) => {
+      const atom = literal.kind === 'negated' ? null : atomOf(literal);
+      return atom?.args.filter((_, at) => isReached(atom.relation, at)).flatMap(variablesOf) ?? [];
+    }),
+  );
+  const depends = (value: Expression): boolean =>
+    variablesOf(value).some((name) => variables.has(name));
+  for (let size = 0; size < variables.size; ) {
+    size = variables.size;
+    for (const literal of body) {
+      if (literal.kind === 'bind' && depends(literal.value)) variables.add(literal.variable);
+    }
+  }
+  const columns = head.args.flatMap((arg): (readonly Expression[])[] => {
+    if (arg.kind === 'plain') return [[arg.value]];
+    if (arg.kind === 'index' || arg.aggregate === 'count') return [[]];
+    const isSpread = arg.aggregate === 'min' || arg.aggregate === 'max';
+    return isSpread ? arg.of.map((each) => [each]) : [arg.of];
+  });
+  return columns.flatMap((values, at) => (values.some(depends) ? [at] : []));
+}
+
+/** Keeps the functions that the keys call, and of the roles only their sizes. */
+function declarationsFor(
+  program: Program,
+  keys: readonly Expression[],
+): NonNullable<Service['declarations']> {
+  const reached = new Set(keys);
+  const called = new Set<string>();
+  for (const expression of reached) {
+    for (const inner of subexpressions(expression)) reached.add(inner);
+    if (expression.kind !== 'call') continue;
+    called.add(expression.function);
+    const body = program.functions.find(({ name }) => name === expression.function)?.body;
+    if (body) reached.add(body);
+  }
+  const empty = { relations: [], statics: [], timers: [], initial: [], clauses: [] };
+  return {
+    parameters: program.parameters,
+    functions: program.functions.filter(({ name }) => called.has(name)),
+    lattices: program.lattices,
+    roles: program.roles.map((role) => ({ ...role, ...empty })),
+  };
+}

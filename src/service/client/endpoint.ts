@@ -1,0 +1,168 @@
+/** A request channel, compiled from its description: validation, encoding, routing and matching. */
+import { at, defined } from '../../base/assert.ts';
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
+import { oversizeText, requestBytesMax } from '../../engine/exec/message-limits.ts';
+import { partitionOf } from '../../engine/exec/route.ts';
+import { compilePartitionKey } from '../../engine/exec/topology.ts';
+import { equalValues, type Fact, type Value } from '../../engine/exec/value.ts';
+import { INT, latticeType, type Type } from '../../language/ir/type.ts';
+import { ByteWriter } from '../wire/byte-writer.ts';
+import { factCodec } from '../wire/fact-codec.ts';
+import { CHANNEL_0 } from '../wire/handshake.ts';
+import type { ClientCodec } from './connection.ts';
+import { ClientError } from './errors.ts';
+import {
+  declarationsOf,
+  type Path,
+  type RequestChannel,
+  type Service,
+  type ServiceChannel,
+  type ValueType,
+} from './service.ts';
+import {
+  dataOf,
+  factOf,
+  inputShape,
+  outputShapes,
+  padded,
+  REPLY_FIELD,
+  type RecordShape,
+} from './shape.ts';
+
+/** A valid request, which still lacks its client and request ids. */
+export interface Prepared {
+  readonly fact: Value[];
+  readonly bytes: number;
+}
+
+export class Endpoint {
+  readonly channel: RequestChannel;
+  readonly codec: ClientCodec;
+  /** True if every reply repeats the request id, so that a late one cannot be misattributed. */
+  readonly isExact: boolean;
+  /** The member that gets first attempts, which is the last one that took over. */
+  readonly preferred: { member: number };
+  /** Indexes into the service's nodes, by member and then by partition. */
+  readonly #receivers: readonly (readonly number[])[];
+  readonly #input: RecordShape;
+  readonly #outputs: ReadonlyMap<string, RecordShape>;
+  readonly #keyOf: (fact: Fact) => Fact | null;
+  readonly #scratch = new ByteWriter();
+
+  constructor(
+    service: Service,
+    channel: RequestChannel,
+    shared: { readonly functions: ExternalFunctions; readonly preferred: { member: number } },
+  ) {
+    const { receivers, columns, key, until, id } = channel;
+    this.channel = channel;
+    this.codec = codecOf(service, channel);
+    this.isExact = until.every(({ where }) =>
+      where.some((each) => 'request' in each && each.request.join() === id?.join()),
+    );
+    this.preferred = shared.preferred;
+    this.#receivers = receivers.map((parts) =>
+      parts.map((name) => service.nodes.findIndex((node) => node.name === name)),
+    );
+    this.#input = inputShape(channel);
+    this.#outputs = outputShapes(service, channel);
+    const program = declarationsOf(service);
+    this.#keyOf = compilePartitionKey(program, { columns, route: key }, shared.functions);
+  }
+
+  /** Checks the input of a call. Throws `ClientError`. */
+  prepare(input: unknown): Prepared {
+    const { name } = this.channel;
+    const fact = factOf(this.#input, input, name);
+    this.codec.codec.encode(fact, this.#scratch);
+    // The limit includes the tag.
+    const bytes = this.#scratch.at + 2;
+    this.#scratch.reset();
+    if (bytes <= requestBytesMax) return { fact, bytes };
+    throw new ClientError('too-large', `${name}: ${oversizeText(bytes, requestBytesMax)}`);
+  }
+
+  /** Fills in the ids. Returns the request's partition, or null if its key is undefined. */
+  complete(fact: Value[], client: number, id: number): number | null {
+    const { channel } = this;
+    if (channel.client !== null) setValue(fact, channel.client, client);
+    if (channel.id !== null) setValue(fact, channel.id, id);
+    const partitions = at(this.#receivers, 0).length;
+    if (partitions === 1) return 0;
+    const key = this.#keyOf(fact);
+    return key === null ? null : partitionOf(key, partitions);
+  }
+
+  nodeOf(member: number, partition: number): number {
+    return at(at(this.#receivers, member), partition);
+  }
+
+  /** Returns the result of `request` if this reply completes it, and null otherwise. */
+  resultOf(request: Fact, channel: string, reply: Fact): object | null {
+    const completes = this.channel.until.some(
+      (each) =>
+        each.channel === channel &&
+        each.where.every((condition) =>
+          equalValues(
+            valueAt(reply, condition.at),
+            'value' in condition ? condition.value : valueAt(request, condition.request),
+          ),
+        ),
+    );
+    if (!completes) return null;
+    const shape = defined(this.#outputs.get(channel), 'a completion names a reply channel');
+    const result = dataOf(shape, reply) as object;
+    return this.#outputs.size === 1 ? result : { [REPLY_FIELD]: channel, ...result };
+  }
+}
+
+export function codecOf(service: Service, channel: ServiceChannel): ClientCodec {
+  const counts = new Map<string, number>();
+  const typeOf = (type: ValueType): Type => {
+    switch (type.kind) {
+      case 'id':
+        counts.set(type.role, type.count);
+        return type;
+      case 'enum':
+        return INT;
+      case 'tuple':
+        return { kind: 'tuple', items: type.items.map(typeOf) };
+      case 'record': {
+        const items = type.fields.map((field) => typeOf(field.type));
+        return { kind: 'tuple', items: padded(items, INT) };
+      }
+      case 'list':
+        return { kind: 'list', item: typeOf(type.item) };
+      case 'set':
+        return latticeType({ kind: 'set', of: typeOf(type.item) });
+      case 'map':
+        // The encoding does not depend on how values merge.
+        return latticeType({
+          kind: 'map',
+          key: typeOf(type.key),
+          value: { kind: 'max', of: typeOf(type.value) },
+        });
+      default:
+        return type;
+    }
+  };
+  const columns = channel.columns.map(({ name, type }) => ({ name, type: typeOf(type) }));
+  const scope = {
+    program: declarationsOf(service),
+    members: (role: string) => counts.get(role) ?? 0,
+  };
+  const info = { index: channel.tag - CHANNEL_0, toClients: service.replies.includes(channel) };
+  return { name: channel.name, info, codec: factCodec(columns, scope) };
+}
+
+function valueAt(fact: Fact, path: Path): Value {
+  let value: Value = fact;
+  for (const index of path) value = (value as Fact)[index] as Value;
+  return value;
+}
+
+function setValue(fact: Value[], path: Path, value: number): void {
+  let parent = fact;
+  for (let depth = 0; depth < path.length - 1; depth++) parent = parent[at(path, depth)] as Value[];
+  parent[at(path, path.length - 1)] = value;
+}

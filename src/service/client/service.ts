@@ -1,0 +1,97 @@
+/**
+ * The service description: everything that a client must know about a program or a plan, as plain
+ * JSON. `describe.ts` derives it, and docs/wire.md explains its fields.
+ */
+import type { Expression } from '../../language/ir/expression.ts';
+import type { Program } from '../../language/ir/program.ts';
+
+export const SERVICE_SCHEMA = 'compart/service@1';
+
+/** The type of a value. A lattice is described by the type of its elements. */
+export type ValueType =
+  | { readonly kind: 'int' | 'bool' | 'string' }
+  /** A member of `role`, from 0 to `count - 1`. */
+  | { readonly kind: 'id'; readonly role: string; readonly count: number }
+  | { readonly kind: 'enum'; readonly name: string; readonly variants: readonly string[] }
+  | { readonly kind: 'opaque'; readonly name: string }
+  | { readonly kind: 'tuple'; readonly items: readonly ValueType[] }
+  | { readonly kind: 'record'; readonly name: string; readonly fields: readonly Field[] }
+  | { readonly kind: 'list' | 'set'; readonly item: ValueType }
+  | { readonly kind: 'map'; readonly key: ValueType; readonly value: ValueType };
+
+export interface Field {
+  readonly name: string;
+  readonly type: ValueType;
+}
+
+/** A place in a message: the index of a column, then indexes into nested tuples and records. */
+export type Path = readonly number[];
+
+/** A channel between clients and nodes. */
+export interface ServiceChannel {
+  readonly name: string;
+  /** The tag of its frames. */
+  readonly tag: number;
+  /** The external role that sends or receives it. */
+  readonly role: string;
+  readonly columns: readonly Field[];
+}
+
+export interface RequestChannel extends ServiceChannel {
+  /** The names of the receiving nodes, by member and then by partition. */
+  readonly receivers: readonly (readonly string[])[];
+  /** The expressions over the columns that select the partition. */
+  readonly key: readonly Expression[];
+  /** True if requests should be spread over the members. Otherwise they start at member 0. */
+  readonly toAny: boolean;
+  /** The place of the sender's client id, if there is one. */
+  readonly client: Path | null;
+  /** The place of the request id, if there is one. */
+  readonly id: Path | null;
+  /** Milliseconds without a reply until the request is sent again, or null if that is not safe. */
+  readonly retryMs: number | null;
+  /** The replies that complete a request. A channel without any is one-way. */
+  readonly until: readonly Completion[];
+}
+
+/** A reply on `channel` completes a request if all of its conditions hold. */
+export interface Completion {
+  readonly channel: string;
+  readonly where: readonly Condition[];
+}
+
+/** The reply's value `at` a place equals a place of the request, or a constant. */
+export type Condition =
+  | { readonly at: Path; readonly request: Path }
+  | { readonly at: Path; readonly value: number | string | boolean };
+
+/** A node that receives requests or sends replies. */
+export interface ServiceNode {
+  readonly name: string;
+  readonly role: string;
+  readonly member: number;
+}
+
+/** The input and output of each request channel, as TypeScript types. */
+export type Operations = Record<string, { readonly input: unknown; readonly output: unknown }>;
+
+export interface Service<Typed extends Operations = Operations> {
+  readonly schema: typeof SERVICE_SCHEMA;
+  readonly name: string;
+  /** The plan hash, which the nodes compare in the handshake. */
+  readonly plan: string;
+  readonly nodes: readonly ServiceNode[];
+  readonly requests: readonly RequestChannel[];
+  readonly replies: readonly ServiceChannel[];
+  /** What computed partition keys may refer to. Absent if every key consists of columns. */
+  readonly declarations?: Pick<Program, 'parameters' | 'functions' | 'lattices' | 'roles'>;
+  /** Never present. It carries the types that `emit --target client` writes. */
+  readonly typed?: Typed;
+}
+
+/** Returns a program that has only the declarations of a service. */
+export function declarationsOf({ name, declarations }: Service): Program {
+  const empty = { parameters: [], functions: [], lattices: [], roles: [], opaqueTypes: [] };
+  const rest = { channels: [], invariants: [], lemmas: [], history: null, workload: null };
+  return { name, ...empty, ...rest, ...declarations };
+}

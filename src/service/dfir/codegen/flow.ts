@@ -1,0 +1,230 @@
+/**
+ * Emits the `dfir_syntax!` flow of a role (ADR 37).
+ *
+ * Each clause is an operator that produces one batch of changes per tick. The batches of a relation
+ * flow into its table, which then becomes a `singleton()`. A clause refers to the relations that it
+ * reads as `#name`, so DFIR schedules it after they are complete. That is stratification.
+ */
+
+import { at, defined } from '../../../base/assert.ts';
+import type { Stratum } from '../../../engine/exec/codegen/plan/role-plan.ts';
+import { solutionsDiffer } from '../../../engine/exec/codegen/plan/solutions.ts';
+import type { ClauseCode } from './clause.ts';
+import {
+  type RoleContext,
+  relationOf,
+  slotsReadBy,
+  sourceComment,
+  type Table,
+  tableOf,
+} from './role-context.ts';
+import { block, indent, type Lines, paragraphs } from './rust-source.ts';
+
+const eachTick = 'iter_ref(#tick)';
+
+/** Emits the statements of the flow. */
+export function emitFlow(context: RoleContext, clauses: readonly ClauseCode[]): Lines {
+  const { plan, tables } = context;
+  const derived = new Set(plan.strata.flatMap(({ slots }) => slots));
+  const given = [...tables.values()].filter(({ slot }) => !derived.has(slot));
+  const strata = plan.strata.map((stratum) => {
+    const own = clauses.filter((each) => stratum.clauses.includes(each.plan));
+    const tally = context.tallies.get(at(stratum.slots, 0));
+    if (tally !== undefined) {
+      return [
+        sourceComment(context, tally.clause, '//'),
+        ...indent(['// Its readers count the votes.']),
+      ];
+    }
+    return stratum.recursive ? emitRecursion(context, stratum, own) : emitRelation(context, own);
+  });
+  const ofKind = (kind: string): readonly ClauseCode[] =>
+    clauses.filter((each) => each.plan.clause.kind === kind);
+  const titled = (title: Lines, lines: Lines): Lines =>
+    lines.length > 0 ? [...title, ...lines] : [];
+  return paragraphs([
+    ["tick = source_iter([()]) -> persist::<'static>() -> handoff();"],
+    titled(
+      ['// Inputs, static tables, and relations that are only carried from the previous tick.'],
+      given.map(
+        (table) =>
+          `${table.name} = ${eachTick} -> map(|_| db.${table.name}${seal(table)}) -> singleton();`,
+      ),
+    ),
+    ...strata,
+    titled(
+      ['// The facts of the next tick stay in their tables. `defer_tick()` would move them all.'],
+      emitCarry(context, ofKind('next')),
+    ),
+    ...ofKind('send').map((each) => emitSink(context, each, sendOf(context, each))),
+  ]);
+}
+
+function seal({ isLattice }: Table): string {
+  return isLattice ? '.seal(&db.context)' : '.seal()';
+}
+
+/** Emits the operator of a clause. */
+function operatorOf(context: RoleContext, { name, plan }: ClauseCode): string {
+  const reads = slotsReadBy(context, plan).map((slot) => `#${tableOf(context, slot).name}`);
+  return `${eachTick} -> map(|_| clauses::${name}(${['&db', ...reads].join(', ')}))`;
+}
+
+function emitSink(context: RoleContext, clause: ClauseCode, sink: string): Lines {
+  return [
+    sourceComment(context, clause.plan, '//'),
+    operatorOf(context, clause),
+    `    -> for_each(|changes| ${sink});`,
+  ];
+}
+
+/** The type of a `union()` nests once per input, and the Rust compiler limits the depth of types. */
+const unionInputsMax = 16;
+
+/** Emits the inputs of the union `name`, through smaller unions if there are many. */
+function emitInputs<T>(
+  context: RoleContext,
+  name: string,
+  inputs: readonly T[],
+  emit: (input: T, to: string) => Lines,
+): Lines {
+  if (inputs.length <= unionInputsMax) return inputs.flatMap((input) => emit(input, name));
+  const size = Math.max(unionInputsMax, Math.ceil(inputs.length / unionInputsMax));
+  return Array.from({ length: Math.ceil(inputs.length / size) }, (_, number) => {
+    const part = context.names.take(`${name} part`);
+    const its = inputs.slice(number * size, (number + 1) * size);
+    const merge = its.length > 1 ? 'union()' : 'identity()';
+    return [...emitInputs(context, part, its, emit), `${part} = ${merge} -> handoff() -> ${name};`];
+  }).flat();
+}
+
+/** Emits the node that applies the changes of some clauses to their common target. */
+function emitRelation(context: RoleContext, clauses: readonly ClauseCode[]): Lines {
+  const first = at(clauses, 0);
+  const name = first.target;
+  const sealed = seal(tableOf(context, first.plan.slot));
+  if (clauses.length === 1) {
+    return [
+      sourceComment(context, first.plan, '//'),
+      `${name} = ${operatorOf(context, first)}`,
+      `    -> map(|changes| db.${name}.apply(changes)${sealed}) -> singleton();`,
+    ];
+  }
+  return [
+    ...emitInputs(context, name, clauses, (each, to) => [
+      sourceComment(context, each.plan, '//'),
+      `${operatorOf(context, each)} -> ${to};`,
+    ]),
+    `${name} = union() -> fold(|| (), |_, changes| _ = db.${name}.apply(changes))`,
+    `    -> map(|()| db.${name}${sealed}) -> singleton();`,
+  ];
+}
+
+/** Emits a loop in which a `Round` circulates until the relations stop growing. */
+function emitRecursion(
+  context: RoleContext,
+  { slots }: Stratum,
+  clauses: readonly ClauseCode[],
+): Lines {
+  const own = slots.map((slot) => tableOf(context, slot));
+  const named = (part: string): string => context.names.take(`${at(own, 0).name} ${part}`);
+  const [state, base, entry, rounds, all, fixpoint] = 'recursion base entry round rounds fixpoint'
+    .split(' ')
+    .map(named);
+  const isPersisted = slots.every((slot) => context.plan.persisted.has(slot));
+  context.fields.push(`${state}: Recursion = Recursion::new(${isPersisted});`);
+  const recursive = clauses.filter(({ plan }) => context.recursive.has(plan));
+  const others = clauses.filter((each) => !recursive.includes(each));
+  const inputs = (kind: 'match' | 'absent'): string => {
+    const goals = recursive.flatMap(({ plan }) => plan.goals);
+    const read = goals.flatMap((goal) =>
+      goal.kind === kind && !slots.includes(goal.slot) ? [goal.slot] : [],
+    );
+    return `&[${[...new Set(read)].map((slot) => `*#${tableOf(context, slot).name}`).join(', ')}]`;
+  };
+  const relations = `&[${own.map(({ name }) => `&db.${name}`).join(', ')}]`;
+  const steps = recursive.flatMap(({ name, plan, target }) => {
+    const reads = plan.reads.map((slot) => `&${relationOf(tableOf(context, slot))}`);
+    const call = `clauses::${name}(${['&db', 'round', ...reads].join(', ')})`;
+    return [sourceComment(context, plan, '//'), `db.${target}.extend(&db.context, ${call});`];
+  });
+  const advance = `db.${state}.advance(&db.context, ${at(recursive, 0).plan.index}, ${relations})`;
+  const start = `filter_map(|_| db.${state}.start(&db.context, ${relations}, ${inputs('match')}, ${inputs('absent')}))`;
+  const merged = others.length > 1 ? 'union() -> fold(|| (), |_, ()| ())' : 'identity()';
+  return [
+    ...emitInputs(context, `${base}`, others, (each, to) => [
+      sourceComment(context, each.plan, '//'),
+      operatorOf(context, each),
+      `    -> map(|changes| _ = db.${each.target}.apply(changes)) -> ${to};`,
+    ]),
+    `${base} = ${others.length === 0 ? eachTick : merged}`,
+    `    -> ${start};`,
+    ...block(
+      'loop',
+      [
+        `${entry} = ${base} -> batch();`,
+        ...block(
+          'loop',
+          [
+            `${entry} -> batch() -> ${rounds};`,
+            `${rounds} = union() -> tee();`,
+            ...block(
+              `${rounds} -> filter_map(|round|`,
+              [...steps, advance],
+              `) -> defer_tick() -> ${rounds};`,
+            ),
+          ],
+          ';',
+        ),
+        `${all} = ${rounds} -> all_iterations();`,
+      ],
+      ';',
+    ),
+    `${fixpoint} = ${all} -> all_iterations() -> fold(|| (), |_, _| ()) -> handoff();`,
+    ...own.map(
+      ({ name }) =>
+        `${name} = iter_ref(#${fixpoint}) -> map(|_| db.${name}.seal_fixpoint()) -> singleton();`,
+    ),
+  ];
+}
+
+function emitCarry(context: RoleContext, clauses: readonly ClauseCode[]): Lines {
+  const { plan, tables } = context;
+  const flags = plan.clauses.filter(
+    (each) =>
+      each.clause.kind === 'next' && !context.clauses.includes(each) && tables.has(each.slot),
+  );
+  const lattices = [...tables.values()].flatMap(({ name, next }) => {
+    if (next === null) return [];
+    const own = clauses.filter(({ target }) => target === next);
+    return [
+      ...emitRelation(context, own),
+      `${next} -> for_each(|facts| db.${name}.unmerged.mirror(facts));`,
+    ];
+  });
+  const mirrors = Array.from(plan.layout.stable).flatMap(([slot, stable]) => {
+    if (plan.carried.has(slot)) return [];
+    const [source, view] = [tableOf(context, slot).name, tableOf(context, stable).name];
+    return [`${eachTick} -> for_each(|_| db.${view}.mirror(#${source}));`];
+  });
+  return [
+    ...flags.flatMap((each) => [
+      sourceComment(context, each, '//'),
+      ...indent(['// See `Kind::Persisted`.']),
+    ]),
+    ...clauses
+      .filter((each) => !plan.isLattice[each.plan.slot])
+      .flatMap((each) => emitSink(context, each, `_ = db.${each.target}.apply(changes)`)),
+    ...lattices,
+    ...mirrors,
+  ];
+}
+
+function sendOf({ outboxes }: RoleContext, { plan, target }: ClauseCode): string {
+  const { name } = defined(outboxes.get(plan.clause.head.relation), 'a channel');
+  if (plan.strategy !== 'event')
+    return `db.${name}.send_new(${plan.index}, &db.${target}, changes)`;
+  const { shape } = plan.head;
+  const areDistinct = shape === 'aggregate' || (shape === 'plain' && solutionsDiffer(plan));
+  return `db.${name}.send(changes, ${areDistinct})`;
+}

@@ -1,0 +1,178 @@
+/** Generates the Cargo project that runs a program on DFIR (docs/dfir.md). */
+
+import { locationOf } from '../../base/linked-source.ts';
+import { positionAt } from '../../base/source.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { sourceClause } from '../../language/plan/source-clause.ts';
+import type { Checked } from '../../language/syntax/load.ts';
+import type { Lineage } from '../runtime/volume.ts';
+import { Functions } from './codegen/functions.ts';
+import { emitRole } from './codegen/role.ts';
+import type { Locate } from './codegen/role-context.ts';
+import {
+  block,
+  comment,
+  type Lines,
+  Names,
+  paragraphs,
+  stringLiteral,
+} from './codegen/rust-source.ts';
+import { crateFiles, lockFile } from './crate-files.ts';
+import { manifestOf } from './manifest.ts';
+
+/** The text of each file, by its relative path with `/` as the separator. */
+export type Files = ReadonlyMap<string, string>;
+
+export interface SourceOptions {
+  /** The result of `manifestOf`. */
+  readonly manifest: string;
+  /** The Rust implementation of the `extern` functions. Without it, the project has a draft. */
+  readonly externs?: string | undefined;
+  readonly locate?: Locate;
+}
+
+/** The file that implements the `extern` functions. */
+export const externsPath = 'src/externs.rs';
+
+/** The file that describes the plan to the host. */
+export const manifestPath = 'compart-manifest.json';
+
+export function hasExterns({ functions }: Program): boolean {
+  return functions.some(({ body }) => body === null);
+}
+
+/** A program or a plan, with the texts that the comments of the generated code point to. */
+export interface Described {
+  readonly lineage: Lineage;
+  /** The program that runs. The project has a copy of its text if it is a plan. */
+  readonly checked: Checked;
+  /** The original of a plan, or null. */
+  readonly original: Checked | null;
+}
+
+/** Returns all files of a project whose binary runs a node without a supervisor. */
+export function standaloneProject(
+  { lineage, checked, original }: Described,
+  binary: string,
+  externs: string | undefined,
+): Files {
+  const { program } = lineage;
+  const locate: Locate = (role, clause) => {
+    const { id } = clause;
+    const origin = original && sourceClause(original.program, role, clause);
+    const from = original && origin && placeOf(original, origin.id);
+    return from ? `${placeOf(checked, id)} (from ${from})` : placeOf(checked, id);
+  };
+  return new Map([
+    ['Cargo.toml', cargoManifest(binary, 'crates')],
+    ['Cargo.lock', lockFile()],
+    ...(original === null ? [] : [[checked.source.name, checked.source.text] as const]),
+    ...generateSources(program, { manifest: manifestOf(program, lineage), externs, locate }),
+    ...Array.from(crateFiles(), ([path, text]) => [`crates/${path}`, text] as const),
+  ]);
+}
+
+/** Returns `file:line` of a clause, without the folder. */
+function placeOf({ source, spans }: Checked, clauseId: string): string | null {
+  const span = spans.clause(clauseId);
+  if (span === undefined) return null;
+  const { name, index, span: own } = locationOf(source, span);
+  return `${name.split(/[\\/]/).at(-1)}:${positionAt(index, own.start).line}`;
+}
+
+/** Returns the files of the project that depend on the program. */
+export function generateSources(program: Program, options: SourceOptions): Files {
+  const functions = new Functions(program);
+  const names = new Names(['compart_flow', 'engine']);
+  const roles = program.roles
+    .filter(({ external }) => !external)
+    .map((role) => ({ role, module: names.take(role.name) }));
+  const files = new Map<string, Lines>();
+  for (const { role, module } of roles) {
+    for (const [name, lines] of emitRole(
+      program,
+      role,
+      functions,
+      options.locate ?? (() => null),
+    )) {
+      files.set(`src/roles/${module}/${name}`, lines);
+    }
+  }
+  const arms = roles.map(
+    ({ role, module }) => `${stringLiteral(role.name)} => Some(${module}::engine(start)),`,
+  );
+  files.set(
+    'src/roles/mod.rs',
+    paragraphs([
+      ['//! One module per role. Its `mod.rs` has the flow.'],
+      roles.map(({ module }) => `mod ${module};`),
+      ['use compart_flow::{Engine, Start};'],
+      block(
+        'pub fn engine(role: &str, start: &Start) -> Option<Engine>',
+        block('match role', [...arms, '_ => None,']),
+      ),
+    ]),
+  );
+  files.set('src/functions.rs', functions.module());
+  files.set('src/main.rs', emitMain(program));
+  const texts = new Map(Array.from(files, ([path, lines]) => [path, textOf(lines)]));
+  if (hasExterns(program)) texts.set(externsPath, options.externs ?? textOf(functions.draft()));
+  return texts.set(manifestPath, options.manifest);
+}
+
+function textOf(lines: Lines): string {
+  return `${lines.join('\n')}\n`;
+}
+
+function emitMain(program: Program): Lines {
+  return paragraphs([
+    [
+      comment(
+        '//!',
+        `Runs one node of \`${program.name}\`. Generated by \`optimize emit --target dfir\`.`,
+      ),
+    ],
+    ['// Generated joins do not use every variable or parenthesis.', '#![allow(unused)]'],
+    [...(hasExterns(program) ? ['mod externs;'] : []), 'mod functions;', 'mod roles;'],
+    block('fn main() -> std::process::ExitCode', [
+      ...block(
+        'compart_host::main(compart_host::evaluator::Program',
+        [
+          `manifest: include_str!("../${manifestPath}"),`,
+          'evaluator: |role, start| Some(Box::new(roles::engine(role, &start)?)),',
+        ],
+        ')',
+      ),
+    ]),
+  ]);
+}
+
+/** Returns `Cargo.toml`. `crates` is the folder of the hand-written crates. */
+export function cargoManifest(binary: string, crates: string, isOptimized = true): string {
+  // One unit lets the operators of a flow be inlined into each other, which saves a sixth of a tick.
+  const profile = isOptimized ? 'codegen-units = 1' : 'opt-level = 0\noverflow-checks = true';
+  return `[package]
+name = "compart-node"
+version = "0.1.0"
+edition = "2024"
+rust-version = "${rustVersionMin}"
+publish = false
+
+[[bin]]
+name = ${JSON.stringify(binary)}
+path = "src/main.rs"
+
+[dependencies]
+compart-flow = { path = ${JSON.stringify(`${crates}/flow`)} }
+compart-host = { path = ${JSON.stringify(`${crates}/host`)} }
+dfir_rs = { version = "=0.17.0-alpha.6", default-features = false }
+
+[profile.release.package.compart-node]
+${profile}
+
+[workspace]
+exclude = ["crates"]
+`;
+}
+
+export const rustVersionMin = '1.95';

@@ -1,0 +1,280 @@
+/**
+ * A plan as containers: their names, commands and links, and the image that they share. Kubernetes
+ * and Docker Compose deploy this one description (ADR 35).
+ */
+
+import { stringify } from 'yaml';
+import { at, defined } from '../../base/assert.ts';
+import { groupBy } from '../../base/collections.ts';
+import { unusedName } from '../../base/unused-name.ts';
+import { clientFacingNodes, linkedNodes, type Topology } from '../../engine/exec/topology.ts';
+import { awaitedCounts } from '../../language/ir/awaited-counts.ts';
+import { parameterValues } from '../../language/ir/constant.ts';
+import type { PlanDocument } from '../../language/plan/document.ts';
+import { fileNameOf } from '../wire/identity.ts';
+import { printPeers } from '../wire/peers.ts';
+
+/** The texts of files, by path from the output folder. */
+export type Files = Readonly<Record<string, string>>;
+
+export const ports = { node: 7000, metrics: 9000, gateway: 8080 } as const;
+
+/** Paths inside a container. */
+export const paths = { volume: '/data', credentials: '/credentials', token: '/token' } as const;
+
+/** A node makes its folder private, which it may not do to the root of a volume. */
+const nodeFolder = `${paths.volume}/node`;
+
+/** The user and group of the image. */
+export const USER_ID = 1000;
+
+/** The nodes that run one partition of one role: one for each member. */
+export interface Group {
+  /** A DNS label. The container of member 2 is `NAME-2`. */
+  readonly name: string;
+  /** A DNS label for the base role. All of its containers with the same number form a member. */
+  readonly base: string;
+  /** The names of the nodes, by member. */
+  readonly nodes: readonly string[];
+  /** The predicted CPU time of one node per command, in seconds. */
+  readonly secondsPerCommand: number;
+  /** The names of the groups that these nodes connect to. */
+  readonly linked: readonly string[];
+  readonly isClientFacing: boolean;
+}
+
+export interface Deployment {
+  /** A DNS label that all other names start with. */
+  readonly name: string;
+  readonly image: string;
+  readonly topology: Topology;
+  readonly groups: readonly Group[];
+  /** The name of the gateways' group, or null if there are none. */
+  readonly gateway: string | null;
+  /** The client identity of each gateway. */
+  readonly gatewayIdentities: readonly string[];
+  /** The file name of the external functions in the image, or null. */
+  readonly functions: string | null;
+  /** True if the nodes run the binary of the DFIR engine. Gateways always run on Node.js. */
+  readonly isCompiled: boolean;
+}
+
+/** Kubernetes appends 11 characters to the name of a StatefulSet, and allows 63 in all. */
+const stemLengthMax = 42;
+
+/** Returns a name in lower case with hyphens, as in `acceptor-log` for `acceptorLog`. */
+export function dnsLabel(name: string, lengthMax: number = 20): string {
+  const words = name.replace(/([a-z\d])([A-Z])/g, '$1-$2').toLowerCase();
+  const label = words.replace(/[^a-z\d]+/g, '-').replace(/^(?![a-z])-?/, 'x');
+  return label.slice(0, lengthMax).replace(/-$/, '');
+}
+
+export function describeDeployment(
+  { plan }: PlanDocument,
+  topology: Topology,
+  options: Pick<Deployment, 'name' | 'image' | 'functions' | 'gatewayIdentities' | 'isCompiled'>,
+): Deployment {
+  const gateway = `${options.name}-gateway`;
+  const namer = () => {
+    const taken = new Set([gateway]);
+    return (role: string, suffix = ''): string => {
+      const name = unusedName(dnsLabel(`${options.name}-${role}`, stemLengthMax) + suffix, taken);
+      taken.add(name);
+      return name;
+    };
+  };
+  const [nameBase, nameGroup] = [namer(), namer()];
+  const baseRoles = new Set(topology.domains.map(({ role }) => role));
+  const bases = new Map([...baseRoles].map((role) => [role, nameBase(role)]));
+  const named = [...groupBy(topology.nodes, ({ role, part }) => `${role}/${part}`).values()].map(
+    (nodes) => {
+      const { name, role, part } = at(nodes, 0);
+      return { name: nameGroup(role, name.includes('/') ? `-p${part}` : ''), nodes };
+    },
+  );
+  const clientFacing = new Set(clientFacingNodes(topology));
+  const groups = named.map(({ name, nodes }): Group => {
+    const first = at(nodes, 0);
+    const utilization = plan.roles.find((role) => role.name === first.role)?.utilization ?? 0;
+    const linked = new Set(nodes.flatMap((node) => linkedNodes(topology, node)));
+    return {
+      name,
+      base: defined(bases.get(at(topology.domains, first.domain).role), 'base roles have names'),
+      nodes: nodes.map((node) => node.name),
+      secondsPerCommand: utilization / plan.predicted.throughput,
+      linked: named.flatMap((to) => (to.nodes.some((node) => linked.has(node)) ? [to.name] : [])),
+      isClientFacing: clientFacing.has(first),
+    };
+  });
+  const hasGateway = options.gatewayIdentities.length > 0;
+  return { ...options, topology, groups, gateway: hasGateway ? gateway : null };
+}
+
+/** Returns the base roles that have one member, or all of whose members some clause waits for. */
+export function rolesWithoutSpare({ program, domains, members }: Topology): readonly string[] {
+  const awaited = program.roles.flatMap((role) => awaitedCounts(role, parameterValues(program)));
+  return [...new Set(domains.map(({ role }) => role))].filter(
+    (role) =>
+      members(role) === 1 ||
+      awaited.some(({ roles, count }) => roles.has(role) && count >= members(role)),
+  );
+}
+
+/** One node with the container that runs it. */
+export interface Container {
+  readonly name: string;
+  readonly node: string;
+  readonly group: Group;
+}
+
+export function containersOf({ groups }: Deployment): readonly Container[] {
+  return groups.flatMap((group) =>
+    group.nodes.map((node, member) => ({ name: `${group.name}-${member}`, node, group })),
+  );
+}
+
+/** The folders below the output folder into which `optimize credentials` writes. */
+export const credentialsOf = {
+  node: (node: string): string => `credentials/nodes/${fileNameOf(node)}`,
+  client: (identity: string): string => `credentials/clients/${identity}`,
+  token: 'credentials/token',
+} as const;
+
+/** The folder of the Cargo project in the output, and the name of its binary. */
+export const enginePaths = { project: 'engine', binary: 'compart-node' } as const;
+
+function connectionArguments(port: number): readonly string[] {
+  return ['--peers=peers.json', `--credentials=${paths.credentials}`, `--listen=0.0.0.0:${port}`];
+}
+
+function argumentsOf(command: string, { functions }: Deployment, port: number): readonly string[] {
+  return [
+    command,
+    'plan.json',
+    ...connectionArguments(port),
+    ...(functions === null ? [] : [`--functions=${functions}`]),
+  ];
+}
+
+/** Returns what replaces the image's entry point for a node, or undefined if nothing does. */
+export function nodeEntryPoint({ isCompiled }: Deployment): string[] | undefined {
+  return isCompiled ? [`/app/${enginePaths.binary}`] : undefined;
+}
+
+/** The arguments of the image for a node. */
+export function nodeArguments(deployment: Deployment, node: string): string[] {
+  return [
+    ...(deployment.isCompiled
+      ? connectionArguments(ports.node)
+      : argumentsOf('node', deployment, ports.node)),
+    `--metrics=0.0.0.0:${ports.metrics}`,
+    `--folder=${nodeFolder}`,
+    `--name=${node}`,
+  ];
+}
+
+/** The arguments of the image for a gateway. */
+export function gatewayArguments(deployment: Deployment): string[] {
+  return [...argumentsOf('gateway', deployment, ports.gateway), `--token-file=${paths.token}`];
+}
+
+/** Prints the peers file, given the host name of each container. */
+export function peersFile(deployment: Deployment, hostOf: (each: Container) => string): string {
+  const entries = containersOf(deployment).map((each) => {
+    const on = (port: number) => ({ kind: 'tcp', host: hostOf(each), port }) as const;
+    return [each.node, { address: on(ports.node), metrics: on(ports.metrics) }] as const;
+  });
+  return printPeers(new Map(entries));
+}
+
+/**
+ * The files that build the image from the folder `app`. `nodeFlags` are options of Node.js. With a
+ * `rustVersion`, a first stage compiles the Cargo project in `engine`.
+ */
+export function imageFiles(nodeFlags: readonly string[], rustVersion: string | null): Files {
+  const { project, binary } = enginePaths;
+  const ifCompiled = (text: string): string => (rustVersion === null ? '' : text);
+  const buildStage = `ARG RUST_IMAGE=rust:${rustVersion}-slim-bookworm
+FROM \${RUST_IMAGE} AS build
+COPY ${project} /build
+WORKDIR /build
+RUN cargo build --release --locked --target-dir target
+
+`;
+  const entryPoint = ['node', ...nodeFlags, '/app/compart/src/tools/cli/main.js'];
+  return {
+    Dockerfile: `ARG BASE_IMAGE=node:20-bookworm-slim
+${ifCompiled(buildStage)}FROM \${BASE_IMAGE}
+# A new Docker volume inherits this mode, so that any user can create its private folder there.
+RUN mkdir -m 1777 ${paths.volume}
+COPY app /app
+${ifCompiled(`COPY --from=build /build/target/release/${binary} /app/\n`)}WORKDIR /app
+USER ${USER_ID}:${USER_ID}
+ENTRYPOINT ${JSON.stringify(entryPoint)}
+`,
+    '.dockerignore': `# Credentials must never reach the image or its builder.\n*\n!app\n${ifCompiled(`!${project}\n${project}/target\n`)}`,
+    '.gitignore': 'credentials/\n',
+  };
+}
+
+/** Prints YAML documents. Kubernetes reads YAML 1.1, in which `no` and `y` need quotes. */
+export function printYaml(...documents: readonly object[]): string {
+  const options = { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 } as const;
+  return documents.map((document) => stringify(document, options)).join('---\n');
+}
+
+/**
+ * Prints the script that copies all volumes from or to a folder with the layout of `optimize run`.
+ * `engine` defines three shell functions: `running` prints something unless the deployment is
+ * stopped, `attach` prepares the volumes, and `inside CONTAINER COMMAND...` runs a command on one.
+ */
+export function volumesScript(deployment: Deployment, engine: string): string {
+  const { nodes, domains } = deployment.topology;
+  const containers = new Map(containersOf(deployment).map(({ node, name }) => [node, name]));
+  const volumes = nodes.map(({ name, role, member, part, domain }) => {
+    const folder = `data/${at(domains, domain).role}-${member}/${role}-${part}`;
+    return `  '${containers.get(name)} ${folder}'`;
+  });
+  return `#!/usr/bin/env bash
+# Copies all volumes of the stopped deployment to a new folder, or from a folder to empty volumes.
+# \`optimize migrate\` reads and writes such folders.
+set -eu -o pipefail
+umask 077
+here=$(dirname "$0")
+volumes=(
+${volumes.join('\n')}
+)
+
+${engine}
+
+fail() { echo "error: $1" >&2; exit 2; }
+each() { for volume in "\${volumes[@]}"; do "$1" "\${volume% *}" "$folder/\${volume#* }"; done; }
+save() { mkdir -p "$2"; inside "$1" tar -cC ${nodeFolder} . </dev/null | tar -xC "$2"; }
+load() { tar -cC "$2" . | inside "$1" sh -c 'mkdir ${nodeFolder} && tar -xC ${nodeFolder} && sync'; }
+check_saved() { [ -d "$2" ] || fail "there is no folder $2; is this the data of another plan?"; }
+check_empty() {
+  inside "$1" sh -c '[ ! -e ${nodeFolder} ]' </dev/null ||
+    fail "the volume of $1 is not empty; delete all volumes first"
+}
+
+[[ $# = 2 && $1 =~ ^(save|load)$ ]] || fail "usage: $0 save|load FOLDER"
+folder=\${2%/}
+found=$(running)
+[ -z "$found" ] || fail 'stop the deployment first; copies from different times are unsafe'
+if [ "$1" = save ]; then
+  [ ! -e "$folder" ] || fail "$folder exists; name a new folder"
+  attach
+  folder=$(mktemp -d "$folder.partial.XXXX")
+  each save
+  sync
+  mv "$folder" "\${2%/}"
+else
+  each check_saved
+  attach
+  each check_empty
+  (each load) &
+  wait $! || fail 'the copy is incomplete; delete all volumes, and load again'
+fi
+echo "copied \${#volumes[@]} volumes"
+`;
+}

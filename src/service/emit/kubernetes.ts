@@ -1,0 +1,415 @@
+/**
+ * Prints a deployment as Kubernetes manifests (ADR 35).
+ *
+ * Each partition of each role is a StatefulSet whose ordinals are the member numbers. The label
+ * with the ordinal thus names a pod's member, which the affinities use.
+ */
+
+import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
+import type {
+  Container,
+  PodSpec,
+  Service,
+  WeightedPodAffinityTerm,
+} from 'kubernetes-types/core/v1.d.ts';
+import type { LabelSelector, ObjectMeta } from 'kubernetes-types/meta/v1.d.ts';
+import type { NetworkPolicy, NetworkPolicySpec } from 'kubernetes-types/networking/v1.d.ts';
+import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
+import { at, defined } from '../../base/assert.ts';
+import { credentialFiles } from '../wire/identity.ts';
+import {
+  credentialsOf,
+  type Deployment,
+  type Files,
+  type Group,
+  gatewayArguments,
+  nodeArguments,
+  nodeEntryPoint,
+  paths,
+  peersFile,
+  ports,
+  printYaml,
+  USER_ID,
+  volumesScript,
+} from './deployment.ts';
+
+export interface KubernetesOptions {
+  /** Null leaves the choice to `kubectl`. */
+  readonly namespace: string | null;
+  /** The commands per second that CPU requests are sized for. */
+  readonly rate: number;
+  /** The size of each volume, as a quantity such as `1Gi`. */
+  readonly storage: string;
+}
+
+type Settings = Deployment & KubernetesOptions;
+
+/** A StatefulSet's name, and the name of its base role or of the gateways. */
+type Names = Pick<Group, 'name' | 'base'>;
+
+const labels = {
+  deployment: 'app.kubernetes.io/name',
+  base: 'compart/role',
+  group: 'compart/group',
+  /** Kubernetes sets this label. */
+  member: 'apps.kubernetes.io/pod-index',
+  /** Users set this label on pods that connect to nodes without the gateway. */
+  client: 'compart/client-of',
+} as const;
+
+const ZONE = 'topology.kubernetes.io/zone';
+const HOST = 'kubernetes.io/hostname';
+
+/** The cost model covers neither the timers and probes of an idle process, nor HTTP. */
+const idleMillicores = 25;
+const gatewaySecondsPerCommand = 100e-6;
+
+export function kubernetesFiles(deployment: Deployment, options: KubernetesOptions): Files {
+  const settings = { ...deployment, ...options };
+  const { groups, gateway, namespace } = settings;
+  const bases = [...new Set(groups.map(({ base }) => base))];
+  const manifests: Files = {
+    'manifests/nodes.yaml': printYaml(
+      ...bases.flatMap((base) => [headlessService(settings, base), budget(settings, base)]),
+      ...groups.map((group) => nodeSet(settings, group)),
+    ),
+    ...(gateway === null ? {} : { 'manifests/gateway.yaml': printGateway(settings, gateway) }),
+    'manifests/network-policies.yaml': printYaml(
+      ...groups.map((group) => nodePolicy(settings, group)),
+      ...(gateway === null ? [] : [gatewayPolicy(settings, gateway)]),
+    ),
+  };
+  const selected = `--selector ${labels.deployment}=${settings.name}`;
+  return {
+    ...manifests,
+    'kustomization.yaml': printYaml(kustomization(settings, Object.keys(manifests))),
+    'maintenance.yaml': printYaml(...groups.map((group) => maintenanceSet(settings, group))),
+    'app/peers.json': peersFile(deployment, ({ name, group }) => `${name}.${group.base}`),
+    'volumes.sh': volumesScript(
+      deployment,
+      `kube() { kubectl ${namespace === null ? '' : `--namespace ${namespace} `}"$@"; }
+running() { kube get statefulsets ${selected} --output name; }
+attach() {
+  kube wait pods ${selected} --for delete --timeout 10m >/dev/null
+  trap 'kube delete --filename "$here/maintenance.yaml" --cascade=foreground >/dev/null' EXIT
+  kube create --filename "$here/maintenance.yaml" >/dev/null
+  kube rollout status statefulsets ${selected} --timeout 10m >/dev/null
+}
+inside() { kube exec --stdin "$1" -- "\${@:2}"; }`,
+    ),
+  };
+}
+
+/** Returns the CPU request of a process, in thousandths of a core. */
+function millicores(secondsPerCommand: number, rate: number): number {
+  return idleMillicores + Math.round(secondsPerCommand * rate * 1000);
+}
+
+/**
+ * Kustomize reads the secrets when the folder is applied, so that no manifest holds one. It names
+ * them after their contents, so that new credentials roll the pods.
+ */
+function kustomization(settings: Settings, resources: string[]): object {
+  const { groups, gateway, gatewayIdentities, namespace } = settings;
+  const secret = (name: string, folders: readonly string[], ...more: readonly string[]) => ({
+    name,
+    files: [
+      ...folders.flatMap((folder, member) =>
+        Object.values(credentialFiles).map((file) => `${member}.${file}=${folder}/${file}`),
+      ),
+      ...more,
+    ],
+  });
+  const clients = gatewayIdentities.map(credentialsOf.client);
+  return {
+    apiVersion: 'kustomize.config.k8s.io/v1beta1',
+    kind: 'Kustomization',
+    ...(namespace === null ? {} : { namespace }),
+    resources,
+    secretGenerator: [
+      ...groups.map(({ name, nodes }) => secret(name, nodes.map(credentialsOf.node))),
+      ...(gateway === null ? [] : [secret(gateway, clients, `token=${credentialsOf.token}`)]),
+    ],
+  };
+}
+
+function metadata(settings: Settings, name: string): ObjectMeta {
+  const { namespace } = settings;
+  return {
+    name,
+    ...(namespace === null ? {} : { namespace }),
+    labels: { [labels.deployment]: settings.name },
+  };
+}
+
+function ofBase(settings: Settings, base: string): Record<string, string> {
+  return { [labels.deployment]: settings.name, [labels.base]: base };
+}
+
+function ofGroups(settings: Settings, names: readonly string[]): LabelSelector {
+  return {
+    matchLabels: { [labels.deployment]: settings.name },
+    matchExpressions: [{ key: labels.group, operator: 'In', values: [...names] }],
+  };
+}
+
+function headlessService(settings: Settings, base: string): Service {
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: metadata(settings, base),
+    spec: {
+      clusterIP: 'None',
+      // A node becomes ready only after it has reached its peers.
+      publishNotReadyAddresses: true,
+      selector: ofBase(settings, base),
+      ports: [
+        { name: 'node', port: ports.node },
+        { name: 'metrics', port: ports.metrics },
+      ],
+    },
+  };
+}
+
+/**
+ * A member is down when any of its pods is, so one budget covers all pods of a base role. Allowing
+ * a single pod takes down a single member, and leaves any further tolerance for real failures.
+ */
+function budget(settings: Settings, base: string): PodDisruptionBudget {
+  return {
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
+    metadata: metadata(settings, base),
+    spec: { maxUnavailable: 1, selector: { matchLabels: ofBase(settings, base) } },
+  };
+}
+
+/** Returns a StatefulSet whose pods meet the Pod Security level `restricted`. */
+function statefulSet(
+  settings: Settings,
+  { name, base }: Names,
+  replicas: number,
+  pod: Omit<PodSpec, 'containers'>,
+  container: Container,
+): StatefulSet {
+  const matchLabels = { ...ofBase(settings, base), [labels.group]: name };
+  const secured: Container = {
+    ...container,
+    image: settings.image,
+    imagePullPolicy: 'IfNotPresent',
+    securityContext: {
+      allowPrivilegeEscalation: false,
+      capabilities: { drop: ['ALL'] },
+      readOnlyRootFilesystem: true,
+    },
+  };
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: metadata(settings, name),
+    spec: {
+      serviceName: base,
+      replicas,
+      // No node becomes ready alone.
+      podManagementPolicy: 'Parallel',
+      selector: { matchLabels },
+      template: {
+        metadata: { labels: matchLabels },
+        spec: {
+          automountServiceAccountToken: false,
+          enableServiceLinks: false,
+          securityContext: {
+            runAsNonRoot: true,
+            runAsUser: USER_ID,
+            runAsGroup: USER_ID,
+            fsGroup: USER_ID,
+            fsGroupChangePolicy: 'OnRootMismatch',
+            seccompProfile: { type: 'RuntimeDefault' },
+          },
+          ...placement(settings, { name, base }),
+          ...pod,
+          containers: [secured],
+        },
+      },
+    },
+  };
+}
+
+/**
+ * Keeps different members in different zones and on different hosts, and the pods of one member in
+ * one zone. These are preferences, so that a small cluster still runs the plan.
+ */
+function placement(settings: Settings, { name, base }: Names): Partial<PodSpec> {
+  const labelSelector = { matchLabels: ofBase(settings, base) };
+  const apart = (topologyKey: string): WeightedPodAffinityTerm => ({
+    weight: 100,
+    podAffinityTerm: { topologyKey, labelSelector, mismatchLabelKeys: [labels.member] },
+  });
+  const together: WeightedPodAffinityTerm = {
+    weight: 100,
+    podAffinityTerm: { topologyKey: ZONE, labelSelector, matchLabelKeys: [labels.member] },
+  };
+  // The plan predicts its throughput for one machine per node.
+  const all = { matchLabels: { [labels.deployment]: settings.name } };
+  const alone = { weight: 10, podAffinityTerm: { topologyKey: HOST, labelSelector: all } };
+  return {
+    topologySpreadConstraints: [
+      {
+        topologyKey: ZONE,
+        maxSkew: 1,
+        whenUnsatisfiable: 'ScheduleAnyway',
+        labelSelector: ofGroups(settings, [name]),
+      },
+    ],
+    affinity: {
+      podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [together] },
+      podAntiAffinity: {
+        preferredDuringSchedulingIgnoredDuringExecution: [apart(ZONE), apart(HOST), alone],
+      },
+    },
+  };
+}
+
+/** There is no CPU limit, because a throttled process makes its whole member pause (ADR 23). */
+function requests(secondsPerCommand: number, rate: number): Pick<Container, 'resources'> {
+  const cpu = `${millicores(secondsPerCommand, rate)}m`;
+  return { resources: { requests: { cpu, memory: '192Mi' } } };
+}
+
+/** The parts of a pod that runs `optimize`, and that sees only its own files of the secret. */
+function serving(secretName: string, port: string) {
+  const get = (path: string) => ({ httpGet: { path, port }, timeoutSeconds: 3 });
+  const pod = {
+    terminationGracePeriodSeconds: 15,
+    volumes: [{ name: 'credentials', secret: { secretName, defaultMode: 0o440 } }],
+  } satisfies Partial<PodSpec>;
+  const container = {
+    env: [
+      {
+        name: 'MEMBER',
+        valueFrom: { fieldRef: { fieldPath: `metadata.labels['${labels.member}']` } },
+      },
+    ],
+    volumeMounts: Object.values(credentialFiles).map((file) => ({
+      name: 'credentials',
+      mountPath: `${paths.credentials}/${file}`,
+      subPathExpr: `$(MEMBER).${file}`,
+      readOnly: true,
+    })),
+    // Recovery from a long log may take minutes.
+    startupProbe: { ...get('/healthz'), periodSeconds: 1, failureThreshold: 600 },
+    livenessProbe: { ...get('/healthz'), periodSeconds: 10, failureThreshold: 6 },
+    // Five successes leave time for a state transfer to begin, during which a node is not ready.
+    // They also keep the StatefulSets of a base role in step during a rolling update.
+    readinessProbe: { ...get('/readyz'), periodSeconds: 1, successThreshold: 5 },
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+  } satisfies Partial<Container>;
+  return { pod, container };
+}
+
+/** Returns the StatefulSet of a group, with a volume for each pod. */
+function withVolumes(
+  settings: Settings,
+  group: Group,
+  pod: Omit<PodSpec, 'containers'>,
+  container: Container,
+): StatefulSet {
+  const set = statefulSet(settings, group, group.nodes.length, pod, {
+    ...container,
+    ...requests(group.secondsPerCommand, settings.rate),
+    volumeMounts: [{ name: 'data', mountPath: paths.volume }, ...(container.volumeMounts ?? [])],
+  });
+  const resources = { requests: { storage: settings.storage } };
+  const claim = { metadata: { name: 'data' }, spec: { accessModes: ['ReadWriteOnce'], resources } };
+  return { ...set, spec: { ...defined(set.spec, 'it has a spec'), volumeClaimTemplates: [claim] } };
+}
+
+function nodeSet(settings: Settings, group: Group): StatefulSet {
+  const { pod, container } = serving(group.name, 'metrics');
+  const command = nodeEntryPoint(settings);
+  return withVolumes(settings, group, pod, {
+    name: 'node',
+    ...(command === undefined ? {} : { command }),
+    args: nodeArguments(settings, at(group.nodes, 0).replace(':0', ':$(MEMBER)')),
+    ports: [
+      { name: 'node', containerPort: ports.node },
+      { name: 'metrics', containerPort: ports.metrics },
+    ],
+    ...container,
+  });
+}
+
+/** Idle pods that claim the same volumes in the same zones as the nodes, for `volumes.sh`. */
+function maintenanceSet(settings: Settings, group: Group): StatefulSet {
+  const container = { name: 'idle', command: ['sleep', 'infinity'] };
+  return withVolumes(settings, group, { terminationGracePeriodSeconds: 1 }, container);
+}
+
+/** The gateways are a StatefulSet, because two of them must never share a range of client ids. */
+function printGateway(settings: Settings, name: string): string {
+  const replicas = settings.gatewayIdentities.length;
+  const { pod, container } = serving(name, 'http');
+  const token = { name: 'credentials', mountPath: paths.token, subPath: 'token', readOnly: true };
+  const set = statefulSet(settings, { name, base: name }, replicas, pod, {
+    name: 'gateway',
+    args: gatewayArguments(settings),
+    ports: [{ name: 'http', containerPort: ports.gateway }],
+    ...container,
+    ...requests(gatewaySecondsPerCommand, settings.rate / replicas),
+    volumeMounts: [...container.volumeMounts, token],
+    // The Service needs a moment to stop sending new connections to a pod.
+    lifecycle: { preStop: { sleep: { seconds: 2 } } },
+  });
+  const service: Service = {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: metadata(settings, name),
+    spec: { selector: ofBase(settings, name), ports: [{ name: 'http', port: ports.gateway }] },
+  };
+  return printYaml(service, budget(settings, name), set);
+}
+
+/** Allows a group the `ingress`, and connections to DNS and to the groups `linked`. */
+function policy(
+  settings: Settings,
+  name: string,
+  ingress: NonNullable<NetworkPolicySpec['ingress']>,
+  linked: readonly string[],
+): NetworkPolicy {
+  const dns = { ports: ['UDP', 'TCP'].map((protocol) => ({ protocol, port: 53 })) };
+  const nodes = {
+    to: [{ podSelector: ofGroups(settings, linked) }],
+    ports: [{ port: ports.node }],
+  };
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: metadata(settings, name),
+    spec: {
+      podSelector: ofGroups(settings, [name]),
+      policyTypes: ['Ingress', 'Egress'],
+      ingress,
+      egress: linked.length === 0 ? [dns] : [nodes, dns],
+    },
+  };
+}
+
+function nodePolicy(settings: Settings, { name, linked, isClientFacing }: Group): NetworkPolicy {
+  const { groups, gateway } = settings;
+  const dialers = groups.filter((each) => each.linked.includes(name)).map((each) => each.name);
+  if (isClientFacing && gateway !== null) dialers.push(gateway);
+  const from = [
+    ...(dialers.length === 0 ? [] : [ofGroups(settings, dialers)]),
+    ...(isClientFacing ? [{ matchLabels: { [labels.client]: settings.name } }] : []),
+  ].map((podSelector) => ({ podSelector }));
+  const metrics = { from: [{ namespaceSelector: {} }], ports: [{ port: ports.metrics }] };
+  // A rule without sources would allow everyone.
+  const nodes = from.length === 0 ? [] : [{ from, ports: [{ port: ports.node }] }];
+  return policy(settings, name, [...nodes, metrics], linked);
+}
+
+/** Anyone may connect to a gateway, which demands the token. */
+function gatewayPolicy(settings: Settings, name: string): NetworkPolicy {
+  const linked = settings.groups.filter((each) => each.isClientFacing).map((each) => each.name);
+  return policy(settings, name, [{ ports: [{ port: ports.gateway }] }], linked);
+}

@@ -1,0 +1,337 @@
+/**
+ * Measures capacity: the commands per second that a program serves with one core per process.
+ *
+ * Every process is throttled to the same fraction of a core, small enough that the machine can give
+ * it to all of them at once. The busiest process then saturates its share as it would saturate a
+ * machine, and capacity is the measured throughput divided by the share (ADR 22). Several programs
+ * are measured in alternating windows, so that changes in the machine's speed affect them alike.
+ */
+
+import { join } from 'node:path';
+import { at } from '../../base/assert.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
+import { partitionsOf } from '../../language/ir/size.ts';
+import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
+import type { ThrottleSetting } from '../runtime/throttle.ts';
+import { systemClock } from '../wire/sockets.ts';
+import { targetLeader } from './leader-search.ts';
+import type { HistoryVerdict, RetryPolicy } from './load-protocol.ts';
+import { type SystemUnderTest, startSystem, stopSystem } from './system-under-test.ts';
+import { MeasurementFailure, measureWindow, type WindowMetrics } from './window.ts';
+
+export interface CapacitySettings {
+  /** The fraction of a core per process. Null chooses the largest that the machine can give. */
+  readonly share: number | null;
+  /** The number of closed-loop clients. Null chooses enough to saturate each program. */
+  readonly clients: number | null;
+  /** The longest unthrottled run of each program before it is measured, for the JIT compiler. */
+  readonly warmupMs: number;
+  readonly windowMs: number;
+  /** The number of windows per program. */
+  readonly rounds: number;
+  /** No round after the third starts if the run would then take longer than this. */
+  readonly budgetMs: number;
+  /** True if latency is measured too: with one client, and at several loads below saturation. */
+  readonly measuresLatency: boolean;
+  /** The folder receives the logs and data of each program in a subfolder of its name. */
+  readonly deployment: DeploymentOptions;
+  /** Returns the options that differ for the program with this name. */
+  readonly overrides?: (name: string) => Partial<DeploymentOptions>;
+}
+
+/** The machine that runs the measurement. */
+export interface Host {
+  readonly cores: number;
+  /** Returns the total busy time of all cores in milliseconds, since an arbitrary origin. */
+  readonly machineBusyMs: () => number;
+  /** Kills all processes when it aborts. The windows that are complete by then are returned. */
+  readonly signal: AbortSignal;
+  /** Receives the step that begins, and an estimate of the time until the run ends. */
+  readonly onStep: (text: string, remainingMs: number) => void;
+  /**
+   * May limit a system by other means, to validate the throttle. It returns the share that the
+   * processes then have, or null to leave the system to the throttle.
+   */
+  readonly limit?: (system: SystemUnderTest, share: number) => number | null;
+}
+
+/** The measurements of one program. */
+export interface Trial {
+  /** The last window of the warm-up, in which all processes competed for the cores. */
+  unthrottled: WindowMetrics | null;
+  /** A window with one client and no throttle. */
+  unloaded: WindowMetrics | null;
+  /** Throttled windows below saturation, by ascending number of clients. */
+  readonly sweep: WindowMetrics[];
+  /** Throttled windows at saturation, one per round. */
+  readonly windows: WindowMetrics[];
+  history: HistoryVerdict | null;
+}
+
+export interface CapacityRun {
+  /** The fraction of a core that each process had. */
+  readonly share: number;
+  /** One entry per program, in the given order. */
+  readonly trials: readonly Trial[];
+}
+
+/**
+ * Starts the programs, measures them, checks their client histories, and stops every process.
+ *
+ * @throws MeasurementFailure if a process cannot start or dies, unless the signal has aborted.
+ */
+export async function measureCapacity(
+  programs: ReadonlyMap<string, Program>,
+  settings: CapacitySettings,
+  host: Host,
+): Promise<CapacityRun> {
+  const run = new Run(programs, settings, host);
+  try {
+    await run.measure();
+  } catch (thrown) {
+    if (!(thrown instanceof MeasurementFailure && host.signal.aborted)) throw thrown;
+  } finally {
+    await Promise.all(run.systems.map(stopSystem));
+  }
+  return { share: run.share, trials: run.trials };
+}
+
+/** V8 has optimized the code of every process after about this many commands. */
+const warmupCommands = 300_000;
+const warmupWindowMs = 2_000;
+const rampMs = 700;
+/** An estimate of the time that a window spends on readings and on its last commands. */
+const drainMs = 600;
+const unloadedMs = 1_000;
+const sweepMs = 1_200;
+/** The loads below saturation, as divisors of the number of clients. */
+const sweepDivisors = [64, 16, 4];
+/** Estimates for the progress display. */
+const startMs = 4_000;
+const checkMs = 5_000;
+
+/** The part of the machine that a run may use. Above it, processes wait too long for a core. */
+const machineUsageMax = 0.7;
+
+/** The most throttled windows with which one program corrects the share. */
+const correctionsMax = 4;
+
+/** The real latency that the default number of clients aims at. Windows must be much longer. */
+const latencyMs = 400;
+const clientsMax = 4096;
+/** A client abandons a request once both the real and the slowed clock have advanced this far. */
+const timeoutMs = { real: 20_000, slowed: 3_000 };
+
+class Run {
+  readonly systems: SystemUnderTest[] = [];
+  readonly trials: readonly Trial[];
+  share = 1;
+  readonly #programs: ReadonlyMap<string, Program>;
+  readonly #settings: CapacitySettings;
+  readonly #host: Host;
+  readonly #began = systemClock.now();
+  /** The estimated duration of the steps that have not begun. */
+  #plannedMs: number;
+
+  constructor(programs: ReadonlyMap<string, Program>, settings: CapacitySettings, host: Host) {
+    this.#programs = programs;
+    this.#settings = settings;
+    this.#host = host;
+    this.trials = [...programs].map(() => {
+      return { unthrottled: null, unloaded: null, sweep: [], windows: [], history: null };
+    });
+    const { warmupMs, rounds, measuresLatency } = settings;
+    const latency = measuresLatency ? unloadedMs + sweepDivisors.length * (rampMs + sweepMs) : 0;
+    const eachMs = startMs + warmupMs + latency + rounds * this.#roundMs;
+    this.#plannedMs = programs.size * eachMs + checkMs;
+  }
+
+  /** The duration of one program's part of a round. */
+  get #roundMs(): number {
+    return rampMs + this.#settings.windowMs + drainMs;
+  }
+
+  async measure(): Promise<void> {
+    const { measuresLatency, share } = this.#settings;
+    for (const [name, program] of this.#programs) await this.#start(name, program);
+    for (const index of this.systems.keys()) await this.#warmUp(index);
+    const trials = this.trials.flatMap(({ unthrottled }) => unthrottled ?? []);
+    this.share = share ?? Math.min(...trials.map((each) => shareFor(each, this.#host.cores)));
+    for (const system of this.systems) this.#throttle(system);
+    if (share === null) for (const index of this.systems.keys()) await this.#lowerShare(index);
+    if (measuresLatency) await this.#sweep();
+    await this.#rounds();
+    this.#step('check the client histories', checkMs);
+    await Promise.all([...this.systems.keys()].map((index) => this.#check(index)));
+  }
+
+  #step(text: string, durationMs: number): void {
+    if (this.#host.signal.aborted) throw new MeasurementFailure('interrupted');
+    const leftMs = this.#settings.budgetMs - (systemClock.now() - this.#began);
+    this.#host.onStep(text, Math.max(durationMs, Math.min(leftMs, this.#plannedMs)));
+    this.#plannedMs -= durationMs;
+  }
+
+  async #start(name: string, program: Program): Promise<void> {
+    this.#step(`start the ${name}`, startMs);
+    const deployment = { ...this.#settings.deployment, ...this.#settings.overrides?.(name) };
+    // The final audit needs one client per key.
+    const keys = Math.min(program.workload?.keys ?? 0, deployment.clients);
+    const clients = Math.max(this.#settings.clients ?? clientsMax, keys);
+    const folder = join(deployment.folder, name);
+    const system = await startSystem(`the ${name}`, program, {
+      deployment: { ...deployment, clients: Math.max(clients, deployment.clients), folder },
+      retryPolicy: retryPolicyOf(program, 1),
+      clients,
+      records: true,
+      signal: this.#host.signal,
+    });
+    if (typeof system === 'string') throw new MeasurementFailure(system);
+    this.systems.push(system);
+    this.#dilate(system, { share: null, timeFactor: crowdingOf(system, this.#host.cores) });
+  }
+
+  /** Runs a program unthrottled, with more clients in each window until the latency is reached. */
+  async #warmUp(index: number): Promise<void> {
+    const [system, trial] = [at(this.systems, index), at(this.trials, index)];
+    const { warmupMs, measuresLatency } = this.#settings;
+    this.#step(`warm up ${system.name}`, warmupMs + (measuresLatency ? unloadedMs : 0));
+    await targetLeader(system);
+    const until = systemClock.now() + warmupMs;
+    const commands = warmupCommands * entryPartitions(system.program);
+    let [clients, answered] = [Math.min(64, this.#settings.clients ?? 64), 0];
+    do {
+      const window = await this.#window(system, clients, 0, warmupWindowMs);
+      trial.unthrottled = window;
+      answered += window.commands;
+      clients = this.#clientsFor(window.throughput);
+    } while (answered < commands && systemClock.now() + warmupWindowMs < until);
+    if (answered === 0) throw new MeasurementFailure(`${system.name} answered no command`);
+    if (measuresLatency) trial.unloaded = await this.#window(system, 1, 0, unloadedMs);
+  }
+
+  /**
+   * Lowers the share until the program saturates it. A process that waits for the load generator
+   * has small batches, so the warm-up overrates its CPU time per command, and with it the share.
+   */
+  async #lowerShare(index: number): Promise<void> {
+    const { generatorCores = 0, busiestCores = 0 } = at(this.trials, index).unthrottled ?? {};
+    if (generatorCores < 2 * busiestCores) return;
+    for (let left = correctionsMax; left > 0; left--) {
+      const clients = this.#saturatingClients(index);
+      const window = await this.#window(at(this.systems, index), clients, rampMs, sweepMs);
+      const fitting = shareFor(window, this.#host.cores);
+      if (window.commands === 0 || !(fitting > 0 && fitting < 0.9 * this.share)) return;
+      this.share = fitting;
+      for (const system of this.systems) this.#throttle(system);
+    }
+  }
+
+  /** Applies Little's law to the expected real commands per second. */
+  #clientsFor(throughput: number): number {
+    const enough = 2 ** Math.round(Math.log2(Math.max(1, (throughput * latencyMs) / 1000)));
+    return this.#settings.clients ?? Math.min(clientsMax, Math.max(16, enough));
+  }
+
+  #saturatingClients(index: number): number {
+    const { throughput = 0, busiestCores = 1 } = at(this.trials, index).unthrottled ?? {};
+    return this.#clientsFor((throughput * this.share) / busiestCores);
+  }
+
+  #throttle(system: SystemUnderTest): void {
+    const limited = this.#host.limit?.(system, this.share) ?? null;
+    const share = limited === null && this.share < 1 ? this.share : null;
+    this.#dilate(system, { share, timeFactor: 1 / (limited ?? this.share) });
+  }
+
+  #dilate({ supervisor, load, program }: SystemUnderTest, setting: ThrottleSetting): void {
+    supervisor.throttle(setting);
+    load.setRetryPolicy(retryPolicyOf(program, setting.timeFactor));
+  }
+
+  async #window(
+    system: SystemUnderTest,
+    clients: number,
+    rampMs: number,
+    windowMs: number,
+  ): Promise<WindowMetrics> {
+    const { machineBusyMs } = this.#host;
+    const window = await measureWindow(system, { clients, rampMs, windowMs, machineBusyMs });
+    // Retries suggest that the leader has changed.
+    if (window.retried > 0) await targetLeader(system);
+    return window;
+  }
+
+  async #sweep(): Promise<void> {
+    for (const divisor of sweepDivisors) {
+      for (const [index, system] of this.systems.entries()) {
+        const clients = Math.floor(this.#saturatingClients(index) / divisor);
+        this.#step(`latency of ${system.name} at 1/${divisor} of the clients`, rampMs + sweepMs);
+        if (clients === 0) continue;
+        at(this.trials, index).sweep.push(await this.#window(system, clients, rampMs, sweepMs));
+      }
+    }
+  }
+
+  /** The order alternates (A B, B A, ...), so that a steady drift cancels. */
+  async #rounds(): Promise<void> {
+    const { rounds, windowMs, budgetMs } = this.#settings;
+    const order = [...this.systems.entries()];
+    for (let round = 1; round <= rounds; round++, order.reverse()) {
+      const endMs = systemClock.now() - this.#began + order.length * this.#roundMs + checkMs;
+      if (round > 3 && endMs > budgetMs) return;
+      for (const [index, system] of order) {
+        this.#step(`round ${round} of ${rounds}: ${system.name}`, this.#roundMs);
+        const clients = this.#saturatingClients(index);
+        at(this.trials, index).windows.push(await this.#window(system, clients, rampMs, windowMs));
+      }
+    }
+  }
+
+  /** Reads every key once more to expose lost writes, then checks the client history. */
+  async #check(index: number): Promise<void> {
+    const { load } = at(this.systems, index);
+    const name = at([...this.#programs.keys()], index);
+    load.start({ kind: 'audit' });
+    await load.drain();
+    const history = await load.check(join(this.#settings.deployment.folder, `${name}.jsonl`));
+    if (history === null) throw new MeasurementFailure(load.failure ?? 'the check failed');
+    at(this.trials, index).history = history;
+  }
+}
+
+/** Returns the number of partitions among which clients divide their commands. */
+function entryPartitions(program: Program): number {
+  const requests = program.channels.filter(({ from }) => roleNamed(program, from)?.external);
+  return Math.max(1, ...requests.map(({ to }) => partitionsOf(program, to)));
+}
+
+function retryPolicyOf({ workload }: Program, timeFactor: number): RetryPolicy {
+  const retryMs = workload?.retryMs ?? null;
+  return {
+    retryMs: retryMs === null ? null : retryMs * timeFactor,
+    timeoutMs: Math.max(timeoutMs.real, timeoutMs.slowed * timeFactor),
+  };
+}
+
+/**
+ * Returns the factor by which processes that compete for the cores are slowed at worst. Without
+ * slower timers, they would suspect each other.
+ */
+function crowdingOf({ supervisor }: SystemUnderTest, cores: number): number {
+  return Math.max(1, (supervisor.nodes.length + 1) / cores);
+}
+
+/**
+ * Returns the largest share at which a program and its load generator fit on the machine. When the
+ * busiest process uses its whole share, the others use a part of theirs, as they did in `window`.
+ */
+export function shareFor(
+  { busiestCores, totalCores, generatorCores }: WindowMetrics,
+  cores: number,
+): number {
+  const forAll = (machineUsageMax * cores * busiestCores) / (totalCores + generatorCores);
+  const forGenerator = (machineUsageMax * busiestCores) / generatorCores;
+  return Math.min(machineUsageMax, forAll, forGenerator);
+}

@@ -1,0 +1,137 @@
+/**
+ * Checks the client history of a benchmark run. A program with a key-value interface is checked for
+ * linearizability and lost writes. For any other program, every request must be answered, and its
+ * replies must agree. On a `bag` channel, a member must also reply at most once per attempt.
+ */
+import { groupBy } from '../../base/collections.ts';
+import { compareNumbers, sorted } from '../../base/order.ts';
+import {
+  type ClientEvent,
+  type ClientOperation,
+  operationsOf,
+} from '../../engine/verify/history/client-history.ts';
+import { checkLinearizable } from '../../engine/verify/history/linearizability.ts';
+import type { HistoryVerdict, LoadTotals } from './load-protocol.ts';
+
+/**
+ * Checks a run. `events` is null unless the program declares its reads and writes in a `history`
+ * block; only `totals` is used then.
+ */
+export function checkHistory(
+  events: readonly ClientEvent[] | null,
+  totals: LoadTotals,
+): HistoryVerdict {
+  const { answered, issued, duplicated, contradictory } = totals;
+  const shared = { commands: answered, duplicated: duplicated + contradictory };
+  const unanswered = issued - answered;
+  if (events === null) {
+    const isBad = contradictory > 0 || duplicated > 0;
+    const problem = isBad
+      ? `${duplicated} replies were duplicates, and ${contradictory} contradict an earlier reply`
+      : null;
+    const verdict = isBad ? 'violated' : unanswered > 0 ? 'unknown' : 'linearizable';
+    return { ...shared, lost: unanswered, verdict, object: 'request', problem };
+  }
+  const object = 'key-value';
+  const operations = operationsOf(events);
+  if (operations.kind === 'err') {
+    const problem = 'the history has a reply without a request';
+    return { ...shared, lost: 0, verdict: 'unknown', object, problem };
+  }
+  const lost = lostWrites(operations.value);
+  const found = checkLinearizable(operations.value);
+  const problem =
+    found.kind === 'violated'
+      ? `key ${found.key}: the ${found.stuck.f} of ${found.stuck.value} by process ${found.stuck.process} cannot be linearized`
+      : contradictory > 0
+        ? `${contradictory} replies contradict an earlier reply to the same request`
+        : null;
+  const verdict = contradictory > 0 ? 'violated' : found.kind;
+  return { ...shared, lost, verdict, object, problem };
+}
+
+/**
+ * Checks a run on a store that may already hold data. A key's earlier value is what a read returned
+ * before the run wrote to it, or else the first value that the run did not write. The returned
+ * history begins with a write of each such value.
+ */
+export function checkLaterHistory(
+  recorded: readonly ClientEvent[],
+  totals: LoadTotals,
+): { readonly events: readonly ClientEvent[]; readonly verdict: HistoryVerdict } {
+  const earlier: ClientEvent[] = [];
+  let problem: string | null = null;
+  for (const [key, group] of groupBy(recorded, (event) => event.key)) {
+    const own = new Set(group.flatMap(({ f, value }) => (f === 'write' ? [value] : [])));
+    const firstWrite = group.find(({ f }) => f === 'write');
+    const unwritten = firstWrite === undefined ? group.length : group.indexOf(firstWrite);
+    const [value = null, ...later] = group.flatMap((event, at) => {
+      const isRead = event.f === 'read' && event.type === 'ok';
+      return isRead && (at < unwritten || !own.has(event.value)) ? [event.value] : [];
+    });
+    const foreign = later.find((each) => each !== null && each !== value);
+    if (foreign !== undefined) {
+      problem ??= `key ${key} changed to ${foreign}, which this run did not write; the check needs its keys to itself`;
+    }
+    if (value === null) continue;
+    const write = { process: 'earlier', f: 'write', key, value } as const;
+    earlier.push({ ...write, type: 'invoke' }, { ...write, type: 'ok' });
+  }
+  const events = [...earlier, ...recorded];
+  const verdict = checkHistory(events, totals);
+  const isUndecided = problem !== null && totals.contradictory === 0;
+  return {
+    events,
+    verdict: isUndecided ? { ...verdict, lost: 0, verdict: 'unknown', problem } : verdict,
+  };
+}
+
+/**
+ * Counts the acknowledged writes that a later read missed. A read misses a write if it returns no
+ * value, or the value of a write that completed before that write began. Each value must be written
+ * at most once.
+ */
+function lostWrites(operations: readonly ClientOperation[]): number {
+  const lost = new Set<ClientOperation>();
+  for (const group of groupBy(operations, ({ key }) => key).values()) {
+    const writes = group.filter(({ f }) => f === 'write');
+    const byValue = new Map(writes.map((write) => [write.value, write]));
+    const done = sorted(
+      writes.filter(({ returned }) => returned !== null),
+      (a, b) => compareNumbers(a.returned ?? 0, b.returned ?? 0),
+    );
+    const newest = latestInvokedByPrefix(done);
+    for (const read of group) {
+      if (read.f !== 'read') continue;
+      const before = countBefore(done, read.invoked);
+      const latest = newest[before - 1];
+      if (latest === undefined) continue;
+      const seen = byValue.get(read.value);
+      const isStale = read.value === null || (seen?.returned ?? latest.invoked) < latest.invoked;
+      if (isStale) lost.add(latest);
+    }
+  }
+  return lost.size;
+}
+
+/** For each prefix of `done`, returns the write that was invoked last. */
+function latestInvokedByPrefix(done: readonly ClientOperation[]): readonly ClientOperation[] {
+  const newest: ClientOperation[] = [];
+  for (const write of done) {
+    const last = newest.at(-1);
+    newest.push(last === undefined || write.invoked > last.invoked ? write : last);
+  }
+  return newest;
+}
+
+/** Counts the operations that returned before `position`. `done` is sorted by return position. */
+function countBefore(done: readonly ClientOperation[], position: number): number {
+  let low = 0;
+  let high = done.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((done[middle]?.returned ?? 0) < position) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -1,0 +1,38 @@
+/**
+ * Finds the member that clients should send to. In a leader-based protocol the other members
+ * forward commands to the leader, and the clients of a busy system would already have found it.
+ */
+import { baseRole } from '../../language/ir/schema.ts';
+import type { NodeView } from '../runtime/supervisor/state.ts';
+import { readNodes, type SystemUnderTest } from './system-under-test.ts';
+
+const trialCommands = 12;
+
+/**
+ * Sends a few trial commands to each member, then targets the member whose trial caused the fewest
+ * messages from the other members of its role.
+ */
+export async function targetLeader(system: SystemUnderTest): Promise<void> {
+  const { program, supervisor, load } = system;
+  const to = program.workload?.commands[0]?.to;
+  if (to === undefined) return;
+  const members = supervisor.topology.members(to);
+  if (members < 2) return;
+  const base = baseRole(program, to);
+  const isOther = ({ identity }: NodeView, member: number): boolean =>
+    baseRole(program, identity.role) === base && identity.member !== member;
+  let best = { member: 0, sent: Number.POSITIVE_INFINITY };
+  for (let member = 0; member < members; member++) {
+    load.setTarget(member);
+    const before = sentBy((await readNodes(system)).filter((node) => isOther(node, member)));
+    load.start({ kind: 'closed', clients: 1, commands: trialCommands });
+    if (!(await load.drain())) return;
+    const after = sentBy((await readNodes(system)).filter((node) => isOther(node, member)));
+    if (after - before < best.sent) best = { member, sent: after - before };
+  }
+  load.setTarget(best.member);
+}
+
+function sentBy(nodes: readonly NodeView[]): number {
+  return nodes.reduce((sum, { status }) => sum + (status?.counters.sent ?? 0), 0);
+}

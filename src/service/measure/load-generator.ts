@@ -1,0 +1,349 @@
+/**
+ * Logical clients that send a program's workload in a closed or an open loop. Each client has at
+ * most one outstanding command and retries it with the same request id. The first reply completes
+ * the command, and later replies are compared with it.
+ *
+ * Latency is measured from the intended start. In an open loop that is the scheduled arrival time,
+ * however late the command was sent. This avoids coordinated omission, where one slow reply hides
+ * the delay of the commands queued behind it.
+ */
+import { defined } from '../../base/assert.ts';
+import type { Prng } from '../../base/prng.ts';
+import { equalValues, type Fact } from '../../engine/exec/value.ts';
+import {
+  type Command,
+  commandOn,
+  type DrawContext,
+  drawCommand,
+} from '../../engine/sim/workload.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { channelNamed } from '../../language/ir/schema.ts';
+import { LatencyHistogram } from './latency-histogram.ts';
+import type { Load, LoadReading, RetryPolicy } from './load-protocol.ts';
+import type { Recorder } from './recorder.ts';
+
+export interface LoadGeneratorOptions {
+  readonly program: Program;
+  /** Returns the number of members of a role. */
+  readonly members: (role: string) => number;
+  /** Maps the index of a process to the member that it belongs to. */
+  readonly memberOf: (node: number) => number;
+  readonly clients: number;
+  readonly retryPolicy: RetryPolicy;
+  readonly prng: Prng;
+  readonly now: () => number;
+  /** Returns false if the request could not be sent. */
+  readonly send: (channel: string, member: number, fact: Fact) => boolean;
+  readonly recorder: Recorder | null;
+  /**
+   * Set for a deployment with a past: the first client's id, and the source of request ids. New
+   * commands then go to the member that last answered a retry, because another may be down.
+   */
+  readonly deployed?: { readonly firstClient: number; readonly nextId: () => number } | undefined;
+}
+
+interface Request {
+  readonly command: Command;
+  /** The intended start time, in milliseconds. */
+  readonly intended: number;
+  sentAt: number;
+  member: number;
+  attempts: number;
+  answer: Fact | null;
+  /** The members that replied, with one entry per reply. */
+  readonly repliedBy: number[];
+}
+
+interface Client {
+  /** The position among the clients of this generator. */
+  readonly number: number;
+  open: Request | null;
+  /** Closed requests that may still get replies, newest first. */
+  readonly recent: Request[];
+}
+
+/** The number of closed requests that each client remembers. */
+const recentMax = 4;
+
+type Mutable<T> = { -readonly [K in keyof T]: T[K] };
+
+export class LoadGenerator {
+  readonly #options: LoadGeneratorOptions;
+  readonly #clients: readonly Client[];
+  readonly #latency = new LatencyHistogram();
+  readonly #totals: Mutable<LoadReading['totals']> = {
+    issued: 0,
+    answered: 0,
+    retried: 0,
+    timedOut: 0,
+    unsent: 0,
+    duplicated: 0,
+    contradictory: 0,
+    stray: 0,
+  };
+  #retryPolicy: RetryPolicy;
+  #target = 0;
+  #load: Load | null = null;
+  /** The number of commands that a closed loop may still issue. */
+  #remaining = 0;
+  /**
+   * The arrival times of an open loop, ascending. Those before index `#arrived` have been issued.
+   */
+  #schedule: readonly number[] = [];
+  #arrived = 0;
+  readonly #free: Client[] = [];
+  #open = 0;
+  /** No request is overdue before this time. */
+  #dueAt = 0;
+
+  constructor(options: LoadGeneratorOptions) {
+    this.#options = options;
+    this.#retryPolicy = options.retryPolicy;
+    this.#clients = Array.from({ length: options.clients }, (_, number) => {
+      return { number, open: null, recent: [] };
+    });
+  }
+
+  /** True if no command is outstanding and the load will issue no more. */
+  get isDrained(): boolean {
+    return this.#open === 0 && this.#isIdle();
+  }
+
+  get totals(): LoadReading['totals'] {
+    return this.#totals;
+  }
+
+  setTarget(member: number): void {
+    this.#target = member;
+  }
+
+  setRetryPolicy(retryPolicy: RetryPolicy): void {
+    this.#retryPolicy = retryPolicy;
+    this.#dueAt = 0;
+  }
+
+  /** Replaces the current load. Outstanding commands continue. */
+  start(load: Load): void {
+    const { now, prng, program } = this.#options;
+    this.pause();
+    this.#load = load;
+    if (load.kind === 'audit') {
+      this.#audit();
+      return;
+    }
+    const clients = this.#clients.slice(0, load.clients);
+    if (load.kind === 'open') {
+      const began = now();
+      const due = poissonArrivals(load.perSecond, load.seconds, prng.split());
+      this.#schedule = due.map((at) => began + at);
+      for (const client of clients) if (client.open === null) this.#free.push(client);
+      return;
+    }
+    this.#remaining = program.workload === null ? 0 : (load.commands ?? Number.POSITIVE_INFINITY);
+    for (const client of clients) if (client.open === null) this.#next(client);
+  }
+
+  /** Stops issuing commands. Outstanding commands continue. */
+  pause(): void {
+    this.#load = null;
+    this.#remaining = 0;
+    this.#schedule = [];
+    this.#arrived = 0;
+    this.#free.length = 0;
+  }
+
+  /** Handles a reply that process `node` sent to client `number`. */
+  receive(number: number, channel: string, fact: Fact, node: number): void {
+    const client = this.#clients[number - (this.#options.deployed?.firstClient ?? 0)];
+    const member = this.#options.memberOf(node);
+    const open = client?.open ?? null;
+    if (client === undefined) this.#totals.stray += 1;
+    else if (open?.command.isAnswer(channel, fact) === true) {
+      open.repliedBy.push(member);
+      open.answer = fact;
+      if (open.attempts > 1 && this.#options.deployed !== undefined) this.#target = open.member;
+      this.#close(client, open, 'ok');
+    } else {
+      const earlier = client.recent.find(({ command }) => command.isAnswer(channel, fact));
+      if (earlier === undefined) this.#totals.stray += 1;
+      else this.#checkLateReply(earlier, member, channel, fact);
+    }
+  }
+
+  /**
+   * Issues due arrivals, and retries or abandons overdue requests. Call it every few milliseconds.
+   */
+  poll(): void {
+    this.#issueArrivals();
+    const { retryMs, timeoutMs } = this.#retryPolicy;
+    const now = this.#options.now();
+    if (now < this.#dueAt) return;
+    this.#dueAt = Number.POSITIVE_INFINITY;
+    for (const client of this.#clients) {
+      const { open } = client;
+      if (open === null) continue;
+      this.#watch(open);
+      if (now - open.intended > timeoutMs) {
+        this.#totals.timedOut += 1;
+        this.#close(client, open, 'info');
+      } else if (retryMs !== null && now - open.sentAt >= retryMs) {
+        open.member = (open.member + 1) % open.command.members;
+        open.attempts += 1;
+        this.#totals.retried += 1;
+        this.#send(open);
+      }
+    }
+  }
+
+  /**
+   * Takes a reading and resets the latency histogram. The caller adds the timestamp and CPU time.
+   */
+  read(): Omit<LoadReading, 'atMs' | 'cpuUs' | 'disconnected'> {
+    return {
+      latency: this.#latency.take(),
+      totals: { ...this.#totals },
+      open: this.#open,
+      waiting: this.#overdue(),
+    };
+  }
+
+  #watch({ intended }: Request): void {
+    const { retryMs, timeoutMs } = this.#retryPolicy;
+    this.#dueAt = Math.min(this.#dueAt, intended + Math.min(retryMs ?? timeoutMs, timeoutMs));
+  }
+
+  #isIdle(): boolean {
+    if (this.#load?.kind === 'open') return this.#arrived >= this.#schedule.length;
+    return this.#remaining <= 0;
+  }
+
+  #overdue(): number {
+    const now = this.#options.now();
+    let at = this.#arrived;
+    while (at < this.#schedule.length && (this.#schedule[at] ?? now) < now) at++;
+    return at - this.#arrived;
+  }
+
+  #issueArrivals(): void {
+    const now = this.#options.now();
+    for (; this.#arrived < this.#schedule.length; this.#arrived++) {
+      const intended = defined(this.#schedule[this.#arrived], 'a scheduled arrival');
+      if (intended > now) return;
+      const client = this.#free.pop();
+      if (client === undefined) return;
+      this.#draw(client, intended);
+    }
+  }
+
+  #next(client: Client): void {
+    if (this.#load?.kind === 'open') {
+      if (client.number < this.#load.clients) this.#free.push(client);
+      this.#issueArrivals();
+      return;
+    }
+    const isActive = this.#load?.kind === 'closed' && client.number < this.#load.clients;
+    if (!isActive || this.#remaining <= 0) return;
+    this.#remaining -= 1;
+    this.#draw(client, this.#options.now());
+  }
+
+  #draw(client: Client, intended: number): void {
+    const command = drawCommand(this.#options.program, this.#drawContext(client));
+    if (command !== null) this.#issue(client, command, intended);
+  }
+
+  #drawContext({ number }: Client): DrawContext {
+    const { prng, members, deployed } = this.#options;
+    const id = deployed?.nextId() ?? this.#totals.issued;
+    return { client: number + (deployed?.firstClient ?? 0), id, prng, members };
+  }
+
+  /** Reads all keys concurrently, with one free client per key. Workloads have few keys. */
+  #audit(): void {
+    const { program, now } = this.#options;
+    const reads = (program.history?.operations ?? []).filter(({ kind }) => kind === 'read');
+    const channel = reads[0]?.call.relation;
+    if (channel === undefined) return;
+    const free = this.#clients.filter(({ open }) => open === null);
+    const keys = Math.min(program.workload?.keys ?? 0, free.length);
+    for (const [key, client] of free.slice(0, keys).entries()) {
+      const command = commandOn(program, channel, key, this.#drawContext(client));
+      if (command !== null) this.#issue(client, command, now());
+    }
+  }
+
+  #issue(client: Client, command: Command, intended: number): void {
+    const member = command.member ?? this.#target % Math.max(1, command.members);
+    const open = { command, intended, sentAt: 0, member, attempts: 1, answer: null, repliedBy: [] };
+    client.open = open;
+    this.#watch(open);
+    this.#open += 1;
+    this.#totals.issued += 1;
+    this.#options.recorder?.invoked(command, this.#options.now());
+    this.#send(open);
+  }
+
+  #send(open: Request): void {
+    const { send, now } = this.#options;
+    open.sentAt = now();
+    if (!send(open.command.channel, open.member, open.command.fact)) this.#totals.unsent += 1;
+  }
+
+  #close(client: Client, request: Request, type: 'ok' | 'info'): void {
+    const now = this.#options.now();
+    client.open = null;
+    this.#open -= 1;
+    client.recent.unshift(request);
+    if (client.recent.length > recentMax) client.recent.pop();
+    this.#options.recorder?.closed(request.command, type, request.answer, now);
+    if (type === 'ok') {
+      this.#totals.answered += 1;
+      this.#latency.record(now - request.intended);
+    }
+    this.#next(client);
+  }
+
+  /**
+   * Checks a reply to a closed request. All replies must be equal, except that a retried read may
+   * execute again and see a newer write. On a `bag` channel, where clients count the copies, each
+   * member may reply only once per attempt.
+   */
+  #checkLateReply(request: Request, member: number, channel: string, fact: Fact): void {
+    const { repliedBy, attempts, answer, command } = request;
+    repliedBy.push(member);
+    const isRepeated = repliedBy.filter((each) => each === member).length > attempts;
+    if (isRepeated && channelNamed(this.#options.program, channel)?.flags.bag === true) {
+      this.#totals.duplicated += 1;
+    }
+    if (answer === null) request.answer = fact;
+    else if (!equalFacts(answer, fact) && !(attempts > 1 && this.#isRead(command))) {
+      this.#totals.contradictory += 1;
+    }
+  }
+
+  #isRead({ channel }: Command): boolean {
+    const operations = this.#options.program.history?.operations ?? [];
+    return operations.some(({ kind, call }) => kind === 'read' && call.relation === channel);
+  }
+}
+
+function equalFacts(a: Fact, b: Fact): boolean {
+  return a.length === b.length && a.every((value, at) => equalValues(value, b[at] ?? ''));
+}
+
+/**
+ * Draws the arrival times of a Poisson process, in ascending milliseconds from the start. The whole
+ * schedule is drawn in advance, so a slow reply cannot delay an arrival.
+ */
+export function poissonArrivals(perSecond: number, seconds: number, prng: Prng): readonly number[] {
+  const times: number[] = [];
+  const meanMs = 1000 / perSecond;
+  let at = 0;
+  for (;;) {
+    // Drawn from (0, 1], because the logarithm of 0 is infinite.
+    const uniform = (prng.below(2 ** 32) + 1) / 2 ** 32;
+    at -= Math.log(uniform) * meanMs;
+    if (at >= seconds * 1000) return times;
+    times.push(at);
+  }
+}

@@ -1,0 +1,217 @@
+/**
+ * The entry point of a load generator process. It is forked by `LoadChild`, controlled over IPC,
+ * and exits when its parent disconnects.
+ */
+
+import { appendFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { defined } from '../../base/assert.ts';
+import { Prng } from '../../base/prng.ts';
+import { type Topology, wireTopology } from '../../engine/exec/topology.ts';
+import { idsFromClock } from '../client/connect.ts';
+import { ClientConnection } from '../client/connection.ts';
+import { importFunctions } from '../runtime/functions-file.ts';
+import { defaultRuntimeLimits } from '../runtime/limits.ts';
+import { makeFolder } from '../runtime/make-folder.ts';
+import { dialer, systemClock, wallClockMs } from '../wire/sockets.ts';
+import type { Address } from '../wire/stream.ts';
+import { checkHistory, checkLaterHistory } from './history-check.ts';
+import { LoadGenerator } from './load-generator.ts';
+import type { FromLoad, Load, LoadControl, StartLoad, ToLoad } from './load-protocol.ts';
+import { Recorder } from './recorder.ts';
+
+export const LOAD_ENTRY: string = fileURLToPath(import.meta.url);
+/**
+ * The argument that makes this module run as a load generator. Without it, importing the module
+ * starts nothing.
+ */
+export const LOAD_ROLE = '--compart-load';
+
+/** A whole history may exceed the maximum length of a string. */
+const eventsPerWrite = 100_000;
+const progressMs = 250;
+const connectMs = 3000;
+/** The polling intervals for retries and timeouts, and for open-loop arrivals. */
+const pollMs = 5;
+const arrivalMs = 1;
+
+interface Running {
+  readonly topology: Topology;
+  readonly isDeployed: boolean;
+  readonly generator: LoadGenerator;
+  readonly connection: ClientConnection;
+  readonly recorder: Recorder | null;
+  load: Load | null;
+  /** True while the parent waits for the outstanding commands to finish. */
+  isDraining: boolean;
+}
+
+let running: Running | null = null;
+let addresses: readonly (Address | null)[] = [];
+
+function sendToParent(message: FromLoad): void {
+  if (process.connected) process.send?.(message);
+}
+
+async function start(settings: StartLoad): Promise<void> {
+  const { program, retryPolicy, token, deployed } = settings;
+  const functions = await importFunctions(settings.functionsFile);
+  const topology = wireTopology(program, functions);
+  const send = program.workload?.commands[0]?.send;
+  const role = program.channels.find(({ name }) => name === send?.relation)?.from;
+  if (role === undefined) {
+    sendToParent({ kind: 'failed', message: 'the program declares no workload' });
+    return;
+  }
+  addresses = settings.addresses;
+  const count = Math.min(settings.clients, topology.members(role));
+  const recorder = settings.records && program.history !== null ? new Recorder(program) : null;
+  const prng = Prng.fromSeed(settings.seed);
+  const connection = new ClientConnection({
+    topology,
+    plan: settings.plan,
+    addresses: () => addresses,
+    role,
+    first: deployed?.firstClient ?? 0,
+    count,
+    token,
+    onAnswer: (client, channel, fact, node) => generator.receive(client, channel, fact, node),
+    limits: defaultRuntimeLimits,
+    dial: dialer(settings.credentials),
+    clock: systemClock,
+    prng: prng.split(),
+    defer: settings.single ? null : setImmediate,
+  });
+  const generator = new LoadGenerator({
+    program,
+    members: topology.members,
+    memberOf: (node) => defined(topology.nodes[node], 'a node of the topology').domain,
+    clients: count,
+    retryPolicy,
+    prng,
+    now: systemClock.now,
+    send: (channel, member, fact) => connection.send(channel, member, fact),
+    recorder,
+    deployed: deployed && { ...deployed, nextId: idsFromClock(() => Math.floor(wallClockMs())) },
+  });
+  const isDeployed = deployed !== undefined;
+  running = {
+    topology,
+    isDeployed,
+    generator,
+    connection,
+    recorder,
+    load: null,
+    isDraining: false,
+  };
+  poll(running);
+  reportProgress(running);
+  await new Promise<void>((resolve) => {
+    void connection.ready().then(resolve);
+    if (isDeployed) systemClock.after(connectMs, resolve);
+  });
+  sendToParent({ kind: 'ready' });
+}
+
+function poll(state: Running): void {
+  const { generator } = state;
+  generator.poll();
+  if (state.isDraining && generator.isDrained) {
+    state.isDraining = false;
+    sendToParent({ kind: 'drained' });
+  }
+  systemClock.after(state.load?.kind === 'open' ? arrivalMs : pollMs, () => poll(state));
+}
+
+function reportProgress(state: Running): void {
+  const { answered, retried } = state.generator.totals;
+  sendToParent({ kind: 'progress', answered, retried });
+  systemClock.after(progressMs, () => reportProgress(state));
+}
+
+function check({ recorder, generator: { totals }, isDeployed }: Running, file: string): void {
+  const recorded = recorder?.events ?? null;
+  const { events, verdict } =
+    isDeployed && recorded !== null
+      ? checkLaterHistory(recorded, totals)
+      : { events: recorded ?? [], verdict: checkHistory(recorded, totals) };
+  const kept = verdict.verdict === 'linearizable' ? [] : events;
+  if (kept.length > 0) makeFolder(dirname(file));
+  for (let at = 0; at < kept.length; at += eventsPerWrite) {
+    const lines = kept.slice(at, at + eventsPerWrite).map((each) => `${JSON.stringify(each)}\n`);
+    appendFileSync(file, lines.join(''), { flag: at === 0 ? 'w' : 'a' });
+  }
+  sendToParent({ kind: 'checked', verdict });
+}
+
+function sendReading({ generator, connection, topology }: Running): void {
+  const { user, system } = process.cpuUsage();
+  const atMs = wallClockMs();
+  const problems = topology.nodes.flatMap(({ index, name }) => {
+    const problem = connection.problemOf(index);
+    return problem === null ? [] : [[name, problem]];
+  });
+  const extra = { atMs, cpuUs: user + system, disconnected: Object.fromEntries(problems) };
+  sendToParent({ kind: 'reading', reading: { ...generator.read(), ...extra } });
+}
+
+function stop(): void {
+  running?.connection.close();
+  process.exit(0);
+}
+
+function handleMessage(message: ToLoad): void {
+  if (message.kind === 'start') start(message).catch(fail);
+  else if (message.kind === 'stop') stop();
+  else if (running !== null) handleControl(running, message);
+}
+
+function handleControl(state: Running, message: LoadControl): void {
+  switch (message.kind) {
+    case 'addresses':
+      addresses = message.addresses;
+      break;
+    case 'retryPolicy':
+      state.generator.setRetryPolicy(message.retryPolicy);
+      break;
+    case 'target':
+      state.generator.setTarget(message.member);
+      break;
+    case 'load':
+      state.load = message.load;
+      state.generator.start(message.load);
+      break;
+    case 'read':
+      sendReading(state);
+      break;
+    case 'check':
+      check(state, message.file);
+      break;
+    case 'drain':
+      // A finite load runs to completion. Only an endless one is stopped.
+      if (isEndless(state.load)) state.generator.pause();
+      state.isDraining = true;
+      break;
+  }
+}
+
+function isEndless(load: Load | null): boolean {
+  return load?.kind === 'closed' && load.commands === null;
+}
+
+function fail(thrown: unknown): void {
+  const message = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown);
+  if (!process.connected || process.send === undefined) process.exit(1);
+  process.send({ kind: 'failed', message } satisfies FromLoad, () => process.exit(1));
+}
+
+if (process.argv[2] === LOAD_ROLE && process.send !== undefined) {
+  process.on('message', handleMessage);
+  process.on('disconnect', () => process.exit(0));
+  // A signal may reach the whole process group. The parent decides how to shut down.
+  process.on('SIGINT', () => undefined);
+  process.on('SIGTERM', () => undefined);
+  process.on('uncaughtException', fail);
+  process.on('unhandledRejection', fail);
+}

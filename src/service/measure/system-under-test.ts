@@ -1,0 +1,110 @@
+/** A system under test: the processes of one program, together with their own load generator. */
+import type { Program } from '../../language/ir/program.ts';
+import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
+import type { NodeView } from '../runtime/supervisor/state.ts';
+import { Supervisor } from '../runtime/supervisor/supervisor.ts';
+import { systemClock } from '../wire/sockets.ts';
+import { LoadChild } from './load-child.ts';
+import type { RetryPolicy } from './load-protocol.ts';
+
+export interface SystemOptions {
+  readonly deployment: DeploymentOptions;
+  readonly retryPolicy: RetryPolicy;
+  /** The number of logical clients in the load generator. */
+  readonly clients: number;
+  /** True if the client history is kept for a check. */
+  readonly records: boolean;
+  /** Kills all processes when it aborts. */
+  readonly signal?: AbortSignal;
+}
+
+export interface SystemUnderTest {
+  /** The name in messages, such as `the original`. */
+  readonly name: string;
+  readonly program: Program;
+  readonly supervisor: Supervisor;
+  readonly load: LoadChild;
+}
+
+/**
+ * Starts the processes and the load generator. On failure, stops whatever was started and returns
+ * an error message.
+ */
+export async function startSystem(
+  name: string,
+  program: Program,
+  options: SystemOptions,
+): Promise<SystemUnderTest | string> {
+  const { deployment, clients, retryPolicy, records, signal } = options;
+  let supervisor: Supervisor;
+  try {
+    supervisor = new Supervisor(program, deployment);
+  } catch (thrown) {
+    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    return `cannot use ${deployment.folder}: ${reason}`;
+  }
+  signal?.addEventListener('abort', () => supervisor.killAll());
+  const problem = await supervisor.start();
+  if (problem !== null) return `${name} could not be started: ${problem.message}`;
+  const load = new LoadChild({
+    program,
+    functionsFile: deployment.functionsFile,
+    plan: supervisor.plan,
+    credentials: supervisor.credentials,
+    clients,
+    addresses: supervisor.addresses,
+    seed: deployment.seed,
+    token: `bench ${name}`,
+    single: deployment.batching === 'none',
+    retryPolicy,
+    records,
+    ...(deployment.execArgv === null ? {} : { execArgv: deployment.execArgv }),
+  });
+  signal?.addEventListener('abort', () => load.kill());
+  const system = { name, program, supervisor, load };
+  if (await load.ready()) return system;
+  const message = load.failure ?? 'the load generator exited';
+  await stopSystem(system);
+  return message;
+}
+
+export async function stopSystem({ supervisor, load }: SystemUnderTest): Promise<void> {
+  await load.stop();
+  await supervisor.stop();
+}
+
+/** How long to wait for the processes to report their status. */
+const statusWaitMs = 3_000;
+
+/**
+ * Requests a fresh status from every process. A process that does not reply in time keeps its
+ * previous status.
+ */
+export async function readNodes({
+  supervisor,
+}: Pick<SystemUnderTest, 'supervisor'>): Promise<readonly NodeView[]> {
+  const before = supervisor.nodes.map(({ status }) => status);
+  const isNew = (): boolean =>
+    supervisor.nodes.every(({ status, phase }, at) => phase !== 'up' || status !== before[at]);
+  supervisor.requestStatus();
+  const until = systemClock.now() + statusWaitMs;
+  while (!isNew() && systemClock.now() < until) await sleep(2);
+  return supervisor.nodes;
+}
+
+export function sleep(ms: number): Promise<void> {
+  return new Promise((resolve) => {
+    systemClock.after(ms, resolve);
+  });
+}
+
+/**
+ * Describes the first failure of a process or of the load generator. Returns null if there is none.
+ */
+export function failureOf({ supervisor, load, name }: SystemUnderTest): string | null {
+  if (load.failure !== null) return load.failure;
+  const [failed] = supervisor.failures;
+  if (failed !== undefined) return `${name} failed: ${failed.message}`;
+  const died = supervisor.nodes.find(({ restarts }) => restarts > 0);
+  return died === undefined ? null : `${died.identity.name} of ${name} died during the measurement`;
+}

@@ -1,0 +1,298 @@
+/**
+ * Carries durable state from one plan to another of the same program, in memory. It gathers the
+ * state that the original would have from the source, and distributes that over the target (ADR 33).
+ */
+
+import { defined } from '../../base/assert.ts';
+import { sum } from '../../base/collections.ts';
+import { counted } from '../../base/counted.ts';
+import { memoized } from '../../base/memoized.ts';
+import { err, mapErr, ok, type Result } from '../../base/result.ts';
+import { compileRole } from '../../engine/exec/compile.ts';
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
+import type { ExecLimits } from '../../engine/exec/node-code.ts';
+import { partitionOf } from '../../engine/exec/route.ts';
+import {
+  compilePartitionKey,
+  memberCount,
+  type Topology,
+  type TopologyNode,
+  wireTopology,
+} from '../../engine/exec/topology.ts';
+import { type Fact, keyOfFact } from '../../engine/exec/value.ts';
+import { constantIn } from '../../language/ir/constant.ts';
+import { keyExpression } from '../../language/ir/partition-key.ts';
+import type { Program, Role } from '../../language/ir/program.ts';
+import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
+import type { Lineage } from '../runtime/volume.ts';
+import { planHash } from '../wire/plan-hash.ts';
+import { type Image, restartMember } from './restart.ts';
+import { type Origin, type OriginalStore, type Storage, storageOf } from './storage.ts';
+
+/** The disk of every node that has one, by node name. */
+export type Images = ReadonlyMap<string, Image>;
+
+export interface MigrationOptions {
+  readonly functions: ExternalFunctions;
+  /** The number of clients that a clause such as `client(c)` enumerates. */
+  readonly clients: number;
+  readonly limits: ExecLimits;
+}
+
+/** A durable relation of the original, and where the target keeps it. */
+export interface CarriedRelation extends Origin {
+  /** The number of facts, summed over all members. */
+  readonly facts: number;
+  readonly from: readonly Holder[];
+  readonly to: readonly Holder[];
+}
+
+export interface Holder {
+  readonly role: string;
+  readonly partitions: number;
+}
+
+export interface Migrated {
+  readonly images: Images;
+  readonly relations: readonly CarriedRelation[];
+  /** The members that had unfinished work on their disks, which was completed first. */
+  readonly completed: readonly string[];
+  /** The messages that waited on a slow path, had no effect, and were lost as in any crash. */
+  readonly lostMessages: number;
+}
+
+/**
+ * Returns the disks of the target, or the reason why the state cannot be carried to it. Both must be
+ * of one original (`programDifference`).
+ */
+export function migrateState(
+  from: Lineage,
+  images: Images,
+  to: Lineage,
+  options: MigrationOptions,
+): Result<Migrated, string> {
+  const source = sideOf('source', from, options);
+  if (source.kind === 'err') return source;
+  const target = sideOf('target', to, options);
+  if (target.kind === 'err') return target;
+  const quorums = quorumDifference(source.value, target.value);
+  if (quorums !== null) return err(quorums);
+  const finished = finishWork(source.value, images);
+  if (finished.kind === 'err') return finished;
+  const state = gather(source.value, finished.value.images);
+  if (state.kind === 'err') return state;
+  const distributed = distribute(target.value, state.value);
+  if (distributed.kind === 'err') return distributed;
+  return ok({
+    images: distributed.value,
+    relations: summary(source.value, target.value, state.value),
+    completed: finished.value.completed,
+    lostMessages: factCount(source.value, finished.value.images, 'waiting'),
+  });
+}
+
+/** One of the two deployments. */
+interface Side extends Lineage, Storage, MigrationOptions {
+  readonly topology: Topology;
+}
+
+function sideOf(label: string, lineage: Lineage, options: MigrationOptions): Result<Side, string> {
+  const storage = mapErr(storageOf(lineage), (problem) => `in the ${label} plan, ${problem}`);
+  if (storage.kind === 'err') return storage;
+  const topology = wireTopology(lineage.program, options.functions);
+  return ok({ ...lineage, ...storage.value, ...options, topology });
+}
+
+/** Returns why the data of one original does not fit another, or null if a node would accept it. */
+export function programDifference(source: Program, target: Program): string | null {
+  if (planHash(source) === planHash(target)) return null;
+  const settings = source.parameters.flatMap(({ name, value }) =>
+    target.parameters.some((each) => each.name === name && each.value !== value)
+      ? `--set ${name}=${value}`
+      : [],
+  );
+  return settings.length > 0
+    ? `the source ran with other parameters than the target; give the target ${settings.join(' ')}`
+    : 'the source ran another program than the one that the target was made from; name that program, or the JSON of one of its plans';
+}
+
+/** A quorum of the target need not meet the quorums that have stored the source's facts. */
+function quorumDifference(source: Side, target: Side): string | null {
+  const [before, after] = [source, target].map(({ quorums }) => quorums.join(', ') || 'no step');
+  if (before === after) return null;
+  return `the plans have different members and quorums: ${before} changes those of the source, and ${after} those of the target; optimize the target with the same --rules`;
+}
+
+function storesAt({ stores }: Side, { role }: TopologyNode): Storage['stores'] {
+  return stores.filter((store) => store.role === role);
+}
+
+function factCount(
+  side: Side,
+  images: Images,
+  kind: 'journal' | 'waiting',
+  nodes = side.topology.nodes,
+): number {
+  const sizes = nodes.flatMap((node) =>
+    storesAt(side, node)
+      .filter((store) => store.kind === kind)
+      .map(({ index }) => images.get(node.name)?.[index]?.length ?? 0),
+  );
+  return sum(sizes);
+}
+
+/**
+ * Restarts the members that have journal entries or waiting messages. Others are left alone, because
+ * a program may count its restarts.
+ */
+function finishWork(
+  side: Side,
+  stopped: Images,
+): Result<{ readonly images: Images; readonly completed: readonly string[] }, string> {
+  const { topology, program, original, functions, limits, clients } = side;
+  const members = (role: string): number => memberCount(program, role, clients);
+  const compile = memoized((role: Role) =>
+    compileRole(program, role, { functions, limits, members, measure: false }),
+  );
+  const restart = {
+    topology,
+    codeOf: (name: string) => compile(defined(roleNamed(program, name), 'a node has a role')),
+    isGenerated: (channel: string) => channelNamed(original, channel) === undefined,
+  };
+  const images = new Map(stopped);
+  const completed: string[] = [];
+  for (const domain of topology.domains) {
+    const nodes = topology.nodes.filter((node) => node.domain === domain.index);
+    const count = (kind: 'journal' | 'waiting'): number => factCount(side, images, kind, nodes);
+    if (count('journal') + count('waiting') === 0) continue;
+    const member = `${domain.role}:${domain.member}`;
+    const failure = (problem: string) =>
+      err(
+        `the unfinished work of ${member} cannot be completed, because ${problem}; check that the source still runs, let it become idle, and stop it again`,
+      );
+    const restarted = restartMember(restart, domain, images);
+    if (restarted.kind === 'err') return failure(restarted.error);
+    for (const [name, image] of restarted.value) images.set(name, image);
+    if (count('journal') > 0) return failure('its journal lacks an entry');
+    completed.push(member);
+  }
+  return ok({ images, completed });
+}
+
+/** The facts of one relation at one node of the original, by `keyOfFact`. */
+interface Share {
+  readonly origin: Origin;
+  readonly facts: Map<string, Fact>;
+}
+
+/** The durable state of the original, by `shareName`. */
+type OriginalState = ReadonlyMap<string, Share>;
+
+function shareName({ role, relation }: Origin, { key }: OriginalStore, node: TopologyNode): string {
+  return `${relation} of ${role}:${node.member}/${key === null ? node.part : 0}`;
+}
+
+/** Returns the nodes of a side, each with its stores of original relations. */
+function* originalStores(side: Side): Iterable<readonly [TopologyNode, OriginalStore]> {
+  for (const node of side.topology.nodes) {
+    for (const store of storesAt(side, node)) if (store.kind === 'original') yield [node, store];
+  }
+}
+
+function gather(source: Side, images: Images): Result<OriginalState, string> {
+  const state = new Map<string, Share>();
+  for (const [node, store] of originalStores(source)) {
+    const facts = defined(images.get(node.name)?.[store.index], 'the source is complete');
+    const place = placement(source, store);
+    if (store.key?.length !== 0 && facts.some((fact) => place(fact, node) !== node.part)) {
+      return err(
+        `${node.name} holds facts of \`${store.relation.name}\` that belong to another partition; check that --functions is the file that the source ran with, and that clients followed the plan's routes`,
+      );
+    }
+    for (const origin of store.origins) {
+      const name = shareName(origin, store, node);
+      const share = state.get(name) ?? { origin, facts: new Map() };
+      state.set(name, share);
+      for (const fact of facts) share.facts.set(keyOfFact(fact), fact);
+    }
+  }
+  return ok(state);
+}
+
+function distribute(target: Side, state: OriginalState): Result<Images, string> {
+  const images = new Map<string, (readonly Fact[])[]>();
+  for (const node of target.topology.nodes) {
+    const image = storesAt(target, node).map(() => []);
+    if (image.length > 0) images.set(node.name, image);
+  }
+  const unplaced = new Map(state);
+  for (const [node, store] of originalStores(target)) {
+    const names = store.origins.map((origin) => shareName(origin, store, node));
+    for (const name of names) unplaced.delete(name);
+    const [all = new Map(), ...copies] = names.map((name) => state.get(name)?.facts ?? new Map());
+    if (
+      copies.some((copy) => copy.size !== all.size || [...copy.keys()].some((key) => !all.has(key)))
+    ) {
+      return err(
+        `the target keeps one copy of ${names.join(' and ')}, but they differ in the source; run the source until it is idle, and stop it again`,
+      );
+    }
+    const { name } = store.relation;
+    const place = placement(target, store);
+    const facts: Fact[] = [];
+    for (const fact of all.values()) {
+      const part = place(fact, node);
+      if (part === null) return err(`the partition key of \`${name}\` fails on a stored fact`);
+      if (part === node.part) facts.push(fact);
+    }
+    if (facts.length > target.limits.factsHeldMax) {
+      return err(
+        `${node.name} would hold ${counted(facts.length, 'fact')} of \`${name}\`, more than a process may; choose a plan with more partitions`,
+      );
+    }
+    defined(images.get(node.name), 'a node with a store has a disk')[store.index] = facts;
+  }
+  const [lost] = [...unplaced].find(([, { facts }]) => facts.size > 0) ?? [];
+  return lost === undefined ? ok(images) : err(`the target has no place for the facts of ${lost}`);
+}
+
+/** Compiles the function from a fact to its partition, which is null if the key is undefined. */
+function placement(
+  side: Side,
+  store: OriginalStore,
+): (fact: Fact, at: TopologyNode) => number | null {
+  const { key, relation } = store;
+  if (key === null) return (_, { part }) => part;
+  if (key.length === 0) return () => 0;
+  const columns = relation.columns.map((column, at) => ({ ...column, name: `#${at}` }));
+  const names = columns.map(({ name }) => name);
+  const route = key.map((term) => keyExpression(term, names));
+  const keyOf = compilePartitionKey(side.program, { columns, route }, side.functions);
+  const { partitions } = holderOf(side, store);
+  return (fact) => {
+    const values = keyOf(fact);
+    return values === null ? null : partitionOf(values, partitions);
+  };
+}
+
+function holderOf({ program }: Side, { role }: OriginalStore): Holder {
+  const parts = roleNamed(program, role)?.parts ?? null;
+  return { role, partitions: parts === null ? 1 : constantIn(program, parts) };
+}
+
+function summary(source: Side, target: Side, state: OriginalState): readonly CarriedRelation[] {
+  return source.original.roles.flatMap(({ name: role, relations }) =>
+    relations.flatMap(({ name: relation, durable }) => {
+      if (!durable) return [];
+      const isThis = (origin: Origin): boolean =>
+        origin.role === role && origin.relation === relation;
+      const holders = (side: Side): readonly Holder[] =>
+        side.stores.flatMap((store) =>
+          store.kind === 'original' && store.origins.some(isThis) ? holderOf(side, store) : [],
+        );
+      const shares = [...state.values()].filter(({ origin }) => isThis(origin));
+      const facts = sum(shares.map((share) => share.facts.size));
+      return { role, relation, facts, from: holders(source), to: holders(target) };
+    }),
+  );
+}

@@ -1,0 +1,180 @@
+/**
+ * Where a plan stores the durable relations of its original (ADR 33). The witnesses of the plan's
+ * steps say so: they name the roles that replace each role, the keys of partitioned relations, the
+ * relations that were merged, and the generated ones.
+ */
+
+import { defined } from '../../base/assert.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import { memberCount, type Topology, type TopologyNode } from '../../engine/exec/topology.ts';
+import { readsOf } from '../../language/ir/clause.ts';
+import type { Keys, KeyTerm } from '../../language/ir/partition-key.ts';
+import type { Program, Relation, Role } from '../../language/ir/program.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
+import { printType } from '../../language/ir/type.ts';
+import { type Argument, parseWitness, type Witness } from '../../proof/certify/witness.ts';
+import type { Lineage } from '../runtime/volume.ts';
+import { type FactCodec, factCodec } from '../wire/fact-codec.ts';
+
+/** A durable relation of the deployed program. */
+export interface Store {
+  readonly role: string;
+  readonly relation: Relation;
+  /** Its position among the durable relations of the role, which is its position on disk. */
+  readonly index: number;
+}
+
+/** The durable relation of the original whose facts a store holds. */
+export interface Origin {
+  readonly role: string;
+  readonly relation: string;
+}
+
+/** A generated durable relation. The original has none of its facts. */
+export type Generated =
+  /** Inputs that the original's state machine has applied, and the plan's has perhaps not. */
+  | 'journal'
+  /** The position in a journal. An empty journal needs none. */
+  | 'counter'
+  /** Messages on a slow path. */
+  | 'waiting';
+
+export interface OriginalStore extends Store {
+  readonly kind: 'original';
+  /** Several if the plan keeps one copy of relations that have the same definition. */
+  readonly origins: readonly Origin[];
+  /** The key that divides the facts. Null if the plan has the same partitions as the original. */
+  readonly key: readonly KeyTerm[] | null;
+}
+
+export interface Storage {
+  readonly stores: readonly (OriginalStore | (Store & { readonly kind: Generated }))[];
+  /** The steps that may have changed the members and their quorums. Empty if none did. */
+  readonly quorums: readonly string[];
+}
+
+/** A relation on its way through the steps: its current name, and the roles that may declare it. */
+interface Tracked {
+  readonly content: Origin | Generated;
+  readonly name: string;
+  readonly roles: readonly string[];
+  readonly keys: ReadonlyMap<string, Keys>;
+}
+
+/** Accounts for every durable relation of the deployed program, or says which one it cannot. */
+export function storageOf(lineage: Lineage): Result<Storage, string> {
+  const { original, program, steps } = lineage;
+  let tracked = original.roles.flatMap((role) =>
+    durableRelations(role).map(({ name }) =>
+      track({ role: role.name, relation: name }, name, [role.name]),
+    ),
+  );
+  const unproved: string[] = [];
+  for (const [at, step] of steps.entries()) {
+    const witness = parseWitness(step.witness);
+    if (witness.kind === 'err') return err(`step ${at + 1} is invalid: ${witness.error}`);
+    tracked = [...tracked.map((each) => follow(each, witness.value)), ...added(witness.value)];
+    if (witness.value.argument.kind === 'none') unproved.push(`${step.rule} (${step.summary})`);
+  }
+  const stores: Storage['stores'][number][] = [];
+  for (const role of program.roles) {
+    for (const [index, relation] of durableRelations(role).entries()) {
+      const found = tracked.filter(
+        ({ name, roles }) => name === relation.name && roles.includes(role.name),
+      );
+      const store = explain(original, role, { role: role.name, relation, index }, found);
+      if (store.kind === 'err') return err(`\`${relation.name}\` of ${role.name} ${store.error}`);
+      stores.push(store.value);
+    }
+  }
+  const hasSameMembers = original.roles.every(
+    ({ name }) =>
+      roleNamed(program, name) === undefined ||
+      memberCount(program, name, 0) === memberCount(original, name, 0),
+  );
+  return ok({ stores, quorums: hasSameMembers ? [] : unproved });
+}
+
+/** Returns the codec of each relation on a node's disk. A node without a disk has none. */
+export function diskCodecs(topology: Topology, { role }: TopologyNode): readonly FactCodec[] {
+  const declared = defined(roleNamed(topology.program, role), 'a node has a role');
+  return durableRelations(declared).map(({ columns }) => factCodec(columns, topology));
+}
+
+/** Returns the durable relations of a role, in the order in which its disk holds them. */
+function durableRelations({ relations }: Role): readonly Relation[] {
+  return relations.filter(({ durable }) => durable);
+}
+
+function track(content: Tracked['content'], name: string, roles: readonly string[]): Tracked {
+  return { content, name, roles, keys: new Map() };
+}
+
+function successors({ roles }: Witness, role: string): readonly string[] {
+  return (Object.hasOwn(roles, role) ? roles[role] : undefined) ?? [role];
+}
+
+function follow({ content, name, roles, keys }: Tracked, witness: Witness): Tracked {
+  const { argument, subject } = witness;
+  const isMerged =
+    argument.kind === 'sharing' && argument.removed === name && roles.includes(argument.role);
+  const keysAfter = roles.flatMap((role) => {
+    const own = role === subject && 'keys' in argument ? argument.keys : keys.get(role);
+    return own === undefined ? [] : successors(witness, role).map((each) => [each, own] as const);
+  });
+  return {
+    content,
+    name: isMerged ? argument.kept : name,
+    roles: roles.flatMap((role) => successors(witness, role)),
+    keys: new Map(keysAfter),
+  };
+}
+
+function added(witness: Witness): readonly Tracked[] {
+  const { argument, subject } = witness;
+  if (argument.kind === 'slow-path') return [track('waiting', argument.waiting, [argument.role])];
+  if (argument.kind !== 'journal' || subject === null) return [];
+  const roles = successors(witness, subject);
+  return [
+    ...journalRelations(argument).map((name) => track('journal', name, roles)),
+    ...[argument.written, argument.applied].map((name) => track('counter', name, roles)),
+  ];
+}
+
+function journalRelations(journal: Extract<Argument, { kind: 'journal' }>): readonly string[] {
+  return [journal.header, ...journal.crossings].map(({ stored }) => stored);
+}
+
+function explain(
+  original: Program,
+  role: Role,
+  store: Store,
+  found: readonly Tracked[],
+): Result<Storage['stores'][number], string> {
+  const [first] = found;
+  if (first === undefined) return err('is on disk, but no step of the plan says what it holds');
+  if (typeof first.content === 'string') return ok({ ...store, kind: first.content });
+  const origins = found.flatMap(({ content }) => (typeof content === 'string' ? [] : content));
+  const { name } = store.relation;
+  for (const origin of origins) {
+    const before = roleNamed(original, origin.role)?.relations.find(
+      (each) => each.name === origin.relation,
+    );
+    if (before === undefined || typesOf(before) !== typesOf(store.relation)) {
+      return err(`has other columns than \`${origin.relation}\` of the original`);
+    }
+  }
+  const kept = { ...store, kind: 'original', origins } as const;
+  if (role.parts === null || roleNamed(original, first.content.role)?.parts !== null) {
+    return ok({ ...kept, key: null });
+  }
+  const keys = first.keys.get(role.name) ?? {};
+  const key = (Object.hasOwn(keys, name) ? keys[name] : undefined) ?? [];
+  // Only a relation that no clause reads may lack a key, and it does not matter where its facts are.
+  const isRead = role.clauses.some((clause) => readsOf(clause).includes(name));
+  return key.length === 0 && isRead ? err('is partitioned without a key') : ok({ ...kept, key });
+}
+
+function typesOf({ columns }: Relation): string {
+  return columns.map(({ type }) => printType(type)).join(', ');
+}

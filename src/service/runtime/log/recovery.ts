@@ -1,0 +1,197 @@
+/**
+ * Crash recovery: loads the latest snapshot and replays the logs. A torn last write is discarded.
+ * Any other damage is an error, because continuing with less than was once durable could contradict
+ * earlier replies.
+ */
+import { err, ok, type Result } from '../../../base/result.ts';
+import { type Fact, keyOfFact } from '../../../engine/exec/value.ts';
+import type { FactCodec } from '../../wire/fact-codec.ts';
+import { WireFault } from '../../wire/wire-fault.ts';
+import type { Disk } from './disk.ts';
+import {
+  fileName,
+  LOG_MAGIC,
+  type LogFile,
+  type LogOwner,
+  parseFileName,
+  readImage,
+  readTicks,
+} from './log-files.ts';
+import { type Scan, scanRecords } from './record.ts';
+
+export interface Recovered {
+  /** The facts of each durable relation, or null if nothing was ever written. */
+  readonly image: readonly (readonly Fact[])[] | null;
+  /** The number of the last recovered tick. */
+  readonly tick: number;
+  /** Describes the torn write that was discarded, or null if there was none. */
+  readonly truncated: string | null;
+}
+
+/**
+ * Reads the durable state. An error is a message that states the problem, its location and the
+ * remedy.
+ */
+export function recover(
+  disk: Disk,
+  owner: LogOwner,
+  codecs: readonly FactCodec[],
+): Result<Recovered, string> {
+  const files = disk
+    .list()
+    .map(parseFileName)
+    .filter((file) => file !== null)
+    .sort((a, b) => a.tick - b.tick);
+  const snapshot = files.findLast(({ kind }) => kind === 'snapshot') ?? null;
+  const logs = files.filter(({ kind }) => kind === 'log');
+  // A log is created after its snapshot, and is removed only once the next log exists.
+  const [oldest] = logs;
+  if (oldest === undefined ? snapshot !== null : oldest.tick > (snapshot?.tick ?? 0)) {
+    const missing = oldest
+      ? fileName('snapshot', oldest.tick)
+      : fileName('log', snapshot?.tick ?? 0);
+    return err(`${disk.name}/${missing} is missing; restore the folder from a copy`);
+  }
+  const recovery: Recovery = { disk, owner, codecs, image: codecs.map(() => new Map()), tick: 0 };
+  if (snapshot !== null) {
+    const read = readSnapshot(recovery, snapshot);
+    if (read.kind === 'err') return read;
+  }
+  let truncated: string | null = null;
+  for (const log of logs) {
+    const read = readLog(recovery, log, log === logs.at(-1));
+    if (read.kind === 'err') return read;
+    truncated ??= read.value;
+  }
+  const isEmpty = snapshot === null && recovery.tick === 0;
+  const image = isEmpty ? null : recovery.image.map((facts) => [...facts.values()]);
+  return ok({ image, tick: recovery.tick, truncated });
+}
+
+interface Recovery {
+  readonly disk: Disk;
+  readonly owner: LogOwner;
+  readonly codecs: readonly FactCodec[];
+  readonly image: readonly Map<string, Fact>[];
+  tick: number;
+}
+
+function readSnapshot(recovery: Recovery, file: LogFile): Result<null, string> {
+  const scan = scanFile(recovery, file);
+  if (scan.kind === 'err') return scan;
+  const [, payload] = scan.value?.payloads ?? [];
+  const { end } = scan.value ?? { end: { kind: 'whole' } };
+  // A snapshot is renamed only after it is durable, so it cannot be torn.
+  if (payload === undefined || end.kind !== 'whole') {
+    return corruptionError(
+      recovery,
+      file,
+      end.kind === 'whole' ? 0 : end.at,
+      'the snapshot is damaged',
+    );
+  }
+  try {
+    for (const [at, facts] of readImage(payload, recovery.codecs).entries()) {
+      for (const fact of facts) recovery.image[at]?.set(keyOfFact(fact), fact);
+    }
+  } catch (thrown) {
+    return decodingError(recovery, file, thrown);
+  }
+  recovery.tick = file.tick;
+  return ok(null);
+}
+
+/** Replays one log file. Returns a description of its torn tail, or null if it is intact. */
+function readLog(
+  recovery: Recovery,
+  file: LogFile,
+  isLast: boolean,
+): Result<string | null, string> {
+  const scan = scanFile(recovery, file);
+  if (scan.kind === 'err') return scan;
+  if (scan.value === null) {
+    if (isLast) return ok(`${file.file} has no header`);
+    return corruptionError(recovery, file, 0, 'the header of the log is missing');
+  }
+  const { payloads, end } = scan.value;
+  if (end.kind === 'corrupt') return corruptionError(recovery, file, end.at, end.reason);
+  if (end.kind === 'torn' && !isLast) {
+    return corruptionError(
+      recovery,
+      file,
+      end.at,
+      'the record is truncated, but another log follows',
+    );
+  }
+  for (const payload of payloads.slice(1)) {
+    const applied = replayRecord(recovery, file, payload);
+    if (applied.kind === 'err') return applied;
+  }
+  return ok(end.kind === 'torn' ? `the last record of ${file.file}, at byte ${end.at}` : null);
+}
+
+function replayRecord(recovery: Recovery, file: LogFile, payload: Buffer): Result<null, string> {
+  try {
+    const { first, ticks } = readTicks(payload, recovery.codecs);
+    for (const [at, changes] of ticks.entries()) {
+      const tick = first + at;
+      // The snapshot already includes older ticks.
+      if (tick <= recovery.tick) continue;
+      if (tick !== recovery.tick + 1) {
+        const gap = `tick ${tick} follows tick ${recovery.tick}, so ticks are missing`;
+        return corruptionError(recovery, file, payload.byteOffset, gap);
+      }
+      recovery.tick = tick;
+      for (const [relation, { removed, added }] of changes.entries()) {
+        for (const fact of removed) recovery.image[relation]?.delete(keyOfFact(fact));
+        for (const fact of added) recovery.image[relation]?.set(keyOfFact(fact), fact);
+      }
+    }
+    return ok(null);
+  } catch (thrown) {
+    return decodingError(recovery, file, thrown);
+  }
+}
+
+/** Scans a file and checks its owner. Returns null if not even the header was written. */
+function scanFile(recovery: Recovery, file: LogFile): Result<Scan | null, string> {
+  const bytes = recovery.disk.read(file.file);
+  if (bytes.every((byte) => byte === 0)) return ok(null);
+  const start = bytes.subarray(0, LOG_MAGIC.length);
+  if (!start.equals(LOG_MAGIC.subarray(0, start.length))) {
+    return corruptionError(recovery, file, 0, 'the file does not start with a log header');
+  }
+  const scan = scanRecords(bytes, LOG_MAGIC.length);
+  const [header] = scan.payloads;
+  if (header === undefined) {
+    if (scan.end.kind === 'corrupt')
+      return corruptionError(recovery, file, scan.end.at, scan.end.reason);
+    return ok(null);
+  }
+  if (header.toString() !== JSON.stringify(recovery.owner)) {
+    const { node } = recovery.owner;
+    const text = `the file belongs to ${header.toString()}, not to this plan's ${node}`;
+    return err(`${recovery.disk.name}/${file.file}: ${text}; use another folder`);
+  }
+  return ok(scan);
+}
+
+function decodingError(recovery: Recovery, file: LogFile, thrown: unknown): Result<never, string> {
+  if (!(thrown instanceof WireFault)) throw thrown;
+  return corruptionError(
+    recovery,
+    file,
+    0,
+    `a record has a valid checksum but cannot be decoded (${thrown.problem})`,
+  );
+}
+
+function corruptionError(
+  { disk }: Recovery,
+  file: LogFile,
+  at: number,
+  reason: string,
+): Result<never, string> {
+  const problem = `${disk.name}/${file.file} is corrupt at byte ${at}: ${reason}`;
+  return err(`${problem}; restore the folder from a copy`);
+}

@@ -1,0 +1,258 @@
+/**
+ * The interface between the runtime and the evaluator. It turns a batch of inputs into a sequence
+ * of ticks, each with its messages and its durable changes.
+ *
+ * An input with a fast path (ADR 6) gets a tick of its own. Other inputs go through full ticks,
+ * followed by empty ticks until the node settles. A message may depend on the durable changes of
+ * all earlier ticks, but never on those of its own tick.
+ */
+import { FactSet } from '../../../engine/exec/fact-set.ts';
+import type { RuntimeFault } from '../../../engine/exec/fault.ts';
+import { Machine, skippedMax } from '../../../engine/exec/machine.ts';
+import { initialState, restart } from '../../../engine/exec/node.ts';
+import type { NodeCode } from '../../../engine/exec/node-code.ts';
+import type {
+  DiskChange,
+  NodeInput,
+  NodeState,
+  Outgoing,
+} from '../../../engine/exec/node-state.ts';
+import { SettlingWatch } from '../../../engine/exec/settling.ts';
+import type { Fact } from '../../../engine/exec/value.ts';
+
+export interface TickOutcome {
+  readonly outbox: readonly Outgoing[];
+  /** The changes to each durable relation, or null if the tick writes nothing. */
+  readonly changes: readonly DiskChange[] | null;
+}
+
+export interface BatchOutcome {
+  readonly ticks: readonly TickOutcome[];
+  /** The first few faults that the process survived (ADR 32). */
+  readonly skipped: readonly RuntimeFault[];
+  /**
+   * The fault that ended the batch, or null. The evaluator must not be used after it, not even for a
+   * snapshot. `ticks` holds the ticks before the fault. If faults are skipped, it ends before the
+   * input that led to the fault, so that a restart does not find the cause on disk.
+   */
+  readonly fault: RuntimeFault | null;
+}
+
+/** The outcome of a batch so far. */
+interface Progress {
+  readonly ticks: TickOutcome[];
+  readonly skipped: RuntimeFault[];
+}
+
+/** A fact whose timeout has started. `site` indexes `NodeCode.sites`. */
+export interface ArmedFact {
+  readonly site: number;
+  readonly fact: Fact;
+}
+
+/** The code that a node runs: compiled from the program, or written by hand for comparison. */
+export interface BatchEvaluator {
+  readonly evaluate: (inputs: readonly NodeInput[]) => BatchOutcome;
+  /** Returns the facts of each durable relation, including changes that are not flushed yet. */
+  readonly durableFacts: () => readonly (readonly Fact[])[];
+  /** Returns the timeouts that started since the previous call. */
+  readonly newlyArmed: () => readonly ArmedFact[];
+  readonly isArmed: (site: number, fact: Fact) => boolean;
+}
+
+/** Creates the evaluator of a process. The parameters are those of `CompiledEvaluator`. */
+export type EvaluatorFactory = (
+  code: NodeCode,
+  me: number,
+  recovered: readonly (readonly Fact[])[] | null,
+) => BatchEvaluator;
+
+/** A full tick costs at least as much as this many fast-path ticks. */
+const fullTickCost = 8;
+
+/**
+ * A process handles this many inputs before it loads specialized code, so that start-up does not
+ * pay for it. The state that must be moved is still small then.
+ */
+const coldInputs = 2048;
+
+/** Runs the compiled code of a role. */
+export class CompiledEvaluator implements BatchEvaluator {
+  readonly code: NodeCode;
+  #machine: Machine;
+  /** The number of inputs left until the code may be specialized. */
+  #coldInputs = coldInputs;
+  /** The number of inputs that share the next full tick. */
+  #fullTickSize = 1;
+  /** Timeouts that started since the last call of `newlyArmed`. */
+  #armed: ArmedFact[] = [];
+  /**
+   * The first tick is logged even if it changes nothing, so that a restart is never mistaken for a
+   * first start.
+   */
+  #hasLoggedTick: boolean;
+
+  /**
+   * `recovered` holds the facts of each durable relation as read from disk, or null on the first
+   * start.
+   */
+  constructor(code: NodeCode, me: number, recovered: readonly (readonly Fact[])[] | null) {
+    this.code = code;
+    this.#machine = new Machine(code, me);
+    this.#hasLoggedTick = recovered !== null || code.durable.length === 0;
+    if (recovered !== null) this.#machine.load(recoveredState(code, me, recovered));
+  }
+
+  /**
+   * Evaluates inputs one at a time on the fast path where possible. An input without a fast path
+   * gets a full tick of its own, so that the following inputs can use the fast path again. If that
+   * keeps happening, exponentially more inputs share each full tick.
+   */
+  evaluate(inputs: readonly NodeInput[]): BatchOutcome {
+    this.#specialize(inputs.length);
+    const machine = this.#machine;
+    const progress: Progress = { ticks: [], skipped: [] };
+    const { ticks, skipped } = progress;
+    let fault = inputs.length === 0 ? this.#settle([], progress) : null;
+    let safeTicks = 0;
+    for (let at = 0; at < inputs.length && fault === null; ) {
+      safeTicks = ticks.length;
+      const taken = machine.runFastPath(inputs, at);
+      if (taken === 0) {
+        fault = this.#settle(inputs.slice(at, at + this.#fullTickSize), progress);
+        at += this.#fullTickSize;
+        this.#fullTickSize = Math.min(this.#fullTickSize * fullTickCost, inputs.length);
+        continue;
+      }
+      at += taken;
+      if (taken >= fullTickCost) this.#fullTickSize = 1;
+      this.#recordFastPathRun(ticks);
+      if (!machine.settled) fault = this.#settle([], progress);
+    }
+    if (fault !== null && this.code.limits.onFault === 'skip') {
+      return { ticks: ticks.slice(0, safeTicks), skipped, fault };
+    }
+    if (!this.#hasLoggedTick && ticks.every(({ changes }) => changes === null)) {
+      ticks.push({ outbox: [], changes: [] });
+    }
+    this.#hasLoggedTick = true;
+    return { ticks, skipped, fault };
+  }
+
+  /** Moves the state to the code without latch guards, once they hold and the process is busy. */
+  #specialize(inputs: number): void {
+    const machine = this.#machine;
+    const { latched } = machine.code;
+    if (latched === null) return;
+    this.#coldInputs -= inputs;
+    if (this.#coldInputs > 0 || !machine.settled) return;
+    if (latched.slots.some((slot) => machine.carriedCount(slot) === 0)) return;
+    this.#machine = new Machine(latched.compile(), machine.me);
+    this.#machine.load(machine.save());
+  }
+
+  /**
+   * Records a run of fast-path ticks. Its later messages may depend on its durable changes, so they
+   * count as a later tick.
+   */
+  #recordFastPathRun(ticks: TickOutcome[]): void {
+    const { fastPathOutbox: sentBefore, earlySendCount: sentEarly, sent, settled } = this.#machine;
+    const changes = this.#machine.fastPathDiskChanges();
+    if (changes.length === 0) ticks.push({ outbox: sentBefore, changes: null });
+    else {
+      ticks.push({ outbox: sentBefore.slice(0, sentEarly), changes });
+      ticks.push({ outbox: sentBefore.slice(sentEarly), changes: null });
+    }
+    if (settled) ticks.push({ outbox: sent, changes: null });
+  }
+
+  /** Runs a full tick with `inputs`, then empty ticks until the node is settled. */
+  #settle(inputs: readonly NodeInput[], progress: Progress): RuntimeFault | null {
+    const machine = this.#machine;
+    const watch = new SettlingWatch(machine);
+    let input = inputs;
+    for (let count = 1; ; count++) {
+      const result = machine.tick(input);
+      if (result.kind === 'fault') return this.#isolate(result.fault, input, progress);
+      if (result.skipped.length > 0) report(result.skipped, progress);
+      const changes = machine.diskChanges();
+      progress.ticks.push({
+        outbox: result.outbox,
+        changes: changes.length === 0 ? null : changes,
+      });
+      if (this.code.sites.length > 0) this.#armed.push(...machine.newlyArmed());
+      if (machine.settled) return null;
+      const fault = watch.faultAfter(count);
+      if (fault !== null) return fault;
+      input = [];
+    }
+  }
+
+  /**
+   * Repeats a failed tick with one input at a time, and discards each input that fails alone.
+   * Bisection would need fewer ticks, but more of them would fail, and those are the slow ones.
+   */
+  #isolate(
+    fault: RuntimeFault,
+    inputs: readonly NodeInput[],
+    progress: Progress,
+  ): RuntimeFault | null {
+    const [first, second] = inputs;
+    if (first === undefined || this.code.limits.onFault === 'stop') return fault;
+    if (second === undefined) {
+      report(
+        [{ ...fault, message: `${fault.message}, so ${describeInput(first)} was discarded` }],
+        progress,
+      );
+      // This reloads the state, and fails if the input was not the cause.
+      return this.#settle([], progress);
+    }
+    for (const input of inputs) {
+      const fatal = this.#settle([input], progress);
+      if (fatal !== null) return fatal;
+    }
+    return null;
+  }
+
+  durableFacts(): readonly (readonly Fact[])[] {
+    return this.#machine.save().disk.map((facts) => facts.values());
+  }
+
+  newlyArmed(): readonly ArmedFact[] {
+    const armed = this.#armed;
+    if (armed.length > 0) this.#armed = [];
+    return armed;
+  }
+
+  isArmed(site: number, fact: Fact): boolean {
+    return this.#machine.isArmed(site, fact);
+  }
+
+  /** Returns the number of facts and aggregate groups held in memory. */
+  records(): number {
+    return this.#machine.records();
+  }
+}
+
+function report(faults: readonly RuntimeFault[], { skipped }: Progress): void {
+  skipped.push(...faults.slice(0, skippedMax - skipped.length));
+}
+
+function describeInput(input: NodeInput): string {
+  if (input.kind === 'message') return `a message on \`${input.channel}\``;
+  return input.kind === 'timer' ? `the timer \`${input.timer}\`` : 'an expired timeout';
+}
+
+/** Returns the state of a process that restarts with these facts on disk. */
+function recoveredState(
+  code: NodeCode,
+  me: number,
+  recovered: readonly (readonly Fact[])[],
+): NodeState {
+  const disk = code.durable.map(({ slot }, at) =>
+    FactSet.of(recovered[at] ?? [], code.merging[slot] ?? null),
+  );
+  const fresh = initialState(code, me);
+  const crashed: NodeState = { ...fresh, disk, diskBefore: disk, phase: 'running' };
+  return restart(code, crashed, { lastFlush: 'kept' });
+}

@@ -1,0 +1,218 @@
+/**
+ * Runs the successive lives of one node inside one process (ADR 31). When the node's member begins a
+ * new incarnation, the host discards the node and recovers another from the folder. That takes only
+ * the time to read the log. An orchestrator would delay the restart of a process by up to minutes.
+ */
+import { defined } from '../../../base/assert.ts';
+import { err, ok, type Result } from '../../../base/result.ts';
+import { restartsAlone } from '../../../engine/exec/restarts-alone.ts';
+import { roleNamed } from '../../../language/ir/schema.ts';
+import { factCodec } from '../../wire/fact-codec.ts';
+import type { Accept, Address } from '../../wire/stream.ts';
+import type { Disk } from '../log/disk.ts';
+import { type Durability, DurableLog, type OpenLog } from '../log/durable-log.ts';
+import { parseFileName } from '../log/log-files.ts';
+import { type NodeStatus, newCounters } from '../status.ts';
+import { newVolume, readVolume, type VolumeRecord, withNextLife, writeRecord } from '../volume.ts';
+import { type EndReason, Node, type NodeOptions } from './node.ts';
+
+/** The reasons for which a node stays down: a restart would fail again, or do harm. */
+export type HostFailure =
+  /** The program failed and `onFault` is `stop`, or it fails without any input. */
+  | 'program'
+  /** The same, for the limit on ticks without input. The program may well be correct. */
+  | 'limit'
+  /** A write or flush failed. */
+  | 'disk'
+  /** The folder is damaged, lost, outdated, or that of another node. */
+  | 'log';
+
+export interface HostOptions
+  extends Omit<NodeOptions, 'log' | 'volume' | 'counters' | 'restartsAlone' | 'onEnded'> {
+  readonly disk: Disk;
+  readonly durability: Durability;
+  /** True if the node is known to have written durable state, so an empty folder means its loss. */
+  readonly expectsData: boolean;
+  /** Returns the milliseconds since 1970. */
+  readonly wallClockMs: () => number;
+  readonly onFailed: (kind: HostFailure, message: string) => void;
+}
+
+/** The delay before a restart after a fault doubles between these bounds, in milliseconds. */
+const backoffMs = { first: 100, longest: 5_000 };
+
+const lostDiskRemedy =
+  'move its latest folder here; a member without its state could break earlier promises (docs/operations.md)';
+
+export class NodeHost {
+  readonly #options: HostOptions;
+  readonly #counters = newCounters();
+  #record: VolumeRecord;
+  #node: Node;
+  #addresses: readonly (Address | null)[] | null = null;
+  #startedAt = 0;
+  #backoffMs = 0;
+  #isOver = false;
+  /** Describes the torn write that the first recovery discarded, or null. */
+  readonly truncated: string | null;
+
+  /** Recovers the node from its folder. An error is a message for the user. */
+  static open(options: HostOptions): Result<NodeHost, string> {
+    return orSystemError(options.disk, () => {
+      const record = checkedVolume(options);
+      if (record.kind === 'err') return record;
+      const life = beginLife(options, record.value);
+      return life.kind === 'err' ? life : ok(new NodeHost(options, life.value));
+    });
+  }
+
+  private constructor(options: HostOptions, { record, log }: Life) {
+    this.#options = options;
+    this.#record = record;
+    this.#node = this.#newNode(log);
+    this.truncated = log?.truncated ?? null;
+  }
+
+  readonly accept: Accept = (stream, identities) => this.#node.accept(stream, identities);
+
+  /** Sets the addresses of the other nodes. The node starts after the first call. */
+  setPeers(addresses: readonly (Address | null)[]): void {
+    this.#addresses = addresses;
+    this.#node.setPeers(addresses);
+  }
+
+  status(): NodeStatus {
+    return this.#node.status();
+  }
+
+  /** Stops gracefully; see `Node.stop`. */
+  stop(onStopped: () => void): void {
+    this.#isOver = true;
+    this.#node.stop(onStopped);
+  }
+
+  #newNode(log: OpenLog | null): Node {
+    const options = this.#options;
+    this.#startedAt = options.clock.now();
+    return new Node({
+      ...options,
+      log,
+      counters: this.#counters,
+      restartsAlone: restartsAlone(options.topology.program, options.code),
+      volume: { read: () => this.#record, update: (changes) => this.#update(changes) },
+      onEnded: (reason, message) => this.#handleEnd(reason, message, log),
+    });
+  }
+
+  #update(changes: Partial<VolumeRecord>): boolean {
+    const record = { ...this.#record, ...changes };
+    const { disk } = this.#options;
+    const written = orSystemError(disk, () => ok(writeRecord(disk, record)));
+    if (written.kind === 'ok') this.#record = record;
+    else this.#node.abort('disk', written.error);
+    return written.kind === 'ok';
+  }
+
+  #handleEnd(reason: EndReason, message: string, log: OpenLog | null): void {
+    const { clock, logger, disk, onFailed } = this.#options;
+    if (reason === 'outdated') {
+      // Otherwise an old copy would be accepted once it had been started often enough.
+      if (log !== null) this.#update({ retired: message });
+      onFailed('log', `${disk.name}: ${message}; ${lostDiskRemedy}`);
+      return;
+    }
+    if (reason !== 'sibling' && reason !== 'recoverable') {
+      onFailed(reason, message);
+      return;
+    }
+    if (clock.now() - this.#startedAt > backoffMs.longest) this.#backoffMs = 0;
+    const delayMs = reason === 'sibling' ? 0 : this.#backoffMs;
+    if (reason === 'recoverable') {
+      this.#backoffMs = Math.min(backoffMs.longest, Math.max(backoffMs.first, 2 * delayMs));
+    }
+    logger.warn({ cause: message, delayMs }, 'restarting in place');
+    const restart = (): void => void clock.after(delayMs, () => this.#restart());
+    if (log === null) restart();
+    else log.log.close(restart);
+  }
+
+  #restart(): void {
+    if (this.#isOver) return;
+    const options = this.#options;
+    const life = orSystemError(options.disk, () => beginLife(options, this.#record));
+    if (life.kind === 'err') {
+      options.onFailed('log', life.error);
+      return;
+    }
+    this.#record = life.value.record;
+    this.#node = this.#newNode(life.value.log);
+    if (this.#addresses !== null) this.#node.setPeers(this.#addresses);
+  }
+}
+
+interface Life {
+  readonly record: VolumeRecord;
+  /** Null if the role has no durable relation. */
+  readonly log: OpenLog | null;
+}
+
+/** Reads the folder's record, or makes one, and checks that this node may use the folder. */
+function checkedVolume(options: HostOptions): Result<VolumeRecord, string> {
+  const { disk, identity, plan, code, expectsData } = options;
+  const read = readVolume(disk);
+  if (read.kind === 'err') return read;
+  const record = read.value;
+  const hasLog = disk.list().some((file) => parseFileName(file) !== null);
+  const isDurable = code.durable.length > 0;
+  if (record !== null && record.node !== identity.name) {
+    return err(
+      `${disk.name} belongs to ${record.node}, not to ${identity.name}; use another folder`,
+    );
+  }
+  if (record !== null && record.plan !== plan && (hasLog || isDurable)) {
+    return err(
+      `${disk.name} holds the state of another plan; carry it over with \`optimize migrate\``,
+    );
+  }
+  if (isDurable && !hasLog && (expectsData || (record?.starts ?? 0) > 0)) {
+    return err(
+      `${disk.name} is empty, so the durable state of this node is lost; ${lostDiskRemedy}`,
+    );
+  }
+  if (record === null || record.plan !== plan) return ok(newVolume(identity.name, plan));
+  return record.retired === null
+    ? ok(record)
+    : err(`${disk.name}: ${record.retired}; ${lostDiskRemedy}`);
+}
+
+/** Recovers the log, and makes the numbers of the next life durable before anyone can see them. */
+function beginLife(options: HostOptions, before: VolumeRecord): Result<Life, string> {
+  const opened = openLog(options);
+  if (opened.kind === 'err') return opened;
+  const log = opened.value;
+  const record = withNextLife(before, options.wallClockMs());
+  writeRecord(options.disk, record);
+  return ok({ record, log });
+}
+
+function openLog(options: HostOptions): Result<OpenLog | null, string> {
+  const { topology, identity, code, disk, plan, durability, limits } = options;
+  if (code.durable.length === 0) return ok(null);
+  const relations = roleNamed(topology.program, identity.role)?.relations ?? [];
+  const codecs = code.durable.map(({ slot }) => {
+    const relation = relations.find(({ name }) => name === code.names[slot]);
+    return factCodec(defined(relation, 'durable relations are declared').columns, topology);
+  });
+  const owner = { plan, node: identity.name };
+  return DurableLog.open({ disk, owner, codecs, durability, bytesMax: limits.logBytesMax });
+}
+
+/** Turns an error of the operating system that `call` throws into a message for the user. */
+export function orSystemError<T>(disk: Disk, call: () => Result<T, string>): Result<T, string> {
+  try {
+    return call();
+  } catch (thrown) {
+    if (!(thrown instanceof Error && 'code' in thrown)) throw thrown;
+    return err(`cannot use ${disk.name}: ${thrown.message}`);
+  }
+}

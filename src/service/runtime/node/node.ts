@@ -1,0 +1,616 @@
+/**
+ * The event loop of one node, independent of processes and sockets (docs/runtime.md).
+ *
+ * Inputs queue in an inbox and are evaluated in batches, and the messages of a batch are written
+ * together. The node enforces write-ahead logging: a message leaves only after all earlier ticks
+ * are durable.
+ */
+import type { Prng } from '../../../base/prng.ts';
+import { describeFault, type RuntimeFault } from '../../../engine/exec/fault.ts';
+import type { NodeCode } from '../../../engine/exec/node-code.ts';
+import type { NodeInput, Outgoing } from '../../../engine/exec/node-state.ts';
+import { linkedNodes, type Topology, type TopologyNode } from '../../../engine/exec/topology.ts';
+import type { Fact } from '../../../engine/exec/value.ts';
+import { programCodecs } from '../../wire/program-codecs.ts';
+import type { Ping, Probe, Reply } from '../../wire/signals.ts';
+import type { Address, Clock, Dial, Stream, StreamEvents } from '../../wire/stream.ts';
+import type { RuntimeLimits } from '../limits.ts';
+import type { OpenLog } from '../log/durable-log.ts';
+import type { Logger } from '../logger.ts';
+import type { Counters, NodeStatus, Timings } from '../status.ts';
+import { InboundConnections } from '../transport/inbound.ts';
+import { Link } from '../transport/link.ts';
+import { Admission } from './admission.ts';
+import { BatchSizer } from './batch-sizer.ts';
+import { type Batching, Dispatcher } from './dispatcher.ts';
+import {
+  type ArmedFact,
+  type BatchEvaluator,
+  CompiledEvaluator,
+  type EvaluatorFactory,
+} from './evaluator.ts';
+import { MemberLease } from './member-lease.ts';
+import { Membership, type VolumeStore } from './membership.ts';
+import { Queue } from './queue.ts';
+import { Timers } from './timers.ts';
+import { type OnWaveDone, Waves } from './waves.ts';
+
+/** The reason why a node ended itself. `host.ts` decides what follows. */
+export type EndReason =
+  /** See `HostFailure`. */
+  | 'program'
+  | 'limit'
+  | 'disk'
+  /** A peer knows a later folder of this node. */
+  | 'outdated'
+  /** Another process of the member has restarted. */
+  | 'sibling'
+  /** A fault or a backlog that is gone with the volatile state. */
+  | 'recoverable';
+
+export interface NodeOptions {
+  readonly topology: Topology;
+  readonly identity: TopologyNode;
+  readonly code: NodeCode;
+  /** Replaces the compiled code, for comparisons. */
+  readonly makeEvaluator?: EvaluatorFactory | undefined;
+  readonly plan: string;
+  readonly volume: VolumeStore;
+  readonly restartsAlone: boolean;
+  readonly counters: Counters;
+  readonly timings: Timings;
+  readonly batching: Batching;
+  /** Null if the role has no durable relation. */
+  readonly log: OpenLog | null;
+  readonly limits: RuntimeLimits;
+  readonly clock: Clock;
+  readonly dial: Dial;
+  readonly prng: Prng;
+  /** Schedules a call for after the pending network input has been read, as `setImmediate` does. */
+  readonly defer: (call: () => void) => void;
+  /** Called after the node has stopped sending and receiving for good. */
+  readonly onEnded: (reason: EndReason, message: string) => void;
+  /** Called when the node starts to evaluate, and when a link opens or is lost. */
+  readonly onChange: () => void;
+  readonly logger: Logger;
+}
+
+/** Messages that wait for the log. */
+interface HeldMessages {
+  /** The messages may leave once this tick is durable. */
+  readonly tick: number;
+  readonly outbox: readonly Outgoing[];
+  readonly onSent?: () => void;
+}
+
+/** A call that is due when `inputs` inputs have been evaluated, and their messages have left. */
+interface Marker {
+  readonly inputs: number;
+  readonly call: () => void;
+}
+
+/** With `batching: none`, the number of inputs evaluated before yielding to the network. */
+const unbatchedMax = 64;
+
+export class Node {
+  readonly #options: NodeOptions;
+  readonly #counters: Counters;
+  readonly #membership: Membership;
+  readonly #evaluator: BatchEvaluator;
+  readonly #timers: Timers;
+  readonly #inbound: InboundConnections;
+  /** Indexed by node; null for nodes that this one never sends to. */
+  readonly #links: readonly (Link | null)[];
+  readonly #peerLinks: readonly Link[];
+  readonly #dispatcher: Dispatcher;
+  readonly #inbox = new Queue<NodeInput>();
+  readonly #markers = new Queue<Marker>();
+  readonly #lease: MemberLease;
+  readonly #waves: Waves;
+  readonly #admission: Admission;
+  readonly #sizer: BatchSizer;
+  readonly #sharesMember: boolean;
+  #expired: ArmedFact[] = [];
+  #held: HeldMessages[] = [];
+  #isScheduled = false;
+  #phase: 'waiting' | 'running' | 'stopping' | 'ended' = 'waiting';
+  #idleRounds = 0;
+  #isPolling = false;
+  #wasPaused = false;
+  #lastWave = 0;
+  #addresses: readonly (Address | null)[] | null = null;
+  #isDialing = false;
+  /** True once the node has waited `connectMs` for its links. */
+  #isImpatient = false;
+  #hasEvaluatedInput = false;
+  /** The time at which the current flush began, or null. */
+  #flushBegan: number | null = null;
+  /** The number of flushes at the previous ping, or null if the log was idle then. */
+  #flushesAtPing: number | null = null;
+  #onStopped: (() => void) | null = null;
+
+  constructor(options: NodeOptions) {
+    const { topology, identity, code, log, clock } = options;
+    this.#options = options;
+    this.#counters = options.counters;
+    this.#sizer = new BatchSizer(options.limits);
+    this.#membership = new Membership({
+      ...options,
+      onChange: () => this.#advance(),
+      onSiblingRestarted: ({ name }) => this.abort('sibling', `${name} has restarted`),
+      onOutdated: (reason) => this.abort('outdated', reason),
+    });
+    this.#sharesMember = topology.domains[identity.domain]?.nodes.length !== 1;
+    const recovered = log?.image ?? null;
+    this.#evaluator =
+      options.makeEvaluator?.(code, identity.member, recovered) ??
+      new CompiledEvaluator(code, identity.member, recovered);
+    this.#timers = new Timers(code, clock, options.prng.split(), {
+      onTimer: (timer) => {
+        // Queued timer events would make every timeout expire at once after the pause.
+        if (!this.#lease.isPaused) this.#enqueue({ kind: 'timer', timer });
+      },
+      onExpired: (expired) => {
+        this.#expired.push(...expired);
+        this.#schedule();
+      },
+    });
+    const codecs = programCodecs(topology);
+    const onMessage = (channel: string, fact: Fact): void =>
+      this.#enqueue({ kind: 'message', channel, fact });
+    this.#inbound = new InboundConnections({
+      ...options,
+      codecs,
+      membership: this.#membership,
+      // The peer is evidently back, so the link to it need not wait for its backoff.
+      onPeer: (peer) => this.#dial(peer),
+      isSwamped: ({ index }) => this.#links[index]?.isSwamped === true,
+      onMessage,
+      onRequest: (channel, fact, bytes) =>
+        this.#admission.offer({ kind: 'message', channel, fact }, bytes),
+      onSignal: (signal, reply) => this.#handleSignal(signal, reply),
+    });
+    const peers = new Set(linkedNodes(topology, identity).map(({ index }) => index));
+    this.#links = topology.nodes.map((each) => (peers.has(each.index) ? this.#linkTo(each) : null));
+    this.#peerLinks = this.#links.filter((link) => link !== null);
+    this.#dispatcher = new Dispatcher({
+      ...options,
+      codecs,
+      links: this.#links,
+      clients: this.#inbound,
+      toSelf: onMessage,
+      onFault: (message) => {
+        if (!this.#survive(message)) this.abort('program', message);
+        return !this.#isEnded();
+      },
+    });
+    this.#waves = new Waves(
+      topology.nodes.flatMap((to) => {
+        const link = this.#links[to.index] ?? null;
+        return link === null ? [] : [{ to, link }];
+      }),
+      this.#counters,
+    );
+    const hasReplies = [...topology.channels.values()].some(({ toClients }) => toClients);
+    this.#lease = new MemberLease({
+      ...options,
+      send: (node, ping) => this.#links[node]?.signal(ping),
+      isStalled: () => this.#isDiskStalled(),
+      onRenewed: () => this.#schedule(),
+    });
+    this.#admission = new Admission({
+      ...options,
+      admit: (request) => this.#enqueue(request),
+      measure: (requests, onDone) => {
+        this.#lastWave += 1;
+        const { life } = this.#membership.self;
+        const id = { origin: identity.index, life, number: this.#lastWave };
+        const began = clock.now();
+        this.#probe({ kind: 'probe', ...id, depth: 0, requests }, (hasReplied) => {
+          options.timings.quota(clock.now() - began);
+          onDone(hasReplied || !hasReplies);
+        });
+      },
+    });
+    log?.log.start({
+      onFlushed: (tick) => this.#handleFlushed(tick),
+      onFailed: (problem) => this.abort('disk', `writing to disk failed: ${problem}`),
+      image: () => this.#evaluator.durableFacts(),
+    });
+  }
+
+  /**
+   * Sets the addresses of the other nodes. An address is null while it is unknown. The node starts
+   * after the first call, as soon as `membership.ts` allows it.
+   */
+  setPeers(addresses: readonly (Address | null)[]): void {
+    const isFirst = this.#addresses === null;
+    this.#addresses = addresses;
+    for (const peer of this.#options.topology.nodes) this.#dial(peer);
+    if (isFirst) this.#housekeep();
+    this.#advance();
+  }
+
+  accept(stream: Stream, identities: readonly string[] | null): StreamEvents {
+    if (!this.#isEnded()) return this.#inbound.accept(stream, identities);
+    stream.close();
+    return { onBytes: () => undefined, onClosed: () => undefined };
+  }
+
+  /** Ends the node at once, as a crash would, and calls `onEnded`. */
+  abort(reason: EndReason, message: string): void {
+    if (this.#isEnded()) return;
+    this.#close();
+    this.#options.onEnded(reason, message);
+    this.#onStopped?.();
+  }
+
+  /**
+   * Stops gracefully: ignores clients and timers, drains pending work for at most `drainMs`, then
+   * calls `onStopped`.
+   */
+  stop(onStopped: () => void): void {
+    if (this.#phase === 'ended') {
+      onStopped();
+      return;
+    }
+    const wasRunning = this.#phase === 'running';
+    this.#onStopped = onStopped;
+    this.#phase = 'stopping';
+    this.#timers.stop();
+    this.#lease.stop();
+    this.#schedule();
+    this.#inbound.pauseReading('clients');
+    this.#options.clock.after(this.#options.limits.drainMs, () => this.#end());
+    if (wasRunning) this.#poll();
+    else this.#end();
+  }
+
+  status(): NodeStatus {
+    return {
+      counters: this.#counters,
+      inbox: this.#inbox.size + this.#admission.waiting,
+      queued: this.#peerLinks.reduce((sum, link) => sum + link.queued, this.#inbound.queued),
+      held: this.#held.reduce((sum, { outbox }) => sum + outbox.length, 0),
+      connections: this.#inbound.connections,
+      connected: this.#isConnected(),
+      waitsFor: this.#waitsFor(),
+      incarnation: this.#membership.self.incarnation,
+      starts: this.#options.volume.read().starts,
+    };
+  }
+
+  #isConnected(): boolean {
+    return this.#peerLinks.every((link) => link.isOpen);
+  }
+
+  /**
+   * A node is ready if its member runs, it keeps up with its input, and it reaches at least half of
+   * the members of each role that it sends to.
+   */
+  #waitsFor(): string | null {
+    const { topology, clock } = this.#options;
+    if (this.#phase === 'stopping' || this.#phase === 'ended') return 'a restart';
+    if (!this.#membership.isAssembled || this.#lease.isPaused) return 'the rest of its member';
+    if (!this.#membership.hasJoined) return 'a majority of its peers to record its new folder';
+    if (this.#phase === 'waiting') return 'its links to open';
+    if (this.#sizer.isBehind(this.#inbox.size, clock.now())) return 'its backlog to clear';
+    const away = topology.nodes.filter(({ index }) => this.#links[index]?.isOpen === false);
+    const scarce = away.find(({ role }) => {
+      const members = new Set(
+        away.filter((each) => each.role === role).map(({ member }) => member),
+      );
+      return 2 * members.size > topology.members(role);
+    });
+    return scarce === undefined ? null : `half of the members of ${scarce.role}`;
+  }
+
+  #dial(peer: TopologyNode): void {
+    const address = this.#addresses?.[peer.index] ?? null;
+    if (address !== null && this.#membership.mayDial(peer))
+      this.#links[peer.index]?.connectTo(address);
+  }
+
+  /** Takes the next steps towards evaluation, if their conditions hold. */
+  #advance(): void {
+    const { topology, clock, limits, logger, onChange } = this.#options;
+    const membership = this.#membership;
+    if (this.#phase !== 'waiting' || this.#addresses === null || !membership.isAssembled) return;
+    if (!this.#isDialing) {
+      this.#isDialing = true;
+      for (const peer of topology.nodes) this.#dial(peer);
+      this.#lease.start();
+      clock.after(limits.connectMs, () => {
+        this.#isImpatient = true;
+        this.#advance();
+      });
+    }
+    if (!membership.hasJoined || !(this.#isImpatient || this.#isConnected())) return;
+    this.#phase = 'running';
+    logger.info({ incarnation: membership.self.incarnation }, 'running');
+    // The initial facts hold in this tick.
+    this.#evaluate([]);
+    if (this.#isEnded()) return;
+    this.#flush();
+    this.#timers.start();
+    this.#schedule();
+    onChange();
+  }
+
+  #linkTo(identity: TopologyNode): Link {
+    const { role, member, part } = this.#options.identity;
+    const membership = this.#membership;
+    const link: Link = new Link({
+      ...this.#options,
+      from: () => ({ kind: 'node', role, member, part, ...membership.self }),
+      to: identity.name,
+      prng: this.#options.prng.split(),
+      checkWelcome: (process) => membership.checkWelcome(identity, process),
+      onRefused: (refused) => membership.handleRefused(identity, refused),
+      onChange: () => {
+        if (link.isOpen) {
+          membership.handleAccepted(identity);
+          this.#lease.handleOpen(identity.index);
+        }
+        this.#advance();
+        this.#options.onChange();
+      },
+      onReply: (reply) => {
+        if (reply.kind === 'echo') this.#waves.handleEcho(identity, reply);
+        else {
+          this.#lease.handlePong(identity.index);
+          this.#waves.handlePong(identity);
+        }
+      },
+    });
+    return link;
+  }
+
+  #handleSignal(signal: Ping | Probe, reply: (reply: Reply) => void): void {
+    if (signal.kind === 'ping') this.#membership.handlePing();
+    const isRunning =
+      signal.kind === 'ping' ? this.#lease.handlePing(signal) : !this.#lease.isPaused;
+    if (isRunning) reply({ kind: 'pong' });
+    if (signal.kind === 'ping') return;
+    this.#probe(signal, (hasReplied) => reply({ ...signal, kind: 'echo', hasReplied }));
+  }
+
+  /** Passes a probe on behind the messages that the inputs received so far will cause. */
+  #probe(probe: Probe, onDone: OnWaveDone): void {
+    const inputs = this.#inbox.taken + this.#inbox.size;
+    this.#markers.push({ inputs, call: () => this.#waves.handleProbe(probe, onDone) });
+    this.#schedule();
+  }
+
+  #passMarkers(): void {
+    for (let next = this.#markers.first; next !== undefined; next = this.#markers.first) {
+      if (next.inputs > this.#inbox.taken) return;
+      this.#markers.shift();
+      const last = this.#held.at(-1);
+      if (last === undefined) next.call();
+      else this.#held.push({ tick: last.tick, outbox: [], onSent: next.call });
+    }
+  }
+
+  /** Returns true if one flush has lasted since the previous call. It holds up all messages. */
+  #isDiskStalled(): boolean {
+    const log = this.#options.log?.log;
+    const before = this.#flushesAtPing;
+    this.#flushesAtPing = log === undefined || log.isIdle ? null : this.#counters.flushes;
+    return before !== null && before === this.#flushesAtPing;
+  }
+
+  #enqueue(input: NodeInput): void {
+    this.#inbox.push(input);
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled || this.#phase === 'ended') return;
+    this.#isScheduled = true;
+    this.#options.defer(() => this.#processInbox());
+  }
+
+  #processInbox(): void {
+    this.#isScheduled = false;
+    if (this.#phase === 'ended') return;
+    const { isPaused } = this.#lease;
+    if (isPaused && !this.#wasPaused) this.#counters.pauses += 1;
+    this.#wasPaused = isPaused;
+    if (isPaused || this.#phase === 'waiting') {
+      this.#applyBackPressure();
+      return;
+    }
+    this.#idleRounds = 0;
+    // Expiries get their own tick, because a message in the same tick could delete the fact.
+    if (this.#expired.length > 0) this.#expire();
+    if (this.#isEnded()) return;
+    const isUnbatched = this.#options.batching === 'none';
+    const { clock, timings } = this.#options;
+    const size = isUnbatched ? 1 : this.#sizer.next(this.#inbox.size);
+    for (
+      let batches = isUnbatched ? unbatchedMax : 1;
+      batches > 0 && this.#inbox.size > 0;
+      batches--
+    ) {
+      const batch = this.#inbox.take(size);
+      this.#count(batch);
+      const began = clock.now();
+      this.#evaluate(batch);
+      if (this.#isEnded()) return;
+      const tookMs = clock.now() - began;
+      timings.batch(tookMs);
+      this.#sizer.record(batch.length, tookMs, began + tookMs);
+    }
+    this.#passMarkers();
+    this.#flush();
+    this.#applyBackPressure();
+    if (this.#inbox.size > 0 || this.#expired.length > 0) this.#schedule();
+  }
+
+  #count(batch: readonly NodeInput[]): void {
+    this.#counters.batches += 1;
+    for (const { kind } of batch) if (kind === 'timer') this.#counters.timers += 1;
+  }
+
+  #expire(): void {
+    const expired = this.#expired;
+    this.#expired = [];
+    const groups = this.#options.batching === 'none' ? expired.map((each) => [each]) : [expired];
+    for (const group of groups) {
+      const due = group.filter(({ site, fact }) => this.#evaluator.isArmed(site, fact));
+      this.#counters.timers += due.length;
+      if (due.length > 0 && !this.#isEnded()) {
+        this.#evaluate(due.map(({ site, fact }) => ({ kind: 'expiry', site, fact })));
+      }
+    }
+  }
+
+  #isEnded(): boolean {
+    return this.#phase === 'ended';
+  }
+
+  #evaluate(inputs: readonly NodeInput[]): void {
+    const log = this.#options.log?.log;
+    this.#hasEvaluatedInput ||= inputs.length > 0;
+    const { ticks, fault, skipped } = this.#evaluator.evaluate(inputs);
+    const node = this.#options.identity.name;
+    for (const each of skipped) this.#survive(describeFault({ ...each, node }));
+    this.#counters.ticks += ticks.length;
+    for (const { outbox, changes } of ticks) {
+      // The other processes of a member outlive this one for a while. They must never act on a
+      // tick whose flush may still be lost (docs/theory.md#faults).
+      if (changes !== null && this.#sharesMember) log?.append(changes);
+      const needed = log?.appended ?? 0;
+      if (log === undefined || (this.#held.length === 0 && needed <= log.flushed)) {
+        this.#dispatcher.send(outbox);
+      } else if (outbox.length > 0) this.#held.push({ tick: needed, outbox });
+      if (changes !== null && !this.#sharesMember) log?.append(changes);
+      if (this.#isEnded()) return;
+    }
+    for (const armed of this.#evaluator.newlyArmed()) this.#timers.arm(armed);
+    if (fault !== null) {
+      this.#handleFault(fault);
+      return;
+    }
+    if (log?.isIdle === false) this.#flushBegan ??= this.#options.clock.now();
+    log?.commit();
+  }
+
+  /** Ends the node after a fault that the evaluator could not skip. */
+  #handleFault(fault: RuntimeFault): void {
+    const text = describeFault({ ...fault, node: this.#options.identity.name });
+    // A fault without any input would recur after a restart.
+    if (this.#hasEvaluatedInput && this.#survive(text)) this.abort('recoverable', text);
+    else this.abort(fault.kind === 'tick-limit' ? 'limit' : 'program', text);
+  }
+
+  /** Reports a fault of the program. Returns false if the node must stop because of it (ADR 32). */
+  #survive(fault: string): boolean {
+    const { limits, logger } = this.#options;
+    if (limits.exec.onFault === 'stop') return false;
+    this.#counters.faults += 1;
+    this.#counters.lastFault = fault;
+    logger.warn({ fault }, 'the program has faulted');
+    return true;
+  }
+
+  #handleFlushed(tick: number): void {
+    const { clock, timings, log } = this.#options;
+    const now = clock.now();
+    this.#counters.flushes += 1;
+    timings.flush(now - (this.#flushBegan ?? now));
+    this.#flushBegan = tick === log?.log.appended ? null : now;
+    this.#release(tick);
+  }
+
+  /** Sends, in their original order, the messages that waited for `tick` to be durable. */
+  #release(tick: number): void {
+    if (this.#isEnded() || this.#held.length === 0) return;
+    let count = 0;
+    for (const { tick: needed, outbox, onSent } of this.#held) {
+      if (needed > tick) break;
+      count += 1;
+      this.#dispatcher.send(outbox);
+      if (this.#isEnded()) return;
+      onSent?.();
+    }
+    this.#held.splice(0, count);
+    this.#flush();
+  }
+
+  #flush(): void {
+    if (this.#isEnded()) return;
+    for (const link of this.#peerLinks) link.flush();
+    this.#inbound.flush();
+  }
+
+  /** Pauses or resumes reading according to the backlogs. Clients are paused first. */
+  #applyBackPressure(): void {
+    const { limits, log } = this.#options;
+    const queued = this.#peerLinks.reduce((longest, link) => Math.max(longest, link.stranded), 0);
+    if (queued > limits.queueMaxBytes) {
+      this.abort('recoverable', `${queued} bytes are queued for a peer that does not read`);
+      return;
+    }
+    // The inbox and the log drain without help from any peer, so pausing all peers cannot deadlock.
+    const waiting = Math.max(
+      (this.#inbox.size + this.#held.length) / limits.inboxHigh,
+      (log?.log.pendingBytes ?? 0) / limits.logHighBytes,
+    );
+    const { isPaused } = this.#lease;
+    const isHigh =
+      waiting > 1 ||
+      this.#admission.isFull ||
+      this.#peerLinks.some((link) => link.backlog > limits.queueHighBytes) ||
+      isPaused ||
+      this.#phase === 'stopping';
+    // The exception is the inbox of a paused node, which waits for a ping.
+    const all = isPaused || this.#phase === 'waiting' ? 'outsiders' : 'all';
+    this.#inbound.pauseReading(waiting > 4 ? all : isHigh ? 'clients' : 'none');
+    if (isHigh) this.#poll();
+  }
+
+  /** Checks the backlogs again soon, because they shrink without any event at this node. */
+  #poll(): void {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
+    this.#options.clock.after(this.#options.limits.pollMs, () => {
+      this.#isPolling = false;
+      if (this.#isEnded()) return;
+      this.#applyBackPressure();
+      if (this.#phase === 'stopping' && this.#isDrained()) this.#idleRounds += 1;
+      if (this.#idleRounds > 2) this.#end();
+    });
+  }
+
+  #housekeep(): void {
+    if (this.#isEnded()) return;
+    this.#inbound.housekeep();
+    for (const link of this.#peerLinks) link.housekeep();
+    this.#applyBackPressure();
+    this.#options.clock.after(this.#options.limits.housekeepingMs, () => this.#housekeep());
+  }
+
+  #isDrained(): boolean {
+    const isDurable = this.#options.log?.log.isIdle !== false && this.#held.length === 0;
+    const isSent = this.#peerLinks.every((link) => link.isDrained) && this.#inbound.queued === 0;
+    const inputs = this.#admission.waiting + this.#inbox.size + this.#expired.length;
+    return isDurable && isSent && inputs === 0;
+  }
+
+  #end(): void {
+    if (this.#isEnded()) return;
+    this.#close();
+    this.#options.log?.log.close();
+    this.#onStopped?.();
+  }
+
+  #close(): void {
+    this.#phase = 'ended';
+    this.#timers.stop();
+    this.#lease.stop();
+    for (const link of this.#peerLinks) link.close();
+    this.#inbound.close();
+  }
+}

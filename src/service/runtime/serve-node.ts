@@ -1,0 +1,167 @@
+/**
+ * Connects a node to real sockets, a folder and a metrics port. `optimize node` and the processes of
+ * `optimize run` both start here.
+ */
+
+import type { Registry } from 'prom-client';
+import { defined } from '../../base/assert.ts';
+import { Prng } from '../../base/prng.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import type { RoleSource } from '../../engine/exec/codegen/compile-kernel.ts';
+import { compileRole, defaultCompileOptions } from '../../engine/exec/compile.ts';
+import { memberCount, wireTopology } from '../../engine/exec/topology.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
+import type { Credentials } from '../wire/identity.ts';
+import { bind, dialer, listenAt, wallClockMs } from '../wire/sockets.ts';
+import { type Address, type Clock, printAddress } from '../wire/stream.ts';
+import { lockFolder } from './folder-lock.ts';
+import { importFunctions } from './functions-file.ts';
+import type { RuntimeLimits } from './limits.ts';
+import { type Disk, folderDisk } from './log/disk.ts';
+import type { Durability } from './log/durable-log.ts';
+import type { Logger } from './logger.ts';
+import { addExpiry, nodeMetrics } from './metrics.ts';
+import type { Batching } from './node/dispatcher.ts';
+import type { EvaluatorFactory } from './node/evaluator.ts';
+import { type HostFailure, NodeHost, orSystemError } from './node/host.ts';
+import { lacksDurableWitness } from './node/membership.ts';
+import { type ProgramRecord, writeRecord } from './volume.ts';
+
+/**
+ * By default V8 lets garbage accumulate for several hundred thousand commands, which inflates
+ * resident memory. With a much smaller value, a growing log is traced again and again.
+ */
+export const heapGrowthFlag = '--heap-growing-percent=100';
+
+/** Which node to run, and how. This is plain data, which a supervisor can send to a process. */
+export interface NodeSettings {
+  readonly program: Program;
+  /** The texts that are kept in the folder, and the plan hash. */
+  readonly texts: ProgramRecord;
+  readonly plan: string;
+  readonly name: string;
+  /** The code of the node's role, if it is at hand. Generating it is a third of the start-up. */
+  readonly source?: RoleSource | undefined;
+  /** Path of the module that implements the external functions, or null if there is none. */
+  readonly functionsFile: string | null;
+  /** The number of clients that a clause finds when it lists an external role without a size. */
+  readonly clients: number;
+  readonly batching: Batching;
+  readonly durability: Durability;
+  readonly limits: RuntimeLimits;
+  readonly seed: number;
+  /** The addresses to listen on. Port 0 selects any free port. */
+  readonly address: Address;
+  readonly metricsAddress: Address | null;
+  /** Null accepts anyone, without encryption. */
+  readonly credentials: Credentials | null;
+  readonly folder: string;
+  /** See `HostOptions.expectsData`. */
+  readonly expectsData: boolean;
+}
+
+export interface NodeFailure {
+  readonly kind: HostFailure | 'port' | 'bug';
+  readonly message: string;
+}
+
+export interface NodeEnvironment {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly defer: (call: () => void) => void;
+  readonly makeEvaluator?: EvaluatorFactory | undefined;
+  /** Called when the node's readiness or its links may have changed. */
+  readonly onChange: () => void;
+  /** Called when the node has stopped for good. The process should exit. */
+  readonly onFailed: (failure: NodeFailure) => void;
+}
+
+export interface ServedNode {
+  /** Starts once it is told its peers. */
+  readonly host: NodeHost;
+  readonly address: Address;
+  readonly metricsAddress: Address | null;
+  readonly registry: Registry;
+  /** See `lacksDurableWitness`. */
+  readonly isUnwitnessed: boolean;
+}
+
+/** Recovers the node and starts to listen. The folder stays locked until the process exits. */
+export async function serveNode(
+  settings: NodeSettings,
+  environment: NodeEnvironment,
+): Promise<Result<ServedNode, NodeFailure>> {
+  const { program, name, limits, credentials, folder } = settings;
+  const { logger } = environment;
+  const functions = await importFunctions(settings.functionsFile);
+  const topology = wireTopology(program, functions);
+  const identity = defined(
+    topology.nodes.find((node) => node.name === name),
+    'the plan has this node',
+  );
+  const code = compileRole(program, defined(roleNamed(program, identity.role), 'a role'), {
+    ...defaultCompileOptions,
+    limits: limits.exec,
+    source: settings.source,
+    functions,
+    members: (role) => memberCount(program, role, settings.clients),
+  });
+  let disk: Disk;
+  try {
+    disk = folderDisk(folder);
+    process.on('exit', lockFolder(folder));
+  } catch (thrown) {
+    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    return err({ kind: 'log', message: `cannot use ${folder}: ${reason}` });
+  }
+  const { registry, timings, server } = nodeMetrics(name, () => host.status());
+  if (credentials !== null) addExpiry(registry, credentials);
+  const opened = NodeHost.open({
+    ...settings,
+    ...environment,
+    topology,
+    identity,
+    code,
+    disk,
+    timings,
+    dial: dialer(credentials),
+    prng: Prng.fromSeed(settings.seed + identity.index),
+    wallClockMs: () => Math.round(wallClockMs()),
+    onFailed: (kind, message) => environment.onFailed({ kind, message }),
+  });
+  if (opened.kind === 'err') return err({ kind: 'log', message: opened.error });
+  const host: NodeHost = opened.value;
+  const recorded = orSystemError(disk, () => ok(writeRecord(disk, settings.texts)));
+  if (recorded.kind === 'err') return err({ kind: 'disk', message: recorded.error });
+  if (host.truncated !== null) logger.warn({ at: host.truncated }, 'discarded a torn write');
+  const onUnauthenticated = (reason: string): void => {
+    const { refused } = host.status().counters;
+    refused.unauthenticated = (refused.unauthenticated ?? 0) + 1;
+    logger.warn({ reason }, 'a TLS handshake failed');
+  };
+  // The wait can be long, because a new connection displaces one that is stuck in its handshake.
+  const listening = { credentials, handshakeMs: 30_000, handshakesMax: limits.connectionsMax };
+  const listener = await listenAt(
+    settings.address,
+    { ...listening, onUnauthenticated },
+    host.accept,
+  );
+  if (listener.kind === 'err') return portFailure(settings.address, listener.error);
+  let { metricsAddress } = settings;
+  if (metricsAddress !== null) {
+    const bound = await bind(server, metricsAddress);
+    if (bound.kind === 'err') return portFailure(metricsAddress, bound.error);
+    metricsAddress = bound.value.address;
+  }
+  const { address } = listener.value;
+  const metrics = metricsAddress && printAddress(metricsAddress);
+  logger.info({ address: printAddress(address), metrics, tls: credentials !== null }, 'listening');
+  const isUnwitnessed = lacksDurableWitness(topology, identity);
+  return ok({ host, address, metricsAddress, registry, isUnwitnessed });
+}
+
+function portFailure(address: Address, code: string): Result<never, NodeFailure> {
+  const problem = code === 'EADDRINUSE' ? 'is taken by another process' : 'cannot be listened on';
+  return err({ kind: 'port', message: `${printAddress(address)} ${problem} (${code})` });
+}

@@ -1,0 +1,135 @@
+/**
+ * The folder of one deployment. `deployment.json` lists the nodes and their addresses, `logs/`
+ * holds the output of each process, `data/` the folder of each node, and `credentials/` all keys.
+ * `peers.json` is the peers file for clients. Everything is private to the user.
+ */
+
+import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Topology, TopologyNode } from '../../../engine/exec/topology.ts';
+import { fileNameOf } from '../../wire/identity.ts';
+import { printPeers } from '../../wire/peers.ts';
+import type { Address } from '../../wire/stream.ts';
+import { lockFolder } from '../folder-lock.ts';
+import { makeFolder } from '../make-folder.ts';
+import { dataFolderOf } from '../volume.ts';
+
+const DOCUMENT = 'deployment.json';
+
+const DEPLOYMENT_SCHEMA = 'compart/deployment@1';
+
+interface NodeEntry {
+  readonly identity: TopologyNode;
+  readonly address: Address | null;
+  readonly metrics: Address | null;
+  readonly pid: number | null;
+  /**
+   * True if the node has written durable state. The name is part of the format of
+   * `deployment.json`.
+   */
+  readonly kept: boolean;
+}
+
+export class DeploymentFolder {
+  readonly #folder: string;
+  readonly #topology: Topology;
+  readonly #plan: string;
+  readonly #unlock: () => void;
+  #socketFolder: string | null = null;
+  /** Names of the nodes that wrote durable state in an earlier run of the same plan. */
+  readonly kept: ReadonlySet<string>;
+
+  /** Creates and locks the folder. Throws if it is not writable or is in use. */
+  constructor(folder: string, topology: Topology, plan: string) {
+    this.#folder = folder;
+    this.#topology = topology;
+    this.#plan = plan;
+    makeFolder(join(folder, 'logs'), 0o700);
+    makeFolder(join(folder, 'data'), 0o700);
+    this.#unlock = lockFolder(folder);
+    this.kept = readNodesWithData(join(folder, DOCUMENT), plan);
+  }
+
+  logFile({ name }: TopologyNode): string {
+    return join(this.#folder, 'logs', `${fileNameOf(name)}.log`);
+  }
+
+  /** Returns the node's data folder, which lies inside the folder of its member. */
+  dataFolder(node: TopologyNode): string {
+    return join(this.#folder, dataFolderOf(this.#topology, node));
+  }
+
+  /** Returns a socket path in a temporary folder, because Unix socket paths must be short. */
+  socketFile({ index }: TopologyNode): string {
+    this.#socketFolder ??= mkdtempSync(join(tmpdir(), 'compart-'));
+    return join(this.#socketFolder, `${index}`);
+  }
+
+  /** Replaces `deployment.json` and `peers.json`. Returns an error message, or null on success. */
+  write(nodes: readonly NodeEntry[]): string | null {
+    const document = {
+      schema: DEPLOYMENT_SCHEMA,
+      program: this.#topology.program.name,
+      plan: this.#plan,
+      nodes: nodes.map(({ identity: { name, role, member, part }, address, pid, kept }) => ({
+        name,
+        role,
+        member,
+        part,
+        address,
+        pid,
+        kept,
+      })),
+    };
+    const peers = nodes.flatMap(({ identity, address, metrics }) =>
+      address === null ? [] : [[identity.name, { address, metrics }] as const],
+    );
+    return (
+      this.#replace(DOCUMENT, `${JSON.stringify(document, null, 2)}\n`) ??
+      this.#replace('peers.json', printPeers(new Map(peers)))
+    );
+  }
+
+  #replace(name: string, text: string): string | null {
+    const file = join(this.#folder, name);
+    try {
+      writeFileSync(`${file}.tmp`, text, { mode: 0o600 });
+      renameSync(`${file}.tmp`, file);
+      return null;
+    } catch (thrown) {
+      return `cannot write ${file}: ${thrown instanceof Error ? thrown.message : String(thrown)}`;
+    }
+  }
+
+  close(): void {
+    this.#unlock();
+    if (this.#socketFolder !== null) rmSync(this.#socketFolder, { recursive: true, force: true });
+  }
+}
+
+interface JsonObject {
+  readonly plan?: unknown;
+  readonly nodes?: unknown;
+  readonly name?: unknown;
+  readonly kept?: unknown;
+}
+
+/** Returns the empty set if the file is missing, is malformed, or belongs to another plan. */
+function readNodesWithData(file: string, plan: string): ReadonlySet<string> {
+  let document: unknown;
+  try {
+    document = JSON.parse(readFileSync(file, 'utf8'));
+  } catch {
+    return new Set();
+  }
+  if (!isRecord(document) || document.plan !== plan || !Array.isArray(document.nodes)) {
+    return new Set();
+  }
+  const nodes = document.nodes.filter(isRecord).filter(({ kept }) => kept === true);
+  return new Set(nodes.map(({ name }) => String(name)));
+}
+
+function isRecord(value: unknown): value is JsonObject {
+  return typeof value === 'object' && value !== null;
+}

@@ -1,0 +1,431 @@
+/**
+ * The orchestrator of `optimize run`. It issues credentials, starts the processes of a program,
+ * distributes their addresses, starts them again when they die, and stops them. The nodes need nothing
+ * else from it (ADR 31). All processes exit when it does.
+ */
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { defined } from '../../../base/assert.ts';
+import { counted } from '../../../base/counted.ts';
+import type { RoleSource } from '../../../engine/exec/codegen/compile-kernel.ts';
+import { roleSource } from '../../../engine/exec/compile.ts';
+import { memberCount, type Topology, wireTopology } from '../../../engine/exec/topology.ts';
+import type { Program } from '../../../language/ir/program.ts';
+import { roleNamed } from '../../../language/ir/schema.ts';
+import type { Credentials } from '../../wire/identity.ts';
+import { planHash } from '../../wire/plan-hash.ts';
+import { dialer, systemClock, wallClockMs } from '../../wire/sockets.ts';
+import type { Address, Dial } from '../../wire/stream.ts';
+import type { FromNode, MetricObject } from '../control.ts';
+import type { NodeFailure } from '../serve-node.ts';
+import type { ThrottleSetting } from '../throttle.ts';
+import { type ProgramRecord, programRecord } from '../volume.ts';
+import { NodeChild } from './child.ts';
+import { DeploymentFolder } from './deployment-folder.ts';
+import type { DeploymentEvent, DeploymentOptions } from './deployment-options.ts';
+import { listenDeadlineMs, restartDelayMs, wasHealthy } from './restart-policy.ts';
+import { type NodeRecord, type NodeView, newNodeRecord, type StartProblem } from './state.ts';
+
+/** A process that takes longer to report its metrics is left out of a scrape. */
+const metricsWaitMs = 2_000;
+/** The credentials are issued again at each start, so they need only outlast one run. */
+const credentialDays = 3650;
+
+/** Runs one deployment on this machine. */
+export class Supervisor {
+  readonly topology: Topology;
+  readonly plan: string;
+  /** Has the layout of `optimize credentials` once the deployment has started. */
+  readonly credentialsFolder: string;
+  readonly #options: DeploymentOptions;
+  readonly #folder: DeploymentFolder;
+  readonly #texts: ProgramRecord;
+  readonly #records: readonly NodeRecord[];
+  /** The generated code, by role. */
+  readonly #sources = new Map<string, RoleSource>();
+  #credentials: Credentials | null = null;
+  #dial = dialer(null);
+  /** A throttled process takes this many times as long to report. */
+  #timeFactor = 1;
+  #phase: 'starting' | 'running' | 'stopping' = 'starting';
+  #problem: StartProblem | null = null;
+  #onChange: (() => void)[] = [];
+  readonly #cancels = new Set<() => void>();
+
+  /** Throws if the deployment folder is not writable or is in use. */
+  constructor(program: Program, options: DeploymentOptions) {
+    this.#options = options;
+    this.topology = wireTopology(program, options.functions);
+    this.plan = planHash(program);
+    this.credentialsFolder = join(options.folder, 'credentials');
+    this.#texts = programRecord({ original: program, steps: [], ...options.origin, program });
+    this.#folder = new DeploymentFolder(options.folder, this.topology, this.plan);
+    const { kept } = this.#folder;
+    this.#records = this.topology.nodes.map((identity) =>
+      newNodeRecord(identity, kept.has(identity.name)),
+    );
+  }
+
+  get nodes(): readonly NodeView[] {
+    return this.#records.map(({ identity, phase, child, address, restarts, status, faults }) => {
+      const incarnation = status?.incarnation ?? 0;
+      const pid = child?.pid ?? null;
+      return { identity, phase, pid, address, incarnation, restarts, status, faults };
+    });
+  }
+
+  /** The address of each node by index; null until the node has first listened. */
+  get addresses(): readonly (Address | null)[] {
+    return this.#records.map(({ address }) => address);
+  }
+
+  /** Credentials for all client ids. Null before the start, and if the deployment is insecure. */
+  get credentials(): Credentials | null {
+    return this.#credentials;
+  }
+
+  /** Connects to a node with `credentials`. */
+  readonly dial: Dial = (...target) => this.#dial(...target);
+
+  /** The failures that stopped nodes for good, in node order. */
+  get failures(): readonly NodeFailure[] {
+    return this.#records.flatMap(({ failure, phase }) =>
+      phase === 'failed' && failure !== null ? [failure] : [],
+    );
+  }
+
+  /** True if every member has a process that stays down. */
+  get hasFailed(): boolean {
+    return this.topology.domains.every(({ nodes }) =>
+      nodes.some((index) => this.#records[index]?.phase === 'failed'),
+    );
+  }
+
+  /**
+   * Resolves to null once all processes are connected and ready. On failure, stops them all and
+   * resolves to the problem.
+   */
+  async start(): Promise<StartProblem | null> {
+    if (this.#options.isSecure) await this.#issueCredentials();
+    if (this.#problem === null) for (const record of this.#records) this.#spawn(record);
+    const missing = (): readonly NodeRecord[] => this.#records.filter(({ wasReady }) => !wasReady);
+    this.#schedule(this.#options.startMs, () => {
+      if (this.#phase !== 'starting') return;
+      const names = missing().map(({ identity }) => identity.name);
+      this.#problem ??= { kind: 'time', message: `timed out waiting for ${names.join(', ')}` };
+      this.#notify();
+    });
+    await this.#until(() => this.#problem !== null || missing().length === 0);
+    if (this.#problem !== null) {
+      await this.stop();
+      return this.#problem;
+    }
+    this.#phase = 'running';
+    this.#publish();
+    this.#killHungProcesses();
+    return null;
+  }
+
+  /**
+   * Stops all processes. Resolves to the names of the nodes that had to be killed after `graceMs`.
+   */
+  async stop(): Promise<readonly string[]> {
+    this.#interrupt();
+    for (const cancel of this.#cancels) cancel();
+    this.#cancels.clear();
+    const killed: string[] = [];
+    for (const { child } of this.#records) child?.send({ kind: 'stop' });
+    this.#schedule(this.#options.graceMs, () => {
+      for (const { child, identity } of this.#records) {
+        if (child === null) continue;
+        killed.push(identity.name);
+        child.kill();
+      }
+    });
+    await this.#until(() => this.#records.every(({ child }) => child === null));
+    for (const cancel of this.#cancels) cancel();
+    this.#folder.close();
+    return killed;
+  }
+
+  /** Requests a status report from every process. The reports appear in `nodes` as they arrive. */
+  requestStatus(): void {
+    for (const { child } of this.#records) child?.send({ kind: 'report' });
+  }
+
+  /** Returns the metrics of all running processes. Each series has the label `node`. */
+  async metrics(): Promise<readonly MetricObject[]> {
+    const replies = this.#records.map(async (record) => {
+      if (record.phase !== 'up') return [];
+      return new Promise<readonly MetricObject[]>((resolve) => {
+        this.#schedule(metricsWaitMs, () => resolve([]));
+        if (record.onMetrics.push(resolve) === 1) record.child?.send({ kind: 'metrics' });
+      });
+    });
+    return (await Promise.all(replies)).flat();
+  }
+
+  /** Throttles the running processes for a benchmark (see `throttle.ts`). */
+  throttle(setting: ThrottleSetting): void {
+    this.#timeFactor = setting.timeFactor;
+    for (const { child } of this.#records) child?.send({ kind: 'throttle', setting });
+  }
+
+  /** Kills all processes without waiting for them. */
+  killAll(): void {
+    this.#interrupt();
+    for (const { child } of this.#records) child?.kill();
+  }
+
+  #interrupt(): void {
+    if (this.#phase === 'starting') this.#problem ??= { kind: 'spawn', message: 'interrupted' };
+    this.#phase = 'stopping';
+  }
+
+  async #issueCredentials(): Promise<void> {
+    // The certificate library is slow to load, and insecure deployments do not need it.
+    const { Authority, defaultClients } = await import('../authority.ts');
+    const { topology, credentialsFolder: folder } = this;
+    const { clients } = this.#options;
+    try {
+      const authority = await Authority.open({
+        folder,
+        nowMs: wallClockMs(),
+        days: credentialDays,
+      });
+      for (const each of this.#records)
+        each.credentials = await authority.issueNode(each.identity.name);
+      for (const [name, ids] of defaultClients(topology, clients))
+        await authority.issueClient(name, ids);
+      const all = topology.program.roles
+        .filter(({ external }) => external)
+        .map(({ name }) => ({
+          role: name,
+          first: 0,
+          count: memberCount(topology.program, name, clients),
+        }));
+      if (all.length > 0) this.#credentials = await authority.issueClient(null, all);
+      this.#dial = dialer(this.#credentials);
+    } catch (thrown) {
+      const reason = thrown instanceof Error ? thrown.message : String(thrown);
+      this.#problem ??= { kind: 'disk', message: `cannot use ${folder}: ${reason}` };
+    }
+  }
+
+  async #until(condition: () => boolean): Promise<void> {
+    while (!condition()) await new Promise<void>((resolve) => this.#onChange.push(resolve));
+  }
+
+  #notify(): void {
+    for (const call of this.#onChange.splice(0)) call();
+  }
+
+  #schedule(delayMs: number, call: () => void): void {
+    const cancel = systemClock.after(delayMs, () => {
+      this.#cancels.delete(cancel);
+      call();
+    });
+    this.#cancels.add(cancel);
+  }
+
+  #spawn(record: NodeRecord): void {
+    if (this.#phase === 'stopping') return;
+    const { identity } = record;
+    record.phase = 'starting';
+    record.status = null;
+    record.failure = null;
+    record.onMetrics = [];
+    record.upSince = null;
+    record.lastMessageAt = systemClock.now();
+    const binary = this.#options.binaryOf(this.topology.program, identity);
+    let child: NodeChild;
+    try {
+      child = new NodeChild(
+        { ...this.#options, binary, logFile: this.#folder.logFile(identity) },
+        {
+          onMessage: (message) => this.#handleMessage(record, message),
+          onExit: (how) => this.#handleExit(record, how),
+        },
+      );
+    } catch (thrown) {
+      const reason = thrown instanceof Error ? thrown.message : String(thrown);
+      this.#problem ??= { kind: 'spawn', message: `cannot start ${identity.name}: ${reason}` };
+      this.#handleExit(record, reason);
+      return;
+    }
+    record.child = child;
+    this.#sendStart(record, child, binary === null ? this.#sourceOf(identity.role) : undefined);
+    // During startup, `start` applies one deadline to all processes.
+    if (this.#phase === 'starting') return;
+    this.#schedule(listenDeadlineMs(record.recentRestarts, this.#options.leaseMs), () => {
+      if (record.phase === 'starting' && record.child === child) child.kill();
+    });
+  }
+
+  #sourceOf(name: string): RoleSource {
+    const { program } = this.topology;
+    const role = defined(roleNamed(program, name), 'the plan has this role');
+    const source = this.#sources.get(name) ?? roleSource(program, role, this.#options.limits.exec);
+    this.#sources.set(name, source);
+    return source;
+  }
+
+  #sendStart(record: NodeRecord, child: NodeChild, source: RoleSource | undefined): void {
+    const { identity, credentials } = record;
+    const { functionsFile, clients, batching, durability, limits, seed, statusMs } = this.#options;
+    const { program } = this.topology;
+    const address = this.#addressFor(record);
+    if (address.kind === 'unix') rmSync(address.path, { force: true });
+    const settings = {
+      ...{ program, source, functionsFile, clients, batching, durability, limits, seed },
+      texts: this.#texts,
+      plan: this.plan,
+      name: identity.name,
+      address,
+      metricsAddress: record.metricsAddress ?? loopback(0),
+      credentials,
+      folder: this.#folder.dataFolder(identity),
+      expectsData: record.hasData,
+    };
+    child.send({ kind: 'start', settings, statusMs });
+  }
+
+  /** Reuses the previous address, if any, so that peers and clients can reconnect. */
+  #addressFor({ address, identity }: NodeRecord): Address {
+    if (address !== null) return address;
+    const { transport, portBase } = this.#options;
+    if (transport === 'unix') return { kind: 'unix', path: this.#folder.socketFile(identity) };
+    return loopback(portBase === null ? 0 : portBase + identity.index);
+  }
+
+  #handleMessage(record: NodeRecord, message: FromNode): void {
+    record.lastMessageAt = systemClock.now();
+    switch (message.kind) {
+      case 'listening':
+        this.#handleListening(record, message);
+        break;
+      case 'status': {
+        const { faults, lastFault: latest, flushes } = message.status.counters;
+        const known = record.status?.counters.faults ?? 0;
+        if (latest !== null && known === 0) this.#emit('fault', record, latest);
+        if (latest !== null) {
+          record.faults = { count: (record.faults?.count ?? 0) + faults - known, latest };
+        }
+        record.status = message.status;
+        record.wasReady ||= message.status.connected && message.status.waitsFor === null;
+        if (flushes > 0) this.#markHasData(record);
+        break;
+      }
+      case 'metrics':
+        for (const call of record.onMetrics.splice(0)) call(message.metrics);
+        break;
+      case 'failed':
+        record.failure = message.failure;
+        if (this.#phase === 'starting') {
+          const { kind, message: text } = message.failure;
+          this.#problem ??= { kind, message: `${record.identity.name}: ${text}` };
+        }
+        break;
+    }
+    this.#notify();
+  }
+
+  /**
+   * Records that the node has durable state. Its peers notice a lost disk too, but a node may have
+   * no peers, and all of them may lose their disks together.
+   */
+  #markHasData(record: NodeRecord): void {
+    if (record.hasData) return;
+    record.hasData = true;
+    this.#publish();
+  }
+
+  #handleListening(
+    record: NodeRecord,
+    message: Extract<FromNode, { readonly kind: 'listening' }>,
+  ): void {
+    record.address = message.address;
+    record.metricsAddress = message.metricsAddress;
+    record.phase = 'up';
+    record.upSince = systemClock.now();
+    const { addresses } = this;
+    // At the first start, one announcement to each process is enough.
+    if (this.#phase !== 'starting' || addresses.every((address) => address !== null)) {
+      for (const { child, identity } of this.#records) {
+        child?.send({ kind: 'peers', addresses: this.#options.seenBy(identity.index, addresses) });
+      }
+    }
+    if (message.cut !== null) this.#emit('up', record, `discarded a torn write: ${message.cut}`);
+    if (this.#phase !== 'running') return;
+    this.#publish();
+    this.#emit('up', record, `after ${counted(record.restarts, 'restart')}`);
+  }
+
+  /**
+   * Writes `deployment.json` and `peers.json`. If that fails, new clients find no addresses, but
+   * connected ones are not affected.
+   */
+  #publish(): void {
+    const problem = this.#folder.write(
+      this.#records.map(({ identity, address, metricsAddress: metrics, child, hasData }) => {
+        return { identity, address, metrics, pid: child?.pid ?? null, kept: hasData };
+      }),
+    );
+    if (problem !== null) this.#options.onEvent({ kind: 'failed', node: '', text: problem });
+  }
+
+  #handleExit(record: NodeRecord, how: string): void {
+    const { restart, portBase } = this.#options;
+    const { failure } = record;
+    record.child = null;
+    record.phase = 'down';
+    this.#notify();
+    if (this.#phase === 'starting') {
+      this.#problem ??= { kind: 'spawn', message: `${record.identity.name} exited (${how})` };
+    }
+    if (this.#phase !== 'running') return;
+    this.#emit('exited', record, failure?.message ?? how);
+    if (wasHealthy(record, restart)) record.recentRestarts = 0;
+    if (failure?.kind === 'port') {
+      // Another process took a port. Any free port will do, unless the user chose the ports.
+      record.metricsAddress = null;
+      if (portBase === null) record.address = null;
+    }
+    const delayMs = restartDelayMs(failure?.kind ?? null, record.recentRestarts, restart);
+    if (delayMs === null) {
+      record.phase = 'failed';
+      this.#emit('failed', record, 'its member stays down');
+      return;
+    }
+    record.recentRestarts += 1;
+    this.#emit('restarting', record, `in ${delayMs} ms`);
+    this.#schedule(delayMs, () => {
+      record.restarts += 1;
+      this.#spawn(record);
+    });
+  }
+
+  /**
+   * Kills a hung process of a member with several processes, because its siblings wait for it. A
+   * member with a single process may be arbitrarily slow.
+   */
+  #killHungProcesses(): void {
+    const { leaseMs } = this.#options;
+    const now = systemClock.now();
+    for (const { identity, phase, lastMessageAt, child } of this.#records) {
+      const hasSiblings = this.topology.domains[identity.domain]?.nodes.length !== 1;
+      const isSilent = now - lastMessageAt > leaseMs * this.#timeFactor;
+      if (hasSiblings && phase === 'up' && isSilent) child?.kill();
+    }
+    this.#schedule(Math.max(50, leaseMs / 4), () => this.#killHungProcesses());
+  }
+
+  #emit(kind: DeploymentEvent['kind'], record: NodeRecord, text: string): void {
+    this.#options.onEvent({ kind, node: record.identity.name, text });
+  }
+}
+
+function loopback(port: number): Address {
+  return { kind: 'tcp', host: '127.0.0.1', port };
+}

@@ -1,0 +1,151 @@
+/**
+ * What a node keeps in its folder besides its log (ADR 31). `node.json` has the numbers that must
+ * rise from one start to the next, and the volumes of its peers. `program.json` tells `migrate`
+ * what the log means.
+ */
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { err, ok, type Result } from '../../base/result.ts';
+import type { Topology, TopologyNode } from '../../engine/exec/topology.ts';
+import { printProgram } from '../../language/ir/print/program.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { baseRole } from '../../language/ir/schema.ts';
+import type { StepRecord } from '../../language/plan/document.ts';
+import type { Disk } from './log/disk.ts';
+
+export const VOLUME_FILE = 'node.json';
+export const PROGRAM_FILE = 'program.json';
+const VOLUME_SCHEMA = 'compart/node@1';
+
+/** The contents of `node.json`. */
+export interface VolumeRecord {
+  readonly schema: typeof VOLUME_SCHEMA;
+  readonly node: string;
+  /** The plan hash. */
+  readonly plan: string;
+  /** A random name for this folder. A node with another one has lost its disk. */
+  readonly id: string;
+  /** The number of times that the node has started, in a new process or in place. */
+  readonly starts: number;
+  /** The latest values of `ProcessIdentity.life` and `.incarnation`; -1 before the first start. */
+  readonly life: number;
+  readonly incarnation: number;
+  /** The latest lives before `life`, oldest first. */
+  readonly earlierLives: readonly number[];
+  /**
+   * True once a majority of the node's peers have recorded `id`, and would thus notice the loss of
+   * this folder. It stays false for a node without peers or without durable relations.
+   */
+  readonly hasJoined: boolean;
+  /** Why this folder must never be used again, or null. */
+  readonly retired: string | null;
+  /** The latest process seen of each peer that has durable state, by node name. */
+  readonly peers: Readonly<Record<string, { readonly volume: string; readonly life: number }>>;
+}
+
+/** The contents of `program.json`, as printed programs. */
+export interface ProgramRecord {
+  /** The program that the node runs. */
+  readonly ir: string;
+  /** The program that it is a plan of, or the same as `ir`. */
+  readonly original: string;
+  /** The plan's `trace`. Empty for a program that is run as written. */
+  readonly steps: readonly StepRecord[];
+}
+
+/** A program that is deployed, and the steps that lead to it. An original has no steps. */
+export interface Lineage {
+  readonly original: Program;
+  readonly program: Program;
+  readonly steps: readonly StepRecord[];
+}
+
+/** Returns the contents of `program.json`. */
+export function programRecord({ program, original, steps }: Lineage): ProgramRecord {
+  return {
+    ir: printProgram(program),
+    original: printProgram(original),
+    steps: steps.map(({ rule, summary, witness }) => ({ rule, summary, witness })),
+  };
+}
+
+/** Returns the path of a node's folder within that of a deployment. Each member has a folder. */
+export function dataFolderOf({ program }: Topology, { role, member, part }: TopologyNode): string {
+  return join('data', `${baseRole(program, role)}-${member}`, `${role}-${part}`);
+}
+
+/** A folder remembers this many earlier lives, which must fit in a handshake. */
+const earlierLivesMax = 100;
+
+/**
+ * Returns the record for a node's next start. Lives follow the clock, so that two copies of one folder
+ * begin different ones, and so that they increase even if a node returns with an empty folder.
+ */
+export function withNextLife(record: VolumeRecord, nowMs: number): VolumeRecord {
+  const { life, earlierLives, starts, incarnation } = record;
+  return {
+    ...record,
+    life: Math.max(life + 1, nowMs),
+    earlierLives: life < 0 ? [] : [...earlierLives, life].slice(-earlierLivesMax),
+    starts: starts + 1,
+    incarnation: incarnation + 1,
+  };
+}
+
+/**
+ * Returns true if the folder is an old copy: a peer has seen the node start with the life number
+ * `known`, and the folder has no record of that start. The record keeps only the latest starts, so a
+ * number from before them proves nothing.
+ */
+export function lacksLife(
+  { life, earlierLives }: Pick<VolumeRecord, 'life' | 'earlierLives'>,
+  known: number,
+): boolean {
+  const isForgotten = earlierLives.length >= earlierLivesMax && known < Math.min(...earlierLives);
+  return known >= 0 && known !== life && !earlierLives.includes(known) && !isForgotten;
+}
+
+/** Returns the record of a folder in which no node has started yet. */
+export function newVolume(node: string, plan: string): VolumeRecord {
+  const counters = { starts: 0, life: -1, earlierLives: [], incarnation: -1 };
+  const joining = { hasJoined: false, retired: null, peers: {} };
+  return { schema: VOLUME_SCHEMA, node, plan, id: randomUUID(), ...counters, ...joining };
+}
+
+/**
+ * Reads `node.json`, or returns null if there is none. An error is a message for the user. Throws
+ * system errors.
+ */
+export function readVolume(disk: Disk): Result<VolumeRecord | null, string> {
+  if (!disk.list().includes(VOLUME_FILE)) return ok(null);
+  const text = disk.read(VOLUME_FILE).toString();
+  try {
+    const record: VolumeRecord = JSON.parse(text);
+    const hasFields = Object.entries(newVolume('', '')).every(
+      ([name, value]) =>
+        value === null || typeof record[name as keyof VolumeRecord] === typeof value,
+    );
+    if (hasFields && record.schema === VOLUME_SCHEMA && record.peers !== null) return ok(record);
+  } catch {
+    // The message below covers text that is not JSON too.
+  }
+  return err(`${disk.name}/${VOLUME_FILE} is damaged; restore the folder from a copy`);
+}
+
+/** Replaces `node.json` or `program.json` atomically and durably. Throws system errors. */
+export function writeRecord(disk: Disk, record: VolumeRecord | ProgramRecord): void {
+  const name = 'schema' in record ? VOLUME_FILE : PROGRAM_FILE;
+  const file = disk.create(`${name}.new`);
+  try {
+    file.appendBlocking(recordBytes(record));
+    file.syncBlocking();
+  } finally {
+    file.close();
+  }
+  disk.rename(`${name}.new`, name);
+}
+
+/** Returns a record as its file holds it. */
+export function recordBytes(record: VolumeRecord | ProgramRecord): Buffer {
+  return Buffer.from(`${JSON.stringify(record, null, 2)}\n`);
+}

@@ -1,0 +1,186 @@
+/** The real clock, and streams over TCP and Unix sockets, with mutual TLS or without. */
+import { connect, createServer, type Server, type Socket } from 'node:net';
+import {
+  connect as connectTls,
+  createSecureContext,
+  createServer as createTlsServer,
+} from 'node:tls';
+import { err, ok, type Result } from '../../base/result.ts';
+import { type Credentials, identitiesOf, nodeIdentity } from './identity.ts';
+import type { Accept, Address, Clock, Dial, Stream, StreamEvents } from './stream.ts';
+
+/** Time after `end` until the socket is destroyed, even if the peer has not read everything. */
+const lingerMs = 1000;
+
+/** Idle time after which TCP checks that the peer's host still knows the connection. */
+const keepAliveMs = 5000;
+
+/** Both ends are ours, so no older protocol is needed. AES-128 is the cheapest cipher of TLS 1.3. */
+const tlsSettings = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
+
+export const systemClock: Clock = {
+  now: () => performance.now(),
+  after: (delayMs, call) => {
+    const timer = setTimeout(call, delayMs);
+    return () => clearTimeout(timer);
+  },
+};
+
+/** Returns the milliseconds since 1970. Unlike `systemClock`, all processes of a machine share it. */
+export function wallClockMs(): number {
+  return performance.timeOrigin + performance.now();
+}
+
+/**
+ * Returns a function that connects to nodes and checks their identity. Without credentials, the
+ * connections are neither authenticated nor encrypted. Throws if the credentials are malformed.
+ */
+export function dialer(credentials: Credentials | null): Dial {
+  const secureContext = credentials && createSecureContext({ ...credentials, ...tlsSettings });
+  return (address, events, node) => {
+    const socket =
+      secureContext === null
+        ? connect(endpointOf(address))
+        : connectTls({
+            ...endpointOf(address),
+            secureContext,
+            rejectUnauthorized: true,
+            checkServerIdentity: (_, { subjectaltname }) =>
+              identitiesOf(subjectaltname).includes(nodeIdentity(node))
+                ? undefined
+                : new Error(`the certificate at ${node}'s address is that of ${subjectaltname}`),
+          });
+    socket.on(secureContext === null ? 'connect' : 'secureConnect', events.onOpen);
+    return streamOf(socket, () => events);
+  };
+}
+
+export interface ListenOptions {
+  /** Null accepts anyone, without encryption. */
+  readonly credentials: Credentials | null;
+  /** Time allowed for the TLS handshake. */
+  readonly handshakeMs: number;
+  /** The most TLS handshakes in progress. A further connection displaces the oldest. */
+  readonly handshakesMax: number;
+  /** Called with the reason whenever a TLS handshake fails. */
+  readonly onUnauthenticated: (reason: string) => void;
+}
+
+/** Accepts anyone, without encryption. */
+export const insecure: ListenOptions = {
+  credentials: null,
+  handshakeMs: 0,
+  handshakesMax: 0,
+  onUnauthenticated: () => undefined,
+};
+
+export interface Listener {
+  /** The bound address, which has a real port if port 0 was requested. */
+  readonly address: Address;
+  readonly close: () => void;
+}
+
+/**
+ * Starts listening. An error is the system error code, such as
+ * `EADDRINUSE`. Throws if the credentials are malformed.
+ */
+export function listenAt(
+  address: Address,
+  options: ListenOptions,
+  accept: Accept,
+): Promise<Result<Listener, string>> {
+  const { credentials } = options;
+  const server =
+    credentials === null
+      ? createServer((socket) => streamOf(socket, (stream) => accept(stream, null)))
+      : secureServer(credentials, options, accept);
+  return bind(server, address);
+}
+
+/** Makes any server listen. The result is that of `listenAt`. */
+export async function bind(server: Server, address: Address): Promise<Result<Listener, string>> {
+  const problem = await new Promise<string | null>((resolve) => {
+    server.on('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
+    server.listen(endpointOf(address), () => resolve(null));
+  });
+  if (problem !== null) return err(problem);
+  const bound = server.address();
+  const isTcp = address.kind === 'tcp' && typeof bound === 'object' && bound !== null;
+  const close = (): void => void server.close();
+  return ok({ address: isTcp ? { ...address, port: bound.port } : address, close });
+}
+
+function secureServer(credentials: Credentials, options: ListenOptions, accept: Accept): Server {
+  // Strangers can hold connections in the handshake. Refusing new ones at a limit would let them
+  // lock out the real peers, which need only a few milliseconds.
+  const pending = new Map<string, Socket>();
+  const keyOf = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort}`;
+  const server = createTlsServer({
+    ...credentials,
+    ...tlsSettings,
+    requestCert: true,
+    rejectUnauthorized: false,
+    handshakeTimeout: options.handshakeMs,
+  });
+  server.on('connection', (socket: Socket) => {
+    const key = keyOf(socket);
+    pending.set(key, socket);
+    socket.once('close', () => pending.get(key) === socket && pending.delete(key));
+    if (pending.size <= options.handshakesMax) return;
+    const [[oldestKey, oldest] = [key, socket]] = pending;
+    pending.delete(oldestKey);
+    oldest.destroy();
+  });
+  server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
+    socket.destroy();
+    options.onUnauthenticated(error.code ?? error.message);
+  });
+  server.on('secureConnection', (socket) => {
+    pending.delete(keyOf(socket));
+    // `rejectUnauthorized` would close the connection too, but it would hide the reason.
+    if (!socket.authorized) {
+      socket.destroy();
+      options.onUnauthenticated(String(socket.authorizationError));
+      return;
+    }
+    const identities = identitiesOf(socket.getPeerCertificate().subjectaltname);
+    streamOf(socket, (stream) => accept(stream, identities));
+  });
+  return server;
+}
+
+function endpointOf(address: Address): { host: string; port: number } | { path: string } {
+  return address.kind === 'tcp'
+    ? { host: address.host, port: address.port }
+    : { path: address.path };
+}
+
+function streamOf(socket: Socket, eventsFor: (stream: Stream) => StreamEvents): Stream {
+  socket.setNoDelay(true).setKeepAlive(true, keepAliveMs);
+  const isEncrypted = 'encrypted' in socket;
+  const stream: Stream = {
+    write: (bytes) => {
+      if (!socket.writable) return true;
+      // TLS never completes a write at once. A small copy costs less than the caller's new buffer.
+      const isCopied = isEncrypted && bytes.length <= 1 << 16;
+      socket.write(isCopied ? Buffer.from(bytes) : bytes);
+      return isCopied || socket.writableLength === 0;
+    },
+    queued: () => socket.writableLength,
+    pause: () => void socket.pause(),
+    resume: () => void socket.resume(),
+    end: () => {
+      socket.end();
+      setTimeout(() => socket.destroy(), lingerMs).unref();
+    },
+    close: () => void socket.destroy(),
+  };
+  const events = eventsFor(stream);
+  let problem: string | undefined;
+  socket.on('data', events.onBytes);
+  socket.on('error', (error: NodeJS.ErrnoException) => {
+    problem ??= error.code ?? error.message;
+  });
+  socket.on('close', () => events.onClosed(problem));
+  return stream;
+}

@@ -1,0 +1,111 @@
+/** The `analyze` job: static analysis, its open questions put to the solver, and legal rewrites. */
+
+import { groupBy } from '../../base/collections.ts';
+import type { RejectedRewrite, SearchReport } from '../../base/search-record.ts';
+import { analyzeProgram, type ProgramReport } from '../../language/analysis/report.ts';
+import type { Program } from '../../language/ir/program.ts';
+import type { Rule } from '../../optimizer/rewrite/rule.ts';
+import { type Saturated, saturate, searchLimits } from '../../optimizer/rewrite/saturate.ts';
+import type { Answer } from '../../proof/prove/answer-questions.ts';
+import { answerQuestions, questionsOf } from '../../proof/prove/answer-questions.ts';
+import {
+  type CheckedDependency,
+  checkDeclaredDependencies,
+  provenanceOf,
+} from '../../proof/prove/declared-dependencies.ts';
+import type { StateMachineClaims } from '../../proof/prove/state-machine.ts';
+import { confirmStateMachines } from '../../proof/prove/state-machine.ts';
+import type { Solver } from '../../proof/smt/solver.ts';
+import { consistency, type OutputVerdict } from './consistency.ts';
+import { withSolver } from './with-solver.ts';
+
+/** The document that `analyze --json` prints. */
+export interface Analysis extends ProgramReport {
+  readonly schema: 'compart/analysis@1';
+  readonly outputs: readonly OutputVerdict[];
+  readonly dependencies: readonly DeclaredDependency[];
+  /** The solver's answers to the questions that the static analyses left open. */
+  readonly answers: readonly Answer[];
+  /** Per role, the solver's check that relations are empty or unchanged in ticks without input. */
+  readonly betweenInputs: readonly StateMachineClaims[];
+  /** The number of applications of each rule. */
+  readonly applied: SearchReport['rules'];
+  readonly legal: readonly LegalRewrite[];
+  readonly declined: readonly RejectedRewrite[];
+  /** More rewrites may be legal if the search stopped early or a bound cut candidates off. */
+  readonly search: Pick<SearchReport, 'stop' | 'cutOff'>;
+}
+
+/** A declared key or functional dependency, with its proof status. */
+export type DeclaredDependency = Omit<CheckedDependency, 'obligations'>;
+
+/** A rule whose side conditions hold somewhere in a role. */
+export interface LegalRewrite {
+  readonly rule: string;
+  readonly at: string;
+  /**
+   * The number of cuts or partitioning keys for which they hold, over all components of the role.
+   */
+  readonly ways: number;
+}
+
+/** Analyzes a program under `rules`. If `signal` aborts, the result covers the work done so far. */
+export function analyzeWithRules(
+  program: Program,
+  rules: readonly Rule[],
+  signal: AbortSignal,
+): Promise<Analysis> {
+  return withSolver((solver) => analyze(program, rules, solver, signal));
+}
+
+async function analyze(
+  program: Program,
+  rules: readonly Rule[],
+  solver: Solver,
+  signal: AbortSignal,
+): Promise<Analysis> {
+  const properties = analyzeProgram(program);
+  const saturated = await saturate(program, {
+    rules,
+    limits: searchLimits,
+    solver,
+    // Rates only order the candidates, so legality needs no workload.
+    rate: () => 1,
+    signal,
+  });
+  const dependencies = await checkDeclaredDependencies(program, solver, signal);
+  const subject = { program, declared: provenanceOf(dependencies) };
+  const answers = await answerQuestions(subject, questionsOf(properties), solver, signal);
+  const betweenInputs = await confirmStateMachines(subject, solver, signal);
+  const { rules: applied, stop, cutOff } = saturated.report;
+  return {
+    schema: 'compart/analysis@1',
+    outputs: consistency(program),
+    ...properties,
+    dependencies: dependencies.map(withoutObligations),
+    answers,
+    betweenInputs,
+    applied,
+    legal: legalRewrites(saturated),
+    declined: saturated.declined,
+    search: { stop, cutOff },
+  };
+}
+
+/** Counts applications by rule and role, with the whole-program passes first. */
+function legalRewrites({ normalized, applications }: Saturated): readonly LegalRewrite[] {
+  const places = [
+    ...normalized.steps.map(({ rule, at }) => ({ rule: rule.name, at })),
+    ...[...applications.values()].map(({ rule, match }) => ({
+      rule: rule.name,
+      at: match.site.role.name,
+    })),
+  ];
+  return [...groupBy(places, ({ rule, at }) => JSON.stringify([rule, at])).values()].flatMap(
+    (same) => same.slice(0, 1).map((place) => ({ ...place, ways: same.length })),
+  );
+}
+
+function withoutObligations({ obligations: _, ...each }: CheckedDependency): DeclaredDependency {
+  return each;
+}

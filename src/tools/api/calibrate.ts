@@ -1,0 +1,168 @@
+/** Fits a cost model of the Node engine to a machine by measuring programs on it. */
+
+import { at, defined } from '../../base/assert.ts';
+import { groupBy, sum } from '../../base/collections.ts';
+import { measureWorkload } from '../../engine/sim/profile/measure-workload.ts';
+import type { Program } from '../../language/ir/program.ts';
+import type { CriticalPath } from '../../language/plan/load-profile.ts';
+import { roleLoads } from '../../optimizer/extract/component-load.ts';
+import { type CostModel, mapWork, timeOf, unitCosts } from '../../optimizer/extract/cost-model.ts';
+import { fitCosts, type Sample } from '../../optimizer/extract/fit-cost-model.ts';
+import {
+  type CapacitySettings,
+  type Host,
+  measureCapacity,
+} from '../../service/measure/capacity.ts';
+import { median } from '../../service/measure/statistics.ts';
+import { MeasurementFailure, type WindowMetrics } from '../../service/measure/window.ts';
+
+/** The measurements of one calibration program. */
+export interface Observed {
+  readonly program: string;
+  readonly samples: readonly RoleSample[];
+  /** The median latency of a single client, and the chain of messages that it waited for. */
+  readonly latencyMs: number;
+  readonly path: Pick<CriticalPath, 'hops' | 'flushes'>;
+  /** The messages per batch at the busiest process, at saturation. */
+  readonly batch: number;
+}
+
+interface RoleSample extends Sample {
+  readonly role: string;
+  readonly isSaturated: boolean;
+}
+
+/** Windows below saturation only serve to tell the cost of a batch from that of its messages. */
+const sweepWeight = 0.1;
+
+/**
+ * Measures the programs side by side. Returns null if the host's signal aborted the run.
+ *
+ * @throws MeasurementFailure
+ */
+export async function observe(
+  programs: readonly Program[],
+  settings: CapacitySettings,
+  host: Host,
+): Promise<readonly Observed[] | null> {
+  const named = new Map(programs.map((program) => [`${program.name} program`, program]));
+  const { trials } = await measureCapacity(named, settings, host);
+  if (host.signal.aborted) return null;
+  const observed: Observed[] = [];
+  for (const [index, program] of programs.entries()) {
+    const { sweep, windows, unloaded } = at(trials, index);
+    const profile = await measureWorkload(program, {
+      ...settings.deployment,
+      probesFastPath: true,
+    });
+    const latencyMs = unloaded?.latencyMs?.p50;
+    if (profile.kind === 'err' || latencyMs === undefined || windows.some((w) => !w.commands)) {
+      throw new MeasurementFailure(`${program.name} answered no command; the machine is too busy`);
+    }
+    const loads = roleLoads({ program, profile: profile.value });
+    const samplesOf = ({ nodes }: WindowMetrics, isSaturated: boolean): RoleSample[] =>
+      [...groupBy(nodes, ({ role }) => role)].map(([role, group]) => {
+        const busiest = group.reduce((a, b) => (b.cpuMsPerCommand > a.cpuMsPerCommand ? b : a));
+        return {
+          role,
+          isSaturated,
+          work: defined(loads.get(role), 'every role has a load').work,
+          ticks: busiest.batchesPerCommand,
+          flushes: busiest.flushesPerCommand,
+          microseconds: 1000 * busiest.cpuMsPerCommand,
+          weight: isSaturated ? 1 : sweepWeight,
+        };
+      });
+    const saturated = pooled(windows.map((window) => [window, samplesOf(window, true)]));
+    const bottleneck = saturated.reduce((a, b) => (b.microseconds > a.microseconds ? b : a));
+    observed.push({
+      program: program.name,
+      samples: [...saturated, ...sweep.flatMap((window) => samplesOf(window, false))].filter(
+        ({ microseconds }) => microseconds > 0,
+      ),
+      latencyMs,
+      path: profile.value.path ?? { hops: 2, flushes: 0 },
+      batch: bottleneck.work.receive / bottleneck.ticks,
+    });
+  }
+  return observed;
+}
+
+/**
+ * Averages each role's samples over the commands of all windows. A full garbage collection or a
+ * snapshot of the log falls into few windows, but every command has a part in it.
+ */
+function pooled(
+  windows: readonly (readonly [WindowMetrics, readonly RoleSample[]])[],
+): readonly RoleSample[] {
+  const all = windows.flatMap(([{ commands }, samples]) =>
+    samples.map((sample) => ({ commands, sample })),
+  );
+  return Array.from(groupBy(all, ({ sample }) => sample.role).values(), (group) => {
+    const mean = (of: 'ticks' | 'flushes' | 'microseconds'): number =>
+      sum(group.map(({ commands, sample }) => commands * sample[of])) /
+      sum(group.map(({ commands }) => commands));
+    const [ticks, flushes, microseconds] = [mean('ticks'), mean('flushes'), mean('microseconds')];
+    return { ...at(group, 0).sample, ticks, flushes, microseconds };
+  });
+}
+
+/** The measured and the fitted CPU time per command of a role at saturation, in microseconds. */
+export interface Residual {
+  readonly program: string;
+  readonly role: string;
+  readonly measured: number;
+  readonly predicted: number;
+}
+
+/** Fits a model to the observations. */
+export function fitModel(
+  observed: readonly Observed[],
+  machine: string,
+  dollarsPerMachineHour: number,
+): { readonly model: CostModel; readonly residuals: readonly Residual[] } {
+  const { work, tick, flush } = fitCosts(observed.flatMap(({ samples }) => samples));
+  const messages = Math.max(1, Math.round(median(observed.map(({ batch }) => batch))));
+  const costs = {
+    work: mapWork((term) => rounded(work[term])),
+    batching: { messages, tick: rounded(tick), flush: rounded(flush) },
+  };
+  const residuals = observed.flatMap(({ program, samples }) =>
+    samples
+      .filter(({ isSaturated }) => isSaturated)
+      .map(({ role, microseconds, work }) => {
+        return { program, role, measured: microseconds, predicted: timeOf(work, unitCosts(costs)) };
+      }),
+  );
+  const squares = residuals.map(({ measured, predicted }) => (predicted / measured - 1) ** 2);
+  const inMemory = observed.filter(({ path }) => path.flushes === 0);
+  const hopMs = median(inMemory.map(({ latencyMs, path }) => latencyMs / path.hops));
+  const syncMs = median(
+    observed
+      .filter(({ path }) => path.flushes > 0)
+      .map(({ latencyMs, path }) => Math.max(0, latencyMs - hopMs * path.hops) / path.flushes),
+  );
+  const names = observed.map(({ program }) => `${program}.ir`).join(', ');
+  const model: CostModel = {
+    name: 'node',
+    machine,
+    ...costs,
+    latency: { hopMs: rounded(hopMs), jitterMs: 0, syncMs: rounded(syncMs) },
+    dollarsPerMachineHour,
+    tolerance: rounded(Math.sqrt(sum(squares) / squares.length)),
+    spendsWholeCap: false,
+    provenance: {
+      work: `microseconds; fitted by \`optimize calibrate\` to the CPU time of the processes of ${names}`,
+      batching:
+        'the messages per batch at a saturated process, and microseconds per batch and flush',
+      latency: 'milliseconds; from the median latency of a single client on loopback',
+      dollarsPerMachineHour: 'the price in the model `published`',
+      tolerance: 'a fraction; the root-mean-square relative error of the fitted CPU times',
+    },
+  };
+  return { model, residuals };
+}
+
+function rounded(value: number): number {
+  return Number(value.toPrecision(3));
+}

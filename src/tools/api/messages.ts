@@ -1,0 +1,34 @@
+/** Diagnostics that the library and the command line share. The rest of CF00xx is in `src/tools/cli`. */
+
+import { defineMessages, type Messages } from '../../base/diagnostic.ts';
+
+type ApiMessages = {
+  readonly CF0008: { readonly file: string; readonly problem: string };
+  readonly CF0013: { readonly machines: number; readonly max: number };
+  /** `stubs` holds one line of JavaScript per missing function. */
+  readonly CF0017: { readonly names: readonly string[]; readonly stubs: readonly string[] };
+};
+
+export const apiMessages: Messages<ApiMessages> = defineMessages<ApiMessages>()({
+  CF0008: {
+    title: 'a module of functions that cannot be used',
+    render: ({ file, problem }) => ({
+      message: `cannot import functions from ${file}: ${problem}`,
+      help: ['export each function under the name that the program declares'],
+    }),
+  },
+  CF0013: {
+    title: 'a program with too many machines to simulate',
+    render: ({ machines, max }) => ({
+      message: `the program needs ${machines} machines, but at most ${max} can be simulated`,
+      help: ['choose smaller parameters with `--set name=value`'],
+    }),
+  },
+  CF0017: {
+    title: 'extern functions without an implementation',
+    render: ({ names, stubs }) => ({
+      message: `no implementation was given for extern ${names.map((name) => `\`${name}\``).join(', ')}`,
+      help: ['pass a module with `--functions FILE.mjs` that exports:', ...stubs],
+    }),
+  },
+});

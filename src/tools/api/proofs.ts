@@ -1,0 +1,98 @@
+/** The results that all modes of `prove` share. */
+
+import type { ObligationVerdict } from '../../base/search-record.ts';
+import { certifyLink, type Link } from '../../proof/certify/chain.ts';
+import type { StepCertificate } from '../../proof/certify/proof.ts';
+import { type QueryResult, smtFile, smtFileName } from '../../proof/smt/query-file.ts';
+import type { Solver } from '../../proof/smt/solver.ts';
+import type { SearchedRuns } from './bounded-invariants.ts';
+
+export const PROOFS_SCHEMA = 'compart/proofs@1';
+
+/** An obligation with its verdict, as listed in `prove --json`. */
+export interface CheckedObligation {
+  readonly id: string;
+  readonly rule: string;
+  /** `instance`: decided by the solver. `run`: by bounded model checking, which is not a proof. */
+  readonly kind: 'instance' | 'run';
+  readonly lemma: string;
+  readonly verdict: ObligationVerdict;
+  readonly claim: string;
+  /** The origin of the obligation, such as a step of a plan or an example of a rule. */
+  readonly at: string;
+  /** The reason why an invariant is not proved. */
+  readonly reason?: string;
+  /** True if the hypotheses are consistent. Absent if the solver did not decide this. */
+  readonly satisfiable?: boolean;
+  /** The bounds of the search, for a model-checked invariant. */
+  readonly searched?: SearchedRuns;
+}
+
+export interface Proofs {
+  /** `proved` if every step is certified, or every invariant is proved. */
+  readonly verdict: ObligationVerdict;
+  readonly obligations: readonly CheckedObligation[];
+  /** The solver queries with their results, from which SMT-LIB scripts are written. */
+  readonly answered: readonly QueryResult[];
+}
+
+export interface ProofOptions {
+  readonly signal: AbortSignal;
+  /** Returns the time in milliseconds. Without it, results have no `elapsedMs`. */
+  readonly clock?: () => number;
+}
+
+/** A step's certificate, and the place that reports name for it. */
+export interface CheckedLink extends StepCertificate {
+  readonly rule: string;
+  readonly at: string;
+  readonly elapsedMs?: number;
+}
+
+/** Checks and times one link. */
+export async function checkLink(
+  link: Link,
+  place: Pick<CheckedLink, 'rule' | 'at'>,
+  solver: Solver,
+  { signal, clock }: ProofOptions,
+): Promise<CheckedLink> {
+  const started = clock?.() ?? 0;
+  const certificate = await certifyLink(link, solver, signal);
+  const timing = clock === undefined ? {} : { elapsedMs: Math.round(clock() - started) };
+  return { ...certificate, ...place, ...timing };
+}
+
+const linkVerdicts = { certified: 'proved', uncertified: 'unknown', refuted: 'refuted' } as const;
+
+/** Collects the queries of checked links. */
+export function proofsOf(links: readonly CheckedLink[]): Proofs {
+  return {
+    verdict: overallVerdict(links.map(({ status }) => ({ verdict: linkVerdicts[status] }))),
+    obligations: links.flatMap(({ checks, rule, at }) =>
+      checks.map(({ obligation: { id, lemma, title }, verdict }): CheckedObligation => {
+        return { id, rule, kind: 'instance', lemma, verdict, claim: title, at };
+      }),
+    ),
+    answered: answeredIn(links),
+  };
+}
+
+/** Returns the queries behind certificates, with their results. */
+export function answeredIn(results: readonly StepCertificate[]): readonly QueryResult[] {
+  return results.flatMap(({ checks }) =>
+    checks.map(({ obligation, verdict }) => ({ obligation, verdict: { kind: verdict } })),
+  );
+}
+
+/** Returns SMT-LIB scripts by file name. Identical obligations share a file. */
+export function scriptFiles(answered: readonly QueryResult[]): ReadonlyMap<string, string> {
+  return new Map(answered.map((each) => [smtFileName(each.obligation), smtFile(each)]));
+}
+
+/** Returns `refuted` if any result is refuted, `proved` if all are proved, and else `unknown`. */
+export function overallVerdict(
+  results: readonly { readonly verdict: ObligationVerdict }[],
+): ObligationVerdict {
+  if (results.some(({ verdict }) => verdict === 'refuted')) return 'refuted';
+  return results.every(({ verdict }) => verdict === 'proved') ? 'proved' : 'unknown';
+}

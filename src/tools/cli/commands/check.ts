@@ -1,0 +1,74 @@
+/** `optimize check PROGRAM...`: reports all errors and warnings in each program. */
+
+import { counted } from '../../../base/counted.ts';
+import { type Diagnostic, hasErrors, inSourceOrder } from '../../../base/diagnostic.ts';
+import { type DiagnosticJson, diagnosticsJson } from '../../../base/diagnostic-json.ts';
+import type { Source } from '../../../base/source.ts';
+import { loadProgram } from '../../../language/syntax/load.ts';
+import { checkLattices } from '../../api/load.ts';
+import type { Context } from '../context.ts';
+import { EXIT, type ExitStatus } from '../exit-status.ts';
+import { inputError, reportFailure, showDiagnostics } from '../failure.ts';
+import { noteShipped, readProgramText } from '../input/files.ts';
+import { readSettings } from '../options/values.ts';
+import { wrap } from '../terminal/layout.ts';
+
+export interface CheckFlags {
+  readonly set: readonly string[];
+  readonly json: boolean;
+}
+
+interface CheckedFile {
+  readonly file: string;
+  readonly ok: boolean;
+  readonly diagnostics: readonly DiagnosticJson[];
+}
+
+export async function checkCommand(
+  { terminal }: Context,
+  files: readonly string[],
+  flags: CheckFlags,
+): Promise<ExitStatus> {
+  const set = readSettings(flags.set);
+  if (set.kind === 'err') return reportFailure(terminal, inputError(...set.error), flags.json);
+  const checked: CheckedFile[] = [];
+  const record = (source: Source, diagnostics: readonly Diagnostic[]): void => {
+    showDiagnostics(terminal.err, diagnostics, source);
+    const ok = !hasErrors(diagnostics);
+    checked.push({ file: source.name, ok, diagnostics: diagnosticsJson(diagnostics, source) });
+  };
+  for (const file of files) {
+    const text = await readProgramText(file, 'check');
+    if (text.kind === 'err') {
+      showDiagnostics(terminal.err, text.error.diagnostics, text.error.source);
+      const diagnostics = diagnosticsJson(text.error.diagnostics, text.error.source ?? undefined);
+      checked.push({ file, ok: false, diagnostics });
+      continue;
+    }
+    if (text.value.isShipped) noteShipped(terminal, file);
+    const { source } = text.value;
+    const loaded = loadProgram(source, { set: set.value });
+    const laws = loaded.kind === 'ok' ? await checkLattices(loaded.value) : [];
+    const found = loaded.kind === 'ok' ? [...loaded.value.warnings, ...laws] : loaded.error;
+    record(source, inSourceOrder(found));
+    if (loaded.kind === 'err' || hasErrors(laws) || flags.json) continue;
+    const { roles, channels } = loaded.value.program;
+    const clauses = roles.reduce((sum, role) => sum + role.clauses.length, 0);
+    const warnings = found.length;
+    const end = warnings === 0 ? 'no problems' : counted(warnings, 'warning');
+    const sizes = [
+      counted(roles.length, 'role'),
+      counted(channels.length, 'channel'),
+      counted(clauses, 'clause'),
+    ];
+    const { out } = terminal;
+    const line = `${source.name}: ${sizes.join(', ')}: ${end}`;
+    out.write(`${wrap(line, out.columns, 2).join('\n')}\n`);
+  }
+  if (flags.json) {
+    terminal.out.write(
+      `${JSON.stringify({ schema: 'compart/check@1', files: checked }, null, 2)}\n`,
+    );
+  }
+  return checked.every((each) => each.ok) ? EXIT.yes : EXIT.input;
+}

@@ -1,0 +1,250 @@
+/** `optimize emit PLAN --target kubernetes|compose`: writes a folder that builds and deploys a plan. */
+
+import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, extname, join } from 'node:path';
+import { counted } from '../../../base/counted.ts';
+import { sha256 } from '../../../base/digest.ts';
+import { rate as rateText } from '../../../base/figures.ts';
+import { err, ok, type Result } from '../../../base/result.ts';
+import { wireTopology } from '../../../engine/exec/topology.ts';
+import { writePlan } from '../../../language/plan/codec.ts';
+import { rustVersionMin, standaloneProject } from '../../../service/dfir/project.ts';
+import { composeFiles } from '../../../service/emit/compose.ts';
+import {
+  type Deployment,
+  describeDeployment,
+  dnsLabel,
+  enginePaths,
+  type Files,
+  imageFiles,
+  rolesWithoutSpare,
+  USER_ID,
+} from '../../../service/emit/deployment.ts';
+import { kubernetesFiles } from '../../../service/emit/kubernetes.ts';
+import { defaultClients } from '../../../service/runtime/authority.ts';
+import { makeFolder } from '../../../service/runtime/make-folder.ts';
+import { collectorFlags } from '../../../service/runtime/supervisor/child.ts';
+import { missingFunctions } from '../../api/external-functions.ts';
+import type { LoadedPlan } from '../../api/load.ts';
+import { imageBundleFolders } from '../../api/shipped-folder.ts';
+import { EXIT } from '../exit-status.ts';
+import { type Failure, inputError } from '../failure.ts';
+import { readExterns } from '../input/dfir-engine.ts';
+import { checkWritableFolder, exists, isDirectory, writeFailure } from '../input/files.ts';
+import { commandMessages } from '../messages.ts';
+import { readEngine } from '../options/engine.ts';
+import { badValue, optional, type Parsed, readFunctionsFlag, readRate } from '../options/values.ts';
+import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
+import type { Stream } from '../terminal/terminal.ts';
+import { describePlan } from './emit-dfir.ts';
+
+export type DeploymentTarget = 'kubernetes' | 'compose';
+
+export interface DeploymentFlags {
+  readonly out?: string;
+  readonly image?: string;
+  readonly engine?: string;
+  readonly functions?: string;
+  readonly namespace?: string;
+  readonly rate?: string;
+  readonly storage?: string;
+}
+
+/** The flags that each target takes besides `--out`. */
+export const deploymentFlags: Readonly<
+  Record<DeploymentTarget, readonly (keyof DeploymentFlags)[]>
+> = {
+  kubernetes: ['image', 'engine', 'functions', 'namespace', 'rate', 'storage'],
+  compose: ['image', 'engine', 'functions'],
+};
+
+/** Its presence shows that the files of a folder may be overwritten. */
+const PLAN_FILE = 'app/plan.json';
+
+/** Writes the folder, and returns the report. */
+export async function emitDeployment(
+  target: DeploymentTarget,
+  plan: LoadedPlan,
+  flags: DeploymentFlags,
+  stream: Stream,
+): Promise<Result<string, Failure>> {
+  const { document, program } = plan;
+  const { out } = flags;
+  if (out === undefined) {
+    return err(inputError(commandMessages.report('CF0040', undefined, { target })));
+  }
+  const settings = await readSettings(flags, plan);
+  if (settings.kind === 'err') return err(inputError(...settings.error));
+  const { functions, isCompiled, ...sizes } = settings.value;
+  const engine = isCompiled ? engineFiles(plan, flags.functions) : ok({});
+  if (engine.kind === 'err') return engine;
+  const bundle = imageBundleFolders.find(exists);
+  if (bundle === undefined) {
+    const unbuilt = inputError(commandMessages.report('CF0043', undefined, {}));
+    return err({ ...unbuilt, status: EXIT.environment });
+  }
+  const functionsFile =
+    flags.functions === undefined ? null : `functions${extname(flags.functions)}`;
+  const app: Files = {
+    [PLAN_FILE]: writePlan(document),
+    ...engine.value,
+    ...(flags.functions === undefined
+      ? {}
+      : { [`app/${functionsFile}`]: readFileSync(flags.functions, 'utf8') }),
+  };
+  const name = dnsLabel(document.program.name);
+  // The names of the bundle's chunks contain their hashes, so a new image gets a new tag.
+  const contents = [target, app, readdirSync(bundle, { recursive: true }).sort()];
+  const topology = wireTopology(program, functions);
+  // `optimize credentials` issues fewer than two of these if the program declares very few clients.
+  const identities = [...defaultClients(topology, topology.clients).keys()];
+  const deployment = describeDeployment(document, topology, {
+    gatewayIdentities: identities.filter((identity) => identity.startsWith('gateway-')),
+    name,
+    image: flags.image ?? `${name}:${sha256(JSON.stringify(contents)).slice(0, 12)}`,
+    functions: functionsFile,
+    isCompiled,
+  });
+  const user = `${process.getuid?.() ?? USER_ID}:${process.getgid?.() ?? USER_ID}`;
+  const written = writeFolder(out, bundle, {
+    ...app,
+    ...imageFiles(collectorFlags, isCompiled ? rustVersionMin : null),
+    ...(target === 'compose' ? composeFiles(deployment, user) : kubernetesFiles(deployment, sizes)),
+  });
+  if (written.kind === 'err') return written;
+  const sizedFor = target === 'compose' ? null : sizes.rate;
+  return ok(report(deployment, { out, plan: plan.file, sizedFor }, reportStream(stream)));
+}
+
+/** Returns the Cargo project that the image builds. */
+function engineFiles(plan: LoadedPlan, functionsFile: string | undefined): Result<Files, Failure> {
+  const externs = readExterns(plan.program, functionsFile);
+  if (externs.kind === 'err') return externs;
+  const files = standaloneProject(describePlan(plan), enginePaths.binary, externs.value?.text);
+  return ok(
+    Object.fromEntries([...files].map(([path, text]) => [`${enginePaths.project}/${path}`, text])),
+  );
+}
+
+async function readSettings(flags: DeploymentFlags, { document, program }: LoadedPlan) {
+  const matching = (flag: string, text: string | undefined, pattern: RegExp, expected: string) =>
+    optional(text, (given) => (pattern.test(given) ? ok(given) : badValue(flag, given, expected)));
+  const { throughput } = document.plan.predicted;
+  const readReachable = (text: string): Parsed<number> => {
+    const read = readRate('--rate', text);
+    if (read.kind === 'err' || read.value <= throughput) return read;
+    return badValue('--rate', text, `at most the predicted throughput of ${rateText(throughput)}`);
+  };
+  const image = matching(
+    '--image',
+    flags.image,
+    /^[a-z\d][a-z\d._:/-]*(:\w[\w.-]*)?(@sha256:[\da-f]{64})?$/,
+    'an image name, such as `registry.example.com/paxos:1`',
+  );
+  const namespace = matching(
+    '--namespace',
+    flags.namespace,
+    /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/,
+    'at most 63 lower-case letters, digits and inner hyphens',
+  );
+  const storage = matching(
+    '--storage',
+    flags.storage,
+    /^[1-9]\d*[MGT]i?$/,
+    'a size, such as `10Gi`',
+  );
+  const engine = optional(flags.engine, readEngine);
+  const rate = optional(flags.rate, readReachable);
+  const functions = await readFunctionsFlag(flags.functions);
+  if (
+    image.kind === 'err' ||
+    namespace.kind === 'err' ||
+    storage.kind === 'err' ||
+    engine.kind === 'err' ||
+    rate.kind === 'err' ||
+    functions.kind === 'err'
+  ) {
+    const read = [image, namespace, storage, engine, rate, functions];
+    return err(read.flatMap((each) => (each.kind === 'err' ? each.error : [])));
+  }
+  const missing = missingFunctions(program, functions.value);
+  if (missing !== null) return err([missing]);
+  return ok({
+    functions: functions.value,
+    isCompiled: engine.value === 'dfir',
+    namespace: namespace.value,
+    storage: storage.value ?? '1Gi',
+    // The default fits a development cluster.
+    rate: rate.value ?? Math.min(2000, throughput / 20),
+  });
+}
+
+/** Writes the files and the bundle. Other files in the folder, such as credentials, are kept. */
+function writeFolder(out: string, bundle: string, files: Files): Result<void, Failure> {
+  const writable = checkWritableFolder(out);
+  if (writable.kind === 'err') return writable;
+  const app = join(out, 'app');
+  const foreign = [app, ...Object.keys(files).map((path) => join(out, path))].find(exists);
+  if (foreign !== undefined && !exists(join(out, PLAN_FILE))) {
+    return err(inputError(commandMessages.report('CF0042', undefined, { file: foreign })));
+  }
+  try {
+    for (const [path, text] of Object.entries(files)) {
+      makeFolder(dirname(join(out, path)));
+      writeFileSync(join(out, path), text, { mode: path.endsWith('.sh') ? 0o777 : 0o666 });
+    }
+    rmSync(join(app, 'compart'), { recursive: true, force: true });
+    cpSync(bundle, join(app, 'compart'), { recursive: true });
+    // The image keeps these modes, and its user does not own the files.
+    for (const path of ['.', ...readdirSync(app, { recursive: true, encoding: 'utf8' })]) {
+      chmodSync(join(app, path), isDirectory(join(app, path)) ? 0o755 : 0o644);
+    }
+    return ok(undefined);
+  } catch (thrown) {
+    return err(writeFailure(out, thrown));
+  }
+}
+
+interface Summary {
+  readonly out: string;
+  readonly plan: string;
+  /** The commands per second that the CPU requests are sized for. Null for Compose. */
+  readonly sizedFor: number | null;
+}
+
+function report(deployment: Deployment, { out, plan, sizedFor }: Summary, stream: Stream): string {
+  const { topology, gateway, image } = deployment;
+  const { columns } = stream;
+  const nodes = counted(topology.nodes.length, 'node');
+  const verdict = `${out} deploys ${nodes} and ${counted(deployment.gatewayIdentities.length, 'gateway')}`;
+  const essential = rolesWithoutSpare(topology);
+  const next = [
+    `optimize credentials ${plan} --out ${join(out, 'credentials')}`,
+    ...(gateway === null ? [] : [`openssl rand -hex 32 > ${join(out, 'credentials/token')}`]),
+    `docker build --tag ${image} ${out}`,
+    ...(sizedFor === null
+      ? [`docker compose --project-directory ${out} up --wait`]
+      : [`push or load the image into the cluster, then kubectl apply -k ${out}`]),
+  ];
+  return textOf([
+    ...verdictLines(
+      'ok',
+      'good',
+      `${verdict} on ${sizedFor === null ? 'Docker Compose' : 'Kubernetes'}.`,
+      stream,
+    ),
+    ...field(
+      'Requests',
+      sizedFor === null ? [] : [`predicted CPU time at ${rateText(sizedFor)}; see --rate`],
+      columns,
+    ),
+    ...field(
+      'No spare',
+      essential.length === 0
+        ? []
+        : [`${nameList(essential, 5)}: commands may wait while any member restarts`],
+      columns,
+    ),
+    ...field('Next', next, Number.POSITIVE_INFINITY),
+  ]);
+}

@@ -1,0 +1,121 @@
+/** `optimize emit PLAN --target T`: writes a plan as a program, a diagram or a deployment. */
+
+import { join } from 'node:path';
+import { match } from 'ts-pattern';
+import { writePlan } from '../../../language/plan/codec.ts';
+import { describeService } from '../../../service/client/describe.ts';
+import { printClient, printService } from '../../../service/emit/client.ts';
+import { diagramOf } from '../../../service/emit/diagram.ts';
+import { printDot } from '../../../service/emit/dot.ts';
+import { printMermaid } from '../../../service/emit/mermaid.ts';
+import { drawSvg } from '../../../service/emit/svg.ts';
+import { makeFolder } from '../../../service/runtime/make-folder.ts';
+import type { LoadedPlan } from '../../api/load.ts';
+import type { Context } from '../context.ts';
+import { EXIT, type ExitStatus } from '../exit-status.ts';
+import { inputError, reportFailure } from '../failure.ts';
+import { writeAtomically, writeFailure } from '../input/files.ts';
+import { readPlanOnly } from '../input/read-plan.ts';
+import { readWithTypes } from '../input/read-program.ts';
+import { commandMessages } from '../messages.ts';
+import { unknownName } from '../options/values.ts';
+import { type DeploymentFlags, deploymentFlags, emitDeployment } from './emit-deployment.ts';
+import { emitDfir } from './emit-dfir.ts';
+
+export interface EmitFlags extends DeploymentFlags {
+  readonly target: string;
+}
+
+const targets = ['ir', 'json', 'dot', 'mermaid', 'svg', 'client', 'service'] as const;
+type Target = (typeof targets)[number];
+const allTargets = [...targets, 'kubernetes', 'compose', 'dfir'] as const;
+
+/** Targets whose names are reserved but which are not implemented yet. */
+const plannedTargets = ['hydroscope'];
+
+const extensions: Readonly<Record<Target, string>> = {
+  ir: 'plan.ir',
+  json: 'plan.json',
+  dot: 'plan.dot',
+  mermaid: 'plan.mmd',
+  svg: 'plan.svg',
+  client: 'client.ts',
+  service: 'service.json',
+};
+
+export async function emitCommand(
+  context: Context,
+  file: string,
+  flags: EmitFlags,
+): Promise<ExitStatus> {
+  const { terminal } = context;
+  const target = allTargets.find((each) => each === flags.target);
+  if (target === undefined)
+    return reportFailure(terminal, inputError(...unknownTarget(flags.target)), false);
+  const isDeployment = target === 'kubernetes' || target === 'compose';
+  const stray = deploymentFlags.kubernetes
+    .filter((flag) => flags[flag] !== undefined)
+    .filter((flag) => !(isDeployment && deploymentFlags[target].includes(flag)))
+    .filter((flag) => !(target === 'dfir' && flag === 'functions'))
+    .map((flag) => commandMessages.report('CF0041', undefined, { flag: `--${flag}`, target }));
+  if (stray.length > 0) return reportFailure(terminal, inputError(...stray), false);
+  if (target === 'dfir') return emitDfir(context, file, flags);
+  if (target === 'client' || target === 'service') {
+    // A program can be deployed as it is, so its clients need no plan.
+    const read = await readWithTypes(context, file, {});
+    if (read.kind === 'err') return reportFailure(terminal, read.error, false);
+    const service = describeService(read.value.program, read.value.types);
+    const text = target === 'client' ? printClient(service) : printService(service);
+    return deliver(context, flags, `${service.name}.${extensions[target]}`, text);
+  }
+  const plan = await readPlanOnly(file, 'emit');
+  if (plan.kind === 'err') return reportFailure(terminal, plan.error, false);
+  if (isDeployment) {
+    const report = await emitDeployment(target, plan.value, flags, terminal.out);
+    if (report.kind === 'err') return reportFailure(terminal, report.error, false);
+    terminal.out.write(report.value);
+    return EXIT.yes;
+  }
+  const name = `${plan.value.document.program.name}.${extensions[target]}`;
+  return deliver(context, flags, name, await render(target, plan.value));
+}
+
+/** Writes the text to stdout, or to the file `name` in the folder of `--out`. */
+function deliver({ terminal }: Context, flags: EmitFlags, name: string, text: string): ExitStatus {
+  if (flags.out === undefined) {
+    terminal.out.write(text);
+    return EXIT.yes;
+  }
+  try {
+    makeFolder(flags.out);
+  } catch (thrown) {
+    return reportFailure(terminal, writeFailure(flags.out, thrown), false);
+  }
+  const path = join(flags.out, name);
+  const written = writeAtomically(path, text);
+  if (written.kind === 'err') return reportFailure(terminal, written.error, false);
+  terminal.out.write(`${path}\n`);
+  return EXIT.yes;
+}
+
+async function render(
+  target: Exclude<Target, 'client' | 'service'>,
+  { document, original, program }: LoadedPlan,
+): Promise<string> {
+  const diagram = diagramOf(document, original, program);
+  return match(target)
+    .with('ir', () => document.ir)
+    .with('json', () => writePlan(document))
+    .with('dot', () => printDot(diagram))
+    .with('mermaid', () => printMermaid(diagram))
+    .with('svg', () => drawSvg(diagram))
+    .exhaustive();
+}
+
+function unknownTarget(name: string): readonly ReturnType<typeof commandMessages.report>[] {
+  if (plannedTargets.includes(name)) {
+    return [commandMessages.report('CF0014', undefined, { kind: 'the target', target: name })];
+  }
+  const unknown = unknownName('target', name, allTargets);
+  return unknown.kind === 'err' ? unknown.error : [];
+}

@@ -1,0 +1,128 @@
+/** `optimize gateway PLAN`: serves a running deployment over HTTP until it is stopped. */
+
+import { err, ok, type Result } from '../../../../base/result.ts';
+import { describeService } from '../../../../service/client/describe.ts';
+import { declarationsOf } from '../../../../service/client/service.ts';
+import { newLogger } from '../../../../service/runtime/logger.ts';
+import { parseAddress } from '../../../../service/wire/peers.ts';
+import { systemClock } from '../../../../service/wire/sockets.ts';
+import { printAddress } from '../../../../service/wire/stream.ts';
+import { missingFunctions } from '../../../api/external-functions.ts';
+import type { Context } from '../../context.ts';
+import { EXIT, type ExitStatus } from '../../exit-status.ts';
+import { type Failure, inputError, reportFailure } from '../../failure.ts';
+import { readText } from '../../input/files.ts';
+import { readWithTypes } from '../../input/read-program.ts';
+import {
+  badValue,
+  optional,
+  type Parsed,
+  readFunctionsFlag,
+  readInteger,
+  readSettings,
+} from '../../options/values.ts';
+import { watchShutdown } from '../../terminal/shutdown.ts';
+import type { GatewayFlags } from './options.ts';
+import { cannotStart, checkToken, type Serving, serve } from './serve.ts';
+
+export async function gatewayCommand(
+  context: Context,
+  file: string,
+  flags: GatewayFlags,
+): Promise<ExitStatus> {
+  const { terminal } = context;
+  const serving = await readServing(context, file, flags);
+  if (serving.kind === 'err') return reportFailure(terminal, serving.error, false);
+  const { service, log } = serving.value;
+  const stop = watchShutdown();
+  try {
+    const gateway = await serve(serving.value);
+    if (gateway.kind === 'err') return reportFailure(terminal, gateway.error, false);
+    const address = printAddress(gateway.value.address);
+    log.info({ address, program: service.name, plan: service.plan }, 'listening');
+    await stop.requested;
+    await gateway.value.stop();
+    return EXIT.yes;
+  } finally {
+    stop.dispose();
+  }
+}
+
+async function readServing(
+  context: Context,
+  file: string,
+  flags: GatewayFlags,
+): Promise<Result<Serving, Failure>> {
+  const { peers, credentials = null, insecure } = flags;
+  if (insecure === (credentials !== null)) {
+    const help = ['`optimize credentials PLAN --out DIR` writes DIR/clients/gateway-0'];
+    return err(cannotStart('it needs either --credentials or --insecure', help));
+  }
+  const address = parseAddress(flags.listen);
+  const listen = address === null ? badValue('--listen', flags.listen, 'HOST:PORT') : ok(address);
+  const seconds = readInteger('--timeout', flags.timeout, 1, 3600);
+  const ids = optional(flags.ids, readIds);
+  const set = readSettings(flags.set);
+  const functions = await readFunctionsFlag(flags.functions);
+  if (
+    listen.kind === 'err' ||
+    seconds.kind === 'err' ||
+    ids.kind === 'err' ||
+    set.kind === 'err' ||
+    functions.kind === 'err'
+  ) {
+    const read = [listen, seconds, ids, set, functions];
+    return err(inputError(...read.flatMap((each) => (each.kind === 'err' ? each.error : []))));
+  }
+  const token = await readToken(flags.tokenFile);
+  if (token.kind === 'err') return token;
+  const tls = await readTls(flags);
+  if (tls.kind === 'err') return tls;
+  const read = await readWithTypes(context, file, set.value);
+  if (read.kind === 'err') return read;
+  const service = describeService(read.value.program, read.value.types);
+  // The gateway calls only the functions in partition keys.
+  const missing = missingFunctions(declarationsOf(service), functions.value);
+  if (missing !== null) return err(inputError(missing));
+  const timeoutMs = seconds.value * 1000;
+  return ok({
+    service,
+    connect: { peers, credentials, timeoutMs, functions: functions.value, ...ids.value },
+    listen: listen.value,
+    token: token.value,
+    log: newLogger('gateway', systemClock),
+    ...tls.value,
+  });
+}
+
+function readIds(text: string): Parsed<{ ids: { first: number; last: number } }> {
+  const [, first = Number.NaN, last = 0] = /^(\d{1,10})-(\d{1,10})$/.exec(text)?.map(Number) ?? [];
+  return first <= last
+    ? ok({ ids: { first, last } })
+    : badValue('--ids', text, 'a range such as `0-511`');
+}
+
+async function readToken(file: string | undefined): Promise<Result<string, Failure>> {
+  if (file !== undefined) {
+    const text = await readText(file);
+    return text.kind === 'err' ? text : checkToken(text.value.source.text, file);
+  }
+  const { COMPART_TOKEN: token } = process.env;
+  if (token !== undefined) return checkToken(token, 'COMPART_TOKEN');
+  const help = ['set COMPART_TOKEN or use --token-file; `openssl rand -hex 32` makes a token'];
+  return err(cannotStart('it has no bearer token', help));
+}
+
+async function readTls({
+  tlsCert,
+  tlsKey,
+}: GatewayFlags): Promise<Result<Pick<Serving, 'tls'>, Failure>> {
+  if (tlsCert === undefined && tlsKey === undefined) return ok({});
+  if (tlsCert === undefined || tlsKey === undefined) {
+    return err(cannotStart('HTTPS needs both --tls-cert and --tls-key'));
+  }
+  const [cert, key] = await Promise.all([readText(tlsCert), readText(tlsKey)]);
+  if (cert.kind === 'err') return cert;
+  if (key.kind === 'err') return key;
+  return ok({ tls: { cert: cert.value.source.text, key: key.value.source.text } });
+}

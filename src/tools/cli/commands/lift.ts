@@ -1,0 +1,96 @@
+/** `optimize lift FILE.ts`: turns a sequential class into a replicated lattice program. */
+
+import { parse } from 'node:path';
+import { counted } from '../../../base/counted.ts';
+import { type LiftOptions, lift, type Outcome } from '../../../frontends/lift/lift.ts';
+import { withSolver } from '../../api/with-solver.ts';
+import type { Context } from '../context.ts';
+import { EXIT, type ExitStatus } from '../exit-status.ts';
+import { type Failure, reportFailure, sourceError } from '../failure.ts';
+import { checkWritable, readText, writeAtomically } from '../input/files.ts';
+import { labelled, wrap } from '../terminal/layout.ts';
+
+export interface LiftFlags extends LiftOptions {
+  readonly out?: string;
+  readonly json: boolean;
+}
+
+const verdicts: Readonly<Record<Outcome['verdict'], readonly [ExitStatus, string]>> = {
+  lifted: [EXIT.yes, 'lifted to lattices, and proved for histories of any length'],
+  'single-server': [EXIT.yes, 'translated to a state machine on one server'],
+  'needs-order': [EXIT.no, 'needs an order for concurrent updates'],
+  impossible: [EXIT.no, 'impossible without coordination'],
+  'not-found': [EXIT.unknown, 'no lattice was found, although one may exist'],
+};
+
+export async function liftCommand(
+  { terminal }: Context,
+  file: string,
+  flags: LiftFlags,
+): Promise<ExitStatus> {
+  const fail = (failure: Failure): ExitStatus => reportFailure(terminal, failure, flags.json);
+  const input = await readText(file);
+  if (input.kind === 'err') return fail(input.error);
+  const writable = flags.out === undefined ? undefined : checkWritable(flags.out, file);
+  if (writable?.kind === 'err') return fail(writable.error);
+  const { source } = input.value;
+  const result = await withSolver((solver) => lift(source, solver, flags));
+  if (result.kind === 'err') return fail(sourceError([result.error], source));
+  const outcome = result.value;
+  if ('ir' in outcome && flags.out !== undefined) {
+    const written = writeAtomically(flags.out, outcome.ir);
+    if (written.kind === 'err') return fail(written.error);
+  }
+  const [status, verdict] = verdicts[outcome.verdict];
+  if (flags.json) {
+    terminal.out.write(`${JSON.stringify({ schema: 'compart/lift@1', ...outcome }, null, 2)}\n`);
+    return status;
+  }
+  // As in `import`, the program goes to stdout unless it has a file.
+  const printsProgram = 'ir' in outcome && flags.out === undefined;
+  if (printsProgram) terminal.out.write(outcome.ir);
+  const { write, columns } = printsProgram ? terminal.err : terminal.out;
+  const lines = Object.entries(details(outcome, file, flags.out)).flatMap(([label, texts]) =>
+    texts.flatMap((text, at) => labelled(at === 0 ? `  ${label}` : '', text, columns, 11)),
+  );
+  write(`${[...wrap(`${outcome.class}: ${verdict}`, columns, 2), ...lines].join('\n')}\n`);
+  return status;
+}
+
+function details(
+  outcome: Outcome,
+  file: string,
+  out: string | undefined,
+): Readonly<Record<string, readonly string[]>> {
+  const Next = [
+    out === undefined ? 'add --out FILE to save the program' : `optimize sim ${out} --faults all`,
+  ];
+  const Renamed = ('renamed' in outcome ? outcome.renamed : []).map(
+    ({ method, channel }) =>
+      `${method} has the channels ${channel} and ${channel}Reply, to avoid a name clash`,
+  );
+  if (outcome.verdict === 'single-server') return { Renamed, Next };
+  if (outcome.verdict === 'lifted') {
+    const claim = `A replica answers as the class would after the updates that it has seen, ${outcome.order}.`;
+    const Proof = [`Z3 proved all ${counted(outcome.proved.length, 'obligation')}`];
+    const Warning = outcome.ineffective.map((name) => `${name} never has an effect in this order`);
+    return { Claim: [claim], State: outcome.state, Proof, Renamed, Warning, Next };
+  }
+  const { reason, example, orders } = outcome;
+  const first = orders[0]?.order;
+  return {
+    Why: [reason],
+    Example: example,
+    Orders: orders.map(({ order, meaning }) => `"${order}": ${meaning}`),
+    Next:
+      first === undefined
+        ? [
+            'Run the class as a state machine on one server:',
+            `optimize lift ${file} --single-server --out ${file === '-' ? 'server' : parse(file).name}.ir`,
+          ]
+        : [
+            `optimize lift ${file} --order "${first}"`,
+            `or write /** @order ${first} */ above the class.`,
+          ],
+  };
+}

@@ -1,0 +1,114 @@
+/** `optimize migrate --from DIR --to DIR PLAN`: carries durable state to another plan. */
+
+import { sum } from '../../../base/collections.ts';
+import { counted, grouped } from '../../../base/counted.ts';
+import { findEdit } from '../../../proof/certify/chain.ts';
+import { type Migration, migrate } from '../../../service/migrate/migrate.ts';
+import type { Refusal } from '../../../service/migrate/source.ts';
+import type { Holder } from '../../../service/migrate/state.ts';
+import { defaultRuntimeLimits } from '../../../service/runtime/limits.ts';
+import type { Context } from '../context.ts';
+import { EXIT, type ExitStatus } from '../exit-status.ts';
+import { errorDocument, type Failure, inputError, reportFailure } from '../failure.ts';
+import { readDeployable } from '../input/read-program.ts';
+import { readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
+import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
+import { describeSystemError } from '../system-error.ts';
+import { table } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
+
+export interface MigrateFlags {
+  readonly from: string;
+  readonly to: string;
+  readonly clients: string;
+  readonly set: readonly string[];
+  readonly functions?: string;
+  readonly json: boolean;
+}
+
+const MIGRATION_SCHEMA = 'compart/migration@1';
+
+export async function migrateCommand(
+  context: Context,
+  file: string,
+  flags: MigrateFlags,
+): Promise<ExitStatus> {
+  const { terminal } = context;
+  const { from, to, json } = flags;
+  const fail = (failure: Failure): ExitStatus => reportFailure(terminal, failure, json);
+  const refused = ({ kind, message }: Refusal): ExitStatus => {
+    terminal.err.write(`error: ${message}\n`);
+    if (json) terminal.out.write(errorDocument([], message));
+    return EXIT[kind];
+  };
+  const clients = readInteger('--clients', flags.clients, 1, 10_000_000);
+  if (clients.kind === 'err') return fail(inputError(...clients.error));
+  const functions = await readFunctionsFlag(flags.functions);
+  if (functions.kind === 'err') return fail(inputError(...functions.error));
+  const set = readSettings(flags.set);
+  if (set.kind === 'err') return fail(inputError(...set.error));
+  const read = await readDeployable(context, file, { set: set.value, functions: functions.value });
+  if (read.kind === 'err') return fail(read.error);
+  const target = read.value;
+  // An edited witness could send facts to partitions that never get their messages.
+  const edit = target.document === undefined ? null : findEdit(target.document);
+  if (edit !== null) {
+    return refused({
+      kind: 'input',
+      message: `${file} was edited: ${edit}; optimize the program again`,
+    });
+  }
+  // A journal may hold a command that faults. The deployment would have skipped that, too (ADR 32).
+  const limits = defaultRuntimeLimits.exec;
+  const options = { clients: clients.value, functions: functions.value, limits };
+  let result: ReturnType<typeof migrate>;
+  try {
+    result = migrate({ ...options, from, to, target });
+  } catch (thrown) {
+    const { code, path = to } = thrown as NodeJS.ErrnoException;
+    if (code === undefined || code.startsWith('ERR_')) throw thrown;
+    const message = `${path} can't be used: ${describeSystemError(thrown)}; the source is unchanged`;
+    return refused({ kind: 'environment', message });
+  }
+  if (result.kind === 'err') return refused(result.error);
+  const document = { schema: MIGRATION_SCHEMA, from, to, ...result.value };
+  terminal.out.write(
+    json
+      ? `${JSON.stringify(document, null, 2)}\n`
+      : report(result.value, file, flags, terminal.out),
+  );
+  return EXIT.yes;
+}
+
+function report(migration: Migration, file: string, flags: MigrateFlags, output: Stream): string {
+  const stream = reportStream(output);
+  const { relations, disks, completed, lostMessages, wasDone } = migration;
+  const facts = counted(sum(relations.map((each) => each.facts)), 'fact');
+  const sentence = wasDone
+    ? `${flags.to} already holds the ${facts} of ${flags.from}.`
+    : `Carried ${facts} from ${counted(disks.from, 'disk')} in ${flags.from} to ${counted(disks.to, 'disk')} in ${flags.to}.`;
+  const places = (holders: readonly Holder[]): string =>
+    holders.map(({ role, partitions: n }) => (n === 1 ? role : `${role} x ${n}`)).join(', ');
+  const rows = relations
+    .slice(0, rowsMax)
+    .map((each) => [`  ${each.relation}`, grouped(each.facts), places(each.from), places(each.to)]);
+  const header = ['  relation', 'facts', 'from', 'to'];
+  const row = (label: string, applies: boolean, text: string): readonly string[] =>
+    field(label, applies ? [text] : [], stream.columns);
+  const more = relations.length - rows.length;
+  return textOf([
+    ...verdictLines('ok', 'good', sentence, stream),
+    ...(rows.length === 0 ? [] : ['', ...table([header, ...rows], ['left', 'right']), '']),
+    ...row('Not shown', more > 0, `${counted(more, 'relation')}; --json lists all`),
+    ...row('Completed', completed.length > 0, `the unfinished work of ${nameList(completed, 6)}`),
+    ...row(
+      'Not carried',
+      lostMessages > 0,
+      `${counted(lostMessages, 'waiting message')} without any effect, which a crash may lose too`,
+    ),
+    ...row('Next', true, `optimize run ${file} --folder ${flags.to}`),
+  ]);
+}
+
+/** More relations would not fit on one screen. */
+const rowsMax = 25;

@@ -1,0 +1,164 @@
+/** `optimize node PLAN`: runs one process of a deployment, with no supervisor (ADR 31). */
+
+import { X509Certificate } from 'node:crypto';
+import { dirname, join } from 'node:path';
+import { createSecureContext } from 'node:tls';
+import { setFlagsFromString } from 'node:v8';
+import { defined } from '../../../../base/assert.ts';
+import { err, ok, type Result } from '../../../../base/result.ts';
+import { wireTopology } from '../../../../engine/exec/topology.ts';
+import { newLogger } from '../../../../service/runtime/logger.ts';
+import {
+  heapGrowthFlag,
+  type NodeFailure,
+  type NodeSettings,
+  serveNode,
+} from '../../../../service/runtime/serve-node.ts';
+import { programRecord } from '../../../../service/runtime/volume.ts';
+import {
+  type Credentials,
+  fileNameOf,
+  identitiesOf,
+  nodeIdentity,
+  readCredentials,
+} from '../../../../service/wire/identity.ts';
+import { type Peers, parseAddress, parsePeers } from '../../../../service/wire/peers.ts';
+import { planHash } from '../../../../service/wire/plan-hash.ts';
+import { systemClock } from '../../../../service/wire/sockets.ts';
+import type { Address } from '../../../../service/wire/stream.ts';
+import type { Context } from '../../context.ts';
+import { EXIT, type ExitStatus } from '../../exit-status.ts';
+import { type Failure, inputError, reportFailure } from '../../failure.ts';
+import { exists, readText } from '../../input/files.ts';
+import { readDeployable } from '../../input/read-program.ts';
+import { commandMessages } from '../../messages.ts';
+import { readRuntimeFlags } from '../../options/runtime.ts';
+import { badValue, oneOf, optional, type Parsed } from '../../options/values.ts';
+import { watchShutdown } from '../../terminal/shutdown.ts';
+import type { NodeFlags } from './options.ts';
+
+const failureStatus: Readonly<Record<NodeFailure['kind'], ExitStatus>> = {
+  program: EXIT.no,
+  limit: EXIT.unknown,
+  disk: EXIT.environment,
+  log: EXIT.environment,
+  port: EXIT.environment,
+  bug: EXIT.bug,
+};
+
+/** Ends the process once the node has run, because its sockets would keep it alive. */
+export async function nodeCommand(
+  context: Context,
+  file: string,
+  flags: NodeFlags,
+): Promise<ExitStatus> {
+  const read = await readNode(context, file, flags);
+  if (read.kind === 'err') return reportFailure(context.terminal, read.error, false);
+  const { settings, peers } = read.value;
+  setFlagsFromString(heapGrowthFlag);
+  const logger = newLogger(settings.name, systemClock);
+  const fail = ({ kind, message }: NodeFailure): never => {
+    logger.error({ kind }, message);
+    process.exit(failureStatus[kind]);
+  };
+  const stop = watchShutdown();
+  const served = await serveNode(settings, {
+    clock: systemClock,
+    logger,
+    defer: setImmediate,
+    onChange: () => undefined,
+    onFailed: fail,
+  });
+  if (served.kind === 'err') return fail(served.error);
+  const { host, isUnwitnessed } = served.value;
+  if (isUnwitnessed && host.status().starts === 1) {
+    const advice = 'no durable peer would notice if it replaced a lost one (docs/operations.md)';
+    logger.warn({ folder: settings.folder }, `starting with an empty folder; ${advice}`);
+  }
+  host.setPeers(Array.from(peers.values(), ({ address }) => address));
+  await stop.requested;
+  await new Promise<void>((resolve) => host.stop(resolve));
+  logger.info({}, 'stopped');
+  // Give the sockets time to send the last replies.
+  await new Promise((resolve) => setTimeout(resolve, 20));
+  process.exit(EXIT.yes);
+}
+
+async function readNode(
+  context: Context,
+  file: string,
+  flags: NodeFlags,
+): Promise<Result<{ settings: NodeSettings; peers: Peers }, Failure>> {
+  const runtime = await readRuntimeFlags(flags);
+  if (runtime.kind === 'err') return err(inputError(...runtime.error));
+  const lineage = await readDeployable(context, file, runtime.value);
+  if (lineage.kind === 'err') return lineage;
+  const { program } = lineage.value;
+  const names = wireTopology(program, runtime.value.functions).nodes.map(({ name }) => name);
+  // Folders and pods are named without `:` and `/`, so that spelling is accepted too.
+  const name = oneOf(
+    'node',
+    names.find((each) => fileNameOf(each) === flags.name) ?? flags.name,
+    names,
+  );
+  const listen = optional(flags.listen, (text) => readAddress('--listen', text));
+  const metrics = optional(flags.metrics, (text) => readAddress('--metrics', text));
+  if (name.kind === 'err' || listen.kind === 'err' || metrics.kind === 'err') {
+    const errors = [name, listen, metrics].flatMap((each) =>
+      each.kind === 'err' ? each.error : [],
+    );
+    return err(inputError(...errors));
+  }
+  const text = await readText(flags.peers);
+  if (text.kind === 'err') return text;
+  const peers = parsePeers(text.value.source.text, names);
+  if (peers.kind === 'err') return unusable(flags.peers, peers.error, []);
+  const folder = flags.credentials ?? join(dirname(flags.peers), 'credentials');
+  const credentials = flags.insecure ? ok(null) : readNodeCredentials(folder, name.value);
+  if (credentials.kind === 'err') {
+    const help = exists(folder)
+      ? `use nodes/${fileNameOf(name.value)} in the output of \`optimize credentials\`, or issue it again`
+      : `make them once with \`optimize credentials ${file} --out ${folder}\`, or use --insecure`;
+    return unusable(`the credentials in ${folder}`, credentials.error, [help]);
+  }
+  const own = defined(peers.value.get(name.value), 'the peers file lists every node');
+  const settings: NodeSettings = {
+    ...runtime.value,
+    program,
+    texts: programRecord(lineage.value),
+    plan: planHash(program),
+    name: name.value,
+    address: listen.value ?? own.address,
+    metricsAddress: metrics.value ?? own.metrics,
+    credentials: credentials.value,
+    folder: flags.folder,
+    expectsData: false,
+  };
+  return ok({ settings, peers: peers.value });
+}
+
+/** Reads a node's credentials, and checks what every peer would otherwise reject without a reason. */
+function readNodeCredentials(folder: string, name: string): Result<Credentials, string> {
+  const own = join(folder, 'nodes', fileNameOf(name));
+  try {
+    const credentials = readCredentials(exists(own) ? own : folder);
+    createSecureContext(credentials);
+    const { subjectAltName, validTo } = new X509Certificate(credentials.cert);
+    if (!identitiesOf(subjectAltName).includes(nodeIdentity(name))) {
+      return err(`the certificate is for ${subjectAltName}, not for ${name}`);
+    }
+    return Date.parse(validTo) < Date.now() ? err(`they expired on ${validTo}`) : ok(credentials);
+  } catch (thrown) {
+    const { code, path, message } = thrown as NodeJS.ErrnoException;
+    return err(code === 'ENOENT' ? `there is no ${path}` : message);
+  }
+}
+
+function readAddress(flag: string, text: string): Parsed<Address> {
+  const address = parseAddress(text);
+  return address === null ? badValue(flag, text, 'HOST:PORT') : ok(address);
+}
+
+function unusable(what: string, problem: string, help: readonly string[]): Result<never, Failure> {
+  return err(inputError(commandMessages.report('CF0090', undefined, { what, problem, help })));
+}

@@ -1,0 +1,112 @@
+/** `optimize credentials PLAN`: issues the certificates of a deployment (ADR 34). */
+
+import { join } from 'node:path';
+import { counted } from '../../../../base/counted.ts';
+import { ok } from '../../../../base/result.ts';
+import { memberCount, type Topology, wireTopology } from '../../../../engine/exec/topology.ts';
+import { Authority, defaultClients } from '../../../../service/runtime/authority.ts';
+import type { ClientRange } from '../../../../service/wire/identity.ts';
+import type { Context } from '../../context.ts';
+import { EXIT, type ExitStatus } from '../../exit-status.ts';
+import { inputError, reportFailure } from '../../failure.ts';
+import { writeFailure } from '../../input/files.ts';
+import { readAsProgram } from '../../input/read-program.ts';
+import { badValue, type Parsed, readInteger, readSettings } from '../../options/values.ts';
+import { table } from '../../terminal/layout.ts';
+import type { CredentialsFlags } from './options.ts';
+
+type Identities = ReadonlyMap<string, readonly ClientRange[]>;
+
+export async function credentialsCommand(
+  context: Context,
+  file: string,
+  flags: CredentialsFlags,
+): Promise<ExitStatus> {
+  const { terminal } = context;
+  const days = readInteger('--days', flags.days, 1, 3650);
+  const clients = readInteger('--clients', flags.clients, 1, 10_000_000);
+  const set = readSettings(flags.set);
+  if (days.kind === 'err' || clients.kind === 'err' || set.kind === 'err') {
+    const errors = [days, clients, set].flatMap((each) => (each.kind === 'err' ? each.error : []));
+    return reportFailure(terminal, inputError(...errors), false);
+  }
+  const program = await readAsProgram(context, file, set.value);
+  if (program.kind === 'err') return reportFailure(terminal, program.error, false);
+  const topology = wireTopology(program.value, {});
+  const identities = readIdentities(flags.client, topology, clients.value);
+  if (identities.kind === 'err')
+    return reportFailure(terminal, inputError(...identities.error), false);
+  const folder = flags.out;
+  try {
+    const authority = await Authority.open({ folder, nowMs: Date.now(), days: days.value });
+    for (const { name } of topology.nodes) await authority.issueNode(name);
+    for (const [name, ranges] of identities.value) await authority.issueClient(name, ranges);
+  } catch (thrown) {
+    return reportFailure(terminal, writeFailure(folder, thrown), false);
+  }
+  const nodes = counted(topology.nodes.length, 'node');
+  const rows = [
+    [join(folder, 'ca.key'), 'signs certificates; give it to no node and no client'],
+    [join(folder, 'nodes', '*'), `one folder for each of the ${nodes}`],
+    ...Array.from(identities.value, ([name, ranges]) => [
+      join(folder, 'clients', name),
+      ranges.map(({ role, first, count }) => `${role} ${first} to ${first + count - 1}`).join(', '),
+    ]),
+  ];
+  const issued = counted(topology.nodes.length + identities.value.size, 'certificate');
+  const lines = [
+    `[ok] Issued ${issued} for ${program.value.name}, valid for ${counted(days.value, 'day')}.`,
+    ...table(rows, ['left', 'left']).map((line) => `  ${line}`),
+  ];
+  terminal.out.write(`${lines.join('\n')}\n`);
+  return EXIT.yes;
+}
+
+/** Returns the default identities, with those of `--client` in place of `client`. */
+function readIdentities(
+  texts: readonly string[],
+  topology: Topology,
+  clients: number,
+): Parsed<Identities> {
+  const identities = new Map(defaultClients(topology, clients));
+  if (texts.length > 0) identities.delete('client');
+  const { program } = topology;
+  const roles = program.roles.filter(({ external }) => external).map(({ name }) => name);
+  const given = new Set<string>();
+  for (const text of texts) {
+    const [, name, role, from, to] =
+      /^(\w[\w-]*)=(?:(\w+):)?(\d{1,10})-(\d{1,10})$/.exec(text) ?? [];
+    const [first, count] = [Number(from), Number(to) - Number(from) + 1];
+    const named = roles.filter((each) => each === (role ?? each));
+    if (name === undefined || count < 1 || named.length === 0 || given.has(name)) {
+      return badValue(
+        '--client',
+        text,
+        'a new name and ids, as in `shop=0-99` or `shop=ROLE:0-99`',
+      );
+    }
+    given.add(name);
+    const total = Math.min(...named.map((each) => memberCount(program, each, clients)));
+    if (first + count > total)
+      return badValue('--client', text, `ids below ${total}; see --clients`);
+    identities.set(
+      name,
+      named.map((each) => ({ role: each, first, count })),
+    );
+  }
+  const all = [...identities].flatMap(([name, ranges]) => ranges.map((ids) => ({ name, ...ids })));
+  for (const a of all.filter(({ name }) => given.has(name))) {
+    const b = all.find(
+      (each) =>
+        each !== a &&
+        each.role === a.role &&
+        each.first < a.first + a.count &&
+        a.first < each.first + each.count,
+    );
+    if (b === undefined) continue;
+    const taken = `${b.first}-${b.first + b.count - 1}`;
+    const text = texts.find((each) => each.startsWith(`${a.name}=`)) ?? a.name;
+    return badValue('--client', text, `ids of its own, but ${b.name} has ${taken}`);
+  }
+  return ok(identities);
+}

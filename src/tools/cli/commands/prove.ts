@@ -1,0 +1,177 @@
+/** `optimize prove`: checks the certificate of a plan, the rules, or declared invariants. */
+
+import { join } from 'node:path';
+import { rules } from '../../../../rules/index.ts';
+import { counted } from '../../../base/counted.ts';
+import { err, ok, type Result } from '../../../base/result.ts';
+import { makeFolder } from '../../../service/runtime/make-folder.ts';
+import { invariantProofs } from '../../api/invariant-proofs.ts';
+import { planProofs } from '../../api/plan-proofs.ts';
+import {
+  overallVerdict,
+  PROOFS_SCHEMA,
+  type ProofOptions,
+  type Proofs,
+  scriptFiles,
+} from '../../api/proofs.ts';
+import { type CheckedRule, ruleProofs } from '../../api/rule-proofs.ts';
+import type { Context } from '../context.ts';
+import { EXIT, type ExitStatus } from '../exit-status.ts';
+import { type Failure, inputError, reportFailure } from '../failure.ts';
+import { checkWritableFolder, writeAtomically, writeFailure } from '../input/files.ts';
+import { obtainPlan, type PlanFlags } from '../input/obtain-plan.ts';
+import { readAsProgram } from '../input/read-program.ts';
+import { commandMessages } from '../messages.ts';
+import { readInteger, readSettings } from '../options/values.ts';
+import { field, reportStream, textOf } from '../report/common.ts';
+import { invariantsReport, planReport, rulesReport } from '../report/prove-report.ts';
+import { watchInterrupts } from '../terminal/interrupt.ts';
+import type { Stream } from '../terminal/terminal.ts';
+
+export interface ProveFlags extends PlanFlags {
+  readonly rules: boolean;
+  readonly invariants: boolean;
+  readonly programs: string;
+  readonly smt2?: string;
+  readonly verbose: boolean;
+  readonly json: boolean;
+}
+
+/** The result of one mode. `--rules` may be combined with either of the other two. */
+interface ModeResult {
+  readonly proofs: Proofs;
+  readonly report: (verbose: boolean, stream: Stream) => readonly string[];
+  readonly interrupted: ExitStatus | null;
+}
+
+const statuses = { proved: EXIT.yes, refuted: EXIT.no, unknown: EXIT.unknown } as const;
+
+export async function proveCommand(
+  context: Context,
+  file: string | undefined,
+  flags: ProveFlags,
+): Promise<ExitStatus> {
+  const { terminal } = context;
+  const fail = (failure: Failure): ExitStatus => reportFailure(terminal, failure, flags.json);
+  const isRulesOnly = file === undefined && !flags.invariants;
+  const [flag] = isRulesOnly ? givenPlanFlags(flags) : [];
+  if (flag !== undefined)
+    return fail(inputError(commandMessages.report('CF0021', undefined, { flag })));
+  const programs = readInteger('--programs', flags.programs, 0);
+  if (programs.kind === 'err') return fail(inputError(...programs.error));
+  const folder = flags.smt2 ?? null;
+  const writable = folder === null ? null : checkWritableFolder(folder);
+  if (writable?.kind === 'err') return fail(writable.error);
+
+  const results: ModeResult[] = [];
+  if (!isRulesOnly) {
+    if (file === undefined)
+      return fail(inputError(commandMessages.report('CF0023', undefined, {})));
+    const result = await (flags.invariants ? proveInvariants : provePlan)(context, file, flags);
+    if (result.kind === 'err') return fail(result.error);
+    results.push(result.value);
+  }
+  if (flags.rules || isRulesOnly) results.push(await proveRules(context, programs.value));
+
+  const all = results.map(({ proofs }) => proofs);
+  const scripts = scriptFiles(all.flatMap(({ answered }) => answered));
+  const written = folder === null ? null : writeScripts(folder, scripts);
+  if (written?.kind === 'err') return fail(written.error);
+  const verdict = overallVerdict(all);
+  if (flags.json) {
+    const details = all.map(({ answered: _, verdict: __, obligations: ___, ...own }) => own);
+    const obligations = all.flatMap((each) => each.obligations);
+    const document = Object.assign({ schema: PROOFS_SCHEMA, verdict }, ...details, { obligations });
+    terminal.out.write(`${JSON.stringify(document, null, 2)}\n`);
+  } else {
+    const stream = reportStream(terminal.out);
+    const saved =
+      folder === null ? [] : [`${counted(scripts.size, 'SMT-LIB script')} in ${folder}`];
+    const lines = results.flatMap(({ report }) => report(flags.verbose, stream));
+    terminal.out.write(textOf([...lines, ...field('Scripts', saved, stream.columns)]));
+  }
+  return results.find((each) => each.interrupted !== null)?.interrupted ?? statuses[verdict];
+}
+
+function givenPlanFlags({ machines, routeClients, set, functions }: PlanFlags): readonly string[] {
+  return [
+    ...(machines === undefined ? [] : [`--machines ${machines}`]),
+    ...(routeClients === true ? ['--route-clients'] : []),
+    ...set.map((each) => `--set ${each}`),
+    ...(functions === undefined ? [] : [`--functions ${functions}`]),
+  ];
+}
+
+async function proveInvariants(
+  context: Context,
+  file: string,
+  { set, ...others }: PlanFlags,
+): Promise<Result<ModeResult, Failure>> {
+  const flag = givenPlanFlags({ ...others, set: [] })[0]?.split(' ')[0];
+  if (flag !== undefined) {
+    return err(inputError(commandMessages.report('CF0022', undefined, { flag })));
+  }
+  const settings = readSettings(set);
+  if (settings.kind === 'err') return err(inputError(...settings.error));
+  const program = await readAsProgram(context, file, settings.value);
+  if (program.kind === 'err') return program;
+  const prove = ({ signal }: ProofOptions): Promise<Proofs> =>
+    invariantProofs(program.value, signal);
+  return ok(await runMode(context, prove, invariantsReport));
+}
+
+async function provePlan(
+  context: Context,
+  file: string,
+  flags: PlanFlags,
+): Promise<Result<ModeResult, Failure>> {
+  const input = await obtainPlan(context, file, flags);
+  if (input.kind === 'err') return input;
+  const { plan, interrupted } = input.value;
+  const prove = (options: ProofOptions): ReturnType<typeof planProofs> =>
+    planProofs(plan.document, interrupted === null ? options : { signal: AbortSignal.abort() });
+  const result = await runMode(context, prove, planReport);
+  return ok({ ...result, interrupted: interrupted ?? result.interrupted });
+}
+
+function proveRules(context: Context, programs: number): Promise<ModeResult> {
+  const onRule = ({ rule, status }: CheckedRule): void =>
+    context.terminal.err.write(`  ${rule}: ${status}\n`);
+  return runMode(
+    context,
+    (options) => ruleProofs(rules, rules, { ...options, programs, onRule }),
+    rulesReport,
+  );
+}
+
+/** Runs one mode. A signal ends it early with the results so far. */
+async function runMode<P extends Proofs>(
+  { terminal }: Context,
+  prove: (options: ProofOptions) => Promise<P>,
+  report: (proofs: P, verbose: boolean, stream: Stream) => readonly string[],
+): Promise<ModeResult> {
+  const { signal, dispose, status } = watchInterrupts(
+    terminal,
+    null,
+    'reporting the results so far',
+  );
+  const proofs = await prove({ signal, clock: terminal.clock }).finally(dispose);
+  return {
+    proofs,
+    report: (verbose, stream) => report(proofs, verbose, stream),
+    interrupted: status(),
+  };
+}
+
+function writeScripts(folder: string, scripts: ReadonlyMap<string, string>): Result<void, Failure> {
+  try {
+    makeFolder(folder);
+  } catch (thrown) {
+    return err(writeFailure(folder, thrown));
+  }
+  for (const [name, text] of scripts) {
+    const written = writeAtomically(join(folder, name), text);
+    if (written.kind === 'err') return written;
+  }
+  return ok(undefined);
+}

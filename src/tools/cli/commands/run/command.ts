@@ -1,0 +1,239 @@
+/**
+ * `optimize run PLAN|PROGRAM`: runs a deployment as processes on this machine until it is stopped.
+ */
+
+import { join } from 'node:path';
+import { counted } from '../../../../base/counted.ts';
+import type { Diagnostic } from '../../../../base/diagnostic.ts';
+import { wireTopology } from '../../../../engine/exec/topology.ts';
+import type { Program } from '../../../../language/ir/program.ts';
+import { machinesOf } from '../../../../language/ir/size.ts';
+import type { DeploymentEvent } from '../../../../service/runtime/supervisor/deployment-options.ts';
+import { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
+import type { Context } from '../../context.ts';
+import { EXIT, type ExitStatus } from '../../exit-status.ts';
+import { errorDocument, inputError, reportFailure } from '../../failure.ts';
+import { obtainEngine } from '../../input/dfir-engine.ts';
+import { readDeployable } from '../../input/read-program.ts';
+import { commandMessages } from '../../messages.ts';
+import { nodesOnDfir } from '../../options/engine.ts';
+import { describeSystemError } from '../../system-error.ts';
+import { watchShutdown } from '../../terminal/shutdown.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+import { prepareHttp, type StartHttp } from './http.ts';
+import { type RunLoad, startLoad } from './load.ts';
+import { type RunFlags, type RunOptions, readRunFlags } from './options.ts';
+import { RunView, repaint, runDocument, startedLines } from './view.ts';
+
+const repaintMs = 1_000;
+const lineMs = 2_000;
+
+export async function runCommand(
+  context: Context,
+  file: string,
+  flags: RunFlags,
+): Promise<ExitStatus> {
+  const { terminal } = context;
+  const options = await readRunFlags(flags);
+  if (options.kind === 'err') return reportFailure(terminal, options.error, flags.json);
+  const { set, deployment } = options.value;
+  const { functions } = deployment;
+  const read = await readDeployable(context, file, { set, functions });
+  if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
+  const { program } = read.value;
+  const ports = checkPorts(program, deployment);
+  if (ports !== null) return reportFailure(terminal, inputError(ports), flags.json);
+  const port = options.value.http;
+  const http = port === null ? null : prepareHttp(read.value, port, functions);
+  if (http?.kind === 'err') return reportFailure(terminal, http.error, flags.json);
+  const startHttp = http?.value ?? null;
+  const onDfir = nodesOnDfir(options.value.engine, wireTopology(program, functions).nodes);
+  if (onDfir.kind === 'err')
+    return reportFailure(terminal, inputError(...onDfir.error), flags.json);
+  const binary =
+    onDfir.value.size === 0 ? null : await obtainEngine(context, program, deployment.functionsFile);
+  if (binary?.kind === 'err') return reportFailure(terminal, binary.error, flags.json);
+  const folder = options.value.folder ?? freshFolder(program.name);
+  const events: DeploymentEvent[] = [];
+  let supervisor: Supervisor;
+  try {
+    supervisor = new Supervisor(program, {
+      ...deployment,
+      folder,
+      origin: read.value,
+      binaryOf: (_, { name }) => (binary !== null && onDfir.value.has(name) ? binary.value : null),
+      onEvent: (event) => {
+        events.push(event);
+        terminal.err.write(`${[event.node, event.kind].join(' ').trim()}: ${event.text}\n`);
+      },
+    });
+  } catch (thrown) {
+    return failed(terminal, `${folder} can't be used: ${describeSystemError(thrown)}`, flags.json);
+  }
+  return deploy(terminal, {
+    supervisor,
+    flags,
+    options: options.value,
+    folder,
+    events,
+    program,
+    startHttp,
+  });
+}
+
+/** Checks that there are enough consecutive ports above `--port`, one per process. */
+function checkPorts(
+  program: Program,
+  { transport, portBase }: RunOptions['deployment'],
+): Diagnostic | null {
+  if (portBase === null || transport === 'unix') return null;
+  const processes = machinesOf(program);
+  const portMax = 65_536 - processes;
+  if (portBase <= portMax) return null;
+  const expected = `at most ${portMax}, because each of the ${counted(processes, 'process', 'processes')} needs its own port`;
+  return commandMessages.report('CF0005', undefined, {
+    flag: '--port',
+    text: `${portBase}`,
+    expected,
+  });
+}
+
+interface Deployed {
+  readonly supervisor: Supervisor;
+  readonly flags: RunFlags;
+  readonly options: RunOptions;
+  readonly folder: string;
+  readonly events: readonly DeploymentEvent[];
+  readonly program: Program;
+  readonly startHttp: StartHttp | null;
+}
+
+async function deploy(terminal: Terminal, deployed: Deployed): Promise<ExitStatus> {
+  const { supervisor, flags, options, folder } = deployed;
+  const stop = watchShutdown();
+  stop.onSecondSignal(() => supervisor.killAll());
+  try {
+    const problem = await Promise.race([supervisor.start(), stop.requested.then(() => null)]);
+    if (stop.isRequested()) {
+      await supervisor.stop();
+      return EXIT.interrupted;
+    }
+    if (problem !== null) return failed(terminal, problem.message, flags.json);
+    const http = await deployed.startHttp?.(supervisor, folder);
+    if (http?.kind === 'err') {
+      await supervisor.stop();
+      return reportFailure(terminal, http.error, flags.json);
+    }
+    const lines = [...startedLines(supervisor, folder), ...(http?.value.lines ?? [])];
+    // With `--json`, stdout is reserved for the final document.
+    const stream = flags.json ? terminal.err : terminal.out;
+    for (const line of lines) stream.write(`${line}\n`);
+    const { load: clients, deployment } = options;
+    const load = clients === 0 ? null : await startLoad(supervisor, { ...deployment, clients });
+    if (options.load > 0 && load === null) {
+      terminal.err.write('warning: the program declares no workload, so there is no load\n');
+    }
+    const startedAt = terminal.clock();
+    await watch(terminal, deployed, { load, until: stop.requested });
+    await load?.close();
+    await http?.value.stop();
+    const killed = await supervisor.stop();
+    return finish(terminal, deployed, {
+      load,
+      killed,
+      seconds: (terminal.clock() - startedAt) / 1000,
+    });
+  } finally {
+    stop.dispose();
+  }
+}
+
+/** Shows live statistics until a signal arrives, the time is up, or all processes have failed. */
+async function watch(
+  { out, err, clock }: Terminal,
+  { supervisor, flags, options }: Deployed,
+  { load, until }: { readonly load: RunLoad | null; readonly until: Promise<void> },
+): Promise<void> {
+  const stream = flags.json ? err : out;
+  const view = new RunView(supervisor, load, clock);
+  let painted = 0;
+  const show = (): void => {
+    if (stream.isTerminal) painted = repaint(stream, view.rows(), painted);
+    else stream.write(`${view.line()}\n`);
+  };
+  let interval: ReturnType<typeof setInterval> | undefined;
+  let timeout: ReturnType<typeof setTimeout> | undefined;
+  const over = new Promise<void>((resolve) => {
+    interval = setInterval(
+      () => {
+        show();
+        if (supervisor.hasFailed) resolve();
+      },
+      stream.isTerminal ? repaintMs : lineMs,
+    );
+    if (options.forMs !== null) timeout = setTimeout(resolve, options.forMs);
+  });
+  await Promise.race([until, over]);
+  clearInterval(interval);
+  clearTimeout(timeout);
+}
+
+function finish(
+  { out, err }: Terminal,
+  { supervisor, flags, folder, events, options, program }: Deployed,
+  ended: {
+    readonly load: RunLoad | null;
+    readonly killed: readonly string[];
+    readonly seconds: number;
+  },
+): ExitStatus {
+  const { load, killed, seconds } = ended;
+  const survived = supervisor.nodes.flatMap(({ faults }) => {
+    if (faults === null) return [];
+    const message = `${faults.latest}; the node went on after ${counted(faults.count, 'fault')}`;
+    return [{ kind: 'program', message } as const];
+  });
+  const failures = [...supervisor.failures, ...survived];
+  const answered = load?.answered() ?? 0;
+  if (flags.json) {
+    const { transport, durability, batching } = options.deployment;
+    const counts = { clients: options.load, answered, retried: load?.retried() ?? 0 };
+    out.write(
+      runDocument(
+        {
+          program: program.name,
+          engine: flags.engine,
+          transport,
+          durability,
+          batching,
+          folder,
+          events,
+          failures,
+          killed,
+          seconds,
+          load: load === null ? null : counts,
+        },
+        supervisor.nodes,
+      ),
+    );
+  } else {
+    const answers = load === null ? '' : `, ${answered} commands answered`;
+    out.write(`stopped after ${seconds.toFixed(1)} s${answers}\n`);
+  }
+  if (killed.length > 0) err.write(`killed, since they did not stop: ${killed.join(', ')}\n`);
+  for (const { message } of failures) err.write(`error: ${message}\n`);
+  if (failures.some(({ kind }) => kind !== 'program' && kind !== 'limit')) return EXIT.environment;
+  if (failures.some(({ kind }) => kind === 'program')) return EXIT.no;
+  return failures.length > 0 ? EXIT.unknown : EXIT.yes;
+}
+
+function freshFolder(program: string): string {
+  const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
+  return join('.compart', 'deployments', `${time}-${program}-${process.pid}`);
+}
+
+function failed({ out, err }: Terminal, message: string, json: boolean): ExitStatus {
+  err.write(`error: ${message}\n`);
+  if (json) out.write(errorDocument([], message));
+  return EXIT.environment;
+}

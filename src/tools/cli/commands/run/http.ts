@@ -1,0 +1,119 @@
+/** `run --http PORT`: a gateway in the supervisor's process. */
+
+import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
+import { at } from '../../../../base/assert.ts';
+import { err, ok, type Result } from '../../../../base/result.ts';
+import type { ExternalFunctions } from '../../../../engine/exec/functions.ts';
+import type { Program } from '../../../../language/ir/program.ts';
+import type { SourceTypes } from '../../../../language/ir/type.ts';
+import { describeService } from '../../../../service/client/describe.ts';
+import type { Service } from '../../../../service/client/service.ts';
+import { inputShape, isVisible, type Shape } from '../../../../service/client/shape.ts';
+import { newLogger } from '../../../../service/runtime/logger.ts';
+import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
+import { systemClock } from '../../../../service/wire/sockets.ts';
+import { printAddress } from '../../../../service/wire/stream.ts';
+import type { Failure } from '../../failure.ts';
+import { cannotStart, checkToken, serve } from '../gateway/serve.ts';
+
+interface HttpSettings {
+  readonly service: Service;
+  readonly port: number;
+  /** The value of COMPART_TOKEN, or null to generate a token. */
+  readonly token: string | null;
+  readonly functions: ExternalFunctions;
+}
+
+export interface RunGateway {
+  /** Tells the user how to call the gateway. */
+  readonly lines: readonly string[];
+  readonly stop: () => Promise<void>;
+}
+
+/** Serves a deployment that has started in `folder`. */
+export type StartHttp = (
+  supervisor: Supervisor,
+  folder: string,
+) => Promise<Result<RunGateway, Failure>>;
+
+/** Checks what can be checked before any process starts. */
+export function prepareHttp(
+  { program, types }: { readonly program: Program; readonly types: SourceTypes },
+  port: number,
+  functions: ExternalFunctions,
+): Result<StartHttp, Failure> {
+  const service = describeService(program, types);
+  if (service.requests.length === 0) {
+    return err(cannotStart('the program has no channel from an external role'));
+  }
+  const { COMPART_TOKEN: given = '' } = process.env;
+  const checked = given === '' ? ok(null) : checkToken(given, 'COMPART_TOKEN');
+  if (checked.kind === 'err') return checked;
+  const settings = { service, port, token: checked.value, functions };
+  return ok((supervisor, folder) => startHttp(supervisor, folder, settings));
+}
+
+async function startHttp(
+  supervisor: Supervisor,
+  folder: string,
+  { service, port, token: given, functions }: HttpSettings,
+): Promise<Result<RunGateway, Failure>> {
+  const token = given ?? randomBytes(24).toString('hex');
+  const identity = join(supervisor.credentialsFolder, 'clients', 'gateway-0');
+  const isSecure = supervisor.credentials !== null;
+  const gateway = await serve({
+    service,
+    connect: {
+      peers: join(folder, 'peers.json'),
+      credentials: isSecure ? identity : null,
+      functions,
+      // Without credentials, any ids will do that neither `--load` nor applications start from.
+      ...(isSecure ? {} : { ids: { first: 2 ** 30, last: 2 ** 30 + 1023 } }),
+    },
+    listen: { kind: 'tcp', host: '127.0.0.1', port },
+    token,
+    log: newLogger('gateway', systemClock, join(folder, 'logs', 'gateway.log')),
+    moreMetrics: () => supervisor.metrics(),
+  });
+  if (gateway.kind === 'err') return gateway;
+  const { address, client, stop } = gateway.value;
+  // If it is not ready even then, `/readyz` and every response say why.
+  await client.ready().catch(() => undefined);
+  const url = `http://${printAddress(address)}`;
+  const request = at(service.requests, 0);
+  const body = JSON.stringify(exampleOf(inputShape(request)));
+  const lines = [
+    `gateway  ${url} (see /openapi.json, /metrics, /healthz, /readyz)`,
+    `token    ${given === null ? token : 'the value of COMPART_TOKEN'}`,
+    `  curl -H "Authorization: Bearer ${given === null ? token : '$COMPART_TOKEN'}" \\`,
+    `    -d '${body}' ${url}/v1/${request.name}`,
+  ];
+  return ok({ lines, stop });
+}
+
+function exampleOf(shape: Shape): unknown {
+  switch (shape.kind) {
+    case 'int':
+      return 1;
+    case 'id':
+      return 0;
+    case 'bool':
+      return true;
+    case 'enum':
+      return shape.variants[0];
+    case 'record':
+      return Object.fromEntries(
+        shape.fields.flatMap(({ name, type }) =>
+          isVisible(type) ? [[name, exampleOf(type)]] : [],
+        ),
+      );
+    case 'tuple':
+      return shape.items.filter(isVisible).map(exampleOf);
+    case 'string':
+    case 'opaque':
+      return 'hello';
+    default:
+      return [];
+  }
+}

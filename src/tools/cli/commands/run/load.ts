@@ -1,0 +1,80 @@
+/**
+ * Generates the program's workload for `run --load`, with closed-loop clients in a child process.
+ */
+
+import { LoadChild } from '../../../../service/measure/load-child.ts';
+import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
+import { systemClock } from '../../../../service/wire/sockets.ts';
+
+export interface RunLoad {
+  readonly answered: () => number;
+  readonly retried: () => number;
+  /** Waits briefly for outstanding commands, then stops the clients. */
+  readonly close: () => Promise<void>;
+}
+
+export interface RunLoadOptions {
+  readonly clients: number;
+  readonly seed: number;
+  readonly functionsFile: string | null;
+  readonly batching: 'tick' | 'none';
+}
+
+const timeoutMs = 60_000;
+/** The interval for refreshing addresses, which may change when a process restarts. */
+const addressesMs = 500;
+/** The time to wait for outstanding commands at the end. */
+const lingerMs = 2_000;
+
+/**
+ * Resolves once the clients are connected or a node has failed for good. Resolves to null if the
+ * program has no workload.
+ */
+export async function startLoad(
+  supervisor: Supervisor,
+  options: RunLoadOptions,
+): Promise<RunLoad | null> {
+  const { clients, seed, functionsFile, batching } = options;
+  const { topology, plan } = supervisor;
+  const { program } = topology;
+  if (program.workload === null || program.workload.commands.length === 0) return null;
+  const load = new LoadChild({
+    program,
+    functionsFile,
+    plan,
+    credentials: supervisor.credentials,
+    clients,
+    addresses: supervisor.addresses,
+    seed,
+    token: `load ${seed}`,
+    single: batching === 'none',
+    retryPolicy: { retryMs: program.workload.retryMs, timeoutMs },
+    records: false,
+  });
+  let refresh: ReturnType<typeof setInterval> | undefined;
+  let isStarted = false;
+  await new Promise<void>((resolve) => {
+    refresh = setInterval(() => {
+      load.setAddresses(supervisor.addresses);
+      // Clients never connect to a node that faults in its first tick.
+      if (supervisor.failures.length > 0) resolve();
+    }, addressesMs);
+    void load.ready().then(() => {
+      isStarted = true;
+      load.start({ kind: 'closed', clients, commands: null });
+      resolve();
+    });
+  });
+  return {
+    answered: () => load.answered,
+    retried: () => load.retried,
+    close: async () => {
+      clearInterval(refresh);
+      if (!isStarted) return load.kill();
+      const deadline = new Promise<void>((resolve) => void systemClock.after(lingerMs, resolve));
+      await Promise.race([load.drain(), deadline]);
+      await load.read();
+      await load.stop();
+    },
+  };
+}

@@ -1,0 +1,103 @@
+/** The flags of `run`: their help text, and their validation. */
+
+import type { Command } from 'commander';
+import { err, ok, type Result } from '../../../../base/result.ts';
+import {
+  type DeploymentOptions,
+  defaultDeploymentOptions,
+} from '../../../../service/runtime/supervisor/deployment-options.ts';
+import { type Failure, inputError } from '../../failure.ts';
+import { type EngineMix, engineOption, readEngineMix } from '../../options/engine.ts';
+import { addRuntimeOptions, type RuntimeFlags, readRuntimeFlags } from '../../options/runtime.ts';
+import { functionsOption, setOption } from '../../options/shared.ts';
+import { oneOf, optional, readInteger } from '../../options/values.ts';
+
+/** Adds the command without its action, which `program.ts` loads on demand. */
+export function defineRun(program: Command): Command {
+  const command = program
+    .command('run')
+    .summary('run a plan or a program on real processes')
+    .description(
+      `Runs a plan or a program on this machine until Ctrl-C. Each machine of the deployment becomes
+one process, and the processes communicate over loopback.
+
+  optimize run paxos.ir --http 8080
+  optimize run plan.json --load 64 --for 10
+  optimize run plan.json --engine dfir
+  optimize run latest --transport unix --durability each`,
+    )
+    .argument('<plan>', 'a plan, a program, or latest')
+    .addOption(engineOption('; `dfir=ROLE,NODE` leaves the other nodes on Node.js'))
+    .option('--transport <kind>', 'tcp or unix', 'tcp')
+    .option('--port <n>', 'first of the consecutive ports to listen on (default: any free ports)')
+    .option('--http <port>', 'also serve requests as HTTP and JSON on this loopback port')
+    .option('--for <seconds>', 'stop after this time')
+    .option('--load <clients>', "generate the program's workload with this many clients")
+    .option('--folder <folder>', 'where to keep logs and data (default: a new folder in .compart)');
+  return addRuntimeOptions(command)
+    .addOption(setOption())
+    .addOption(functionsOption())
+    .option('--json', 'print JSON statistics on exit', false);
+}
+
+export interface RunFlags extends RuntimeFlags {
+  readonly engine: string;
+  readonly transport: string;
+  readonly port?: string;
+  readonly http?: string;
+  readonly for?: string;
+  readonly load?: string;
+  readonly folder?: string;
+  readonly json: boolean;
+}
+
+export interface RunOptions {
+  readonly deployment: Omit<DeploymentOptions, 'folder' | 'onEvent'>;
+  readonly engine: EngineMix;
+  readonly folder: string | null;
+  /** The gateway's port, or null for no gateway. Port 0 is any free one. */
+  readonly http: number | null;
+  readonly forMs: number | null;
+  /** The number of clients that generate the workload, or 0 for none. */
+  readonly load: number;
+  readonly set: Readonly<Record<string, number>>;
+}
+
+export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, Failure>> {
+  const engine = readEngineMix(flags.engine);
+  const transport = oneOf('transport', flags.transport, ['tcp', 'unix'] as const);
+  const port = optional(flags.port, (text) => readInteger('--port', text, 1, 65_535));
+  const http = optional(flags.http, (text) => readInteger('--http', text, 0, 65_535));
+  const seconds = optional(flags.for, (text) => readInteger('--for', text, 1, 1_000_000));
+  const load = optional(flags.load, (text) => readInteger('--load', text, 1, 100_000));
+  const runtime = await readRuntimeFlags(flags);
+  if (
+    engine.kind === 'err' ||
+    transport.kind === 'err' ||
+    port.kind === 'err' ||
+    http.kind === 'err' ||
+    seconds.kind === 'err' ||
+    load.kind === 'err' ||
+    runtime.kind === 'err'
+  ) {
+    const read = [engine, transport, port, http, seconds, load, runtime];
+    return err(inputError(...read.flatMap((each) => (each.kind === 'err' ? each.error : []))));
+  }
+  const { set, ...settings } = runtime.value;
+  return ok({
+    deployment: {
+      ...defaultDeploymentOptions,
+      ...settings,
+      transport: transport.value,
+      portBase: port.value,
+      // The load must stay within the first half of the ids, since gateways have the second.
+      clients: Math.max(settings.clients, 2 * (load.value ?? 0)),
+    },
+    engine: engine.value,
+    folder: flags.folder ?? null,
+    http: http.value,
+    forMs: seconds.value === null ? null : seconds.value * 1000,
+    load: load.value ?? 0,
+    set,
+  });
+}

@@ -1,0 +1,181 @@
+/** The output of `run`: the process list, live statistics, and the final JSON document. */
+
+import { defined } from '../../../../base/assert.ts';
+import { sum } from '../../../../base/collections.ts';
+import { counted } from '../../../../base/counted.ts';
+import { rate } from '../../../../base/figures.ts';
+import type { DeploymentEvent } from '../../../../service/runtime/supervisor/deployment-options.ts';
+import type { NodeView } from '../../../../service/runtime/supervisor/state.ts';
+import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
+import { printAddress } from '../../../../service/wire/stream.ts';
+import { table } from '../../terminal/layout.ts';
+import type { Stream } from '../../terminal/terminal.ts';
+import type { RunLoad } from './load.ts';
+
+interface Reading {
+  readonly at: number;
+  readonly received: readonly number[];
+  readonly sent: readonly number[];
+  readonly cpuUs: readonly number[];
+  readonly answered: number;
+}
+
+/** Formats rates over the interval since the previous call. */
+export class RunView {
+  readonly #supervisor: Supervisor;
+  readonly #load: RunLoad | null;
+  readonly #clock: () => number;
+  readonly #startedAt: number;
+  #last: Reading;
+
+  constructor(supervisor: Supervisor, load: RunLoad | null, clock: () => number) {
+    this.#supervisor = supervisor;
+    this.#load = load;
+    this.#clock = clock;
+    this.#last = this.#read();
+    this.#startedAt = this.#last.at;
+  }
+
+  /** Formats one summary line, for output that is not a terminal. */
+  line(): string {
+    const { nodes } = this.#supervisor;
+    const before = this.#last;
+    const now = this.#read();
+    this.#last = now;
+    const up = nodes.filter(({ phase }) => phase === 'up').length;
+    const seconds = Math.max(1e-3, (now.at - before.at) / 1000);
+    const messages = (sum(now.received) - sum(before.received)) / seconds;
+    const queued = nodes.reduce((all, { status }) => all + (status?.queued ?? 0), 0);
+    const waiting = nodes.reduce((all, { status }) => all + (status?.inbox ?? 0), 0);
+    const parts = [
+      `${((now.at - this.#startedAt) / 1000).toFixed(0).padStart(5)} s`,
+      `${up} of ${nodes.length} up`,
+      `${rate(messages)} messages`,
+      `${waiting} waiting, ${bytes(queued)} queued`,
+    ];
+    if (this.#load !== null) {
+      parts.push(`${rate((now.answered - before.answered) / seconds)} answers`);
+    }
+    return parts.join('   ');
+  }
+
+  /** Formats one row per process, for a terminal. */
+  rows(): readonly string[] {
+    const before = this.#last;
+    const now = this.#read();
+    this.#last = now;
+    const seconds = Math.max(1e-3, (now.at - before.at) / 1000);
+    const header = ['node', 'pid', 'address', 'state', 'in', 'out', 'waiting', 'queued', 'cpu'];
+    const rows = this.#supervisor.nodes.map((node, at) => {
+      const perSecond = (key: 'received' | 'sent'): string =>
+        rate(Math.max(0, (now[key][at] ?? 0) - (before[key][at] ?? 0)) / seconds);
+      const cpu = Math.max(0, (now.cpuUs[at] ?? 0) - (before.cpuUs[at] ?? 0)) / 1e4 / seconds;
+      return [
+        ...identityCells(node),
+        stateOf(node),
+        perSecond('received'),
+        perSecond('sent'),
+        `${node.status?.inbox ?? 0}`,
+        bytes(node.status?.queued ?? 0),
+        `${cpu.toFixed(0)} %`,
+      ];
+    });
+    const answers =
+      this.#load === null ? [] : [`${rate((now.answered - before.answered) / seconds)} answers`];
+    const right = 'right' as const;
+    const align = ['left', right, 'left', 'left', right, right, right, right, right] as const;
+    return [...table([header, ...rows], [...align]), ...answers];
+  }
+
+  #read(): Reading {
+    const { nodes } = this.#supervisor;
+    const counters = nodes.map(({ status }) => status?.counters ?? null);
+    return {
+      at: this.#clock(),
+      received: counters.map((each) => (each?.received ?? 0) + (each?.fromClients ?? 0)),
+      sent: counters.map((each) => (each?.sent ?? 0) + (each?.toClients ?? 0)),
+      cpuUs: nodes.map(({ status }) => status?.cpuUs ?? 0),
+      answered: this.#load?.answered() ?? 0,
+    };
+  }
+}
+
+/** Lists the processes after all of them have started. */
+export function startedLines(supervisor: Supervisor, folder: string): readonly string[] {
+  const { nodes } = supervisor;
+  const rows = nodes.map((node) => identityCells(node));
+  const processes = counted(nodes.length, 'process', 'processes');
+  return [
+    `${processes}, logs and data in ${folder}`,
+    ...table([['node', 'pid', 'address'], ...rows], ['left', 'right', 'left']),
+  ];
+}
+
+/** Replaces the `before` lines painted last time. Returns the number of lines painted now. */
+export function repaint(stream: Stream, lines: readonly string[], before: number): number {
+  const up = before === 0 ? '' : `\x1b[${before}A\x1b[0J`;
+  stream.write(`${up}${lines.join('\n')}\n`);
+  return lines.length;
+}
+
+export interface RunReport {
+  readonly program: string;
+  readonly engine: string;
+  readonly transport: string;
+  readonly durability: string;
+  readonly batching: string;
+  readonly folder: string;
+  readonly events: readonly DeploymentEvent[];
+  readonly failures: readonly { readonly kind: string; readonly message: string }[];
+  readonly killed: readonly string[];
+  readonly seconds: number;
+  readonly load: {
+    readonly clients: number;
+    readonly answered: number;
+    readonly retried: number;
+  } | null;
+}
+
+/** Formats the `compart/run@1` document. Measured values go under the key `measured`. */
+export function runDocument(report: RunReport, nodes: readonly NodeView[]): string {
+  const { events, failures, killed, seconds, load, folder, ...settings } = report;
+  const document = {
+    schema: 'compart/run@1',
+    ...settings,
+    nodes: nodes.map(({ identity, incarnation }) => {
+      const { name, role, member, part } = defined(identity, 'every node has its place');
+      return { name, role, member, part, incarnation };
+    }),
+    failures,
+    measured: {
+      seconds,
+      folder,
+      killed,
+      events,
+      ...(load === null ? {} : { load }),
+      nodes: nodes.map(({ identity, status, restarts, address }) => ({
+        name: identity.name,
+        address,
+        restarts,
+        ...(status ?? {}),
+      })),
+    },
+  };
+  return `${JSON.stringify(document, null, 2)}\n`;
+}
+
+function identityCells({ identity, pid, address }: NodeView): readonly string[] {
+  return [identity.name, `${pid ?? ''}`, address === null ? '' : printAddress(address)];
+}
+
+function stateOf({ phase, restarts, incarnation }: NodeView): string {
+  const restartCount = restarts === 0 ? '' : `, ${counted(restarts, 'restart')}`;
+  return `${phase}${incarnation === 0 ? '' : ` (incarnation ${incarnation})`}${restartCount}`;
+}
+
+function bytes(count: number): string {
+  if (count < 1024) return `${count} B`;
+  return count < 1 << 20
+    ? `${(count / 1024).toFixed(0)} KiB`
+    : `${(count / 2 ** 20).toFixed(1)} MiB`;
+}

@@ -1,0 +1,240 @@
+/** `optimize sim PLAN|PROGRAM`: simulates one deterministic run and checks it. */
+
+import { err, ok, type Result } from '../../../base/result.ts';
+import { describeFault } from '../../../engine/exec/fault.ts';
+import { printValue } from '../../../engine/exec/value.ts';
+import type { Explanation } from '../../../engine/provenance/explanation.ts';
+import type { Query } from '../../../engine/provenance/query.ts';
+import {
+  defaultFaultRates,
+  type FaultName,
+  type FaultRates,
+  faultNames,
+  harshFaultRates,
+  parseFaults,
+} from '../../../engine/sim/faults.ts';
+import type { ClientEvent } from '../../../engine/sim/history.ts';
+import { printTraceEvent, type TraceEvent } from '../../../engine/sim/trace.ts';
+import { invariantClaim } from '../../../engine/verify/counterexample.ts';
+import type { Program } from '../../../language/ir/program.ts';
+import type { Explainer } from '../../api/explain.ts';
+import {
+  type Simulation,
+  type SimulationVerdict,
+  simulateAndCheck,
+  simulationDocument,
+} from '../../api/simulate.ts';
+import type { Context } from '../context.ts';
+import { EXIT, type ExitStatus } from '../exit-status.ts';
+import { type Failure, inputError, reportFailure, sourceError } from '../failure.ts';
+import { checkWritable } from '../input/files.ts';
+import { readDeployable } from '../input/read-program.ts';
+import {
+  optional,
+  type Parsed,
+  readFunctionsFlag,
+  readInteger,
+  readNumbers,
+  readSettings,
+  unknownName,
+} from '../options/values.ts';
+import { provenanceReport } from '../report/provenance-report.ts';
+import { simulationReport } from '../report/sim-report.ts';
+import { watchInterrupts } from '../terminal/interrupt.ts';
+
+export interface SimFlags {
+  readonly seed: string;
+  readonly faults: string;
+  readonly clients?: string;
+  readonly commands: string;
+  readonly keys?: string;
+  readonly limitTicks?: string;
+  readonly rates: string;
+  readonly only?: string;
+  readonly set: readonly string[];
+  readonly functions?: string;
+  readonly history: boolean;
+  readonly events: boolean;
+  readonly why: readonly string[];
+  readonly whyNot: readonly string[];
+  readonly verbose: boolean;
+  readonly svg?: string;
+  readonly json: boolean;
+}
+
+/** The number of events shown before a violation. */
+const eventsShown = 20;
+
+/** The number of events that `--events` keeps from the end of the run. */
+const eventsMax = 10_000;
+
+export async function simCommand(
+  context: Context,
+  file: string,
+  flags: SimFlags,
+): Promise<ExitStatus> {
+  const { terminal } = context;
+  const seed = readInteger('--seed', flags.seed, 0);
+  const faults = readFaults(flags.faults);
+  const commands = readInteger('--commands', flags.commands, 1, 100_000);
+  const clients = optional(flags.clients, (text) => readInteger('--clients', text, 1, 10_000));
+  const keys = optional(flags.keys, (text) => readInteger('--keys', text, 1, 1_000_000));
+  const limitTicks = optional(flags.limitTicks, (text) => readInteger('--limit-ticks', text, 1));
+  const rates = readRates(flags.rates);
+  const only = readNumbers('--only', flags.only);
+  const set = readSettings(flags.set);
+  const functions = await readFunctionsFlag(flags.functions);
+  if (
+    seed.kind === 'err' ||
+    faults.kind === 'err' ||
+    commands.kind === 'err' ||
+    clients.kind === 'err' ||
+    keys.kind === 'err' ||
+    limitTicks.kind === 'err' ||
+    rates.kind === 'err' ||
+    only.kind === 'err' ||
+    set.kind === 'err' ||
+    functions.kind === 'err'
+  ) {
+    const all = [seed, faults, commands, clients, keys, limitTicks, rates, only, set, functions];
+    const errors = all.flatMap((each) => (each.kind === 'err' ? each.error : []));
+    return reportFailure(terminal, inputError(...errors), flags.json);
+  }
+  const writable = flags.svg === undefined ? null : checkWritable(flags.svg, file);
+  if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
+  const interrupt = watchInterrupts(terminal, null, 'reporting the run so far');
+  const given = { set: set.value, functions: functions.value };
+  const read = await readDeployable(context, file, given);
+  if (read.kind === 'err') {
+    interrupt.dispose();
+    return reportFailure(terminal, read.error, flags.json);
+  }
+  const { program, texts } = read.value;
+  const isAsked = flags.why.length + flags.whyNot.length > 0;
+  const explaining = isAsked ? await import('../../api/explain.ts') : null;
+  const explainer = explaining?.createExplainer(texts, {
+    clients: clients.value,
+    functions: functions.value,
+  });
+  const questions = explainer ? readQuestions(flags, explainer) : ok<readonly Question[]>([]);
+  if (questions.kind === 'err') {
+    interrupt.dispose();
+    return reportFailure(terminal, questions.error, flags.json);
+  }
+  const result = await simulateAndCheck(program, {
+    limits: flags.events ? { traceMax: eventsMax } : {},
+    records: flags.svg !== undefined || (flags.events && flags.json),
+    log: explainer?.log ?? null,
+    seed: seed.value,
+    faults: faults.value,
+    commands: commands.value,
+    clients: clients.value,
+    keys: keys.value,
+    limitTicks: limitTicks.value,
+    rates: rates.value,
+    keptFaults: only.value,
+    functions: functions.value,
+    signal: interrupt.signal,
+  });
+  interrupt.dispose();
+  const provenance = explainer ? questions.value.map((each) => explainer.explain(...each)) : [];
+  printRun(context, { file, flags, program, result, provenance, faults: faults.value });
+  if (flags.svg !== undefined && result.run !== null) {
+    const { writeSequenceSvg } = await import('../report/sequence-svg.ts');
+    const title = `${program.name}, seed ${result.seed}: ${result.verdict}`;
+    const [violation = null] = result.violations.map(invariantClaim);
+    const failed = writeSequenceSvg(terminal, flags.svg, result.run, title, violation);
+    if (failed !== null) return failed;
+  }
+  const isMistaken = provenance.some(
+    ({ question, matches }) => (question === 'why') === (matches === 0),
+  );
+  return interrupt.status() ?? (isMistaken ? EXIT.no : statuses[result.verdict]);
+}
+
+type Question = readonly [Explanation['question'], Query];
+
+function readQuestions(
+  { why, whyNot }: SimFlags,
+  { parse }: Explainer,
+): Result<readonly Question[], Failure> {
+  const questions: Question[] = [];
+  for (const [index, text] of [...why, ...whyNot].entries()) {
+    const question = index < why.length ? 'why' : 'why-not';
+    const query = parse(text);
+    if (query.kind === 'err') return err(sourceError(query.error, { name: `--${question}`, text }));
+    questions.push([question, query.value]);
+  }
+  return ok(questions);
+}
+
+interface Run {
+  readonly file: string;
+  readonly flags: SimFlags;
+  readonly program: Program;
+  readonly result: Simulation;
+  readonly provenance: readonly Explanation[];
+  readonly faults: readonly string[];
+}
+
+function printRun(
+  { terminal }: Context,
+  { file, flags, program, result, provenance, faults }: Run,
+): void {
+  const { verdict } = result;
+  if (flags.json) {
+    const { run, ...summary } = simulationDocument(result, faults);
+    const asked = provenance.length > 0 && { provenance };
+    const document = flags.events ? { ...summary, events: result.lastEvents, run } : summary;
+    terminal.out.write(`${JSON.stringify({ ...document, ...asked }, null, 2)}\n`);
+  } else {
+    const columns = (name: string): Program['channels'][number]['columns'] =>
+      program.channels.find((each) => each.name === name)?.columns ?? [];
+    const print = (event: TraceEvent): string => printTraceEvent(event, columns);
+    const leading = result.trace ?? (verdict === 'stalls' ? result.lastEvents : []);
+    const trace = leading.slice(-eventsShown).map(print);
+    const events = flags.events ? result.lastEvents.map(print) : [];
+    const { workload } = program;
+    const history = flags.history ? result.history.map((each) => historyLine(program, each)) : [];
+    const view = { file, result, faults, workload, trace, events, history };
+    const reports = provenance.map((each) =>
+      provenanceReport(each, result, flags.verbose, terminal.out),
+    );
+    if (reports.length === 0 || flags.events || flags.history)
+      reports.push(simulationReport(view, terminal.out));
+    terminal.out.write(reports.join('\n'));
+    if (result.fault !== null)
+      terminal.err.write(`the run failed: ${describeFault(result.fault)}\n`);
+  }
+}
+
+const statuses: Readonly<Record<SimulationVerdict, ExitStatus>> = {
+  ok: EXIT.yes,
+  unanswered: EXIT.yes,
+  unfinished: EXIT.unknown,
+  unknown: EXIT.unknown,
+  stalls: EXIT.no,
+  violated: EXIT.no,
+  failed: EXIT.no,
+};
+
+function historyLine(program: Program, event: ClientEvent): string {
+  const columns = program.channels.find((each) => each.name === event.channel)?.columns ?? [];
+  const fact = event.fact.map((value, at) => printValue(value, columns[at]?.type)).join(', ');
+  const action = event.kind === 'send' ? `sends to ${event.to}` : 'receives';
+  return `${(event.at / 1000).toFixed(3).padStart(10)} ms  client:${event.client} ${action} ${event.channel}(${fact})`;
+}
+
+function readFaults(text: string): Parsed<readonly FaultName[]> {
+  const faults = parseFaults(text);
+  if (faults.kind === 'ok') return faults;
+  return unknownName('fault', faults.error, [...faultNames, 'all', 'none']);
+}
+
+const rateNames = { usual: defaultFaultRates, harsh: harshFaultRates } as const;
+
+function readRates(text: string): Parsed<FaultRates> {
+  const named = new Map<string, FaultRates>(Object.entries(rateNames));
+  const rates = named.get(text);
+  return rates === undefined ? unknownName('rates', text, [...named.keys()]) : ok(rates);
+}

@@ -1,0 +1,215 @@
+/**
+ * `optimize verify PLAN`: checks that a plan refines its original, by random testing and model
+ * checking. It does not rely on the optimizer or its proofs. Given a program, it checks the
+ * program's own declarations.
+ */
+
+import { availableParallelism } from 'node:os';
+import { err, ok, type Result } from '../../../base/result.ts';
+import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
+import type { Scope } from '../../../engine/verify/model/scope.ts';
+import { defaultVerifyOptions, type VerificationResult } from '../../../engine/verify/verify.ts';
+import type { Program } from '../../../language/ir/program.ts';
+import { missingFunctions } from '../../api/external-functions.ts';
+import { loadLawful } from '../../api/load.ts';
+import { verifyInWorkers } from '../../api/verify-pool.ts';
+import type { Context } from '../context.ts';
+import { EXIT, type ExitStatus } from '../exit-status.ts';
+import { errorDocument, type Failure, inputError, loadFailure, reportFailure } from '../failure.ts';
+import { checkWritable, noteShipped } from '../input/files.ts';
+import { rejectPlanFlags } from '../input/obtain-plan.ts';
+import { readPlanOrProgram } from '../input/read-plan.ts';
+import { readScope, type ScopeFlags, withSends } from '../options/scope.ts';
+import { readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
+import { verifyReport } from '../report/verify-report.ts';
+import { watchInterrupts } from '../terminal/interrupt.ts';
+import { verifyProgressView } from '../terminal/verify-progress.ts';
+
+export interface VerifyFlags extends ScopeFlags {
+  readonly exhaustive: boolean;
+  readonly send?: string;
+  readonly states?: string;
+  readonly seeds: string;
+  readonly seed: string;
+  readonly set: readonly string[];
+  readonly workers?: string;
+  readonly functions?: string;
+  readonly svg?: string;
+  readonly verbose: boolean;
+  readonly json: boolean;
+}
+
+/** The default state limit, which takes seconds to reach. */
+const quickStates = 40_000;
+
+/** The state limit with `--exhaustive`, which takes minutes and a few gigabytes to reach. */
+const exhaustiveStates = 10_000_000;
+
+/** The average number of steps of the original that may be explored per state of the plan. */
+const stepsPerState = 50;
+
+const workersMax = 64;
+
+/** One round of scheduled runs is added for this many simulated runs. */
+const seedsPerRound = defaultVerifyOptions.seeds / defaultVerifyOptions.comparedSeeds;
+
+export async function verifyCommand(
+  { terminal }: Context,
+  file: string,
+  flags: VerifyFlags,
+): Promise<ExitStatus> {
+  const seeds = readInteger('--seeds', flags.seeds, 0, 1_000_000);
+  const seed = readInteger('--seed', flags.seed, 0);
+  const defaultStates = flags.exhaustive ? exhaustiveStates : quickStates;
+  const states = readInteger('--states', flags.states ?? String(defaultStates), 1, 1_000_000_000);
+  const workers = readInteger(
+    '--workers',
+    flags.workers ?? String(Math.min(availableParallelism(), workersMax)),
+    1,
+    workersMax,
+  );
+  const bounds = readScope(flags);
+  const functions = await readFunctionsFlag(flags.functions);
+  if (
+    seeds.kind === 'err' ||
+    seed.kind === 'err' ||
+    states.kind === 'err' ||
+    workers.kind === 'err' ||
+    bounds.kind === 'err' ||
+    functions.kind === 'err'
+  ) {
+    const errors = [seeds, seed, states, workers, bounds, functions].flatMap((each) =>
+      each.kind === 'err' ? each.error : [],
+    );
+    return reportFailure(terminal, inputError(...errors), flags.json);
+  }
+  const writable = flags.svg === undefined ? null : checkWritable(flags.svg, file);
+  if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
+  const read = await readSubject(terminal, file, flags.set, functions.value);
+  if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
+  const { original, plan, name } = read.value;
+  const missing = missingFunctions(plan, functions.value);
+  if (missing !== null) return reportFailure(terminal, inputError(missing), flags.json);
+  const named = withSends(bounds.value, original, flags.send);
+  if (named.kind === 'err') return reportFailure(terminal, inputError(...named.error), flags.json);
+  const scope = withStates(named.value, states.value);
+  const { functions: _, ...defaults } = defaultVerifyOptions;
+  const compared = Math.ceil(seeds.value / seedsPerRound);
+  const interrupt = watchInterrupts(terminal, null, 'reporting the verdict so far');
+  const view = verifyProgressView(terminal);
+  terminal.err.write(`verifying ${name}${original === plan ? '' : ` against ${original.name}`}\n`);
+  const outcome = await verifyInWorkers(
+    {
+      original,
+      plan,
+      options: {
+        ...defaults,
+        scope,
+        seeds: seeds.value,
+        comparedSeeds: compared,
+        seed: seed.value,
+      },
+      modelCheck: true,
+      functionsFile: flags.functions ?? null,
+    },
+    {
+      workers: workers.value,
+      functions: functions.value,
+      signal: interrupt.signal,
+      onProgress: view.show,
+    },
+  );
+  interrupt.dispose();
+  view.end();
+  if (outcome.kind === 'died') {
+    const message = `a verification process died (${outcome.how}) before there was a verdict`;
+    terminal.err.write(`${message}\n`);
+    if (flags.json) terminal.out.write(errorDocument([], message));
+    return EXIT.environment;
+  }
+  const { result } = outcome;
+  if (flags.json) terminal.out.write(`${JSON.stringify(result, null, 2)}\n`);
+  else {
+    const subject = {
+      input: [file, ...flags.set.map((each) => `--set ${each}`)].join(' '),
+      original: original.name,
+      isProgram: original === plan,
+      verbose: flags.verbose,
+    };
+    terminal.out.write(verifyReport(result, subject, terminal.out));
+  }
+  const failed = flags.svg === undefined ? null : await writeDiagram(terminal, flags.svg, result);
+  return failed ?? interrupt.status() ?? statusOf(result, flags.exhaustive);
+}
+
+async function writeDiagram(
+  terminal: Context['terminal'],
+  file: string,
+  { counterexample }: VerificationResult,
+): Promise<ExitStatus | null> {
+  if (counterexample === null) {
+    terminal.err.write(`there is no counterexample, so ${file} was not written\n`);
+    return null;
+  }
+  const { writeSequenceSvg } = await import('../report/sequence-svg.ts');
+  return writeSequenceSvg(
+    terminal,
+    file,
+    counterexample.run,
+    'Counterexample',
+    counterexample.claim,
+  );
+}
+
+/** What is verified. A program is its own plan. */
+interface Subject {
+  readonly name: string;
+  readonly original: Program;
+  readonly plan: Program;
+}
+
+async function readSubject(
+  terminal: Context['terminal'],
+  file: string,
+  settings: readonly string[],
+  functions: ExternalFunctions,
+): Promise<Result<Subject, Failure>> {
+  const set = readSettings(settings);
+  if (set.kind === 'err') return err(inputError(...set.error));
+  const read = await readPlanOrProgram(file, 'to-verify');
+  if (read.kind === 'err') return read;
+  if (read.value.kind === 'plan') {
+    const { file: name, original, program } = read.value.plan;
+    const fixed = rejectPlanFlags(file, settings);
+    return fixed === null ? ok({ name, original, plan: program }) : err(fixed);
+  }
+  if (read.value.isShipped) noteShipped(terminal, file);
+  const loaded = await loadLawful(read.value.source, set.value, functions);
+  if (loaded.kind === 'err') return err(loadFailure(loaded.error));
+  const { program } = loaded.value;
+  return ok({ name: file, original: program, plan: program });
+}
+
+function withStates(scope: Scope, states: number): Scope {
+  const originalStepsMax = stepsPerState * states;
+  return { ...scope, statesMax: states, statesPerSearchMax: states, originalStepsMax };
+}
+
+function statusOf(
+  { verdict, exhaustive, eventually = [] }: VerificationResult,
+  requiresComplete: boolean,
+): ExitStatus {
+  const isComplete =
+    exhaustive?.complete === true && eventually.every((each) => each.unchecked === 0);
+  switch (verdict) {
+    case 'refines':
+      return EXIT.yes;
+    case 'no-violation-found':
+      return requiresComplete && !isComplete ? EXIT.unknown : EXIT.yes;
+    case 'unknown':
+      return EXIT.unknown;
+    case 'stalls':
+    case 'violated':
+      return EXIT.no;
+  }
+}

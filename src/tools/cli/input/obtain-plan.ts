@@ -1,0 +1,73 @@
+/** Obtains the plan that a command works on: reads it, or optimizes the given program. */
+
+import { err, ok, type Result } from '../../../base/result.ts';
+import { type LoadedPlan, loadPlan } from '../../api/load.ts';
+import type { Context } from '../context.ts';
+import type { ExitStatus } from '../exit-status.ts';
+import { type Failure, inputError, loadFailure } from '../failure.ts';
+import { commandMessages } from '../messages.ts';
+import { type JobResult, runJob } from '../optimizer-job.ts';
+import { defaultJobFlags, type JobFlags, readJob } from '../options/optimizer.ts';
+import { noteShipped } from './files.ts';
+import { readPlanOrProgram } from './read-plan.ts';
+
+export interface ObtainedPlan {
+  readonly plan: LoadedPlan;
+  /** The optimizer's result if the input was a program, otherwise null. */
+  readonly finished: JobResult | null;
+  readonly interrupted: ExitStatus | null;
+}
+
+/** The flags that configure optimizing a program. Only `functions` also applies to a plan. */
+export type PlanFlags = Pick<JobFlags, 'set' | 'machines' | 'functions' | 'model' | 'routeClients'>;
+
+/** Reads a plan or optimizes a program. `--set` and `--machines` are errors for a plan. */
+export async function obtainPlan(
+  context: Context,
+  file: string,
+  { set, machines, functions, model, routeClients = false }: PlanFlags,
+  defaultModel?: string,
+): Promise<Result<ObtainedPlan, Failure>> {
+  const read = await readPlanOrProgram(file);
+  if (read.kind === 'err') return read;
+  if (read.value.kind === 'plan') {
+    const fixed = rejectPlanFlags(file, set, machines);
+    if (fixed !== null) return err(fixed);
+    if (model !== undefined) return err(fixedBy(file, 'cost model', `--model ${model}`));
+    if (routeClients) return err(fixedBy(file, 'routes', '--route-clients'));
+    return ok({ plan: read.value.plan, finished: null, interrupted: null });
+  }
+  if (read.value.isShipped) noteShipped(context.terminal, file);
+  const chosen = model ?? defaultModel;
+  const job = await readJob({
+    ...defaultJobFlags,
+    set,
+    routeClients,
+    ...(machines === undefined ? {} : { machines }),
+    ...(chosen === undefined ? {} : { model: chosen }),
+    ...(functions === undefined ? {} : { functions }),
+  });
+  if (job.kind === 'err') return job;
+  const finished = await runJob(context, read.value.source, job.value);
+  if (finished.kind === 'err') return finished;
+  const plan = loadPlan(finished.value.document, file);
+  if (plan.kind === 'err') return err(loadFailure(plan.error));
+  const { interrupted } = finished.value;
+  return ok({ plan: plan.value, finished: finished.value, interrupted });
+}
+
+/** Returns an error if `--set` or `--machines` was given for an existing plan, or null. */
+export function rejectPlanFlags(
+  file: string,
+  set: readonly string[],
+  machines?: string,
+): Failure | null {
+  const [first] = set;
+  const [name = ''] = first?.split('=') ?? [];
+  if (machines !== undefined) return fixedBy(file, 'number of machines', `--machines ${machines}`);
+  return first === undefined ? null : fixedBy(file, `\`${name}\``, `--set ${first}`);
+}
+
+function fixedBy(file: string, what: string, flag: string): Failure {
+  return inputError(commandMessages.report('CF0018', undefined, { file, what, flag }));
+}

@@ -1,0 +1,60 @@
+/** Reads a command's input, which is a plan or a program depending on its content. */
+
+import { basename, dirname, join } from 'node:path';
+import { err, ok, type Result } from '../../../base/result.ts';
+import type { Source } from '../../../base/source.ts';
+import type { PlanUse } from '../../../language/plan/check-document.ts';
+import { readPlan } from '../../../language/plan/codec.ts';
+import { type LoadedPlan, loadPlan } from '../../api/load.ts';
+import { type Failure, inputError, loadFailure } from '../failure.ts';
+import { commandMessages } from '../messages.ts';
+import { exists, isDirectory, readText, withImports } from './files.ts';
+import { latestPlan, runsFolder } from './saved-runs.ts';
+
+export type PlanOrProgram =
+  | { readonly kind: 'plan'; readonly plan: LoadedPlan }
+  | { readonly kind: 'program'; readonly source: Source; readonly isShipped: boolean };
+
+/** `name` is a file, the folder of a saved run, or `latest` for the most recently saved run. */
+export async function readPlanOrProgram(
+  name: string,
+  use: PlanUse = 'trusted',
+): Promise<Result<PlanOrProgram, Failure>> {
+  const file = planFile(name);
+  if (file === null) {
+    return err(inputError(commandMessages.report('CF0015', undefined, { folder: runsFolder })));
+  }
+  const text = await readText(file);
+  if (text.kind === 'err') return text;
+  const { source, isShipped } = text.value;
+  if (!/\.json$/.test(file) && !/^\s*[{[]/.test(source.text)) {
+    const linked = await withImports(text.value);
+    if (linked.kind === 'err') return linked;
+    return ok({ kind: 'program', source: linked.value.source, isShipped });
+  }
+  const document = readPlan(source.text, source.name);
+  if (document.kind === 'err') return err(inputError(...document.error));
+  const plan = loadPlan(document.value, source.name, use);
+  return plan.kind === 'ok' ? ok({ kind: 'plan', plan: plan.value }) : err(loadFailure(plan.error));
+}
+
+/** Reads a plan and rejects a program. `command` appears in the error. */
+export async function readPlanOnly(
+  name: string,
+  command: string,
+  use: PlanUse = 'trusted',
+): Promise<Result<LoadedPlan, Failure>> {
+  const read = await readPlanOrProgram(name, use);
+  if (read.kind === 'err') return read;
+  if (read.value.kind === 'plan') return ok(read.value.plan);
+  return err(inputError(commandMessages.report('CF0009', undefined, { file: name, command })));
+}
+
+/** Resolves a name to a file. Returns null for `latest` if no run was saved. */
+function planFile(name: string): string | null {
+  if (name === 'latest') return latestPlan() ?? (exists(name) ? name : null);
+  const folder = basename(name) === 'latest' && !exists(name) ? latestPlan(dirname(name)) : null;
+  if (folder !== null) return folder;
+  const inside = join(name, 'plan.json');
+  return isDirectory(name) && exists(inside) ? inside : name;
+}

@@ -1,0 +1,82 @@
+/** Reads a command's input as a program. A plan is read as its rewritten program. */
+
+import { err, map, ok, type Result } from '../../../base/result.ts';
+import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
+import type { Program } from '../../../language/ir/program.ts';
+import type { SourceTypes } from '../../../language/ir/type.ts';
+import type { PlanDocument } from '../../../language/plan/document.ts';
+import type { Lineage } from '../../../service/runtime/volume.ts';
+import { missingFunctions } from '../../api/external-functions.ts';
+import { loadLawful, type Texts } from '../../api/load.ts';
+import type { Context } from '../context.ts';
+import { type Failure, inputError, loadFailure, showDiagnostics } from '../failure.ts';
+import { noteShipped } from './files.ts';
+import { rejectPlanFlags } from './obtain-plan.ts';
+import { readPlanOrProgram } from './read-plan.ts';
+
+/** A program with its lineage, and with the records and enums of its source. */
+interface Loaded extends Lineage {
+  readonly types: SourceTypes;
+  readonly texts: Texts;
+  /** Present if the input was a plan. */
+  readonly document?: PlanDocument;
+}
+
+export interface RunnableOptions {
+  readonly set: Readonly<Record<string, number>>;
+  readonly functions: ExternalFunctions;
+}
+
+/** Like `readAsProgram`, and also checks that every `extern` function is implemented. */
+export async function readRunnable(
+  context: Context,
+  file: string,
+  options: RunnableOptions,
+): Promise<Result<Program, Failure>> {
+  return map(await readDeployable(context, file, options), ({ program }) => program);
+}
+
+/** Like `readRunnable`, and also returns the original and the steps that lead from it. */
+export async function readDeployable(
+  context: Context,
+  file: string,
+  { set, functions }: RunnableOptions,
+): Promise<Result<Loaded, Failure>> {
+  const read = await readWithTypes(context, file, set, functions);
+  if (read.kind === 'err') return read;
+  const missing = missingFunctions(read.value.program, functions);
+  return missing === null ? read : err(inputError(missing));
+}
+
+/** Reads a program or a plan. Prints warnings, and the path of a shipped protocol, on stderr. */
+export async function readAsProgram(
+  context: Context,
+  file: string,
+  set: Readonly<Record<string, number>>,
+): Promise<Result<Program, Failure>> {
+  return map(await readWithTypes(context, file, set), ({ program }) => program);
+}
+
+/** Like `readAsProgram`, and also returns the rest of `Loaded`. */
+export async function readWithTypes(
+  { terminal }: Context,
+  file: string,
+  set: Readonly<Record<string, number>>,
+  functions: ExternalFunctions = {},
+): Promise<Result<Loaded, Failure>> {
+  const read = await readPlanOrProgram(file);
+  if (read.kind === 'err') return read;
+  if (read.value.kind === 'plan') {
+    const { plan } = read.value;
+    const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);
+    const fixed = rejectPlanFlags(file, settings);
+    return fixed === null ? ok({ ...plan, steps: plan.document.trace }) : err(fixed);
+  }
+  const { source, isShipped } = read.value;
+  if (isShipped) noteShipped(terminal, file);
+  const loaded = await loadLawful(source, set, functions);
+  if (loaded.kind === 'err') return err(loadFailure(loaded.error));
+  showDiagnostics(terminal.err, loaded.value.warnings, source);
+  const texts = { running: loaded.value, original: loaded.value };
+  return ok({ ...loaded.value, texts, original: loaded.value.program, steps: [] });
+}

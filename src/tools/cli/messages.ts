@@ -1,0 +1,251 @@
+/**
+ * Diagnostics for errors in the command line and in the files that it names. They share the range
+ * CF00xx with `src/tools/api/messages.ts`.
+ */
+
+import { defineMessages, type Messages } from '../../base/diagnostic.ts';
+import { didYouMean } from '../../base/suggest.ts';
+
+type CommandMessages = {
+  readonly CF0090: {
+    readonly what: string;
+    readonly problem: string;
+    readonly help: readonly string[];
+  };
+  readonly CF0001: { readonly file: string; readonly candidates: readonly string[] };
+  readonly CF0002: { readonly file: string };
+  readonly CF0003: { readonly file: string; readonly problem: string };
+  readonly CF0004: { readonly file: string };
+  readonly CF0005: { readonly flag: string; readonly text: string; readonly expected: string };
+  readonly CF0006: {
+    readonly kind: string;
+    readonly name: string;
+    readonly candidates: readonly string[];
+  };
+  readonly CF0007: { readonly file: string; readonly problem: string };
+
+  readonly CF0009: { readonly file: string; readonly command: string };
+  readonly CF0095: { readonly folder: string; readonly extensions: readonly string[] };
+  readonly CF0096: { readonly file: string };
+  readonly CF0011: { readonly word: string; readonly candidates: readonly string[] };
+  readonly CF0012: { readonly steps: number; readonly step: string };
+
+  readonly CF0060: { readonly problem: string; readonly help: readonly string[] };
+  readonly CF0061: { readonly file: string; readonly problem: string };
+  readonly CF0062: { readonly address: string; readonly code: string };
+  readonly CF0016: { readonly flag: string };
+
+  readonly CF0018: { readonly file: string; readonly what: string; readonly flag: string };
+  readonly CF0019: {
+    readonly problem: string;
+    readonly guesses: readonly string[];
+    readonly command: string | undefined;
+  };
+  readonly CF0020: { readonly file: string; readonly command: string };
+  readonly CF0021: { readonly flag: string };
+  readonly CF0022: { readonly flag: string };
+  readonly CF0023: Readonly<Record<never, never>>;
+  readonly CF0040: { readonly target: string };
+  readonly CF0041: { readonly flag: string; readonly target: string };
+  readonly CF0042: { readonly file: string };
+  readonly CF0043: Readonly<Record<never, never>>;
+  readonly CF0015: { readonly folder: string };
+  readonly CF0014: { readonly kind: string; readonly target: string };
+};
+
+export const commandMessages: Messages<CommandMessages> = defineMessages<CommandMessages>()({
+  CF0001: {
+    title: 'a file that does not exist',
+    render: ({ file, candidates }) => ({
+      message: `there is no file ${file}`,
+      help: didYouMean(file, candidates),
+    }),
+  },
+  CF0090: {
+    title: 'a peers file or credentials that cannot be used',
+    render: ({ what, problem, help }) => ({ message: `${what} cannot be used: ${problem}`, help }),
+  },
+  CF0002: {
+    title: 'a directory where a file is expected',
+    render: ({ file }) => ({
+      message: `${file} is a directory, expected a file`,
+      help: [`name a file in it, such as \`${file.replace(/\/+$/, '')}/NAME\``],
+    }),
+  },
+  CF0003: {
+    title: 'a file that cannot be read',
+    render: ({ file, problem }) => ({ message: `${file} cannot be read: ${problem}` }),
+  },
+  CF0004: {
+    title: 'a file that is not UTF-8 text',
+    render: ({ file }) => ({
+      message: `${file} is not UTF-8 text`,
+      help: ['save the file with UTF-8 encoding'],
+    }),
+  },
+  CF0005: {
+    title: 'an invalid value for a flag',
+    render: ({ flag, text, expected }) => ({
+      message: `${flag} got \`${text}\`, expected ${expected}`,
+    }),
+  },
+  CF0006: {
+    title: 'an unknown name',
+    render: ({ kind, name, candidates }) => ({
+      message: `there is no ${kind} \`${name}\``,
+      help: [...didYouMean(name, candidates), `expected one of: ${candidates.join(', ')}`],
+    }),
+  },
+  CF0007: {
+    title: 'a file that cannot be written',
+    render: ({ file, problem }) => ({ message: `${file} cannot be written: ${problem}` }),
+  },
+  CF0009: {
+    title: 'a program where a plan is expected',
+    render: ({ file, command }) => ({
+      message: `\`${command}\` takes a plan, and ${file} is a program`,
+      help: [`create a plan with \`optimize ${file} --out plan.json\``],
+    }),
+  },
+  CF0095: {
+    title: 'a folder without files to import',
+    render: ({ folder, extensions }) => ({
+      message: `${folder} has no file that ends in ${extensions.join(' or ')}`,
+      help: ['name the files of the program, or the folder that holds them directly'],
+    }),
+  },
+  CF0096: {
+    title: 'an import without its wiring file',
+    render: ({ file }) => ({
+      message: `the program needs a wiring file, so a draft was written to ${file}`,
+      help: ['review and complete the draft, then run the same command again'],
+    }),
+  },
+  CF0011: {
+    title: 'a word that is neither a command nor a file',
+    render: ({ word, candidates }) => ({
+      message: `\`${word}\` is neither a command nor a file`,
+      help: [...didYouMean(word, candidates), '`optimize --help` lists the commands'],
+    }),
+  },
+  CF0012: {
+    title: 'a step that the plan does not have',
+    render: ({ steps, step }) => ({
+      message: `there is no step ${step}`,
+      help: [
+        steps === 0 ? 'the plan equals the original and has no steps' : `steps are 1 to ${steps}`,
+      ],
+    }),
+  },
+  CF0014: {
+    title: 'an output format that this version does not have',
+    render: ({ kind, target }) => ({
+      message: `${kind} \`${target}\` is not part of this version`,
+      help: ['`optimize help emit` lists the targets'],
+    }),
+  },
+  CF0015: {
+    title: '`latest` without a saved run',
+    render: ({ folder }) => ({
+      message: `\`latest\` needs a saved run, and there is none under ${folder} in the working directory`,
+      help: ['save a run with `optimize PROGRAM`, or name a plan file'],
+    }),
+  },
+  CF0060: {
+    title: 'a gateway that cannot start',
+    render: ({ problem, help }) => ({ message: `the gateway cannot start: ${problem}`, help }),
+  },
+  CF0061: {
+    title: 'a document that the explorer cannot show',
+    render: ({ file, problem }) => ({
+      message: `${file} cannot be shown: ${problem}`,
+      help: [
+        '`--with` takes the output of `verify --json`, `bench --json` or `sim --events --json`',
+      ],
+    }),
+  },
+  CF0062: {
+    title: 'an explorer that cannot listen',
+    render: ({ address, code }) => ({
+      message: `the explorer cannot listen on ${address} (${code})`,
+      help: ['choose another `--port`, or leave it out to get any free one'],
+    }),
+  },
+  CF0016: {
+    title: 'a flag that is given twice',
+    render: ({ flag }) => ({ message: `${flag} is given twice` }),
+  },
+  CF0018: {
+    title: 'a flag that cannot change an existing plan',
+    render: ({ file, what, flag }) => ({
+      message: `${file} is a plan, so its ${what} cannot be changed`,
+      help: [`create another plan with \`optimize PROGRAM ${flag}\``],
+    }),
+  },
+  CF0019: {
+    title: 'a malformed command line',
+    render: ({ problem, guesses, command }) => ({
+      message: problem,
+      help: [
+        ...guesses.map((guess) => `did you mean \`${guess}\`?`),
+        `\`optimize ${command === undefined ? '--help' : `help ${command}`}\` lists the arguments and options`,
+      ],
+    }),
+  },
+  CF0020: {
+    title: 'a JSON document where a program is expected',
+    render: ({ file, command }) => ({
+      message: `\`${command}\` takes a program, and ${file} is JSON`,
+      help: ['`optimize emit PLAN --target ir` converts a plan to a program'],
+    }),
+  },
+  CF0040: {
+    title: 'a target of several files without a folder',
+    render: ({ target }) => ({
+      message: `the target \`${target}\` writes several files`,
+      help: ['name a folder, as in `--out deploy`'],
+    }),
+  },
+  CF0041: {
+    title: 'a flag of another target',
+    render: ({ flag, target }) => ({
+      message: `\`${flag}\` does not apply to the target \`${target}\``,
+      help: ['`optimize help emit` lists the options of each target'],
+    }),
+  },
+  CF0042: {
+    title: 'an output folder with files of another origin',
+    render: ({ file }) => ({
+      message: `${file} exists, and \`emit\` did not write it`,
+      help: ['name a new folder with `--out`'],
+    }),
+  },
+  CF0043: {
+    title: 'a deployment from sources that were not built',
+    render: () => ({
+      message: 'the code for the container image has not been built',
+      help: ['run `npm run build`'],
+    }),
+  },
+  CF0021: {
+    title: 'a flag for plans without a program',
+    render: ({ flag }) => ({
+      message: `\`${flag}\` applies to a plan, but no program was given`,
+      help: [`name a program, as in \`optimize prove paxos.ir ${flag}\`, or remove the flag`],
+    }),
+  },
+  CF0022: {
+    title: 'a flag for plans together with `--invariants`',
+    render: ({ flag }) => ({
+      message: `\`${flag}\` applies to a plan, but \`--invariants\` does not optimize the program`,
+      help: ['remove the flag, or name a plan that was created with it'],
+    }),
+  },
+  CF0023: {
+    title: '`--invariants` without a program',
+    render: () => ({
+      message: '`--invariants` needs the program that declares them',
+      help: ['name it, as in `optimize prove paxos.ir --invariants`'],
+    }),
+  },
+});

@@ -1,0 +1,82 @@
+/** Runs the optimizer for a command, with progress on stderr, signal handling and a time limit. */
+
+import { err, ok, type Result } from '../../base/result.ts';
+import type { Source } from '../../base/source.ts';
+import type { Program } from '../../language/ir/program.ts';
+import type { PlanDocument } from '../../language/plan/document.ts';
+import { type Optimized, optimize } from '../../optimizer/optimize.ts';
+import { missingFunctions } from '../api/external-functions.ts';
+import { loadBounded } from '../api/load.ts';
+import type { Context } from './context.ts';
+import type { ExitStatus } from './exit-status.ts';
+import { type Failure, inputError, loadFailure, showDiagnostics, sourceError } from './failure.ts';
+import type { Job } from './options/optimizer.ts';
+import { refutedRewriteTexts } from './report/certificate.ts';
+import { violatedDependencyText } from './report/common.ts';
+import { type Interrupt, watchInterrupts } from './terminal/interrupt.ts';
+import { progressView } from './terminal/optimize-progress.ts';
+
+export interface JobResult {
+  readonly optimized: Optimized;
+  readonly document: PlanDocument;
+  readonly original: Program;
+  /** 130 or 143 if a signal ended the search early, otherwise null. */
+  readonly interrupted: ExitStatus | null;
+}
+
+/** Runs the optimizer. A signal or the time limit ends it early with the best plan so far. */
+export async function runJob(
+  { terminal }: Context,
+  source: Source,
+  job: Job,
+): Promise<Result<JobResult, Failure>> {
+  const { limitMs, ...request } = job;
+  const started = terminal.clock();
+  const original = loadBounded(source, job.set ?? {});
+  if (original.kind === 'err') return err(loadFailure(original.error));
+  showDiagnostics(terminal.err, original.value.warnings, source);
+  const missing = missingFunctions(original.value.program, job.functions);
+  if (missing !== null) return err(inputError(missing));
+  const interrupt = watchInterrupts(terminal, limitMs);
+  const functions = Object.fromEntries(
+    Object.entries(job.functions).map(([name, call]) => [name, interrupt.unguarded(call)]),
+  );
+  const view = progressView(terminal);
+  try {
+    const result = await optimize({
+      ...request,
+      functions,
+      source,
+      signal: interrupt.userSignal,
+      searchSignal: interrupt.signal,
+      onProgress: view.onEvent,
+    });
+    view.end(interrupt.userSignal.aborted);
+    if (result.kind === 'err') return err(sourceError(result.error, source));
+    for (const broken of result.value.document.brokenDependencies ?? []) {
+      terminal.err.write(`warning: ${violatedDependencyText(broken)}\n`);
+    }
+    for (const text of refutedRewriteTexts(result.value.document)) {
+      terminal.err.write(`warning: ${text}\n`);
+    }
+    const elapsedMs = Math.round(terminal.clock() - started);
+    return ok({
+      optimized: result.value,
+      document: withTiming(result.value.document, interrupt, elapsedMs),
+      original: original.value.program,
+      interrupted: interrupt.status(),
+    });
+  } finally {
+    interrupt.dispose();
+  }
+}
+
+/** Records the elapsed time, and distinguishes the time limit from a signal. */
+function withTiming(document: PlanDocument, interrupt: Interrupt, elapsedMs: number): PlanDocument {
+  const { stop } = document.search;
+  const isTimeout = stop === 'interrupted' && interrupt.isTimedOut();
+  return {
+    ...document,
+    search: { ...document.search, stop: isTimeout ? 'time' : stop, elapsedMs },
+  };
+}

@@ -1,0 +1,186 @@
+/**
+ * Validates the flags that configure the optimizer. This module loads the rules and cost models.
+ */
+
+import { costModels } from '../../../../cost-models/index.ts';
+import { rules as allRules, defaultRules } from '../../../../rules/index.ts';
+import type { Diagnostic } from '../../../base/diagnostic.ts';
+import { defaultLimits } from '../../../base/limits.ts';
+import { sortedStrings } from '../../../base/order.ts';
+import { err, mapErr, ok, type Result } from '../../../base/result.ts';
+import type { Objective } from '../../../language/plan/document.ts';
+import type { CostModel } from '../../../optimizer/extract/cost-model.ts';
+import { readCostModel } from '../../../optimizer/extract/cost-model-file.ts';
+import type { OptimizeRequest } from '../../../optimizer/optimize.ts';
+import type { Rule } from '../../../optimizer/rewrite/rule.ts';
+import { type SearchLimits, searchLimits } from '../../../optimizer/rewrite/saturate.ts';
+import { type Failure, inputError } from '../failure.ts';
+import { locate, readText } from '../input/files.ts';
+import { commandMessages } from '../messages.ts';
+import {
+  oneOf,
+  optional,
+  type Parsed,
+  readFunctionsFlag,
+  readInteger,
+  readRate,
+  readSettings,
+  unknownName,
+} from './values.ts';
+
+export interface JobFlags extends LimitFlags {
+  readonly cost: string;
+  readonly machines?: string;
+  readonly target?: string;
+  readonly set: readonly string[];
+  readonly rules: string;
+  readonly model?: string;
+  readonly functions?: string;
+  readonly seed: string;
+  readonly limitMs?: string;
+  readonly certifiedOnly?: boolean;
+  readonly routeClients?: boolean;
+}
+
+export const defaultJobFlags: JobFlags = {
+  cost: 'throughput',
+  set: [],
+  rules: 'all',
+  seed: '0',
+};
+
+/** A validated request. `limitMs` is the time limit, or null for none. */
+export type Job = Omit<OptimizeRequest, 'source' | 'signal' | 'searchSignal' | 'onProgress'> & {
+  readonly limitMs: number | null;
+};
+
+/** Validates the optimizer's flags and reports all errors together. */
+export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
+  const objective = oneOf('objective', flags.cost, objectives);
+  const rules = readRules(flags.rules);
+  const limits = readLimits(flags);
+  const set = readSettings(flags.set);
+  const seed = readInteger('--seed', flags.seed, 0);
+  const machines = optional(flags.machines, (text) =>
+    readInteger('--machines', text, 1, defaultLimits.machinesMax),
+  );
+  const target = optional(flags.target, (text) => readRate('--target', text));
+  const limitMs = optional(flags.limitMs, (text) =>
+    readInteger('--limit-ms', text, 1, 2 ** 31 - 1),
+  );
+  const functions = await readFunctionsFlag(flags.functions);
+  const parsed = [objective, rules, limits, set, seed, machines, target, limitMs, functions];
+  const problems = parsed.flatMap((each) => (each.kind === 'err' ? each.error : []));
+  const model = await readModel(flags.model ?? 'node');
+  if (model.kind === 'err') {
+    return err({ ...model.error, diagnostics: [...problems, ...model.error.diagnostics] });
+  }
+  if (
+    objective.kind === 'err' ||
+    rules.kind === 'err' ||
+    limits.kind === 'err' ||
+    set.kind === 'err' ||
+    seed.kind === 'err' ||
+    machines.kind === 'err' ||
+    target.kind === 'err' ||
+    limitMs.kind === 'err' ||
+    functions.kind === 'err'
+  ) {
+    return err(inputError(...problems));
+  }
+  return ok({
+    objective: objective.value,
+    rules: rules.value,
+    limits: limits.value,
+    set: set.value,
+    seed: seed.value,
+    machinesMax: machines.value,
+    target: target.value,
+    limitMs: limitMs.value,
+    certifiedOnly: flags.certifiedOnly ?? false,
+    routeClients: flags.routeClients ?? false,
+    functions: functions.value,
+    model: model.value,
+  });
+}
+
+/** Loads a cost model by its shipped name or from a JSON file. */
+async function readModel(name: string): Promise<Result<CostModel, Failure>> {
+  // `throughput` is the former name of the published model.
+  const wanted = name === 'throughput' ? 'published' : name;
+  const shipped = costModels.find((model) => model.name === wanted);
+  if (shipped !== undefined) return ok(shipped);
+  if (locate(name) === null && /^[\w-]+$/.test(name)) {
+    const names = costModels.map((model) => model.name);
+    return mapErr(unknownName('cost model', name, names), (errors) => inputError(...errors));
+  }
+  const text = await readText(name);
+  if (text.kind === 'err') return text;
+  const model = readCostModel(text.value.source.text, name);
+  return model.kind === 'ok' ? model : err(inputError(...model.error));
+}
+
+const objectives: readonly Objective[] = ['throughput', 'latency', 'machines', 'dollars'];
+
+/**
+ * Parses a comma-separated list of rule names, rule families, `all` and `published`. Equations are
+ * always included. An opt-in rule is selected only by its full name.
+ */
+export function readRules(text: string): Parsed<readonly Rule[]> {
+  const names = text
+    .split(',')
+    .map((name) => name.trim())
+    .filter((name) => name !== '');
+  const matches = (rule: Rule, name: string): boolean =>
+    rule.name === name ||
+    (defaultRules.includes(rule) &&
+      (name === 'all' ||
+        (name === 'published' && rule.cites.length > 0) ||
+        rule.name.startsWith(`${name}/`)));
+  const unknown = names.filter((name) => !allRules.some((rule) => matches(rule, name)));
+  if (unknown.length > 0 || names.length === 0) {
+    const candidates = ['published', 'all', ...allRules.map((rule) => rule.name)];
+    const errors = names.length === 0 ? [text] : unknown;
+    return err(
+      errors.map((name) =>
+        commandMessages.report('CF0006', undefined, { kind: 'rule', name, candidates }),
+      ),
+    );
+  }
+  return ok(
+    allRules.filter(
+      (rule) => rule.kind === 'equation' || names.some((name) => matches(rule, name)),
+    ),
+  );
+}
+
+interface LimitFlags {
+  readonly limitIterations?: string;
+  readonly limitNodes?: string;
+  readonly limitMatches?: string;
+  readonly limitComponents?: string;
+}
+
+function readLimits(flags: LimitFlags): Parsed<SearchLimits> {
+  const errors: Diagnostic[] = [];
+  const read = (flag: string, text: string | undefined, fallback: number): number => {
+    if (text === undefined) return fallback;
+    const value = readInteger(flag, text, 1);
+    if (value.kind === 'ok') return value.value;
+    errors.push(...value.error);
+    return fallback;
+  };
+  const limits: SearchLimits = {
+    ...searchLimits,
+    iterationsMax: read('--limit-iterations', flags.limitIterations, searchLimits.iterationsMax),
+    nodesMax: read('--limit-nodes', flags.limitNodes, searchLimits.nodesMax),
+    matchesMax: read('--limit-matches', flags.limitMatches, searchLimits.matchesMax),
+    componentsMax: read('--limit-components', flags.limitComponents, searchLimits.componentsMax),
+  };
+  return errors.length > 0 ? err(errors) : ok(limits);
+}
+
+/** Lists the names of all rules, sorted. */
+export function ruleNames(): readonly string[] {
+  return sortedStrings(allRules.map((rule) => rule.name));
+}

@@ -1,0 +1,107 @@
+/** The flags that `run` and `node` share: their help text, and their validation. */
+
+import { resolve } from 'node:path';
+import { type Command, Option } from 'commander';
+import { err, ok } from '../../../base/result.ts';
+import { defaultRuntimeLimits } from '../../../service/runtime/limits.ts';
+import type { DeploymentOptions } from '../../../service/runtime/supervisor/deployment-options.ts';
+import { limitTicksOption } from './shared.ts';
+import {
+  oneOf,
+  optional,
+  type Parsed,
+  readFunctionsFlag,
+  readInteger,
+  readSettings,
+} from './values.ts';
+
+export function clientsOption(): Option {
+  return new Option('--clients <n>', 'number of client ids').default('4096');
+}
+
+export function addRuntimeOptions(command: Command): Command {
+  return command
+    .option(
+      '--durability <kind>',
+      'when durable facts are synced to disk: none, group or each',
+      'group',
+    )
+    .option(
+      '--batching <kind>',
+      'messages per tick: tick (all that have arrived) or none (one)',
+      'tick',
+    )
+    .option(
+      '--on-fault <kind>',
+      'when a clause faults: skip what faulted, or stop the node',
+      'skip',
+    )
+    .option('--insecure', 'use no TLS, so that anyone can pose as a node or a client', false)
+    .addOption(clientsOption())
+    .option('--seed <n>', 'seed of the workload and of random delays', '0')
+    .addOption(limitTicksOption());
+}
+
+export interface RuntimeFlags {
+  readonly durability: string;
+  readonly batching: string;
+  readonly onFault: string;
+  readonly insecure: boolean;
+  readonly clients: string;
+  readonly seed: string;
+  readonly limitTicks?: string;
+  readonly set: readonly string[];
+  readonly functions?: string;
+}
+
+export interface RuntimeOptions
+  extends Pick<
+    DeploymentOptions,
+    | 'durability'
+    | 'batching'
+    | 'isSecure'
+    | 'clients'
+    | 'seed'
+    | 'limits'
+    | 'functions'
+    | 'functionsFile'
+  > {
+  readonly set: Readonly<Record<string, number>>;
+}
+
+export async function readRuntimeFlags(flags: RuntimeFlags): Promise<Parsed<RuntimeOptions>> {
+  const durability = oneOf('durability', flags.durability, ['none', 'group', 'each'] as const);
+  const batching = oneOf('batching', flags.batching, ['tick', 'none'] as const);
+  const onFault = oneOf('reaction to faults', flags.onFault, ['skip', 'stop'] as const);
+  const clients = readInteger('--clients', flags.clients, 1, 10_000_000);
+  const seed = readInteger('--seed', flags.seed, 0, 2 ** 31 - 1);
+  const limitTicks = optional(flags.limitTicks, (text) => readInteger('--limit-ticks', text, 1));
+  const set = readSettings(flags.set);
+  const functions = await readFunctionsFlag(flags.functions);
+  if (
+    durability.kind === 'err' ||
+    batching.kind === 'err' ||
+    onFault.kind === 'err' ||
+    clients.kind === 'err' ||
+    seed.kind === 'err' ||
+    limitTicks.kind === 'err' ||
+    set.kind === 'err' ||
+    functions.kind === 'err'
+  ) {
+    const read = [durability, batching, onFault, clients, seed, limitTicks, set, functions];
+    return err(read.flatMap((each) => (each.kind === 'err' ? each.error : [])));
+  }
+  const { exec } = defaultRuntimeLimits;
+  const settleTicksMax = limitTicks.value ?? exec.settleTicksMax;
+  return ok({
+    limits: { ...defaultRuntimeLimits, exec: { ...exec, settleTicksMax, onFault: onFault.value } },
+    durability: durability.value,
+    batching: batching.value,
+    isSecure: !flags.insecure,
+    clients: clients.value,
+    seed: seed.value,
+    functions: functions.value,
+    functionsFile: flags.functions === undefined ? null : resolve(flags.functions),
+    set: set.value,
+  });
+}

@@ -1,0 +1,113 @@
+/**
+ * Parsers for flag values. Each returns the value or diagnostics that name the flag. `--help` loads
+ * this module, so it must not import the compiler.
+ */
+
+import type { Diagnostic } from '../../../base/diagnostic.ts';
+import { err, mapErr, ok, type Result } from '../../../base/result.ts';
+import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
+import { readFunctions } from '../../api/external-functions.ts';
+import { candidateFiles, exists } from '../input/files.ts';
+import { commandMessages } from '../messages.ts';
+
+export type Parsed<T> = Result<T, readonly Diagnostic[]>;
+
+/** Parses an integer from `min` to `max` inclusive. */
+export function readInteger(
+  flag: string,
+  text: string,
+  min: number,
+  max: number = Number.MAX_SAFE_INTEGER,
+): Parsed<number> {
+  const value = Number(text);
+  const isInteger = /^[+-]?\d+$/.test(text.trim()) && Number.isSafeInteger(value);
+  if (isInteger && value >= min && value <= max) return ok(value);
+  const upTo = max === Number.MAX_SAFE_INTEGER ? '' : ` and at most ${max}`;
+  return badValue(flag, text, `an integer of at least ${min}${upTo}`);
+}
+
+/** Parses commands per second, such as `5000`, `5k` or `1.2M`. */
+export function readRate(flag: string, text: string): Parsed<number> {
+  const [, digits, unit] = /^(\d+(?:\.\d+)?)([kKmM]?)$/.exec(text.trim()) ?? [];
+  const scale = { k: 1e3, m: 1e6 }[(unit ?? '').toLowerCase()] ?? 1;
+  const value = Number(digits) * scale;
+  if (digits !== undefined && Number.isFinite(value) && value > 0) return ok(value);
+  return badValue(flag, text, 'commands per second above 0, such as `5000` or `5k`');
+}
+
+/** Parses the values of `--set name=value`. The program loader checks the names. */
+export function readSettings(texts: readonly string[]): Parsed<Readonly<Record<string, number>>> {
+  const settings: Record<string, number> = Object.create(null);
+  const errors: Diagnostic[] = [];
+  for (const text of texts) {
+    const [, name, digits] = /^\s*([A-Za-z_]\w*)\s*=\s*(-?\d+)\s*$/.exec(text) ?? [];
+    const value = Number(digits);
+    if (name === undefined || !Number.isSafeInteger(value)) {
+      const expected = 'a parameter and an integer, such as `f=2`';
+      errors.push(commandMessages.report('CF0005', undefined, { flag: '--set', text, expected }));
+    } else if (Object.hasOwn(settings, name)) {
+      errors.push(commandMessages.report('CF0016', undefined, { flag: `--set ${name}` }));
+    } else settings[name] = value;
+  }
+  return errors.length > 0 ? err(errors) : ok(settings);
+}
+
+/** Parses a list such as `3,17`, or `none` for the empty list. An absent flag gives null. */
+export function readNumbers(
+  flag: string,
+  text: string | undefined,
+): Parsed<readonly number[] | null> {
+  if (text === undefined) return ok(null);
+  if (text === 'none') return ok([]);
+  const words = text.split(',').map((word) => word.trim());
+  if (words.every((word) => /^\d{1,9}$/.test(word))) return ok(words.map(Number));
+  const expected = 'comma-separated numbers, or none';
+  return err([commandMessages.report('CF0005', undefined, { flag, text, expected })]);
+}
+
+/** Imports the module named by `--functions`, which runs its code. */
+export async function readFunctionsFlag(
+  file: string | undefined,
+): Promise<Parsed<ExternalFunctions>> {
+  if (file === undefined) return ok({});
+  if (!exists(file)) {
+    return err([
+      commandMessages.report('CF0001', undefined, { file, candidates: candidateFiles(file) }),
+    ]);
+  }
+  return mapErr(await readFunctions(file), (error) => [error]);
+}
+
+/** Parses one of a fixed set of names. `kind` is what the error calls them. */
+export function oneOf<T extends string>(
+  kind: string,
+  text: string,
+  names: readonly T[],
+): Parsed<T> {
+  const found = names.find((name) => name === text);
+  return found === undefined ? unknownName(kind, text, names) : ok(found);
+}
+
+/** Parses a flag that may be absent, which gives null. */
+export function optional<T>(
+  text: string | undefined,
+  parse: (text: string) => Parsed<T>,
+): Parsed<T | null> {
+  return text === undefined ? ok(null) : parse(text);
+}
+
+export function unknownName(
+  kind: string,
+  name: string,
+  candidates: readonly string[],
+): Result<never, readonly Diagnostic[]> {
+  return err([commandMessages.report('CF0006', undefined, { kind, name, candidates })]);
+}
+
+export function badValue(
+  flag: string,
+  text: string,
+  expected: string,
+): Result<never, readonly Diagnostic[]> {
+  return err([commandMessages.report('CF0005', undefined, { flag, text, expected })]);
+}

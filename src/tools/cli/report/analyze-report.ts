@@ -1,0 +1,112 @@
+/**
+ * The report of `analyze` after the verdicts: a summary per role, then the details with `--verbose`.
+ */
+
+import { groupBy } from '../../../base/collections.ts';
+import { counted } from '../../../base/counted.ts';
+import type { Finding } from '../../../language/analysis/finding.ts';
+import type { Analysis } from '../../api/analyze.ts';
+import { fitTable, wrap } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
+import { analysisDetails, type Names } from './analyze-details.ts';
+import {
+  earlyStopText,
+  field,
+  limitLines,
+  nameList,
+  reportStream,
+  screenLines,
+  tally,
+  textOf,
+} from './common.ts';
+
+export interface AnalyzeView {
+  readonly file: string;
+  readonly names: Names;
+  readonly verbose: boolean;
+}
+
+/** `linesUsed` is the part of the screen that the verdicts have taken. */
+export function analyzeReport(
+  analysis: Analysis,
+  { names, verbose }: AnalyzeView,
+  linesUsed: number,
+  output: Stream,
+): string {
+  const stream = reportStream(output);
+  const { columns, style } = stream;
+  const limit = (lines: readonly string[], max: number, indent?: number): readonly string[] =>
+    verbose ? lines : limitLines(lines, max, indent);
+  const { channels, dependencies, declined, roles } = analysis;
+  const rejected = `${counted(declined.length, 'rewrite')}: ${tally(declined.map(({ verdict }) => verdict.replace('-', ' ')))}`;
+  const standings = tally(dependencies.map(({ standing }) => standingTexts[standing]));
+  const next = [
+    ...roles.slice(0, 1).map(({ name }) => `--role ${name} explains one role`),
+    ...(verbose ? [] : ['--verbose shows all details']),
+  ];
+  const summary = [
+    '',
+    ...wrap(style.strong(headline(analysis)), columns, 2),
+    ...limit(roleTable(analysis, columns), 12, 2),
+    ...limit(field('Legal', legalTexts(analysis), columns), 14),
+    ...field('Rejected', declined.length === 0 ? [] : [rejected], columns),
+    ...field('Channels', channels.length === 0 ? [] : [channelsText(analysis)], columns),
+    ...field(
+      'Declared',
+      dependencies.length === 0 ? [] : [`keys and dependencies: ${standings}`],
+      columns,
+    ),
+  ];
+  return textOf([
+    ...limit(summary, Math.max(3, screenLines - linesUsed - 2)),
+    ...field('Next', next.length === 0 ? [] : [next.join('; ')], columns),
+    ...(verbose ? ['', ...analysisDetails(analysis, names, output)] : []),
+  ]);
+}
+
+const standingTexts = {
+  given: 'assumed of inputs',
+  inferred: 'inferred',
+  proved: 'proved by Z3',
+  monitored: 'only monitored in simulation',
+} as const;
+
+function headline({ roles, legal, search }: Analysis): string {
+  const rewritable = roles.filter(({ name }) => legal.some(({ at }) => at === name)).length;
+  const early = earlyStopText(search.stop);
+  return `${rewritable} of ${counted(roles.length, 'role')} can be rewritten${early}.`;
+}
+
+function roleTable({ roles }: Analysis, columns: number): readonly string[] {
+  const word = ({ kind }: Finding): string =>
+    kind === 'holds' ? 'yes' : kind === 'open' ? 'open' : 'no';
+  const rows = roles.map((role) => [
+    role.name,
+    word(role.functional),
+    word(role.stateMachine),
+    word(role.recoverable),
+    role.keys.policies.length > 0 ? 'yes' : 'no',
+  ]);
+  const head = ['whole role', 'functional', 'state machine', 'recoverable', 'partition key'];
+  return fitTable([head, ...rows], columns - 2).lines.map((line) => `  ${line}`);
+}
+
+/** Lists the rules that apply to each role or to one of its components. */
+function legalTexts({ legal }: Analysis): readonly string[] {
+  if (legal.length === 0) return ['no rewrite'];
+  return [...groupBy(legal, ({ at }) => at)].map(
+    ([role, rewrites]) =>
+      `${role}: ${nameList(
+        rewrites.map(({ rule }) => rule),
+        8,
+      )}`,
+  );
+}
+
+function channelsText({ channels }: Analysis): string {
+  const deliveries = channels.map(({ delivery }) => delivery);
+  const ordered = deliveries.filter(({ order }) => order === 'per-sender').length;
+  const lossy = deliveries.filter(({ mayBeLost }) => mayBeLost).length;
+  const duplicating = deliveries.filter(({ mayBeRepeated }) => mayBeRepeated).length;
+  return `${channels.length} in all: ${ordered} ordered, ${lossy} may lose messages, ${duplicating} may repeat them`;
+}

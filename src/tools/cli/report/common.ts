@@ -1,0 +1,121 @@
+/**
+ * The building blocks of all reports.
+ *
+ * A report begins with its verdict in one sentence and continues with labelled fields. By default
+ * it fits one screen: 40 lines of 100 columns. Lists that grow with the program are cut off, and
+ * `--verbose` prints them in full.
+ */
+
+import { counted, grouped } from '../../../base/counted.ts';
+import type { StopReason } from '../../../base/search-record.ts';
+import type { EventualOutcome } from '../../../engine/sim/eventual-monitor.ts';
+import { describeConflict } from '../../../language/plan/describe.ts';
+import type { BrokenDependencyText } from '../../../language/plan/document.ts';
+import { labelled, wrap } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
+
+export const screenLines = 40;
+const columnsMax = 100;
+
+/** The width of the label column, including its indentation. */
+export const labelWidth = 15;
+
+/** Narrows a stream to the width of a report. */
+export function reportStream(stream: Stream): Stream {
+  return { ...stream, columns: Math.min(stream.columns, columnsMax) };
+}
+
+export function textOf(lines: readonly string[]): string {
+  return `${lines.join('\n')}\n`;
+}
+
+export type Tone = 'good' | 'undecided' | 'bad';
+
+/** Formats `[tag] Sentence.` with the tag coloured by its tone. */
+export function verdictLines(
+  tag: string,
+  tone: Tone,
+  sentence: string,
+  { style, columns }: Stream,
+): readonly string[] {
+  const paint = { good: style.added, undecided: style.changed, bad: style.removed }[tone];
+  return wrap(`${paint(style.strong(`[${tag}]`))} ${sentence}`, columns, 2);
+}
+
+/** Formats a label beside one or more paragraphs. Without paragraphs the field is left out. */
+export function field(label: string, texts: readonly string[], columns: number): readonly string[] {
+  return texts.flatMap((text, at) =>
+    labelled(at === 0 ? `  ${label}` : '', text, columns, labelWidth),
+  );
+}
+
+/** Cuts `lines` to at most `max`, the last of which then counts the omitted ones. */
+export function limitLines(
+  lines: readonly string[],
+  max: number,
+  indent: number = labelWidth,
+): readonly string[] {
+  if (lines.length <= max) return lines;
+  const omitted = counted(lines.length - max + 1, 'more line');
+  return [...lines.slice(0, max - 1), `${' '.repeat(indent)}... ${omitted} with --verbose`];
+}
+
+/** The clause that a verdict sentence ends with if the search did not saturate. */
+export function earlyStopText(stop: StopReason): string {
+  if (stop === 'saturated') return '';
+  if (stop === 'interrupted') return '; the search stopped early (interrupted)';
+  return `; the search stopped early at its limit on ${stop === 'nodes' ? 'e-nodes' : stop}`;
+}
+
+/** Joins the first `max` names and counts the rest, as in `a, b and 3 more`. */
+export function nameList(names: readonly string[], max: number): string {
+  if (names.length <= max) return names.join(', ');
+  return `${names.slice(0, max).join(', ')} and ${names.length - max} more`;
+}
+
+/** Counts the values, as in `2 refuted, 1 unknown`, in order of first occurrence. */
+export function tally(values: readonly string[]): string {
+  const count = (value: string): number => values.filter((each) => each === value).length;
+  return [...new Set(values)].map((value) => `${count(value)} ${value}`).join(', ');
+}
+
+/** Describes a declared key or dependency that a run violated, with the two conflicting facts. */
+export function violatedDependencyText(broken: BrokenDependencyText): string {
+  const { relation, dependency } = broken;
+  return `the declared \`${dependency}\` of ${relation} does not hold: ${describeConflict(broken)}`;
+}
+
+/** Summarizes the invariants checked in a run, naming at most `namesMax` of each outcome. */
+export function invariantTexts(
+  invariants: readonly { readonly name: string; readonly verdict: string }[],
+  namesMax: number,
+): readonly string[] {
+  const named = (verdict: string): readonly string[] =>
+    invariants.filter((each) => each.verdict === verdict).map(({ name }) => name);
+  const [held, violated] = [named('held'), named('violated')];
+  const share = (names: readonly string[], verb: string): readonly string[] =>
+    names.length === 0
+      ? []
+      : [`${names.length} of ${invariants.length} ${verb}: ${nameList(names, namesMax)}`];
+  return [
+    ...share(violated, 'violated'),
+    ...share(held, 'held'),
+    ...share(named('vacuous'), 'not tested, because the body never matched'),
+  ];
+}
+
+/** Summarizes the eventual properties, naming at most `namesMax` of each outcome. */
+export function eventualTexts(
+  outcomes: readonly EventualOutcome[],
+  namesMax: number,
+): readonly string[] {
+  const open = outcomes.filter(({ verdict }) => verdict === 'unchecked').slice(0, namesMax);
+  return [
+    ...invariantTexts(outcomes, namesMax),
+    ...open.map(({ name, checked, unchecked }) =>
+      checked === 0
+        ? `${name} is not checked, because no run became quiescent`
+        : `${name} is not checked in ${grouped(unchecked)} of ${counted(checked + unchecked, 'run')}, which did not become quiescent`,
+    ),
+  ];
+}

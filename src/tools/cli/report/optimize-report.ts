@@ -1,0 +1,329 @@
+/**
+ * The text report of `optimize`: the predicted gain, the roles of the plan, its certificate, and the
+ * rewrites that the program blocks. `--verbose` adds the generated clauses and search statistics.
+ */
+
+import stringWidth from 'string-width';
+import { counted, grouped } from '../../../base/counted.ts';
+import { sha256 } from '../../../base/digest.ts';
+import { dollars, milliseconds, percent, rate } from '../../../base/figures.ts';
+import { changedRole, type RoleChange, roleChanges } from '../../../language/plan/changes.ts';
+import { commandKey } from '../../../language/plan/describe.ts';
+import type { FrontierPoint, PlanDocument } from '../../../language/plan/document.ts';
+import { failureText, gainText, whyUnchanged } from '../../../language/plan/wording.ts';
+import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
+import { blockedLines } from './blocked.ts';
+import { certificateLines, refutedRewriteTexts, unsafeLines } from './certificate.ts';
+import {
+  earlyStopText,
+  field,
+  labelWidth,
+  limitLines,
+  nameList,
+  reportStream,
+  screenLines,
+  tally,
+  textOf,
+} from './common.ts';
+import { markOf, planDiff, sizeOf } from './plan-diff.ts';
+
+export interface ReportContext {
+  readonly file: string;
+  /** True if the user did not set the machine limit. */
+  readonly isDefaultLimit: boolean;
+  /** False if no plan meets the target within the machine limit. */
+  readonly reached: boolean;
+  /** The folder of the saved run, or null if it was not saved. */
+  readonly saved: string | null;
+  readonly commandLine: string;
+  readonly verbose: boolean;
+}
+
+/** The maximum number of lines for the roles without `--verbose`. Advice needs some of the room. */
+const bodyLinesMax = { alone: 14, withAdvice: 9 };
+
+/** The most blocked rewrites that are listed without `--verbose`. */
+const blockedMax = 3;
+
+export function optimizeReport(
+  document: PlanDocument,
+  context: ReportContext,
+  output: Stream,
+): string {
+  const stream = reportStream(output);
+  const { columns, style } = stream;
+  const { verbose } = context;
+  const limit = (lines: readonly string[], max: number, indent?: number): readonly string[] =>
+    verbose ? lines : limitLines(lines, max, indent);
+  const isChanged = document.trace.length > 0;
+  const why = isChanged || !context.reached ? null : whyUnchanged(document);
+  const reasons = why === null ? [] : labelled('', why, columns, 2);
+  const body = isChanged ? roleTable(document, stream) : reasons;
+  const caveat = `All figures are predictions of the cost model \`${document.cost.model}\`, not measurements.`;
+  const sections = [
+    wrap(headline(document, context, stream), columns, 2),
+    limit(body, document.blocked.length > 0 ? bodyLinesMax.withAdvice : bodyLinesMax.alone, 4),
+    verbose && isChanged ? planDiff(document, stream) : [],
+    [
+      ...predictionTable(document, verbose, columns - 2),
+      ...wrap(caveat, columns - 2).map(style.faint),
+    ].map((line) => `  ${line}`),
+    [
+      ...limit(unsafeLines(document, stream), 4),
+      ...limit(field('Replicas', document.replication ?? [], columns), 4),
+      ...field('Rewrites', [rewritesText(document, verbose)], columns),
+      ...certificateLines(document, columns, verbose),
+      ...field('Faults', ['the plan assumes crash faults, not Byzantine ones'], columns),
+      ...limit(field('Bug', refutedRewriteTexts(document), columns), 3).map(style.error),
+      ...(verbose ? searchLines(document, columns) : []),
+      ...limit(field('Clients', clientTexts(document), columns), 4),
+      ...machineLines(document, context, columns),
+      ...closingLines(context, columns),
+    ],
+  ].filter((lines) => lines.length > 0);
+  const room = screenLines - sections.flat().length - sections.length;
+  const advice = verbose
+    ? blockedLines(document, document.blocked, stream)
+    : blockedLines(document, document.blocked.slice(0, blockedMax), stream, room);
+  return sections
+    .toSpliced(-1, 0, advice)
+    .filter((lines) => lines.length > 0)
+    .map(textOf)
+    .join('\n');
+}
+
+/** Names a plan by the first six hex digits of the hash of its rewritten program. */
+export function planName({ ir }: PlanDocument): string {
+  return sha256(ir).slice(0, 6);
+}
+
+function headline(
+  document: PlanDocument,
+  { file, reached }: ReportContext,
+  { style }: Stream,
+): string {
+  const { original, plan, search } = document;
+  if (!reached) {
+    return `${file}: ${style.error(failureText(document))}; the original is shown below`;
+  }
+  const early = earlyStopText(search.stop);
+  if (document.trace.length === 0)
+    return `${file}: ${style.strong('no better plan')} was found${early}`;
+  const machines = `${counted(plan.machines, 'machine')} (was ${original.machines})`;
+  return `${file}: ${style.strong(gainText(document))} on ${machines}${early}`;
+}
+
+/** The minimum number of columns that are worth giving to a role's list of channels. */
+const channelColumnsMin = 20;
+
+function roleTable(document: PlanDocument, { style, columns }: Stream): readonly string[] {
+  const roles = roleChanges(document).map((change) => ({
+    name: `${markOf(change, style)} ${truncate(changedRole(change).name, Math.floor(columns / 3))}`,
+    size: sizeOf(changedRole(change)),
+    ...describeRole(change, document),
+  }));
+  const head = ['  role', 'processes', 'what it does', ''] as const;
+  const widest = (texts: readonly string[]): number =>
+    Math.max(...texts.map((text) => stringWidth(text)));
+  const [indent, gap] = [2, 2];
+  const room =
+    columns -
+    indent -
+    widest([head[0], ...roles.map(({ name }) => name)]) -
+    head[1].length -
+    2 * gap;
+  const roomBeside = room - gap - widest(roles.map(({ origin }) => origin));
+  // A role's origin goes below its channels if there is no room beside them.
+  const rows = roles.flatMap(({ name, size, verb, channels, origin }) =>
+    roomBeside >= channelColumnsMin
+      ? [[name, size, fitNames(verb, channels, roomBeside), origin]]
+      : [
+          [name, size, fitNames(verb, channels, room), ''],
+          ...(origin === ''
+            ? []
+            : wrap(origin, room).map((line) => ['', '', truncate(line, room), ''])),
+        ],
+  );
+  return table([head, ...rows], [], gap).map((line) => ' '.repeat(indent) + line);
+}
+
+/** Follows `verb` with as many names as fit the width, and at least one. */
+function fitNames(verb: string, names: readonly string[], columns: number): string {
+  for (let count = names.length; ; count--) {
+    const shown = count < names.length ? [...names.slice(0, count), '...'] : names;
+    const text = `${verb} ${shown.join(', ')}`.trimEnd();
+    if (text.length <= columns || count <= 1) return truncate(text, columns);
+  }
+}
+
+/** Describes a role by the channels of the original protocol that it uses, and by its origin. */
+function describeRole(
+  change: RoleChange,
+  { plan }: PlanDocument,
+): { readonly verb: string; readonly channels: readonly string[]; readonly origin: string } {
+  if (change.kind === 'kept') return { verb: 'unchanged', channels: [], origin: '' };
+  if (change.kind === 'removed') return { verb: 'removed', channels: [], origin: '' };
+  const { role } = change;
+  const own = plan.channels.filter(({ introduced }) => !introduced);
+  const sent = own.filter(({ name }) =>
+    role.clauses.some((clause) => clause.startsWith(`${name}@`)),
+  );
+  const received = own.filter(({ to }) => to === role.name);
+  const key = commandKey(role, plan.channels);
+  const origin = [
+    ...(change.kind === 'new' ? [`split from ${role.origin}`] : []),
+    ...(key.length > 0 ? [`partitioned by ${key.join(', ')}`] : []),
+  ];
+  return {
+    verb: sent.length > 0 ? 'sends' : received.length > 0 ? 'receives' : 'internal messages',
+    channels: (sent.length > 0 ? sent : received).map(({ name }) => name),
+    origin: origin.join(', '),
+  };
+}
+
+function predictionTable(
+  { original, plan }: PlanDocument,
+  verbose: boolean,
+  columns: number,
+): readonly string[] {
+  const [before, after] = [original.predicted, plan.predicted];
+  const row = (
+    label: string,
+    format: (value: number) => string,
+    [from, to]: readonly (number | undefined)[],
+    note = '',
+  ): readonly (readonly string[])[] =>
+    from === undefined || to === undefined
+      ? []
+      : [[label, format(from), format(to), ...(verbose ? [percent(from, to)] : []), note]];
+  const perMachine = [original, plan].map(({ predicted, machines }) =>
+    machines === 0 ? 0 : predicted.throughput / machines,
+  );
+  const bottleneck = `bottleneck: ${[...new Set([before.bottleneck, after.bottleneck])].join(' -> ')}`;
+  const head = ['', 'original', 'plan', ...(verbose ? ['change'] : [])];
+  const rows = [
+    [...head, ''],
+    ...row('throughput', rate, [before.throughput, after.throughput], bottleneck),
+    ...row('latency', milliseconds, [before.latencyMs, after.latencyMs], 'one command, no load'),
+    ...row('cost', dollars, [before.dollarsPerHour, after.dollarsPerHour]),
+    ...(verbose ? row('machines', grouped, [original.machines, plan.machines]) : []),
+    ...(verbose ? row('per machine', rate, perMachine) : []),
+  ];
+  const align = head.map((_, at) => (at === 0 ? 'left' : 'right'));
+  const { lines, shown } = fitTable(rows, columns, {
+    align: [...align, 'left'],
+    minColumns: head.length,
+  });
+  return shown > head.length ? lines : [...lines, ...wrap(bottleneck, columns)];
+}
+
+function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): string {
+  const verdicts = tally(declined.map(({ verdict }) => verdict));
+  const details = verbose && declined.length > 0 ? `: ${verdicts}` : '';
+  const hint = declined.length === 0 ? '' : ' (`trace --declined` says why)';
+  return `${trace.length} applied, ${declined.length} rejected${details}${hint}`;
+}
+
+/** States the routes that clients must know. */
+function clientTexts({ cost, plan }: PlanDocument): readonly string[] {
+  if (cost.routeClients !== true) return [];
+  const roles = new Set(plan.roles.map(({ name }) => name));
+  const routes = plan.channels
+    .filter(({ from }) => !roles.has(from))
+    .map(
+      ({ name, to, route }) =>
+        `${name} to ${to}${route.replace(/^member(, )?/, (_, key) => (key ? ' by ' : ''))}`,
+    );
+  return [`must know the routes: ${routes.join('; ')}`];
+}
+
+function searchLines(document: PlanDocument, columns: number): readonly string[] {
+  const { stop, iterations, enodes, eclasses, optimal, cutOff } = document.search;
+  const size = `${counted(iterations, 'iteration')}, ${grouped(enodes)} e-nodes, ${grouped(eclasses)} e-classes`;
+  const bounds = Object.entries(cutOff).map(([bound, times]) => `${times} x ${bound}`);
+  const search = [
+    `${stop === 'saturated' ? stop : `stopped (${stop})`}: ${size}`,
+    `plan ${planName(document)} is the best ${optimal ? 'in the searched space' : 'that was found'}`,
+    ...(bounds.length === 0 ? [] : [`cut off by bounds: ${bounds.join(', ')}`]),
+  ];
+  return [
+    ...field('Search', search, columns),
+    ...field('Runner-up', runnerUpTexts(document), columns),
+  ];
+}
+
+function runnerUpTexts({ runnerUp }: PlanDocument): readonly string[] {
+  if (runnerUp === undefined) return [];
+  const { machines, predicted, roles, lost } = runnerUp;
+  const sizes = nameList(
+    roles.map((role) => `${role.name} ${sizeOf(role)}`),
+    12,
+  );
+  return [`${rate(predicted.throughput)} on ${machines}: ${lost} (${sizes})`];
+}
+
+/** Shows the machine limit if it is the default, and the Pareto front on either side of it. */
+function machineLines(
+  { frontier, plan, original, cost }: PlanDocument,
+  { isDefaultLimit, verbose }: ReportContext,
+  columns: number,
+): readonly string[] {
+  const limit = cost.machinesMax ?? Number.POSITIVE_INFINITY;
+  const pointText = ({ machines, throughput }: FrontierPoint): string => {
+    const isPlan = machines === plan.machines && throughput === plan.predicted.throughput;
+    return `${rate(throughput)} on ${machines}${isPlan ? ' (plan)' : ''}`;
+  };
+  const pointsMax = verbose ? 12 : 4;
+  const points = (isIncluded: (point: FrontierPoint) => boolean, max: number): readonly string[] =>
+    frontText(frontier.filter(isIncluded).map(pointText), max);
+  const isLimitShown = isDefaultLimit && cost.machinesMax !== undefined;
+  const limitText = `limit ${limit}, three times the original ${original.machines}; set another with --machines N`;
+  return [
+    ...field('Machines', isLimitShown ? [limitText] : [], columns),
+    ...field(
+      'Pareto front',
+      points(({ machines }) => machines <= limit, pointsMax),
+      columns,
+    ),
+    ...field(
+      'Over limit',
+      points(({ machines }) => machines > limit, pointsMax),
+      columns,
+    ),
+  ].map((line) => line.replaceAll(joiner, ' '));
+}
+
+/** A private-use character that stands for a space at which a line must not break. */
+const joiner = '\u{e000}';
+
+/** Joins points of the Pareto front, omitting the middle but for the plan if there are over `max`. */
+function frontText(points: readonly string[], max: number): readonly string[] {
+  if (points.length === 0) return [];
+  const isShown = (at: number): boolean =>
+    at < max / 2 || at >= points.length - max / 2 || points[at]?.endsWith('(plan)') === true;
+  const shown =
+    points.length <= max
+      ? points
+      : points.flatMap((point, at) => (isShown(at) ? point : isShown(at - 1) ? '...' : []));
+  return [shown.map((point) => point.replaceAll(' ', joiner)).join(', ')];
+}
+
+function closingLines(
+  { saved, commandLine, verbose }: ReportContext,
+  columns: number,
+): readonly string[] {
+  // Not wrapped, so that it can be copied.
+  const repeat = verbose ? [`${'  Repeat'.padEnd(labelWidth)}${commandLine}`] : [];
+  if (saved === null) return repeat;
+  const files = verbose
+    ? ' (explorer.html, plan.json, plan.ir, source.ir, trace.jsonl, egraph.json, proofs/, run.json)'
+    : '';
+  const next = ['explore', 'verify', 'bench'].map((command) => `optimize ${command} latest`);
+  const diagram = verbose ? ['optimize trace latest | optimize emit latest --target svg'] : [];
+  return [
+    ...repeat,
+    ...field('Saved', [`${saved}/${files}`], columns),
+    ...field('Next', [next.join(' | '), ...diagram], columns),
+  ];
+}

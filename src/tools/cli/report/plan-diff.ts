@@ -1,0 +1,199 @@
+/**
+ * The detailed role-by-role comparison of `optimize --verbose`, including the clauses that moved.
+ */
+
+import { groupBy } from '../../../base/collections.ts';
+import { counted } from '../../../base/counted.ts';
+import {
+  changeMarks,
+  countChanges,
+  type RoleChange,
+  roleChanges,
+} from '../../../language/plan/changes.ts';
+import type { PlanDocument, PlanRole, TraceStep } from '../../../language/plan/document.ts';
+import { fitTable, truncate, wrap } from '../terminal/layout.ts';
+import type { Stream, Style } from '../terminal/terminal.ts';
+
+/** The maximum number of clauses shown per list. `trace` shows all of them. */
+const clausesShown = 6;
+
+export function planDiff(document: PlanDocument, stream: Stream): readonly string[] {
+  const { style, columns } = stream;
+  const changes = roleChanges(document);
+  const heads = changes.map((change) => headOf(change, document));
+  const { lines: rows, shown } = fitTable(heads, columns - 4, { minColumns: 2 });
+  const lines = changes.flatMap((change, at) => [
+    `  ${markOf(change, style)} ${rows[at] ?? ''}`,
+    ...(heads[at] ?? [])
+      .slice(shown)
+      .filter((text) => text !== '')
+      .map((text) => `      ${text}`),
+    ...detailsOf(change, document, stream).map((line) => `      ${line}`),
+  ]);
+  return [...lines, '', ...wrap(totals(document, changes), columns - 2).map((line) => `  ${line}`)];
+}
+
+/** Formats a process count: `3`, or `3 x 4` for 3 members with 4 partitions each. */
+export function sizeOf({ instances, of }: Pick<PlanRole, 'instances' | 'of'>): string {
+  return instances === 1 || of === 1 ? `${instances * of}` : `${of} x ${instances}`;
+}
+
+export function markOf(change: RoleChange, style: Style): string {
+  const mark = changeMarks[change.kind];
+  const paint = {
+    new: style.added,
+    changed: style.changed,
+    removed: style.removed,
+    kept: style.faint,
+  };
+  return paint[change.kind](mark);
+}
+
+function headOf(change: RoleChange, document: PlanDocument): readonly string[] {
+  if (change.kind === 'removed') return [change.before.name, sizeOf(change.before), '', ''];
+  const { role } = change;
+  const steps = stepsOf(role, document);
+  const where =
+    steps.length === 0 ? '' : `${steps.length === 1 ? 'step' : 'steps'} ${steps.join(', ')}`;
+  if (change.kind === 'kept') return [role.name, sizeOf(role), 'unchanged', ''];
+  if (change.kind === 'new') {
+    return [role.name, sizeOf(role), `split from ${role.origin} by ${role.by}`, where];
+  }
+  const before = sizeOf(change.before);
+  const after = sizeOf(role);
+  const size = before === after ? after : `${before} -> ${after}`;
+  const by = role.by === 'original' ? 'keeps its address' : role.by;
+  return [role.name, size, by, where];
+}
+
+function detailsOf(
+  change: RoleChange,
+  document: PlanDocument,
+  { style, columns }: Stream,
+): readonly string[] {
+  if (change.kind === 'removed' || change.kind === 'kept') return [];
+  const { role } = change;
+  const list = (
+    word: string,
+    clauses: readonly string[],
+    paint: Style['added'],
+  ): readonly string[] => {
+    const shown = clauses
+      .slice(0, clausesShown)
+      .map((clause) => paint(truncate(clause, columns - 14)));
+    const rest = clauses.length - clausesShown;
+    const lines =
+      rest > 0 ? [...shown, style.faint(`… and ${counted(rest, 'more clause')}`)] : shown;
+    return lines.map((line, at) => `${style.faint((at === 0 ? word : '').padEnd(6))}${line}`);
+  };
+  const partitions = role.instances > 1 && role.of > 1 ? sizeText(role) : '';
+  const key =
+    role.partitionKey.length > 0
+      ? list('key', [`${role.partitionKey.join(', ')}${partitions}`], unstyled)
+      : [];
+  if (change.kind === 'new') return [...key, ...list('runs', role.clauses, unstyled)];
+  const { moved, rewritten, gone } = destinations(change, document);
+  return [
+    ...key,
+    ...list('moves', moved, style.removed),
+    ...list('drops', gone, style.removed),
+    ...list(
+      'adds',
+      change.addedClauses.filter((clause) => !rewritten.has(clause)),
+      style.added,
+    ),
+    ...list('reads', [...rewritten], style.changed),
+  ];
+}
+
+const unstyled = (text: string): string => text;
+
+interface Destinations {
+  /** One line per receiving role, such as `2 clauses to worker: p2a, out`. */
+  readonly moved: readonly string[];
+  /** Clauses of the plan that replace an original clause and read another channel. */
+  readonly rewritten: ReadonlySet<string>;
+  /** Clauses that no role runs any more. */
+  readonly gone: readonly string[];
+}
+
+/**
+ * Classifies the clauses that a role no longer runs. A clause has moved if a sibling role has it
+ * verbatim, or has a new clause with the same head. It is rewritten if the role itself has a new
+ * clause with the same head.
+ */
+function destinations(
+  {
+    role,
+    before,
+    removedClauses: given,
+    addedClauses: taken,
+  }: Extract<RoleChange, { readonly kind: 'changed' }>,
+  { plan, original }: PlanDocument,
+): Destinations {
+  const old = new Set(original.roles.flatMap((each) => each.clauses));
+  const others = plan.roles.filter((each) => each !== role && each.origin === before.origin);
+  const ownerOf = (clause: string): string | undefined =>
+    others.find((each) => each.clauses.includes(clause))?.name ??
+    others.find((each) =>
+      each.clauses.some((now) => !old.has(now) && headOfClause(now) === headOfClause(clause)),
+    )?.name;
+  const owned = groupBy(given, ownerOf);
+  const unmoved = owned.get(undefined) ?? [];
+  const rewritten = taken.filter((clause) =>
+    unmoved.some((each) => headOfClause(each) === headOfClause(clause)),
+  );
+  const heads = new Set(rewritten.map(headOfClause));
+  return {
+    moved: [...owned].flatMap(([owner, clauses]) =>
+      owner === undefined
+        ? []
+        : [`${counted(clauses.length, 'clause')} to ${owner}: ${namesOf(clauses)}`],
+    ),
+    rewritten: new Set(rewritten),
+    gone: unmoved.filter((clause) => !heads.has(headOfClause(clause))),
+  };
+}
+
+/** Lists the distinct head relations of the clauses. */
+function namesOf(clauses: readonly string[]): string {
+  const names = [...new Set(clauses.map(nameOfHead))];
+  const shown = names.slice(0, namesShown).join(', ');
+  return names.length > namesShown ? `${shown}, …` : shown;
+}
+
+const namesShown = 6;
+
+/** Extracts the head and operator, such as `done(c, id) :-`. A `persist` is returned whole. */
+function headOfClause(clause: string): string {
+  return /^.*? :[-+~]/.exec(clause)?.[0] ?? clause;
+}
+
+/** Extracts the name of the head relation. */
+function nameOfHead(clause: string): string {
+  return /^(?:persist )?(\w+)/.exec(clause)?.[1] ?? clause;
+}
+
+function sizeText({ instances, of }: PlanRole): string {
+  return `   (${of} members, ${instances} partitions each)`;
+}
+
+/** Returns the 1-based numbers of the steps that created or changed a role. */
+export function stepsOf({ name }: PlanRole, { trace, program }: PlanDocument): readonly number[] {
+  const has = (ir: string): boolean => new RegExp(`^role ${name}\\b`, 'm').test(ir);
+  return trace.flatMap((step: TraceStep, at) => {
+    const before = at === 0 ? program.text : (trace[at - 1]?.ir ?? '');
+    return step.at === name || (has(step.ir) && !has(before)) ? [at + 1] : [];
+  });
+}
+
+function totals({ original, plan }: PlanDocument, changes: readonly RoleChange[]): string {
+  const counts = countChanges(changes);
+  const parts = [
+    `${counted(counts.new, 'role')} added`,
+    `${counts.changed} changed`,
+    `${counts.removed} removed`,
+    `${counts.kept} unchanged`,
+  ];
+  return `${parts.join(', ')}; machines ${original.machines} -> ${plan.machines}`;
+}

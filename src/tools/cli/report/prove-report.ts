@@ -1,0 +1,195 @@
+/**
+ * The text reports of `prove`, for a plan, for the rules and for declared invariants. Each starts
+ * with its verdict. `--verbose` lists every obligation.
+ */
+
+import { groupBy } from '../../../base/collections.ts';
+import { counted, grouped } from '../../../base/counted.ts';
+import type { PlanProofs } from '../../api/plan-proofs.ts';
+import type { CheckedObligation, Proofs } from '../../api/proofs.ts';
+import type { RuleProofs } from '../../api/rule-proofs.ts';
+import { fitTable, labelled } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
+import { unsafeLines } from './certificate.ts';
+import { field, limitLines, nameList, verdictLines } from './common.ts';
+
+/** Reports on the certificate of a plan, step by step. */
+export function planReport(
+  proofs: PlanProofs,
+  verbose: boolean,
+  stream: Stream,
+): readonly string[] {
+  const { steps, mismatches, assumptions } = proofs;
+  const limited = limitedField(verbose, stream);
+  const problems = (wanted: string): readonly string[] =>
+    steps
+      .filter(({ status }) => status === wanted)
+      .flatMap(({ step, problems }) => problems.map((text) => `step ${step}: ${text}`));
+  const rows = steps.map(({ step, rule, status, queries, elapsedMs }) => [
+    `${step}. ${rule}`,
+    status,
+    grouped(queries),
+    secondsOf(elapsedMs),
+  ]);
+  const table = tableLines(['step', 'status', 'queries', 'seconds'], rows, stream);
+  const advice = 'Do not deploy this plan. Make a new one: `optimize PROGRAM --out plan.json`';
+  return [
+    ...headline(proofs, planSentence(proofs), stream),
+    ...limitLines(unsafeLines(proofs, stream), 4),
+    ...limited('Refuted', problems('refuted'), 7),
+    ...limited('Mismatch', mismatches, 3),
+    ...limited('Not proved', problems('uncertified'), 7),
+    ...limited('Assumes', assumptions, 4),
+    ...field('Next', proofs.verdict === 'refuted' ? [advice] : [], stream.columns),
+    ...(verbose ? [...table, ...detailLines(proofs, stream)] : limitLines(table, 14, 2)),
+  ];
+}
+
+function planSentence({ steps, mismatches }: PlanProofs): string {
+  const count = (wanted: string): number => steps.filter(({ status }) => status === wanted).length;
+  const [certified, refuted] = [count('certified'), count('refuted')];
+  const total = counted(steps.length, 'rewrite');
+  const isUnchanged = steps[0]?.step === 0;
+  if (refuted > 0 && !isUnchanged) return `${refuted} of ${total} ${be(refuted)} refuted.`;
+  if (refuted > 0 || mismatches.length > 0) return 'The plan does not match its certificate.';
+  if (isUnchanged) {
+    return certified > 0
+      ? 'The plan has no rewrite, and equals its program.'
+      : 'The plan has no rewrite, but it is not proved to equal its program.';
+  }
+  return certified === steps.length
+    ? `${certified} of ${total} certified: the plan refines its program in runs of any length.`
+    : `${certified} of ${total} certified, and none is refuted.`;
+}
+
+/** Reports on the steps that each rule makes on its examples. */
+export function rulesReport(
+  proofs: RuleProofs,
+  verbose: boolean,
+  stream: Stream,
+): readonly string[] {
+  const { rules } = proofs;
+  const limited = limitedField(verbose, stream);
+  const having = (wanted: string): RuleProofs['rules'] =>
+    rules.filter(({ status }) => status === wanted);
+  const problems = (wanted: string): readonly string[] =>
+    having(wanted).flatMap(({ rule, problems }) => problems.map((text) => `${rule}, ${text}`));
+  const refuted = having('refuted').length;
+  const total = counted(rules.length, 'rule');
+  const sentence =
+    refuted > 0
+      ? `${refuted} of ${total} made a step that is refuted.`
+      : `${having('certified').length} of ${total} certified on every example and generated program.`;
+  const rows = rules.map(({ rule, status, steps, certified, queries, elapsedMs }) => [
+    rule,
+    status,
+    `${certified} of ${steps}`,
+    grouped(queries),
+    secondsOf(elapsedMs),
+  ]);
+  return [
+    ...headline(proofs, sentence, stream),
+    ...limited('Refuted', problems('refuted'), 3),
+    ...limited('Not proved', problems('uncertified'), 3),
+    ...tableLines(['rule', 'status', 'steps', 'queries', 'seconds'], rows, stream),
+    ...(verbose ? detailLines(proofs, stream) : []),
+  ];
+}
+
+/** Reports on the declared invariants of a program. */
+export function invariantsReport(
+  proofs: Proofs,
+  verbose: boolean,
+  stream: Stream,
+): readonly string[] {
+  const { obligations, verdict } = proofs;
+  const { columns } = stream;
+  const having = (wanted: string): readonly CheckedObligation[] =>
+    obligations.filter((each) => each.verdict === wanted);
+  const problems = [
+    ...field('Refuted', having('refuted').map(invariantText), columns),
+    ...field('Not proved', having('unknown').map(invariantText), columns),
+  ];
+  const proved = having('proved').map(({ lemma }) => lemma);
+  const provedText = `by induction, with Z3: ${nameList(proved, 20)}`;
+  return [
+    ...headline(proofs, invariantsSentence(obligations), stream),
+    ...(verbose ? [] : limitLines(problems, 30)),
+    ...field('Proved', proved.length === 0 ? [] : [provedText], columns),
+    ...field('Next', verdict === 'unknown' ? [lemmaAdvice] : [], columns),
+    ...(verbose ? detailLines(proofs, stream) : []),
+  ];
+}
+
+function invariantsSentence(obligations: readonly CheckedObligation[]): string {
+  if (obligations.length === 0) return 'The program declares no invariants.';
+  const total = counted(obligations.length, 'declared invariant');
+  const refuted = countVerdict(obligations, 'refuted');
+  if (refuted > 0) return `${refuted} of ${total} ${be(refuted)} violated in a run.`;
+  const proved = countVerdict(obligations, 'proved');
+  const rest = proved === obligations.length ? '' : ', and none is refuted';
+  return `${proved} of ${total} ${be(obligations.length === 1 ? 1 : proved)} proved for every run${rest}.`;
+}
+
+const lemmaAdvice =
+  'Add `lemma` declarations that state what the proof needs (docs/language.md, "Lemmas").';
+
+/** A refuted invariant needs only its counterexample, and not the reason why induction failed. */
+function invariantText({ lemma, claim, reason, verdict }: CheckedObligation): string {
+  const why = verdict === 'refuted' || reason === undefined ? '' : `; ${reason}`;
+  return `${lemma}: ${claim}${why}`;
+}
+
+function countVerdict(
+  obligations: readonly CheckedObligation[],
+  verdict: CheckedObligation['verdict'],
+): number {
+  return obligations.filter((each) => each.verdict === verdict).length;
+}
+
+function be(count: number): string {
+  return count === 1 ? 'is' : 'are';
+}
+
+function headline({ verdict }: Proofs, sentence: string, stream: Stream): readonly string[] {
+  const tone = ({ proved: 'good', unknown: 'undecided', refuted: 'bad' } as const)[verdict];
+  return verdictLines(verdict === 'proved' ? 'ok' : verdict, tone, sentence, stream);
+}
+
+/** Returns a formatter of fields that are cut to a number of lines, unless `verbose`. */
+function limitedField(
+  verbose: boolean,
+  { columns }: Stream,
+): (label: string, texts: readonly string[], linesMax: number) => readonly string[] {
+  return (label, texts, linesMax) =>
+    limitLines(field(label, texts, columns), verbose ? Number.POSITIVE_INFINITY : linesMax);
+}
+
+/** Formats a table whose first two columns are words, after an empty line. */
+function tableLines(
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+  { columns }: Stream,
+): readonly string[] {
+  if (rows.length === 0) return [];
+  const align = head.map((_, at) => (at < 2 ? 'left' : 'right'));
+  const { lines } = fitTable([head, ...rows], columns - 2, { align });
+  return ['', ...lines.map((line) => `  ${line}`)];
+}
+
+function secondsOf(elapsedMs: number | undefined): string {
+  return elapsedMs === undefined ? '' : (elapsedMs / 1000).toFixed(2);
+}
+
+function detailLines({ obligations }: Proofs, { columns, style }: Stream): readonly string[] {
+  return [...groupBy(obligations, ({ rule }) => rule)].flatMap(([rule, own]) => [
+    '',
+    style.strong(rule),
+    ...own.flatMap(({ verdict, lemma, claim, at, reason }) => {
+      const paint = verdict === 'proved' ? style.added : style.removed;
+      const text = `${lemma}: ${claim} (${at})${reason === undefined ? '' : `; ${reason}`}`;
+      const [first = '', ...rest] = labelled(`  ${verdict}`, text, columns, 12);
+      return [first.replace(verdict, paint(verdict)), ...rest];
+    }),
+  ]);
+}

@@ -1,0 +1,93 @@
+/** The text report of `sim --why` and `sim --why-not`. */
+
+import stringWidth from 'string-width';
+import { counted, grouped } from '../../../base/counted.ts';
+import { type Explanation, isObstacle } from '../../../engine/provenance/explanation.ts';
+import { type OutlineRow, outline } from '../../../engine/provenance/outline.ts';
+import type { Simulation } from '../../api/simulate.ts';
+import { truncate, wrap } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
+import { reportStream, screenLines, textOf, verdictLines } from './common.ts';
+
+/** Deeper branches are not indented further. */
+const depthMax = 40;
+
+/** The least width of the facts. A narrower terminal gets the places on lines of their own. */
+const factColumnsMin = 40;
+
+export function provenanceReport(
+  explanation: Explanation,
+  { seed, verdict, figures }: Simulation,
+  isVerbose: boolean,
+  output: Stream,
+): string {
+  const stream = reportStream(output);
+  const { columns } = stream;
+  const holds = explanation.matches > 0;
+  const summary = isVerbose ? explanation.summary : truncate(explanation.summary, 5 * columns);
+  const paragraph = (text: string): readonly string[] =>
+    wrap(text, columns - 2).map((line) => `  ${line}`);
+  const head = [
+    ...verdictLines(holds ? 'derived' : 'missing', holds ? 'good' : 'undecided', summary, stream),
+    ...paragraph(
+      `Run with seed ${seed}: ${verdict}, ${grouped(figures.answered)} of ${counted(figures.commands, 'command')} answered, ${counted(figures.faults, 'fault')}.`,
+    ),
+    '',
+  ];
+  for (let rowsMax = isVerbose ? Infinity : screenLines; ; rowsMax--) {
+    const rows = outline(explanation, rowsMax);
+    const isCut = rows.some(({ isFolded, step }) => isFolded || step === null);
+    const legend = `Each row is explained by the next in its column and by its branches.${isCut ? ' --verbose unfolds [+].' : ''}`;
+    const lines = [
+      ...head,
+      ...rowLines(explanation, rows, isVerbose, stream),
+      '',
+      ...paragraph(legend).map(stream.style.faint),
+    ];
+    if (isVerbose || lines.length <= screenLines || rowsMax <= 3) return textOf(lines);
+  }
+}
+
+function rowLines(
+  { steps, clauses }: Explanation,
+  rows: readonly OutlineRow[],
+  isVerbose: boolean,
+  { columns, style, unicode }: Stream,
+): readonly string[] {
+  const titles = ['node', 'tick', 'clause'];
+  const cells = rows.map(({ step }) => {
+    const { node = '', tick = '', clause = '' } = steps[step ?? -1] ?? {};
+    return [node, `${tick}`, clauses[clause]?.place ?? ''];
+  });
+  const widths = titles.map((title, at) =>
+    cells.reduce((most, row) => Math.max(most, row[at]?.length ?? 0), title.length),
+  );
+  const placeOf = (row: readonly string[]): string =>
+    `  ${row.map((cell, at) => (at === 1 ? cell.padStart(widths[at] ?? 0) : cell.padEnd(widths[at] ?? 0))).join(' ')}  `;
+  const isStacked = !isVerbose && columns - placeOf(titles).length < factColumnsMin;
+  const margin = ' '.repeat(isStacked ? 2 : placeOf(titles).length);
+  const [bar, fork] = unicode ? ['│ ', '├ '] : ['| ', '+ '];
+  const lines = rows.flatMap(({ depth, startsBranch, text, note, isFolded, step }, at) => {
+    const bars = bar.repeat(Math.min(depth, depthMax));
+    const place = cells[at] ?? [];
+    const start = style.faint(
+      (isStacked ? margin : placeOf(place)) + (startsBranch ? bars.slice(2) + fork : bars),
+    );
+    const mark = isFolded ? ' [+]' : '';
+    const room = isVerbose ? Infinity : columns - margin.length - bars.length;
+    const fact = truncate(text, room - mark.length) + mark;
+    const remark = [note, isStacked ? place.filter(Boolean).join(' ') : '']
+      .filter(Boolean)
+      .join('; ');
+    const shown = steps[step ?? -1];
+    const paint = shown !== undefined && isObstacle(shown) ? style.changed : style.faint;
+    if (remark === '') return [start + fact];
+    if (stringWidth(fact + remark) + 4 <= room) return [`${start}${fact}  ${paint(`(${remark})`)}`];
+    const below = wrap(`(${truncate(remark, 3 * room)})`, room - 2);
+    return [
+      start + fact,
+      ...below.map((line) => `${margin}${style.faint(bars)}  ${paint(truncate(line, room - 2))}`),
+    ];
+  });
+  return isStacked ? lines : [style.strong(`${placeOf(titles)}fact`), ...lines];
+}

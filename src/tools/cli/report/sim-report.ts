@@ -1,0 +1,179 @@
+/** The text report of `sim`: the verdict, the counts of the run, and why commands are pending. */
+
+import { counted, grouped } from '../../../base/counted.ts';
+import { describeBrokenDependency } from '../../../engine/sim/dependency-monitor.ts';
+import { printBodyFact, type Violation } from '../../../engine/sim/invariant-monitor.ts';
+import { eventuallyHint } from '../../../engine/verify/counterexample.ts';
+import type { LinearizabilityVerdict } from '../../../engine/verify/history/linearizability.ts';
+import type { Program } from '../../../language/ir/program.ts';
+import type { Simulation } from '../../api/simulate.ts';
+import type { Stream } from '../terminal/terminal.ts';
+import {
+  eventualTexts,
+  field,
+  invariantTexts,
+  reportStream,
+  type Tone,
+  textOf,
+  verdictLines,
+  violatedDependencyText,
+} from './common.ts';
+
+export interface SimulationView {
+  readonly file: string;
+  readonly result: Simulation;
+  readonly faults: readonly string[];
+  readonly workload: Program['workload'];
+  /** The events that led to a violation. Empty if there is none. */
+  readonly trace: readonly string[];
+  /** The lines for `--events`. Empty without that flag. */
+  readonly events: readonly string[];
+  /** The lines for `--history`. Empty without that flag. */
+  readonly history: readonly string[];
+}
+
+export function simulationReport(view: SimulationView, output: Stream): string {
+  const stream = reportStream(output);
+  const { result, faults, trace, history, events } = view;
+  const { figures, invariants, verdict, linearizable, fault } = result;
+  const row = (label: string, ...texts: readonly string[]): readonly string[] =>
+    field(label, texts, stream.columns);
+  const dependencies = result.brokenDependencies.map(describeBrokenDependency);
+  return textOf([
+    ...verdictLines(verdict, ...conclusion(view), stream),
+    ...row(
+      'Run',
+      `seed ${result.seed}, ${faults.length === 0 ? 'no faults' : `faults: ${faults.join(', ')}`}`,
+      stopTexts[result.stop],
+    ),
+    ...row(
+      'Commands',
+      `${grouped(figures.issued)} issued, ${grouped(figures.answered)} answered in ${(figures.simulatedUs / 1000).toFixed(1)} ms of simulated time`,
+    ),
+    ...(result.unanswered.length === 0 ? [] : row('Pending', pendingText(view))),
+    ...row(
+      'Messages',
+      `${grouped(figures.sent)} sent, ${grouped(figures.delivered)} delivered, ${grouped(figures.lost)} lost, ${grouped(figures.duplicated)} duplicated`,
+    ),
+    ...row(
+      'Processes',
+      [
+        counted(figures.ticks, 'tick'),
+        counted(figures.timers, 'timer'),
+        counted(figures.crashes, 'crash', 'crashes'),
+        counted(figures.restarts, 'restart'),
+        counted(figures.partitions, 'network partition'),
+      ].join(', '),
+    ),
+    ...row('Invariants', ...invariantTexts(invariants, invariants.length)),
+    ...row('Eventually', ...eventualTexts(result.eventually, result.eventually.length)),
+    ...row('Violated by', ...result.violations.map(violationText)),
+    ...row('Hint', ...result.metLate.slice(0, 1).map(eventuallyHint)),
+    ...(linearizable === null ? [] : row('Registers', registersText(linearizable))),
+    ...row('Declared', ...dependencies.map(violatedDependencyText)),
+    ...(fault === null ? [] : row('Error', fault.message)),
+    ...section('Client history', history),
+    ...section('Events', events),
+    ...section(
+      verdict === 'stalls'
+        ? 'Last events'
+        : `Events ${result.violations[0]?.atQuiescence === undefined ? 'before' : 'related to'} the violation`,
+      trace,
+    ),
+  ]);
+}
+
+function conclusion({ file, result }: SimulationView): [tone: Tone, sentence: string] {
+  const pending = counted(result.unanswered.length, 'command');
+  switch (result.verdict) {
+    case 'ok':
+      return result.figures.issued === 0
+        ? [
+            'undecided',
+            `${file} received no command, so only its start was checked. Add a \`workload\`.`,
+          ]
+        : ['good', `${file} answered every command, and nothing was violated in this run.`];
+    case 'unknown':
+      if (result.eventually.some(({ verdict }) => verdict === 'unchecked')) {
+        return [
+          'undecided',
+          `The run of ${file} did not become quiescent: its timers or messages keep changing the state.`,
+        ];
+      }
+      return ['undecided', `${file} answered every command, but linearizability is not decided.`];
+    case 'unanswered':
+      return [
+        'undecided',
+        `Faults left ${pending} of ${file} unanswered, but nothing was violated.`,
+      ];
+    case 'unfinished':
+      return ['undecided', `The run of ${file} was cut off with ${pending} pending.`];
+    case 'stalls':
+      return ['bad', `${file} left ${pending} unanswered although there was no fault.`];
+    case 'violated':
+      return ['bad', `${file} ${whatWasViolated(result)}.`];
+    case 'failed':
+      return ['bad', `${file} failed with an evaluation error.`];
+  }
+}
+
+function whatWasViolated({ violations, brokenDependencies }: Simulation): string {
+  const [violation] = violations;
+  if (violation !== undefined)
+    return `violated the ${violation.atQuiescence === undefined ? 'invariant' : 'eventual property'} ${violation.invariant}`;
+  return brokenDependencies.length > 0
+    ? 'violated a declared key or dependency'
+    : 'produced a history that is not linearizable';
+}
+
+function violationText({ invariant, facts, atQuiescence }: Violation): string {
+  return `${invariant}: ${atQuiescence ?? facts.map(printBodyFact).join(', ')}`;
+}
+
+const stopTexts: Readonly<Record<Simulation['stop'], string>> = {
+  done: 'ran to completion',
+  stuck: 'ended in a quiescent state',
+  idle: 'ended after a long time without answers',
+  ticks: 'ended at the tick limit; `--limit-ticks` raises it',
+  interrupted: 'interrupted',
+  fault: 'ended by an error',
+};
+
+function section(title: string, lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : ['', `  ${title}`, ...lines.map((line) => `    ${line}`)];
+}
+
+function pendingText(view: SimulationView): string {
+  const { figures, unanswered } = view.result;
+  const unissued = figures.commands - figures.issued;
+  const rest = unissued === 0 ? '' : `, ${grouped(unissued)} never issued`;
+  return `${counted(unanswered.length, 'command')} unanswered${rest}: ${whyPending(view)}`;
+}
+
+function whyPending({ result, faults, workload }: SimulationView): string {
+  if (result.fault !== null) return 'the run failed';
+  if (result.verdict === 'unfinished') return 'the run was cut off';
+  if (faults.length === 0) {
+    return result.stop === 'stuck'
+      ? 'no message was lost, and none is in flight'
+      : 'no message was lost, but clients receive no more answers';
+  }
+  return workload?.retryMs === null
+    ? 'a fault interrupted them, and the workload has no `retry`; under faults that is not a violation'
+    : 'retries went unanswered after these faults; a protocol may block under faults, so that is not a violation';
+}
+
+function registersText(verdict: LinearizabilityVerdict): string {
+  switch (verdict.kind) {
+    case 'linearizable':
+      return verdict.operations === 0
+        ? 'not checked: no answered command is an operation of `history`'
+        : `linearizable: ${counted(verdict.operations, 'operation')} on ${counted(verdict.keys, 'key')}`;
+    case 'violated': {
+      const { f, value, process } = verdict.stuck;
+      return `not linearizable: the ${f} of ${value} at key ${verdict.key} (client and command ${process}) cannot be ordered`;
+    }
+    case 'unknown':
+      return `unknown: key ${verdict.key} is not decided within ${grouped(verdict.workMax)} steps; try fewer \`--commands\` or \`--clients\``;
+  }
+}

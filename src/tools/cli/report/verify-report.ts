@@ -1,0 +1,290 @@
+/**
+ * The text report of `verify`: the verdict, its bounds, what was explored, and any counterexample.
+ */
+
+import stringWidth from 'string-width';
+import { counted, grouped } from '../../../base/counted.ts';
+import type { Counterexample } from '../../../engine/verify/counterexample.ts';
+import { defaultScope } from '../../../engine/verify/model/scope.ts';
+import type { VerificationResult } from '../../../engine/verify/verify.ts';
+import { labelled, truncate, wrap } from '../terminal/layout.ts';
+import type { Stream } from '../terminal/terminal.ts';
+import {
+  eventualTexts,
+  field,
+  invariantTexts,
+  labelWidth,
+  limitLines,
+  nameList,
+  reportStream,
+  screenLines,
+  type Tone,
+  textOf,
+  verdictLines,
+  violatedDependencyText,
+} from './common.ts';
+
+export interface VerifyView {
+  /** The plan or program as it was named on the command line, with its `--set` flags. */
+  readonly input: string;
+  /** The name of the original program. */
+  readonly original: string;
+  /** True if a program was checked on its own. */
+  readonly isProgram: boolean;
+  readonly verbose: boolean;
+}
+
+type ModelCheck = NonNullable<VerificationResult['exhaustive']>;
+
+export function verifyReport(result: VerificationResult, view: VerifyView, output: Stream): string {
+  const stream = reportStream(output);
+  const { columns } = stream;
+  const { exhaustive, random, invariants, counterexample, verdict, notCovered } = result;
+  const { eventually = [] } = result;
+  const { verbose } = view;
+  const isStopped = !verbose && counterexample !== null && counterexample.replay.seed === undefined;
+  const declared = field(
+    'Declared',
+    (random?.brokenDependencies ?? []).map(violatedDependencyText),
+    columns,
+  );
+  const summary = [
+    ...verdictLines(...conclusion(result, view), stream),
+    ...field('At fault', culpritTexts(result, view), columns),
+    ...field('Verdict', verbose ? [verdict] : [], columns),
+    ...field('Bounds', exhaustive === null ? [] : [boundsText(exhaustive)], columns),
+    ...field(
+      'Model check',
+      exhaustive === null
+        ? []
+        : isStopped
+          ? ['stopped at the counterexample below']
+          : modelCheckTexts(exhaustive, verbose),
+      columns,
+    ),
+    ...field(
+      'Simulation',
+      random === null ? [] : simulationTexts(random, counterexample === null),
+      columns,
+    ),
+    ...field('Schedules', random === null ? [] : scheduleTexts(random, view), columns),
+    ...field(
+      'Not covered',
+      notCovered.length === 0
+        ? []
+        : [`no command was sent on ${nameList(notCovered, verbose ? notCovered.length : 6)}`],
+      columns,
+    ),
+    ...field('Invariants', invariantTexts(invariants, verbose ? invariants.length : 6), columns),
+    ...field('Eventually', eventualTexts(eventually, verbose ? eventually.length : 6), columns),
+    ...field('Hint', counterexample?.hint === undefined ? [] : [counterexample.hint], columns),
+    ...(verbose ? declared : limitLines(declared, 3)),
+  ];
+  if (counterexample === null) return textOf(summary);
+  const room = verbose ? Number.POSITIVE_INFINITY : screenLines - summary.length - 1;
+  return textOf([
+    ...summary,
+    '',
+    ...counterexampleLines(counterexample, view, room, verbose ? output : stream),
+  ]);
+}
+
+function conclusion(
+  { verdict, exhaustive, counterexample, eventually = [] }: VerificationResult,
+  { original, isProgram }: VerifyView,
+): [tag: string, tone: Tone, sentence: string] {
+  const open = eventually.find(({ unchecked }) => unchecked > 0);
+  if (open !== undefined && counterexample === null) {
+    const sentence = `No violation was found, but ${open.name} is not checked in runs whose timers or messages keep changing the state.`;
+    return [verdict === 'unknown' ? verdict : 'incomplete', 'undecided', sentence];
+  }
+  switch (verdict) {
+    case 'refines':
+      return [
+        'ok',
+        'good',
+        `${isProgram ? `${original} has no violation` : `The plan refines ${original}`} within these bounds.`,
+      ];
+    case 'no-violation-found':
+      return ['incomplete', 'undecided', `No violation was found, but ${gapText(exhaustive)}.`];
+    case 'unknown':
+      if (counterexample === null) return [verdict, 'undecided', 'Nothing has been checked.'];
+      return [
+        verdict,
+        'undecided',
+        `A run of the plan was not found in ${original}, but may exist beyond these bounds.`,
+      ];
+    case 'stalls':
+      return [
+        verdict,
+        'bad',
+        `The plan violates liveness: it stops where ${original} makes progress.`,
+      ];
+    case 'violated':
+      return [verdict, 'bad', counterexample?.claim ?? `The plan does not refine ${original}.`];
+  }
+}
+
+function gapText(exhaustive: ModelCheck | null): string {
+  if (exhaustive?.complete !== true) return 'the model check is incomplete';
+  return exhaustive.openCompletions > 0
+    ? 'liveness is undecided in some terminal states'
+    : 'some random histories are undecided';
+}
+
+function culpritTexts({ culprit }: VerificationResult, view: VerifyView): readonly string[] {
+  if (culprit === undefined) return [];
+  if (view.isProgram) return [`the program ${view.original}`];
+  return culprit === 'original'
+    ? [`the original: ${view.original} has a run that breaks its own declarations`]
+    : [`the plan: no such run of ${view.original} was found`];
+}
+
+/** Describes the bounds, as in `9 processes, 2 commands, 1 retry, 1 fault (loss or crash)`. */
+function boundsText({ nodes, commands, scope }: ModelCheck): string {
+  const kinds = [
+    ...(scope.losses > 0 ? ['loss'] : []),
+    ...(scope.duplicates > 0 ? ['duplication'] : []),
+    ...(scope.crashes > 0 ? ['crash'] : []),
+  ];
+  const named = scope.sends?.map(({ channel, member }) =>
+    member === null ? channel : `${channel}@${member}`,
+  );
+  return [
+    counted(nodes, 'process', 'processes'),
+    `${counted(commands, 'command')}${named === undefined ? '' : ` (${named.join(', ')})`}`,
+    scope.retries === 0 ? 'no retries' : counted(scope.retries, 'retry', 'retries'),
+    kinds.length === 0
+      ? 'no faults'
+      : `1 fault (${kinds.join(', ').replace(/, (\w+)$/, ' or $1')})`,
+    ...(scope.batchMax === defaultScope.batchMax
+      ? []
+      : [`${counted(scope.batchMax, 'input')} per tick`]),
+  ].join(', ');
+}
+
+/** Also states what was inferred instead of explored, because the verdict depends on it. */
+function modelCheckTexts(report: ModelCheck, verbose: boolean): readonly string[] {
+  const { states, histories, complete, searches, searchesPlanned, composed } = report;
+  const { quietCompletions, openCompletions, scope, near, eventual } = report;
+  const delays = complete ? null : (near?.delays ?? null);
+  const explain = (text: string): string => (verbose ? ` (${text})` : '');
+  const configurations = `${complete ? '' : `${grouped(searches)} of `}${counted(searchesPlanned, 'configuration')}`;
+  const derived = `, ${grouped(composed)} of them derived from independent commands${explain('commands that never interact were explored separately, and their runs interleave freely')}`;
+  return [
+    `${complete ? 'complete' : 'incomplete'}: ${counted(states, 'state')}, ${counted(histories, 'client history', 'client histories')}`,
+    `${configurations}${composed === 0 ? '' : derived}`,
+    eventual === undefined
+      ? null
+      : `eventual properties checked from ${eventual.complete ? 'all' : 'the first'} ${counted(eventual.states, 'state')}`,
+    delays === null
+      ? null
+      : `invariants checked in all runs with up to ${counted(delays, 'delay')}${explain('a delay makes an input arrive late, early or in one tick with another')}`,
+    quietCompletions === 0
+      ? null
+      : `${counted(quietCompletions, 'state')} assumed quiescent after ${scope.quietRounds} timer rounds without output`,
+    openCompletions === 0
+      ? null
+      : `${counted(openCompletions, 'terminal state')} undecided${explain('it is not known whether the original may stop there')}`,
+  ].filter((text) => text !== null);
+}
+
+type RandomTesting = NonNullable<VerificationResult['random']>;
+
+function simulationTexts(report: RandomTesting, isClean: boolean): readonly string[] {
+  const { simulated, commands, answered, linearizable } = report;
+  if (simulated === 0) return [];
+  return [
+    `${isClean ? 'no violation in ' : ''}${counted(simulated, 'run')} with faults; ${grouped(answered)} of ${counted(commands, 'command')} answered`,
+    ...(linearizable === 0
+      ? []
+      : [`${counted(linearizable, 'history', 'histories')} linearizable`]),
+  ];
+}
+
+function scheduleTexts(report: RandomTesting, { original }: VerifyView): readonly string[] {
+  const { scheduled, compared, comparedUnknown, comparedCommandsMax, originalFails } = report;
+  if (scheduled === 0) return [];
+  return [
+    `${counted(scheduled, 'run')} with random priorities and generated commands`,
+    compared === 0
+      ? null
+      : `${counted(compared, 'history', 'histories')} of up to ${counted(comparedCommandsMax, 'command')} matched against the original`,
+    comparedUnknown === 0
+      ? null
+      : `${counted(comparedUnknown, 'history', 'histories')} neither matched nor refuted`,
+    originalFails === 0
+      ? null
+      : `${counted(originalFails, 'run')} in which such commands stop ${original} itself with a runtime error`,
+    ...report.originalFaults,
+  ].filter((text) => text !== null);
+}
+
+/** The widest space-time diagram that `--verbose` writes to a file or pipe. */
+const diagramColumnsMax = 200;
+
+/** Formats a counterexample in `room` lines. A list that does not fit loses its beginning. */
+function counterexampleLines(
+  { kind, claim, history, events, diagram, replay }: Counterexample,
+  { input, isProgram, verbose }: VerifyView,
+  room: number,
+  { columns, isTerminal }: Stream,
+): readonly string[] {
+  const { commands, faults, seed, flags, of } = replay;
+  // The model checker's configuration `none` still allows a lost message.
+  const injected =
+    faults === 'none' && seed === undefined ? 'no crash or duplication' : `faults: ${faults}`;
+  const setup = `${commands.join(', ')}; ${injected}${seed === undefined ? '' : `; seed ${seed}`}`;
+  const simulated = of === 'original' && !isProgram ? 'PROGRAM.ir' : input;
+  const brief = (lines: readonly string[], max: number, indent?: number): readonly string[] =>
+    verbose ? lines : limitLines(lines, max, indent);
+  // The claim of a violation is already the verdict sentence.
+  const opening = kind === 'violated' ? [] : [...brief(labelled('', claim, columns, 2), 4, 2), ''];
+  const closing = [
+    ...brief(field('Found with', [setup], columns), 2),
+    ...(flags === undefined ? [] : replayLines(`optimize sim ${simulated}`, flags, columns)),
+  ];
+  const headings = 5;
+  const listRoom = Math.max(4, room - opening.length - closing.length - headings);
+  const historyLines = lastLines(history, Math.ceil(listRoom / 2));
+  const eventRoom = verbose ? listRoom : listRoom - historyLines.length;
+  // A diagram is unreadable if it wraps or loses its heading, so it is shown whole or not at all.
+  const width = verbose && !isTerminal ? diagramColumnsMax : columns - 4;
+  const fits = diagram.length <= eventRoom && diagram.every((line) => stringWidth(line) <= width);
+  const wrapped = (line: string): readonly string[] =>
+    stringWidth(line) <= columns - 4 ? [line] : wrap(line, columns - 4, 3);
+  const run =
+    diagram.length > 0 && fits
+      ? diagram
+      : lastLines(verbose ? events : events.flatMap(wrapped), eventRoom);
+  const indent = (line: string): string => `    ${verbose ? line : truncate(line, columns - 4)}`;
+  return [
+    ...opening,
+    '  Client history',
+    ...historyLines.map(indent),
+    '',
+    '  Events',
+    ...run.map(indent),
+    '',
+    ...closing,
+  ];
+}
+
+/** Formats a command so that it can be copied. A long one continues after a backslash. */
+function replayLines(
+  command: string,
+  flags: readonly string[],
+  columns: number,
+): readonly string[] {
+  const lines = wrap([command, ...flags].join(' '), columns - labelWidth - 2, 0);
+  return lines.map(
+    (line, at) =>
+      `${(at === 0 ? '  Replay' : '').padEnd(labelWidth)}${line}${at < lines.length - 1 ? ' \\' : ''}`,
+  );
+}
+
+function lastLines(lines: readonly string[], max: number): readonly string[] {
+  if (lines.length <= max) return lines;
+  const omitted = lines.length - max + 1;
+  return [`... ${counted(omitted, 'earlier line')} with --verbose`, ...lines.slice(omitted)];
+}

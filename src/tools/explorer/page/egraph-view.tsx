@@ -1,0 +1,136 @@
+/** The e-graph, from one e-class outward. Selecting an e-node shows or hides its children. */
+
+import { useMemo, useState } from 'preact/hooks';
+import { groupBy } from '../../../base/collections.ts';
+import { counted, grouped } from '../../../base/counted.ts';
+import { microseconds, rate } from '../../../base/figures.ts';
+import type { PlanDocument } from '../../../language/plan/document.ts';
+import type { EGraphDocument, ENodeDocument } from '../document.ts';
+import { Graph, type GraphEdge, type GraphNode } from './graph.tsx';
+import { Notice, Prose } from './text.tsx';
+
+type ENode = ENodeDocument & { readonly id: string };
+
+/** An e-class shows this many e-nodes at first. */
+const rowsAtFirst = 6;
+
+export function EGraphView(props: { plan: PlanDocument; egraph: EGraphDocument | null }) {
+  const { plan, egraph } = props;
+  if (egraph !== null) return <Browser plan={plan} egraph={egraph} />;
+  return <Notice text="A plan file has no e-graph. Explore the program, or its saved run." />;
+}
+
+function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument }) {
+  const { nodes, root_eclasses: roots, class_data: types } = egraph;
+  const classes = useMemo(() => {
+    const rank = ({ chosen, machines }: ENode): number => (chosen ? -1 : (machines ?? 1e9));
+    const all = Object.entries(nodes).map(([id, node]) => ({ ...node, id }));
+    return groupBy(
+      all.sort((a, b) => rank(a) - rank(b)),
+      ({ eclass }) => eclass,
+    );
+  }, [egraph]);
+  // The first e-node of a plan class runs a component alone, and the component names its role.
+  const roleOf = (root: string): string =>
+    nodes[nodes[`${root}.0`]?.children[0] ?? '']?.op.split(',')[0] ?? root;
+  const busiest = roots.find((root) => roleOf(root) === plan.original.predicted.bottleneck);
+  const [start, setStart] = useState(busiest ?? roots[0] ?? '');
+  /** The e-nodes that the user has opened or closed, and the e-classes that show all their rows. */
+  const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
+  const [inspected, setInspected] = useState<ENode | null>(null);
+  const toggle = (id: string): void =>
+    setToggled(new Set(toggled.has(id) ? [...toggled].filter((x) => x !== id) : [...toggled, id]));
+  const isOpen = ({ id, chosen, machines }: ENode): boolean =>
+    toggled.has(id) !== (chosen === true && machines !== undefined);
+
+  const boxes: GraphNode[] = [];
+  const edges: GraphEdge[] = [];
+  const reached = new Set([start]);
+  for (const id of reached) {
+    const all = classes.get(id) ?? [];
+    const shown = toggled.has(id) ? all : all.slice(0, rowsAtFirst);
+    for (const [at, node] of shown.entries()) {
+      for (const child of isOpen(node) ? node.children : []) {
+        const to = nodes[child]?.eclass ?? '';
+        reached.add(to);
+        edges.push({ from: id, to, row: at + 1, style: node.chosen ? 'chosen' : '' });
+      }
+    }
+    const row = (node: ENode) => (
+      <button
+        type="button"
+        key={node.id}
+        class={node.chosen ? 'chosen' : ''}
+        aria-expanded={node.children.length === 0 ? undefined : isOpen(node)}
+        onClick={() => toggle(node.id)}
+        onFocus={() => setInspected(node)}
+      >
+        <Row node={node} isPlan={types[id]?.type === 'plan'} />
+      </button>
+    );
+    const content = (
+      <div class="eclass">
+        <div>
+          <span>
+            <b>e-class {id}</b> {types[id]?.type}, {counted(all.length, 'e-node')}
+          </span>
+          {all.length > rowsAtFirst && (
+            <button type="button" onClick={() => toggle(id)}>
+              {shown === all ? 'fewer' : 'all'}
+            </button>
+          )}
+        </div>
+        {shown.map(row)}
+      </div>
+    );
+    const rows = shown.length + 1;
+    const width = types[id]?.type === 'plan' ? 350 : 250;
+    boxes.push({ id, width, height: 40 * rows, rows, content });
+  }
+  return (
+    <section class="panel tall" aria-label="E-graph">
+      <div class="toolbar">
+        <label>
+          Start from{' '}
+          <select value={start} onChange={({ currentTarget }) => setStart(currentTarget.value)}>
+            {roots.map((root) => (
+              <option value={root}>the plans of {roleOf(root)}</option>
+            ))}
+          </select>
+        </label>
+        <span class="faint">
+          {grouped(reached.size)} of {counted(classes.size, 'e-class', 'e-classes')} shown. ✓ marks
+          the chosen e-nodes. A cost is the machines needed for{' '}
+          {rate(plan.plan.predicted.throughput)}. Select an e-node to expand it.
+        </span>
+      </div>
+      <Graph label="E-classes" nodes={boxes} edges={edges} direction="LR" />
+      <p aria-live="polite">{inspected !== null && <Prose text={inspected.op} />}</p>
+    </section>
+  );
+}
+
+function Row({ node, isPlan }: { node: ENode; isPlan: boolean }) {
+  const { op, chosen, machines, microseconds: time } = node;
+  const cost =
+    machines === null
+      ? 'too slow'
+      : machines === undefined
+        ? 'excluded'
+        : counted(machines, 'machine');
+  const [name, ...rest] = op.split(': ');
+  const alone = op === 'alone' ? 'runs on one process' : '';
+  const details = [time === undefined ? '' : microseconds(time), alone, rest.join(': ')];
+  return (
+    <>
+      <span class="line">
+        <b>
+          {chosen && '✓ '}
+          {name}
+        </b>{' '}
+        {isPlan && <span>{cost}</span>}
+      </span>
+      <span class="faint">{details.filter(Boolean).join(', ').replaceAll('`', '')}</span>
+    </>
+  );
+}

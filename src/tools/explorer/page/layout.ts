@@ -1,0 +1,130 @@
+/**
+ * Lays out a graph with Graphviz. Graphviz gets only numbers and sizes, so no name from a program
+ * can change the meaning of its input. All lengths are in pixels.
+ */
+
+import { Graphviz } from '@hpcc-js/wasm-graphviz';
+import { defined } from '../../../base/assert.ts';
+import { groupBy } from '../../../base/collections.ts';
+
+export interface LayoutNode {
+  readonly id: string;
+  readonly width: number;
+  readonly height: number;
+  /** The nodes of one group get a common frame. */
+  readonly group?: string | undefined;
+  /** True if the node comes before all others. */
+  readonly isSource?: boolean;
+  /** The number of equally high rows at which edges can start. */
+  readonly rows?: number;
+}
+
+export interface LayoutEdge {
+  readonly from: string;
+  readonly to: string;
+  readonly row?: number;
+  readonly labelWidth?: number;
+  /** How important it is that the edge is short and straight. The default is 1. */
+  readonly weight?: number;
+  /** True if the edge should point against the direction of the layout. */
+  readonly isBack?: boolean;
+}
+
+export interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+export interface Layout {
+  readonly width: number;
+  readonly height: number;
+  /** The centre of each node, and the route of each edge, in the order of the input. */
+  readonly nodes: readonly Point[];
+  readonly edges: readonly { curve: readonly Point[]; tip: Point; label: Point | null }[];
+  readonly groups: readonly { name: string; from: Point; to: Point }[];
+}
+
+/** The part of Graphviz's `json` output that is used. */
+interface Output {
+  readonly bb: string;
+  readonly objects?: readonly { name: string; pos?: string; bb?: string }[];
+  readonly edges?: readonly { id?: string; pos?: string; lp?: string }[];
+}
+
+let engine: Graphviz | undefined;
+
+export async function loadLayoutEngine(): Promise<void> {
+  engine = await Graphviz.load();
+}
+
+const margin = 14;
+
+export function layOut(
+  nodes: readonly LayoutNode[],
+  edges: readonly LayoutEdge[],
+  direction: 'TB' | 'LR',
+): Layout {
+  const numbers = new Map(nodes.map(({ id }, at) => [id, at]));
+  const groups = [...groupBy(nodes, ({ group }) => group)].flatMap(([name, members]) =>
+    name === undefined ? [] : [{ name, members }],
+  );
+  const source = nodes.findIndex(({ isSource }) => isSource);
+  const entered = new Set(
+    edges.flatMap(({ from, to, isBack }) => (from === to ? [] : isBack ? from : to)),
+  );
+  const inches = (pixels: number): string => (pixels / 72).toFixed(3);
+  const lines = [
+    `digraph { newrank=true rankdir=${direction} nodesep=0.3 ranksep=${direction === 'LR' ? 0.55 : 0.36}`,
+    // These limits keep the layout of a graph with hundreds of edges below a second.
+    edges.length > 120 ? 'nslimit=2 mclimit=0.3 splines=polyline' : '',
+    'node [shape=box fixedsize=true label=""]',
+    ...nodes.map(({ width, height, rows }, at) => {
+      const ports = Array.from({ length: rows ?? 0 }, (_, row) => `<r${row}>`).join('|');
+      const shape = rows === undefined ? '' : ` shape=record label="${ports}"`;
+      return `n${at} [width=${inches(width)} height=${inches(height)}${shape}]`;
+    }),
+    // Without these edges, a node that only has back edges could move up beside the source.
+    ...nodes.flatMap(({ id, isSource }, at) =>
+      source < 0 || isSource || entered.has(id)
+        ? []
+        : `n${source} -> n${at} [style=invis weight=0]`,
+    ),
+    ...groups.map(({ members }, at) => {
+      const names = members.map(({ id }) => `n${numbers.get(id)}`).join(' ');
+      return `subgraph cluster${at} { label=" " margin=14 ${names} }`;
+    }),
+    ...edges.map(({ from, to, row, labelWidth, weight = 1, isBack }, at) => {
+      const ports = row === undefined ? '' : ` tailport="r${row}:e" headport="r0:w"`;
+      const cell = `<tr><td width="${labelWidth}" height="16"></td></tr>`;
+      const label = labelWidth === undefined ? '' : ` label=<<table border="0">${cell}</table>>`;
+      const ends = (isBack ? [to, from] : [from, to]).map((id) => `n${numbers.get(id)}`);
+      const arrow = isBack ? ' dir=back' : '';
+      return `${ends.join(' -> ')} [id=${at} weight=${weight}${arrow}${ports}${label}]`;
+    }),
+    '}',
+  ];
+  const text = defined(engine, 'the engine is loaded').layout(lines.join('\n'), 'json');
+  const output: Output = JSON.parse(text);
+  const [, , width = 0, height = 0] = output.bb.split(',').map(Number);
+  const pointOf = (pair = ''): Point => {
+    const [x = 0, y = 0] = pair.split(',').slice(-2).map(Number);
+    return { x: margin + x, y: margin + height - y };
+  };
+  const objects = new Map(output.objects?.map((each) => [each.name, each]));
+  const routes = new Map(output.edges?.map((each) => [Number(each.id), each]));
+  return {
+    width: width + 2 * margin,
+    height: height + 2 * margin,
+    nodes: nodes.map((_, at) => pointOf(objects.get(`n${at}`)?.pos)),
+    edges: edges.map(({ isBack }, at) => {
+      const { pos = '', lp } = routes.get(at) ?? {};
+      const [tip = pointOf(), ...curve] = pos.split(' ').map(pointOf);
+      if (isBack) curve.reverse();
+      return { tip, curve, label: lp === undefined ? null : pointOf(lp) };
+    }),
+    groups: groups.map(({ name }, at) => {
+      const [left, bottom, right, top] = (objects.get(`cluster${at}`)?.bb ?? '').split(',');
+      return { name, from: pointOf(`${left},${top}`), to: pointOf(`${right},${bottom}`) };
+    }),
+  };
+}

@@ -1,0 +1,107 @@
+/** The original beside the plan, and the details of a selected role. */
+
+import { useState } from 'preact/hooks';
+import { counted } from '../../../base/counted.ts';
+import { microseconds } from '../../../base/figures.ts';
+import { roleChanges } from '../../../language/plan/changes.ts';
+import { summarize } from '../../../language/plan/describe.ts';
+import type { PlanDocument } from '../../../language/plan/document.ts';
+import {
+  failureText,
+  gainText,
+  meetsRequest,
+  whyUnchanged,
+} from '../../../language/plan/wording.ts';
+import { DeploymentDiagram, DiagramLegend, marksAgainst, timeOf } from './deployment-diagram.tsx';
+import { originalOf, programOf } from './programs.ts';
+import { RolePanel } from './role-panel.tsx';
+import { select, type ViewProps } from './route.ts';
+import { Notice, Prose } from './text.tsx';
+
+/** A larger plan needs the whole width, and goes below its original. */
+const rolesBesideMax = 8;
+
+export function PlanView({ plan, argument }: ViewProps) {
+  const [showsIdleChannels, setShowsIdle] = useState(false);
+  const [side, role] = argument.split('/');
+  const after = summarize(plan.plan, plan.plan.channels);
+  const changed = roleChanges(plan).flatMap((each) =>
+    each.kind === 'changed' && plan.trace.length > 0 ? [each.role.name] : [],
+  );
+  const shared = (name: string) => ({
+    scaleUs: timeOf(plan.original),
+    showsIdleChannels,
+    selected: side === name ? role : undefined,
+    onSelect: (chosen: string) => select('plan', `${name}/${chosen}`),
+  });
+  return (
+    <>
+      <p class="lead">
+        <Prose text={explanation(plan)} />{' '}
+        {plan.blocked.length > 0 && <a href="#blocked">See what blocks a better plan.</a>}
+      </p>
+      {plan.plan.traffic === undefined && (
+        <Notice text="This plan is from an earlier version. Optimize again to see its channels." />
+      )}
+      <div
+        class={plan.trace.length === 0 || after.roles.length > rolesBesideMax ? 'column' : 'pair'}
+      >
+        <DeploymentDiagram title="Original" deployment={plan.original} {...shared('original')} />
+        {plan.trace.length > 0 && (
+          <DeploymentDiagram
+            title="Plan"
+            deployment={after}
+            marks={marksAgainst(summarize(plan.original, plan.plan.channels), after, changed)}
+            {...shared('plan')}
+          />
+        )}
+      </div>
+      <div class="toolbar">
+        <DiagramLegend />
+        <label>
+          <input type="checkbox" onChange={() => setShowsIdle(!showsIdleChannels)} /> Show all
+          channels
+        </label>
+      </div>
+      {role === undefined ? (
+        <p class="faint">Select a role to see its clauses and their dataflow.</p>
+      ) : (
+        <RolePanel
+          key={argument}
+          plan={plan}
+          program={side === 'plan' ? programOf(plan) : originalOf(plan).program}
+          name={role}
+        />
+      )}
+    </>
+  );
+}
+
+/** The verdict on a plan, in lower case. */
+export function headline(document: PlanDocument): string {
+  const { original, plan, trace } = document;
+  if (!meetsRequest(document)) return failureText(document);
+  if (trace.length === 0) return 'no better plan was found';
+  return `${gainText(document)} on ${counted(plan.machines, 'machine')} (was ${original.machines})`;
+}
+
+/** Says what limits the original, what the plan does about it, and what limits the plan. */
+function explanation(document: PlanDocument): string {
+  const { original, plan, trace } = document;
+  const [before, after] = [original, plan].map(
+    (each) => `\`${each.predicted.bottleneck}\`, with ${microseconds(timeOf(each))} per command`,
+  );
+  if (!meetsRequest(document)) return `The original is shown. Its busiest process is ${before}.`;
+  if (trace.length === 0)
+    return `The busiest process is ${before}. ${whyUnchanged(document) ?? ''}`;
+  const known = new Map(original.roles.map((role) => [role.name, role.instances]));
+  const divided = plan.roles.filter(({ name, instances }) => known.get(name) !== instances);
+  const origins = [...new Set(divided.map(({ origin }) => `\`${origin}\``))];
+  const list =
+    origins.length > 4 ? `${origins.length} roles` : new Intl.ListFormat('en').format(origins);
+  const action =
+    origins.length === 0
+      ? 'changes the messages'
+      : `spreads the work of ${list} over more processes`;
+  return `The original is limited by ${before}. The plan ${action}. Its busiest process is ${after}.`;
+}

@@ -1,0 +1,172 @@
+/** The clauses of one role beside their dataflow graph, with links to the source. */
+
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { counted } from '../../../base/counted.ts';
+import { streamKinds } from '../../../language/analysis/consistency/properties.ts';
+import { reportStreams } from '../../../language/analysis/consistency/verdicts.ts';
+import { atomOf, type Clause, readsOf } from '../../../language/ir/clause.ts';
+import { printClause } from '../../../language/ir/print/clause.ts';
+import type { Program, Role } from '../../../language/ir/program.ts';
+import { channelNamed, roleNamed } from '../../../language/ir/schema.ts';
+import type { PlanDocument } from '../../../language/plan/document.ts';
+import { Graph, type GraphEdge } from './graph.tsx';
+import { originOf } from './programs.ts';
+import { Code, Notice, textWidth } from './text.tsx';
+
+/** The whole graph of a larger role is too dense to read, so it opens at its first input. */
+const clausesAtOnceMax = 30;
+
+/** The graph around one relation grows by further hops while it has at most this many boxes. */
+const neighboursMax = 16;
+
+export function RolePanel(props: { plan: PlanDocument; program: Program; name: string }) {
+  const { plan, program, name } = props;
+  const role = roleNamed(program, name);
+  const [showsGenerated, setShowsGenerated] = useState(false);
+  const input = program.channels.find(({ to }) => to === name)?.name ?? null;
+  const isLarge = (role?.clauses.length ?? 0) > clausesAtOnceMax;
+  const [focused, setFocused] = useState(isLarge ? input : null);
+  const panel = useRef<HTMLElement>(null);
+  useEffect(() => {
+    panel.current?.scrollIntoView({ block: 'nearest' });
+  }, []);
+  const all = useMemo(
+    () =>
+      role?.clauses.map((clause) => ({ clause, origin: originOf(plan, program, name, clause) })),
+    [role],
+  );
+  if (role === undefined || all === undefined) return <Notice text="There is no such role." />;
+  const generated = all.filter(({ origin }) => origin === null).length;
+  const isFolded = !showsGenerated && generated < all.length;
+  const shown = all.filter(({ origin }) => origin !== null || !isFolded);
+  const mentions = (clause: Clause): readonly string[] => [
+    clause.head.relation,
+    ...readsOf(clause),
+  ];
+  const relations = [...new Set(shown.flatMap(({ clause }) => mentions(clause)))].sort();
+  const focus = focused !== null && relations.includes(focused) ? focused : null;
+  const isRelated = (clause: Clause): boolean => mentions(clause).includes(focus ?? '');
+  const listed = shown.toSorted(
+    (a, b) => Number(isRelated(b.clause)) - Number(isRelated(a.clause)),
+  );
+  return (
+    <section class="panel" ref={panel} aria-label="Role">
+      <div class="toolbar">
+        <h2>
+          {name}: {counted(all.length, 'clause')}
+        </h2>
+        <label>
+          Show{' '}
+          <select
+            value={focus ?? ''}
+            onChange={({ currentTarget }) => setFocused(currentTarget.value)}
+          >
+            <option value="">the whole role</option>
+            {relations.map((relation) => (
+              <option value={relation}>around {relation}</option>
+            ))}
+          </select>
+        </label>
+        {generated > 0 && generated < all.length && (
+          <label>
+            <input type="checkbox" onChange={() => setShowsGenerated(!showsGenerated)} /> Show{' '}
+            {counted(generated, 'generated clause')}
+          </label>
+        )}
+        <span class="faint">
+          Rounded boxes are channels, and heavy ones are on disk. A dashed arrow is a negation.
+        </span>
+      </div>
+      <ul class="legend streams" aria-label="Kinds of streams">
+        {Object.entries(streamKinds).map(([kind, text]) => (
+          <li key={kind}>
+            <span class={`stream ${kind}`}>{kind}</span> {text}
+          </li>
+        ))}
+      </ul>
+      <div class="dataflow">
+        <section class="clauses" aria-label="Clauses" tabIndex={0}>
+          {listed.map(({ clause, origin }) => (
+            <div key={clause.id} class={isRelated(clause) ? 'related' : ''}>
+              <Code text={printClause(clause)} />
+              {origin === null ? (
+                <span class="faint">generated</span>
+              ) : (
+                <a href={`#blocked/${origin.span.start}`}>{origin.place}</a>
+              )}
+            </div>
+          ))}
+        </section>
+        <Dataflow
+          {...{ program, role }}
+          focused={focus}
+          clauses={shown.map(({ clause }) => clause)}
+          onFocus={(relation) => setFocused(relation === focus ? null : relation)}
+        />
+      </div>
+    </section>
+  );
+}
+
+interface DataflowProps {
+  readonly program: Program;
+  readonly role: Role;
+  readonly clauses: readonly Clause[];
+  readonly focused: string | null;
+  readonly onFocus: (relation: string) => void;
+}
+
+function Dataflow({ program, role, clauses, focused, onFocus }: DataflowProps) {
+  const edges = new Map<string, GraphEdge>();
+  const names = new Set<string>();
+  for (const { kind, head, body } of clauses) {
+    // A role can send on a channel that it also reads, but the two ends are different facts.
+    const to = kind === 'send' ? `${head.relation}@` : head.relation;
+    names.add(to);
+    for (const literal of body) {
+      const from = atomOf(literal)?.relation;
+      if (from === undefined || from === to || roleNamed(program, from) !== undefined) continue;
+      const isFocused = [from, head.relation].includes(focused ?? '');
+      const style = `${literal.kind === 'negated' ? 'negated' : ''} ${isFocused ? 'chosen' : ''}`;
+      names.add(from);
+      edges.set(`${from} ${to} ${literal.kind === 'negated'}`, { from, to, style });
+    }
+  }
+  const near = focused === null ? names : neighbours([...edges.values()], [focused, `${focused}@`]);
+  const nodes = [...names]
+    .filter((id) => near.has(id))
+    .map((id) => {
+      const name = id.replace('@', '');
+      const isDurable = role.relations.some((each) => each.name === name && each.durable);
+      const kind =
+        channelNamed(program, name) !== undefined ? 'channel' : isDurable ? 'durable' : '';
+      const reader = channelNamed(program, name)?.to ?? role.name;
+      const stream = reportStreams(program).find(
+        (each) => each.role === reader && each.name === name,
+      );
+      const content = (
+        <button
+          type="button"
+          class={`relation ${kind} stream ${stream?.kind}`}
+          title={stream?.text}
+          aria-pressed={name === focused}
+          onClick={() => onFocus(name)}
+        >
+          {id === name ? name : `${name} →`}
+        </button>
+      );
+      return { id, width: textWidth(id, '13px') + 40, height: 26, content };
+    });
+  const drawn = [...edges.values()].filter(({ from, to }) => near.has(from) && near.has(to));
+  return <Graph label="Dataflow" nodes={nodes} edges={drawn} direction="TB" />;
+}
+
+/** Returns the ids one hop from `start`, and those further away if they are few. */
+function neighbours(edges: readonly GraphEdge[], start: readonly string[]): ReadonlySet<string> {
+  for (let near = new Set(start), isFirst = true; ; isFirst = false) {
+    const touching = edges.filter(({ from, to }) => near.has(from) || near.has(to));
+    const wider = new Set([...near, ...touching.flatMap(({ from, to }) => [from, to])]);
+    if (wider.size === near.size || (!isFirst && wider.size > neighboursMax)) return near;
+    near = wider;
+  }
+}

@@ -1,0 +1,150 @@
+/** The rewrite steps as a timeline. The diagram, the diff and the figures follow the selected one. */
+
+import { useEffect, useRef } from 'preact/hooks';
+import { counted } from '../../../base/counted.ts';
+import { percent, rate } from '../../../base/figures.ts';
+import type {
+  DeploymentSummary,
+  PlanDocument,
+  TraceStep,
+} from '../../../language/plan/document.ts';
+import { asSentence } from '../../../language/plan/wording.ts';
+import { DeploymentDiagram, marksAgainst, timeOf } from './deployment-diagram.tsx';
+import { positionIn, select, useArrowKeys, type ViewProps } from './route.ts';
+import { StepDiff } from './step-diff.tsx';
+import { Notice, Prose } from './text.tsx';
+
+export function TraceView(props: ViewProps) {
+  if (props.plan.trace.length > 0) return <Timeline {...props} />;
+  return <Notice text="The plan equals the original, so there is no rewrite to show." />;
+}
+
+function Timeline({ plan, argument, edit }: ViewProps) {
+  const { trace, original } = plan;
+  const number = positionIn(argument, trace.length + 1, 1);
+  const deployments = [original, ...trace.map(({ deployment }) => deployment)];
+  const [before, after] = [deployments[number - 1], deployments[number]];
+  const step = trace[number - 1];
+  const points = [
+    { rule: 'as written', after: { ...original, ...original.predicted } },
+    ...trace,
+  ] as const;
+  const fastest = Math.max(...points.map((each) => each.after.throughput));
+  useArrowKeys((by) => points[number + by] && select('trace', number + by));
+  const timeline = useRef<HTMLOListElement>(null);
+  useEffect(() => {
+    const card = timeline.current?.querySelectorAll('button')[number];
+    card?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+    if (timeline.current?.contains(document.activeElement)) card?.focus();
+  }, [number]);
+  return (
+    <>
+      <ol class="timeline" ref={timeline} aria-label="Steps">
+        {points.map(({ rule, after: { throughput, machines } }, at) => (
+          <li>
+            <button type="button" aria-pressed={at === number} onClick={() => select('trace', at)}>
+              <b>{at === 0 ? 'Original' : `Step ${at}`}</b> <span class="faint">{rule}</span>
+              <span class="bar" style={{ width: `${(100 * throughput) / fastest}%` }} />
+              {rate(throughput)} on {counted(machines, 'machine')}
+            </button>
+          </li>
+        ))}
+      </ol>
+      <p class="lead" aria-live="polite">
+        <Prose
+          text={
+            step === undefined
+              ? `The program as written is limited by \`${original.predicted.bottleneck}\`.`
+              : `${actionOf(plan, step, before)} ${effectOf(step, before)}`
+          }
+        />
+      </p>
+      <div class="pair uneven">
+        {after !== undefined && (
+          <DeploymentDiagram
+            title={step === undefined ? 'Original' : `After step ${number}`}
+            deployment={after}
+            scaleUs={timeOf(original)}
+            marks={marksAgainst(before ?? after, after, step === undefined ? [] : [step.at])}
+          />
+        )}
+        {step !== undefined && (
+          <div class="column">
+            <Certificate plan={plan} step={step} isEdited={edit !== null} />
+            <StepDiff plan={plan} index={number - 1} />
+          </div>
+        )}
+      </div>
+    </>
+  );
+}
+
+/** Says in one sentence what a step does to the deployment. */
+function actionOf(plan: PlanDocument, step: TraceStep, before?: DeploymentSummary): string {
+  const { at, summary, deployment } = step;
+  const known = new Map(before?.roles.map(({ name, instances }) => [name, instances]));
+  const role = deployment?.roles.find(({ name, instances }) => known.get(name) !== instances);
+  if (role === undefined || before === undefined) {
+    return /^[a-z]+s /.test(summary) ? `\`${at}\` now ${summary}.` : asSentence(summary);
+  }
+  const { name, instances, of, partitionKey } = role;
+  const processes = `${instances} processes${of > 1 ? ' per member' : ''}`;
+  const division = `by \`${partitionKey.join(', ')}\` among ${processes}`;
+  if (known.has(name)) return `This step divides \`${name}\` ${division}.`;
+  const own = new Set(plan.original.traffic?.flatMap(({ messages }) => Object.keys(messages)));
+  const sent = (deployment?.traffic ?? [])
+    .flatMap(({ from, messages }) => (from === name ? Object.entries(messages) : []))
+    .filter(([channel, count]) => own.has(channel) && count > 0)
+    .map(([channel]) => `\`${channel}\``);
+  const work = sent.length === 0 ? 'a part' : `the work behind ${sent.slice(0, 3).join(' and ')}`;
+  const divided = instances === 1 ? '' : `, which is divided ${division}`;
+  return `This step moves ${work} from \`${at}\` to the new role \`${name}\`${divided}.`;
+}
+
+function effectOf({ before, after, deployment }: TraceStep, earlier?: DeploymentSummary): string {
+  const change = percent(before.throughput, after.throughput);
+  if (change === '=') return 'The predicted throughput stays the same for now.';
+  const [was, is] = [earlier, deployment].map((each) => each?.predicted.bottleneck);
+  const moved = is === undefined || is === was ? '' : `, and the bottleneck moves to \`${is}\``;
+  return `The predicted throughput changes by ${change}${moved}.`;
+}
+
+function Certificate(props: { plan: PlanDocument; step: TraceStep; isEdited: boolean }) {
+  const { plan, step, isEdited } = props;
+  const { rule, summary, status, open, obligations } = step;
+  const isCertified = status === 'certified' && !isEdited;
+  // The side conditions of an uncertified step may rest on any assumption of the plan.
+  const assumptions = isCertified ? (step.assumptions ?? []) : plan.certificate.assumptions;
+  const proved = obligations.filter(({ verdict }) => verdict === 'proved').length;
+  const list = (label: string, texts: readonly string[]) =>
+    texts.map((text) => (
+      <p>
+        <b>{label}:</b> <Prose text={text} />
+      </p>
+    ));
+  return (
+    <section class="panel" aria-label="Certificate">
+      <div class="toolbar">
+        <h2>Certificate</h2>
+        <span class={`tag ${isCertified ? 'good' : 'bad'}`}>
+          {isCertified ? '✓ certified for runs of any length' : '! not certified'}
+        </span>
+      </div>
+      {list(rule, [summary])}
+      {list('Not proved', open)}
+      {list('Assumes', ['crash faults, not Byzantine ones', ...assumptions])}
+      <details>
+        <summary>
+          Z3 proved {proved} of {counted(obligations.length, 'obligation')}
+        </summary>
+        <ul>
+          {obligations.map(({ claim, verdict }) => (
+            <li>
+              <Prose text={claim} /> <span class="faint">({verdict})</span>
+            </li>
+          ))}
+        </ul>
+      </details>
+    </section>
+  );
+}

@@ -1,0 +1,117 @@
+/** The Pareto front of machines against throughput, and the plan at a selected point. */
+
+import * as Plot from '@observablehq/plot';
+import { counted } from '../../../base/counted.ts';
+import { dollars, milliseconds, rate, ratio } from '../../../base/figures.ts';
+import type { FrontierPoint } from '../../../language/plan/document.ts';
+import { Chart } from './chart.tsx';
+import { DeploymentDiagram, marksAgainst, timeOf } from './deployment-diagram.tsx';
+import { positionIn, select, type ViewProps } from './route.ts';
+import { Notice, Prose } from './text.tsx';
+
+export function TradeOffsView({ plan, argument }: ViewProps) {
+  const { frontier, original, cost } = plan;
+  const matches = (side: typeof original) => (point: FrontierPoint) =>
+    point.machines === side.machines && point.throughput === side.predicted.throughput;
+  const nameOf = (point: FrontierPoint): string =>
+    matches(plan.plan)(point) ? 'plan' : matches(original)(point) ? 'original' : '';
+  const index = positionIn(
+    argument,
+    frontier.length,
+    Math.max(0, frontier.findIndex(matches(plan.plan))),
+  );
+  const selected = frontier[index];
+  if (selected === undefined) return <Notice text="The search recorded no Pareto front." />;
+  const place = { x: 'machines', y: ({ throughput }: FrontierPoint) => throughput / 1000 };
+  const limit = cost.machinesMax === undefined ? [] : [cost.machinesMax];
+  const clickable: Plot.RenderFunction = (indexes, ...rest) => {
+    const [scales, values, dimensions, context, next] = rest;
+    const group = next?.(indexes, scales, values, dimensions, context) ?? null;
+    for (const [at, dot] of [...(group?.children ?? [])].entries()) {
+      dot.addEventListener('click', () => select('trade-offs', indexes[at] ?? 0));
+    }
+    return group;
+  };
+  const options: Plot.PlotOptions = {
+    marginTop: 34,
+    marginRight: 40,
+    grid: true,
+    x: { label: 'machines', zero: true, nice: true, tickFormat: 'd' },
+    y: { label: 'predicted thousand commands per second', zero: true, nice: true },
+    marks: [
+      Plot.ruleX(limit, { strokeDasharray: '4 3' }),
+      Plot.text(limit, { x: (x) => x, text: () => 'limit', frameAnchor: 'top', dy: -14 }),
+      Plot.line(frontier, { ...place, curve: 'step-after', stroke: 'var(--accent)' }),
+      Plot.dot([selected], { ...place, r: 11, stroke: 'currentColor', strokeWidth: 2 }),
+      Plot.text(frontier, { ...place, text: nameOf, dy: -20, dx: -10, fontWeight: 'bold' }),
+      Plot.dot(frontier, {
+        ...place,
+        r: 7,
+        fill: 'var(--accent)',
+        className: 'points',
+        render: clickable,
+      }),
+    ],
+  };
+  const isFaster = selected.throughput > plan.plan.predicted.throughput;
+  const isTolerated = isFaster && cost.objective === 'throughput' && cost.target === undefined;
+  const caveat = [
+    'This plan is not certified.',
+    selected.machines > (cost.machinesMax ?? selected.machines)
+      ? 'It is over the machine limit.'
+      : isTolerated && "It was passed over, because its gain is within the cost model's error.",
+    `To get it, optimize with \`--target ${Math.floor(selected.throughput)}\` in place of \`--machines\`.`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+  return (
+    <div class="pair">
+      <section class="panel" aria-label="Pareto front">
+        <h2>The fastest plan for each number of machines</h2>
+        <Chart label="Predicted throughput against machines" options={options} />
+        <table class="figures">
+          <thead>
+            <tr>
+              {['Plan', 'Throughput', 'Gain', 'Latency', 'Cost'].map((head) => (
+                <th>{head}</th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {frontier.map((point, at) => (
+              <tr>
+                <td>
+                  <button
+                    type="button"
+                    aria-pressed={at === index}
+                    onClick={() => select('trade-offs', at)}
+                  >
+                    {counted(point.machines, 'machine')}
+                  </button>{' '}
+                  {nameOf(point)}
+                </td>
+                <td>{rate(point.throughput)}</td>
+                <td>{ratio(original.predicted.throughput, point.throughput)}</td>
+                <td>{point.latencyMs !== undefined && milliseconds(point.latencyMs)}</td>
+                <td>{point.dollarsPerHour !== undefined && dollars(point.dollarsPerHour)}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </section>
+      <div class="column">
+        {selected.deployment !== undefined && (
+          <DeploymentDiagram
+            title={
+              { plan: 'The chosen plan', original: 'Original' }[nameOf(selected)] ?? 'Alternative'
+            }
+            deployment={selected.deployment}
+            scaleUs={timeOf(original)}
+            marks={marksAgainst(original, selected.deployment)}
+          />
+        )}
+        <p class="faint">{nameOf(selected) === '' && <Prose text={caveat} />}</p>
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,40 @@
+/** The model checker rejects every mutant plan and accepts its correct counterpart. */
+import { expect, test } from 'vitest';
+import { soak } from '../../support/tiers.ts';
+import { mutantCases } from './mutants.ts';
+import { checkPlan } from './support.ts';
+
+for (const each of mutantCases) {
+  test(`${each.name}: the mutant gets the verdict ${each.verdict}`, () => {
+    const scope = { ...each.scope, ...each.wrongScope };
+    const { verdict, counterexample } = checkPlan(
+      each.original,
+      each.wrong,
+      each.commandSets,
+      scope,
+    );
+    expect(verdict).toBe(each.verdict);
+    expect(counterexample?.events.length).toBeGreaterThan(0);
+    expect(counterexample?.diagram.length).toBe((counterexample?.events.length ?? 0) + 1);
+  });
+
+  test(`${each.name}: the correct plan refines the original`, () => {
+    const { verdict, report } = checkPlan(each.original, each.right, each.commandSets, each.scope);
+    expect(verdict).toBe('refines');
+    expect(report.complete).toBe(true);
+  });
+
+  test.each([
+    ['without reductions', 'none'],
+    ['with ample sets', 'eager'],
+    ['with the compositional search', 'members'],
+  ] as const)(`${each.name}: the verdicts are the same %s`, soak, (_, reductions) => {
+    const scope = { ...each.scope, reductions };
+    const wrong = checkPlan(each.original, each.wrong, each.commandSets, {
+      ...scope,
+      ...each.wrongScope,
+    });
+    expect(wrong.verdict).toBe(each.verdict);
+    expect(checkPlan(each.original, each.right, each.commandSets, scope).verdict).toBe('refines');
+  });
+}

@@ -1,0 +1,109 @@
+/**
+ * Tests which invariants are proved for the shipped protocols, and that no violated invariant is
+ * proved.
+ */
+import { afterAll, expect, test } from 'vitest';
+import type { Program } from '../../../src/language/ir/program.ts';
+import { proveInvariants } from '../../../src/proof/prove/invariants/prove-invariants.ts';
+import { createSolver } from '../../../src/proof/smt/solver.ts';
+import { programOf, protocolMutants, shipped } from '../../support/protocols.ts';
+import { soak } from '../../support/tiers.ts';
+
+const solver = createSolver();
+afterAll(() => solver.dispose());
+
+async function provedIn(program: Program, names: readonly string[]): Promise<readonly string[]> {
+  const invariants = program.invariants.filter(({ name }) => names.includes(name));
+  const proofs = await proveInvariants({ ...program, invariants }, solver);
+  return proofs.flatMap(({ invariant, outcome }) =>
+    outcome.kind === 'proved' && names.includes(invariant.name) ? [invariant.name] : [],
+  );
+}
+
+test.each([
+  ['2pc', ['voteOnDisk', 'decisionOnDisk', 'ackOnDisk']],
+  ['2pc-recovery', ['voteOnDisk', 'commitOnDisk']],
+  ['abd', ['validity', 'writingOnDisk']],
+  ['blob-store', ['genuine']],
+  // `oneValue` follows from the other invariants and from the keys of client messages.
+  ['chain', ['oneValue', 'validity', 'sentOnDisk']],
+  ['kvs', ['validity']],
+  ['quota', ['asked']],
+  // This uses the lemmas that the program declares.
+  ['tickets', ['unique']],
+  ['voting', ['asked']],
+])('the invariants of %s are proved: %s', async (name, names) => {
+  expect(await provedIn(shipped(name), names)).toEqual(names);
+});
+
+const violated = protocolMutants().flatMap(({ name, source, expectation }) =>
+  expectation.kind === 'violates' ? [{ name, source, invariants: expectation.invariants }] : [],
+);
+
+test('there are broken programs that violate invariants', () => {
+  expect(violated.length).toBeGreaterThan(15);
+});
+
+test.each(violated)(
+  '$name: no violated invariant is proved',
+  soak,
+  async ({ source, invariants }) => {
+    // Drop the lemmas, with which Paxos takes a minute.
+    expect(await provedIn({ ...programOf(source), lemmas: [] }, invariants)).toEqual([]);
+  },
+);
+
+/** Builds a server that answers queries from stored facts, with one invariant named `x`. */
+const storeWith = (clauses: string, invariant: string): Program =>
+  programOf({
+    name: 'told.ir',
+    text: `
+role client external
+role server[2] {
+  relation known(k: int, v: int)
+  ${clauses}
+  said@c(k, v) :~ ask(c, k), known(k, v)
+}
+channel tell(k: int, v: int): client -> server
+channel ask(c: client, k: int): client -> server
+channel said(k: int, v: int): server -> client
+invariant x: ${invariant}`,
+  });
+
+const keeping = 'known(k, v) :- tell(k, v) persist known';
+
+test.each([
+  ['a fact at one member is at all members', keeping, 'known(k, v), server(p) => known@p(k, v)'],
+  ['swapped columns', keeping, 'said(k, v) => tell(v, k)'],
+  [
+    'a value computed by a count',
+    'known(count<v>, k) :- tell(k, v) persist known',
+    'known(k, v) => tell(v, k)',
+  ],
+  [
+    'a property of only one of two clauses',
+    `${keeping} known(k, 0) :- ask(_, k)`,
+    'known(k, v) => tell(k, v)',
+  ],
+  ['an initial fact', `${keeping} init known(1, 2)`, 'known(k, v) => tell(k, v)'],
+  ['two facts of one key', keeping, 'known(k, v), known(k, w) => v == w'],
+])('not proved: %s', async (_, clauses, invariant) => {
+  expect(await provedIn(storeWith(clauses, invariant), ['x'])).toEqual([]);
+});
+
+test.each([
+  ['every answer was stored by a client', keeping, 'said(k, v) => tell(k, v)'],
+  ['a maximum is one of its inputs', 'known(k, max<v>) :- tell(k, v)', 'known(k, v) => tell(k, v)'],
+  [
+    'by induction through a loop',
+    `${keeping} known(k, v) :+ known(k, v), ask(_, k)`,
+    'known(k, v) => tell(k, v)',
+  ],
+  [
+    'a property that excludes the initial fact',
+    `${keeping} init known(1, 2)`,
+    'known(k, v), k != 1 => tell(k, v)',
+  ],
+])('proved: %s', async (_, clauses, invariant) => {
+  expect(await provedIn(storeWith(clauses, invariant), ['x'])).toEqual(['x']);
+});

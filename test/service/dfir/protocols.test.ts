@@ -1,0 +1,62 @@
+/** Both engines do the same in every tick of every shipped protocol and of its plan. */
+
+import { expect, test } from 'vitest';
+import { Prng } from '../../../src/base/prng.ts';
+import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
+import { optimize } from '../../../src/index.ts';
+import type { EvaluatorFactory, TickOutcome } from '../../../src/service/runtime/node/evaluator.ts';
+import { FaultyCluster } from '../../engine/exec/support/faulty-cluster.ts';
+import { programOf, shipped, shippedNames, shippedSource } from '../../support/protocols.ts';
+import { integration } from '../../support/tiers.ts';
+import { expectSameEffects } from './support/compare.ts';
+import { addRandomRuns } from './support/random-inputs.ts';
+import { type Case, Script } from './support/scripts.ts';
+
+const seed = 1;
+const clients = 3;
+
+/** Records each process. It delays some inputs, so that ticks have batches of several. */
+function recorder(its: Case, prng: Prng): EvaluatorFactory {
+  return (code, me, disk) => {
+    const script = new Script(its, code, { me, clients, disk });
+    let waiting: readonly NodeInput[] = [];
+    const evaluate = (inputs: readonly NodeInput[]) => {
+      const ticks: TickOutcome[] = [];
+      waiting = [...waiting, ...inputs];
+      if (inputs.length > 0 && prng.chance(0.1)) return { ticks, skipped: [], fault: null };
+      do {
+        const effects = script.tick(waiting);
+        if (effects.fault !== null) return effects;
+        ticks.push(...effects.ticks);
+        waiting = [];
+      } while (!script.machine.settled);
+      return { ticks, skipped: [], fault: null };
+    };
+    return {
+      evaluate,
+      durableFacts: () => script.inspect(),
+      newlyArmed: () => [],
+      isArmed: () => false,
+    };
+  };
+}
+
+test.for(shippedNames())(`%s and its plan (seed ${seed})`, integration, async (name) => {
+  const prng = Prng.fromSeed(seed);
+  const optimized = await optimize(shippedSource(name));
+  if (optimized.kind === 'err') throw new Error(`${name} has no plan`);
+  const plan = programOf({ name: 'plan.ir', text: optimized.value.document.ir });
+  const cases = [shipped(name), plan].map((program): Case => ({ name, program, scripts: [] }));
+  for (const its of cases) {
+    let answers = 0;
+    for (let run = 0; run < 5; run++) {
+      const cluster = new FaultyCluster(its.program, recorder(its, prng), prng.split());
+      cluster.run({ clients, commands: 60, steps: 20_000 });
+      answers += cluster.history.filter(({ kind }) => kind !== 'send').length;
+    }
+    expect(answers).toBeGreaterThan(10);
+    // These inputs reach states that no run of the protocol does.
+    addRandomRuns(its, 10, prng);
+  }
+  expect(await expectSameEffects(cases)).toBeGreaterThan(500);
+});

@@ -1,0 +1,195 @@
+/** Small durable programs, each with the rules that change where or how its state is stored. */
+import type { Fact, SetValue } from '../../../src/engine/exec/value.ts';
+
+export interface Case {
+  readonly name: string;
+  readonly text: string;
+  readonly rules: readonly string[];
+  /**
+   * Returns two values that are equal whenever the original is killed. `stored` gives the facts of
+   * a relation at a node, and `acknowledged` the ids of the answered commands.
+   */
+  readonly invariant: (
+    stored: (node: string, relation: string) => readonly Fact[],
+    acknowledged: readonly number[],
+  ) => readonly [unknown, unknown];
+}
+
+const column = (facts: readonly Fact[], at: number): number[] =>
+  facts.map((fact) => Number(fact[at]));
+
+const missing = (ids: readonly number[], from: readonly number[]): number[] =>
+  ids.filter((id) => !from.includes(id));
+
+/** Clients reach `server` through `front`, so that it can be partitioned without a relay. */
+const behindFront = (server: string, more = ''): string => `
+role client external
+role front {
+  put@s(c, id, k) :~ write(c, id, k), server(s)
+}
+role server {
+  ${server}
+}
+channel write(c: client, id: int, k: int): client -> front
+channel put(c: client, id: int, k: int): front -> server
+channel done(id: int): server -> client
+${more}
+workload {
+  issue write(me, id, key) to front until done(id)
+  keys 7
+}`;
+
+export const journal: Case = {
+  name: 'a journal',
+  rules: ['decouple/journal'],
+  text: behindFront(
+    `durable relation seen(id: int)
+    durable relation total(n: int)
+    init total(0)
+    accepted(id) :- put(_, id, _), !seen(id)
+    seen(id) :+ put(_, id, _)
+    persist seen
+    done@c(id) :~ put(c, id, _)
+    added(sum<id>) :- accepted(id)
+    total(n + m) :+ total(n), added(m)
+    total(n) :+ total(n), !accepted(_)
+    told@c(n) :~ ask(c), total(n)`,
+    'channel ask(c: client): client -> server\nchannel told(n: int): server -> client',
+  ),
+  invariant: (stored, acknowledged) => {
+    const seen = column(stored('server', 'seen'), 0);
+    const sum = seen.reduce((a, b) => a + b, 0);
+    return [
+      [stored('server', 'total'), missing(acknowledged, seen)],
+      [[[sum]], []],
+    ];
+  },
+};
+
+/** Every command has a higher term than the one before, so it takes the slow path. */
+export const slowPath: Case = {
+  name: 'a slow path and barrier rounds',
+  rules: ['normalize/slow-path', 'partition/partial'],
+  text: behindFront(`durable relation terms(n: int)
+    durable relation cell(k: int, n: int)
+    terms(n) :- put(_, n, _)
+    term(max<n>) :- terms(n)
+    persist terms
+    cell(k, n) :- put(_, n, k), term(n)
+    persist cell
+    done@c(n) :~ put(c, n, k), term(m), n <= m`),
+  invariant: (stored) => [
+    column(stored('server', 'cell'), 1).sort((a, b) => b - a)[0],
+    column(stored('server', 'terms'), 0).at(-1),
+  ],
+};
+
+export const coHashing: Case = {
+  name: 'a key column and a lattice',
+  rules: ['partition/co-hashing'],
+  text: behindFront(`durable relation ids(k: int, all: set<int>)
+    ids(k, {id}) :- put(_, id, k)
+    persist ids
+    done@c(id) :~ put(c, id, k), ids(k, _)`),
+  invariant: (stored, acknowledged) => {
+    const sets = stored('server', 'ids').map(([, all]) => all as SetValue);
+    const ids = sets.flatMap(({ items }) => items.map(Number));
+    return [missing(acknowledged, ids), []];
+  },
+};
+
+const holdsAcknowledged =
+  (node: string, relation: string): Case['invariant'] =>
+  (stored, acknowledged) => [missing(acknowledged, column(stored(node, relation), 0)), []];
+
+export const sharing: Case = {
+  name: 'two relations with one definition',
+  rules: ['normalize/share-definitions'],
+  text: behindFront(`durable relation seen(id: int)
+    durable relation known(id: int)
+    seen(id) :- put(_, id, _)
+    persist seen
+    known(id) :- put(_, id, _)
+    persist known
+    done@c(id) :~ put(c, id, _), seen(id), known(id)`),
+  invariant: holdsAcknowledged('server', 'known'),
+};
+
+export const cases: readonly Case[] = [
+  journal,
+  slowPath,
+  coHashing,
+  sharing,
+  {
+    name: 'a key that is an expression',
+    rules: ['partition/dependencies'],
+    text: behindFront(
+      `durable relation cell(id: int)
+      cell(id) :- put(_, id, _)
+      persist cell
+      done@c(id) :~ put(c, id, _)
+      found@c(id) :~ ask(c, segment), cell(id), segment == id / 3`,
+      'channel ask(c: client, segment: int): front -> server\nchannel found(id: int): server -> client',
+    ),
+    invariant: holdsAcknowledged('server', 'cell'),
+  },
+  {
+    name: 'a relation that no clause carries',
+    rules: ['partition/co-hashing'],
+    text: behindFront(`durable relation log(id: int, c: client)
+      log(id, c) :- put(c, id, _)
+      done@c(id) :~ stable log(id, c)`),
+    invariant: (stored) => [stored('server', 'log'), []],
+  },
+  {
+    name: 'a component that is fused',
+    rules: ['normalize/fuse-roles'],
+    text: `
+      role client external
+      role front {
+        durable relation asked(id: int)
+        asked(id) :- write(_, id)
+        persist asked
+        passed@me(c, id) :~ write(c, id)
+      }
+      role back of front {
+        durable relation held(id: int)
+        held(id) :- passed(_, id)
+        persist held
+        done@c(id) :~ passed(c, id)
+      }
+      channel write(c: client, id: int): client -> front reliable
+      channel passed(c: client, id: int): front -> back reliable
+      channel done(id: int): front -> client reliable
+      workload { issue write(me, id) to front until done(id) }`,
+    invariant: holdsAcknowledged('back', 'held'),
+  },
+  {
+    name: 'partitions that the program declares, and one name in two roles',
+    rules: ['relay'],
+    text: `
+      role client external
+      role front {
+        durable relation held(id: int)
+        held(id + 100) :- write(_, id)
+        persist held
+        passed@me(c, id) :~ write(c, id)
+      }
+      role back of front parts 2 {
+        durable relation held(id: int)
+        held(id) :- passed(_, id)
+        persist held
+        done@c(id) :~ passed(c, id)
+      }
+      channel write(c: client, id: int): client -> front
+      channel passed(c: client, id: int): front -> back by (id)
+      channel done(id: int): back -> client
+      workload { issue write(me, id) to front until done(id) }`,
+    invariant: (stored, acknowledged) => {
+      const held = (id: number): boolean =>
+        column(stored(`back/${id % 2}`, 'held'), 0).includes(id);
+      const misplaced = column(stored('front', 'held'), 0).filter((id) => id < 100);
+      return [[...acknowledged.filter((id) => !held(id)), ...misplaced], []];
+    },
+  },
+];

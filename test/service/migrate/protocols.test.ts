@@ -1,0 +1,124 @@
+/** Migrations between the shipped protocols and their plans, in the simulator. */
+import { afterAll, expect, test } from 'vitest';
+import { shippedText } from '../../../bench/shipped.ts';
+import { publishedModel } from '../../../cost-models/index.ts';
+import { defaultRules, rules } from '../../../rules/index.ts';
+import { Prng } from '../../../src/base/prng.ts';
+import type { ExternalFunctions } from '../../../src/engine/exec/functions.ts';
+import type { ClientEvent } from '../../../src/engine/sim/history.ts';
+import { withFewerKeys } from '../../../src/engine/sim/workload.ts';
+import {
+  checkLinearizable,
+  defaultLinearizabilityLimits,
+} from '../../../src/engine/verify/history/linearizability.ts';
+import { observedOperations } from '../../../src/engine/verify/random/observed-history.ts';
+import { printProgram } from '../../../src/language/ir/print/program.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
+import { createSolver } from '../../../src/proof/smt/solver.ts';
+import { type Images, programDifference } from '../../../src/service/migrate/state.ts';
+import type { Lineage } from '../../../src/service/runtime/volume.ts';
+import { load } from '../../engine/verify/support.ts';
+import { applyChanges } from '../../rules/broken-plans/plan.ts';
+import { randomProgramFor } from '../../rules/support/fuzz.ts';
+import { shipped, shippedNames } from '../../support/protocols.ts';
+import { soak } from '../../support/tiers.ts';
+import { asWritten, canonical, carry, optimized, plansBy, Run, withPartitions } from './support.ts';
+
+const solver = createSolver({ workersMax: 1 });
+afterAll(() => solver.dispose());
+
+const isDurable = ({ roles }: Program): boolean =>
+  roles.some(({ relations }) => relations.some(({ durable }) => durable));
+
+const commands = 40;
+
+/**
+ * Serves one history of commands with the original, the plan, other numbers of partitions, and the
+ * original again. Each is killed at a random event.
+ */
+function tour(plan: Lineage, seed: number, functions: ExternalFunctions = {}): number {
+  const prng = Prng.fromSeed(seed);
+  const original = asWritten(plan.original);
+  const route = [original, plan, withPartitions(plan, 5), withPartitions(plan, 2), original];
+  const history: ClientEvent[] = [];
+  let images: Images | undefined;
+  let completed = 0;
+  for (const [stage, from] of route.entries()) {
+    const options = { seed: seed + stage, commands, earlier: stage * commands, functions };
+    const program = withFewerKeys(from.program, 12);
+    const run = new Run({ ...from, program }, { ...options, ...(images && { images }) });
+    const answers = commands / 2 + prng.below(commands / 4);
+    expect(run.until(answers).answered, `seed ${seed}, stage ${stage}`).toBe(answers);
+    for (let events = prng.below(60); events > 0; events--) run.step();
+    history.push(...run.history);
+    const to = route[stage + 1] ?? plan;
+    const migrated = carry(from, run.images, to, functions);
+    ({ images } = migrated);
+    completed += migrated.completed.length;
+    expect(canonical(carry(to, images, original, functions).images), `seed ${seed}`).toEqual(
+      canonical(carry(from, run.images, original, functions).images),
+    );
+  }
+  const specification = plan.original.history;
+  if (specification !== null) {
+    const operations = observedOperations(history, specification);
+    const { kind } = checkLinearizable(operations, defaultLinearizabilityLimits);
+    expect(kind, `seed ${seed}`).toBe('linearizable');
+  }
+  return completed;
+}
+
+const durableNames = shippedNames().filter((name) => isDurable(shipped(name)));
+const seeds = [1, 11, 21, 31, 41, 51];
+
+test.each(durableNames)('%s keeps its state through its plans', soak, async (name) => {
+  const plan = await optimized(shippedText(name));
+  expect(programDifference(load(printProgram(plan.original)), shipped(name))).toBeNull();
+  for (const seed of seeds) tour(plan, seed);
+});
+
+test('Raft keeps its state through a plan with a journal', soak, async () => {
+  const text = applyChanges(shippedText('raft'), [
+    ['role client external', 'function execute(v: string): string extern cost 100\n$&'],
+    ['store(k, v) :+ write(k, v)', 'store(k, execute(v)) :+ write(k, v)'],
+  ]);
+  const functions = { execute: (value: unknown) => `${value}` };
+  const plan = await optimized(text, { functions, model: publishedModel });
+  const completed = seeds.map((seed) => tour(plan, seed, functions));
+  expect(Math.max(...completed)).toBeGreaterThan(0);
+});
+
+test('every rule leaves a plan whose durable relations are accounted for', soak, async () => {
+  const seed = 33;
+  const prng = Prng.fromSeed(seed);
+  let checked = 0;
+  for (const rule of rules.filter((each) => each.kind !== 'equation')) {
+    const examples = rule.examples.fires.map(({ program }) => load(program));
+    const drawn = defaultRules.includes(rule)
+      ? [1, 2, 3].map(() => randomProgramFor(rule, prng))
+      : [];
+    for (const program of [...examples, ...drawn].flatMap(withDisks)) {
+      const original = asWritten(program);
+      for (const plan of await plansBy(rule.name, original, solver)) {
+        const { images } = new Run(plan, { seed, commands: 0 });
+        const again = () => carry(plan, images, withPartitions(plan, 3));
+        expect(again, `seed ${seed}, ${rule.name}\n${printProgram(program)}`).not.toThrow();
+        checked += 1;
+      }
+    }
+  }
+  expect(checked).toBeGreaterThan(30);
+});
+
+/** Returns the program with each of its kept relations on disk, one at a time. */
+function withDisks(program: Program): readonly Program[] {
+  return program.roles.flatMap((role) =>
+    role.relations
+      .filter(({ name }) => role.clauses.some((c) => c.kind === 'next' && c.head.relation === name))
+      .map((relation) => {
+        const relations = role.relations.map((r) => (r === relation ? { ...r, durable: true } : r));
+        const roles = program.roles.map((each) => (each === role ? { ...role, relations } : each));
+        return load(printProgram({ ...program, roles }));
+      }),
+  );
+}

@@ -1,0 +1,167 @@
+/** What a migration means: each way in which a rule changes the stored state, in both directions. */
+import { afterAll, describe, expect, test } from 'vitest';
+import { at } from '../../../src/base/assert.ts';
+import { int } from '../../../src/language/ir/expression.ts';
+import { createSolver } from '../../../src/proof/smt/solver.ts';
+import { type Images, migrateState } from '../../../src/service/migrate/state.ts';
+import type { Lineage } from '../../../src/service/runtime/volume.ts';
+import { load } from '../../engine/verify/support.ts';
+import { type Case, cases, coHashing, journal, sharing, slowPath } from './programs.ts';
+import {
+  asWritten,
+  canonical,
+  carry,
+  factsOf,
+  migrationOptions,
+  plansBy,
+  Run,
+  withPartitions,
+} from './support.ts';
+
+const solver = createSolver({ workersMax: 1 });
+afterAll(() => solver.dispose());
+
+const plans = new Map<Case, Lineage>();
+
+async function planOf(example: Case): Promise<Lineage> {
+  let plan = plans.get(example);
+  if (plan !== undefined) return plan;
+  plan = asWritten(load(example.text));
+  for (const rule of example.rules) {
+    const found = await plansBy(rule, plan, solver);
+    plan = found.find(({ program }) => program.roles.some(({ parts }) => parts)) ?? at(found, 0);
+  }
+  plans.set(example, plan);
+  return plan;
+}
+
+const seed = 28;
+const commands = 12;
+
+function acknowledged({ history }: Run): number[] {
+  return history.flatMap(({ kind, command }) => (kind === 'recv' ? (command ?? []) : []));
+}
+
+test.each(cases)(`$name: every stop of a run migrates (seed ${seed})`, async (example) => {
+  const plan = await planOf(example);
+  const [original, wider] = [asWritten(plan.original), withPartitions(plan, 3)];
+  const check = (from: Lineage, images: Images, ids: readonly number[]): Images => {
+    const hub = carry(from, images, original).images;
+    const stored = (node: string, relation: string) => factsOf(plan.original, hub, node, relation);
+    const [found, expected] = example.invariant(stored, ids);
+    expect(found).toEqual(expected);
+    return hub;
+  };
+  let images: Images | undefined;
+  let ids: readonly number[] = [];
+  const route = [original, plan, wider, original];
+  for (const [stage, from] of route.entries()) {
+    const run = new Run(from, {
+      seed,
+      commands,
+      earlier: stage * commands,
+      ...(images && { images }),
+    });
+    const to = route[stage + 1] ?? plan;
+    while (run.answered < commands - 2 && run.toNextWrite()) {
+      const hub = check(from, run.images, [...ids, ...acknowledged(run)]);
+      images = carry(from, run.images, to).images;
+      expect(canonical(carry(to, images, original).images)).toEqual(canonical(hub));
+    }
+    expect(run.answered).toBeGreaterThanOrEqual(commands - 2);
+    ids = [...ids, ...acknowledged(run)];
+  }
+});
+
+/** Returns the disks after each write of a run. */
+function stopsOf(plan: Lineage): readonly Images[] {
+  const run = new Run(plan, { seed, commands });
+  const stops = [run.images];
+  while (run.toNextWrite()) stops.push(run.images);
+  return stops;
+}
+
+test('only a member with unfinished work is restarted', async () => {
+  const plan = await planOf(journal);
+  const completed = stopsOf(plan).map((images) => carry(plan, images, plan).completed);
+  expect(completed).toContainEqual(['server:0']);
+  expect(completed.at(-1)).toEqual([]);
+});
+
+test('a waiting message is handled if its term is on disk, and otherwise reported as lost', async () => {
+  const plan = await planOf(slowPath);
+  const results = stopsOf(plan).map((images) => carry(plan, images, plan));
+  const restarted = results.filter(({ completed }) => completed.length > 0);
+  expect(restarted.some(({ lostMessages }) => lostMessages > 0)).toBe(true);
+  expect(restarted.some(({ lostMessages }) => lostMessages === 0)).toBe(true);
+});
+
+describe('a state that cannot be carried is refused', () => {
+  const refusal = (from: Lineage, images: Images, to: Lineage, options = migrationOptions) => {
+    const result = migrateState(from, images, to, options);
+    return result.kind === 'err' ? result.error : 'no refusal';
+  };
+  const finalImages = (plan: Lineage): Images => new Run(plan, { seed, commands }).until().images;
+
+  test('facts in the wrong partition', async () => {
+    const plan = await planOf(coHashing);
+    const images = [...finalImages(plan)];
+    const swapped = new Map(images.map(([name], index) => [name, at(images, 1 - index)[1]]));
+    expect(refusal(plan, swapped, plan)).toMatch(/server\/0 holds facts of `ids` that belong to/);
+  });
+
+  test('a journal without one of its entries', async () => {
+    const plan = await planOf(journal);
+    const stop = stopsOf(plan).findLast((each) => carry(plan, each, plan).completed.length > 0);
+    const images = new Map(stop);
+    // The receiver's disk is put back to the start, and the sender has deleted the first entries.
+    const [name, image] = at([...at(stopsOf(plan), 0)], 1);
+    expect(refusal(plan, images.set(name, image), plan)).toMatch(/its journal lacks an entry/);
+  });
+
+  test('relations that the target merges, and that differ', async () => {
+    const plan = await planOf(sharing);
+    const images = new Map([['server', [[[1]], [[2]]]]]);
+    expect(refusal(asWritten(plan.original), images, plan)).toMatch(/keeps one copy of seen/);
+  });
+
+  test('more facts than one process may hold', async () => {
+    const plan = await planOf(coHashing);
+    const options = {
+      ...migrationOptions,
+      limits: { ...migrationOptions.limits, factsHeldMax: 4 },
+    };
+    const images = finalImages(plan);
+    expect(refusal(plan, images, plan, options)).toBe('no refusal');
+    expect(refusal(plan, images, asWritten(plan.original), options)).toMatch(/more partitions/);
+  });
+
+  test('a plan without its steps', async () => {
+    for (const [example, reason] of [
+      [coHashing, /`ids` of server is partitioned without a key/],
+      [journal, /no step of the plan says what it holds/],
+    ] as const) {
+      const plan = await planOf(example);
+      expect(refusal(plan, finalImages(plan), { ...plan, steps: [] })).toMatch(reason);
+    }
+  });
+
+  test('other members and quorums', () => {
+    const original = load(sharing.text);
+    const roles = original.roles.map((role) =>
+      role.name === 'server' ? { ...role, size: int(4) } : role,
+    );
+    const witness = { roles: {}, subject: null, argument: { kind: 'none' } };
+    const by = (rule: string): Lineage => ({
+      original,
+      program: { ...original, roles },
+      steps: [{ rule, summary: 'adds members', witness }],
+    });
+    const [grid, flexible] = [by('normalize/grid-quorums'), by('normalize/flexible-quorums')];
+    const images = finalImages(grid);
+    expect(refusal(grid, images, grid)).toBe('no refusal');
+    for (const other of [flexible, asWritten(original)]) {
+      expect(refusal(grid, images, other)).toMatch(/different members and quorums/);
+    }
+  });
+});

@@ -1,0 +1,80 @@
+/** The ticks, messages and durable changes that the evaluator reports for a batch. */
+import { expect, test } from 'vitest';
+import { defined } from '../../../src/base/assert.ts';
+import type { NodeCode } from '../../../src/engine/exec/node-code.ts';
+import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
+import { CompiledEvaluator } from '../../../src/service/runtime/node/evaluator.ts';
+import { codeOf, message, printOutgoing, roleOf } from '../../engine/exec/role-runner.ts';
+
+const program = roleOf(`
+  durable relation kept(x: int)
+  kept(x) :+ in(x, _)
+  kept(x) :+ kept(x), !ping(x)
+  out@p(x, 0) :~ ping(x), left(p)
+  also@p(x, 1) :~ stable kept(x), right(p)`);
+
+test('messages sent after a durable change in a fast-path run are reported after that change', () => {
+  const machine = new CompiledEvaluator(codeOf(program, 'n'), 0, null);
+  machine.evaluate([]);
+  const inputs = [message('ping', 7), message('in', 1, 0), message('ping', 8), message('in', 2, 0)];
+  const ticks = machine.evaluate(inputs).ticks.map(({ outbox, changes }) => ({
+    sent: outbox.map(printOutgoing),
+    added: changes?.flatMap(({ added }) => added) ?? null,
+  }));
+  const before = ticks.slice(0, ticks.findIndex(({ added }) => added !== null) + 1);
+  expect(before.flatMap(({ sent }) => sent)).toEqual(['out@0(7, 0)']);
+  expect(ticks.flatMap(({ added }) => added ?? [])).toEqual([[1], [2]]);
+  const after = ticks.slice(before.length).flatMap(({ sent }) => sent);
+  expect(after.toSorted()).toEqual(['also@0(1, 1)', 'also@0(2, 1)', 'out@0(8, 0)']);
+});
+
+test('a fact that is added and removed within one run is not written to disk', () => {
+  const machine = new CompiledEvaluator(codeOf(program, 'n'), 0, null);
+  machine.evaluate([]);
+  const { ticks } = machine.evaluate([
+    message('in', 1, 0),
+    message('in', 2, 0),
+    message('ping', 1),
+  ]);
+  const changes = ticks.flatMap((tick) => tick.changes ?? []);
+  expect(changes).toEqual([{ added: [[2]], removed: [] }]);
+});
+
+test('the first tick is logged even if it changes nothing', () => {
+  const machine = new CompiledEvaluator(codeOf(program, 'n'), 0, null);
+  const written = (): number =>
+    machine.evaluate([]).ticks.filter(({ changes }) => changes !== null).length;
+  expect([written(), written()]).toEqual([1, 0]);
+});
+
+test('a busy process drops its latch guards, and keeps its state and its sent messages', () => {
+  const guarded = roleOf(`
+    relation started()
+    relation kept(x: int)
+    relation old(x: int)
+    started() :- ping(0)
+    persist started
+    kept(x) :- in(x, _)
+    old(x) :- kept(x), started(), x < 0
+    persist kept(x) until old(x)
+    out@p(x, 0) :~ kept(x), started(), left(p)`);
+  const code = codeOf(guarded, 'n');
+  let compiled = 0;
+  const { slots, compile } = defined(code.latched, 'the role has a latch');
+  const counted = (): NodeCode => {
+    compiled += 1;
+    return compile();
+  };
+  const machine = new CompiledEvaluator({ ...code, latched: { slots, compile: counted } }, 0, null);
+  const sent = (...inputs: readonly NodeInput[]): readonly string[] =>
+    machine.evaluate(inputs).ticks.flatMap(({ outbox }) => outbox.map(printOutgoing));
+  sent();
+  const many = Array.from({ length: 5000 }, () => message('in', 1, 0));
+  expect([sent(...many), sent(...many), compiled]).toEqual([[], [], 0]);
+  expect(sent(message('ping', 0))).toEqual(['out@0(1, 0)']);
+  expect([sent(...many, message('in', 2, 0)), sent(...many), compiled]).toEqual([
+    ['out@0(2, 0)'],
+    [],
+    1,
+  ]);
+});

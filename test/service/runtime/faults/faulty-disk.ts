@@ -1,0 +1,87 @@
+/**
+ * An entry module for node processes that intercepts their file system calls, so that a test can
+ * make them fail.
+ */
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { compiledPath } from '../../../support/compiled.ts';
+
+export interface DiskFault {
+  /** The fault applies to files whose path contains this text. */
+  readonly match: string;
+  /** A failing `write` first writes half of its bytes. */
+  readonly call: 'write' | 'fdatasync';
+  /** The error code, or `stall` for a call that never returns. */
+  readonly code: string;
+}
+
+export class FaultyDisk {
+  /** Path of the entry module of the processes. */
+  readonly entry: string;
+  readonly #faultFile: string;
+
+  constructor() {
+    const folder = mkdtempSync(join(tmpdir(), 'compart-'));
+    this.entry = join(folder, 'faulty-disk.mjs');
+    this.#faultFile = join(folder, 'disk-fault.json');
+    writeFileSync(this.entry, moduleText(this.#faultFile));
+    this.heal();
+  }
+
+  /**
+   * Activates a fault. The file is replaced atomically, because processes may read it at any time.
+   */
+  fail(fault: DiskFault): void {
+    writeFileSync(`${this.#faultFile}.tmp`, JSON.stringify(fault));
+    renameSync(`${this.#faultFile}.tmp`, this.#faultFile);
+  }
+
+  heal(): void {
+    rmSync(this.#faultFile, { force: true });
+  }
+}
+
+const moduleText = (faultFile: string): string => `
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { promisify } from 'node:util';
+
+const files = new Map();
+const { openSync, readFileSync, writeSync } = fs;
+fs.openSync = (file, ...rest) => {
+  const handle = openSync(file, ...rest);
+  files.set(handle, String(file));
+  return handle;
+};
+
+function ordered() {
+  try {
+    return readFileSync(${JSON.stringify(faultFile)}, 'utf8');
+  } catch (error) {
+    if (error.code === 'ENOENT') return 'null';
+    throw error;
+  }
+}
+
+function faultAt(call, handle) {
+  const fault = JSON.parse(ordered());
+  if (fault === null) return null;
+  const isIt = fault.call === call && (files.get(handle) ?? '').includes(fault.match);
+  return isIt ? fault.code : null;
+}
+for (const call of ['write', 'fdatasync']) {
+  const real = promisify(fs[call]);
+  const faulty = () => { throw new Error('only through promises'); };
+  faulty[promisify.custom] = async (handle, ...rest) => {
+    const code = faultAt(call, handle);
+    if (code === null) return real(handle, ...rest);
+    if (code === 'stall') return new Promise(() => undefined);
+    if (call === 'write') writeSync(handle, rest[0], rest[1], Math.floor(rest[2] / 2));
+    throw new Error(code + ': the disk failed');
+  };
+  fs[call] = faulty;
+}
+syncBuiltinESMExports();
+await import('${compiledPath('src/service/runtime/node-process.ts')}');
+`;
