@@ -1,64 +1,10 @@
-/** Enforces the design rules of ARCHITECTURE.md: layers, confined effects, and no dead code. */
+/** Enforces the pages of the areas and ARCHITECTURE.md: layers, confined effects, no dead code. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { areas, foldersIn, importRules, listedFolders } from './support/areas.ts';
 import { filesUnder, root } from './support/files.ts';
 import { factsOf, readFacts, type SourceFacts } from './support/source-facts.ts';
-
-/** What each subsystem may import besides itself. ARCHITECTURE.md explains the layers. */
-const libraryLayers: Readonly<Record<string, readonly string[]>> = {
-  'src/base': [],
-  'src/language/ir': inSrc('base'),
-  'src/egraph': inSrc('base'),
-  'src/proof/smt': inSrc('base'),
-  'src/language/syntax': inSrc('base ir'),
-  'src/language/analysis': inSrc('base ir'),
-  'src/proof/prove': inSrc('base ir analysis smt'),
-  'src/proof/certify': inSrc('base ir syntax smt prove plan'),
-  'src/optimizer/rewrite': inSrc('base ir egraph analysis smt prove certify'),
-  rules: inSrc('base ir egraph analysis smt prove certify rewrite'),
-  'src/language/plan': inSrc('base ir analysis'),
-  'src/optimizer/extract': inSrc('base ir egraph prove certify rewrite plan'),
-  'cost-models': inSrc('base ir extract'),
-  'src/service/emit': inSrc('base ir plan exec wire client'),
-  'src/engine/exec': inSrc('base ir plan'),
-  'src/optimizer/lattice': inSrc('base ir syntax smt prove exec'),
-  'src/engine/sim': inSrc('base ir plan exec'),
-  'src/engine/provenance': inSrc('base ir syntax exec sim'),
-  'src/engine/verify': inSrc('base ir plan exec sim'),
-  'src/optimizer/advice': inSrc(
-    'base ir egraph syntax analysis smt prove rewrite plan extract exec sim verify',
-  ),
-  'src/service/wire': inSrc('base ir exec'),
-  'src/service/client': inSrc('base ir exec wire'),
-  'src/service/gateway': inSrc('base exec wire client runtime'),
-  'src/service/runtime': inSrc('base ir plan exec wire'),
-  'src/service/dfir': inSrc('base ir syntax plan exec wire runtime'),
-  'src/service/migrate': inSrc('base ir syntax plan certify exec wire runtime'),
-  'src/service/measure': inSrc('base ir plan exec sim verify wire client runtime'),
-};
-
-/** The pipeline and the jobs receive rules and cost models as values. */
-const engine = Object.keys(libraryLayers).filter((subsystem) => subsystem.startsWith('src/'));
-const shipped = ['rules', 'cost-models'];
-
-const layers: Readonly<Record<string, readonly string[]>> = {
-  ...libraryLayers,
-  'src/optimizer/optimize.ts': engine,
-  'src/tools/api': [...engine, ...inSrc('optimize.ts')],
-  'src/index.ts': [...engine, ...shipped, ...inSrc('optimize.ts api')],
-  'src/tools/lsp': inSrc('base ir syntax analysis api'),
-  'src/tools/explorer': inSrc(
-    'base ir syntax analysis plan certify extract exec sim provenance verify measure api',
-  ),
-  'src/frontends/import': inSrc('base ir syntax analysis'),
-  'src/frontends/lift': inSrc('base ir syntax smt'),
-  'src/tools/cli': [...engine, ...shipped, ...inSrc('optimize.ts api index.ts lsp explorer import lift')],
-};
-
-function inSrc(names: string): readonly string[] {
-  return names.split(' ').map((name) => `src/${name}`);
-}
 
 /** The only files that may import these packages. Other packages may be imported anywhere. */
 const packageOwners: Readonly<Record<string, readonly string[]>> = {
@@ -104,11 +50,19 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/service/wire/identity.ts',
     'src/service/runtime/supervisor/supervisor.ts',
   ],
-  'node:fs/promises': ['src/tools/cli/', 'src/proof/smt/reply-cache.ts', 'src/proof/smt/z3-worker.mjs'],
+  'node:fs/promises': [
+    'src/tools/cli/',
+    'src/proof/smt/reply-cache.ts',
+    'src/proof/smt/z3-worker.mjs',
+  ],
   'node:tls': ['src/service/wire/sockets.ts', 'src/tools/cli/'],
   '@peculiar/x509': ['src/service/runtime/authority.ts'],
   'node:net': ['src/service/wire/sockets.ts'],
-  'node:os': ['src/tools/cli/', 'src/proof/smt/solver.ts', 'src/service/runtime/supervisor/deployment-folder.ts'],
+  'node:os': [
+    'src/tools/cli/',
+    'src/proof/smt/solver.ts',
+    'src/service/runtime/supervisor/deployment-folder.ts',
+  ],
   'node:worker_threads': ['src/proof/smt/z3-', 'src/tools/cli/'],
 };
 
@@ -130,7 +84,13 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
   { use: 'performance.now', allowed: ['src/tools/cli/', 'bench/', ...runtimeEdge] },
   {
     use: 'setTimeout',
-    allowed: ['src/tools/cli/', 'src/tools/lsp/server.ts', 'src/proof/smt/z3-thread.ts', 'bench/', ...runtimeEdge],
+    allowed: [
+      'src/tools/cli/',
+      'src/tools/lsp/server.ts',
+      'src/proof/smt/z3-thread.ts',
+      'bench/',
+      ...runtimeEdge,
+    ],
   },
   { use: 'setInterval', allowed: ['src/tools/cli/', 'bench/', ...runtimeEdge] },
   {
@@ -168,22 +128,16 @@ const testsAndBenchmarks = ['test', 'bench']
 const isUnder = (path: string, prefixes: readonly string[]): boolean =>
   prefixes.some((prefix) => path.startsWith(prefix));
 
-function subsystemOf(path: string): string {
-  const [top = '', second = ''] = path.split('/');
-  return top === 'src' ? `src/${second}` : top;
-}
+const projectFolders = ['src/', 'rules/', 'cost-models/', 'test/', 'bench/'];
 
 function layerViolations({ path, imports }: SourceFacts): readonly string[] {
-  const subsystem = subsystemOf(path);
-  const allowed = layers[subsystem];
-  if (allowed === undefined) return [`${path} is in no layer`];
+  if (path === 'src/index.ts') return [];
+  const rules = importRules.filter(({ scope }) => path.startsWith(scope));
+  if (rules.length === 0) return [`${path} is in no area`];
+  const isAllowed = (target: string): boolean =>
+    rules.every(({ scope, allowed }) => isUnder(target, [scope, ...allowed]));
   return imports
-    .filter(
-      (target) =>
-        target.includes('/') &&
-        isUnder(target, ['src/', 'rules/', 'cost-models/', 'test/', 'bench/']),
-    )
-    .filter((target) => subsystemOf(target) !== subsystem && !allowed.includes(subsystemOf(target)))
+    .filter((target) => isUnder(target, projectFolders) && !isAllowed(target))
     .map((target) => `${path} imports ${target}`);
 }
 
@@ -246,8 +200,6 @@ function dependencies(kind: 'dependencies' | 'devDependencies'): readonly string
   return Object.keys(manifest[kind] ?? {});
 }
 
-const projectFolders = ['src/', 'rules/', 'cost-models/', 'test/', 'bench/'];
-
 function packagesOf(files: readonly SourceFacts[]): ReadonlySet<string> {
   const targets = files
     .flatMap((file) => file.imports)
@@ -261,8 +213,16 @@ test('the checks below cover the whole project', () => {
   expect(sources.flatMap((file) => file.imports).length).toBeGreaterThanOrEqual(100);
 });
 
-test('imports go down the layers only', () => {
+test('each file imports only what the page of its area allows', () => {
   expect(sources.flatMap(layerViolations)).toEqual([]);
+});
+
+test('the page of an area lists all its folders, and `test` mirrors the areas', () => {
+  const grouping = areas.filter((area) => listedFolders(area).length > 0);
+  expect(grouping.length).toBeGreaterThanOrEqual(7);
+  for (const area of grouping) expect(listedFolders(area).toSorted()).toEqual(foldersIn(area));
+  const mirrors = areas.map((area) => `test/${area.replace('src/', '')}`);
+  expect(foldersIn('test/')).toEqual(expect.arrayContaining(mirrors));
 });
 
 /** Returns every project file that the given files import, directly or indirectly. */
@@ -275,8 +235,16 @@ function importClosure(starts: readonly string[]): readonly string[] {
   return [...reached];
 }
 
+test('the engine and the service depend on no rule, no e-graph and nothing of the optimizer', () => {
+  const closure = importClosure(
+    ['src/engine', 'src/service'].flatMap((area) => filesUnder(area, ['.ts'])),
+  );
+  const optimizer = ['src/optimizer/', 'src/egraph/', 'rules/'];
+  expect(closure.filter((path) => isUnder(path, optimizer))).toEqual([]);
+});
+
 test('the certificate checker depends on no analysis, no rule and nothing of the search', () => {
-  const searchFolders = [...inSrc('analysis/ rewrite/ egraph/ extract/'), 'rules/'];
+  const searchFolders = ['src/language/analysis/', 'src/optimizer/', 'src/egraph/', 'rules/'];
   const searchCode = (starts: readonly string[]): readonly string[] =>
     importClosure(starts).filter((path) => isUnder(path, searchFolders));
   expect(searchCode(filesUnder('src/proof/certify', ['.ts']))).toEqual([]);
@@ -286,7 +254,14 @@ test('the certificate checker depends on no analysis, no rule and nothing of the
 
 test('the client library loads no part of the compiler or the runtime', () => {
   const closure = importClosure(['src/service/client/index.ts']);
-  const outside = closure.filter((path) => !isUnder(path, inSrc('base/ ir/ exec/ wire/ client/')));
+  const needed = [
+    'src/base/',
+    'src/language/ir/',
+    'src/engine/exec/',
+    'src/service/wire/',
+    'src/service/client/',
+  ];
+  const outside = closure.filter((path) => !isUnder(path, needed));
   expect([...outside, ...closure.filter((path) => path.includes('/codegen/'))]).toEqual([]);
   const files = sources.filter(({ path }) => closure.includes(path));
   expect([...packagesOf(files)]).toEqual(['pure-rand']);
@@ -294,7 +269,9 @@ test('the client library loads no part of the compiler or the runtime', () => {
 
 test('rules and the search know only the witnesses of the certificate checker', () => {
   const used = sources
-    .filter(({ path }) => isUnder(path, ['rules/', 'src/optimizer/rewrite/', 'src/optimizer/extract/']))
+    .filter(({ path }) =>
+      isUnder(path, ['rules/', 'src/optimizer/rewrite/', 'src/optimizer/extract/']),
+    )
     .flatMap(({ imports }) => imports.filter((target) => target.startsWith('src/proof/certify/')));
   expect([...new Set(used)]).toEqual(['src/proof/certify/witness.ts']);
 });
@@ -373,15 +350,15 @@ test('no file marks unfinished work or names a machine-specific path', () => {
 test('each check detects a violation', () => {
   const bad = factsOf(
     'src/engine/exec/bad.ts',
-    `import { EGraph } from '../egraph/egraph.ts';
-     import type { Term } from "../ir/term.ts";
+    `import { EGraph } from '../../egraph/egraph.ts';
+     import type { Term } from "../../language/ir/term.ts";
      import { init } from 'z3-solver/build/low-level';
      import { readFileSync } from 'node:fs';
-     export { map } from '../base/result.ts';
+     export { map } from '../../base/result.ts';
      const text = 'Math.random() in a string'; // Date.now() in a comment
      const again = require('highs');
      const hidden = load('z3-solver/package.json');
-     const later = async () => import('../rewrite/rule.ts');
+     const later = async () => import('../../optimizer/rewrite/rule.ts');
      const worker = new URL('./worker.mjs', import.meta.url);
      export const noise = (a: string) => [Math.random(), new Date(), a.localeCompare(text)];
      setTimeout(() => console.log(noise, again, hidden, later, worker), 5);`,
@@ -407,9 +384,15 @@ test('each check detects a violation', () => {
   expect(crossRuleImports(borrower)).toEqual(['rules/alias/rule.ts imports rules/relay/rule.ts']);
   expect([...packagesOf([bad])]).toEqual(['z3-solver', 'highs']);
   expect(layerViolations(factsOf('src/new-folder/a.ts', ''))).toEqual([
-    'src/new-folder/a.ts is in no layer',
+    'src/new-folder/a.ts is in no area',
+  ]);
+  const sibling = factsOf('src/language/ir/a.ts', "import { parse } from '../syntax/parser.ts';");
+  expect(layerViolations(sibling)).toEqual([
+    'src/language/ir/a.ts imports src/language/syntax/parser.ts',
   ]);
   const named = (path: string) => factsOf(path, '');
-  expect(deadFiles([bad, named('src/engine/exec/worker.mjs'), named('src/index.ts')])).toEqual([bad.path]);
+  expect(deadFiles([bad, named('src/engine/exec/worker.mjs'), named('src/index.ts')])).toEqual([
+    bad.path,
+  ]);
   expect(forbiddenWords('a.md', `see ${machinePaths[0]}x: ${markers[0]}`)).toHaveLength(2);
 });
