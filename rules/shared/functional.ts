@@ -99,7 +99,7 @@ function moveTails(
 
 /**
  * Each channel is read by only one side. With two independent deliveries, a client could see the
- * effect of a message on one process and its absence on the other (docs/theory.md#decoupling).
+ * effect of a message on one process and its absence on the other (docs/correctness.md#decoupling).
  */
 export const oneDelivery: Condition = {
   name: 'one-delivery',
@@ -117,7 +117,8 @@ function readsName(view: ComponentView, name: string): boolean {
 }
 
 /**
- * Each output fact of the moved component comes from one input fact (docs/theory.md#decoupling).
+ * Each output fact of the moved component comes from one input fact
+ * (docs/correctness.md#decoupling).
  */
 export const moveFunctional: Condition = {
   name: 'functional(move)',
@@ -128,7 +129,7 @@ export const moveFunctional: Condition = {
  * Forwarding facts one by one may duplicate a message: `v@d(x) :~ r(x, _)` sends one message for
  * `r(1, a)` and `r(1, b)` in one tick, but two for separate forwards. This is harmless if the
  * channel may duplicate anyway, if the receiver is insensitive to duplicates, or if the message
- * determines the forwarded fact (docs/theory.md#duplicates).
+ * determines the forwarded fact (docs/correctness.md#duplicates).
  */
 export const repeatsHarmless: Condition = {
   name: 'repeats-harmless',

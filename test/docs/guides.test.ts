@@ -49,30 +49,22 @@ test('the README shows the real output for the shipped voting protocol', async (
 });
 
 test('the guide to scalable protocols shows real reports', soak, async () => {
-  expect(await follow('docs/writing-scalable-protocols.md')).toHaveLength(4);
+  expect(await follow('docs/scaling.md')).toHaveLength(4);
 });
 
-test('the guide to lifting shows real reports', soak, async () => {
-  expect(await follow('docs/lift.md')).toEqual(['lift', 'sim', 'lift', 'lift']);
+test('the guide to lattices shows real reports', soak, async () => {
+  const commands = await follow('docs/lattices.md');
+  expect(commands).toEqual(expect.arrayContaining(['analyze', 'sim', 'verify']));
+  expect(commands.slice(-5)).toEqual(['kvs-lww-hot.ir', 'lift', 'sim', 'lift', 'lift']);
 });
 
-test('the CALM guide shows real reports', soak, async () => {
-  expect(await follow('docs/calm.md')).toEqual(
-    expect.arrayContaining(['analyze', 'sim', 'verify']),
-  );
-});
-
-test('the guide to replication shows a real report', soak, async () => {
-  expect(await follow('docs/replication.md')).toEqual(['kvs-lww-hot.ir']);
-});
-
-test('the CALM guide quotes the shipped examples', () => {
+test('the guide to lattices quotes the shipped examples', () => {
   const folder = join(root, 'protocols/calm');
   const shipped = readdirSync(folder)
     .sort()
     .map((name) => readFileSync(join(folder, name), 'utf8'))
     .join('');
-  const excerpts = codeBlocks('docs/calm.md').filter(({ info }) => info.join() === 'ir');
+  const excerpts = codeBlocks('docs/lattices.md').filter(({ info }) => info.join() === 'ir');
   expect(excerpts).not.toEqual([]);
   for (const { text } of excerpts) expect(missingLines(text.split('\n'), shipped)).toEqual([]);
 });

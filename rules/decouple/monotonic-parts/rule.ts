@@ -23,7 +23,8 @@ import { monotonicPartsCuts } from './match.ts';
  * later be partitioned by its own key.
  *
  * Soundness: persistent facts may arrive late and in any order, and monotonic components derive
- * from them what the original derives, only later (the CALM theorem; docs/theory.md#decoupling).
+ * from them what the original derives, only later (the CALM theorem;
+ * docs/correctness.md#decoupling).
  *
  * The conditions exclude these counterexamples:
  *

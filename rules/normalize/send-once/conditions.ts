@@ -42,8 +42,8 @@ export const repeatsHarmless: PassCondition<SendOnce> = {
 /**
  * The sender restarts whenever the reader does. A restarted reader has lost what it received, and a
  * sender that kept running would never resend it. Components of one member restart together
- * (docs/theory.md#faults), except that a fully durable component may restart alone and lose the
- * messages in transit to it.
+ * (docs/correctness.md#faults), except that a fully durable component may restart alone and lose
+ * the messages in transit to it.
  */
 export const restartsTogether: PassCondition<SendOnce> = {
   name: 'restarts-together',

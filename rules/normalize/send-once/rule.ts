@@ -24,13 +24,13 @@ import { proposeSendOnce } from './match.ts';
  *              persist copySent
  *
  * A reader that persists its messages and restarts together with the sender is unaffected by a
- * duplicate (docs/theory.md#duplicates).
+ * duplicate (docs/correctness.md#duplicates).
  *
  * The conditions exclude:
  *
  * - `nothing-lost`: a lossy channel, where the repetitions act as retransmissions.
  * - `restarts-together`: a reader in another member, which may restart and lose the message. The
- *   original resends it on the next event (docs/theory.md#faults).
+ *   original resends it on the next event (docs/correctness.md#faults).
  * - `plain-columns`: a lattice column, which would record the merge of the sent values.
  * - `repeats-harmless`: a reader that counts arrivals, `total(n + 1) :+ total(n), copy(_)`, or
  *   that passes each one on.

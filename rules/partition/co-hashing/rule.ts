@@ -30,7 +30,7 @@ import {
  *
  * Soundness: all facts of a derivation are on one partition, so each partition derives from its
  * share what the original derives from that share. The ticks of different partitions commute
- * (docs/theory.md#partitioning).
+ * (docs/correctness.md#partitioning).
  *
  * The conditions exclude these counterexamples:
  *

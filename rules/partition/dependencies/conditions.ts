@@ -1,6 +1,6 @@
 /**
  * The side conditions that are specific to `partition/dependencies`, and the equations between
- * columns that their proofs use (docs/theory.md#partitioning).
+ * columns that their proofs use (docs/correctness.md#partitioning).
  */
 
 import {

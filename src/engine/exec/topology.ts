@@ -4,7 +4,7 @@
  *
  * There is one node (process) for each partition of each member of each role. A member of a base
  * role, together with all components and partitions split from it, is one fault domain (ADR 1,
- * docs/theory.md#faults).
+ * docs/correctness.md#faults).
  *
  * Clients import this module, so it must not depend on the code generator.
  */

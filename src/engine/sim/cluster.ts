@@ -113,7 +113,7 @@ export class Cluster {
 
   /**
    * Starts a new incarnation of a member. Messages in flight between its processes become stale
-   * (docs/theory.md#faults).
+   * (docs/correctness.md#faults).
    */
   newIncarnation(domain: number): void {
     this.#incarnations[domain] = this.incarnation(domain) + 1;

@@ -475,8 +475,8 @@ export class Simulator {
 
   /**
    * Stops a process. In a member of several processes, a message waits for the flush of its own tick
-   * (docs/theory.md#faults). A staggered stop relies on that, so it loses no flush of a tick that was
-   * seen.
+   * (docs/correctness.md#faults). A staggered stop relies on that, so it loses no flush of a tick
+   * that was seen.
    */
   #stop(index: number, isStaggered: boolean): void {
     const status = this.#statusOf(index);

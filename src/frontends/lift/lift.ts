@@ -1,6 +1,7 @@
 /**
  * Verified lifting of a sequential class to a replicated lattice program, after Laddad et al.,
- * "Katara: Synthesizing CRDTs with Verified Lifting" (OOPSLA 2022). See docs/lift.md and ADR 43.
+ * "Katara: Synthesizing CRDTs with Verified Lifting" (OOPSLA 2022). See docs/lattices.md#lifting
+ * and ADR 43.
  */
 
 import { invariant } from '../../base/assert.ts';

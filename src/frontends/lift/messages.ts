@@ -15,7 +15,11 @@ export const liftMessages: Messages<Table> = defineMessages<Table>()({
     title: 'construct outside the subset',
     render: ({ problem, help }) => ({
       message: problem,
-      notes: [{ message: 'docs/lift.md describes the subset of TypeScript that can be lifted' }],
+      notes: [
+        {
+          message: 'docs/lattices.md#lifting describes the subset of TypeScript that can be lifted',
+        },
+      ],
       help: [help],
     }),
   },

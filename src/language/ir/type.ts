@@ -7,7 +7,9 @@ export type Type =
   | { readonly kind: 'int' }
   | { readonly kind: 'bool' }
   | { readonly kind: 'string' }
-  /** The logical id of a member of `role`, never a physical address (docs/theory.md#addresses). */
+  /**
+   * The logical id of a member of `role`, never a physical address (docs/correctness.md#addresses).
+   */
   | { readonly kind: 'id'; readonly role: string }
   /** A type declared by `type Name`. Its values support only equality and ordering. */
   | { readonly kind: 'opaque'; readonly name: string }

@@ -1,6 +1,6 @@
 /**
  * Estimates the time that a component spends in functions with a declared cost
- * (docs/cost-model.md#declared-function-costs).
+ * (docs/scaling.md#declared-function-costs).
  */
 
 import { sum } from '../../base/collections.ts';

@@ -3,7 +3,7 @@
  *
  * - An *equation* merges equal terms in the e-graph: clause bodies, or spellings of a whole role.
  * - A *refinement* adds an implementation to the plans of a component. The implementation is never
- *   merged with the component (docs/theory.md#equations-and-refinements).
+ *   merged with the component (docs/correctness.md#equations-and-refinements).
  * - A *pass* rewrites the whole program before the search starts (ADR 5).
  */
 

@@ -1,7 +1,7 @@
 /**
  * The argument for a combiner: the plan sends one aggregate for each group of messages. When it
  * delivers an aggregate, the original delivers the whole group
- * (docs/certificates.md#combined-messages).
+ * (docs/correctness.md#combined-messages).
  */
 
 import { at } from '../../base/assert.ts';

@@ -1,6 +1,6 @@
 /**
  * The obligations about the generated clauses of a journal. Each describes one tick of the sender or
- * of the receiver, from any state (docs/certificates.md#journals).
+ * of the receiver, from any state (docs/correctness.md#journals).
  */
 
 import { at } from '../../base/assert.ts';

@@ -1,6 +1,6 @@
 /**
  * The argument for a durable state machine that follows its role through a journal on disk
- * (docs/certificates.md#journals). The original takes each tick when the staying process does. Its
+ * (docs/correctness.md#journals). The original takes each tick when the staying process does. Its
  * state machine is the moved one's after the rest of the journal, and its network holds the outputs
  * that this will cause.
  */

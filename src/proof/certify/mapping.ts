@@ -2,7 +2,7 @@
  * The argument for passes that filter, narrow or split a channel. A partial function maps each
  * message of the original to a message of the plan. The senders send the image of what they sent
  * before, and the receiver's tick on the image of a batch is its old tick on that batch
- * (docs/certificates.md#mapped-messages).
+ * (docs/correctness.md#mapped-messages).
  */
 
 import { at } from '../../base/assert.ts';

@@ -1,6 +1,6 @@
 /**
  * Arguments in which the plan leaves out facts or messages that could have no effect, because they
- * are repeated or dominated (docs/certificates.md#redundant-facts-and-messages).
+ * are repeated or dominated (docs/correctness.md#redundant-facts-and-messages).
  */
 
 import { at } from '../../base/assert.ts';

@@ -1,6 +1,6 @@
 /**
  * The argument for replacing a relation by another one of its role. In the original, both hold the
- * same facts in every tick (docs/certificates.md#shared-relations).
+ * same facts in every tick (docs/correctness.md#shared-relations).
  */
 
 import { reachable } from '../../base/graph.ts';

@@ -1,6 +1,6 @@
 /**
  * Arguments for equations that hold only in the states that a role can reach
- * (docs/certificates.md#spellings).
+ * (docs/correctness.md#spellings).
  */
 
 import { reachable } from '../../base/graph.ts';

@@ -1,7 +1,7 @@
 /**
  * The argument for a broadcast through branches. The root numbers its ticks, and a branch forwards
  * the messages of one number per tick. Each receiver therefore gets its messages in the old order
- * (docs/certificates.md#broadcast-trees).
+ * (docs/correctness.md#broadcast-trees).
  */
 
 import { at } from '../../base/assert.ts';

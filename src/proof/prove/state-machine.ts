@@ -1,7 +1,7 @@
 /**
- * Confirms the existence and no-change analyses with the solver (docs/theory.md#batching). An event
- * relation must be empty without input, and an unchanged relation must keep its facts once the node
- * has settled.
+ * Confirms the existence and no-change analyses with the solver (docs/correctness.md#batching). An
+ * event relation must be empty without input, and an unchanged relation must keep its facts once
+ * the node has settled.
  */
 
 import type { ObligationVerdict } from '../../base/search-record.ts';

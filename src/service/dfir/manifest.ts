@@ -106,7 +106,7 @@ function acceptedBy(
   }));
 }
 
-/** A type as the wire format sees it (docs/wire.md#values). `id` has the number of members. */
+/** A type as the wire format sees it (docs/clients.md#encoding). `id` has the number of members. */
 type Shape =
   | 'int'
   | 'bool'

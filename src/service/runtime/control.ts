@@ -26,7 +26,9 @@ export type ToNode =
   | { readonly kind: 'throttle'; readonly setting: ThrottleSetting }
   | { readonly kind: 'stop' };
 
-/** Encodes a message for a compiled engine, which has the program already (docs/dfir-host.md). */
+/**
+ * Encodes a message for a compiled engine, which has the program already (docs/dfir.md#the-host).
+ */
 export function controlLine(message: ToNode): string {
   if (message.kind !== 'start') return `${JSON.stringify(message)}\n`;
   const { program, source: _, texts, plan, ...rest } = message.settings;

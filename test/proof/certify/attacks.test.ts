@@ -1,6 +1,6 @@
 /**
  * Attacks on the certificate checker: the harmful mutants of the rules, edited plans and random
- * programs (docs/fuzzing.md). bench/certify.ts runs more of the last two.
+ * programs (docs/testing.md#fuzzing). bench/certify.ts runs more of the last two.
  */
 import { afterAll, describe, expect, test } from 'vitest';
 import { printProgram } from '../../../src/language/ir/print/program.ts';

@@ -74,8 +74,8 @@ test.each([
   expect([status, err]).toEqual([2, expect.stringContaining(message)]);
 });
 
-test('the routing vectors of docs/wire.md are right', () => {
-  const page = readFileSync(join(root, 'docs/wire.md'), 'utf8');
+test('the routing vectors of docs/clients.md are right', () => {
+  const page = readFileSync(join(root, 'docs/clients.md'), 'utf8');
   const rows = [...page.matchAll(/^\| `(\[.*\])` \| `(.*)` \| (0x\w+) \|$/gm)];
   expect(rows.length).toBeGreaterThan(5);
   for (const [, json = '', text, hash] of rows) {
@@ -159,58 +159,62 @@ test('clients follow a plan that was made with --route-clients', soak, async () 
   expect(await gateway.stop()).toBe(0);
 });
 
-test('a Python client that follows docs/wire.md agrees with the gateway', integration, async () => {
-  freshFolder();
-  const port = await freePort();
-  await start(['run', directoryFile, '--folder', 'd', '--http', `${port}`], /v1\/put\n/, 't');
-  await run('emit', directoryFile, '--target', 'service', '--out', '.');
-  const names = ['', ...'abcdef', 'é', '😀', '日本', 'x'.repeat(200), '",(1)'];
-  for (const name of names) await post(port, 't', 'put', { name, v: `gateway ${name}` });
-  // In UTF-16 and in UTF-8, the last two tags have different orders.
-  const tags = { set: ['a', '😀', '\uffff'] };
-  const blob = [false, 'x', { set: [true, 1, 'a', []] }, { map: [['k', -3]] }];
-  const wireCard = [1, tags, { map: [[-1, 2 ** 53 - 1]] }, [true, [7, 0]], blob, 1];
-  const calls = [
-    ...names.map((name) => ['get', [null, null, name]]),
-    ...names.map((name) => ['put', [null, null, name, `python ${name}`]]),
-    ['echo', [[null, null, 'x'], wireCard]],
-    ['get', [null, null, 'none']],
-    ['get', [6, null, 'in the name of another client']],
-  ];
-  const python = (input: unknown) =>
-    execFileSync(
-      'python3',
-      [
-        join(root, 'test/service/client/wire_client.py'),
-        'directory.service.json',
-        files.peers,
-        files.credentials,
-      ],
-      { input: JSON.stringify(input), encoding: 'utf8' },
-    )
-      .trimEnd()
-      .split('\n')
-      .map((line) => JSON.parse(line));
-  const results = python(calls);
-  expect(results.map(({ reply, refused }) => reply ?? refused)).toEqual([
-    ...names.map((name) => ['found', [`gateway ${name}`]]),
-    ...names.map(() => ['done', []]),
-    ['echoed', [wireCard]],
-    ['missing', []],
-    'forbidden',
-  ]);
-  expect(new Set(results.slice(0, names.length).map(({ node }) => node)).size).toBe(3);
-  for (const name of names) {
-    expect(await post(port, 't', 'get', { name })).toEqual({
-      $reply: 'found',
-      v: `python ${name}`,
-    });
-  }
-  expect(await post(port, 't', 'echo', { t: { name: '' }, card })).toEqual({ card });
-  expect(await post(port, 't', 'ping', {})).toEqual({ at: 0 });
-  const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
-  execFileSync('promtool', ['check', 'metrics'], { input: metrics });
-});
+test(
+  'a Python client that follows the wire format agrees with the gateway',
+  integration,
+  async () => {
+    freshFolder();
+    const port = await freePort();
+    await start(['run', directoryFile, '--folder', 'd', '--http', `${port}`], /v1\/put\n/, 't');
+    await run('emit', directoryFile, '--target', 'service', '--out', '.');
+    const names = ['', ...'abcdef', 'é', '😀', '日本', 'x'.repeat(200), '",(1)'];
+    for (const name of names) await post(port, 't', 'put', { name, v: `gateway ${name}` });
+    // In UTF-16 and in UTF-8, the last two tags have different orders.
+    const tags = { set: ['a', '😀', '\uffff'] };
+    const blob = [false, 'x', { set: [true, 1, 'a', []] }, { map: [['k', -3]] }];
+    const wireCard = [1, tags, { map: [[-1, 2 ** 53 - 1]] }, [true, [7, 0]], blob, 1];
+    const calls = [
+      ...names.map((name) => ['get', [null, null, name]]),
+      ...names.map((name) => ['put', [null, null, name, `python ${name}`]]),
+      ['echo', [[null, null, 'x'], wireCard]],
+      ['get', [null, null, 'none']],
+      ['get', [6, null, 'in the name of another client']],
+    ];
+    const python = (input: unknown) =>
+      execFileSync(
+        'python3',
+        [
+          join(root, 'test/service/client/wire_client.py'),
+          'directory.service.json',
+          files.peers,
+          files.credentials,
+        ],
+        { input: JSON.stringify(input), encoding: 'utf8' },
+      )
+        .trimEnd()
+        .split('\n')
+        .map((line) => JSON.parse(line));
+    const results = python(calls);
+    expect(results.map(({ reply, refused }) => reply ?? refused)).toEqual([
+      ...names.map((name) => ['found', [`gateway ${name}`]]),
+      ...names.map(() => ['done', []]),
+      ['echoed', [wireCard]],
+      ['missing', []],
+      'forbidden',
+    ]);
+    expect(new Set(results.slice(0, names.length).map(({ node }) => node)).size).toBe(3);
+    for (const name of names) {
+      expect(await post(port, 't', 'get', { name })).toEqual({
+        $reply: 'found',
+        v: `python ${name}`,
+      });
+    }
+    expect(await post(port, 't', 'echo', { t: { name: '' }, card })).toEqual({ card });
+    expect(await post(port, 't', 'ping', {})).toEqual({ at: 0 });
+    const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+    execFileSync('promtool', ['check', 'metrics'], { input: metrics });
+  },
+);
 
 test('`gateway` serves HTTPS', integration, async () => {
   freshFolder();

@@ -154,7 +154,7 @@ function forAllSets(
 
 /**
  * Quorums of different phases intersect. In a 2 by 2 grid, two arbitrary promises can miss the
- * column that voted, and two values are then decided (docs/theory.md#pitfalls).
+ * column that voted, and two values are then decided (docs/correctness.md#pitfalls).
  */
 const quorumsIntersect = forAllSets(
   'quorums-meet',

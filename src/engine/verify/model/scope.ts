@@ -3,7 +3,7 @@
 import type { NamedCommand } from './command-set.ts';
 
 /**
- * Selects the search algorithm and its reductions (docs/verification.md).
+ * Selects the search algorithm and its reductions (docs/testing.md#verification).
  *
  * - `all`: every reduction. Large searches are compositional, and smaller ones are explicit-state.
  * - `members`: the compositional search, even for small searches.

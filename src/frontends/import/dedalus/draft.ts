@@ -130,7 +130,7 @@ class Draft {
     const blocks = [
       [
         `# A draft of the wiring. Replace each ${UNKNOWN}, and review the rest, which is inferred.`,
-        '# docs/import-dedalus.md describes every key.',
+        '# docs/importing.md#dedalus describes every key.',
       ],
       section(
         'params',

@@ -1,4 +1,4 @@
-/** Imports the Dedalus dialect of Hydroflow's `datalog!` macro (docs/import-dedalus.md). */
+/** Imports the Dedalus dialect of Hydroflow's `datalog!` macro (docs/importing.md#dedalus). */
 
 import { andThen, err, map } from '../../../base/result.ts';
 import type { Importer } from '../importer.ts';

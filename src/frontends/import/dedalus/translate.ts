@@ -47,7 +47,7 @@ export function translateProgram(
     return own.external ? [] : [wireRole(role, { wiring, channels, diagnostics })];
   });
   for (const origin of wiring.unknown) {
-    const help = ['docs/import-dedalus.md describes the wiring file'];
+    const help = ['docs/importing.md#dedalus describes the wiring file'];
     diagnostics.push(
       report('DD0010', origin, { problem: `replace \`${UNKNOWN}\` by a value`, help }),
     );

@@ -167,6 +167,6 @@ function deservesRelation(operator: Operator, stream: Stream): boolean {
 function unknown({ kind, at }: Operator): never {
   const [, why, instead] = refusedOperators.find(([kinds]) => kinds.includes(kind)) ?? [];
   if (why !== undefined && instead !== undefined) refuse(at, `\`${kind}\``, why, instead);
-  const [help = 'docs/import-dfir.md lists the operators'] = didYouMean(kind, operators.keys());
+  const [help = 'docs/importing.md#dfir lists the operators'] = didYouMean(kind, operators.keys());
   malformed(at, `there is no operator \`${kind}\``, help);
 }

@@ -1,7 +1,7 @@
 /**
  * Co-location constraints. For each clause, they list the atoms whose facts must be on one
  * partition, and which of their columns are equal in every derivation
- * (docs/theory.md#partitioning).
+ * (docs/correctness.md#partitioning).
  */
 
 import type { Atom, Clause } from '../../ir/clause.ts';

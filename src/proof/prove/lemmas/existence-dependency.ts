@@ -1,6 +1,6 @@
 /**
  * The existence dependency lemma: a relation is empty when the inputs are empty
- * (docs/theory.md#batching).
+ * (docs/correctness.md#batching).
  */
 
 import { and, not, variable } from '../../smt/build.ts';

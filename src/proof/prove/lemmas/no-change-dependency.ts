@@ -1,6 +1,6 @@
 /**
  * The no-change dependency lemma: without input, a relation has the same facts as in the previous
- * tick (docs/theory.md#batching). A tick counter such as `n(k + 1) :+ n(k)` is refuted.
+ * tick (docs/correctness.md#batching). A tick counter such as `n(k + 1) :+ n(k)` is refuted.
  *
  * Let r0 and r1 be the relation in the previous and the current tick, and `kept` the part of r0
  * that was carried over. Let next(y) mean that the `:+` clauses derive y from r0. Let now0[R](y)

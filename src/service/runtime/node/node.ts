@@ -1,5 +1,6 @@
 /**
- * The event loop of one node, independent of processes and sockets (docs/runtime.md).
+ * The event loop of one node, independent of processes and sockets
+ * (docs/operations.md#the-runtime).
  *
  * Inputs queue in an inbox and are evaluated in batches, and the messages of a batch are written
  * together. The node enforces write-ahead logging: a message leaves only after all earlier ticks
@@ -479,7 +480,7 @@ export class Node {
     this.#counters.ticks += ticks.length;
     for (const { outbox, changes } of ticks) {
       // The other processes of a member outlive this one for a while. They must never act on a
-      // tick whose flush may still be lost (docs/theory.md#faults).
+      // tick whose flush may still be lost (docs/correctness.md#faults).
       if (changes !== null && this.#sharesMember) log?.append(changes);
       const needed = log?.appended ?? 0;
       if (log === undefined || (this.#held.length === 0 && needed <= log.flushed)) {

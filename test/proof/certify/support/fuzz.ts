@@ -1,6 +1,6 @@
 /**
- * Certifies the steps that a rule makes on random programs (docs/fuzzing.md). No such step may be
- * refuted, and `verify` must find no difference in one that is certified.
+ * Certifies the steps that a rule makes on random programs (docs/testing.md#fuzzing). No such step
+ * may be refuted, and `verify` must find no difference in one that is certified.
  */
 import { Prng } from '../../../../src/base/prng.ts';
 import type { SingleStep } from '../../../../src/optimizer/extract/single-steps.ts';

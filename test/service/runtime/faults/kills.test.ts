@@ -1,5 +1,6 @@
 /**
- * Process crashes: one at a time, and more at once than the protocol tolerates (docs/faults.md).
+ * Process crashes: one at a time, and more at once than the protocol tolerates
+ * (docs/testing.md#fault-injection).
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

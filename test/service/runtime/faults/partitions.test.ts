@@ -1,6 +1,6 @@
 /**
  * Network faults: loss, duplication, delay, reordering, partitions and paused processes
- * (docs/faults.md).
+ * (docs/testing.md#fault-injection).
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

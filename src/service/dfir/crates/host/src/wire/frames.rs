@@ -1,4 +1,4 @@
-//! Frames and fragments (docs/wire.md#frames).
+//! Frames and fragments (docs/clients.md#frames).
 
 use super::{Decoded, Malformed, Reader};
 

@@ -1,4 +1,4 @@
-//! The wire format of docs/wire.md.
+//! The wire format of docs/clients.md#the-wire-format.
 
 pub mod control;
 pub mod frames;
