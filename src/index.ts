@@ -38,7 +38,6 @@ import { invariantProofs } from './tools/api/invariant-proofs.ts';
 import { type LoadedPlan, loadPlan } from './tools/api/load.ts';
 import { type CheckedStep, planProofs } from './tools/api/plan-proofs.ts';
 import { type CheckedObligation, type Proofs, scriptFiles } from './tools/api/proofs.ts';
-import { type CheckedRule, ruleProofs } from './tools/api/rule-proofs.ts';
 import { type SimulateOptions, type Simulation, simulateAndCheck } from './tools/api/simulate.ts';
 
 export { renderDiagnostics } from './base/diagnostic-text.ts';
@@ -61,7 +60,6 @@ export type {
   Analysis,
   Checked,
   CheckedObligation,
-  CheckedRule,
   CheckedStep,
   Diagnostic,
   Explanation,
@@ -150,20 +148,16 @@ export function analyze(program: Program, options: AnalyzeOptions = {}): Promise
   return analyzeWithRules(program, options.rules ?? defaultRules, options.signal ?? neverAborted());
 }
 
-/** The three modes of `prove`. */
+/** The two modes of `prove`. */
 export type ProofGoal =
   /** The certificate of a plan, from the plan's texts alone. */
   | { readonly plan: PlanDocument }
-  /** The steps that these rules make on their examples and on random mutations of those. */
-  | { readonly rules: readonly Rule[] }
   /**
    * The declared invariants, by induction. Those without a proof are model-checked within bounds.
    */
   | { readonly invariants: Program | PlanDocument };
 
 export interface ProveOptions {
-  /** For rules: the number of generated programs per rule. The default is 5. */
-  readonly programs?: number;
   /** Ends the job early. Steps that are not checked yet are `uncertified`. */
   readonly signal?: AbortSignal;
 }
@@ -180,8 +174,6 @@ export interface ProofReport {
   readonly mismatches?: readonly string[];
   /** For a plan: the declared facts that it relies on, and that are not proved. */
   readonly assumptions?: readonly string[];
-  /** For rules: the result of each rule. */
-  readonly rules?: readonly CheckedRule[];
   /** The list that `prove --json` prints. */
   readonly obligations: readonly CheckedObligation[];
   /** An SMT-LIB script per solver query, by file name, as `prove --smt2` writes them. */
@@ -189,8 +181,8 @@ export interface ProofReport {
 }
 
 /**
- * Checks the certificate of a plan, the steps of rules, or declared invariants with a new Z3
- * instance (docs/correctness.md#what-is-proved). It trusts no result that the plan records.
+ * Checks the certificate of a plan, or declared invariants, with a new Z3 instance
+ * (docs/correctness.md#what-is-proved). It trusts no result that the plan records.
  *
  * @returns A refuted step is a result. The call fails only if a plan is malformed.
  */
@@ -198,8 +190,7 @@ export async function prove(
   goal: ProofGoal,
   options: ProveOptions = {},
 ): Promise<Result<ProofReport, Diagnostics>> {
-  const { programs = 5, signal = neverAborted() } = options;
-  if ('rules' in goal) return reportOf(await ruleProofs(goal.rules, rules, { programs, signal }));
+  const { signal = neverAborted() } = options;
   if ('invariants' in goal) {
     const program = asProgram(goal.invariants);
     return program.kind === 'err'

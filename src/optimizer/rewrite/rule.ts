@@ -137,7 +137,7 @@ export interface Example {
   readonly role: string;
 }
 
-/** The examples of a rule. The tests and the `prove` command run them. */
+/** The examples of a rule. The tests run them. */
 export interface Examples {
   /** Programs in which the rule applies to the role. */
   readonly fires: readonly Example[];

@@ -1,4 +1,4 @@
-/** The results that all modes of `prove` share. */
+/** The results that both modes of `prove` share. */
 
 import type { ObligationVerdict } from '../../base/search-record.ts';
 import { certifyLink, type Link } from '../../proof/certify/chain.ts';
@@ -18,7 +18,7 @@ export interface CheckedObligation {
   readonly lemma: string;
   readonly verdict: ObligationVerdict;
   readonly claim: string;
-  /** The origin of the obligation, such as a step of a plan or an example of a rule. */
+  /** The origin of the obligation, such as a step of a plan. */
   readonly at: string;
   /** The reason why an invariant is not proved. */
   readonly reason?: string;

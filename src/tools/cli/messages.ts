@@ -42,9 +42,7 @@ type CommandMessages = {
     readonly command: string | undefined;
   };
   readonly CF0020: { readonly file: string; readonly command: string };
-  readonly CF0021: { readonly flag: string };
   readonly CF0022: { readonly flag: string };
-  readonly CF0023: Readonly<Record<never, never>>;
   readonly CF0040: { readonly target: string };
   readonly CF0041: { readonly flag: string; readonly target: string };
   readonly CF0042: { readonly file: string };
@@ -227,25 +225,11 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
       help: ['run `npm run build`'],
     }),
   },
-  CF0021: {
-    title: 'a flag for plans without a program',
-    render: ({ flag }) => ({
-      message: `\`${flag}\` applies to a plan, but no program was given`,
-      help: [`name a program, as in \`optimize prove paxos.ir ${flag}\`, or remove the flag`],
-    }),
-  },
   CF0022: {
     title: 'a flag for plans together with `--invariants`',
     render: ({ flag }) => ({
       message: `\`${flag}\` applies to a plan, but \`--invariants\` does not optimize the program`,
       help: ['remove the flag, or name a plan that was created with it'],
-    }),
-  },
-  CF0023: {
-    title: '`--invariants` without a program',
-    render: () => ({
-      message: '`--invariants` needs the program that declares them',
-      help: ['name it, as in `optimize prove paxos.ir --invariants`'],
     }),
   },
 });

@@ -429,15 +429,12 @@ function defineProve(program: Command, context: Context, record: RecordStatus): 
 0 certified, 1 refuted or edited, 3 a step is uncertified. With --invariants, proves the declared
 invariants of a program for every run and any number of nodes.
 
-  optimize prove --rules
   optimize prove plan.json
   optimize prove paxos.ir --invariants
   optimize prove plan.json --smt2 proofs && z3 proofs/*.smt2`,
     )
-    .argument('[plan]', 'a plan, a program, or latest; without one, the rules are checked')
+    .argument('<plan>', 'a plan, a program, or latest')
     .optionsGroup('What to prove:')
-    .option('--rules', 'the steps of each rule, on examples and generated programs', false)
-    .option('--programs <n>', 'generated programs per rule', '5')
     .option('--invariants', 'the invariants that the program declares', false)
     .option('--smt2 <folder>', 'write the solver queries as SMT-LIB scripts')
     .addOption(verboseOption('every solver query'))

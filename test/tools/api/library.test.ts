@@ -79,15 +79,6 @@ test('prove refuses a plan whose record was edited', async () => {
   expect(unwrap(await prove({ plan: { ...plan, trace } })).verdict).toBe('refuted');
 });
 
-test('prove checks the given rules only', async () => {
-  const relay = rules.filter(({ name }) => name === 'relay');
-  const report = unwrap(await prove({ rules: relay }, { programs: 0 }));
-  expect(report).toMatchObject({
-    verdict: 'proved',
-    rules: [{ rule: 'relay', status: 'certified' }],
-  });
-});
-
 test('prove proves a declared invariant by induction', async () => {
   const { verdict, obligations } = unwrap(await prove({ invariants: program }));
   expect(verdict).toBe('proved');

@@ -1,20 +1,12 @@
-/** `optimize prove`: checks the certificate of a plan, the rules, or declared invariants. */
+/** `optimize prove`: checks the certificate of a plan, or declared invariants. */
 
 import { join } from 'node:path';
-import { rules } from '../../../../rules/index.ts';
 import { counted } from '../../../base/counted.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { makeFolder } from '../../../service/runtime/make-folder.ts';
 import { invariantProofs } from '../../api/invariant-proofs.ts';
 import { planProofs } from '../../api/plan-proofs.ts';
-import {
-  overallVerdict,
-  PROOFS_SCHEMA,
-  type ProofOptions,
-  type Proofs,
-  scriptFiles,
-} from '../../api/proofs.ts';
-import { type CheckedRule, ruleProofs } from '../../api/rule-proofs.ts';
+import { PROOFS_SCHEMA, type ProofOptions, type Proofs, scriptFiles } from '../../api/proofs.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, reportFailure } from '../failure.ts';
@@ -22,22 +14,20 @@ import { checkWritableFolder, writeAtomically, writeFailure } from '../input/fil
 import { obtainPlan, type PlanFlags } from '../input/obtain-plan.ts';
 import { readAsProgram } from '../input/read-program.ts';
 import { commandMessages } from '../messages.ts';
-import { readInteger, readSettings } from '../options/values.ts';
+import { readSettings } from '../options/values.ts';
 import { field, reportStream, textOf } from '../report/common.ts';
-import { invariantsReport, planReport, rulesReport } from '../report/prove-report.ts';
+import { invariantsReport, planReport } from '../report/prove-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
 import type { Stream } from '../terminal/terminal.ts';
 
 export interface ProveFlags extends PlanFlags {
-  readonly rules: boolean;
   readonly invariants: boolean;
-  readonly programs: string;
   readonly smt2?: string;
   readonly verbose: boolean;
   readonly json: boolean;
 }
 
-/** The result of one mode. `--rules` may be combined with either of the other two. */
+/** The result of either mode. */
 interface ModeResult {
   readonly proofs: Proofs;
   readonly report: (verbose: boolean, stream: Stream) => readonly string[];
@@ -48,70 +38,54 @@ const statuses = { proved: EXIT.yes, refuted: EXIT.no, unknown: EXIT.unknown } a
 
 export async function proveCommand(
   context: Context,
-  file: string | undefined,
+  file: string,
   flags: ProveFlags,
 ): Promise<ExitStatus> {
   const { terminal } = context;
   const fail = (failure: Failure): ExitStatus => reportFailure(terminal, failure, flags.json);
-  const isRulesOnly = file === undefined && !flags.invariants;
-  const [flag] = isRulesOnly ? givenPlanFlags(flags) : [];
-  if (flag !== undefined)
-    return fail(inputError(commandMessages.report('CF0021', undefined, { flag })));
-  const programs = readInteger('--programs', flags.programs, 0);
-  if (programs.kind === 'err') return fail(inputError(...programs.error));
   const folder = flags.smt2 ?? null;
   const writable = folder === null ? null : checkWritableFolder(folder);
   if (writable?.kind === 'err') return fail(writable.error);
 
-  const results: ModeResult[] = [];
-  if (!isRulesOnly) {
-    if (file === undefined)
-      return fail(inputError(commandMessages.report('CF0023', undefined, {})));
-    const result = await (flags.invariants ? proveInvariants : provePlan)(context, file, flags);
-    if (result.kind === 'err') return fail(result.error);
-    results.push(result.value);
-  }
-  if (flags.rules || isRulesOnly) results.push(await proveRules(context, programs.value));
+  const prove = flags.invariants ? proveInvariants : provePlan;
+  const result = await prove(context, file, flags);
+  if (result.kind === 'err') return fail(result.error);
+  const { proofs, report, interrupted } = result.value;
+  const { answered, verdict, obligations, ...details } = proofs;
 
-  const all = results.map(({ proofs }) => proofs);
-  const scripts = scriptFiles(all.flatMap(({ answered }) => answered));
+  const scripts = scriptFiles(answered);
   const written = folder === null ? null : writeScripts(folder, scripts);
   if (written?.kind === 'err') return fail(written.error);
-  const verdict = overallVerdict(all);
   if (flags.json) {
-    const details = all.map(({ answered: _, verdict: __, obligations: ___, ...own }) => own);
-    const obligations = all.flatMap((each) => each.obligations);
-    const document = Object.assign({ schema: PROOFS_SCHEMA, verdict }, ...details, { obligations });
+    const document = { schema: PROOFS_SCHEMA, verdict, ...details, obligations };
     terminal.out.write(`${JSON.stringify(document, null, 2)}\n`);
   } else {
     const stream = reportStream(terminal.out);
     const saved =
       folder === null ? [] : [`${counted(scripts.size, 'SMT-LIB script')} in ${folder}`];
-    const lines = results.flatMap(({ report }) => report(flags.verbose, stream));
+    const lines = report(flags.verbose, stream);
     terminal.out.write(textOf([...lines, ...field('Scripts', saved, stream.columns)]));
   }
-  return results.find((each) => each.interrupted !== null)?.interrupted ?? statuses[verdict];
+  return interrupted ?? statuses[verdict];
 }
 
-function givenPlanFlags({ machines, routeClients, set, functions }: PlanFlags): readonly string[] {
-  return [
-    ...(machines === undefined ? [] : [`--machines ${machines}`]),
-    ...(routeClients === true ? ['--route-clients'] : []),
-    ...set.map((each) => `--set ${each}`),
-    ...(functions === undefined ? [] : [`--functions ${functions}`]),
-  ];
+/** Returns the first given flag that only makes sense if the program is optimized. */
+function optimizerFlagIn({ machines, routeClients, functions }: PlanFlags): string | null {
+  if (machines !== undefined) return '--machines';
+  if (routeClients === true) return '--route-clients';
+  return functions === undefined ? null : '--functions';
 }
 
 async function proveInvariants(
   context: Context,
   file: string,
-  { set, ...others }: PlanFlags,
+  flags: PlanFlags,
 ): Promise<Result<ModeResult, Failure>> {
-  const flag = givenPlanFlags({ ...others, set: [] })[0]?.split(' ')[0];
-  if (flag !== undefined) {
+  const flag = optimizerFlagIn(flags);
+  if (flag !== null) {
     return err(inputError(commandMessages.report('CF0022', undefined, { flag })));
   }
-  const settings = readSettings(set);
+  const settings = readSettings(flags.set);
   if (settings.kind === 'err') return err(inputError(...settings.error));
   const program = await readAsProgram(context, file, settings.value);
   if (program.kind === 'err') return program;
@@ -132,16 +106,6 @@ async function provePlan(
     planProofs(plan.document, interrupted === null ? options : { signal: AbortSignal.abort() });
   const result = await runMode(context, prove, planReport);
   return ok({ ...result, interrupted: interrupted ?? result.interrupted });
-}
-
-function proveRules(context: Context, programs: number): Promise<ModeResult> {
-  const onRule = ({ rule, status }: CheckedRule): void =>
-    context.terminal.err.write(`  ${rule}: ${status}\n`);
-  return runMode(
-    context,
-    (options) => ruleProofs(rules, rules, { ...options, programs, onRule }),
-    rulesReport,
-  );
 }
 
 /** Runs one mode. A signal ends it early with the results so far. */

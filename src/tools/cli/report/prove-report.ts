@@ -1,13 +1,12 @@
 /**
- * The text reports of `prove`, for a plan, for the rules and for declared invariants. Each starts
- * with its verdict. `--verbose` lists every obligation.
+ * The text reports of `prove`, for a plan and for declared invariants. Each starts with its
+ * verdict. `--verbose` lists every obligation.
  */
 
 import { groupBy } from '../../../base/collections.ts';
 import { counted, grouped } from '../../../base/counted.ts';
 import type { PlanProofs } from '../../api/plan-proofs.ts';
 import type { CheckedObligation, Proofs } from '../../api/proofs.ts';
-import type { RuleProofs } from '../../api/rule-proofs.ts';
 import { fitTable, labelled } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { unsafeLines } from './certificate.ts';
@@ -60,40 +59,6 @@ function planSentence({ steps, mismatches }: PlanProofs): string {
   return certified === steps.length
     ? `${certified} of ${total} certified: the plan refines its program in runs of any length.`
     : `${certified} of ${total} certified, and none is refuted.`;
-}
-
-/** Reports on the steps that each rule makes on its examples. */
-export function rulesReport(
-  proofs: RuleProofs,
-  verbose: boolean,
-  stream: Stream,
-): readonly string[] {
-  const { rules } = proofs;
-  const limited = limitedField(verbose, stream);
-  const having = (wanted: string): RuleProofs['rules'] =>
-    rules.filter(({ status }) => status === wanted);
-  const problems = (wanted: string): readonly string[] =>
-    having(wanted).flatMap(({ rule, problems }) => problems.map((text) => `${rule}, ${text}`));
-  const refuted = having('refuted').length;
-  const total = counted(rules.length, 'rule');
-  const sentence =
-    refuted > 0
-      ? `${refuted} of ${total} made a step that is refuted.`
-      : `${having('certified').length} of ${total} certified on every example and generated program.`;
-  const rows = rules.map(({ rule, status, steps, certified, queries, elapsedMs }) => [
-    rule,
-    status,
-    `${certified} of ${steps}`,
-    grouped(queries),
-    secondsOf(elapsedMs),
-  ]);
-  return [
-    ...headline(proofs, sentence, stream),
-    ...limited('Refuted', problems('refuted'), 3),
-    ...limited('Not proved', problems('uncertified'), 3),
-    ...tableLines(['rule', 'status', 'steps', 'queries', 'seconds'], rows, stream),
-    ...(verbose ? detailLines(proofs, stream) : []),
-  ];
 }
 
 /** Reports on the declared invariants of a program. */
