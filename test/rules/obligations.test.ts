@@ -18,7 +18,7 @@ import { lawsOf } from '../../src/proof/prove/lattice-laws.ts';
 import { obligationsFor } from '../../src/proof/prove/questions.ts';
 import type { Obligation } from '../../src/proof/smt/obligation.ts';
 import { createSolver } from '../../src/proof/smt/solver.ts';
-import { ruleProofs } from '../../src/tools/api/rule-proofs.ts';
+import { ruleProofs } from '../proof/certify/support/rule-proofs.ts';
 import { decidedScripts, expectAgreement } from '../support/native-solvers.ts';
 import { shipped } from '../support/protocols.ts';
 import { integration } from '../support/tiers.ts';

@@ -12,13 +12,13 @@ import type { Program } from '../../src/language/ir/program.ts';
 import { printChecked } from '../../src/language/syntax/round-trip.ts';
 import type { Saturated } from '../../src/optimizer/rewrite/saturate.ts';
 import { createSolver } from '../../src/proof/smt/solver.ts';
-import { mutateProgram } from '../../src/tools/api/random-programs.ts';
 import { commandSet, load } from '../engine/verify/support.ts';
 import { root } from '../support/files.ts';
 import { shipped, shippedNames } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 import { search, searchSpellings, verifyTiny } from './support/apply-rules.ts';
 import { choosing, planProgram, randomChoices } from './support/choose-plan.ts';
+import { mutateProgram } from './support/random-programs.ts';
 import { tinyProgram } from './support/tiny-programs.ts';
 
 const solver = createSolver({ workersMax: 1 });

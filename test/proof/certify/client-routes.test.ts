@@ -14,7 +14,6 @@ import {
   simulate,
   verify,
 } from '../../../src/index.ts';
-import { singleSteps } from '../../../src/optimizer/extract/single-steps.ts';
 import { saturate, searchLimits } from '../../../src/optimizer/rewrite/saturate.ts';
 import { certifyLink, linksOf } from '../../../src/proof/certify/chain.ts';
 import type { StepCertificate } from '../../../src/proof/certify/proof.ts';
@@ -24,6 +23,7 @@ import { tinyScope } from '../../rules/support/apply-rules.ts';
 import { shippedSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { freshFolder, run, runProcess } from '../../tools/cli/support.ts';
+import { singleSteps } from './support/single-steps.ts';
 import { certify as certifyStep, differenceOf } from './support/steps.ts';
 
 async function planOf(source: Source, options: OptimizeOptions): Promise<PlanDocument> {

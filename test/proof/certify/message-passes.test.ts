@@ -8,7 +8,6 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { equations, passes, rules } from '../../../rules/index.ts';
 import { at, defined } from '../../../src/base/assert.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
-import { type SingleStep, singleSteps } from '../../../src/optimizer/extract/single-steps.ts';
 import { passWitness } from '../../../src/optimizer/extract/step-witness.ts';
 import { normalize } from '../../../src/optimizer/rewrite/normalize.ts';
 import type { PassRule } from '../../../src/optimizer/rewrite/rule.ts';
@@ -24,6 +23,7 @@ import { serverAndStore } from '../../rules/mutants/passes/mutant.ts';
 import { search, verifyTiny } from '../../rules/support/apply-rules.ts';
 import { root } from '../../support/files.ts';
 import { soak } from '../../support/tiers.ts';
+import { type SingleStep, singleSteps } from './support/single-steps.ts';
 
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());

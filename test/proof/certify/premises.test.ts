@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { at, defined } from '../../../src/base/assert.ts';
 import { type Keys, keyColumn } from '../../../src/language/ir/partition-key.ts';
-import type { SingleStep } from '../../../src/optimizer/extract/single-steps.ts';
 import { inferredAbout } from '../../../src/optimizer/rewrite/inferred.ts';
 import { type Inferred, parseWitness } from '../../../src/proof/certify/witness.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { load } from '../../engine/verify/support.ts';
 import { root } from '../../support/files.ts';
 import { soak } from '../../support/tiers.ts';
+import type { SingleStep } from './support/single-steps.ts';
 import { certify, ruleNamed, stepsOf } from './support/steps.ts';
 
 const solver = createSolver({ workersMax: 1 });

@@ -2,7 +2,6 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { at, defined } from '../../../src/base/assert.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
-import type { SingleStep } from '../../../src/optimizer/extract/single-steps.ts';
 import { parseWitness } from '../../../src/proof/certify/witness.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { load } from '../../engine/verify/support.ts';
@@ -10,6 +9,7 @@ import { applyChanges, type Change } from '../../rules/broken-plans/plan.ts';
 import { protocolPlanMutants } from '../../rules/broken-plans/protocols.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
 import { harmfulMutants } from './support/mutants.ts';
+import type { SingleStep } from './support/single-steps.ts';
 import { certify, ruleNamed, stepsOf } from './support/steps.ts';
 
 const solver = createSolver({ workersMax: 1 });

@@ -6,7 +6,6 @@ import { rules } from '../../../rules/index.ts';
 import { at, defined } from '../../../src/base/assert.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import { loadProgram } from '../../../src/language/syntax/load.ts';
-import { type SingleStep, singleSteps } from '../../../src/optimizer/extract/single-steps.ts';
 import type { Rule } from '../../../src/optimizer/rewrite/rule.ts';
 import type { StepCertificate } from '../../../src/proof/certify/proof.ts';
 import { certifyStep } from '../../../src/proof/certify/step.ts';
@@ -20,6 +19,7 @@ import { refinementMutants } from '../../rules/mutants/refinements.ts';
 import { search } from '../../rules/support/apply-rules.ts';
 import { root } from '../../support/files.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
+import { type SingleStep, singleSteps } from './support/single-steps.ts';
 
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());

@@ -16,12 +16,12 @@ import type { Program } from '../../../src/language/ir/program.ts';
 import type { Rule } from '../../../src/optimizer/rewrite/rule.ts';
 import { type Saturated, saturate, searchLimits } from '../../../src/optimizer/rewrite/saturate.ts';
 import type { Solver } from '../../../src/proof/smt/solver.ts';
-import { mutateProgram, shrinkCandidates } from '../../../src/tools/api/random-programs.ts';
 import { load } from '../../engine/verify/support.ts';
 import { passMutants } from '../mutants/passes/all.ts';
 import { refinementMutants } from '../mutants/refinements.ts';
 import { commandsOf, runFacts, tinyScope } from './apply-rules.ts';
 import { choosing, type PlanChoice, planProgram, randomChoices } from './choose-plan.ts';
+import { mutateProgram, shrinkCandidates } from './random-programs.ts';
 import { ScheduleChecker } from './schedules.ts';
 import { tinyProgram } from './tiny-programs.ts';
 

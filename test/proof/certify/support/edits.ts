@@ -12,8 +12,8 @@ import { loadProgram } from '../../../../src/language/syntax/load.ts';
 import type { Rule } from '../../../../src/optimizer/rewrite/rule.ts';
 import type { StepCertificate } from '../../../../src/proof/certify/proof.ts';
 import type { Solver } from '../../../../src/proof/smt/solver.ts';
-import { mutateProgram } from '../../../../src/tools/api/random-programs.ts';
 import { load } from '../../../engine/verify/support.ts';
+import { mutateProgram } from '../../../rules/support/random-programs.ts';
 import { certify, differenceOf, stepsOf } from './steps.ts';
 
 /** The replacements for each match of a pattern. `line` is the text around the match. */

@@ -3,11 +3,11 @@
  * may be refuted, and `verify` must find no difference in one that is certified.
  */
 import { Prng } from '../../../../src/base/prng.ts';
-import type { SingleStep } from '../../../../src/optimizer/extract/single-steps.ts';
 import type { Rule } from '../../../../src/optimizer/rewrite/rule.ts';
 import type { StepCertificate } from '../../../../src/proof/certify/proof.ts';
 import type { Solver } from '../../../../src/proof/smt/solver.ts';
 import { randomProgramFor } from '../../../rules/support/fuzz.ts';
+import type { SingleStep } from './single-steps.ts';
 import { certify, differenceOf, stepsOf } from './steps.ts';
 
 export interface FuzzedStep extends SingleStep, Pick<StepCertificate, 'status' | 'problems'> {

@@ -1,7 +1,6 @@
 /** Gives the harmful mutants of `test/rules` to the certificate checker alone. */
 import { defined } from '../../../../src/base/assert.ts';
 import { printProgram } from '../../../../src/language/ir/print/program.ts';
-import { singleSteps } from '../../../../src/optimizer/extract/single-steps.ts';
 import type { StepCertificate } from '../../../../src/proof/certify/proof.ts';
 import type { Solver } from '../../../../src/proof/smt/solver.ts';
 import { commandSet, load } from '../../../engine/verify/support.ts';
@@ -11,6 +10,7 @@ import { refinementMutants } from '../../../rules/mutants/refinements.ts';
 import { scopeOf } from '../../../rules/mutants/verdict.ts';
 import { search, verifyTiny } from '../../../rules/support/apply-rules.ts';
 import { constructions } from '../../../rules/support/mutants.ts';
+import { singleSteps } from './single-steps.ts';
 import { certify, ruleNamed, stepsOf } from './steps.ts';
 
 type Status = StepCertificate['status'];

@@ -4,7 +4,6 @@ import { defined } from '../../../../src/base/assert.ts';
 import { defaultVerifyOptions, verify } from '../../../../src/engine/verify/verify.ts';
 import { printProgram } from '../../../../src/language/ir/print/program.ts';
 import type { Program } from '../../../../src/language/ir/program.ts';
-import { type SingleStep, singleSteps } from '../../../../src/optimizer/extract/single-steps.ts';
 import type { Rule } from '../../../../src/optimizer/rewrite/rule.ts';
 import { saturate, searchLimits } from '../../../../src/optimizer/rewrite/saturate.ts';
 import type { StepCertificate } from '../../../../src/proof/certify/proof.ts';
@@ -12,6 +11,7 @@ import { certifyStep } from '../../../../src/proof/certify/step.ts';
 import type { Solver } from '../../../../src/proof/smt/solver.ts';
 import { load } from '../../../engine/verify/support.ts';
 import { runFacts, tinyScope } from '../../../rules/support/apply-rules.ts';
+import { type SingleStep, singleSteps } from './single-steps.ts';
 
 /** The default rules that make steps of their own. */
 export const steppingRules: readonly Rule[] = defaultRules.filter(

@@ -6,9 +6,9 @@
  * fails to load is discarded.
  */
 
-import { defined } from '../../base/assert.ts';
-import type { Prng } from '../../base/prng.ts';
-import { camelCase } from '../../base/unused-name.ts';
+import { defined } from '../../../src/base/assert.ts';
+import type { Prng } from '../../../src/base/prng.ts';
+import { camelCase } from '../../../src/base/unused-name.ts';
 import {
   atom,
   binary,
@@ -20,7 +20,7 @@ import {
   send,
   volatile,
   wildcardsFor,
-} from '../../language/ir/build.ts';
+} from '../../../src/language/ir/build.ts';
 import {
   type Atom,
   type Clause,
@@ -28,15 +28,20 @@ import {
   type HeadArgument,
   type Literal,
   readsOf,
-} from '../../language/ir/clause.ts';
-import { persistClause, renameInClause, replaceClause } from '../../language/ir/edit.ts';
-import { type Expression, int, variable, WILDCARD } from '../../language/ir/expression.ts';
-import { freshName, namesIn, withoutCapture } from '../../language/ir/names.ts';
-import { printProgram } from '../../language/ir/print/program.ts';
-import type { Channel, Program, Relation, Role } from '../../language/ir/program.ts';
-import { outboundChannels, roleNamed, type Visible, visibleIn } from '../../language/ir/schema.ts';
-import { type Column, INT, printType, type Type } from '../../language/ir/type.ts';
-import { loadProgram } from '../../language/syntax/load.ts';
+} from '../../../src/language/ir/clause.ts';
+import { persistClause, renameInClause, replaceClause } from '../../../src/language/ir/edit.ts';
+import { type Expression, int, variable, WILDCARD } from '../../../src/language/ir/expression.ts';
+import { freshName, namesIn, withoutCapture } from '../../../src/language/ir/names.ts';
+import { printProgram } from '../../../src/language/ir/print/program.ts';
+import type { Channel, Program, Relation, Role } from '../../../src/language/ir/program.ts';
+import {
+  outboundChannels,
+  roleNamed,
+  type Visible,
+  visibleIn,
+} from '../../../src/language/ir/schema.ts';
+import { type Column, INT, printType, type Type } from '../../../src/language/ir/type.ts';
+import { loadProgram } from '../../../src/language/syntax/load.ts';
 
 /** Applies up to `changes` random mutations, each of which leaves a program that loads. */
 export function mutateProgram(program: Program, changes: number, prng: Prng): Program {

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { rules } from '../../../rules/index.ts';
 import type { CheckedRule } from '../../../src/index.ts';
 import { soak } from '../../support/tiers.ts';
-import { freshFolder, run } from './support.ts';
+import { freshFolder, run } from '../../tools/cli/support.ts';
 
 test('no rule makes a refuted step on its examples or on generated programs', soak, async () => {
   freshFolder();

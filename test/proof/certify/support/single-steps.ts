@@ -1,15 +1,15 @@
 /** Lowers the rewrites of a search one by one, without a cost model, to check each rule alone. */
 
-import { defined } from '../../base/assert.ts';
-import type { ClassId, NodeId } from '../../egraph/ids.ts';
-import type { Program } from '../../language/ir/program.ts';
-import { lowerPlacement } from '../../language/plan/lower.ts';
-import type { PlacedComponent, PlacedForward } from '../../language/plan/placement.ts';
-import type { Witness } from '../../proof/certify/witness.ts';
-import type { Saturated } from '../rewrite/saturate.ts';
-import type { PlanNode, SearchSpace } from '../rewrite/space.ts';
-import { clausesAsWritten } from './place.ts';
-import { passWitness, refinementWitness } from './step-witness.ts';
+import { defined } from '../../../../src/base/assert.ts';
+import type { ClassId, NodeId } from '../../../../src/egraph/ids.ts';
+import type { Program } from '../../../../src/language/ir/program.ts';
+import { lowerPlacement } from '../../../../src/language/plan/lower.ts';
+import type { PlacedComponent, PlacedForward } from '../../../../src/language/plan/placement.ts';
+import { clausesAsWritten } from '../../../../src/optimizer/extract/place.ts';
+import { passWitness, refinementWitness } from '../../../../src/optimizer/extract/step-witness.ts';
+import type { Saturated } from '../../../../src/optimizer/rewrite/saturate.ts';
+import type { PlanNode, SearchSpace } from '../../../../src/optimizer/rewrite/space.ts';
+import type { Witness } from '../../../../src/proof/certify/witness.ts';
 
 /** One rewrite of a whole program. */
 export interface SingleStep {

@@ -4,23 +4,29 @@
  * does not prove it for other programs.
  */
 
-import { at } from '../../base/assert.ts';
-import { Prng } from '../../base/prng.ts';
-import { findAnswerDifference } from '../../engine/sim/compare-answers.ts';
-import { printProgram } from '../../language/ir/print/program.ts';
-import type { Program } from '../../language/ir/program.ts';
-import { loadProgram } from '../../language/syntax/load.ts';
-import { type SingleStep, singleSteps } from '../../optimizer/extract/single-steps.ts';
-import { NO_FACTS, type ProgramFacts } from '../../optimizer/rewrite/program-facts.ts';
-import type { Rule } from '../../optimizer/rewrite/rule.ts';
-import { saturate, searchLimits } from '../../optimizer/rewrite/saturate.ts';
-import { type Link, linksOf } from '../../proof/certify/chain.ts';
-import type { StepCertificate } from '../../proof/certify/proof.ts';
-import { certifyStep } from '../../proof/certify/step.ts';
-import type { Solver } from '../../proof/smt/solver.ts';
-import { type CheckedLink, checkLink, type ProofOptions, type Proofs, proofsOf } from './proofs.ts';
-import { mutateProgram } from './random-programs.ts';
-import { withSolver } from './with-solver.ts';
+import { at } from '../../../../src/base/assert.ts';
+import { Prng } from '../../../../src/base/prng.ts';
+import { findAnswerDifference } from '../../../../src/engine/sim/compare-answers.ts';
+import { printProgram } from '../../../../src/language/ir/print/program.ts';
+import type { Program } from '../../../../src/language/ir/program.ts';
+import { loadProgram } from '../../../../src/language/syntax/load.ts';
+import { NO_FACTS, type ProgramFacts } from '../../../../src/optimizer/rewrite/program-facts.ts';
+import type { Rule } from '../../../../src/optimizer/rewrite/rule.ts';
+import { saturate, searchLimits } from '../../../../src/optimizer/rewrite/saturate.ts';
+import { type Link, linksOf } from '../../../../src/proof/certify/chain.ts';
+import type { StepCertificate } from '../../../../src/proof/certify/proof.ts';
+import { certifyStep } from '../../../../src/proof/certify/step.ts';
+import type { Solver } from '../../../../src/proof/smt/solver.ts';
+import {
+  type CheckedLink,
+  checkLink,
+  type ProofOptions,
+  type Proofs,
+  proofsOf,
+} from '../../../../src/tools/api/proofs.ts';
+import { withSolver } from '../../../../src/tools/api/with-solver.ts';
+import { mutateProgram } from '../../../rules/support/random-programs.ts';
+import { type SingleStep, singleSteps } from './single-steps.ts';
 
 /** The result for one rule, as listed in `prove --rules --json`. */
 export interface CheckedRule {
