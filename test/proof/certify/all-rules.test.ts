@@ -1,15 +1,14 @@
-/** `prove --rules` on all shipped rules. */
+/** The certificate checker on the steps of all shipped rules. */
 
 import { expect, test } from 'vitest';
 import { rules } from '../../../rules/index.ts';
-import type { CheckedRule } from '../../../src/index.ts';
 import { soak } from '../../support/tiers.ts';
-import { freshFolder, run } from '../../tools/cli/support.ts';
+import { ruleProofs } from './support/rule-proofs.ts';
+
+const signal = new AbortController().signal;
 
 test('no rule makes a refuted step on its examples or on generated programs', soak, async () => {
-  freshFolder();
-  const { status, out } = await run('prove', '--rules', '--programs', '2', '--json');
-  const found: readonly CheckedRule[] = JSON.parse(out).rules;
+  const { rules: found } = await ruleProofs(rules, rules, { programs: 2, signal });
   const stepping = rules.filter(({ kind }) => kind !== 'equation');
   expect(found.map(({ rule }) => rule)).toEqual(stepping.map(({ name }) => name));
   expect(found.filter((each) => each.status === 'refuted')).toEqual([]);
@@ -18,5 +17,4 @@ test('no rule makes a refuted step on its examples or on generated programs', so
     expect(each.problems.length === 0, each.rule).toBe(each.status === 'certified');
   }
   expect(found.find(({ rule }) => rule === 'relay')).toMatchObject({ status: 'certified' });
-  expect(status).toBe(found.every((each) => each.status === 'certified') ? 0 : 3);
 });

@@ -11,7 +11,6 @@ import {
   type Program,
   prove,
   type Result,
-  rules,
   simulate,
   verify,
   writePlan,

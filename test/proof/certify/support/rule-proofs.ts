@@ -28,7 +28,7 @@ import { withSolver } from '../../../../src/tools/api/with-solver.ts';
 import { mutateProgram } from '../../../rules/support/random-programs.ts';
 import { type SingleStep, singleSteps } from './single-steps.ts';
 
-/** The result for one rule, as listed in `prove --rules --json`. */
+/** The result for one rule. */
 export interface CheckedRule {
   readonly rule: string;
   /** The worst status of its steps. */
@@ -49,8 +49,6 @@ export interface RuleProofs extends Proofs {
 export interface RuleProofOptions extends ProofOptions {
   /** The number of generated programs that each rule should apply to. */
   readonly programs: number;
-  /** Called when a rule is done. */
-  readonly onRule?: (result: CheckedRule) => void;
 }
 
 /**
@@ -71,9 +69,7 @@ export function ruleProofs(
       if (rule.kind === 'equation') continue;
       const own = await checkRule(rule, equations, solver, options);
       links.push(...own);
-      const summary = summaryOf(rule.name, own);
-      results.push(summary);
-      options.onRule?.(summary);
+      results.push(summaryOf(rule.name, own));
     }
     return { ...proofsOf(links), rules: results };
   });
