@@ -4,8 +4,9 @@
  *     npm run results                  all sections, in about an hour
  *     npm run results -- plans experts only these sections
  *
- * The sections `measured`, `larger` and `replicas` need an idle machine. All others are deterministic,
- * except for the seconds in `certificates` and `coverage`.
+ * The sections `measured`, `larger` and `replicas` need an idle machine. All others are
+ * deterministic, except for dates and the seconds in `certificates`. The sections `paxos` and
+ * `summary` present the runs that are recorded in `results/paxos-runs.json`.
  */
 
 import { writeFileSync } from 'node:fs';

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { publishedModel } from '../../cost-models/index.ts';
 import { defined } from '../../src/base/assert.ts';
 import { memoized } from '../../src/base/memoized.ts';
 import { defaultScope, type Scope } from '../../src/engine/verify/model/scope.ts';
-import { type PlanDocument, rules, verify } from '../../src/index.ts';
+import { type PlanDocument, verify } from '../../src/index.ts';
 import { planProofs } from '../../src/tools/api/plan-proofs.ts';
 import { withSolver } from '../../src/tools/api/with-solver.ts';
 import { type CheckedEdit, checkEdits } from '../../test/proof/certify/support/edits.ts';
@@ -18,9 +18,10 @@ import { readLoads } from '../cost-model/published.ts';
 import { gainRange } from '../cost-model/ranges.ts';
 import { headerLines, tableLine } from '../markdown-table.ts';
 import { paxosScope } from '../paxos-scope.ts';
-import { type Case, optimizeText, shippedText } from '../shipped.ts';
+import { type Case, optimizeText, readSource, shippedText } from '../shipped.ts';
 import { compareWithExperts, type ExpertsRow, expertsCases } from './experts.ts';
 import { measuredDefaults, measuredLarger, measuredReplicas } from './measured.ts';
+import { paxosSummary, paxosTable } from './paxos-runs.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -93,6 +94,27 @@ function plans(): Promise<string> {
   });
 }
 
+/** Other spellings of Paxos and Raft, and protocols that were written from their papers. */
+const otherPrograms: readonly string[] = [
+  'test/cases/spelling/paxos-one-trim.ir',
+  'test/cases/spelling/paxos-plain-commit.ir',
+  'test/cases/spelling/textbook-paxos.ir',
+  'test/cases/spelling/raft.ir',
+  'test/data/programs/drafts/viewstamped.ir',
+  'test/data/programs/drafts/craq.ir',
+  'test/data/programs/drafts/calvin.ir',
+  'protocols/raft.ir',
+  'protocols/primary-backup.ir',
+];
+
+function others(): Promise<string> {
+  return table(['Program', 'Machines', 'Predicted'], otherPrograms, async (path) => {
+    const settings = { name: basename(path, '.ir'), machines: 20 };
+    const { document } = await optimizeText(settings, readSource(join(root, path)).text);
+    return [`\`${path}\``, machinesOf(document), gainOf(document)];
+  });
+}
+
 const timed = { signal: new AbortController().signal, clock: () => performance.now() };
 const seconds = (elapsedMs = 0): string => (elapsedMs / 1000).toFixed(2);
 const total = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
@@ -110,18 +132,6 @@ function certificates(): Promise<string> {
       seconds(total(steps.map(({ elapsedMs = 0 }) => elapsedMs))),
     ];
   });
-}
-
-async function coverage(): Promise<string> {
-  const header = ['Rule', 'Status', 'Steps certified', 'Queries', 'Seconds'];
-  const proofs = await ruleProofs(rules, rules, { ...timed, programs: 5 });
-  return table(header, proofs.rules, ({ rule, status, steps, certified, queries, elapsedMs }) => [
-    `\`${rule}\``,
-    status,
-    `${certified} of ${steps}`,
-    queries,
-    seconds(elapsedMs),
-  ]);
 }
 
 type Verdicts = readonly (readonly [title: string, statuses: readonly Status[]])[];
@@ -228,16 +238,26 @@ export interface Section {
   readonly compute: () => Promise<string>;
 }
 
+/** Adds the date to a table that no test recomputes, so that a reader can tell its age. */
+function dated(compute: Section['compute']): Section['compute'] {
+  return async () => {
+    const today = new Date().toISOString().slice(0, 10);
+    return `${await compute()}\n\nComputed on ${today}.`;
+  };
+}
+
 export const sections: readonly Section[] = [
+  { name: 'summary', document: 'README.md', compute: async () => paxosSummary() },
   ...Object.entries({
+    paxos: async () => paxosTable(),
     plans,
-    certificates,
-    coverage,
-    mutants,
-    edits,
+    others,
     published,
     experts,
-    verification,
+    certificates: dated(certificates),
+    mutants: dated(mutants),
+    edits: dated(edits),
+    verification: dated(verification),
     measured: measuredDefaults,
     larger: measuredLarger,
     replicas: measuredReplicas,

@@ -58,6 +58,10 @@ test('the guide to lattices shows real reports', soak, async () => {
   expect(commands.slice(-5)).toEqual(['kvs-lww-hot.ir', 'lift', 'sim', 'lift', 'lift']);
 });
 
+test('the guide to the tools shows real explanations', soak, async () => {
+  expect(await follow('docs/tools.md')).toEqual(['sim', 'sim']);
+});
+
 test('the guide to lattices quotes the shipped examples', () => {
   const folder = join(root, 'protocols/calm');
   const shipped = readdirSync(folder)
