@@ -182,7 +182,7 @@ export interface ProofReport {
 
 /**
  * Checks the certificate of a plan, or declared invariants, with a new Z3 instance
- * (docs/correctness.md#what-is-proved). It trusts no result that the plan records.
+ * (docs/correctness.md#certificates). It trusts no result that the plan records.
  *
  * @returns A refuted step is a result. The call fails only if a plan is malformed.
  */

@@ -1,7 +1,7 @@
 /**
  * Clauses, the Datalog rules of a program. As in Dedalus (Alvaro et al., "Dedalus: Datalog in Time
  * and Space", 2010), a clause is deductive, inductive or asynchronous. See
- * docs/correctness.md#correctness.
+ * docs/correctness.md#refinement.
  */
 
 import { type Expression, variablesOf } from './expression.ts';
