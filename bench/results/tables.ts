@@ -10,7 +10,6 @@ import { planProofs } from '../../src/tools/api/plan-proofs.ts';
 import { withSolver } from '../../src/tools/api/with-solver.ts';
 import { type CheckedEdit, checkEdits } from '../../test/proof/certify/support/edits.ts';
 import { harmfulMutants } from '../../test/proof/certify/support/mutants.ts';
-import { ruleProofs } from '../../test/proof/certify/support/rule-proofs.ts';
 import { steppingRules } from '../../test/proof/certify/support/steps.ts';
 import { compareWithPublished } from '../cost-model/comparison.ts';
 import { fitCosts } from '../cost-model/fit.ts';
