@@ -2,7 +2,6 @@
  * The entry point of `compart/egraph`: e-graphs, equality saturation, proofs and extraction for any
  * term language. See docs/egraph.md.
  */
-export { Prng } from '../base/prng.ts';
 export type { AnalysisFacts } from './analysis.ts';
 export { type DotOptions, printDot } from './dot.ts';
 export { type Analysis, EGraph, type EGraphOptions, type ENode } from './egraph.ts';
@@ -45,7 +44,6 @@ export {
   extractOptimal,
   type NodeCost,
 } from './extract/extract-dag.ts';
-export { extractRandom, RandomExtractor } from './extract/extract-random.ts';
 export {
   type CostFunction,
   extractTree,
@@ -54,7 +52,6 @@ export {
 } from './extract/extract-tree.ts';
 export type { Extraction } from './extract/extraction.ts';
 export type { ClassId, NodeId, OpId } from './ids.ts';
-export { checkInvariants } from './invariants.ts';
 export {
   type Atom,
   anyPayload,

@@ -7,9 +7,9 @@ import { EGraph } from '../../src/egraph/egraph.ts';
 import { checkProof } from '../../src/egraph/explain/check-proof.ts';
 import { explainTerms } from '../../src/egraph/explain/explain.ts';
 import type { ClassId } from '../../src/egraph/ids.ts';
-import { checkInvariants } from '../../src/egraph/invariants.ts';
 import { rewrite } from '../../src/egraph/rule.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
+import { checkInvariants } from './support/invariants.ts';
 import { build, commands } from './support/random-graph.ts';
 import { pattern, rule, termOf } from './support/read.ts';
 

@@ -5,8 +5,8 @@ import { EGraph } from '../../src/egraph/egraph.ts';
 import { explain } from '../../src/egraph/explain/explain.ts';
 import { extractTree, termSize } from '../../src/egraph/extract/extract-tree.ts';
 import type { NodeId } from '../../src/egraph/ids.ts';
-import { checkInvariants } from '../../src/egraph/invariants.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
+import { checkInvariants } from './support/invariants.ts';
 import { mathGraph, mathRules } from './support/math-language.ts';
 import { build, commands } from './support/random-graph.ts';
 

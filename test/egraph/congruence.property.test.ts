@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import type { ClassId } from '../../src/egraph/ids.ts';
-import { checkInvariants } from '../../src/egraph/invariants.ts';
+import { checkInvariants } from './support/invariants.ts';
 import { build, commands, naiveClosure } from './support/random-graph.ts';
 
 const seed = 20261122;

@@ -3,10 +3,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
-import { checkInvariants } from '../../src/egraph/invariants.ts';
 import type { Rule } from '../../src/egraph/rule.ts';
 import { type SaturateOptions, Saturation } from '../../src/egraph/saturate.ts';
 import { backoffScheduler, simpleScheduler } from '../../src/egraph/scheduler.ts';
+import { checkInvariants } from './support/invariants.ts';
 import { build, commands } from './support/random-graph.ts';
 import { rule } from './support/read.ts';
 import { someRules } from './support/rule-pool.ts';

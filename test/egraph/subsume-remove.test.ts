@@ -3,11 +3,11 @@
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import { extractTree } from '../../src/egraph/extract/extract-tree.ts';
-import { checkInvariants } from '../../src/egraph/invariants.ts';
 import { atom } from '../../src/egraph/match/pattern.ts';
 import { matchesOf } from '../../src/egraph/match/query.ts';
 import { Saturation } from '../../src/egraph/saturate.ts';
 import { printTerm } from '../../src/egraph/term.ts';
+import { checkInvariants } from './support/invariants.ts';
 import { pattern, rule } from './support/read.ts';
 
 function countOf(egraph: EGraph<number>, text: string): number {

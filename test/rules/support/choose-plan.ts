@@ -1,7 +1,6 @@
 /** Extracts plans from a search space by explicit or random choice instead of by cost. */
 import { defined, invariant } from '../../../src/base/assert.ts';
 import type { Prng } from '../../../src/base/prng.ts';
-import { RandomExtractor } from '../../../src/egraph/extract/extract-random.ts';
 import type { ClassId, NodeId } from '../../../src/egraph/ids.ts';
 import type { Clause } from '../../../src/language/ir/clause.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
@@ -21,6 +20,7 @@ import {
   termClause,
 } from '../../../src/optimizer/rewrite/language.ts';
 import type { Saturated } from '../../../src/optimizer/rewrite/saturate.ts';
+import { RandomExtractor } from './random-extractor.ts';
 
 /** Selects an e-node for each plan class, and a term for each clause class. */
 export interface PlanChoice {

@@ -1,8 +1,8 @@
 /**
  * Checks the invariants of a rebuilt e-graph through its public methods. For tests and debugging.
  */
-import type { EGraph } from './egraph.ts';
-import type { ClassId, NodeId } from './ids.ts';
+import type { EGraph } from '../../../src/egraph/egraph.ts';
+import type { ClassId, NodeId } from '../../../src/egraph/ids.ts';
 
 /**
  * Returns one message per violated invariant, or none if the e-graph is consistent. The invariants

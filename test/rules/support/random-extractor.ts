@@ -2,12 +2,12 @@
  * Random extraction, for testing that all terms of an e-class are equivalent. It draws one e-node
  * per e-class, among those that leave every e-class a finite term.
  */
-import { invariant } from '../../base/assert.ts';
-import { componentsByNode } from '../../base/graph.ts';
-import type { Prng } from '../../base/prng.ts';
-import type { EGraph } from '../egraph.ts';
-import type { ClassId, NodeId } from '../ids.ts';
-import { type Extraction, extraction } from './extraction.ts';
+import { invariant } from '../../../src/base/assert.ts';
+import { componentsByNode } from '../../../src/base/graph.ts';
+import type { Prng } from '../../../src/base/prng.ts';
+import type { EGraph } from '../../../src/egraph/egraph.ts';
+import { type Extraction, extraction } from '../../../src/egraph/extract/extraction.ts';
+import type { ClassId, NodeId } from '../../../src/egraph/ids.ts';
 
 /** Draws one random extraction for `root`. Returns `undefined` if it has no finite term. */
 export function extractRandom<P>(
