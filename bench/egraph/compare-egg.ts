@@ -71,9 +71,7 @@ function rewriteWorkload(
   explanations: boolean = false,
 ): Workload {
   const pairs = rules.flatMap(({ name: rule, left, right }) =>
-    left.kind === 'pattern' && right.kind === 'pattern'
-      ? [{ name: rule, left: left.pattern, right: right.pattern }]
-      : [],
+    typeof right === 'function' ? [] : [{ name: rule, left, right }],
   );
   const lines = pairs.map(({ name: rule, left, right }) =>
     ['rule', rule, ';', printPattern(left, String), ';', printPattern(right, String)].join(' '),
@@ -107,7 +105,7 @@ function sum(leaves: number, explanations: boolean = false): Workload {
     (inner, leaf) => `(+ ${leaf} ${inner})`,
   );
   const make = (explained: boolean): EGraph<number> => sumGraph(leaves, explained);
-  const options = { matching: 'new', iterationsMax: 100 } as const;
+  const options = { iterationsMax: 100 };
   return rewriteWorkload(`sum of ${leaves} leaves`, sumRules, [term], make, options, explanations);
 }
 

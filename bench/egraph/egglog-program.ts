@@ -12,7 +12,7 @@ export function egglogProgram(
   const constructors = new Set<string>();
   const print = (pattern: Pattern<number>): string => {
     if (pattern.kind === 'variable') return `?${pattern.name}`;
-    const children = pattern.children.map((child) => (child.kind === 'rest' ? '' : print(child)));
+    const children = pattern.children.map(print);
     // The prefix avoids clashes with egglog's literals and primitives.
     const name = `op${pattern.op}`;
     constructors.add(`(constructor ${name} (${children.map(() => 'Term').join(' ')}) Term)`);

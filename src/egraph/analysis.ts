@@ -5,7 +5,6 @@
  */
 import type { ClosureListener, CongruenceClosure } from './core/congruence-closure.ts';
 import { type ClassId, classId, type NodeId, nodeId } from './ids.ts';
-import type { Restore } from './scope.ts';
 import { at, grown, IntVector, noInts } from './typed-arrays.ts';
 
 /**
@@ -58,7 +57,6 @@ type AttachedAnalysis = {
   /** Recomputes an e-node's fact after its children or their facts have changed. */
   readonly recompute: (node: NodeId) => void;
   readonly modify: (id: ClassId) => void;
-  readonly save: () => Restore;
 };
 
 /** Schedules e-classes for the next `rebuild`. */
@@ -120,13 +118,6 @@ class AnalysisState<G extends AnalyzedGraph, T> implements AttachedAnalysis, Ana
     const modify = this.analysis.modify;
     if (fact === undefined || modify === undefined) return;
     this.#egraph.withUnionLabel(this.analysis.name, () => modify(this.#egraph, id, fact));
-  }
-
-  save(): Restore {
-    const facts = this.#facts.slice();
-    return () => {
-      this.#facts = facts;
-    };
   }
 
   #join(left: T | undefined, right: T | undefined): T | undefined {
@@ -211,29 +202,14 @@ export class Analyses<G extends AnalyzedGraph> implements ClosureListener {
 
   #recomputeParents(leader: number): void {
     const { store } = this.#egraph.closure;
-    // A rule condition that reads the fact may now give another result.
-    store.stampMembers(leader);
     const tail = at(store.parentTails, leader);
     if (tail < 0) return;
     let slot = tail;
     do {
       slot = at(store.nextParents, slot);
       const parent = at(store.owners, slot);
-      if (!store.isLive(parent)) continue;
-      store.stamp(parent);
-      this.nodeRepaired(nodeId(parent));
+      if (store.isLive(parent)) this.nodeRepaired(nodeId(parent));
     } while (slot !== tail);
-  }
-
-  /** Takes a snapshot. The worklist must be empty. */
-  save(): Restore {
-    const restores = this.#attached.map((analysis) => analysis.save());
-    return () => {
-      this.#attached.length = restores.length;
-      for (const restore of restores) restore();
-      this.#worklist.truncate(0);
-      this.#pending.fill(idle);
-    };
   }
 
   #enqueue(id: ClassId, work: number): void {

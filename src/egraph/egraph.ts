@@ -26,7 +26,6 @@ import {
   type SymbolId,
   symbolId,
 } from './ids.ts';
-import type { Restore } from './scope.ts';
 import { childrenFirst, type PayloadKey, type Term } from './term.ts';
 import { at } from './typed-arrays.ts';
 
@@ -58,15 +57,13 @@ const defaultUnionLabel = 'given';
 
 /** An e-graph whose e-nodes may carry payloads of type `P`. */
 export class EGraph<P = never> {
-  /** Internal to the library, as are `symbols`, `log`, `scopes` and `searchIndex`. */
+  /** Internal to the library, as are `symbols`, `log` and `searchIndex`. */
   readonly closure: CongruenceClosure;
   readonly symbols: SymbolTable<P>;
   /** The union log, or `undefined` when explanations are off. */
   readonly log: UnionLog | undefined;
-  /** The snapshots of the open scopes (see `push`), outermost first. */
-  readonly scopes: Restore[] = [];
   readonly #store: NodeStore;
-  #index: OpIndex = new OpIndex();
+  readonly #index: OpIndex = new OpIndex();
   readonly #analyses: Analyses<EGraph<P>> = new Analyses<EGraph<P>>(this);
   #unionLabel = defaultUnionLabel;
   #indexedVersion = -1;
@@ -78,31 +75,18 @@ export class EGraph<P = never> {
     this.#store = this.closure.store;
   }
 
-  /** The number of live e-nodes that are not hidden. After `rebuild`, congruent ones count once. */
+  /** The number of visible e-nodes. After `rebuild`, congruent ones count once. */
   get nodeCount(): number {
-    return this.#store.liveCount - this.#store.hiddenCount;
+    return this.#store.liveCount - this.#store.subsumedCount;
   }
 
   get classCount(): number {
     return this.#store.classCount;
   }
 
-  /**
-   * A counter that increases on every change, including `pop`. Two equal readings mean that the
-   * e-graph has not changed.
-   */
-  get version(): number {
-    return this.closure.version;
-  }
-
   /** False while congruence or an analysis has work pending for `rebuild`. */
   get isRebuilt(): boolean {
     return this.closure.isClosed && this.#analyses.isPropagated;
-  }
-
-  /** Interns an operator name. */
-  operator(name: string): OpId {
-    return this.symbols.op(name);
   }
 
   operatorName(op: OpId): string {
@@ -113,19 +97,17 @@ export class EGraph<P = never> {
    * Adds an e-node, or returns the existing one. The result also identifies the e-class, but need
    * not be its leader, so compare e-classes with `same`.
    */
-  add(op: OpId | string, children: readonly ClassId[] = [], payload?: P): NodeId {
-    const number = typeof op === 'string' ? this.symbols.op(op) : op;
-    this.#expand();
+  add(op: string, children: readonly ClassId[] = [], payload?: P): NodeId {
     this.#setArguments(children);
-    return nodeId(this.closure.intern(this.symbols.symbol(number, payload), children.length));
+    const symbol = this.symbols.symbol(this.symbols.op(op), payload);
+    return nodeId(this.closure.intern(symbol, children.length));
   }
 
   /** Returns the e-node if it exists, without adding it. */
-  lookup(op: OpId | string, children: readonly ClassId[] = [], payload?: P): NodeId | undefined {
-    const number = typeof op === 'string' ? this.symbols.findOp(op) : op;
+  lookup(op: string, children: readonly ClassId[] = [], payload?: P): NodeId | undefined {
+    const number = this.symbols.findOp(op);
     const symbol = number === undefined ? undefined : this.symbols.findSymbol(number, payload);
     if (symbol === undefined) return undefined;
-    this.#expand();
     this.#setArguments(children);
     const found = this.closure.probe(symbol, children.length);
     return found < 0 ? undefined : nodeId(found);
@@ -171,24 +153,18 @@ export class EGraph<P = never> {
    */
   union(left: ClassId, right: ClassId, label?: string): boolean {
     const { application } = this.closure;
-    const isApplied = label === undefined && application !== noApplication;
-    const reason = isApplied
-      ? application
-      : (this.log?.labelReason(label ?? this.#unionLabel) ?? 0);
-    this.#expand();
+    if (label === undefined && application !== noApplication) {
+      return this.closure.unite(left, right, application);
+    }
+    const reason = this.log?.labelReason(label ?? this.#unionLabel) ?? 0;
     return this.closure.unite(left, right, reason);
   }
 
-  /**
-   * Restores congruence and propagates the facts of analyses. Returns the number of e-nodes that
-   * were removed as duplicates of a congruent one.
-   */
-  rebuild(): number {
-    const before = this.closure.deadCount;
-    for (;;) {
-      if (!this.closure.isClosed) this.closure.restore();
-      else if (!this.#analyses.isPropagated) this.#analyses.propagate();
-      else return this.closure.deadCount - before;
+  /** Restores congruence and propagates the facts of analyses. */
+  rebuild(): void {
+    while (!this.isRebuilt) {
+      if (this.closure.isClosed) this.#analyses.propagate();
+      else this.closure.restore();
     }
   }
 
@@ -197,66 +173,7 @@ export class EGraph<P = never> {
    * The e-node stays in the hashcons, so adding it again returns the same e-class.
    */
   subsume(id: NodeId): void {
-    this.closure.hide(id, 'subsumed');
-  }
-
-  /**
-   * Removes an e-node from a rebuilt e-graph. Adding it again starts a new e-class. Returns false
-   * and does nothing if the e-node is not visible, or is the last one of its e-class, which may
-   * still have parents.
-   */
-  remove(id: NodeId): boolean {
-    invariant(this.isRebuilt, 'removing needs a rebuilt e-graph');
-    const nodes = this.nodesOf(id);
-    if (!nodes.includes(id) || nodes.length === 1) return false;
-    this.#expand();
-    this.closure.remove(id);
-    return true;
-  }
-
-  /**
-   * Opens a scope: takes a snapshot of the rebuilt e-graph, with its analyses and union log, for
-   * the matching `pop`. It copies about 60 to 100 bytes per e-node, which is far cheaper than
-   * building the e-graph again.
-   */
-  push(): void {
-    invariant(this.isRebuilt, 'pushing needs a rebuilt e-graph');
-    this.#expand();
-    const parts = [this.closure, this.#analyses, this.symbols, ...(this.log ? [this.log] : [])];
-    const restores = parts.map((part) => part.save());
-    this.scopes.push(() => {
-      for (const restore of restores) restore();
-    });
-  }
-
-  /**
-   * Restores the snapshot of the last `push`. A `Saturation` created before the `push` resumes from
-   * its state at that time. Ids and saturation runs created inside the scope become invalid.
-   */
-  pop(): void {
-    const restore = this.scopes.pop();
-    invariant(restore !== undefined, 'every `pop` has a matching `push`');
-    this.#expand();
-    restore();
-  }
-
-  /**
-   * Frees spare capacity and derived indexes, which are over half of the memory. It is meant for a
-   * rebuilt e-graph that is kept for extraction and explanations. The first call that needs the
-   * indexes recreates them, in about the time of a `push`. Later unions may choose other leaders
-   * than they would have without compaction.
-   */
-  compact(): void {
-    invariant(this.isRebuilt, 'compacting needs a rebuilt e-graph');
-    if (this.closure.isCompact) return;
-    this.closure.compact();
-    this.log?.trim();
-    this.#index = new OpIndex();
-    this.#indexedVersion = -1;
-  }
-
-  #expand(): void {
-    if (this.closure.isCompact) this.closure.expand();
+    this.closure.subsume(id);
   }
 
   /** The leaders of all e-classes, in increasing order. */
@@ -270,7 +187,7 @@ export class EGraph<P = never> {
 
   /**
    * The visible e-nodes of an e-class, oldest first. After `rebuild`, recursively choosing the
-   * first e-node of each e-class gives a finite term, unless e-nodes were subsumed or removed.
+   * first e-node of each e-class gives a finite term, unless e-nodes were subsumed.
    */
   nodesOf(id: ClassId): readonly NodeId[] {
     const nodes: NodeId[] = [];
@@ -283,17 +200,9 @@ export class EGraph<P = never> {
     return nodes.sort((left, right) => left - right);
   }
 
-  /** The distinct visible e-nodes that have the e-class as a child, oldest first. */
-  parentsOf(id: ClassId): readonly NodeId[] {
-    this.#expand();
-    const parents = this.#store.parentsOf(this.#store.find(id));
-    const visible = parents.filter((parent) => this.#store.isVisible(parent));
-    return [...new Set(visible)].sort((left, right) => left - right).map(nodeId);
-  }
-
   /** The visible e-nodes of an operator, oldest first. The e-graph must be rebuilt. */
-  nodesWith(op: OpId | string): readonly NodeId[] {
-    const number = typeof op === 'string' ? this.symbols.findOp(op) : op;
+  nodesWith(op: string): readonly NodeId[] {
+    const number = this.symbols.findOp(op);
     if (number === undefined) return [];
     const index = this.searchIndex();
     const nodes = index.nodes.subarray(index.startOf(number), index.endOf(number));
@@ -322,7 +231,8 @@ export class EGraph<P = never> {
 
   childOf(id: NodeId, position: number): ClassId {
     const store = this.#store;
-    return this.find(classId(store.children[(store.starts[id] ?? 0) + position] ?? 0));
+    const slot = at(store.starts, id) + position;
+    return this.find(classId(at(store.children, slot)));
   }
 
   childrenOf(id: NodeId): readonly ClassId[] {
@@ -337,7 +247,6 @@ export class EGraph<P = never> {
 
   /** Attaches an analysis. Its facts about existing e-classes are complete after `rebuild`. */
   attach<T>(analysis: Analysis<P, T>): AnalysisFacts<T> {
-    this.#expand();
     const nodes = Array.from({ length: this.#store.nodeCount }, (_, node) => nodeId(node));
     return this.#analyses.attach(
       analysis,
@@ -372,21 +281,12 @@ export class EGraph<P = never> {
   /** The index of visible e-nodes for e-matching. Refreshing it also flattens the union-find. */
   searchIndex(): OpIndex {
     invariant(this.isRebuilt, 'searching needs a rebuilt e-graph');
-    this.#expand();
-    if (this.#indexedVersion !== this.version) {
+    if (this.#indexedVersion !== this.closure.version) {
       this.#store.flatten();
       this.#index.refresh(this.#store, this.symbols);
-      this.#indexedVersion = this.version;
+      this.#indexedVersion = this.closure.version;
     }
     return this.#index;
-  }
-
-  /**
-   * The size in bytes of the e-nodes, the hashcons and the union log. Payloads and spare capacity
-   * are excluded.
-   */
-  get liveBytes(): number {
-    return 4 * (this.closure.integerCount + (this.log?.integerCount ?? 0));
   }
 
   #setArguments(children: readonly ClassId[]): void {

@@ -3,9 +3,7 @@
  * term language. See docs/egraph.md.
  */
 export type { AnalysisFacts } from './analysis.ts';
-export { type DotOptions, printDot } from './dot.ts';
 export { type Analysis, EGraph, type EGraphOptions, type ENode } from './egraph.ts';
-export { collectionCheck } from './explain/check-collection.ts';
 export {
   type CheckedProof,
   checkProof,
@@ -53,37 +51,30 @@ export {
 export type { Extraction } from './extract/extraction.ts';
 export type { ClassId, NodeId, OpId } from './ids.ts';
 export {
-  type Atom,
   anyPayload,
-  atom,
   literal,
   node,
   type Pattern,
   payloadVariable,
-  rest,
   variable,
 } from './match/pattern.ts';
 export {
+  type Parsed,
   parsePattern,
   parseRule,
   parseTerm,
   printPattern,
   type TextProblem,
 } from './match/pattern-text.ts';
-export { Goal, matchesOf, Query } from './match/query.ts';
-export type { JoinMethod } from './match/relational-query.ts';
-export { type Binding, type Substitution, substitution } from './match/substitution.ts';
+export { matchesOf } from './match/query.ts';
+export type { Match } from './match/rule-runner.ts';
+export type { Substitution } from './match/substitution.ts';
 export {
   type Applier,
   type Condition,
-  type Match,
-  multiRewrite,
   type Rule,
   type RuleOptions,
-  type Ruleset,
   rewrite,
-  type Searcher,
-  searchRewrite,
 } from './rule.ts';
 export {
   type Iteration,
@@ -94,33 +85,15 @@ export {
   saturate,
 } from './saturate.ts';
 export {
-  repeat,
-  run,
-  runSchedule,
-  type Schedule,
-  type ScheduleReport,
-  saturated,
-  sequence,
-  until,
-} from './schedule.ts';
-export {
   type BackoffOptions,
   backoffScheduler,
   type Scheduler,
   simpleScheduler,
 } from './scheduler.ts';
 export {
-  deserialize,
   printSerialized,
   readSerialized,
   type SerializedEGraph,
   serialize,
 } from './serialize.ts';
 export { printTerm, type Term, term } from './term.ts';
-export { inAnyOrder } from './theories/any-order.ts';
-export {
-  type CollectionKind,
-  type CollectionOptions,
-  collectionRule,
-} from './theories/collection.ts';
-export { type Termination, terminationOf } from './theories/termination.ts';

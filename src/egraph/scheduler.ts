@@ -3,8 +3,6 @@
  * very many matches cannot starve the others.
  */
 
-import type { Restore } from './scope.ts';
-
 export type Scheduler = {
   /** The maximum number of matches to search for in an iteration, or 0 if the rule is banned. */
   readonly matchesMax: (rule: string, iteration: number) => number;
@@ -15,8 +13,6 @@ export type Scheduler = {
    * is saturated, and false if the next iteration can have a different result.
    */
   readonly isDone: (iteration: number, banned: readonly string[]) => boolean;
-  /** Takes a snapshot of the scheduler's state, for `EGraph.push`. */
-  readonly save: () => Restore;
 };
 
 /** Applies every rule in every iteration. */
@@ -25,7 +21,6 @@ export function simpleScheduler(): Scheduler {
     matchesMax: () => Number.MAX_SAFE_INTEGER,
     accepts: () => true,
     isDone: () => true,
-    save: () => () => undefined,
   };
 }
 
@@ -47,10 +42,10 @@ type BackoffState = { readonly factor: number; bannedUntil: number };
 export function backoffScheduler(options: BackoffOptions = {}): Scheduler {
   const matchesMax = options.matchesMax ?? 1000;
   const banLength = options.banLength ?? 5;
-  let states = new Map<string, BackoffState>();
+  const states = new Map<string, BackoffState>();
   return {
     matchesMax: (rule, iteration) => {
-      const state = states.size === 0 ? undefined : states.get(rule);
+      const state = states.get(rule);
       if (state === undefined) return matchesMax + 1;
       return iteration < state.bannedUntil ? 0 : matchesMax * state.factor + 1;
     },
@@ -67,12 +62,6 @@ export function backoffScheduler(options: BackoffOptions = {}): Scheduler {
       const wait = Math.min(...waiting.map((state) => state.bannedUntil)) - iteration;
       for (const state of waiting) state.bannedUntil -= wait;
       return false;
-    },
-    save: () => {
-      const saved = new Map([...states].map(([rule, state]) => [rule, { ...state }]));
-      return () => {
-        states = saved;
-      };
     },
   };
 }

@@ -1,7 +1,7 @@
 /**
- * Converts e-graphs to and from the JSON format of egraph-serialize, which the extractors and
- * visualizers of other engines read. The format lists e-nodes by id, the root e-classes, and data
- * about e-classes. A child is the id of any e-node in the child's e-class.
+ * Writes and reads the JSON format of egraph-serialize, which the extractors and visualizers of
+ * other engines use. The format lists e-nodes by id, the root e-classes, and data about e-classes.
+ * A child is the id of any e-node in the child's e-class.
  */
 import { defined } from '../base/assert.ts';
 import { err, ok, type Result } from '../base/result.ts';
@@ -31,8 +31,6 @@ export type SerializeOptions<P> = {
   readonly roots?: readonly ClassId[];
   /** Prints the operator and payload. The default is `op` or `op[payload key]`. */
   readonly opText?: (node: ENode<P>, id: NodeId) => string;
-  /** Returns the cost of an e-node, which must be finite. The default is 1. */
-  readonly costOf?: (node: ENode<P>) => number;
   readonly typeOf?: (id: ClassId) => string | undefined;
   readonly extraOf?: (id: NodeId) => object;
 };
@@ -62,7 +60,7 @@ export function serialize<P>(
         op: opText(node, member),
         children: node.children.map((child) => `${nameOf(child)}.0`),
         eclass,
-        cost: options.costOf?.(node) ?? 1,
+        cost: 1,
         isSubsumed: false,
         ...(options.extraOf && { extra: options.extraOf(member) }),
       });
@@ -82,100 +80,21 @@ export function printSerialized(serialized: SerializedEGraph): string {
     ([eclass, type]) => `${JSON.stringify(eclass)}:${JSON.stringify({ type })}`,
   );
   const roots = JSON.stringify(serialized.rootClasses);
-  return `{"nodes":{\n${nodes.join(',\n')}\n},\n"root_eclasses":${roots},\n"class_data":{${types.join(',\n')}}}\n`;
+  const fields = [
+    `"nodes":{\n${nodes.join(',\n')}\n}`,
+    `"root_eclasses":${roots}`,
+    `"class_data":{${types.join(',\n')}}`,
+  ];
+  return `{${fields.join(',\n')}}\n`;
 }
 
 /** Prints an e-node's operator and payload as `op` or `op[payload key]`. */
-export function defaultOpText<P>(egraph: EGraph<P>, { op, payload }: ENode<P>): string {
+function defaultOpText<P>(egraph: EGraph<P>, { op, payload }: ENode<P>): string {
   return payload === undefined ? op : `${op}[${egraph.symbols.payloadKey(payload)}]`;
 }
 
-export type DeserializeOptions<P> = {
-  /** Parses the text of an operator and its payload. Returns `undefined` if it is invalid. */
-  readonly decode: (op: string) => { readonly op: string; readonly payload?: P } | undefined;
-};
-
-export type Deserialized = {
-  readonly roots: readonly ClassId[];
-  /** Maps each serialized e-class to its new id. Congruent e-classes are merged. */
-  readonly classes: ReadonlyMap<string, ClassId>;
-};
-
 /** A reason why serialized data is not a valid e-graph. */
 export type SerializationProblem = { readonly message: string };
-
-/**
- * Adds serialized data to an e-graph and rebuilds it. E-nodes are added children first, so every
- * e-class needs a finite term. Unknown operators and e-classes without a finite term are returned
- * as problems, and the e-graph keeps whatever could be added.
- */
-export function deserialize<P>(
-  egraph: EGraph<P>,
-  { nodes, rootClasses }: SerializedEGraph,
-  { decode }: DeserializeOptions<P>,
-): Result<Deserialized, readonly SerializationProblem[]> {
-  const problems: SerializationProblem[] = [];
-  const classes = new Map<string, ClassId>();
-  const classOf = (node: string): string => nodes.get(node)?.eclass ?? '';
-  const add = ({ op, children, eclass }: SerializedNode): void => {
-    const decoded = decode(op);
-    if (decoded === undefined) {
-      problems.push({ message: `unknown operator \`${op}\`` });
-      return;
-    }
-    const ids = children.map((child) => defined(classes.get(classOf(child)), 'children first'));
-    const added: NodeId = egraph.add(decoded.op, ids, decoded.payload);
-    const known = classes.get(eclass);
-    if (known === undefined) classes.set(eclass, added);
-    else egraph.union(known, added, 'serialized');
-  };
-  childrenFirst([...nodes.values()], classOf, add);
-  const missing = new Set([...nodes.values()].map((node) => node.eclass));
-  for (const eclass of classes.keys()) missing.delete(eclass);
-  if (problems.length === 0) {
-    for (const eclass of missing)
-      problems.push({ message: `class \`${eclass}\` has no finite term` });
-  }
-  egraph.rebuild();
-  if (problems.length > 0) return err(problems);
-  const roots = rootClasses.map((root) => defined(classes.get(root), 'roots were checked'));
-  return ok({ roots, classes });
-}
-
-/**
- * Visits each node after at least one node of each child e-class. Nodes for which that never
- * happens are skipped.
- */
-function childrenFirst(
-  nodes: readonly SerializedNode[],
-  classOf: (node: string) => string,
-  visit: (node: SerializedNode) => void,
-): void {
-  const missing = new Map<SerializedNode, number>();
-  const parents = new Map<string, SerializedNode[]>();
-  const ready: SerializedNode[] = [];
-  for (const node of nodes) {
-    const needed = new Set(node.children.map(classOf));
-    missing.set(node, needed.size);
-    if (needed.size === 0) ready.push(node);
-    for (const eclass of needed) {
-      const list = parents.get(eclass);
-      if (list === undefined) parents.set(eclass, [node]);
-      else list.push(node);
-    }
-  }
-  // `ready` grows during the loop.
-  for (const node of ready) {
-    visit(node);
-    const waiting = parents.get(node.eclass) ?? [];
-    parents.delete(node.eclass);
-    for (const parent of waiting) {
-      const left = (missing.get(parent) ?? 0) - 1;
-      missing.set(parent, left);
-      if (left === 0) ready.push(parent);
-    }
-  }
-}
 
 /** The maximum number of problems reported for one document. */
 const problemsMax = 100;
@@ -229,18 +148,20 @@ function readNode(id: string, value: unknown, problems: string[]): SerializedNod
     return undefined;
   }
   const { op, children = [], eclass, cost = 1, subsumed = false } = value;
-  const before = problems.length;
-  if (typeof op !== 'string') problems.push(`node \`${id}\`: \`op\` must be a string`);
-  if (!isStringArray(children))
-    problems.push(`node \`${id}\`: \`children\` must be a list of node ids`);
-  if (typeof eclass !== 'string') problems.push(`node \`${id}\`: \`eclass\` must be a class name`);
-  if (typeof cost !== 'number') problems.push(`node \`${id}\`: \`cost\` must be a number`);
-  if (typeof subsumed !== 'boolean')
-    problems.push(`node \`${id}\`: \`subsumed\` must be true or false`);
-  if (problems.length > before) return undefined;
-  if (typeof op !== 'string' || !isStringArray(children) || typeof eclass !== 'string')
-    return undefined;
-  if (typeof cost !== 'number' || typeof subsumed !== 'boolean') return undefined;
+  const complain = (field: string, expected: string): void => {
+    problems.push(`node \`${id}\`: \`${field}\` must be ${expected}`);
+  };
+  const hasOp = typeof op === 'string';
+  const hasChildren = isStringArray(children);
+  const hasClass = typeof eclass === 'string';
+  const hasCost = typeof cost === 'number';
+  const hasFlag = typeof subsumed === 'boolean';
+  if (!hasOp) complain('op', 'a string');
+  if (!hasChildren) complain('children', 'a list of node ids');
+  if (!hasClass) complain('eclass', 'a class name');
+  if (!hasCost) complain('cost', 'a number');
+  if (!hasFlag) complain('subsumed', 'true or false');
+  if (!(hasOp && hasChildren && hasClass && hasCost && hasFlag)) return undefined;
   return { op, children, eclass, cost, isSubsumed: subsumed };
 }
 

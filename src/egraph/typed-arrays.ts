@@ -1,5 +1,4 @@
 /** Allocation, growth and unchecked reads of typed arrays. */
-import type { Restore } from './scope.ts';
 
 /**
  * Reads an index that must be in bounds. It compiles to a plain load; checking every read would
@@ -65,31 +64,10 @@ export class IntVector {
     this.data[this.length++] = value;
   }
 
-  /** Reserves capacity for `count` more elements, which the caller writes into `data`. */
-  reserve(count: number): void {
-    const needed = this.length + count;
-    if (needed > this.data.length) this.data = grown(this.data, needed);
-  }
-
   /** Removes and returns the last element. The list must not be empty. */
   pop(): number {
     this.length--;
     return this.data[this.length] ?? 0;
-  }
-
-  truncate(length: number): void {
-    this.length = length;
-  }
-
-  /** Frees spare capacity. */
-  trim(): void {
-    this.data = this.data.slice(0, this.length);
-  }
-
-  /** Takes a snapshot of the length, which suffices for an append-only list. */
-  save(): Restore {
-    const { length } = this;
-    return () => this.truncate(length);
   }
 }
 

@@ -4,13 +4,12 @@ import { expect, test } from 'vitest';
 import { checkProof } from '../../src/egraph/explain/check-proof.ts';
 import { Explainer } from '../../src/egraph/explain/explain.ts';
 import type { Proof, ProofStep } from '../../src/egraph/explain/proof.ts';
-import { searchRewrite } from '../../src/egraph/rule.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
 import { simpleScheduler } from '../../src/egraph/scheduler.ts';
 import { term } from '../../src/egraph/term.ts';
 import { mathGraph, mathRules } from './support/math-language.ts';
 import { arithmetic, proveEqual } from './support/prove.ts';
-import { termOf } from './support/read.ts';
+import { rule, termOf } from './support/read.ts';
 
 const valid = proveEqual('(f (+ num[0] x))', '(f x)', arithmetic);
 
@@ -81,57 +80,24 @@ test.each<readonly [string, Proof<number>, string]>([
 });
 
 test('a proof that refers to itself is rejected', () => {
-  const [f, g] = [termOf('(f a)'), termOf('(f b)')];
-  const circular: { left: typeof f; right: typeof f; steps: ProofStep<number>[] } = {
-    left: termOf('a'),
-    right: termOf('b'),
-    steps: [],
+  // a = (f a) = (f b) = b, where the middle step rests on a = b.
+  const wrap = (text: string, direction: 'forward' | 'backward'): ProofStep<number> => {
+    const plain = termOf(text);
+    const wrapped = termOf(`(f ${text})`);
+    const substitution = new Map([['x', { kind: 'term', term: plain } as const]]);
+    const [before, after] = direction === 'forward' ? [plain, wrapped] : [wrapped, plain];
+    return { kind: 'rule', rule: 'wrap', direction, before, after, substitution };
   };
-  // a = b because (f a) = (f b), and (f a) = (f b) because a = b.
-  circular.steps.push({
-    kind: 'congruence',
-    before: circular.left,
-    after: circular.right,
-    children: [],
-  });
-  const outer: Proof<number> = {
-    left: f,
-    right: g,
-    steps: [{ kind: 'congruence', before: f, after: g, children: [circular] }],
-  };
-  expect(checkProof(outer, []).kind).toBe('err');
-  const looped: { left: typeof f; right: typeof f; steps: ProofStep<number>[] } = {
-    left: f,
-    right: g,
-    steps: [],
-  };
-  looped.steps.push({ kind: 'congruence', before: f, after: g, children: [looped] });
-  expect(checkProof(looped, []).kind).toBe('err');
-  const chain = 'the proof refers to itself';
-  const nested: { left: typeof f; right: typeof f; steps: ProofStep<number>[] } = {
-    left: termOf('(f (f a))'),
-    right: termOf('(f (f a))'),
-    steps: [],
-  };
-  nested.steps.push({
-    kind: 'rule',
-    rule: 'own',
-    direction: 'forward',
-    before: nested.left,
-    after: nested.right,
-    substitution: new Map(),
-    premises: [nested],
-    atom: 0,
-  });
-  const accept = new Map([['own', () => true]]);
-  const own = searchRewrite<number>(
-    'own',
-    () => [],
-    () => null,
+  const steps: ProofStep<number>[] = [];
+  const circular = { left: termOf('a'), right: termOf('b'), steps };
+  steps.push(
+    wrap('a', 'forward'),
+    { kind: 'congruence', before: termOf('(f a)'), after: termOf('(f b)'), children: [circular] },
+    wrap('b', 'backward'),
   );
-  expect(checkProof(nested, [own], { custom: accept })).toEqual({
+  expect(checkProof(circular, [rule('wrap', '?x => (f ?x)')])).toEqual({
     kind: 'err',
-    error: { message: chain },
+    error: { message: 'the proof refers to itself' },
   });
 });
 

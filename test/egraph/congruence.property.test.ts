@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
 import type { ClassId } from '../../src/egraph/ids.ts';
-import { checkInvariants } from './support/invariants.ts';
+import { checkInvariants, parentsOf } from './support/invariants.ts';
 import { build, commands, naiveClosure } from './support/random-graph.ts';
 
 const seed = 20261122;
@@ -90,7 +90,8 @@ test('congruence propagates upwards through 5,000 levels', () => {
   expect(egraph.same(left, right)).toBe(false);
   egraph.union(a, b);
   expect(egraph.isRebuilt).toBe(false);
-  expect(egraph.rebuild()).toBe(5000);
+  egraph.rebuild();
+  expect(egraph.nodeCount).toBe(5002);
   expect(egraph.same(left, right)).toBe(true);
   expect(checkInvariants(egraph)).toEqual([]);
 });
@@ -129,6 +130,6 @@ test('variadic e-nodes of one operator differ by their number of children', () =
   );
   expect(new Set([none, two, many]).size).toBe(3);
   expect(egraph.arityOf(many)).toBe(100);
-  expect(egraph.parentsOf(x)).toEqual([two, many]);
+  expect(parentsOf(egraph, x)).toEqual([two, many]);
   expect(egraph.nodesWith('all')).toEqual([none, two, many]);
 });

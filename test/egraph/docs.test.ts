@@ -5,11 +5,9 @@ import { expect, test } from 'vitest';
 import { sharing } from './extract/support/docs-example.ts';
 import { example } from './support/docs-example.ts';
 import { blockOf, exampleIn, page } from './support/docs-page.ts';
-import { whatIf } from './support/docs-what-if.ts';
 
 test.each<readonly [string, string, () => readonly string[] | Promise<readonly string[]>]>([
   ['A worked example', 'support/docs-example.ts', example],
-  ['Sums, schedules and scopes', 'support/docs-what-if.ts', whatIf],
   ['Extraction', 'extract/support/docs-example.ts', sharing],
 ])(
   'the example in "%s" equals its source file and prints the documented output',

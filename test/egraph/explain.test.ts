@@ -6,9 +6,8 @@ import { EGraph } from '../../src/egraph/egraph.ts';
 import { checkProof } from '../../src/egraph/explain/check-proof.ts';
 import { Explainer, explain, explainTerms, originOf } from '../../src/egraph/explain/explain.ts';
 import { type NodeId, nodeId } from '../../src/egraph/ids.ts';
-import { node, rest, variable } from '../../src/egraph/match/pattern.ts';
-import { substitution } from '../../src/egraph/match/substitution.ts';
-import { multiRewrite, type Rule, rewrite, searchRewrite } from '../../src/egraph/rule.ts';
+import { node, variable } from '../../src/egraph/match/pattern.ts';
+import { type Rule, rewrite } from '../../src/egraph/rule.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
 import { simpleScheduler } from '../../src/egraph/scheduler.ts';
 import { printTerm } from '../../src/egraph/term.ts';
@@ -112,10 +111,10 @@ function equalPairs(
 test('every equality under random rules has a proof that replays', () => {
   const used = new Set<string>();
   fc.assert(
-    fc.property(commands, someRules, fc.boolean(), (script, rules, isNew) => {
+    fc.property(commands, someRules, (script, rules) => {
       const egraph = new EGraph<number>();
       const ids = build(egraph, script);
-      saturate(egraph, rules, { iterationsMax: 3, nodesMax: 200, matching: isNew ? 'new' : 'all' });
+      saturate(egraph, rules, { iterationsMax: 3, nodesMax: 200 });
       const explainer = new Explainer(egraph);
       const given = (label: string): boolean => label === 'axiom';
       for (const [left, right] of equalPairs(egraph, ids)) {
@@ -130,19 +129,10 @@ test('every equality under random rules has a proof that replays', () => {
   expect([...used].sort()).toEqual(rulePool.map(({ name }) => name).sort());
 });
 
-const lists: readonly Rule<number>[] = [
-  rule('flatten', '(and (and ?xs...) ?ys...) => (and ?xs... ?ys...)'),
-  rewrite('drop-first-true', node('and', [node('true'), rest('xs')]), node('and', [rest('xs')])),
-];
-
-test('proofs with rest variables and payload variables replay', () => {
-  const rules = [...lists, rule('tag', '(num[?n] ?x) => (tagged[?n] ?x)')];
-  const proof = proveEqual(
-    '(f (and (and true a) b) (num[7] a))',
-    '(f (and a b) (tagged[7] a))',
-    lists.concat(rules[2] ?? []),
-  );
-  expect(unwrap(checkProof(proof, rules)).steps).toBeGreaterThan(3);
+test('a proof with a payload variable replays', () => {
+  const rules = [rule('tag', '(num[?n] ?x) => (tagged[?n] ?x)')];
+  const proof = proveEqual('(f (num[7] a))', '(f (tagged[7] a))', rules);
+  expect(unwrap(checkProof(proof, rules)).steps).toBe(2);
 });
 
 test('a proof with a wildcard payload replays', () => {
@@ -150,44 +140,6 @@ test('a proof with a wildcard payload replays', () => {
   const proof = proveEqual('(f[3] a)', 'a', rules);
   expect(outline(proof)).toEqual(['forget forward: a']);
   expect(checkProof(proof, rules).kind).toBe('ok');
-});
-
-test('the atoms of a multi-pattern become premises', () => {
-  const rules: readonly Rule<number>[] = [
-    rule('trust', '?s = (says ?x), ?t = (trusts ?x) => ?s = true, ?t = true'),
-    rule('swap', '(says ?x) => (told ?x)'),
-  ];
-  const egraph = new EGraph<number>();
-  for (const text of ['(says a)', '(trusts a)', 'true']) egraph.addTerm(termOf(text));
-  saturate(egraph, rules);
-  const proof = explainTerms(egraph, termOf('(told a)'), termOf('(trusts a)'));
-  expect(proof === undefined ? [] : outline(proof)).toEqual([
-    'swap backward: (says a)',
-    'trust forward: true',
-    'trust backward: (trusts a)',
-  ]);
-  expect(proof && checkProof(proof, rules).kind).toBe('ok');
-});
-
-test('the steps of a custom rule are accepted only with a custom checker', () => {
-  const own: Rule<number> = searchRewrite(
-    'own',
-    (egraph) =>
-      egraph
-        .nodesWith('x')
-        .map((root) => ({ root, substitution: substitution({ classes: { it: root } }) })),
-    (egraph, found) => egraph.add('seen', [found.class('it')]),
-  );
-  const proof = proveEqual('x', '(seen x)', [own]);
-  const [step] = proof.steps;
-  expect(step?.kind === 'rule' ? [...step.substitution.keys()] : []).toEqual(['it']);
-  expect(checkProof(proof, [own])).toEqual({
-    kind: 'err',
-    error: { message: 'no checker was given for the steps of `own`' },
-  });
-  const accept = new Map([['own', () => true]]);
-  expect(checkProof(proof, [own], { custom: accept }).kind).toBe('ok');
-  expect(checkProof(proof, [own], { custom: new Map([['own', () => false]]) }).kind).toBe('err');
 });
 
 test('a condition is replayed if a checker is given, and reported as assumed otherwise', () => {
@@ -200,7 +152,7 @@ test('a condition is replayed if a checker is given, and reported as assumed oth
   expect(checkProof(proof, [positive], { conditions }).kind).toBe('err');
 });
 
-test('the step of a custom applier starts from the matched term', () => {
+test('the step of a custom applier starts from the matched term, and needs a checker', () => {
   const fold: Rule<number> = rewrite('fold', node('neg', [variable('x')]), (egraph, found) =>
     egraph.add('folded', [found.class('x')]),
   );
@@ -213,6 +165,11 @@ test('the step of a custom applier starts from the matched term', () => {
     ],
   ]);
   expect(checkProof(proof, [fold], { custom: own }).kind).toBe('ok');
+  expect(checkProof(proof, [fold], { custom: new Map([['fold', () => false]]) }).kind).toBe('err');
+  expect(checkProof(proof, [fold])).toEqual({
+    kind: 'err',
+    error: { message: 'no checker was given for the steps of `fold`' },
+  });
 });
 
 test('the origin of an e-node is the rule application that created it', () => {
@@ -256,24 +213,4 @@ test('with explanations off, saturation works and `explain` throws', () => {
   saturate(egraph, arithmetic);
   expect(egraph.same(sum, egraph.add('x'))).toBe(true);
   expect(() => explain(egraph, sum, egraph.add('x'))).toThrow('switched off');
-});
-
-test('a multi-pattern with a custom applier keeps its premises', () => {
-  const meet: Rule<number> = multiRewrite(
-    'meet',
-    [
-      { variable: 's', pattern: node('p', [variable('x')]) },
-      { variable: 't', pattern: node('q', [variable('x')]) },
-    ],
-    (egraph, found) => egraph.add('met', [found.class('x')]),
-  );
-  const egraph = new EGraph<number>();
-  for (const text of ['(p a)', '(q a)']) egraph.addTerm(termOf(text));
-  saturate(egraph, [meet]);
-  const proof = explainTerms(egraph, termOf('(p a)'), termOf('(met a)'));
-  const [step] = proof?.steps ?? [];
-  expect(step?.kind === 'rule' ? step.premises.map((each) => printTerm(each.right)) : []).toEqual([
-    '(p a)',
-    '(q a)',
-  ]);
 });

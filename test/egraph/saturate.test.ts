@@ -1,13 +1,16 @@
 /** Tests saturation: reports, limits, back-off, and every form of rule. */
 
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EGraph } from '../../src/egraph/egraph.ts';
-import { substitution } from '../../src/egraph/match/substitution.ts';
-import { multiRewrite, type Rule, rewrite, searchRewrite } from '../../src/egraph/rule.ts';
+import { type Rule, rewrite } from '../../src/egraph/rule.ts';
 import { Saturation, saturate } from '../../src/egraph/saturate.ts';
 import { backoffScheduler, simpleScheduler } from '../../src/egraph/scheduler.ts';
+import { checkInvariants } from './support/invariants.ts';
 import { sumGraph, sumRules } from './support/math-language.ts';
+import { build, type Command, commands } from './support/random-graph.ts';
 import { pattern, rule, termOf } from './support/read.ts';
+import { someRules } from './support/rule-pool.ts';
 
 const grow = rule('grow', '(f ?x) => (f (g ?x))');
 
@@ -23,22 +26,18 @@ test('the report has the stop reason and the statistics of each iteration', () =
   expect(stop).toEqual({ kind: 'saturated' });
   expect(iterations).toEqual([
     {
-      ruleset: '',
       nodeCount: 4,
       classCount: 3,
       found: new Map([['commute', 1]]),
       applied: new Map([['commute', 1]]),
       banned: [],
-      congruences: 0,
     },
     {
-      ruleset: '',
       nodeCount: 4,
       classCount: 3,
       found: new Map([['commute', 2]]),
       applied: new Map(),
       banned: [],
-      congruences: 0,
     },
   ]);
 });
@@ -90,6 +89,37 @@ test('back-off bans a rule with too many matches, and saturation waits for bans 
   expect(egraph.classCount).toBe(15);
 });
 
+test('matches of a banned rule are found when the ban ends', () => {
+  const egraph = new EGraph<number>();
+  for (let leaf = 0; leaf < 10; leaf++) egraph.add('f', [egraph.add(`x${leaf}`)]);
+  const scheduler = backoffScheduler({ matchesMax: 4, banLength: 2 });
+  const { iterations } = saturate(egraph, [rule('rename', '(f ?x) => (g ?x)')], { scheduler });
+  expect(iterations.map((each) => each.banned.length)).toEqual([1, 1, 0, 0]);
+  expect(egraph.nodesWith('g')).toHaveLength(10);
+});
+
+/** The sizes after each of up to five iterations, and the partition of the first e-nodes. */
+function outcomeOf(script: readonly Command[], rules: readonly Rule<number>[]): unknown {
+  const egraph = new EGraph<number>();
+  const ids = build(egraph, script);
+  const saturation = new Saturation(egraph, rules, { scheduler: simpleScheduler() });
+  for (let step = 0; step < 5 && egraph.nodeCount < 400; step++) saturation.step();
+  expect(checkInvariants(egraph)).toEqual([]);
+  return {
+    counts: saturation.iterations.map((each) => `${each.nodeCount}/${each.classCount}`),
+    partition: ids.map((id) => ids.findIndex((other) => egraph.same(id, other))),
+  };
+}
+
+test('the order of rules does not affect the e-graph', () => {
+  fc.assert(
+    fc.property(commands, someRules, (script, rules) => {
+      expect(outcomeOf(script, rules.toReversed())).toEqual(outcomeOf(script, rules));
+    }),
+    { seed: 20261130, numRuns: 60 },
+  );
+});
+
 test('conditions see the e-graph before any rule of the iteration is applied', () => {
   const egraph = start('(f a)');
   const seen: boolean[] = [];
@@ -132,57 +162,6 @@ test('a payload bound on the left is used on the right', () => {
   expect(egraph.lookupTerm(termOf('(filter[4] (project[3] x))'))).toBeDefined();
 });
 
-test('rest variables are spliced into the right side', () => {
-  const egraph = start('(or a (or b c) d)');
-  const flatten = rule('flatten', '(or ?x (or ?ys...) ?zs...) => (or ?x ?ys... ?zs...)');
-  saturate(egraph, [flatten, rule('single', '(or ?x) => ?x')]);
-  const flat = egraph.lookupTerm(termOf('(or a b c d)'));
-  expect(flat !== undefined && egraph.same(flat, egraph.addTerm(termOf('(or a (or b c) d)')))).toBe(
-    true,
-  );
-});
-
-test('a multi-pattern joins e-nodes of unrelated classes', () => {
-  const egraph = start('(pair (parent ann bob) (parent bob cid))');
-  const grandparent = rule(
-    'grandparent',
-    '?p = (parent ?x ?y), ?q = (parent ?y ?z), ?t = (pair ?p ?q) => ?t = (grandparent ?x ?z)',
-  );
-  saturate(egraph, [grandparent]);
-  expect(egraph.lookupTerm(termOf('(grandparent ann cid)'))).toBeDefined();
-  expect(egraph.lookupTerm(termOf('(grandparent bob cid)'))).toBeUndefined();
-});
-
-test('a multi-pattern can make several unions at once', () => {
-  const egraph = start('(eq (f a) (g a))');
-  const equate = rule('equate', '?e = (eq ?x ?y), ?t = true => ?e = true, ?x = ?y');
-  egraph.add('true');
-  saturate(egraph, [equate]);
-  const ids = ['(f a)', '(g a)'].map((text) => egraph.addTerm(termOf(text)));
-  expect(ids[0] !== undefined && ids[1] !== undefined && egraph.same(ids[0], ids[1])).toBe(true);
-  expect(egraph.same(egraph.addTerm(termOf('(eq (f a) (g a))')), egraph.add('true'))).toBe(true);
-});
-
-test('a rule can have a custom searcher', () => {
-  const egraph = start('(set b a c)');
-  const sorted: Rule<number> = searchRewrite(
-    'sort',
-    (graph) =>
-      graph.nodesWith('set').map((node) => ({
-        root: graph.find(node),
-        substitution: substitution({ rests: { members: graph.childrenOf(node) } }),
-      })),
-    (graph, found) =>
-      graph.add(
-        'set',
-        [...found.rest('members')].sort((a, b) => graph.find(b) - graph.find(a)),
-      ),
-  );
-  const { stop } = saturate(egraph, [sorted]);
-  expect(stop).toEqual({ kind: 'saturated' });
-  expect(egraph.nodesWith('set')).toHaveLength(2);
-});
-
 test('the caller can change the results of conditions between steps', () => {
   const egraph = start('(ask x)');
   const accepted = new Set<number>();
@@ -209,14 +188,6 @@ test.each<readonly [string, () => Rule<number>, string]>([
     'a wildcard payload on the right',
     () => rule('bad', '(f ?x) => (g[_] ?x)'),
     'cannot have a wildcard payload',
-  ],
-  [
-    'a multi-pattern on the left only',
-    () => ({
-      ...multiRewrite('bad', [{ variable: 'x', pattern: pattern('(f ?y)') }], []),
-      right: { kind: 'pattern', pattern: pattern('?y') },
-    }),
-    'a multi-pattern is rewritten to a multi-pattern',
   ],
 ])('a rule with %s is rejected before the run', (_, make, message) => {
   expect(() => saturate(new EGraph<number>(), [make()])).toThrow(message);

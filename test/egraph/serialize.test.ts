@@ -1,24 +1,11 @@
-/** Tests the egraph-serialize JSON format and the DOT output. */
+/** Tests the egraph-serialize JSON format. */
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { printDot } from '../../src/egraph/dot.ts';
 import { EGraph } from '../../src/egraph/egraph.ts';
-import {
-  deserialize,
-  printSerialized,
-  readSerialized,
-  serialize,
-} from '../../src/egraph/serialize.ts';
+import { printSerialized, readSerialized, serialize } from '../../src/egraph/serialize.ts';
 import { build, commands } from './support/random-graph.ts';
-import { integer, termOf, unwrap } from './support/read.ts';
-
-function decode(text: string): { readonly op: string; readonly payload?: number } | undefined {
-  const found = /^([a-z+*]+)(?:\[(.*)\])?$/.exec(text);
-  if (found === null) return undefined;
-  const payload = found[2] === undefined ? undefined : integer(found[2]);
-  return { op: found[1] ?? '', ...(payload === undefined ? {} : { payload }) };
-}
+import { termOf, unwrap } from './support/read.ts';
 
 test('an e-graph is written in the format of egraph-serialize', () => {
   const egraph = new EGraph<number>();
@@ -43,45 +30,17 @@ test('an e-graph is written in the format of egraph-serialize', () => {
   });
 });
 
-test('serializing and deserializing gives the same e-graph', () => {
-  let cyclic = 0;
+test('a printed e-graph is read back unchanged', () => {
   fc.assert(
     fc.property(commands, (script) => {
       const egraph = new EGraph<number>();
       const ids = build(egraph, script);
-      const text = printSerialized(serialize(egraph, { roots: ids.slice(0, 3) }));
-      const copy = new EGraph<number>();
-      const read = unwrap(deserialize(copy, unwrap(readSerialized(text)), { decode }));
-      expect([copy.nodeCount, copy.classCount]).toEqual([egraph.nodeCount, egraph.classCount]);
-      expect(read.classes.size).toBe(egraph.classCount);
-      for (const [position, id] of egraph.classes().entries()) {
-        for (const member of egraph.nodesOf(id)) {
-          const { op, payload, children } = egraph.node(member);
-          const moved = children.map((child) =>
-            read.classes.get(`${egraph.classes().indexOf(child)}`),
-          );
-          const found = copy.lookup(
-            op,
-            moved.filter((child) => child !== undefined),
-            payload,
-          );
-          const there = read.classes.get(`${position}`);
-          expect(found !== undefined && there !== undefined && copy.same(found, there)).toBe(true);
-        }
-      }
-      if (ids.some((id) => egraph.childrenOf(id).some((child) => egraph.same(child, id)))) cyclic++;
+      const serialized = serialize(egraph, { roots: ids.slice(0, 3) });
+      expect(serialized.nodes.size).toBe(egraph.nodeCount);
+      expect(unwrap(readSerialized(printSerialized(serialized)))).toEqual(serialized);
     }),
     { seed: 20261128, numRuns: 200 },
   );
-  expect(cyclic).toBeGreaterThan(5);
-});
-
-test('congruent nodes of different classes become one class', () => {
-  const text = `{"nodes":{"a":{"op":"a","eclass":"1"},"b":{"op":"a","eclass":"2","children":[]}},"root_eclasses":["2"]}`;
-  const egraph = new EGraph<number>();
-  const { roots, classes } = unwrap(deserialize(egraph, unwrap(readSerialized(text)), { decode }));
-  expect(egraph.nodeCount).toBe(1);
-  expect(roots).toEqual([classes.get('1')]);
 });
 
 test('costs, types and subsumption are read', () => {
@@ -143,44 +102,4 @@ test('invalid JSON is rejected', () => {
       true,
     );
   }
-});
-
-test('a class without a finite term and an unknown operator are reported by name', () => {
-  const cyclic =
-    '{"nodes":{"a":{"op":"f","eclass":"1","children":["a"]},"b":{"op":"b","eclass":"2"}},"root_eclasses":["1"]}';
-  expect(deserialize(new EGraph<number>(), unwrap(readSerialized(cyclic)), { decode })).toEqual({
-    kind: 'err',
-    error: [{ message: 'class `1` has no finite term' }],
-  });
-  const unknown = '{"nodes":{"a":{"op":"?","eclass":"1"}},"root_eclasses":["1"]}';
-  expect(deserialize(new EGraph<number>(), unwrap(readSerialized(unknown)), { decode })).toEqual({
-    kind: 'err',
-    error: [{ message: 'unknown operator `?`' }],
-  });
-});
-
-test('DOT draws a box for each class and edges between boxes', () => {
-  const egraph = new EGraph<number>();
-  const x = egraph.add('x');
-  const f = egraph.add('f', [x], 1);
-  egraph.union(f, egraph.add('a "quoted"\\name'), 'axiom');
-  egraph.union(x, egraph.add('id', [x]), 'axiom');
-  egraph.rebuild();
-  expect(printDot(egraph)).toBe(`digraph egraph {
-  compound=true;
-  clusterrank=local;
-  subgraph cluster_0 {
-    style=dashed;
-    n0 [label="x"];
-    n3 [label="id"];
-  }
-  subgraph cluster_1 {
-    style=dashed;
-    n1 [label="f[1]"];
-    n2 [label="a \\"quoted\\"\\\\name"];
-  }
-  n3 -> n0 [label="0"];
-  n1 -> n0 [label="0", lhead=cluster_0];
-}
-`);
 });

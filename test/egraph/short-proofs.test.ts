@@ -92,7 +92,7 @@ const lengths: Readonly<Record<string, readonly (readonly [number, number, numbe
   ],
   'evaluate an if': [[2, 2, 2]],
   'compose seven': [[592, 239, 506]],
-  'evaluate ifs': [[1, 1, 20]],
+  'evaluate ifs': [[4, 2, 20]],
 };
 
 const provable = [

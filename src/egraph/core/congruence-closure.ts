@@ -3,11 +3,10 @@
  * repair. Repair is deferred until `rebuild`, as in egg (Willsey et al., POPL 2021, section 3).
  *
  * `EGraph` adds operators, payloads and analyses on top. The rule runner uses this class directly,
- * and generated search code refers to `store`, `reserveArguments` and `probe` by name.
+ * and generated search code refers to `store` by name.
  */
 
 import { type ClassId, classId, type NodeId, nodeId } from '../ids.ts';
-import type { Restore } from '../scope.ts';
 import { grown, IntVector } from '../typed-arrays.ts';
 import { firstWord, Hashcons, secondWord } from './hashcons.ts';
 import { NodeStore } from './node-store.ts';
@@ -39,12 +38,8 @@ export class CongruenceClosure {
    * unions.
    */
   application: number = noApplication;
-  /** Increases on every change, including the restoration of a snapshot. */
+  /** Increases on every change. */
   version = 0;
-  /** While true, `expand` must be called before any lookup, addition or union. */
-  isCompact = false;
-  /** The number of nodes removed as duplicates of a congruent node. */
-  deadCount = 0;
   readonly #recorder: UnionRecorder | undefined;
   readonly #listener: ClosureListener;
   readonly #hashcons: Hashcons;
@@ -72,30 +67,6 @@ export class CongruenceClosure {
     return this.#recorder === undefined ? noApplication : this.#origins.get(node);
   }
 
-  /** The size of live data in 32-bit integers, excluding the spare capacity of arrays. */
-  get integerCount(): number {
-    const { nodeCount, slotCount, keepsOriginals } = this.store;
-    const explained = keepsOriginals ? nodeCount + slotCount : 0;
-    const ofParents = this.isCompact ? 0 : 2 * nodeCount + 2 * slotCount;
-    return 4 * nodeCount + slotCount + ofParents + explained + this.#hashcons.length;
-  }
-
-  /** Frees spare capacity, the hashcons and the parent lists. `expand` recreates the last two. */
-  compact(): void {
-    this.isCompact = true;
-    this.store.compact();
-    this.#hashcons.compact();
-    this.#origins.trim();
-    this.#pending.trim();
-  }
-
-  /** Undoes `compact`. */
-  expand(): void {
-    this.isCompact = false;
-    this.store.expand();
-    this.#hashcons.expand();
-  }
-
   /** Returns `arguments`, grown to hold `arity` children. It is valid until the next call. */
   reserveArguments(arity: number): Int32Array {
     if (arity > this.arguments.length) this.arguments = grown(this.arguments, arity);
@@ -105,31 +76,13 @@ export class CongruenceClosure {
   /** Looks up the node with this symbol and the first `arity` `arguments`. Returns -1 if absent. */
   probe(symbol: number, arity: number): number {
     this.#canonicalize(arity);
-    return this.#hashcons.lookupList(symbol, this.#canonical, arity);
+    return this.#hashcons.lookup(symbol, this.#canonical, arity);
   }
 
   /** Like `probe`, but adds the node if it is absent. */
   intern(symbol: number, arity: number): number {
     const found = this.probe(symbol, arity);
     return found >= 0 ? found : this.#add(symbol, arity);
-  }
-
-  /** Fast path of `probe` for two children. */
-  probePair(symbol: number, left: number, right: number): number {
-    return this.#hashcons.lookup(symbol, this.store.find(left), this.store.find(right));
-  }
-
-  /** Fast path of `intern` for two children, the most common arity. */
-  internPair(symbol: number, left: number, right: number): number {
-    const first = this.store.find(left);
-    const second = this.store.find(right);
-    const found = this.#hashcons.lookup(symbol, first, second);
-    if (found >= 0) return found;
-    this.arguments[0] = left;
-    this.arguments[1] = right;
-    this.#canonical[0] = first;
-    this.#canonical[1] = second;
-    return this.#add(symbol, 2);
   }
 
   /**
@@ -141,10 +94,12 @@ export class CongruenceClosure {
     const first = store.find(left);
     const second = store.find(right);
     if (first === second) return false;
-    const order =
-      (store.parentCounts[first] ?? 0) - (store.parentCounts[second] ?? 0) || second - first;
-    const winner = order > 0 ? first : second;
-    const loser = order > 0 ? second : first;
+    const firstParents = store.parentCounts[first] ?? 0;
+    const secondParents = store.parentCounts[second] ?? 0;
+    const firstWins =
+      firstParents === secondParents ? first < second : firstParents > secondParents;
+    const winner = firstWins ? first : second;
+    const loser = firstWins ? second : first;
     this.#recorder?.recordUnion(left, right, reason);
     const tail = store.parentTails[loser] ?? 0;
     if (tail >= 0) {
@@ -157,33 +112,11 @@ export class CongruenceClosure {
     return true;
   }
 
-  /** Hides a node from e-matching and extraction. See `NodeStore.hide`. */
-  hide(node: number, reason: 'subsumed' | 'redundant'): void {
-    const isHidden =
-      reason === 'subsumed' ? this.store.isSubsumed(node) : !this.store.isVisible(node);
-    if (isHidden || !this.store.isLive(node)) return;
-    this.store.hide(node, reason);
+  /** Hides a node from e-matching and extraction. It stays in the hashcons. */
+  subsume(node: number): void {
+    if (!this.store.isVisible(node)) return;
+    this.store.subsume(node);
     this.version++;
-  }
-
-  /** Removes a live node. Adding it again creates a new node. */
-  remove(node: number): void {
-    this.#hashcons.remove(node);
-    this.store.kill(node);
-    this.store.removedAt = this.store.epoch;
-    this.version++;
-  }
-
-  /** Takes a snapshot. The repair worklist must be empty. */
-  save(): Restore {
-    const { deadCount } = this;
-    const restores = [this.store.save(), this.#hashcons.save(), this.#origins.save()];
-    return () => {
-      for (const restore of restores) restore();
-      this.#pending.truncate(0);
-      this.deadCount = deadCount;
-      this.version++;
-    };
   }
 
   /** Takes one e-class off the repair worklist and repairs its parents. */
@@ -239,14 +172,13 @@ export class CongruenceClosure {
       moved = true;
     }
     if (!moved) return;
-    store.stamp(node);
     const duplicate = this.#hashcons.reinsert(node);
     if (duplicate >= 0) {
       this.unite(duplicate, node, congruence);
-      const [older, newer] = duplicate < node ? [duplicate, node] : [node, duplicate];
-      store.inheritVisibility(older, newer);
+      const older = Math.min(duplicate, node);
+      const newer = Math.max(duplicate, node);
+      if (!store.isVisible(newer)) this.subsume(older);
       store.kill(newer);
-      this.deadCount++;
       if (older === duplicate) return;
     }
     this.#listener.nodeRepaired(nodeId(node));

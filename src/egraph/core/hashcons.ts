@@ -10,16 +10,13 @@
  * leader, so no lookup can hit it. Rehashing drops such entries.
  */
 
-import type { Restore } from '../scope.ts';
-import { ints, noInts } from '../typed-arrays.ts';
+import { ints } from '../typed-arrays.ts';
 import type { NodeStore } from './node-store.ts';
 
 /** The load factor at which the table is rehashed. */
 const loadMax = 5 / 8;
 const entrySize = 4;
 const empty = 0;
-/** A tombstone in the symbol field. It equals no symbol. */
-const removed = -1;
 /** The initial size of the table, in integers. */
 const initialSize = entrySize * 256;
 
@@ -43,39 +40,17 @@ export class Hashcons {
     this.#store = store;
   }
 
-  /** The size of the table, in integers. */
-  get length(): number {
-    return this.#table.length;
-  }
-
-  /** Returns the live node with this key, or -1. The node must have at most two children. */
-  lookup(symbol: number, first: number, second: number): number {
-    const table = this.#table;
-    const mask = table.length - entrySize;
-    for (
-      let entry = hashWords(symbol, first, second) & mask;
-      ;
-      entry = (entry + entrySize) & mask
-    ) {
-      const stored = table[entry] ?? 0;
-      if (stored === empty) return -1;
-      if (table[entry + 2] !== first || table[entry + 3] !== second) continue;
-      if (table[entry + 1] === symbol) return stored - 1;
-    }
-  }
-
-  /** Like `lookup`, for any number of children. */
-  lookupList(symbol: number, children: Int32Array, arity: number): number {
+  /** Returns the live node with this symbol and the first `arity` children, or -1. */
+  lookup(symbol: number, children: Int32Array, arity: number): number {
     const first = firstWord(children, 0, arity);
     const second = secondWord(children, 0, arity);
-    if (arity <= 2) return this.lookup(symbol, first, second);
     const entry = this.#entryOf(symbol, first, second, children, 0, arity);
     return (this.#table[entry] ?? 0) - 1;
   }
 
   /** Inserts a node whose key is not in the table. */
   insert(node: number, symbol: number, first: number, second: number): void {
-    if (this.#used >= (this.#table.length / entrySize) * loadMax) this.#rehash(loadMax / 2);
+    if (this.#used >= (this.#table.length / entrySize) * loadMax) this.#rehash();
     this.#used++;
     writeEntry(this.#table, node, symbol, first, second);
   }
@@ -99,36 +74,6 @@ export class Hashcons {
     return duplicate === node ? -1 : duplicate;
   }
 
-  /** Removes a live node whose children are canonical. */
-  remove(node: number): void {
-    const { children, starts } = this.#store;
-    const symbol = this.#store.symbolOf(node);
-    const start = starts[node] ?? 0;
-    const arity = (starts[node + 1] ?? 0) - start;
-    const first = firstWord(children, start, arity);
-    const second = secondWord(children, start, arity);
-    this.#table[this.#entryOf(symbol, first, second, children, start, arity) + 1] = removed;
-  }
-
-  /** Frees the table until `expand` is called. */
-  compact(): void {
-    this.#table = noInts;
-  }
-
-  expand(): void {
-    this.#table = ints(initialSize);
-    this.#rehash(loadMax * 0.8);
-  }
-
-  save(): Restore {
-    const table = this.#table.slice();
-    const used = this.#used;
-    return () => {
-      this.#table = table;
-      this.#used = used;
-    };
-  }
-
   /** Returns the offset of the key's entry, or of the empty entry that ends its probe sequence. */
   #entryOf(
     symbol: number,
@@ -140,11 +85,8 @@ export class Hashcons {
   ): number {
     const table = this.#table;
     const mask = table.length - entrySize;
-    for (
-      let entry = hashWords(symbol, first, second) & mask;
-      ;
-      entry = (entry + entrySize) & mask
-    ) {
+    const home = hashWords(symbol, first, second) & mask;
+    for (let entry = home; ; entry = (entry + entrySize) & mask) {
       const stored = table[entry] ?? 0;
       if (stored === empty) return entry;
       if (table[entry + 2] !== first || table[entry + 3] !== second) continue;
@@ -163,12 +105,12 @@ export class Hashcons {
     return true;
   }
 
-  /** Rehashes the live nodes, doubling the capacity until the load factor is below `targetLoad`. */
-  #rehash(targetLoad: number): void {
+  /** Rehashes the live nodes into a table whose load factor is below half of `loadMax`. */
+  #rehash(): void {
     const store = this.#store;
     const { children, starts } = store;
     let capacity = this.#table.length / entrySize;
-    while (store.liveCount >= capacity * targetLoad) capacity *= 2;
+    while (store.liveCount >= (capacity * loadMax) / 2) capacity *= 2;
     const table = ints(entrySize * capacity);
     let used = 0;
     for (let node = 0; node < store.nodeCount; node++) {

@@ -4,7 +4,6 @@
  */
 import { defined } from '../../base/assert.ts';
 import { type OpId, opId, type SymbolId, symbolId } from '../ids.ts';
-import { type Restore, truncateInterned } from '../scope.ts';
 import type { PayloadKey } from '../term.ts';
 import { IntVector } from '../typed-arrays.ts';
 
@@ -59,10 +58,6 @@ export class SymbolTable<P> {
     return defined(this.#opNames[op], 'the operator was interned by this table');
   }
 
-  opNames(): readonly string[] {
-    return this.#opNames;
-  }
-
   /** Interns the symbol for an operator and a payload. */
   symbol(op: OpId, payload: P | undefined): SymbolId {
     return this.symbolOfNumber(op, this.payloadNumber(payload));
@@ -115,29 +110,6 @@ export class SymbolTable<P> {
 
   payloadKeyOf(symbol: SymbolId): string {
     return this.#payloadKeys[this.payloadNumbers.get(symbol)] ?? '';
-  }
-
-  save(): Restore {
-    const { opCount } = this;
-    const payloadCount = this.#payloads.length;
-    const symbolCount = this.ops.length;
-    return () => {
-      for (let symbol = symbolCount; symbol < this.ops.length; symbol++) {
-        const op = this.ops.get(symbol);
-        const payloadNumber = this.payloadNumbers.get(symbol);
-        if (payloadNumber === noPayload) this.#plainSymbols[op] = undefined;
-        else this.#symbols[op]?.delete(payloadNumber);
-      }
-      this.ops.truncate(symbolCount);
-      this.payloadNumbers.truncate(symbolCount);
-      truncateInterned(this.#opNames, opCount, this.#opByName);
-      this.#plainSymbols.length = opCount;
-      this.#symbols.length = opCount;
-      // The first key is that of `noPayload`.
-      truncateInterned(this.#payloadKeys, payloadCount + 1, this.#payloadByKey);
-      this.#payloads.length = payloadCount;
-      this.#payloadByObject = undefined;
-    };
   }
 
   #symbolOf(op: number, payloadNumber: number): SymbolId | undefined {

@@ -1,6 +1,5 @@
 /** Union-find over integers, with path halving (Tarjan and van Leeuwen, JACM 1984). */
 
-import type { Restore } from '../scope.ts';
 import { grown, ints } from '../typed-arrays.ts';
 
 export class UnionFind {
@@ -41,19 +40,5 @@ export class UnionFind {
   /** Merges two sets, given their leaders. The caller chooses which one stays leader. */
   attach(winner: number, loser: number): void {
     this.parents[loser] = winner;
-  }
-
-  /** Frees spare capacity. */
-  trim(): void {
-    this.parents = this.parents.slice(0, this.length);
-  }
-
-  save(): Restore {
-    const { length } = this;
-    const parents = this.parents.slice(0, length);
-    return () => {
-      this.parents.set(parents);
-      this.length = length;
-    };
   }
 }

@@ -5,7 +5,6 @@
  */
 import { defined } from '../../base/assert.ts';
 import { type ApplicationId, applicationId } from '../ids.ts';
-import { type Restore, truncateInterned } from '../scope.ts';
 import { at, IntVector } from '../typed-arrays.ts';
 
 /** The reason code of a union between two nodes whose children are pairwise equal. */
@@ -16,11 +15,8 @@ export type UnionReason =
   | { readonly kind: 'application'; readonly application: ApplicationId }
   | { readonly kind: 'given'; readonly label: string };
 
-/**
- * `R` is a compiled rule and `M` a match of a custom searcher. The log only stores them, so the
- * e-graph does not depend on their types.
- */
-export class UnionLog<R = unknown, M = unknown> {
+/** `R` is a compiled rule. The log only stores it, so the e-graph does not depend on its type. */
+export class UnionLog<R = unknown> {
   readonly #lefts = new IntVector();
   readonly #rights = new IntVector();
   /** Reason codes: -1 is congruence, 0 and above an application, -2 and below a label. */
@@ -32,17 +28,6 @@ export class UnionLog<R = unknown, M = unknown> {
   readonly #applicationRules = new IntVector();
   readonly #registerStarts = new IntVector();
   readonly #registers = new IntVector();
-  /** The matches of custom searchers, by application. These have no registers. */
-  readonly #matches = new Map<number, M>();
-
-  readonly #lists = [
-    this.#lefts,
-    this.#rights,
-    this.#reasons,
-    this.#applicationRules,
-    this.#registerStarts,
-    this.#registers,
-  ];
 
   get unionCount(): number {
     return this.#lefts.length;
@@ -50,11 +35,6 @@ export class UnionLog<R = unknown, M = unknown> {
 
   get applicationCount(): number {
     return this.#applicationRules.length;
-  }
-
-  /** The size of live data in 32-bit integers. */
-  get integerCount(): number {
-    return 3 * this.#lefts.length + 2 * this.#applicationRules.length + this.#registers.length;
   }
 
   /** `reason` is an application id, a result of `labelReason`, or -1 for congruence. */
@@ -99,10 +79,6 @@ export class UnionLog<R = unknown, M = unknown> {
     return applicationId(application);
   }
 
-  attachMatch(application: ApplicationId, match: M): void {
-    this.#matches.set(application, match);
-  }
-
   /** Registers the rules of a run. Short proofs may use a rule even if it changed nothing. */
   addRules(rules: readonly R[]): void {
     for (const rule of rules) this.#ruleNumber(rule);
@@ -118,30 +94,6 @@ export class UnionLog<R = unknown, M = unknown> {
 
   register(application: ApplicationId, slot: number): number {
     return this.#registers.get(this.#registerStarts.get(application) + slot);
-  }
-
-  matchOf(application: ApplicationId): M | undefined {
-    return this.#matches.get(application);
-  }
-
-  /** Frees spare capacity. */
-  trim(): void {
-    for (const list of this.#lists) list.trim();
-  }
-
-  save(): Restore {
-    const { applicationCount } = this;
-    const restores = this.#lists.map((list) => list.save());
-    const labelCount = this.#labels.length;
-    const ruleCount = this.#rules.length;
-    return () => {
-      for (const restore of restores) restore();
-      truncateInterned(this.#labels, labelCount, this.#labelNumbers);
-      truncateInterned(this.#rules, ruleCount, this.#ruleNumbers);
-      for (const application of this.#matches.keys()) {
-        if (application >= applicationCount) this.#matches.delete(application);
-      }
-    };
   }
 
   #ruleNumber(rule: R): number {

@@ -3,13 +3,14 @@
  * rules. It shares no logic with the e-graph, the matcher or `explain`, so a bug in those cannot
  * make it accept a wrong proof.
  */
+import { at } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import type { ChildPattern, Pattern, PayloadPattern } from '../match/pattern.ts';
+import type { Pattern, PayloadPattern } from '../match/pattern.ts';
 import { printPattern } from '../match/pattern-text.ts';
 import type { Rule } from '../rule.ts';
 import { type PayloadKey, printTerm, type Term, TermIndex } from '../term.ts';
-import type { Proof, ProofStep, RuleStep, TermBinding } from './proof.ts';
+import type { GivenStep, Proof, ProofStep, RuleStep, TermBinding } from './proof.ts';
 
 export type ProofChecks<P> = {
   readonly payloadKey?: PayloadKey<P>;
@@ -17,7 +18,7 @@ export type ProofChecks<P> = {
   readonly given?: (label: string, left: Term<P>, right: Term<P>) => boolean;
   /** Checkers for rule conditions, by rule name. Other conditions are reported as assumed. */
   readonly conditions?: ReadonlyMap<string, (substitution: TermSubstitution<P>) => boolean>;
-  /** Step checkers for rules with a custom searcher or applier, by rule name. */
+  /** Step checkers for rules with a function as their right side, by rule name. */
   readonly custom?: ReadonlyMap<string, (step: RuleStep<P>) => boolean>;
 };
 
@@ -111,9 +112,7 @@ class Checker<P> {
       case 'congruence':
         return this.#checkCongruence(step.before, step.after, step.children);
       case 'given': {
-        const sides =
-          step.direction === 'forward' ? [step.before, step.after] : [step.after, step.before];
-        const [left = step.before, right = step.after] = sides;
+        const [left, right] = sidesOf(step);
         if (this.#checks.given?.(step.label, left, right) === true) return undefined;
         return `\`${step.label}\` is not an axiom: ${this.#print(left)} = ${this.#print(right)}`;
       }
@@ -146,44 +145,17 @@ class Checker<P> {
   #checkRule(step: RuleStep<P>): string | undefined {
     const rule = this.#rules.get(step.rule);
     if (rule === undefined) return `there is no rule \`${step.rule}\``;
-    const [left, right] =
-      step.direction === 'forward' ? [step.before, step.after] : [step.after, step.before];
+    const [left, right] = sidesOf(step);
     const { substitution } = step;
     if (rule.when !== undefined) {
       const condition = this.#checks.conditions?.get(rule.name);
       if (condition === undefined) this.#assumed.add(rule.name);
       else if (!condition(substitution)) return `the condition of \`${rule.name}\` doesn't hold`;
     }
-    if (rule.left.kind === 'search' || rule.right.kind === 'apply') return this.#checkCustom(step);
-    if (rule.left.kind === 'pattern' && rule.right.kind === 'pattern') {
-      return (
-        this.#checkInstance(rule.name, rule.left.pattern, substitution, left) ??
-        this.#checkInstance(rule.name, rule.right.pattern, substitution, right)
-      );
-    }
-    if (rule.left.kind === 'pattern' || rule.right.kind === 'pattern') {
-      return `the sides of \`${rule.name}\` don't fit together`;
-    }
-    if (rule.left.atoms.length !== step.premises.length) {
-      return `\`${rule.name}\` has ${rule.left.atoms.length} premises`;
-    }
-    for (const [index, atom] of rule.left.atoms.entries()) {
-      const premise = step.premises[index];
-      if (premise === undefined) return 'a premise is missing';
-      const problem =
-        this.#checkInstance(
-          rule.name,
-          variablePattern(atom.variable),
-          substitution,
-          premise.left,
-        ) ?? this.#checkInstance(rule.name, atom.pattern, substitution, premise.right);
-      if (problem !== undefined) return problem;
-    }
-    const conclusion = rule.right.atoms[step.atom];
-    if (conclusion === undefined) return `\`${rule.name}\` has no conclusion ${step.atom + 1}`;
+    if (typeof rule.right === 'function') return this.#checkCustom(step);
     return (
-      this.#checkInstance(rule.name, variablePattern(conclusion.variable), substitution, left) ??
-      this.#checkInstance(rule.name, conclusion.pattern, substitution, right)
+      this.#checkInstance(rule.name, rule.left, substitution, left) ??
+      this.#checkInstance(rule.name, rule.right, substitution, right)
     );
   }
 
@@ -211,32 +183,10 @@ class Checker<P> {
     }
     if (pattern.op !== found.op) return false;
     if (!this.#isPayload(pattern.payload, substitution, found)) return false;
-    let next = 0;
-    for (const child of pattern.children) {
-      const count = this.#matchChild(child, substitution, found.children.slice(next));
-      if (count === undefined) return false;
-      next += count;
-    }
-    return next === found.children.length;
-  }
-
-  /** The number of leading terms that a child pattern matches, or `undefined` on a mismatch. */
-  #matchChild(
-    pattern: ChildPattern<P>,
-    substitution: TermSubstitution<P>,
-    found: readonly Term<P>[],
-  ): number | undefined {
-    if (pattern.kind !== 'rest') {
-      const [first] = found;
-      return first !== undefined && this.#isInstance(pattern, substitution, first) ? 1 : undefined;
-    }
-    const bound = substitution.get(pattern.name);
-    if (bound?.kind !== 'terms') return undefined;
-    const same = bound.terms.every((each, position) => {
-      const other = found[position];
-      return other !== undefined && this.#terms.same(each, other);
-    });
-    return same ? bound.terms.length : undefined;
+    if (pattern.children.length !== found.children.length) return false;
+    return pattern.children.every((child, position) =>
+      this.#isInstance(child, substitution, at(found.children, position)),
+    );
   }
 
   #isPayload(
@@ -270,15 +220,11 @@ class Checker<P> {
   }
 }
 
-function variablePattern<P>(name: string): Pattern<P> {
-  return { kind: 'variable', name };
+/** The terms of a step in the order in which its rule or union has them. */
+function sidesOf<P>(step: RuleStep<P> | GivenStep<P>): readonly [left: Term<P>, right: Term<P>] {
+  return step.direction === 'forward' ? [step.before, step.after] : [step.after, step.before];
 }
 
 function subproofsOf<P>(proof: Proof<P>): readonly Proof<P>[] {
-  const subproofs: Proof<P>[] = [];
-  for (const step of proof.steps) {
-    if (step.kind === 'congruence') subproofs.push(...step.children);
-    else if (step.kind === 'rule') subproofs.push(...step.premises);
-  }
-  return subproofs;
+  return proof.steps.flatMap((step) => (step.kind === 'congruence' ? step.children : []));
 }

@@ -83,8 +83,7 @@ export class Explainer<P> {
   constructor(egraph: EGraph<P>, { length = 'plain' }: ExplainOptions = {}) {
     invariant(egraph.log !== undefined, 'explanations were switched off for this e-graph');
     this.#egraph = egraph;
-    // Only `Saturation` and `RuleRunner` add rules and matches to the log, and they have these
-    // types.
+    // Only `Saturation` and `RuleRunner` add rules to the log, and they have this type.
     this.#log = egraph.log as RuleLog<P>;
     this.#terms = new ProofTerms(egraph);
     this.#links = new ProofLinks(egraph, this.#log, this.#terms);
@@ -124,7 +123,10 @@ export class Explainer<P> {
   }
 
   #pathsFor(left: number, right: number): Paths<P> {
-    const [egraph, log, terms, links] = [this.#egraph, this.#log, this.#terms, this.#links];
+    const egraph = this.#egraph;
+    const log = this.#log;
+    const terms = this.#terms;
+    const links = this.#links;
     this.#recorded ??= new RecordedPaths(egraph, log, terms, links);
     if (this.#length === 'plain') return this.#recorded;
     this.#short ??= new ShortPaths(
@@ -176,8 +178,6 @@ export class Explainer<P> {
           before,
           after,
           substitution: this.#links.substitution(link.use),
-          premises: link.premises.map(([one, other]) => this.#proof(one, other, paths)),
-          atom: link.atom,
         };
     }
   }

@@ -4,6 +4,7 @@
  * saturation does not have to record them.
  */
 
+import { defined } from '../../base/assert.ts';
 import type { EGraph } from '../egraph.ts';
 import { classId } from '../ids.ts';
 import type { CompiledRule } from '../match/compiled-pattern.ts';
@@ -23,19 +24,17 @@ import type { ProofTerms } from './proof-terms.ts';
 const matchesMax = 1000;
 
 export class LinkSearch<P> {
-  readonly #egraph: EGraph<P>;
   readonly #terms: ProofTerms<P>;
   readonly #links: ProofLinks<P>;
-  readonly #runners: readonly (readonly [CompiledRule<P>, RuleRunner<P>])[];
+  readonly #runners: readonly RuleRunner<P>[];
   /** The indices of the recorded unions, by leader. */
   readonly #unions = new Map<number, number[]>();
   readonly #found = new Map<number, ClassLinks<P>>();
 
   constructor(egraph: EGraph<P>, log: RuleLog<P>, terms: ProofTerms<P>, links: ProofLinks<P>) {
-    this.#egraph = egraph;
     this.#terms = terms;
     this.#links = links;
-    this.#runners = log.rules.map((rule) => [rule, new RuleRunner(egraph, rule.rule)]);
+    this.#runners = log.rules.map(({ rule }) => new RuleRunner(egraph, rule));
     for (let union = 0; union < log.unionCount; union++) {
       const leader = egraph.find(classId(log.unionOf(union)[0]));
       const unions = this.#unions.get(leader);
@@ -49,30 +48,20 @@ export class LinkSearch<P> {
     const known = this.#found.get(leader);
     if (known !== undefined) return known;
     const recorded = (this.#unions.get(leader) ?? []).map((union) => this.#links.ofUnion(union));
-    const searched = this.#runners.flatMap(([rule, runner]) =>
+    const searched = this.#runners.flatMap((runner) =>
       runner
         .existingInstancesIn(classId(leader), matchesMax)
-        .flatMap((registers) => this.#linksOf(rule, registers, leader)),
+        .map((registers) => this.#linkOf(runner.compiled, registers)),
     );
     const links = new ClassLinks(this.#terms, [...recorded, ...searched]);
     this.#found.set(leader, links);
     return links;
   }
 
-  #linksOf(compiled: CompiledRule<P>, registers: Int32Array, leader: number): readonly Link<P>[] {
-    const use: RuleApplication<P> = {
-      compiled,
-      register: (slot) => at(registers, slot),
-      match: undefined,
-    };
-    const matched =
-      compiled.rule.left.kind === 'pattern' ? compiled.left?.atoms[0]?.pattern.slot : undefined;
-    return (compiled.right ?? []).flatMap(({ root, pattern }) => {
-      const left = use.register(matched ?? root);
-      // An atom of a multi-pattern may belong to another e-class.
-      if (this.#egraph.find(classId(left)) !== leader) return [];
-      return [this.#links.ofRule(use, left, use.register(pattern.slot))];
-    });
+  #linkOf(compiled: CompiledRule<P>, registers: Int32Array): Link<P> {
+    const use: RuleApplication<P> = { compiled, register: (slot) => at(registers, slot) };
+    const right = defined(compiled.right, 'only a pattern has existing instances');
+    return this.#links.ofRule(use, use.register(compiled.left.slot), use.register(right.slot));
   }
 }
 
@@ -91,12 +80,10 @@ class ClassLinks<P> {
       this.add(link.from);
       this.add(link.to);
       if (link.kind === 'congruence' || link.from === link.to) continue;
-      // A link without premises has the least cost, so further links for the pair are useless.
+      // Rule links and given links all cost the same, so one for each pair suffices.
       if (direct.has(pairKey(link.from, link.to))) continue;
-      if (link.kind === 'given' || link.premises.length === 0) {
-        direct.add(pairKey(link.from, link.to));
-        direct.add(pairKey(link.to, link.from));
-      }
+      direct.add(pairKey(link.from, link.to));
+      direct.add(pairKey(link.to, link.from));
       this.#links.get(link.from)?.push(link);
       this.#links.get(link.to)?.push(reversed(link));
     }

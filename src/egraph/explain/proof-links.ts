@@ -6,19 +6,12 @@ import { invariant } from '../../base/assert.ts';
 import type { UnionLog } from '../core/union-log.ts';
 import type { EGraph } from '../egraph.ts';
 import type { ApplicationId } from '../ids.ts';
-import { slotsOf } from '../match/child-slots.ts';
-import type {
-  CompiledAtom,
-  CompiledPattern,
-  CompiledRule,
-  RestVariable,
-} from '../match/compiled-pattern.ts';
-import type { Match } from '../rule.ts';
+import type { CompiledPattern, CompiledRule } from '../match/compiled-pattern.ts';
 import type { TermBinding } from './proof.ts';
 import type { ProofTerms } from './proof-terms.ts';
 
-/** The union log, with the types of the rules and matches that saturation stores in it. */
-export type RuleLog<P> = UnionLog<CompiledRule<P>, Match<P>>;
+/** The union log, with the type of the rules that saturation stores in it. */
+export type RuleLog<P> = UnionLog<CompiledRule<P>>;
 
 /** Two equal terms, as `ProofTerms` numbers. */
 export type Pair = readonly [left: number, right: number];
@@ -45,8 +38,6 @@ export type Link<P> =
       readonly to: number;
       readonly direction: Direction;
       readonly use: RuleApplication<P>;
-      readonly premises: readonly Pair[];
-      readonly atom: number;
     };
 
 /** A chain of links, each starting where the previous one ends. */
@@ -61,8 +52,6 @@ export type Paths<P> = {
 export type RuleApplication<P> = {
   readonly compiled: CompiledRule<P>;
   readonly register: (slot: number) => number;
-  /** The match, if the rule has a custom searcher. */
-  readonly match: Match<P> | undefined;
 };
 
 export function reversed<P>(link: Link<P>): Link<P> {
@@ -110,81 +99,34 @@ export class ProofLinks<P> {
     return {
       compiled: this.#log.ruleOf(application),
       register: (slot) => this.#log.register(application, slot),
-      match: this.#log.matchOf(application),
     };
   }
 
   /** The link for a rule's union of `left` and `right`, from the matched to the created term. */
   ofRule(use: RuleApplication<P>, left: number, right: number): Link<P> {
-    const { rule, left: pattern, right: atoms } = use.compiled;
-    const single = rule.left.kind === 'pattern' ? pattern?.atoms[0]?.pattern : undefined;
-    const isMatched = single !== undefined && use.register(single.slot) === left;
-    const atom =
-      atoms?.findIndex(
-        ({ root, pattern: result }) =>
-          use.register(result.slot) === right &&
-          (single !== undefined || use.register(root) === left),
-      ) ?? -1;
-    const result = atoms?.[atom]?.pattern;
-    const premises = single === undefined ? (pattern?.atoms ?? []) : [];
-    return {
-      kind: 'rule',
-      from: isMatched ? this.#instance(use, single) : left,
-      to: result === undefined ? right : this.#instance(use, result),
-      direction: 'forward',
-      use,
-      premises: [
-        ...premises.map((premise) => this.#premise(use, premise)),
-        ...(use.match?.premises ?? []),
-      ],
-      atom: Math.max(0, atom),
-    };
-  }
-
-  /** The premise that an atom's variable equals its pattern. */
-  #premise(use: RuleApplication<P>, { root, pattern }: CompiledAtom): Pair {
-    return [use.register(root), this.#instance(use, pattern)];
+    const { compiled } = use;
+    // An applier may also unite other e-classes than the matched one.
+    const startsAtMatch = use.register(compiled.left.slot) === left;
+    const from = startsAtMatch ? this.#instance(use, compiled.left) : left;
+    const to = compiled.right === undefined ? right : this.#instance(use, compiled.right);
+    return { kind: 'rule', from, to, direction: 'forward', use };
   }
 
   /** The term obtained by instantiating a pattern. */
   #instance(use: RuleApplication<P>, pattern: CompiledPattern): number {
     const node = use.register(pattern.slot);
     if (pattern.kind === 'variable') return node;
-    const children = pattern.children.flatMap((child) =>
-      child.kind === 'rest' ? this.#rest(use, child) : [this.#instance(use, child)],
-    );
+    const children = pattern.children.map((child) => this.#instance(use, child));
     return this.#terms.instance(node, children);
-  }
-
-  /** The children bound to a rest variable, as they were first given to their e-node. */
-  #rest(use: RuleApplication<P>, rest: RestVariable): readonly number[] {
-    const { starts, originals } = this.#egraph.closure.store;
-    const [from, to] = slotsOf(rest, starts, use.register);
-    return Array.from(originals.subarray(from, to));
   }
 
   substitution(use: RuleApplication<P>): ReadonlyMap<string, TermBinding<P>> {
     const bindings = new Map<string, TermBinding<P>>();
-    const termOf = (number: number) => this.#terms.termOf(number);
-    for (const [name, variable] of use.compiled.left?.layout.variables ?? []) {
-      if (name === '') continue;
-      if (variable.kind === 'rest') {
-        bindings.set(name, { kind: 'terms', terms: this.#rest(use, variable).map(termOf) });
-        continue;
-      }
-      const register = use.register(variable.slot);
-      bindings.set(
-        name,
-        variable.kind === 'class'
-          ? { kind: 'term', term: termOf(register) }
-          : { kind: 'payload', value: this.#payload(register) },
-      );
-    }
-    for (const [name, binding] of use.match?.substitution.entries() ?? []) {
-      if (binding.kind === 'payload') bindings.set(name, binding);
-      else if (binding.kind === 'class')
-        bindings.set(name, { kind: 'term', term: termOf(binding.id) });
-      else bindings.set(name, { kind: 'terms', terms: binding.ids.map(termOf) });
+    for (const [name, { kind, slot }] of use.compiled.variables) {
+      const register = use.register(slot);
+      if (kind === 'class')
+        bindings.set(name, { kind: 'term', term: this.#terms.termOf(register) });
+      else bindings.set(name, { kind: 'payload', value: this.#payload(register) });
     }
     return bindings;
   }

@@ -15,11 +15,8 @@ export type Proof<P> = {
 export type ProofStep<P> = RuleStep<P> | CongruenceStep<P> | GivenStep<P>;
 
 /**
- * A rule application. In the `forward` direction, `before` is the rule's left side.
- *
- * For a single pattern, each side is the rule's pattern under the substitution, and `premises` is
- * empty. For a multi-pattern, premise i proves that the i-th variable equals the i-th pattern. The
- * step then equates the variable and the pattern of the right-hand atom at index `atom`.
+ * A rule application. Each side is the rule's pattern under the substitution. In the `forward`
+ * direction, `before` is the left side.
  */
 export type RuleStep<P> = {
   readonly kind: 'rule';
@@ -28,8 +25,6 @@ export type RuleStep<P> = {
   readonly before: Term<P>;
   readonly after: Term<P>;
   readonly substitution: ReadonlyMap<string, TermBinding<P>>;
-  readonly premises: readonly Proof<P>[];
-  readonly atom: number;
 };
 
 /**
@@ -53,8 +48,7 @@ export type GivenStep<P> = {
 
 export type TermBinding<P> =
   | { readonly kind: 'term'; readonly term: Term<P> }
-  | { readonly kind: 'payload'; readonly value: P }
-  | { readonly kind: 'terms'; readonly terms: readonly Term<P>[] };
+  | { readonly kind: 'payload'; readonly value: P };
 
 /**
  * The number of rule steps and given steps in the flattened proof, in which consecutive terms
@@ -65,20 +59,17 @@ export function proofLength<P>(root: Proof<P>): number {
   const lengths = new Map<Proof<P>, number>();
   const stack: Proof<P>[] = [root];
   for (let proof = stack.at(-1); proof !== undefined; proof = stack.at(-1)) {
-    const subproofs = proof.steps.flatMap((step) => {
-      if (step.kind === 'congruence') return step.children;
-      return step.kind === 'rule' ? step.premises : [];
-    });
+    const subproofs = proof.steps.flatMap((step) =>
+      step.kind === 'congruence' ? step.children : [],
+    );
     const missing = subproofs.filter((subproof) => !lengths.has(subproof));
     if (missing.length > 0) {
       stack.push(...missing);
       continue;
     }
     const own = proof.steps.filter((step) => step.kind !== 'congruence').length;
-    lengths.set(
-      proof,
-      subproofs.reduce((sum, subproof) => sum + (lengths.get(subproof) ?? 0), own),
-    );
+    const total = subproofs.reduce((sum, subproof) => sum + (lengths.get(subproof) ?? 0), own);
+    lengths.set(proof, total);
     stack.pop();
   }
   return lengths.get(root) ?? 0;

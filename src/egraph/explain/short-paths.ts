@@ -1,8 +1,8 @@
 /**
  * Greedy proof shortening (Flatt et al., "Small Proofs from Congruence Closure", FMCAD 2022).
  *
- * A path costs 1 per rule link or given link, plus the costs of the paths for all premises and
- * congruent children. Each pair of terms starts with its path in the proof forest, which is
+ * A path costs 1 per rule link or given link, plus the costs of the paths for the children of
+ * its congruence links. Each pair of terms starts with its path in the proof forest, which is
  * replaced only by a strictly cheaper one. A path that depends on a pair costs at least as much as
  * that pair. Proofs therefore stay acyclic, even if they use equalities found later than the one
  * explained.
@@ -124,15 +124,15 @@ export class ShortPaths<P> implements Paths<P> {
       path.push(link);
     }
     if (path.length === 0) return;
-    const [low, high] = left < right ? [left, right] : [right, left];
-    this.#paths.set(pairKey(low, high), left < right ? path.reverse() : path.map(reversed));
-    this.#costs.set(pairKey(low, high), costs.get(right) ?? 0);
+    // `path` runs backwards, and paths are stored from the lower term number to the higher.
+    const key = keyOf([left, right]);
+    this.#paths.set(key, left < right ? path.reverse() : path.map(reversed));
+    this.#costs.set(key, costs.get(right) ?? 0);
   }
 
   /** The pairs of distinct terms whose equality a link depends on. */
   #premisesOf(link: Link<P>): readonly Pair[] {
-    if (link.kind === 'given') return [];
-    if (link.kind === 'rule') return link.premises.filter(([left, right]) => left !== right);
+    if (link.kind !== 'congruence') return [];
     const targets = this.#terms.childrenOf(link.to);
     return this.#terms
       .childrenOf(link.from)

@@ -2,7 +2,6 @@
  * Parses and prints patterns, terms and rules as s-expressions:
  *
  *     ?x                 an e-class variable
- *     ?xs...             a rest variable: any number of adjacent children
  *     x                  an operator without children
  *     (+ ?a (* ?b 2))    an operator with children
  *     num[3]             a literal payload
@@ -11,9 +10,9 @@
  */
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Span } from '../../base/source.ts';
-import { multiRewrite, type Rule, type RuleOptions, rewrite } from '../rule.ts';
+import { type Rule, type RuleOptions, rewrite } from '../rule.ts';
 import type { PayloadKey, Term } from '../term.ts';
-import type { Atom, ChildPattern, NodePattern, Pattern, PayloadPattern } from './pattern.ts';
+import type { NodePattern, Pattern, PayloadPattern } from './pattern.ts';
 
 /** A syntax error and its location. */
 export type TextProblem = { readonly message: string; readonly span: Span };
@@ -21,10 +20,12 @@ export type TextProblem = { readonly message: string; readonly span: Span };
 /** Parses the text between brackets. Returns `undefined` if it is not a valid payload. */
 export type PayloadParser<P> = (text: string) => P | undefined;
 
-type Parsed<T> = Result<T, TextProblem>;
+export type Parsed<T> = Result<T, TextProblem>;
 
 /** The maximum nesting depth. Deeper input is a syntax error instead of a stack overflow. */
 const depthMax = 500;
+
+const wordCharacter = /[^\s()[\],]/;
 
 /** Parses a pattern. Literal payloads are errors unless a `payload` parser is given. */
 export function parsePattern<P = never>(
@@ -32,9 +33,8 @@ export function parsePattern<P = never>(
   payload: PayloadParser<P> = () => undefined,
 ): Parsed<Pattern<P>> {
   const parser = new Parser(text, payload);
-  const parsed = parser.child(0);
+  const parsed = parser.pattern(0);
   if (parsed.kind === 'err') return parsed;
-  if (parsed.value.kind === 'rest') return parser.problem('a rest variable can only be a child', 0);
   const end = parser.end();
   return end.kind === 'err' ? end : ok(parsed.value);
 }
@@ -51,7 +51,7 @@ export function parseTerm<P = never>(
   return err({ message: 'a term has no variables', span: { start: 0, end: text.length } });
 }
 
-/** Parses `left => right`, or the multi-pattern form `?x = p, ?y = q => ?x = r`. */
+/** Parses the rule `left => right`. */
 export function parseRule<P = never>(
   name: string,
   text: string,
@@ -59,30 +59,22 @@ export function parseRule<P = never>(
   options: RuleOptions<P> = {},
 ): Parsed<Rule<P>> {
   const parser = new Parser(text, payload);
-  const left = parser.side();
+  const left = parser.pattern(0);
   if (left.kind === 'err') return left;
   const arrow = parser.expect('=>');
   if (arrow.kind === 'err') return arrow;
-  const right = parser.side();
+  const right = parser.pattern(0);
   if (right.kind === 'err') return right;
   const end = parser.end();
   if (end.kind === 'err') return end;
-  if (left.value.kind === 'pattern' && right.value.kind === 'pattern') {
-    return ok(rewrite(name, left.value.pattern, right.value.pattern, options));
-  }
-  if (left.value.kind === 'patterns' && right.value.kind === 'patterns') {
-    return ok(multiRewrite(name, left.value.atoms, right.value.atoms, options));
-  }
-  return parser.problem('both sides must be single patterns, or both lists of `?x = pattern`', 0);
+  return ok(rewrite(name, left.value, right.value, options));
 }
 
 /** Prints a pattern. `parsePattern` reads it back if its payload parser inverts `payloadKey`. */
-export function printPattern<P>(pattern: ChildPattern<P>, payloadKey: PayloadKey<P>): string {
+export function printPattern<P>(pattern: Pattern<P>, payloadKey: PayloadKey<P>): string {
   switch (pattern.kind) {
     case 'variable':
       return `?${pattern.name}`;
-    case 'rest':
-      return `?${pattern.name}...`;
     case 'node': {
       const head = `${pattern.op}${printPayload(pattern.payload, payloadKey)}`;
       const children = pattern.children.map((child) => printPattern(child, payloadKey));
@@ -104,7 +96,7 @@ function printPayload<P>(payload: PayloadPattern<P>, payloadKey: PayloadKey<P>):
   }
 }
 
-function termOf<P>(pattern: ChildPattern<P>): Term<P> | undefined {
+function termOf<P>(pattern: Pattern<P>): Term<P> | undefined {
   if (pattern.kind !== 'node') return undefined;
   const { op, payload } = pattern;
   if (payload.kind === 'any' || payload.kind === 'variable') return undefined;
@@ -116,10 +108,6 @@ function termOf<P>(pattern: ChildPattern<P>): Term<P> | undefined {
   }
   return { op, payload: payload.kind === 'literal' ? payload.value : undefined, children };
 }
-
-type Side<P> =
-  | { readonly kind: 'pattern'; readonly pattern: Pattern<P> }
-  | { readonly kind: 'patterns'; readonly atoms: readonly Atom<P>[] };
 
 class Parser<P> {
   readonly #text: string;
@@ -152,25 +140,7 @@ class Parser<P> {
     return ok(undefined);
   }
 
-  side(): Parsed<Side<P>> {
-    const first = this.#pattern();
-    if (first.kind === 'err') return first;
-    if (!this.#startsAtom()) return ok({ kind: 'pattern', pattern: first.value });
-    const atoms: Atom<P>[] = [];
-    for (let root: Parsed<Pattern<P>> = first; ; root = this.#pattern()) {
-      if (root.kind === 'err') return root;
-      if (root.value.kind !== 'variable')
-        return this.problem('expected `?x = pattern`', this.#position);
-      const equals = this.expect('=');
-      if (equals.kind === 'err') return equals;
-      const pattern = this.#pattern();
-      if (pattern.kind === 'err') return pattern;
-      atoms.push({ variable: root.value.name, pattern: pattern.value });
-      if (this.expect(',').kind === 'err') return ok({ kind: 'patterns', atoms });
-    }
-  }
-
-  child(depth: number): Parsed<ChildPattern<P>> {
+  pattern(depth: number): Parsed<Pattern<P>> {
     this.#skipWhitespace();
     const start = this.#position;
     if (depth > depthMax) return this.problem(`nested deeper than ${depthMax}`, start);
@@ -180,25 +150,17 @@ class Parser<P> {
     return head.kind === 'err' ? head : ok({ kind: 'node', ...head.value, children: [] });
   }
 
-  #pattern(): Parsed<Pattern<P>> {
-    const start = this.#position;
-    const parsed = this.child(0);
-    if (parsed.kind === 'err') return parsed;
-    if (parsed.value.kind !== 'rest') return ok(parsed.value);
-    return this.problem('a rest variable can only be a child', start);
-  }
-
-  #list(depth: number): Parsed<ChildPattern<P>> {
+  #list(depth: number): Parsed<Pattern<P>> {
     const start = this.#position++;
     const head = this.#head();
     if (head.kind === 'err') return head;
-    const children: ChildPattern<P>[] = [];
+    const children: Pattern<P>[] = [];
     for (;;) {
       this.#skipWhitespace();
       const next = this.#text[this.#position];
       if (next === undefined) return this.problem('expected `)`', start);
       if (next === ')') break;
-      const child = this.child(depth + 1);
+      const child = this.pattern(depth + 1);
       if (child.kind === 'err') return child;
       children.push(child.value);
     }
@@ -206,11 +168,9 @@ class Parser<P> {
     return ok({ kind: 'node', ...head.value, children });
   }
 
-  #variable(): Parsed<ChildPattern<P>> {
+  #variable(): Parsed<Pattern<P>> {
     const start = this.#position++;
     const name = this.#word();
-    if (name.endsWith('...') && name.length > 3)
-      return ok({ kind: 'rest', name: name.slice(0, -3) });
     if (name === '') return this.problem('expected a name after `?`', start);
     return ok({ kind: 'variable', name });
   }
@@ -238,23 +198,14 @@ class Parser<P> {
     return ok({ kind: 'literal', value });
   }
 
-  #startsAtom(): boolean {
-    this.#skipWhitespace();
-    return this.#text[this.#position] === '=' && this.#text[this.#position + 1] !== '>';
-  }
-
   #word(): string {
     const start = this.#position;
-    while (
-      this.#position < this.#text.length &&
-      !/[\s()[\],]/.test(this.#text[this.#position] ?? ' ')
-    )
-      this.#position++;
+    while (wordCharacter.test(this.#text.charAt(this.#position))) this.#position++;
     return this.#text.slice(start, this.#position);
   }
 
   #skipWhitespace(): void {
-    while (/\s/.test(this.#text[this.#position] ?? '')) this.#position++;
+    while (/\s/.test(this.#text.charAt(this.#position))) this.#position++;
   }
 }
 

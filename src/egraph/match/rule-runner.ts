@@ -1,204 +1,130 @@
 /**
  * Runs one rule on one e-graph: searches, filters the matches by the condition, and applies them.
  */
-import { defined, invariant } from '../../base/assert.ts';
+import { invariant } from '../../base/assert.ts';
 import { noApplication } from '../core/congruence-closure.ts';
 import type { OpIndex } from '../core/op-index.ts';
-import type { UnionLog } from '../core/union-log.ts';
 import type { EGraph } from '../egraph.ts';
 import { type ClassId, classId } from '../ids.ts';
-import type { Applier, Match, Rule } from '../rule.ts';
-import { at, ints, noInts } from '../typed-arrays.ts';
-import type { CompiledNode, CompiledPattern, Constant, Layout } from './compiled-pattern.ts';
-import { genericJoin } from './generic-join.ts';
-import { type Instantiation, instantiate, lookUpInstances } from './instantiate.ts';
+import type { Rule } from '../rule.ts';
+import { at, ints } from '../typed-arrays.ts';
+import {
+  type CompiledNode,
+  type CompiledRule,
+  type Constant,
+  compileRule,
+  rootSlot,
+} from './compiled-pattern.ts';
+import { Instantiator } from './instantiate.ts';
 import { MatchTable } from './match-table.ts';
-import { RegisterSubstitution } from './register-substitution.ts';
-import { isJoinCheaper, type JoinMethod } from './relational-query.ts';
-import { codeOf, type RuleCode } from './rule-code.ts';
-import type { SearchFunction, SearchInput } from './search-code.ts';
-import type { Substitution } from './substitution.ts';
+import { Searches, type SearchInput, type SearchStart } from './search-code.ts';
+import { RegisterSubstitution, type Substitution } from './substitution.ts';
+
+export type Match<P> = { readonly root: ClassId; readonly substitution: Substitution<P> };
 
 /** A search starts from an inner node only if its operator is this many times rarer. */
 const rarityFactor = 4;
 
-/**
- * The number of matches whose results are looked up in one batch. With smaller batches, V8's
- * optimization of that code does not pay off.
- */
-const batchSize = 1 << 16;
-
-const emptyLayout: Layout = { variables: new Map(), width: 0 };
-
 export class RuleRunner<P> {
   readonly rule: Rule<P>;
-  /**
-   * A match is old, and was already applied, if all its timestamps are below this. 0 means that no
-   * match is old.
-   */
-  since = 0;
+  readonly compiled: CompiledRule<P>;
   /** The number of current matches that changed the e-graph. */
   changes = 0;
   readonly #egraph: EGraph<P>;
-  readonly #code: RuleCode<P>;
+  readonly #searches: Searches;
   /** The e-graph's ids for the rule's constants. */
   readonly #constants: Int32Array;
-  #deltaSearches: readonly SearchFunction[] | undefined;
-  readonly #join: JoinMethod;
   readonly #table: MatchTable;
-  /** If false, the condition or applier may give a new result for an unchanged match. */
-  readonly #readsMatchOnly: boolean;
-  /** True if a change to the root's e-class or to its facts cannot affect the rule's result. */
-  readonly #ignoresRootClass: boolean;
-  /**
-   * True if the results of the current batch were looked up, which pays when most already exist.
-   */
-  #isBatchLookedUp = false;
-  /** The matches of a custom searcher. Patterns use `#table` instead. */
-  #customMatches: readonly Match<P>[] = [];
+  /** The ground subpatterns of the left side, and the registers that their e-nodes are put in. */
+  readonly #grounds: readonly Instantiator<P>[];
+  readonly #groundRegisters: Int32Array;
+  /** `undefined` if the right side is a function. */
+  readonly #right: Instantiator<P> | undefined;
 
-  constructor(egraph: EGraph<P>, rule: Rule<P>, join: JoinMethod = 'estimated') {
-    this.#join = join;
-    const code = codeOf(rule);
-    const { when, right, reads } = rule;
+  /** Throws if the rule is malformed. */
+  constructor(egraph: EGraph<P>, rule: Rule<P>) {
+    const { compiled, searches } = codeOf(rule);
+    const constants = internConstants(egraph, compiled.constants);
     this.rule = rule;
+    this.compiled = compiled;
     this.#egraph = egraph;
-    this.#code = code;
-    this.#constants = internConstants(egraph, code.constants);
-    this.#readsMatchOnly = reads === 'match' || (when === undefined && right.kind !== 'apply');
-    this.#ignoresRootClass = when === undefined && right.kind === 'pattern';
-    const width = code.compiled.left?.layout.width ?? 0;
-    this.#table = new MatchTable(width + (code.instantiation?.steps.length ?? 0));
-  }
-
-  /** The number of matches to apply. */
-  get count(): number {
-    return this.#code.search === undefined ? this.#customMatches.length : this.#table.count;
+    this.#searches = searches;
+    this.#constants = constants;
+    this.#table = new MatchTable(compiled.width);
+    this.#grounds = searches.grounds.map((ground) => new Instantiator(egraph, constants, ground));
+    this.#groundRegisters = ints(compiled.matchWidth);
+    this.#right = compiled.right && new Instantiator(egraph, constants, compiled.right);
   }
 
   /**
    * Searches the rebuilt e-graph, or only the e-class `root`, and returns the number of matches, at
-   * most `matchesMax`. Old matches are not stored, since applying them again would change nothing.
-   * They are counted unless matching is semi-naive.
+   * most `matchesMax`.
    */
   search(matchesMax: number, root?: ClassId): number {
-    const { left } = this.rule;
     this.clear();
     const index = this.#egraph.searchIndex();
-    if (left.kind === 'search') {
-      this.#customMatches = left.search(this.#egraph, matchesMax).slice(0, matchesMax);
-      return this.#customMatches.length;
-    }
-    const { search } = this.#code;
-    if (search === undefined) return 0;
-    const fullSearch = this.#chooseFullSearch(index, search.search);
-    if (fullSearch === undefined) return 0;
+    if (!this.#grounds.every((ground) => ground.lookUp(this.#groundRegisters, 0))) return 0;
     const { closure, symbols } = this.#egraph;
-    const { store } = closure;
-    const ground = search.grounds.length === 0 ? noInts : ints(this.#table.width);
-    let groundStamp = 0;
-    for (const subpattern of search.grounds) {
-      if (resolveGround(this.#egraph, this.#constants, subpattern, ground) < 0) return 0;
-      groundStamp = Math.max(groundStamp, newestStamp(store.stamps, subpattern, ground));
-    }
-    const isAllNew = Math.max(groundStamp, store.removedAt) >= this.since;
-    const since = isAllNew || !this.#readsMatchOnly ? 0 : this.since;
     const input: SearchInput = {
       constants: this.#constants,
       closure,
       index,
       ops: symbols.ops.data,
       payloadNumbers: symbols.payloadNumbers.data,
-      ground,
-      since,
-      rootSince: since > 0 && this.#ignoresRootClass ? since + 1 : since,
+      ground: this.#groundRegisters,
       root: root === undefined ? -1 : this.#egraph.find(root),
     };
-    if (root === undefined) this.#searchAll(input, fullSearch, matchesMax);
-    else this.#code.searchInClass?.(input, this.#table, matchesMax);
-    return this.#table.found;
+    const start = root === undefined ? this.#chooseStart(index) : 'one class';
+    const search = this.#searches.from(start);
+    search(input, this.#table, matchesMax);
+    return this.#table.count;
   }
 
-  #searchAll(input: SearchInput, fullSearch: SearchFunction, matchesMax: number): void {
-    const table = this.#table;
-    const deltaSearches = input.since === 0 ? undefined : this.#deltaSearches;
-    const query = this.#join === 'backtracking' ? undefined : this.#code.query;
-    if (query !== undefined && (this.#join === 'generic' || isJoinCheaper(query, input))) {
-      genericJoin(query, input, deltaSearches === undefined ? 'all' : 'new', table, matchesMax);
-    } else if (deltaSearches === undefined) {
-      fullSearch(input, table, matchesMax);
-    } else {
-      for (const each of deltaSearches)
-        if (table.found < matchesMax) each(input, table, matchesMax);
-    }
-  }
-
-  /**
-   * Chooses the search that starts from the rarest operator of the left side, if that is much rarer
-   * than the root's. Returns `undefined` if some operator has no e-nodes, so nothing can match.
-   */
-  #chooseFullSearch(index: OpIndex, fromRoot: SearchFunction): SearchFunction | undefined {
-    let rarest: CompiledNode | undefined;
-    let least = 0;
-    let rootCount = 0;
-    for (const start of this.#code.starts) {
-      const size = index.countOf(at(this.#constants, start.op));
-      if (size === 0) return undefined;
-      if (rarest === undefined) rootCount = size;
-      if (rarest !== undefined && size >= least) continue;
-      rarest = start;
-      least = size;
-    }
-    if (rarest === undefined || least * rarityFactor > rootCount) return fromRoot;
-    return this.#code.searchFrom(rarest);
-  }
-
-  /** Enables semi-naive matching, if that is sound for this rule. */
-  enableSemiNaive(): void {
-    if (this.#readsMatchOnly) this.#deltaSearches = this.#code.deltaSearches;
+  /** Chooses the node with the rarest operator, if that is much rarer than the root's. */
+  #chooseStart(index: OpIndex): SearchStart {
+    const { starts } = this.#searches;
+    const [root] = starts;
+    if (root === undefined) return 'all classes';
+    const countOf = (node: CompiledNode): number => index.countOf(at(this.#constants, node.op));
+    let rarest = root;
+    for (const start of starts) if (countOf(start) < countOf(rarest)) rarest = start;
+    return countOf(rarest) * rarityFactor > countOf(root) ? root : rarest;
   }
 
   /** Drops the matches that the rule's condition rejects. */
   filterByCondition(): void {
     const { when } = this.rule;
-    if (when === undefined || this.count === 0) return;
-    this.#customMatches = this.#customMatches.filter(({ root, substitution }) =>
-      when(this.#egraph, substitution, root),
-    );
-    this.#table.filter((offset) =>
-      when(this.#egraph, this.#substitutionAt(offset), this.#rootAt(offset)),
-    );
+    if (when === undefined) return;
+    this.#table.filter((offset) => {
+      const { root, substitution } = this.#matchAt(offset);
+      return when(this.#egraph, substitution, root);
+    });
   }
 
-  /** Returns the current matches as objects. */
+  /** Returns the current matches. They are valid until the next search. */
   matches(): readonly Match<P>[] {
-    if (this.#code.search === undefined) return this.#customMatches;
-    // Copy the registers, because the next search reuses the table.
-    const registers = this.#table.data.slice(0, this.#table.count * this.#table.width);
-    const layout = this.#code.compiled.left?.layout ?? emptyLayout;
-    return Array.from({ length: this.#table.count }, (_, row) => {
-      const offset = row * this.#table.width;
-      const substitution = new RegisterSubstitution(this.#egraph, layout, registers, offset);
-      return { root: this.#rootAt(offset), substitution };
-    });
+    const { count, width } = this.#table;
+    return Array.from({ length: count }, (_, row) => this.#matchAt(row * width));
   }
 
   /** Applies the current matches. Returns false if it stopped above `nodesMax` e-nodes. */
   apply(nodesMax: number): boolean {
     const egraph = this.#egraph;
     const { closure, log } = egraph;
-    const { right } = this.rule;
-    const { instantiation: construction } = this.#code;
-    for (let row = 0, { count } = this; row < count; row++) {
+    const { data, count, width } = this.#table;
+    for (let offset = 0; offset < count * width; offset += width) {
       const before = closure.version;
       const application = log?.applicationCount ?? 0;
       closure.application = application;
-      if (construction !== undefined) this.#instantiate(construction, row, application);
-      else if (right.kind === 'apply') this.#applyCustom(right.apply, row, application);
+      // The union names the matched e-node rather than its e-class, so that a proof can start from
+      // the exact term that was rewritten.
+      const matched = at(data, offset + this.compiled.left.slot);
+      const result = this.#addRightSide(offset);
+      if (result !== null) closure.unite(matched, result, application);
       closure.application = noApplication;
       if (closure.version !== before) {
         this.changes++;
-        if (log !== undefined) this.#record(log, row);
+        log?.recordApplication(this.compiled, data, offset, width);
       }
       if (egraph.nodeCount > nodesMax) return false;
     }
@@ -210,93 +136,58 @@ export class RuleRunner<P> {
    * exists, in any e-class. Only the first `matchesMax` matches are considered.
    */
   existingInstancesIn(root: ClassId, matchesMax: number): readonly Int32Array[] {
-    const { instantiation: construction } = this.#code;
-    if (construction === undefined) return [];
+    const right = this.#right;
+    if (right === undefined) return [];
     this.search(matchesMax, root);
     this.filterByCondition();
-    const { closure, symbols } = this.#egraph;
-    const { data, width, count } = this.#table;
-    const { steps } = construction;
-    const end = count * width;
-    lookUpInstances(steps, closure, symbols, this.#constants, data, width, 0, end);
-    const known: Int32Array[] = [];
-    for (let offset = 0; offset < end; offset += width) {
-      if (steps.every(({ slot }) => at(data, offset + slot) >= 0)) {
-        known.push(data.slice(offset, offset + width));
-      }
+    const { data, count, width } = this.#table;
+    const rows: Int32Array[] = [];
+    for (let offset = 0; offset < count * width; offset += width) {
+      if (right.lookUp(data, offset)) rows.push(data.slice(offset, offset + width));
     }
-    this.clear();
-    return known;
+    return rows;
   }
 
   clear(): void {
     this.changes = 0;
-    this.#table.clear();
-    if (this.#customMatches.length > 0) this.#customMatches = [];
+    this.#table.count = 0;
   }
 
-  #instantiate({ steps, results }: Instantiation, row: number, application: number): void {
-    const { closure, symbols } = this.#egraph;
-    const { width, data, count } = this.#table;
-    const offset = row * width;
-    if (row % batchSize === 0) this.#isBatchLookedUp = this.changes < row / 2;
-    if (row % batchSize === 0 && this.#isBatchLookedUp) {
-      const end = Math.min(row + batchSize, count) * width;
-      lookUpInstances(steps, closure, symbols, this.#constants, data, width, offset, end);
+  /** Adds the right side for the match at `offset`. Returns null if an applier skips the match. */
+  #addRightSide(offset: number): number | null {
+    const { right } = this.rule;
+    if (typeof right === 'function') {
+      const { root, substitution } = this.#matchAt(offset);
+      return right(this.#egraph, substitution, root);
     }
-    if (this.#isBatchLookedUp && this.#isAlreadyEqual(results, offset)) return;
-    instantiate(steps, closure, symbols, this.#constants, data, offset);
-    for (let index = 0; index < results.length; index++) {
-      const left = at(data, offset + (this.#code.leftSlots[index] ?? 0));
-      closure.unite(left, at(data, offset + (results[index] ?? 0)), application);
-    }
+    invariant(this.#right !== undefined, 'a right side is a function or a pattern');
+    return this.#right.add(this.#table.data, offset);
   }
 
-  /** Tests whether the looked-up results exist and already equal the left side. */
-  #isAlreadyEqual(results: readonly number[], offset: number): boolean {
-    const { store } = this.#egraph.closure;
+  #matchAt(offset: number): Match<P> {
     const { data } = this.#table;
-    for (let index = 0; index < results.length; index++) {
-      const result = data[offset + (results[index] ?? 0)] ?? 0;
-      const left = data[offset + (this.#code.leftSlots[index] ?? 0)] ?? 0;
-      if (result < 0 || store.find(left) !== store.find(result)) return false;
-    }
-    return true;
+    const { symbols } = this.#egraph;
+    return {
+      root: classId(at(data, offset + rootSlot)),
+      substitution: new RegisterSubstitution(symbols, this.compiled.variables, data, offset),
+    };
   }
+}
 
-  #applyCustom(apply: Applier<P>, row: number, application: number): void {
-    const { root, substitution } = this.#matchAt(row);
-    const result = apply(this.#egraph, substitution, root);
-    if (result === null) return;
-    const slot = this.#code.leftSlots[0];
-    const left =
-      slot === undefined ? root : classId(at(this.#table.data, row * this.#table.width + slot));
-    this.#egraph.closure.unite(left, result, application);
-  }
+/** The part of a runner that is independent of the e-graph. */
+type RuleCode<P> = { readonly compiled: CompiledRule<P>; readonly searches: Searches };
 
-  #record(log: UnionLog, row: number): void {
-    const { width, data } = this.#table;
-    const application = log.recordApplication(this.#code.compiled, data, row * width, width);
-    const customMatch = this.#customMatches[row];
-    if (customMatch !== undefined) log.attachMatch(application, customMatch);
-  }
+/** Compiled code by rule. The map is weak, so the code is garbage-collected with its rule. */
+const codes = new WeakMap<object, unknown>();
 
-  #matchAt(row: number): Match<P> {
-    if (this.#code.search === undefined)
-      return defined(this.#customMatches[row], 'rows are below the count');
-    const offset = row * this.#table.width;
-    return { root: this.#rootAt(offset), substitution: this.#substitutionAt(offset) };
-  }
-
-  #rootAt(offset: number): ClassId {
-    return classId(at(this.#table.data, offset));
-  }
-
-  /** A view into the table, valid until the next search. */
-  #substitutionAt(offset: number): Substitution<P> {
-    const layout = this.#code.compiled.left?.layout ?? emptyLayout;
-    return new RegisterSubstitution(this.#egraph, layout, this.#table.data, offset);
-  }
+function codeOf<P>(rule: Rule<P>): RuleCode<P> {
+  // The cast is safe because only this function fills the map.
+  const known = codes.get(rule) as RuleCode<P> | undefined;
+  if (known !== undefined) return known;
+  const compiled = compileRule(rule);
+  const code = { compiled, searches: new Searches(compiled.left, compiled.matchWidth) };
+  codes.set(rule, code);
+  return code;
 }
 
 function internConstants<P>({ symbols }: EGraph<P>, constants: readonly Constant<P>[]): Int32Array {
@@ -307,38 +198,4 @@ function internConstants<P>({ symbols }: EGraph<P>, constants: readonly Constant
     numbers[position++] = constant.kind === 'operator' ? op : symbols.symbol(op, constant.payload);
   }
   return numbers;
-}
-
-/** Looks up a ground pattern and fills the registers of its nodes. Returns -1 if it is absent. */
-function resolveGround<P>(
-  egraph: EGraph<P>,
-  constants: Int32Array,
-  pattern: CompiledPattern,
-  registers: Int32Array,
-): number {
-  invariant(
-    pattern.kind === 'node' && pattern.payload.kind === 'symbol',
-    'a ground pattern has no variables',
-  );
-  const { children } = pattern;
-  for (const child of children) {
-    if (child.kind === 'rest' || resolveGround(egraph, constants, child, registers) < 0) return -1;
-  }
-  const buffer = egraph.closure.reserveArguments(children.length);
-  let position = 0;
-  for (const child of children)
-    if (child.kind === 'node') buffer[position++] = at(registers, child.slot);
-  const found = egraph.closure.probe(at(constants, pattern.payload.symbol), children.length);
-  registers[pattern.slot] = found;
-  return found;
-}
-
-function newestStamp(stamps: Int32Array, pattern: CompiledPattern, registers: Int32Array): number {
-  if (pattern.kind === 'variable') return 0;
-  const customMatch = stamps[at(registers, pattern.slot)] ?? 0;
-  return pattern.children.reduce(
-    (newest, child) =>
-      child.kind === 'rest' ? newest : Math.max(newest, newestStamp(stamps, child, registers)),
-    customMatch,
-  );
 }

@@ -7,400 +7,193 @@
  * The generated variables are:
  *
  * - `r<slot>`: a register;
- * - `s<slot>` and `e<slot>`: the start and end of a node's child slots;
+ * - `s<slot>`: the first of a node's child slots;
  * - `c<slot>`: the e-class of a child that is still to be searched;
  * - `g<slot>`: the e-class of a ground subpattern;
  * - `k<position>`: a constant of the rule.
  */
 
-import { type Group, groupsOf, isSameSlot, type SlotRef, shifted } from './child-slots.ts';
 import {
-  type CompiledAtom,
   type CompiledNode,
   type CompiledPattern,
   isGround,
   parentOf,
-  type RestVariable,
-  restRanges,
+  rootSlot,
 } from './compiled-pattern.ts';
 
-/** Restricts a search to matches in which `fresh` is new and the nodes in `older` are not. */
-export type Delta = { readonly fresh: CompiledNode; readonly older: ReadonlySet<number> };
-
-/** Code that computes a child slot. */
-function slotCode({ from, register, offset }: SlotRef): string {
-  const name = { start: 's', end: 'e', register: 'r' }[from];
-  return `${name}${register} + ${offset}`;
-}
-
-const start = 'let out = table.data, found = table.found, place = table.count * width;';
-const finish = 'table.found = found; table.count = place / width;';
-
+/** Writes one search. Call one of the `match` methods, and then `finish`. */
 export class SearchWriter {
-  readonly grounds: Set<CompiledNode> = new Set();
-  readonly #code = new BlockWriter();
-  #bound = new Set<number>();
-  #restPairs: (readonly [RestVariable, RestVariable])[] = [];
-  readonly #delta: Delta | undefined;
+  /** Distinct lines that precede all loops. */
+  readonly #hoisted = new Set<string>();
+  readonly #lines: string[] = [];
+  /** The registers that the code so far has assigned. */
+  readonly #bound = new Set<number>();
+  /** The number of open blocks. Each encloses all later code, so only `finish` closes them. */
+  #depth = 0;
 
-  constructor(delta?: Delta) {
-    this.#delta = delta;
+  /** Emits code that matches a pattern in the e-class `input.root`. */
+  matchInClass(pattern: CompiledPattern): void {
+    this.#bind(rootSlot, 'input.root');
+    this.#descend(this.#matchClass(pattern, `r${rootSlot}`));
   }
 
-  /** Emits code that matches one atom, starting from the registers that are already bound. */
-  atom(atom: CompiledAtom): void {
-    const { pattern, root } = atom;
-    if (pattern.kind === 'variable') {
-      if (!this.#bound.has(root) && !this.#bound.has(pattern.slot)) this.#openAllClasses(root);
-      const known = this.#bound.has(root) ? root : pattern.slot;
-      this.#bindOrTest(known === root ? pattern.slot : root, `r${known}`);
-      return;
-    }
-    if (isGround(pattern)) {
-      this.#hoist(pattern);
-      this.#bindOrTest(root, `g${pattern.slot}`);
-      return;
-    }
-    if (this.#isFullyBound(pattern)) {
-      this.#probe(pattern);
-      this.#bindOrTest(root, `leaders[r${pattern.slot}]`);
-    } else if (this.#bound.has(root)) {
-      this.#openMembers(pattern, `r${root}`);
-    } else {
-      if (!this.#openParents(pattern)) this.#openOperator(pattern);
-      this.#bind(root, `leaders[r${pattern.slot}]`);
-    }
-    this.#descend([...this.#enter(pattern)]);
+  /** Emits code that tries a pattern on every e-class. */
+  matchInAllClasses(pattern: CompiledPattern): void {
+    this.#open('for (let id = 0; id < store.nodeCount; id++)');
+    this.#test('leaders[id] === id');
+    this.#bind(rootSlot, 'id');
+    this.#descend(this.#matchClass(pattern, 'id'));
   }
 
-  /** Emits code that matches an atom in the e-class `input.root`. */
-  atomIn(atom: CompiledAtom): void {
-    this.#bind(atom.root, 'input.root');
-    this.atom(atom);
-  }
-
-  /** Tests whether a node's symbol and children are all bound, so one hashcons lookup suffices. */
-  #isFullyBound({ payload, children }: CompiledNode): boolean {
-    const areBound = children.every(
-      (child) => child.kind === 'variable' && this.#bound.has(child.slot),
-    );
-    return payload.kind === 'symbol' && areBound;
-  }
-
-  #probe({ slot, payload, children }: CompiledNode): void {
-    if (payload.kind !== 'symbol') return;
-    this.#code.line(`const a${slot} = closure.reserveArguments(${children.length});`);
-    for (const [position, child] of children.entries()) {
-      if (child.kind === 'variable') this.#code.line(`a${slot}[${position}] = r${child.slot};`);
-    }
-    const symbol = this.#constant(payload.symbol);
-    this.#bind(slot, `closure.probe(${symbol}, ${children.length})`);
-    this.#code.test(`r${slot} >= 0`);
-  }
-
-  /** Tests whether an atom shares a bound variable, so that it needs no scan of its operator. */
-  isJoined({ root, pattern }: CompiledAtom): boolean {
-    if (this.#bound.has(root)) return true;
-    const parts = pattern.kind === 'variable' ? [pattern] : pattern.children;
-    return parts.some((part) => part.kind === 'variable' && this.#bound.has(part.slot));
-  }
-
-  /** Emits code that matches an atom from an inner node: up to the root, then down to the rest. */
-  atomFrom({ root, pattern }: CompiledAtom, start: CompiledNode): void {
+  /** Emits code that matches a pattern from one of its nodes: up to the root, then down. */
+  matchFrom(pattern: CompiledPattern, start: CompiledNode): void {
     this.#openOperator(start);
-    const queue = [...this.#enter(start)];
+    const pending = this.#enter(start);
     let current = start;
-    for (let up = parentOf(pattern, current); up !== undefined; up = parentOf(pattern, current)) {
-      this.#openParentsOf(up, `leaders[r${current.slot}]`, up.children.indexOf(current));
-      queue.unshift(...this.#enter(up, current));
-      current = up;
+    let parent = parentOf(pattern, current);
+    while (parent !== undefined) {
+      this.#openParents(parent, current);
+      const siblings = this.#enter(parent).filter((child) => child !== current);
+      pending.unshift(...siblings);
+      current = parent;
+      parent = parentOf(pattern, current);
     }
-    this.#bindOrTest(root, `leaders[r${current.slot}]`);
-    this.#descend(queue);
+    this.#bind(rootSlot, `leaders[r${current.slot}]`);
+    this.#descend(pending);
   }
 
-  /**
-   * Emits a run-time choice: each partial match continues with the atom that has the fewest
-   * candidates. `write` emits the code for one choice.
-   */
-  choose(atoms: readonly CompiledAtom[], write: (next: CompiledAtom) => void): void {
-    const sizes = atoms.map(({ pattern }) => `w${pattern.slot}`);
-    for (const [index, atom] of atoms.entries()) {
-      this.#code.line(`const ${sizes[index]} = ${this.#candidateCount(atom)};`);
-    }
-    const { depth } = this.#code;
-    const bound = this.#bound;
-    const restPairs = this.#restPairs;
-    for (const [index, atom] of atoms.entries()) {
-      const isLeast = sizes.slice(index + 1).map((other) => `${sizes[index]} <= ${other}`);
-      const test = isLeast.length === 0 ? '' : `if (${isLeast.join(' && ')}) `;
-      this.#bound = new Set(bound);
-      this.#restPairs = [...restPairs];
-      this.#code.open(`${index === 0 ? '' : 'else '}${test}{`);
-      write(atom);
-      this.#code.closeTo(depth);
-    }
+  /** Emits code that stores the first `matchWidth` registers as a row, and returns all the code. */
+  finish(matchWidth: number): string {
+    this.#line('if (place + width > out.length) out = table.grow();');
+    for (let slot = 0; slot < matchWidth; slot++) this.#line(`out[place + ${slot}] = r${slot};`);
+    this.#line('place += width;');
+    this.#line('if (++table.count >= matchesMax) return;');
+    this.#line('}'.repeat(this.#depth));
+    const code = ['let out = table.data, place = 0;', ...this.#hoisted, ...this.#lines];
+    return withDeclarations(code.join('\n'));
   }
 
-  /**
-   * Emits code that counts a complete match, and stores it if a register in `changing` is new. A
-   * delta search needs no such test, because it finds only new matches.
-   */
-  row(width: number, changing: readonly number[]): void {
-    const isNew = ['since === 0', ...changing.map(isNewCode)];
-    const stores = Array.from({ length: width }, (_, slot) => `out[place + ${slot}] = r${slot};`);
-    for (const line of [
-      this.#delta === undefined ? `if (${isNew.join(' || ')}) {` : '{',
-      'if (place + width > out.length) out = table.grow();',
-      ...stores,
-      'place += width;',
-      '}',
-      `if (++found >= matchesMax) { ${finish} return; }`,
-    ]) {
-      this.#code.line(line);
+  /** Searches the e-classes of the pending nodes, depth first. */
+  #descend(pending: CompiledNode[]): void {
+    for (let next = pending.shift(); next !== undefined; next = pending.shift()) {
+      this.#openMembers(next);
+      pending.unshift(...this.#enter(next));
     }
-  }
-
-  finish(): string {
-    this.#code.closeTo(0);
-    this.#code.line(finish);
-    return withDeclarations([start, ...this.#code.hoisted, ...this.#code.lines].join('\n'));
-  }
-
-  /** Code for an upper bound on the number of e-nodes that matching the atom would visit. */
-  #candidateCount({ root, pattern }: CompiledAtom): string {
-    if (pattern.kind === 'node' && this.#isFullyBound(pattern)) return '1';
-    if (this.#bound.has(root)) {
-      return `memberEnds[r${root}] - (r${root} === 0 ? 0 : memberEnds[r${root} - 1])`;
-    }
-    const parts = pattern.kind === 'variable' ? [pattern] : pattern.children;
-    const counts = parts.flatMap((part) =>
-      part.kind === 'variable' && this.#bound.has(part.slot) ? [`parentCounts[r${part.slot}]`] : [],
-    );
-    return `Math.min(${counts.join(', ')})`;
   }
 
   /** Emits the tests for a node whose register is bound. Returns the children still to search. */
-  #enter(pattern: CompiledNode, bound?: CompiledNode): readonly CompiledNode[] {
+  #enter(pattern: CompiledNode): CompiledNode[] {
     this.#testHead(pattern);
-    this.#testTimestamp(pattern);
-    return this.#matchChildren(pattern).filter((child) => child !== bound);
-  }
-
-  #descend(queue: CompiledNode[]): void {
-    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
-      this.#openMembers(next, `c${next.slot}`);
-      queue.unshift(...this.#enter(next));
-    }
-  }
-
-  #testTimestamp({ slot }: CompiledNode): void {
-    if (this.#delta === undefined) return;
-    if (this.#delta.fresh.slot === slot) this.#code.test(isNewCode(slot));
-    else if (this.#delta.older.has(slot)) this.#code.test(`!(${isNewCode(slot)})`);
-  }
-
-  /** Emits the tests for a node's symbol, payload and arity. */
-  #testHead(pattern: CompiledNode): void {
-    const { slot, op, payload, children, floats } = pattern;
-    const rests = children.filter((child) => child.kind === 'rest');
-    const symbol = `symbols[r${slot}]`;
-    if (payload.kind === 'symbol') {
-      this.#code.test(`${symbol} === ${this.#constant(payload.symbol)}`);
-    } else {
-      this.#code.test(`${symbol} >= 0 && ops[${symbol}] === ${this.#constant(op)}`);
-    }
-    const arity = children.length - rests.length;
-    this.#code.line(`const s${slot} = starts[r${slot}], e${slot} = starts[r${slot} + 1];`);
-    this.#code.test(`e${slot} - s${slot} ${rests.length === 0 ? '===' : '>='} ${arity}`);
-    if (payload.kind === 'variable') {
-      const value = `payloadNumbers[${symbol}]`;
-      if (this.#bound.has(payload.slot)) {
-        this.#code.test(`${value} === r${payload.slot}`);
-      } else {
-        this.#bind(payload.slot, value);
-        this.#code.test(`r${payload.slot} !== 0`);
-      }
-    }
-    for (const [index, here] of restRanges(slot, children, floats).entries()) {
-      const first = rests[index];
-      // A repeated rest variable must equal its first occurrence.
-      if (first !== undefined && !isSameSlot(first.from, here.from)) {
-        this.#restPairs.push([first, here]);
-      }
-    }
-    this.#compareRests();
-  }
-
-  /** Matches variable and ground children directly. Returns the children still to search. */
-  #matchChildren(pattern: CompiledNode): readonly CompiledNode[] {
-    const { slot, children, floats } = pattern;
-    const open: CompiledNode[] = [];
-    const visit = (child: CompiledPattern, slotIndex: string): void => {
-      if (child.kind === 'variable') {
-        this.#bindOrTest(child.slot, `children[${slotIndex}]`);
-      } else if (isGround(child)) {
-        this.#hoist(child);
-        this.#code.test(`children[${slotIndex}] === g${child.slot}`);
-      } else {
-        this.#code.line(`const c${child.slot} = children[${slotIndex}];`);
-        open.push(child);
-      }
-    };
-    const visitGroup = (group: Group<CompiledPattern>): void => {
-      for (const [position, child] of group.children.entries()) {
-        visit(child, slotCode(shifted(group.start, position)));
-      }
-    };
-    const groups = groupsOf(slot, children, floats);
-    // Test the groups at fixed positions before looping over the floating ones.
-    for (const group of groups) if (group.start.from !== 'register') visitGroup(group);
-    for (const [index, group] of groups.entries()) {
-      if (group.start.from !== 'register') continue;
-      this.#openFloatingGroup(groups, index);
-      visitGroup(group);
-    }
-    this.#compareRests();
-    return open;
-  }
-
-  /** Opens a loop over all positions of a floating group. */
-  #openFloatingGroup(groups: readonly Group<CompiledPattern>[], index: number): void {
-    const [before, group, ...after] = groups.slice(index - 1);
-    const last = after.at(-1);
-    if (before === undefined || group === undefined || last === undefined) return;
-    const { register } = group.start;
-    const length = [group, ...after.slice(0, -1)].reduce(
-      (sum, each) => sum + each.children.length,
-      0,
+    return pattern.children.flatMap((child, position) =>
+      this.#matchClass(child, `children[s${pattern.slot} + ${position}]`),
     );
-    const from = slotCode(shifted(before.start, before.children.length));
-    const to = slotCode(shifted(last.start, -length));
-    if (this.#bound.has(register)) {
-      this.#code.test(`r${register} >= ${from} && r${register} <= ${to}`);
-    } else {
-      this.#code.open(`for (let r${register} = ${from}; r${register} <= ${to}; r${register}++) {`);
-      this.#bound.add(register);
-    }
-  }
-
-  /** Compares repeated rest variables, as soon as the e-nodes of both occurrences are bound. */
-  #compareRests(): void {
-    for (const [first, second] of this.#restPairs.splice(0)) {
-      const slots = [first.from, first.to, second.from, second.to];
-      if (!slots.every(({ register }) => this.#bound.has(register))) {
-        this.#restPairs.push([first, second]);
-        continue;
-      }
-      this.#code.test(`store.haveSameChildren(${slots.map(slotCode).join(', ')})`);
-    }
-  }
-
-  #bindOrTest(slot: number, value: string): void {
-    if (this.#bound.has(slot)) this.#code.test(`r${slot} === ${value}`);
-    else this.#bind(slot, value);
-  }
-
-  #openAllClasses(slot: number): void {
-    this.#code.open(`for (let r${slot} = 0; r${slot} < store.nodeCount; r${slot}++) {`);
-    this.#bound.add(slot);
-    this.#code.test(`leaders[r${slot}] === r${slot}`);
-  }
-
-  #openOperator({ slot, op }: CompiledNode): void {
-    const number = this.#constant(op);
-    this.#code.hoisted.add(`const last${slot} = index.endOf(${number});`);
-    this.#code.open(
-      `for (let i${slot} = index.startOf(${number}); i${slot} < last${slot}; i${slot}++) {`,
-    );
-    this.#bind(slot, `order[i${slot}]`);
-  }
-
-  /** Opens a loop over the members of an e-class that have the pattern's operator. */
-  #openMembers({ slot, op }: CompiledNode, leader: string): void {
-    const number = this.#constant(op);
-    this.#code.line(`let i${slot} = index.firstMember(${leader}, ${number});`);
-    this.#code.line(`const last${slot} = memberEnds[${leader}];`);
-    this.#code.open(`for (; i${slot} < last${slot}; i${slot}++) {`);
-    this.#bind(slot, `byClass[i${slot}]`);
-    this.#code.line(`if (ops[symbols[r${slot}]] !== ${number}) break;`);
   }
 
   /**
-   * Opens a loop over the parents of a bound variable child, or returns false if there is none.
-   * Among several it picks the one with the fewest parents at run time, which avoids heavily shared
-   * e-classes.
+   * Matches a variable or a ground pattern against the e-class that the code `leader` computes. Any
+   * other pattern needs a loop, and is returned for `#descend`.
    */
-  #openParents(pattern: CompiledNode): boolean {
-    const { slot, children } = pattern;
-    const bound = children.flatMap((child, position) =>
-      child.kind === 'variable' && this.#bound.has(child.slot)
-        ? [{ register: `r${child.slot}`, position }]
-        : [],
-    );
-    const [first, ...others] = bound;
-    if (first === undefined) return false;
-    if (others.length === 0 || children.some((child) => child.kind === 'rest')) {
-      this.#openParentsOf(pattern, first.register, first.position);
-      return true;
+  #matchClass(pattern: CompiledPattern, leader: string): CompiledNode[] {
+    if (pattern.kind === 'variable') {
+      this.#bindOrTest(pattern.slot, leader);
+      return [];
     }
-    this.#code.line(`let q${slot} = ${first.register}, at${slot} = ${first.position};`);
-    for (const { register, position } of others) {
-      const isRarer = `parentCounts[${register}] < parentCounts[q${slot}]`;
-      this.#code.line(`if (${isRarer}) { q${slot} = ${register}; at${slot} = ${position}; }`);
+    if (isGround(pattern)) {
+      this.#hoist(pattern);
+      this.#test(`${leader} === g${pattern.slot}`);
+      return [];
     }
-    this.#openParentList(slot, `q${slot}`);
-    this.#code.test(`p${slot} - starts[r${slot}] === at${slot}`);
-    return true;
+    this.#line(`const c${pattern.slot} = ${leader};`);
+    return [pattern];
   }
 
-  /** Opens a loop over the parent list of an e-class, which has one entry per use. */
-  #openParentList(slot: number, child: string): void {
-    this.#code.line(`const t${slot} = parentTails[${child}];`);
-    const step = `p${slot} = nextParents[p${slot}], more${slot} = p${slot} !== t${slot}`;
-    this.#code.open(
-      `for (let p${slot} = t${slot}, more${slot} = t${slot} >= 0; more${slot}; ${step}) {`,
-    );
-    this.#bind(slot, `owners[p${slot}]`);
-  }
-
-  /** Opens a loop over the parents that have an e-class at the pattern's child `position`. */
-  #openParentsOf(pattern: CompiledNode, child: string, position: number): void {
-    const { slot, children } = pattern;
-    this.#openParentList(slot, child);
-    const isRest = children.map((each) => each.kind === 'rest');
-    const float = pattern.floats[isRest.slice(0, position).filter(Boolean).length - 1];
-    if (!isRest.slice(0, position).includes(true)) {
-      this.#code.test(`p${slot} - starts[r${slot}] === ${position}`);
-    } else if (float === undefined || !isRest.slice(position).includes(true)) {
-      this.#code.test(`starts[r${slot} + 1] - p${slot} === ${children.length - position}`);
+  /** Emits the tests for a node's symbol, payload and arity. */
+  #testHead({ slot, op, payload, children }: CompiledNode): void {
+    const symbol = `symbols[r${slot}]`;
+    if (payload.kind === 'symbol') {
+      this.#test(`${symbol} === ${this.#constant(payload.symbol)}`);
     } else {
-      const inGroup = position - isRest.lastIndexOf(true, position) - 1;
-      this.#bindOrTest(float, `p${slot} - ${inGroup}`);
+      this.#test(`${symbol} >= 0 && ops[${symbol}] === ${this.#constant(op)}`);
     }
+    this.#line(`const s${slot} = starts[r${slot}];`);
+    this.#test(`starts[r${slot} + 1] - s${slot} === ${children.length}`);
+    if (payload.kind === 'variable') {
+      this.#bindOrTest(payload.slot, `payloadNumbers[${symbol}]`);
+      // Number 0 means that the e-node has no payload.
+      this.#test(`r${payload.slot} !== 0`);
+    }
+  }
+
+  /** Opens a loop over the e-nodes that have the pattern's operator. */
+  #openOperator({ slot, op }: CompiledNode): void {
+    const number = this.#constant(op);
+    this.#line(`const last${slot} = index.endOf(${number});`);
+    this.#open(`for (let i${slot} = index.startOf(${number}); i${slot} < last${slot}; i${slot}++)`);
+    this.#bind(slot, `order[i${slot}]`);
+  }
+
+  /** Opens a loop over the members of the e-class `c<slot>` that have the pattern's operator. */
+  #openMembers({ slot, op }: CompiledNode): void {
+    const number = this.#constant(op);
+    this.#line(`let i${slot} = index.firstMember(c${slot}, ${number});`);
+    this.#line(`const last${slot} = memberEnds[c${slot}];`);
+    this.#open(`for (; i${slot} < last${slot}; i${slot}++)`);
+    this.#bind(slot, `byClass[i${slot}]`);
+    this.#line(`if (ops[symbols[r${slot}]] !== ${number}) break;`);
+  }
+
+  /** Opens a loop over the e-nodes that have the e-class of `child` where `parent` has `child`. */
+  #openParents(parent: CompiledNode, child: CompiledNode): void {
+    const { slot, children } = parent;
+    // The parent list is circular, and has one entry per use of the e-class.
+    const tail = `t${slot}`;
+    const use = `p${slot}`;
+    const more = `more${slot}`;
+    const step = `${use} = nextParents[${use}], ${more} = ${use} !== ${tail}`;
+    this.#line(`const ${tail} = parentTails[leaders[r${child.slot}]];`);
+    this.#open(`for (let ${use} = ${tail}, ${more} = ${tail} >= 0; ${more}; ${step})`);
+    this.#bind(slot, `owners[${use}]`);
+    this.#test(`${use} - starts[r${slot}] === ${children.indexOf(child)}`);
   }
 
   /** Loads a ground subpattern, with the registers of its inner nodes, once before all loops. */
   #hoist(pattern: CompiledNode): void {
-    this.grounds.add(pattern);
     this.#hoistRegisters(pattern);
-    this.#code.hoisted.add(`const g${pattern.slot} = leaders[r${pattern.slot}];`);
+    this.#hoisted.add(`const g${pattern.slot} = leaders[r${pattern.slot}];`);
   }
 
   #hoistRegisters(pattern: CompiledNode): void {
-    this.#code.hoisted.add(`const r${pattern.slot} = ground[${pattern.slot}];`);
+    this.#hoisted.add(`const r${pattern.slot} = ground[${pattern.slot}];`);
     this.#bound.add(pattern.slot);
     for (const child of pattern.children) if (child.kind === 'node') this.#hoistRegisters(child);
   }
 
   #constant(position: number): string {
-    this.#code.hoisted.add(`const k${position} = constants[${position}];`);
+    this.#hoisted.add(`const k${position} = constants[${position}];`);
     return `k${position}`;
   }
 
   #bind(slot: number, value: string): void {
-    this.#code.line(`const r${slot} = ${value};`);
+    this.#line(`const r${slot} = ${value};`);
     this.#bound.add(slot);
+  }
+
+  #bindOrTest(slot: number, value: string): void {
+    if (this.#bound.has(slot)) this.#test(`r${slot} === ${value}`);
+    else this.#bind(slot, value);
+  }
+
+  #test(condition: string): void {
+    this.#open(`if (${condition})`);
+  }
+
+  #open(head: string): void {
+    this.#line(`${head} {`);
+    this.#depth++;
+  }
+
+  #line(text: string): void {
+    this.#lines.push(text);
   }
 }
 
@@ -409,7 +202,6 @@ export class SearchWriter {
  * does not see these strings, so keep them in step with the fields that they name.
  */
 const declarations: readonly (readonly [name: string, value: string])[] = [
-  ['closure', 'input.closure'],
   ['store', 'input.closure.store'],
   ['index', 'input.index'],
   ['ops', 'input.ops'],
@@ -424,22 +216,10 @@ const declarations: readonly (readonly [name: string, value: string])[] = [
   ['owners', 'store.owners'],
   ['nextParents', 'store.nextParents'],
   ['parentTails', 'store.parentTails'],
-  ['parentCounts', 'store.parentCounts'],
   ['leaders', 'store.classes.parents'],
   ['order', 'index.nodes'],
-  ['stamps', 'store.stamps'],
-  ['since', 'input.since'],
-  ['rootSince', 'input.rootSince'],
   ['width', 'table.width'],
 ];
-
-/** The register of the first atom's root e-node. Register 0 holds its e-class. */
-const firstRoot = 1;
-
-/** Code that tests whether the e-node in a register is new. */
-function isNewCode(slot: number): string {
-  return `stamps[r${slot}] >= ${slot === firstRoot ? 'rootSince' : 'since'}`;
-}
 
 /** Prepends only the declarations that the code uses, to save V8 compilation time. */
 function withDeclarations(code: string): string {
@@ -448,32 +228,4 @@ function withDeclarations(code: string): string {
     if (text.includes(name)) text = `const ${name} = ${value};\n${text}`;
   }
   return `'use strict';\n${text}`;
-}
-
-/** Accumulates lines of JavaScript in nested blocks, which stay open until `closeTo`. */
-class BlockWriter {
-  readonly lines: string[] = [];
-  /** Distinct lines that precede all blocks. */
-  readonly hoisted: Set<string> = new Set();
-  /** The number of open blocks. */
-  depth = 0;
-
-  line(text: string): void {
-    this.lines.push(text);
-  }
-
-  /** Opens a block. `head` includes the opening brace. */
-  open(head: string): void {
-    this.lines.push(head);
-    this.depth++;
-  }
-
-  test(condition: string): void {
-    this.open(`if (${condition}) {`);
-  }
-
-  closeTo(depth: number): void {
-    this.lines.push('}'.repeat(this.depth - depth));
-    this.depth = depth;
-  }
 }

@@ -1,48 +1,52 @@
 /** Substitutions: the bindings of a match's variables. */
-import { defined } from '../../base/assert.ts';
-import type { ClassId } from '../ids.ts';
+import { invariant } from '../../base/assert.ts';
+import type { SymbolTable } from '../core/symbol-table.ts';
+import { type ClassId, classId } from '../ids.ts';
+import { at } from '../typed-arrays.ts';
+import type { Variable } from './compiled-pattern.ts';
 
 /**
  * The bindings of one match. An accessor throws if the name is unbound or has another kind.
  * E-classes were canonical when the match was found, so call `find` again after a union.
  */
 export type Substitution<P> = {
-  readonly has: (name: string) => boolean;
   readonly class: (name: string) => ClassId;
   readonly payload: (name: string) => P;
-  readonly rest: (name: string) => readonly ClassId[];
-  /** All bindings, in pattern order. */
-  readonly entries: () => readonly (readonly [name: string, binding: Binding<P>])[];
 };
 
-export type Binding<P> =
-  | { readonly kind: 'class'; readonly id: ClassId }
-  | { readonly kind: 'payload'; readonly value: P }
-  | { readonly kind: 'rest'; readonly ids: readonly ClassId[] };
+/** A view of the row at `offset`. It does not copy, so it is valid only until the row changes. */
+export class RegisterSubstitution<P> implements Substitution<P> {
+  readonly #symbols: SymbolTable<P>;
+  readonly #variables: ReadonlyMap<string, Variable>;
+  readonly #registers: Int32Array;
+  readonly #offset: number;
 
-/** Builds a substitution from explicit bindings, for custom searchers. */
-export function substitution<P = never>(bindings: {
-  readonly classes?: Readonly<Record<string, ClassId>>;
-  readonly payloads?: Readonly<Record<string, P>>;
-  readonly rests?: Readonly<Record<string, readonly ClassId[]>>;
-}): Substitution<P> {
-  const classes = new Map(Object.entries(bindings.classes ?? {}));
-  const payloads = new Map(Object.entries(bindings.payloads ?? {}));
-  const rests = new Map(Object.entries(bindings.rests ?? {}));
-  const entries: readonly (readonly [string, Binding<P>])[] = [
-    ...[...classes].map(([name, id]) => [name, { kind: 'class', id }] as const),
-    ...[...payloads].map(([name, value]) => [name, { kind: 'payload', value }] as const),
-    ...[...rests].map(([name, ids]) => [name, { kind: 'rest', ids }] as const),
-  ];
-  return {
-    has: (name) => classes.has(name) || payloads.has(name) || rests.has(name),
-    class: (name) => defined(classes.get(name), unboundMessage(name, 'a class')),
-    payload: (name) => defined(payloads.get(name), unboundMessage(name, 'a payload')),
-    rest: (name) => defined(rests.get(name), unboundMessage(name, 'a rest')),
-    entries: () => entries,
-  };
-}
+  constructor(
+    symbols: SymbolTable<P>,
+    variables: ReadonlyMap<string, Variable>,
+    registers: Int32Array,
+    offset: number,
+  ) {
+    this.#symbols = symbols;
+    this.#variables = variables;
+    this.#registers = registers;
+    this.#offset = offset;
+  }
 
-export function unboundMessage(name: string, kind: string): string {
-  return `\`?${name}\` is not bound to ${kind}`;
+  class(name: string): ClassId {
+    return classId(this.#register(name, 'class'));
+  }
+
+  payload(name: string): P {
+    const value = this.#symbols.payload(this.#register(name, 'payload'));
+    invariant(value !== undefined, 'payload variables match nodes with payload only');
+    return value;
+  }
+
+  #register(name: string, kind: Variable['kind']): number {
+    const variable = this.#variables.get(name);
+    // Build the message only on failure, because conditions call this for every match.
+    if (variable?.kind !== kind) invariant(false, `\`?${name}\` is not bound to a ${kind}`);
+    return at(this.#registers, this.#offset + variable.slot);
+  }
 }

@@ -1,15 +1,12 @@
-/** Tests tree extraction and random extraction. */
+/** Tests tree extraction. */
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Prng } from '../../../src/base/prng.ts';
 import { EGraph, type ENode } from '../../../src/egraph/egraph.ts';
 import { extractTree, termSize } from '../../../src/egraph/extract/extract-tree.ts';
 import type { ClassId } from '../../../src/egraph/ids.ts';
 import { saturate } from '../../../src/egraph/saturate.ts';
 import { printTerm, type Term } from '../../../src/egraph/term.ts';
-import { extractRandom, RandomExtractor } from '../../rules/support/random-extractor.ts';
-import { sumGraph, sumRules } from '../support/math-language.ts';
 import { build, commands } from '../support/random-graph.ts';
 import { rule, termOf } from '../support/read.ts';
 
@@ -110,76 +107,5 @@ test('extraction agrees with a naive fixpoint on random graphs', () => {
       }
     }),
     { seed: 20261126, numRuns: 150 },
-  );
-});
-
-test('a random term belongs to the e-class that it was drawn from', () => {
-  const egraph = sumGraph(5);
-  const root = egraph.nodesWith('+').at(-1) ?? egraph.add('x0');
-  saturate(egraph, sumRules);
-  const prng = Prng.fromSeed(7);
-  const extractor = new RandomExtractor(egraph);
-  const seen = new Set<string>();
-  for (let draw = 0; draw < 400; draw++) {
-    const term = extractor.draw([root], prng)?.termOf(root);
-    if (term === undefined) throw new Error('the sum has finite terms');
-    const found = egraph.lookupTerm(term);
-    expect(found !== undefined && egraph.same(found, root)).toBe(true);
-    seen.add(printTerm(term));
-  }
-  expect(seen.size).toBeGreaterThan(250);
-});
-
-test('random extraction avoids cycles and reaches every acyclic choice', () => {
-  const egraph = new EGraph<number>();
-  const [a, b] = [egraph.add('a'), egraph.add('b')];
-  egraph.union(a, egraph.add('f', [b]), 'axiom');
-  egraph.union(b, egraph.add('g', [a]), 'axiom');
-  egraph.rebuild();
-  const extractor = new RandomExtractor(egraph);
-  const counts = new Map<string, number>();
-  const prng = Prng.fromSeed(11);
-  for (let draw = 0; draw < 600; draw++) {
-    const text = printTerm(extractor.draw([a], prng)?.termOf(a) ?? termOf('none'));
-    counts.set(text, (counts.get(text) ?? 0) + 1);
-  }
-  expect([...counts.keys()].sort()).toEqual(['(f b)', 'a']);
-  expect(Math.min(...counts.values())).toBeGreaterThan(200);
-});
-
-test('random extraction for several roots is determined by the seed', () => {
-  const egraph = sumGraph(6);
-  saturate(egraph, sumRules);
-  const roots = egraph.nodesWith('+').slice(0, 3);
-  const extractor = new RandomExtractor(egraph);
-  const draw = (seed: number): readonly string[] => {
-    const extraction = extractor.draw(roots, Prng.fromSeed(seed));
-    return roots.map((root) =>
-      extraction === undefined ? '' : printTerm(extraction.termOf(root)),
-    );
-  };
-  expect(draw(3)).toEqual(draw(3));
-  expect(draw(3)).not.toEqual(draw(4));
-  expect(draw(5)[0]).toBe(
-    extractRandom(egraph, roots[0] ?? egraph.add('x0'), Prng.fromSeed(5)) === undefined
-      ? ''
-      : draw(5)[0],
-  );
-});
-
-test('random draws of random graphs are well-founded', () => {
-  fc.assert(
-    fc.property(commands, fc.nat(), (script, seed) => {
-      const egraph = new EGraph<number>();
-      build(egraph, script);
-      const extractor = new RandomExtractor(egraph);
-      const extraction = extractor.draw(egraph.classes(), Prng.fromSeed(seed));
-      for (const id of egraph.classes()) {
-        const chosen = extraction?.nodeOf(id);
-        expect(chosen !== undefined && egraph.same(chosen, id)).toBe(true);
-        expect(extraction?.termOf(id)).toBeDefined();
-      }
-    }),
-    { seed: 20261127, numRuns: 100 },
   );
 });

@@ -54,16 +54,11 @@ function instanceEqualTo(
   explainer: Explainer<number>,
 ): Term<number> {
   const id = egraph.lookupTerm(start);
-  const found = matchesOf(egraph, [{ variable: 'the goal', pattern: wanted }]).find(
-    ({ root }) => id !== undefined && egraph.same(root, id),
-  );
+  const [found] = id === undefined ? [] : matchesOf(egraph, wanted, id);
   if (found === undefined) throw new Error('the goal holds');
   const instance = (subpattern: Pattern<number>): Term<number> =>
     subpattern.kind === 'variable'
       ? explainer.termOf(found.substitution.class(subpattern.name) as NodeId)
-      : term(
-          subpattern.op,
-          subpattern.children.flatMap((child) => (child.kind === 'rest' ? [] : [instance(child)])),
-        );
+      : term(subpattern.op, subpattern.children.map(instance));
   return instance(wanted);
 }

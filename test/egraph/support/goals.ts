@@ -216,7 +216,7 @@ export const propositionRules: readonly RuleText[] = [
   ruleText('negate-twice', '?a => (~ (~ ?a))'),
   ruleText('commute-or', '(| ?a ?b) => (| ?b ?a)'),
   ruleText('commute-and', '(& ?a ?b) => (& ?b ?a)'),
-  ruleText('resolve', '?p = true, ?p = (& (-> ?a ?b) (-> (~ ?a) ?c)) => ?p = (| ?b ?c)'),
+  ruleText('resolve', '(& (-> ?a ?b) (-> (~ ?a) ?c)) => (| ?b ?c)', 'true'),
 ];
 
 const small = { iterationsMax: 20, nodesMax: 5000 };

@@ -1,8 +1,7 @@
-/**
- * Checks the invariants of a rebuilt e-graph through its public methods. For tests and debugging.
- */
+/** Checks the invariants of a rebuilt e-graph. */
 import type { EGraph } from '../../../src/egraph/egraph.ts';
 import type { ClassId, NodeId } from '../../../src/egraph/ids.ts';
+import { at } from '../../../src/egraph/typed-arrays.ts';
 
 /**
  * Returns one message per violated invariant, or none if the e-graph is consistent. The invariants
@@ -30,7 +29,7 @@ export function checkInvariants<P>(egraph: EGraph<P>): readonly string[] {
   }
   for (const id of egraph.classes()) {
     const expected = [...(parents.get(id) ?? [])].sort((a, b) => a - b).join(' ');
-    const found = egraph.parentsOf(id).join(' ');
+    const found = parentsOf(egraph, id).join(' ');
     if (expected !== found)
       problems.push(`class ${id} has parents ${expected}, but lists ${found}`);
   }
@@ -41,6 +40,21 @@ export function checkInvariants<P>(egraph: EGraph<P>): readonly string[] {
     problems.push(`${egraph.classes().length} classes, ${egraph.classCount} counted`);
   }
   return problems;
+}
+
+/** The distinct visible e-nodes in the parent list of an e-class, oldest first. */
+export function parentsOf<P>(egraph: EGraph<P>, id: ClassId): readonly number[] {
+  const { store } = egraph.closure;
+  const tail = at(store.parentTails, egraph.find(id));
+  if (tail < 0) return [];
+  const parents = new Set<number>();
+  let slot = tail;
+  do {
+    const owner = at(store.owners, slot);
+    if (store.isVisible(owner)) parents.add(owner);
+    slot = at(store.nextParents, slot);
+  } while (slot !== tail);
+  return [...parents].sort((a, b) => a - b);
 }
 
 function checkNode<P>(

@@ -123,7 +123,7 @@ function moveUnderLambda(name: string, left: string): Rule<number> {
       const renamed = egraph.add('let', [w, egraph.add('var', [fresh]), body]);
       return egraph.add('lam', [fresh, egraph.add('let', [v, e, renamed])]);
     },
-    { when: isDistinct, reads: 'match' },
+    { when: isDistinct },
   );
 }
 
@@ -135,6 +135,6 @@ export const lambdaGoalRuleSet: readonly Rule<number>[] = lambdaGoalRules.map(
     if (condition === 'alike') return dropTest(name, left);
     const holds = conditions.get(condition);
     if (holds === undefined) throw new Error(`no condition ${condition}`);
-    return rule(name, `${left} => ${right}`, { when: holds, reads: 'match' });
+    return rule(name, `${left} => ${right}`, { when: holds });
   },
 );

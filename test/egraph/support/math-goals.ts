@@ -111,7 +111,6 @@ export const mathGoalRuleSet: readonly Rule<number>[] = mathGoalRules.map(
     if (when.length === 0) return rule(name, `${left} => ${right}`);
     const conditions = when.map(conditionOf);
     return rule(name, `${left} => ${right}`, {
-      reads: 'match',
       when: (egraph, found, root) => conditions.every((holds) => holds(egraph, found, root)),
     });
   },

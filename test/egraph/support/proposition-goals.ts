@@ -1,7 +1,7 @@
 /** Propositional logic, with constant folding of truth values. */
 import type { Analysis } from '../../../src/egraph/egraph.ts';
 import { EGraph } from '../../../src/egraph/egraph.ts';
-import type { Rule } from '../../../src/egraph/rule.ts';
+import type { Condition, Rule } from '../../../src/egraph/rule.ts';
 import { type GoalText, propositionRules } from './goals.ts';
 import { rule, termOf } from './read.ts';
 
@@ -58,6 +58,9 @@ export function graphAssuming({ start }: GoalText): EGraph<number> {
   return egraph;
 }
 
+const isTrue: Condition<number> = (egraph, _, root) => egraph.factsOf(truth)?.of(root) === true;
+
 export const propositionRuleSet: readonly Rule<number>[] = propositionRules.map(
-  ({ name, left, right }) => rule(name, `${left} => ${right}`),
+  ({ name, left, right, when }) =>
+    rule(name, `${left} => ${right}`, when.includes('true') ? { when: isTrue } : {}),
 );

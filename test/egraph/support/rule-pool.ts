@@ -12,15 +12,9 @@ export const rulePool: readonly Rule<number>[] = [
   rule('twice', '(f (h ?x) (h ?x)) => (h ?x)'),
   rule('tagged', '(f[?p] ?x) => (h[?p] ?x)'),
   rule('any', '(g[_] ?x ?y) => (g ?x)'),
-  rule('list', '(h ?x ?xs...) => (h ?xs...)'),
-  rule('nested', '(f ?xs... (g ?ys...)) => (h ?ys... ?xs...)'),
-  rule('pick', '(f[_] ?xs... (g ?x) ?ys...) => (h ?ys... ?x ?xs...)'),
   rule('ground', '(f ?x f) => (g ?x)'),
   rule('constant', 'f => g'),
   rule('grow', '?x => (g ?x)'),
-  rule('join', '?a = (f ?x), ?b = (g ?x) => ?a = ?b'),
-  rule('class', '?a = (f ?x ?y), ?a = (g ?z) => ?z = (h ?x)'),
-  rule('pair', '?a = (h (g ?x)), ?b = (f ?x ?y) => ?b = (g ?x), ?a = (f ?y)'),
 ];
 
 export const someRules: fc.Arbitrary<readonly Rule<number>[]> = fc.subarray([...rulePool], {

@@ -1,6 +1,7 @@
 /** Saturates until a goal holds or a limit is reached. */
 import type { EGraph } from '../../../src/egraph/egraph.ts';
-import { Goal } from '../../../src/egraph/match/query.ts';
+import type { Pattern } from '../../../src/egraph/match/pattern.ts';
+import { matchesOf } from '../../../src/egraph/match/query.ts';
 import type { Rule } from '../../../src/egraph/rule.ts';
 import { type SaturateOptions, Saturation } from '../../../src/egraph/saturate.ts';
 import type { Term } from '../../../src/egraph/term.ts';
@@ -13,14 +14,14 @@ export type GoalOutcome = { readonly isProved: boolean; readonly iterations: num
 export class GoalRun {
   readonly #text: GoalText;
   readonly #terms: readonly Term<number>[];
-  readonly #goal: Goal<number>;
+  readonly #goals: readonly Pattern<number>[];
 
   constructor(text: GoalText) {
     this.#text = text;
     this.#terms = [...(text.extraTerm === undefined ? [] : [text.extraTerm]), text.start].map(
       termOf,
     );
-    this.#goal = new Goal(text.goals.map(pattern));
+    this.#goals = text.goals.map(pattern);
   }
 
   run(
@@ -33,7 +34,7 @@ export class GoalRun {
     const saturation = new Saturation(egraph, rules, { iterationsMax, nodesMax, ...options });
     for (;;) {
       egraph.rebuild();
-      const isProved = this.#goal.holdsIn(egraph, root);
+      const isProved = this.#goals.every((goal) => matchesOf(egraph, goal, root).length > 0);
       const { length: iterations } = saturation.iterations;
       if (isProved || saturation.step() !== undefined) return { isProved, iterations };
     }

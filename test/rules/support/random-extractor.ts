@@ -9,15 +9,6 @@ import type { EGraph } from '../../../src/egraph/egraph.ts';
 import { type Extraction, extraction } from '../../../src/egraph/extract/extraction.ts';
 import type { ClassId, NodeId } from '../../../src/egraph/ids.ts';
 
-/** Draws one random extraction for `root`. Returns `undefined` if it has no finite term. */
-export function extractRandom<P>(
-  egraph: EGraph<P>,
-  root: ClassId,
-  prng: Prng,
-): Extraction<P> | undefined {
-  return new RandomExtractor(egraph).draw([root], prng);
-}
-
 type Candidate = {
   readonly id: NodeId;
   readonly owner: ClassId;

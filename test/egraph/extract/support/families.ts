@@ -7,6 +7,7 @@ import {
 } from '../../../../src/egraph/extract/dag/choice-graph.ts';
 import { choicesOfEGraph } from '../../../../src/egraph/extract/dag/convert.ts';
 import { saturate } from '../../../../src/egraph/saturate.ts';
+import { parentsOf } from '../../support/invariants.ts';
 import { mathGraph, mathRules } from '../../support/math-language.ts';
 
 export function graphOfClasses(
@@ -91,7 +92,7 @@ export function cyclic(seed: number, classCount: number): ChoiceGraph {
 export function mathematics(seed: number, iterationsMax: number): ChoiceGraph {
   const prng = Prng.fromSeed(seed);
   const egraph = mathGraph();
-  const roots = egraph.classes().filter((id) => egraph.parentsOf(id).length === 0);
+  const roots = egraph.classes().filter((id) => parentsOf(egraph, id).length === 0);
   saturate(egraph, mathRules, { iterationsMax, nodesMax: 10_000_000, matchesMax: 100_000_000 });
   const costs = new Map<string, number>();
   return choicesOfEGraph(egraph, roots, ({ op }) => {
