@@ -31,7 +31,8 @@ export function percent(before: number, after: number): string {
   if (before === after) return '=';
   if (before === 0) return '';
   const change = Math.round((after / before - 1) * 100);
-  return change > 0 ? `+${change}%` : change === 0 ? '=' : `${change}%`;
+  if (change === 0) return '=';
+  return change > 0 ? `+${change}%` : `${change}%`;
 }
 
 export function seconds(ms: number): string {

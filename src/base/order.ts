@@ -11,11 +11,13 @@ import { invariant } from './assert.ts';
 export type Comparator<T> = (a: T, b: T) => number;
 
 export function compareNumbers(a: number, b: number): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
 }
 
 export function compareStrings(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
 }
 
 export function compareBooleans(a: boolean, b: boolean): number {

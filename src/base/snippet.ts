@@ -66,7 +66,9 @@ export function emptyGutter(style: SnippetStyle): string {
 export function visible(text: string): string {
   return text.replace(unprintable, (character) => {
     const code = character.charCodeAt(0);
-    return code < 0x20 ? String.fromCharCode(0x2400 + code) : code === 0x7f ? '\u2421' : '\ufffd';
+    // Unicode has a picture for each ASCII control character, from U+2400 on.
+    if (code < 0x20) return String.fromCharCode(0x2400 + code);
+    return code === 0x7f ? '\u2421' : '\ufffd';
   });
 }
 

@@ -4,9 +4,14 @@
  */
 
 import { persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
-import { type Clause, type Head, presentAtoms, readsOf } from '../../../src/language/ir/clause.ts';
+import { holds, lacks, next, now, variables, volatile } from '../../../src/language/ir/build.ts';
+import {
+  type Clause,
+  plainArguments,
+  presentAtoms,
+  readsOf,
+} from '../../../src/language/ir/clause.ts';
 import { persistClause } from '../../../src/language/ir/edit.ts';
-import { variable } from '../../../src/language/ir/expression.ts';
 import { freshName } from '../../../src/language/ir/names.ts';
 import type { Program, Relation, Role } from '../../../src/language/ir/program.ts';
 import { inboundChannels } from '../../../src/language/ir/schema.ts';
@@ -70,42 +75,25 @@ function recordDerived(
 ): PassProposal<TakeOnce> {
   const delta = freshName(program, `${relation.name}News`);
   const derived = freshName(program, `${relation.name}Told`);
-  const args = clause.head.args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : []));
-  const columns = relation.columns.map(({ name }) => variable(name));
-  const headOf = (name: string): Head => ({
-    relation: name,
-    args: columns.map((value) => ({ kind: 'plain', value })),
-    destination: null,
-  });
-  const fromDelta: Clause['body'] = [
-    { kind: 'atom', atom: { relation: delta, args: columns, at: null } },
-  ];
+  const columns = variables(relation.columns.map(({ name }) => name));
+  const fromDelta = [holds(delta, columns)];
   const added: readonly Clause[] = [
     {
       ...clause,
       head: { ...clause.head, relation: delta },
-      body: [...clause.body, { kind: 'negated', atom: { relation: derived, args, at: null } }],
+      body: [...clause.body, lacks(derived, plainArguments(clause.head))],
     },
-    {
-      id: `${clause.id}Derives`,
-      kind: 'now',
-      head: headOf(relation.name),
-      body: fromDelta,
-      written: 'clause',
-    },
-    {
-      id: `${clause.id}Tells`,
-      kind: 'next',
-      head: headOf(derived),
-      body: fromDelta,
-      written: 'clause',
-    },
+    now(relation.name, columns, fromDelta, `${clause.id}Derives`),
+    next(derived, columns, fromDelta, `${clause.id}Tells`),
     persistClause(`${clause.id}Told`, derived, relation),
   ];
-  const plain = { columns: relation.columns, dependencies: [], durable: false };
   const changed: Role = {
     ...role,
-    relations: [...role.relations, { name: delta, ...plain }, { name: derived, ...plain }],
+    relations: [
+      ...role.relations,
+      volatile(delta, relation.columns),
+      volatile(derived, relation.columns),
+    ],
     clauses: role.clauses.flatMap((each) => (each === clause ? added : [each])),
   };
   return {

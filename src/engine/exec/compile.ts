@@ -61,6 +61,8 @@ export function compileRole(program: Program, role: Role, options: CompileOption
   const kernel = compileKernel(program, role, layout, { ...options, constant, merging });
   const { plan } = kernel;
   const sends = plan.clauses.filter(({ clause }) => clause.kind === 'send');
+  const requests = program.channels.filter(({ from }) => roleNamed(program, from)?.external);
+  const persists = plan.clauses.filter(({ clause }) => isPersist(clause));
   return {
     role: role.name,
     slotCount: layout.names.length,
@@ -68,11 +70,7 @@ export function compileRole(program: Program, role: Role, options: CompileOption
     relationCount: layout.relationCount,
     merging,
     channels: layout.channels,
-    requests: new Set(
-      program.channels.flatMap(({ name, from }) =>
-        roleNamed(program, from)?.external ? [name] : [],
-      ),
-    ),
+    requests: new Set(requests.map(({ name }) => name)),
     timers: layout.timers,
     staticFacts: staticFacts(layout, options, scope),
     durable: durables(role, layout),
@@ -89,9 +87,7 @@ export function compileRole(program: Program, role: Role, options: CompileOption
     limits,
     kernel: kernel.make,
     text: kernel.text,
-    persists: plan.clauses.flatMap(({ clause, slot, index }) =>
-      isPersist(clause) ? [{ slot, index }] : [],
-    ),
+    persists: persists.map(({ slot, index }) => ({ slot, index })),
     watched: plan.watched,
     latched: latchedCode(program, role, layout, options),
   };
@@ -188,16 +184,19 @@ function staticFacts(
   scope: (table: VariableTable) => ExpressionScope,
 ): NodeCode['staticFacts'] {
   const byMember = new Map<number, ReturnType<NodeCode['staticFacts']>>();
-  const make = (me: number): ReturnType<NodeCode['staticFacts']> => [
-    ...layout.statics.map(({ slot, table }) => ({
+  const make = (me: number): ReturnType<NodeCode['staticFacts']> => {
+    const evaluateRow = (row: readonly Expression[]) =>
+      row.map((each) => evaluateAlone(each, me, scope));
+    const tables = layout.statics.map(({ slot, table }) => ({
       slot,
-      facts: FactSet.of(table.facts.map((row) => row.map((e) => evaluateAlone(e, me, scope)))),
-    })),
-    ...layout.members.map(({ slot, role }) => ({
-      slot,
-      facts: FactSet.of(Array.from({ length: options.members(role) }, (_, member) => [member])),
-    })),
-  ];
+      facts: FactSet.of(table.facts.map(evaluateRow)),
+    }));
+    const memberLists = layout.members.map(({ slot, role }) => {
+      const members = Array.from({ length: options.members(role) }, (_, member) => [member]);
+      return { slot, facts: FactSet.of(members) };
+    });
+    return [...tables, ...memberLists];
+  };
   return (me) => {
     const found = byMember.get(me) ?? make(me);
     byMember.set(me, found);

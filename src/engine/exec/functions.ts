@@ -191,7 +191,9 @@ function idLimit(program: Program, role: string): number {
 
 function depthOf(value: Value): number {
   if (typeof value !== 'object') return 0;
-  const parts = isTuple(value) ? value : value.kind === 'set' ? value.items : value.entries.flat();
+  let parts: readonly Value[];
+  if (isTuple(value)) parts = value;
+  else parts = value.kind === 'set' ? value.items : value.entries.flat();
   return parts.reduce<number>((depth, part) => Math.max(depth, 1 + depthOf(part)), 0);
 }
 

@@ -29,22 +29,17 @@ export function withoutLatchGuards(role: Role): Specialization | null {
 const known = new WeakMap<Role, Specialization | null>();
 
 function specialize(role: Role): Specialization | null {
-  const negated = new Set(
-    role.clauses.flatMap(({ body }) =>
-      body.flatMap((literal) => (literal.kind === 'negated' ? [literal.atom.relation] : [])),
-    ),
+  const negations = role.clauses
+    .flatMap(({ body }) => body)
+    .filter((each) => each.kind === 'negated');
+  const negated = new Set(negations.map(({ atom }) => atom.relation));
+  const derivingNegated = role.clauses.filter(
+    ({ head }) => head.args.length > 0 && negated.has(head.relation),
   );
   const latches = role.clauses
     .filter((clause) => isPersist(clause) && clause.head.args.length === 0)
     .map(({ head }) => head.relation)
-    .filter((latch) =>
-      role.clauses.some(
-        (clause) =>
-          clause.head.args.length > 0 &&
-          negated.has(clause.head.relation) &&
-          unguarded(clause, [latch]) !== clause,
-      ),
-    );
+    .filter((latch) => derivingNegated.some((clause) => unguarded(clause, [latch]) !== clause));
   if (latches.length === 0) return null;
   const clauses = role.clauses.map((clause) => unguarded(clause, latches));
   return { latches, role: { ...role, clauses } };

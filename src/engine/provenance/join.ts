@@ -48,12 +48,14 @@ export type Overlay = (literal: AtomLiteral, slot: number) => Timeline | undefin
 
 /** Returns one expression per column, after the destination if there is one. Aggregates are `_`. */
 export const headRow: (head: Head) => readonly Expression[] = memoized(
-  ({ destination, args }: Head) => [
-    ...(destination === null ? [] : [destination]),
-    ...args.flatMap((arg) =>
-      arg.kind === 'plain' ? [arg.value] : Array<Expression>(widthOf(arg)).fill(WILDCARD),
-    ),
-  ],
+  ({ destination, args }: Head) => {
+    const row: Expression[] = destination === null ? [] : [destination];
+    for (const arg of args) {
+      if (arg.kind === 'plain') row.push(arg.value);
+      else row.push(...Array<Expression>(widthOf(arg)).fill(WILDCARD));
+    }
+    return row;
+  },
 );
 
 /** Returns the valuation that a head pattern implies, or null if the head cannot match it. */

@@ -244,18 +244,22 @@ class FactParser {
     const { topology, types } = this.#scope;
     const first = this.#next;
     if (this.#kind !== 'name') {
-      return (this.#accept('-') ? -1 : 1) * Number(this.#take('int', expected)) + 0;
+      const sign = this.#accept('-') ? -1 : 1;
+      // Adding 0 turns -0 into 0.
+      return sign * Number(this.#take('int', expected)) + 0;
     }
-    const name =
-      this.#take('name') + (this.#accept('.') ? `.${this.#take('name', 'a variant')}` : '');
-    const [value, other] = new Set([
-      ...topology.program.parameters.flatMap((each) => (each.name === name ? [each.value] : [])),
-      ...[...types.enums].flatMap(([type, variants]) =>
-        variants.flatMap((each, index) =>
-          [each, `${type}.${each}`].includes(name) ? [index] : [],
-        ),
-      ),
-    ]);
+    let name = this.#take('name');
+    if (this.#accept('.')) name += `.${this.#take('name', 'a variant')}`;
+    const meanings = new Set<number>();
+    for (const parameter of topology.program.parameters) {
+      if (parameter.name === name) meanings.add(parameter.value);
+    }
+    for (const [type, variants] of types.enums) {
+      for (const [index, variant] of variants.entries()) {
+        if (name === variant || name === `${type}.${variant}`) meanings.add(index);
+      }
+    }
+    const [value, other] = meanings;
     if (other !== undefined) this.#fail(`the name of an enum before \`.${name}\``, first);
     return value ?? this.#fail(expected, first);
   }

@@ -118,13 +118,13 @@ class Search {
       const routed = sent.find(({ origin }) => origin?.destination === member);
       if (routed !== undefined)
         return [{ kind: 'underivable', fact, note: `its route leads to ${routed.to}` }];
-      return nodes.flatMap((sender) =>
-        (roleNamed(program, sender.role)?.clauses ?? [])
-          .filter(({ kind, head }) => kind === 'send' && head.relation === name)
-          .flatMap((clause) =>
-            this.#attempt({ node: run.node(sender.name), clause, row: [member, ...row], fact }),
-          ),
-      );
+      return nodes.flatMap((sender) => {
+        const clauses = roleNamed(program, sender.role)?.clauses ?? [];
+        const sends = clauses.filter(({ kind, head }) => kind === 'send' && head.relation === name);
+        return sends.flatMap((clause) =>
+          this.#attempt({ node: run.node(sender.name), clause, row: [member, ...row], fact }),
+        );
+      });
     });
   }
 
@@ -482,29 +482,30 @@ class Search {
     helps: Wanted['helps'] = () => true,
   ): readonly Obstacle[] {
     const sent = this.#run.messages(channel, row).filter((each) => to === null || each.to === to);
-    return [...groupBy(sent, (each) => keyOfFact([each.to, each.fact])).values()]
+    const copiesByMessage = groupBy(sent, (each) => keyOfFact([each.to, each.fact]));
+    const unread = [...copiesByMessage.values()]
       .filter((copies) => copies.every(({ reads }) => reads.length === 0))
       .map((copies) => copies.filter((each) => (each.loss ?? each).at <= this.#deadline))
-      .filter(([first]) => first !== undefined && helps(first.fact))
-      .slice(0, messagesMax)
-      .map((copies) => {
-        const failed = copies.find(({ loss }) => loss?.reason === 'failed');
-        const last = failed ?? at(copies, copies.length - 1);
-        const { from, origin, loss } = last;
-        const earlier =
-          failed || copies.length === 1
-            ? ''
-            : `; ${counted(copies.length - 1, 'earlier attempt')} did not arrive either`;
-        return {
-          kind: failed ? 'failed' : loss === null ? 'in-flight' : 'lost',
-          fact: this.#run.printMessage(channel, last.fact, last.to),
-          node: from,
-          atMs: last.at / 1000,
-          ...(origin && { tick: origin.tick, clause: origin.clause }),
-          note: `${from} sent it at ${printTime(last.at)}, but ${fateOf(last)}${earlier}`,
-          evidence: () => [this.#why.sent(last)],
-        };
-      });
+      .filter(([first]) => first !== undefined && helps(first.fact));
+    return unread.slice(0, messagesMax).map((copies) => {
+      const failed = copies.find(({ loss }) => loss?.reason === 'failed');
+      const last = failed ?? at(copies, copies.length - 1);
+      const { from, origin, loss } = last;
+      let note = `${from} sent it at ${printTime(last.at)}, but ${fateOf(last)}`;
+      if (!failed && copies.length > 1) {
+        note += `; ${counted(copies.length - 1, 'earlier attempt')} did not arrive either`;
+      }
+      const undelivered = loss === null ? 'in-flight' : 'lost';
+      return {
+        kind: failed ? 'failed' : undelivered,
+        fact: this.#run.printMessage(channel, last.fact, last.to),
+        node: from,
+        atMs: last.at / 1000,
+        ...(origin && { tick: origin.tick, clause: origin.clause }),
+        note,
+        evidence: () => [this.#why.sent(last)],
+      };
+    });
   }
 }
 
@@ -564,9 +565,8 @@ function nearest(
 ): { fact: Fact; from: number; to: number } {
   const all = entries.flatMap(({ fact, ticks }) => ticks.map((each) => ({ fact, ...each })));
   const earlier = all.filter(({ to }) => to < tick);
-  return earlier.length > 0
-    ? earlier.reduce((a, b) => (a.to >= b.to ? a : b))
-    : all.reduce((a, b) => (a.from <= b.from ? a : b));
+  if (earlier.length > 0) return earlier.reduce((last, each) => (last.to >= each.to ? last : each));
+  return all.reduce((first, each) => (first.from <= each.from ? first : each));
 }
 
 /** Returns what kept the next tick from following this one, or null. */

@@ -83,15 +83,12 @@ class NodeDerivations {
   constructor(node: ReplayedNode, all: Derivations) {
     this.#node = node;
     this.#all = all;
-    const reads = (slot: number): readonly number[] =>
-      node
-        .clausesOf(slot, 'now')
-        .flatMap(({ body }) =>
-          body.flatMap((each) => (each.kind === 'atom' ? [node.slotOf(each)] : [])),
-        );
-    const cycles = stronglyConnected([...node.role.relations.keys()], reads).filter(
-      ({ cyclic }) => cyclic,
-    );
+    const reads = (slot: number): readonly number[] => {
+      const literals = node.clausesOf(slot, 'now').flatMap(({ body }) => body);
+      return literals.filter((each) => each.kind === 'atom').map((each) => node.slotOf(each));
+    };
+    const components = stronglyConnected([...node.role.relations.keys()], reads);
+    const cycles = components.filter(({ cyclic }) => cyclic);
     this.#components = new Map(cycles.flatMap(({ nodes }) => nodes.map((slot) => [slot, nodes])));
   }
 
@@ -105,32 +102,33 @@ class NodeDerivations {
   /** Describes a firing, apart from its head. */
   fired({ clause, fact, solutions }: Firing, tick: number): Omit<LazyStep, 'fact'> {
     const node = this.#node;
-    const premises = (): readonly LazyStep[] => {
-      const positive = solutions.flatMap(({ matched }) =>
-        matched.map((each) => this.held(each.slot, each.fact, tick)),
-      );
-      const absent = ofBody.flatMap(({ bindings }) =>
-        clause.body.flatMap((literal) =>
-          literal.kind === 'negated'
-            ? `!${node.print(node.slotOf(literal), node.unifier.rowOf(literal.atom.args, bindings))}`
-            : [],
-        ),
-      );
-      const negative = [...new Set(absent)].map(
-        (text): LazyStep => ({ kind: 'absent', fact: text, ...node.at(tick) }),
-      );
-      return [...byRelevance(positive, fact), ...negative];
-    };
     // The other solutions are those of `default .. over`.
     const ofBody = solutions.filter(({ matched }) =>
       matched.every(({ literal }) => clause.body.includes(literal)),
     );
-    const conditions = clause.body.flatMap((literal) =>
-      literal.kind === 'condition' && ofBody.length === 1
-        ? printBound(literal.expression, at(ofBody, 0).bindings)
-        : [],
-    );
-    const note = ofBody.length === 0 ? 'the default of an empty group' : conditions.join(', ');
+    const premises = (): readonly LazyStep[] => {
+      const positive = solutions.flatMap(({ matched }) =>
+        matched.map((each) => this.held(each.slot, each.fact, tick)),
+      );
+      const negations = clause.body.filter((literal) => literal.kind === 'negated');
+      const absent = new Set<string>();
+      for (const { bindings } of ofBody) {
+        for (const literal of negations) {
+          const row = node.unifier.rowOf(literal.atom.args, bindings);
+          absent.add(`!${node.print(node.slotOf(literal), row)}`);
+        }
+      }
+      const negative = [...absent].map(
+        (text): LazyStep => ({ kind: 'absent', fact: text, ...node.at(tick) }),
+      );
+      return [...byRelevance(positive, fact), ...negative];
+    };
+    let note = ofBody.length === 0 ? 'the default of an empty group' : '';
+    if (ofBody.length === 1) {
+      const { bindings } = at(ofBody, 0);
+      const conditions = clause.body.filter((literal) => literal.kind === 'condition');
+      note = conditions.flatMap(({ expression }) => printBound(expression, bindings)).join(', ');
+    }
     return {
       kind: clause.kind,
       ...node.at(tick),
@@ -269,16 +267,17 @@ class NodeDerivations {
       ...this.#about(slot, fact, tick),
       premises: () => [this.held(slot, fact, this.#carriedSince(slot, fact, before))],
     });
-    const steps = node.code.carried.has(slot)
-      ? node
-          .clausesOf(slot, 'next')
-          .flatMap((clause) => firings(node, clause, row, before))
-          .map((each) =>
-            isCopy(slot, each) ? kept(each.fact) : this.#byClause(slot, each, before),
-          )
-      : at(node.timelines, slot)
-          .find(row, [{ from: before, to: before }])
-          .map(({ fact }) => kept(fact));
+    let steps: readonly Derivation[];
+    if (node.code.carried.has(slot)) {
+      const clauses = node.clausesOf(slot, 'next');
+      const fired = clauses.flatMap((clause) => firings(node, clause, row, before));
+      steps = fired.map((each) =>
+        isCopy(slot, each) ? kept(each.fact) : this.#byClause(slot, each, before),
+      );
+    } else {
+      const held = at(node.timelines, slot).find(row, [{ from: before, to: before }]);
+      steps = held.map(({ fact }) => kept(fact));
+    }
     if (flushed === undefined) return steps;
     return steps.map((step) => ({
       kind: 'recovered',
@@ -340,13 +339,15 @@ class NodeDerivations {
         this.#known.set(keyOfFact([slot, tick, fact]), merged);
         for (const each of [all, delta]) each.get(slot)?.add(fact, { from: tick, to: tick });
       }
-      round = clauses.flatMap(({ slot, clause }) =>
-        clause.body
-          .filter((literal) => literal.kind === 'atom' && all.has(node.slotOf(literal)))
-          .flatMap((pinned) =>
-            fire(slot, clause, (literal, read) => (literal === pinned ? delta : all).get(read)),
-          ),
-      );
+      // In the next round, each recursive atom in turn reads only the new facts.
+      round = [];
+      for (const { slot, clause } of clauses) {
+        for (const pinned of clause.body) {
+          if (pinned.kind !== 'atom' || !all.has(node.slotOf(pinned))) continue;
+          const overlay: Overlay = (literal, read) => (literal === pinned ? delta : all).get(read);
+          for (const derived of fire(slot, clause, overlay)) round.push(derived);
+        }
+      }
     }
   }
 }

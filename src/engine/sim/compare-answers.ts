@@ -40,7 +40,8 @@ export function findAnswerDifference(
       clients: 1,
       faults: victim === null ? [] : ['crash'],
     });
-  const [answersBefore, answersAfter] = [answersOf(run(before, null)), answersOf(run(after, null))];
+  const answersBefore = answersOf(run(before, null));
+  const answersAfter = answersOf(run(after, null));
   const missing =
     answersBefore.find((each) => !answersAfter.includes(each)) ??
     answersAfter.find((each) => !answersBefore.includes(each));

@@ -39,12 +39,13 @@ export function* healAndCheck(
     if (!timers().every(fire)) return monitor.unchecked;
   }
   simulator.endFaults();
-  const key = (): string =>
-    JSON.stringify(
-      simulator
-        .states()
-        .map((state) => stateParts.map((part) => state?.[part].map((set) => set.text()))),
-    );
+  const key = (): string => {
+    const texts = simulator.states().map((state) => {
+      const parts = stateParts.map((part) => state?.[part]);
+      return parts.map((sets) => sets?.map((set) => set.text()));
+    });
+    return JSON.stringify(texts);
+  };
   const run = { timers, fire, key, nodes: () => simulator.states(), messages: () => messages };
   return yield* monitor.finish(run, simulator.clients.issued);
 }

@@ -207,10 +207,8 @@ function* sumsSinceAssignment(
   cell: Cell,
   sites: readonly Site[],
 ): Generator<Candidate> {
-  const [relative, absolute] = [
-    sites.filter((site) => site.isRelative),
-    sites.filter((site) => !site.isRelative),
-  ];
+  const relative = sites.filter((site) => site.isRelative);
+  const absolute = sites.filter((site) => !site.isRelative);
   const { sorted } = spec;
   if (!sorted?.clock || cell.type !== 'int' || relative.length === 0 || absolute.length === 0)
     return;
@@ -266,24 +264,22 @@ const scoresMax = 10;
 
 /** What may decide which write wins: a parameter, or what the same call writes to another cell. */
 function scores(spec: Specification, cell: Cell, sites: readonly Site[]): readonly Column[] {
-  const shared = nth(sites, 0)
-    .method.parameters.filter(({ name, type }) =>
-      sites.every(({ method }) =>
-        method.parameters.some((each) => each.name === name && each.type === type),
-      ),
-    )
-    .filter(({ name }) => !sites.every((site) => isKey(site, name)))
-    .map(({ name, type }) => sites.map(() => ({ term: variable(name), type })));
+  const shared: Column[] = [];
+  for (const { name, type } of nth(sites, 0).method.parameters) {
+    const hasParameter = ({ method }: Site): boolean =>
+      method.parameters.some((each) => each.name === name && each.type === type);
+    if (!sites.every(hasParameter) || sites.every((site) => isKey(site, name))) continue;
+    shared.push(sites.map(() => ({ term: variable(name), type })));
+  }
+  const valueWritten = ({ writes, keys }: Site, name: string): Expression => {
+    const unconditional = writes
+      .filter((write) => write.keys.length <= keys.length)
+      .map((write) => ({ ...write, guard: TRUE }));
+    return initially(spec.cells, valueAfter(unconditional, name, keys));
+  };
   const written = spec.cells
     .filter((other) => other !== cell && !other.counts && `${other.keys}` === `${cell.keys}`)
-    .map(({ name, type }) =>
-      sites.map(({ writes, keys }) => {
-        const certain = writes
-          .filter((write) => write.keys.length <= keys.length)
-          .map((write) => ({ ...write, guard: TRUE }));
-        return { term: initially(spec.cells, valueAfter(certain, name, keys)), type };
-      }),
-    );
+    .map(({ name, type }) => sites.map((site) => ({ term: valueWritten(site, name), type })));
   const ascending = informative([...shared, ...written]);
   const descending = ascending.filter((column) => column[0]?.type !== 'string').map(reversed);
   return [...ascending, ...descending].slice(0, scoresMax);
@@ -338,11 +334,13 @@ function sequences<T>(items: readonly T[], length: number): readonly (readonly T
 function informative(columns: readonly Column[]): readonly Column[] {
   const same = (a: Column, b: Column): boolean =>
     a.every(({ term }, at) => sameExpression(term, nth(b, at).term));
-  return columns.filter(
-    (column, at) =>
-      columns.findIndex((other) => same(column, other)) === at &&
-      !column.every(({ term }) => isConstant(term) && sameExpression(term, nth(column, 0).term)),
-  );
+  return columns.filter((column, at) => {
+    const isRepeat = columns.findIndex((other) => same(column, other)) !== at;
+    const isFixed = column.every(
+      ({ term }) => isConstant(term) && sameExpression(term, nth(column, 0).term),
+    );
+    return !isRepeat && !isFixed;
+  });
 }
 
 /** Keeps the write with the greatest `head`, and among those the one with the extreme `tail`. */
@@ -354,18 +352,20 @@ function winner(
   extreme: 'max' | 'min',
 ): Candidate {
   const rest = informative([...head, ...tail]).slice(head.length);
-  const parts = [...(head.length > 0 ? [head] : []), rest.length > 0 ? rest : tail.slice(-1)];
+  const payload = rest.length > 0 ? rest : tail.slice(-1);
+  const parts = head.length > 0 ? [head, payload] : [payload];
   const tupleType = (items: readonly Type[]): Type =>
     items.length === 1 ? nth(items, 0) : { kind: 'tuple', items };
-  const type = tupleType(
-    parts.map((part) => tupleType(part.map((column) => ({ kind: nth(column, 0).type })))),
-  );
-  const summaries = byKeyCount(
-    { name: cell.name, keys: cell.keys, merge: head.length > 0 ? 'lex' : extreme, type },
-    sites.map((site, at) =>
-      deltaOf(site, tuple(parts.map((part) => tuple(part.map((column) => nth(column, at).term))))),
-    ),
-  );
+  const typeOfPart = (part: readonly Column[]): Type =>
+    tupleType(part.map((column) => ({ kind: nth(column, 0).type })));
+  const type = tupleType(parts.map(typeOfPart));
+  const deltas = sites.map((site, at) => {
+    const termOfPart = (part: readonly Column[]) =>
+      tuple(part.map((column) => nth(column, at).term));
+    return deltaOf(site, tuple(parts.map(termOfPart)));
+  });
+  const merge = head.length > 0 ? 'lex' : extreme;
+  const summaries = byKeyCount({ name: cell.name, keys: cell.keys, merge, type }, deltas);
   return { summaries, readings: readings(cell, summaries) };
 }
 

@@ -8,7 +8,6 @@ import { invariant } from '../../base/assert.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
-import { variablesOf } from '../../language/ir/expression.ts';
 import { loadProgram } from '../../language/syntax/load.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
 import { readClass } from './class/read.ts';
@@ -204,15 +203,14 @@ function pairOf({ methods: [a, b] }: Conflict): string {
 
 /** A parameter may be a timestamp already if its name says so, or if it is compared with the state. */
 function possibleClocks(model: ClassModel): ReadonlySet<string> {
-  const compared = updatesOf(model)
-    .flatMap(({ writes }) => writes.flatMap(({ guard }) => subterms(guard)))
-    .flatMap((term) =>
-      term.kind === 'binary' && /[<>]/.test(term.operator) && readsState(term)
-        ? [term.left, term.right]
-        : [],
-    )
-    .filter(({ kind }) => kind === 'variable')
-    .flatMap(variablesOf);
+  const writes = updatesOf(model).flatMap((method) => method.writes);
+  const compared = writes
+    .flatMap(({ guard }) => subterms(guard))
+    .filter((term) => term.kind === 'binary')
+    .filter((term) => /[<>]/.test(term.operator) && readsState(term))
+    .flatMap(({ left, right }) => [left, right])
+    .filter((side) => side.kind === 'variable')
+    .map(({ name }) => name);
   const named = updatesOf(model)
     .flatMap(({ parameters }) => parameters.map(({ name }) => name))
     .filter((name) => /^ts$|time|stamp|clock/i.test(name));

@@ -20,7 +20,8 @@ export function reachableHazard(model: ClassModel): Diagnostic | undefined {
   const methods = model.methods.filter(({ hazards }) => hazards.length > 0);
   if (methods.length === 0) return undefined;
   for (const { history, draw } of samples(model, sampleCount)) {
-    const [state, last] = [new State(model).after(...history), draw(methods)];
+    const state = new State(model).after(...history);
+    const last = draw(methods);
     const hazard = last.method.hazards.find(({ when }) => state.evaluate(when, last.args));
     if (hazard === undefined) continue;
     return liftMessages.report('LF0003', hazard.span, {
@@ -31,23 +32,35 @@ export function reachableHazard(model: ClassModel): Diagnostic | undefined {
   return undefined;
 }
 
+/** Calls that may follow two concurrent updates: further updates, and then one with a result. */
+interface Probe {
+  readonly between: readonly Invocation[];
+  readonly observation: Invocation;
+}
+
 interface Race {
   readonly state: State;
   readonly a: Invocation;
   readonly b: Invocation;
-  /** Sequences of calls that may follow. Each ends with one that returns something. */
-  readonly probes: readonly (readonly Invocation[])[];
+  readonly probes: readonly Probe[];
 }
 
 function findConflict(
   model: ClassModel,
   explain: (race: Race) => readonly string[] | undefined,
 ): Conflict | undefined {
-  const [updates, observers] = [updatesOf(model), model.methods.filter(answersFromState)];
+  const updates = updatesOf(model);
+  const observers = model.methods.filter(answersFromState);
   for (const { history, draw } of samples(model, sampleCount)) {
-    const [a, b] = [draw(updates), draw(updates)];
-    const later = history.length > 2 ? [[], [draw(updates)]] : [[]];
-    const probes = later.flatMap((calls) => observers.map((each) => [...calls, draw([each])]));
+    const a = draw(updates);
+    const b = draw(updates);
+    // Some conflicts show only after a further update. Short histories get none, so that the first
+    // examples stay short.
+    const furtherUpdate = history.length > 2 ? draw(updates) : null;
+    const probesAfter = (...between: Invocation[]): Probe[] =>
+      observers.map((observer) => ({ between, observation: draw([observer]) }));
+    const probes = probesAfter();
+    if (furtherUpdate !== null) probes.push(...probesAfter(furtherUpdate));
     const example = explain({ state: new State(model).after(...history), a, b, probes });
     if (example === undefined) continue;
     const start = history.length === 0 ? 'a new object' : printCalls(...history);
@@ -63,16 +76,15 @@ function findConflict(
 export function nonCommuting(model: ClassModel, involving?: Method): Conflict | undefined {
   return findConflict(model, ({ state, a, b, probes }) => {
     if (involving && a.method !== involving && b.method !== involving) return undefined;
-    for (const probe of probes) {
-      const [between, last] = [probe.slice(0, -1), probe.at(-1) ?? a];
+    for (const { between, observation } of probes) {
       const runs = [
         [a, b, ...between],
         [b, a, ...between],
       ];
-      const answers = runs.map((run) => state.after(...run).answer(last));
+      const answers = runs.map((run) => state.after(...run).answer(observation));
       if (answers[0] === answers[1]) continue;
       return runs.map(
-        (run, at) => `After ${printCalls(...run)}, ${printCalls(last)} ${answers[at]}.`,
+        (run, at) => `After ${printCalls(...run)}, ${printCalls(observation)} ${answers[at]}.`,
       );
     }
     return undefined;
@@ -82,12 +94,14 @@ export function nonCommuting(model: ClassModel, involving?: Method): Conflict | 
 /** Finds two updates whose answers at two isolated replicas fit neither sequential order. */
 export function conflictingAnswers(model: ClassModel): Conflict | undefined {
   return findConflict(model, ({ state, a, b }) => {
-    const [lateA, lateB] = [state.after(b).answer(a), state.after(a).answer(b)];
+    const lateA = state.after(b).answer(a);
+    const lateB = state.after(a).answer(b);
     if (lateA === state.answer(a) || lateB === state.answer(b)) return undefined;
+    const lateAnswer = lateA === lateB ? lateA : `${lateA} or ${lateB}`;
     return [
       `At one replica, ${printCalls(a)} ${state.answer(a)}.`,
       `Concurrently at another, ${printCalls(b)} ${state.answer(b)}.`,
-      `In the class, whichever call comes second ${lateA === lateB ? lateA : `${lateA} or ${lateB}`}.`,
+      `In the class, whichever call comes second ${lateAnswer}.`,
     ];
   });
 }
@@ -97,17 +111,15 @@ export function conflictingAnswers(model: ClassModel): Conflict | undefined {
  * other. The bound is then not invariant confluent (Bailis et al., VLDB 2014).
  */
 export function contestedBound(model: ClassModel): Conflict | undefined {
-  const spent = (state: State, { method, args }: Invocation): readonly string[] =>
-    method.writes
-      .filter(({ cell, guard, value }) =>
-        [guard, value].every((term) => cellsRead(term).includes(cell)),
-      )
-      .filter(({ guard, value }) => value.kind === 'binary' && state.evaluate(guard, args))
-      .filter(
-        ({ cell, keys, value }) =>
-          state.evaluate(value, args) !== state.evaluate(call(cell, ...keys), args),
-      )
-      .map(({ cell }) => cell);
+  /** Returns the cells that a call tests, and then changes by an operation on their old value. */
+  const spent = (state: State, { method, args }: Invocation): readonly string[] => {
+    const changes = method.writes.filter(({ cell, keys, guard, value }) => {
+      if (!cellsRead(guard).includes(cell) || !cellsRead(value).includes(cell)) return false;
+      if (value.kind !== 'binary' || !state.evaluate(guard, args)) return false;
+      return state.evaluate(value, args) !== state.evaluate(call(cell, ...keys), args);
+    });
+    return changes.map(({ cell }) => cell);
+  };
   const isRefused = (state: State, { method, args }: Invocation, name: string): boolean =>
     !method.writes.some(({ cell, guard }) => cell === name && state.evaluate(guard, args));
   // The quantity must be the cause. A call that only repeats the other, such as a second insertion

@@ -39,7 +39,9 @@ export function afterRepeating(
     ]);
   let [state, left] = [new State(model), times];
   for (let phase = 0; phase < phasesMax && left > 0; phase++) {
-    const [{ entries }, first, expected] = [state, changes(state), behaviour(state)];
+    const { entries } = state;
+    const first = changes(state);
+    const expected = behaviour(state);
     const after = (count: number): State =>
       new State(model, [
         ...entries,

@@ -87,11 +87,13 @@ const keysPerRunMax = 6;
 function examplesOf(cell: Cell, runs: readonly Run[]): readonly Example[] {
   const untouched = cell.keys.map((type) => evaluate(zeroOf(type), new Map()));
   return runs.flatMap(({ history, times, state }) => {
-    const touched = history.flatMap(({ method, args }) =>
-      method.writes
-        .filter((write) => write.cell === cell.name && write.keys.length === cell.keys.length)
-        .map(({ keys }) => keys.map((key) => state.evaluate(key, args))),
-    );
+    const touched: (readonly Datum[])[] = [];
+    for (const { method, args } of history) {
+      for (const write of method.writes) {
+        if (write.cell !== cell.name || write.keys.length !== cell.keys.length) continue;
+        touched.push(write.keys.map((key) => state.evaluate(key, args)));
+      }
+    }
     const distinct = new Map([untouched, ...touched].map((keys) => [JSON.stringify(keys), keys]));
     return [...distinct.values()].slice(-keysPerRunMax).map((keys) => ({
       history,
@@ -145,17 +147,20 @@ function summarize(summary: Summary, { history, times }: Run, keys: readonly Dat
     const [exact, position] = splitKeys(summary, written);
     return compareData(exact, wanted) === 0 && (!isTimed || compareData(position, since) > 0);
   };
-  const values = history.map(({ method, args }) =>
-    deltas
-      .filter((delta) => delta.method === method.name && evaluate(delta.guard, args))
-      .filter((delta) => matches(delta.keys.map((key) => evaluate(key, args))))
-      .map(({ value }) => evaluate(value, args)),
-  );
-  if (merge === 'sum') return times * sum(values.map(([amount = 0]) => Number(amount)));
+  const valuesByCall = history.map(({ method, args }) => {
+    const values: Datum[] = [];
+    for (const delta of deltas) {
+      if (delta.method !== method.name || !evaluate(delta.guard, args)) continue;
+      const written = delta.keys.map((key) => evaluate(key, args));
+      if (matches(written)) values.push(evaluate(delta.value, args));
+    }
+    return values;
+  });
+  if (merge === 'sum') return times * sum(valuesByCall.map(([amount = 0]) => Number(amount)));
   const version = (pair: Datum): Datum => (merge === 'lex' ? nth(pair as readonly Datum[], 0) : 0);
   const bestFirst = (a: Datum, b: Datum): number =>
     merge === 'max' ? compareData(b, a) : compareData(version(b), version(a)) || compareData(a, b);
-  return values.flat().sort(bestFirst).slice(0, 1);
+  return valuesByCall.flat().sort(bestFirst).slice(0, 1);
 }
 
 /** Drops the summaries whose cells can all be read from the summaries of another cell. */

@@ -114,6 +114,11 @@ export function presentAtoms({ body }: Clause, relation: string): readonly Atom[
   );
 }
 
+/** Returns the arguments of a head that are neither aggregates nor ranks. */
+export function plainArguments({ args }: Head): readonly Expression[] {
+  return args.filter((arg) => arg.kind === 'plain').map(({ value }) => value);
+}
+
 /**
  * Returns the variables in the head's arguments, aggregates and destination, possibly with repeats.
  */

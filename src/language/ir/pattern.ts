@@ -55,13 +55,8 @@ export function expandBody(
   const taken = new Set([...parameters, ...allNames(clause)]);
   // If a variable is bound elsewhere in the body, a tuple pattern compares with it instead of
   // binding it.
-  const bound = new Set(
-    clause.body.flatMap((literal) =>
-      (positiveAtom(literal)?.args ?? []).flatMap((arg) =>
-        arg.kind === 'tuple' ? [] : boundBy(arg),
-      ),
-    ),
-  );
+  const matched = clause.body.flatMap((literal) => positiveAtom(literal)?.args ?? []);
+  const bound = new Set(matched.filter(({ kind }) => kind !== 'tuple').flatMap(boundBy));
   for (const literal of clause.body) if (literal.kind === 'bind') bound.add(literal.variable);
   return clause.body.flatMap((literal): readonly Literal[] => {
     const atom = positiveAtom(literal);

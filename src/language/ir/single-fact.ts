@@ -40,18 +40,14 @@ export function touchesSingleFact(
       );
       const head = { relation: clause.head.relation, args };
       facts.set(JSON.stringify(head), head);
-      const keys = [head, ...atomsOf(clause)].flatMap((atom) =>
-        state
-          .filter(({ name }) => name === atom.relation)
-          .map(({ name, columns }) => ({
-            name,
-            key: atom.args
-              .filter((_, index) => columns[index]?.type.kind !== 'lattice')
-              .map(evaluate),
-          })),
-      );
-      if (keys.some(({ key }) => key.includes(UNKNOWN))) return false;
-      for (const key of keys) touched.add(JSON.stringify(key));
+      for (const atom of [head, ...atomsOf(clause)]) {
+        for (const { name, columns } of state.filter((each) => each.name === atom.relation)) {
+          const keyArgs = atom.args.filter((_, index) => columns[index]?.type.kind !== 'lattice');
+          const key = keyArgs.map(evaluate);
+          if (key.includes(UNKNOWN)) return false;
+          touched.add(JSON.stringify({ name, key }));
+        }
+      }
     }
   }
   return touched.size <= 1;

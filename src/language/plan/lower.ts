@@ -177,12 +177,13 @@ function roleOf(
     ...placement.kept.filter((relation) => used(relation.name)),
   ];
   const { statics, timers, initial, external } = role;
+  const inheritedParts = component.home ? role.parts : null;
   return {
     name,
     external,
     size: component.home ? role.size : null,
     of: component.home ? role.of : (role.of ?? role.name),
-    parts: component.instances > 1 ? int(component.instances) : component.home ? role.parts : null,
+    parts: component.instances > 1 ? int(component.instances) : inheritedParts,
     relations,
     statics: statics.filter((table) => read.has(table.name)),
     timers: timers.filter((timer) => read.has(timer.name)),
@@ -250,9 +251,10 @@ function routeUnread(channel: Channel, componentsOf: Indexed['components']): Cha
 function isStillLocal(invariant: Invariant, roles: readonly Role[]): boolean {
   if (invariant.scope !== 'now') return true;
   const names = relationsIn(invariant);
-  return roles.some((role) =>
-    names.every((name) => role.relations.some((relation) => relation.name === name)),
-  );
+  return roles.some(({ relations }) => {
+    const declared = relations.map(({ name }) => name);
+    return names.every((name) => declared.includes(name));
+  });
 }
 
 /**

@@ -29,8 +29,10 @@ export function proofText({ trace }: PlanDocument): string {
 /** Names a blocked rewrite and its gain. */
 export function blockedHeading({ cost }: PlanDocument, blocked: BlockedRewrite): string {
   const { rule, role, basis, gainIfUnblocked, machines, option, togetherWith = [] } = blocked;
-  const dividing = rule.startsWith('partition/') ? 'Partitioning' : 'Splitting';
-  const what = `${rule.startsWith('replicate/') ? 'Replicating' : dividing} ${role}`;
+  let action = 'Splitting';
+  if (rule.startsWith('partition/')) action = 'Partitioning';
+  if (rule.startsWith('replicate/')) action = 'Replicating';
+  const what = `${action} ${role}`;
   const gain = `${gainIfUnblocked.toFixed(2)}x`;
   const isOver = machines > (cost.machinesMax ?? machines);
   const size = `on ${counted(machines, 'machine')}${isOver ? ' (over the limit)' : ''}`;
@@ -72,14 +74,15 @@ export function whyUnchanged(document: PlanDocument): string | null {
   const within = frontier.filter(({ machines }) => machines <= (cost.machinesMax ?? machines));
   const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
   const isTooSmall = cost.objective === 'throughput' && cost.target === undefined && gain >= 1.005;
-  if (!isTooSmall && (blocked.length > 0 || search.stop !== 'saturated')) return null;
+  if (!isTooSmall) {
+    if (blocked.length > 0 || search.stop !== 'saturated') return null;
+    return `No rewrite helps under this cost model and machine limit. \`trace --why-not ${original.predicted.bottleneck}\` says why.`;
+  }
+  const fastest = `The fastest plan is predicted to give ${gain.toFixed(2)}x.`;
   // The tolerance first selects the smallest plan that is as good as the fastest.
   const chosenGain = (runnerUp?.predicted.throughput ?? 0) / original.predicted.throughput;
-  const why =
-    chosenGain > 1 && chosenGain < gain
-      ? `A smaller one, with ${chosenGain.toFixed(2)}x, is within the cost model's error of both that plan and the original.`
-      : 'That gain is within the error of the cost model.';
-  return isTooSmall
-    ? `The fastest plan is predicted to give ${gain.toFixed(2)}x. ${why}`
-    : `No rewrite helps under this cost model and machine limit. \`trace --why-not ${original.predicted.bottleneck}\` says why.`;
+  if (chosenGain > 1 && chosenGain < gain) {
+    return `${fastest} A smaller one, with ${chosenGain.toFixed(2)}x, is within the cost model's error of both that plan and the original.`;
+  }
+  return `${fastest} That gain is within the error of the cost model.`;
 }

@@ -89,15 +89,16 @@ export function checkLinked(
     if (span !== undefined) nodes.set(to, span);
   });
   validateProgram(expanded);
-  const enums = [...scope.types].flatMap(([name, item]) =>
-    item.kind === 'type' && item.definition?.kind === 'enum'
-      ? [[name, item.definition.variants.map(({ text }) => text)] as const]
-      : [],
-  );
+  const enums = new Map<string, readonly string[]>();
+  for (const [name, item] of scope.types) {
+    if (item.kind !== 'type' || item.definition?.kind !== 'enum') continue;
+    const variants = item.definition.variants.map(({ text }) => text);
+    enums.set(name, variants);
+  }
   const types: SourceTypes = {
     channels: new Map(written.channels.map(({ name, columns }) => [name, columns])),
     records: lowering.types.records,
-    enums: new Map(enums),
+    enums,
     lattices: new Map(written.lattices.map(({ name, element }) => [name, element])),
   };
   const loaded = ok({ program: expanded, source, spans, types, warnings: ordered });

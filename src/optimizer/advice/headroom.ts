@@ -27,7 +27,8 @@ const leavesMax = 3;
  * machine limit leaves no room, and more machines alone do not help, twice the limit is tried.
  */
 export function headroomOf({ table, machinesMax }: Extracted): Headroom | null {
-  const [within, beyond] = [fastest(table, machinesMax), fastest(table, 2 * machinesMax)];
+  const within = fastest(table, machinesMax);
+  const beyond = fastest(table, 2 * machinesMax);
   if (within === null || beyond === null) return null;
   const found = relieve(table, within, machinesMax);
   if (found !== null || isNotable(table, beyond, within)) return found;

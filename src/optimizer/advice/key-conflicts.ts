@@ -135,9 +135,11 @@ function conflictIn(
 ): readonly Conflict[] {
   const { clause, group } = constraint;
   const sides = sidesOf(subject, constraint, keys);
+  const shareValue = (left: Side, right: Side): boolean =>
+    left.values.some((value) => value !== null && right.values.includes(value));
   const pairs = sides
     .flatMap((left, index) => sides.slice(index + 1).map((right) => [left, right] as const))
-    .filter(([left, right]) => !left.values.some((v) => v !== null && right.values.includes(v)));
+    .filter(([left, right]) => !shareValue(left, right));
   const name = ({ relation }: Pick<Side, 'relation'>): string => quoted(subject, relation);
   const conflict = (
     kind: Conflict['kind'],
@@ -181,12 +183,12 @@ function meetingText(subject: Subject, pair: readonly [Side, Side]): string {
     return `other clauses partition ${needs.join(' and ')}, but ${left} and ${right} meet here without that key`;
   }
   if (left === right) return `facts of ${left} with different keys meet here`;
-  const shared = pair[0].variables.flat().filter((v) => pair[1].variables.flat().includes(v));
-  const [constant] = pair.flatMap(({ relation, variables }) =>
-    variables
-      .flatMap((names, index) => (isConstant(subject, relation, index) ? names : []))
-      .filter((name) => shared.includes(name)),
+  const leftNames = pair[0].variables.flat();
+  const rightNames = pair[1].variables.flat();
+  const constants = pair.flatMap(({ relation, variables }) =>
+    variables.filter((_, column) => isConstant(subject, relation, column)).flat(),
   );
+  const constant = constants.find((name) => leftNames.includes(name) && rightNames.includes(name));
   if (constant === undefined) return `${left} and ${right} meet here without a common key`;
   return `all commands meet in one place here: ${left} and ${right} share only \`${constant}\`, which has one value in the workload`;
 }
@@ -219,11 +221,10 @@ function columnsOf({ component }: Subject, relation: string) {
 
 /** Returns the head of a clause and the relations that depend on it. */
 function downstream({ component }: Subject, { head }: Clause): ReadonlySet<string> {
-  return reachable([head.relation], (name) =>
-    (readersOf(component).get(name) ?? []).flatMap((each) =>
-      each.kind === 'send' ? [] : [each.head.relation],
-    ),
-  );
+  return reachable([head.relation], (name) => {
+    const readers = readersOf(component).get(name) ?? [];
+    return readers.filter(({ kind }) => kind !== 'send').map((reader) => reader.head.relation);
+  });
 }
 
 /** Asks for a derivation in which the two atoms differ in their most plausible keys. */

@@ -79,16 +79,13 @@ function rejectionsIn({ declined }: UncheckedPlan): readonly string[] {
 
 /** Returns the outputs of the stores that are declared stale, or could be and have lattice columns. */
 function latticeReads(program: Program): readonly Channel[] {
+  const hasLatticeColumn = ({ columns }: Pick<Channel, 'columns'>): boolean => hasLattice(columns);
   const relations = program.roles.flatMap((role) => role.relations);
-  if (!relations.some(({ columns }) => hasLattice(columns)) && !program.channels.some(isStale))
-    return [];
-  return storesOf(program)
-    .filter(
-      ({ state, reads }) => state.some(({ columns }) => hasLattice(columns)) || reads.some(isStale),
-    )
-    .filter(
-      ({ obstacle, reads }) =>
-        obstacle === null && reads.every(({ to }) => roleNamed(program, to)?.external),
-    )
-    .flatMap(({ reads }) => reads);
+  if (!relations.some(hasLatticeColumn) && !program.channels.some(isStale)) return [];
+  const stores = storesOf(program).filter(({ state, reads, obstacle }) => {
+    const isCandidate = state.some(hasLatticeColumn) || reads.some(isStale);
+    const answersOnlyClients = reads.every(({ to }) => roleNamed(program, to)?.external);
+    return isCandidate && obstacle === null && answersOnlyClients;
+  });
+  return stores.flatMap(({ reads }) => reads);
 }

@@ -56,12 +56,12 @@ function halvesWithout(subject: Subject, link: string | null): Halves | null {
     return [[...group]];
   });
   const channels = channelsReadBy(component);
-  const [first, second] = groups.filter(
-    (group) =>
-      group.some(({ kind }) => kind === 'send') &&
-      group.some((clause) => isBusy(subject, clause)) &&
-      group.some((clause) => referencesOf(component, clause).some((name) => channels.has(name))),
-  );
+  const readsChannel = (clause: Clause): boolean =>
+    referencesOf(component, clause).some((name) => channels.has(name));
+  const [first, second] = groups.filter((group) => {
+    const sends = group.some(({ kind }) => kind === 'send');
+    return sends && group.some((clause) => isBusy(subject, clause)) && group.some(readsChannel);
+  });
   return first === undefined || second === undefined ? null : [first, second];
 }
 

@@ -73,8 +73,10 @@ export function isBetter(
   const [plan, known] = [one.document.plan, other.document.plan];
   const throughputRatio = plan.predicted.throughput / known.predicted.throughput;
   const latencyRatio = (known.predicted.latencyMs ?? 1) / (plan.predicted.latencyMs ?? 1);
+  // If the request fixes the throughput, then more of it is no gain.
   const isFixed = objective === 'machines' || objective === 'dollars' || target !== null;
-  const gain = objective === 'latency' ? latencyRatio : isFixed ? 1 : throughputRatio;
+  const throughputGain = isFixed ? 1 : throughputRatio;
+  const gain = objective === 'latency' ? latencyRatio : throughputGain;
   // A gain within the model's tolerance counts as a tie.
   const threshold = 1 + toleranceOf(model, machinesMax);
   if (gain > threshold || gain * threshold < 1) return gain > 1;

@@ -152,9 +152,10 @@ export function periodOf(leaf: Leaf, processes: number): number {
 }
 
 export function leavesOf(table: PlanTable): readonly Leaf[] {
-  return table.roles.flatMap((role) =>
-    role.classes.flatMap((each) => each.nodes.filter((node) => node.kind === 'leaf')),
-  );
+  return table.roles
+    .flatMap(({ classes }) => classes)
+    .flatMap(({ nodes }) => nodes)
+    .filter((node) => node.kind === 'leaf');
 }
 
 interface Context {

@@ -96,7 +96,8 @@ export function* paretoFrontTimeSliced(
   for (let last = most; ; ) {
     const fine = isFine ? last - 1 : Math.max(Math.floor(last * factor), fewest);
     const isInterrupted = yield;
-    const next = !isInterrupted ? fine : last > cap ? cap : fewest;
+    const shortcut = last > cap ? cap : fewest;
+    const next = isInterrupted ? shortcut : fine;
     if (next < Math.min(fine, last - 1)) complete = false;
     const forest = fastestWithin(sweep, Math.min(next, last - 1));
     if (forest === null) return { points: front.reverse(), complete };

@@ -35,19 +35,15 @@ export async function checkLaws(
     for (const [index, verdict] of verdicts.entries()) {
       if (verdict.kind === 'proved') continue;
       const law = at(laws, index);
-      const isRefuted = verdict.kind === 'refuted';
-      const model = isRefuted ? verdict.values.map(({ value }) => value) : [];
-      const why = isRefuted
-        ? 'it depends on functions or values that the solver does not model'
-        : describeVerdict(verdict);
-      found.push(
-        (isRefuted ? refute(checked, lattice, law, { functions, model }) : null) ??
-          latticeMessages.report('RW0002', spans.node(lattice), {
-            lattice: lattice.name,
-            law: law.name,
-            why,
-          }),
-      );
+      let why = describeVerdict(verdict);
+      let counterexample: Diagnostic | null = null;
+      if (verdict.kind === 'refuted') {
+        const model = verdict.values.map(({ value }) => value);
+        counterexample = refute(checked, lattice, law, { functions, model });
+        why = 'it depends on functions or values that the solver does not model';
+      }
+      const unproved = { lattice: lattice.name, law: law.name, why };
+      found.push(counterexample ?? latticeMessages.report('RW0002', spans.node(lattice), unproved));
     }
   }
   return found;

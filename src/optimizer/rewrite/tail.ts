@@ -183,11 +183,13 @@ function keepsLookups(
 /** Returns the variables that are a whole side of an equation in a filter. */
 function equatedVariables(payload: Payload): readonly string[] {
   const { expression } = payload as { expression?: Expression };
-  return (expression === undefined ? [] : conjuncts(expression)).flatMap((each) =>
-    each.kind === 'binary' && each.operator === '=='
-      ? [each.left, each.right].flatMap((side) => (side.kind === 'variable' ? [side.name] : []))
-      : [],
-  );
+  if (expression === undefined) return [];
+  return conjuncts(expression)
+    .filter((each) => each.kind === 'binary')
+    .filter(({ operator }) => operator === '==')
+    .flatMap(({ left, right }) => [left, right])
+    .filter((side) => side.kind === 'variable')
+    .map(({ name }) => name);
 }
 
 function isStaticScan(body: Term<Payload>): boolean {

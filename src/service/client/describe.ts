@@ -111,42 +111,40 @@ function requestOf(
   );
   const named = idsOf(described.columns);
   const issued = (commands ?? []).flatMap(({ send }) => placesOf(send.args, 'id'));
-  const pairs = (operations ?? []).map(({ call, reply, key, value }) => ({
-    reply,
-    shared: leavesOf(call.args).flatMap(({ leaf, path }) =>
-      leaf.kind === 'variable' && placesOf(reply.args, leaf.name).length > 0
-        ? [{ name: leaf.name, path, isData: leaf.name === key || leaf.name === value }]
-        : [],
-    ),
-  }));
+  const pairs = (operations ?? []).map(({ call, reply, key, value }) => {
+    const shared = leavesOf(call.args).flatMap(({ leaf, path }) => {
+      if (leaf.kind !== 'variable' || placesOf(reply.args, leaf.name).length === 0) return [];
+      return [{ name: leaf.name, path, isData: leaf.name === key || leaf.name === value }];
+    });
+    return { reply, shared };
+  });
   const echoed = pairs
     .flatMap(({ shared }) => shared)
     .filter(({ path, isData }) => !isData && typeAt(described.columns, path)?.kind === 'int')
     .map(({ path }) => path);
-  const declared = commands?.length ? issued : operations?.length ? echoed : named;
+  // The workload says best where the request id is, then the history, then the column names.
+  let declared = named;
+  if (commands?.length) declared = issued;
+  else if (operations?.length) declared = echoed;
   // A command such as `put(me, id, id)` uses the id as data too.
   const id = declared.find((path) => named.some(samePath(path))) ?? declared[0] ?? null;
   let until: readonly Completion[];
   if (commands?.length) {
     until = commands.map((each) => completionOf(program, each.until, { me: client, id }));
   } else if (pairs.length > 0) {
-    until = pairs.map(({ reply, shared }) =>
-      completionOf(
-        program,
-        reply,
-        Object.fromEntries(shared.map(({ name, path }) => [name, path])),
-      ),
-    );
+    until = pairs.map(({ reply, shared }) => {
+      const paths = Object.fromEntries(shared.map(({ name, path }) => [name, path]));
+      return completionOf(program, reply, paths);
+    });
   } else until = id === null ? [] : derivedReplies(program, channel, id, replies);
   // Only the request id lets a program recognize a copy, and lets a client ignore its reply.
   const mayRetry = channel.flags.duplicating && until.every((each) => carriesId(each, id));
+  const receivers = nodes.filter(({ role }) => role === channel.to);
+  const nodesOf = (member: number): readonly string[] =>
+    receivers.filter((node) => node.member === member).map(({ name }) => name);
   return {
     ...described,
-    receivers: Array.from({ length: members(channel.to) }, (_, member) =>
-      nodes
-        .filter((node) => node.role === channel.to && node.member === member)
-        .map(({ name }) => name),
-    ),
+    receivers: Array.from({ length: members(channel.to) }, (_, member) => nodesOf(member)),
     key: channel.route,
     toAny: commands?.some(({ toAny }) => toAny === true) ?? false,
     client,

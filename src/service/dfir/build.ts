@@ -124,9 +124,10 @@ function writeOnce(folder: string, files: Files): void {
 
 /** Returns the intermediate files of one binary, which no other build needs. */
 function filesOfBuild(target: string, name: string): readonly string[] {
-  return [join(target, 'release'), join(target, 'release/deps')].flatMap((folder) =>
-    readdirSync(folder).flatMap((file) => (file.startsWith(name) ? [join(folder, file)] : [])),
-  );
+  return [join(target, 'release'), join(target, 'release/deps')].flatMap((folder) => {
+    const files = readdirSync(folder).filter((file) => file.startsWith(name));
+    return files.map((file) => join(folder, file));
+  });
 }
 
 /** Runs cargo. Returns null if it succeeds, and its error output otherwise. */

@@ -75,34 +75,34 @@ export function describeDeployment(
   options: Pick<Deployment, 'name' | 'image' | 'functions' | 'gatewayIdentities' | 'isCompiled'>,
 ): Deployment {
   const gateway = `${options.name}-gateway`;
-  const namer = () => {
-    const taken = new Set([gateway]);
-    return (role: string, suffix = ''): string => {
-      const name = unusedName(dnsLabel(`${options.name}-${role}`, stemLengthMax) + suffix, taken);
-      taken.add(name);
-      return name;
-    };
+  // Base roles and groups are named independently, and neither may take the gateway's name.
+  const baseNames = new Set([gateway]);
+  const groupNames = new Set([gateway]);
+  const claimName = (taken: Set<string>, role: string, suffix = ''): string => {
+    const name = unusedName(dnsLabel(`${options.name}-${role}`, stemLengthMax) + suffix, taken);
+    taken.add(name);
+    return name;
   };
-  const [nameBase, nameGroup] = [namer(), namer()];
   const baseRoles = new Set(topology.domains.map(({ role }) => role));
-  const bases = new Map([...baseRoles].map((role) => [role, nameBase(role)]));
-  const named = [...groupBy(topology.nodes, ({ role, part }) => `${role}/${part}`).values()].map(
-    (nodes) => {
-      const { name, role, part } = at(nodes, 0);
-      return { name: nameGroup(role, name.includes('/') ? `-p${part}` : ''), nodes };
-    },
-  );
+  const bases = new Map([...baseRoles].map((role) => [role, claimName(baseNames, role)]));
+  const partitions = groupBy(topology.nodes, ({ role, part }) => `${role}/${part}`);
+  const named = [...partitions.values()].map((nodes) => {
+    const { name, role, part } = at(nodes, 0);
+    const isPartitioned = name.includes('/');
+    return { name: claimName(groupNames, role, isPartitioned ? `-p${part}` : ''), nodes };
+  });
   const clientFacing = new Set(clientFacingNodes(topology));
   const groups = named.map(({ name, nodes }): Group => {
     const first = at(nodes, 0);
     const utilization = plan.roles.find((role) => role.name === first.role)?.utilization ?? 0;
     const linked = new Set(nodes.flatMap((node) => linkedNodes(topology, node)));
+    const targets = named.filter((other) => other.nodes.some((node) => linked.has(node)));
     return {
       name,
       base: defined(bases.get(at(topology.domains, first.domain).role), 'base roles have names'),
       nodes: nodes.map((node) => node.name),
       secondsPerCommand: utilization / plan.predicted.throughput,
-      linked: named.flatMap((to) => (to.nodes.some((node) => linked.has(node)) ? [to.name] : [])),
+      linked: targets.map((target) => target.name),
       isClientFacing: clientFacing.has(first),
     };
   });
@@ -202,17 +202,19 @@ RUN cargo build --release --locked --target-dir target
 
 `;
   const entryPoint = ['node', ...nodeFlags, '/app/compart/src/tools/cli/main.js'];
+  const copyBinary = `COPY --from=build /build/target/release/${binary} /app/\n`;
+  const engineSources = `!${project}\n${project}/target\n`;
   return {
     Dockerfile: `ARG BASE_IMAGE=node:20-bookworm-slim
 ${ifCompiled(buildStage)}FROM \${BASE_IMAGE}
 # A new Docker volume inherits this mode, so that any user can create its private folder there.
 RUN mkdir -m 1777 ${paths.volume}
 COPY app /app
-${ifCompiled(`COPY --from=build /build/target/release/${binary} /app/\n`)}WORKDIR /app
+${ifCompiled(copyBinary)}WORKDIR /app
 USER ${USER_ID}:${USER_ID}
 ENTRYPOINT ${JSON.stringify(entryPoint)}
 `,
-    '.dockerignore': `# Credentials must never reach the image or its builder.\n*\n!app\n${ifCompiled(`!${project}\n${project}/target\n`)}`,
+    '.dockerignore': `# Credentials must never reach the image or its builder.\n*\n!app\n${ifCompiled(engineSources)}`,
     '.gitignore': 'credentials/\n',
   };
 }

@@ -75,7 +75,8 @@ export function compare({ trials, share }: CapacityRun, cores: number): Comparis
   if (rounds === 0) return null;
   const complete = (trial: Trial): Trial => ({ ...trial, windows: trial.windows.slice(0, rounds) });
   const both = { original: complete(at(trials, 0)), optimized: complete(at(trials, 1)) };
-  const [original, optimized] = [summarize(both.original, share), summarize(both.optimized, share)];
+  const original = summarize(both.original, share);
+  const optimized = summarize(both.optimized, share);
   const sides = { original, optimized };
   const { mean, interval } = estimateRatio(
     optimized.rounds.map((each, round) => each.throughput / at(original.rounds, round).throughput),

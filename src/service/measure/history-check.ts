@@ -25,12 +25,13 @@ export function checkHistory(
   const shared = { commands: answered, duplicated: duplicated + contradictory };
   const unanswered = issued - answered;
   if (events === null) {
-    const isBad = contradictory > 0 || duplicated > 0;
-    const problem = isBad
-      ? `${duplicated} replies were duplicates, and ${contradictory} contradict an earlier reply`
-      : null;
-    const verdict = isBad ? 'violated' : unanswered > 0 ? 'unknown' : 'linearizable';
-    return { ...shared, lost: unanswered, verdict, object: 'request', problem };
+    const common = { ...shared, lost: unanswered };
+    if (contradictory > 0 || duplicated > 0) {
+      const problem = `${duplicated} replies were duplicates, and ${contradictory} contradict an earlier reply`;
+      return { ...common, verdict: 'violated', object: 'request', problem };
+    }
+    const verdict = unanswered > 0 ? 'unknown' : 'linearizable';
+    return { ...common, verdict, object: 'request', problem: null };
   }
   const object = 'key-value';
   const operations = operationsOf(events);
@@ -40,12 +41,12 @@ export function checkHistory(
   }
   const lost = lostWrites(operations.value);
   const found = checkLinearizable(operations.value);
-  const problem =
-    found.kind === 'violated'
-      ? `key ${found.key}: the ${found.stuck.f} of ${found.stuck.value} by process ${found.stuck.process} cannot be linearized`
-      : contradictory > 0
-        ? `${contradictory} replies contradict an earlier reply to the same request`
-        : null;
+  let problem: string | null = null;
+  if (found.kind === 'violated') {
+    problem = `key ${found.key}: the ${found.stuck.f} of ${found.stuck.value} by process ${found.stuck.process} cannot be linearized`;
+  } else if (contradictory > 0) {
+    problem = `${contradictory} replies contradict an earlier reply to the same request`;
+  }
   const verdict = contradictory > 0 ? 'violated' : found.kind;
   return { ...shared, lost, verdict, object, problem };
 }

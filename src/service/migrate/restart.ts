@@ -76,10 +76,12 @@ interface Batch {
 }
 
 function batchesOf(messages: readonly Message[]): readonly Batch[] {
-  return [...groupBy(messages, ({ to }) => to)].flatMap(([to, all]) =>
-    Array.from({ length: Math.ceil(all.length / batchMax) }, (_, at) => ({
-      to,
-      inputs: all.slice(at * batchMax, (at + 1) * batchMax).map(({ input }) => input),
-    })),
-  );
+  const batches: Batch[] = [];
+  for (const [to, received] of groupBy(messages, (message) => message.to)) {
+    const inputs = received.map(({ input }) => input);
+    for (let start = 0; start < inputs.length; start += batchMax) {
+      batches.push({ to, inputs: inputs.slice(start, start + batchMax) });
+    }
+  }
+  return batches;
 }

@@ -106,11 +106,10 @@ function sideOf(label: string, lineage: Lineage, options: MigrationOptions): Res
 /** Returns why the data of one original does not fit another, or null if a node would accept it. */
 export function programDifference(source: Program, target: Program): string | null {
   if (planHash(source) === planHash(target)) return null;
-  const settings = source.parameters.flatMap(({ name, value }) =>
-    target.parameters.some((each) => each.name === name && each.value !== value)
-      ? `--set ${name}=${value}`
-      : [],
+  const differing = source.parameters.filter(({ name, value }) =>
+    target.parameters.some((each) => each.name === name && each.value !== value),
   );
+  const settings = differing.map(({ name, value }) => `--set ${name}=${value}`);
   return settings.length > 0
     ? `the source ran with other parameters than the target; give the target ${settings.join(' ')}`
     : 'the source ran another program than the one that the target was made from; name that program, or the JSON of one of its plans';

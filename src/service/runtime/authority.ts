@@ -46,10 +46,8 @@ export class Authority {
   /** Reads the authority of a folder, or creates one. Throws if its files are unusable. */
   static async open(options: AuthorityOptions): Promise<Authority> {
     const { folder } = options;
-    const [certificateFile, keyFile] = [
-      join(folder, credentialFiles.ca),
-      join(folder, AUTHORITY_KEY),
-    ];
+    const certificateFile = join(folder, credentialFiles.ca);
+    const keyFile = join(folder, AUTHORITY_KEY);
     if (!existsSync(certificateFile)) {
       const keys = await newKeys();
       const certificate = await x509.X509CertificateGenerator.createSelfSigned({
@@ -124,8 +122,12 @@ export class Authority {
   }
 }
 
-/** The part of each external role's ids that the default identities get: from, and up to. */
-const defaultShares = { client: [0, 1 / 2], 'gateway-0': [1 / 2, 3 / 4], 'gateway-1': [3 / 4, 1] };
+/** The fraction of each external role's ids that each default identity gets. */
+const defaultShares = [
+  { name: 'client', from: 0, to: 1 / 2 },
+  { name: 'gateway-0', from: 1 / 2, to: 3 / 4 },
+  { name: 'gateway-1', from: 3 / 4, to: 1 },
+];
 
 /**
  * Divides the client ids among an application and two gateways. `clients` is the size of an external
@@ -136,15 +138,17 @@ export function defaultClients(
   clients: number,
 ): ReadonlyMap<string, readonly ClientRange[]> {
   const roles = program.roles.filter(({ external }) => external);
-  const shares = Object.entries(defaultShares).map(([name, [from = 0, to = 0]]) => {
+  const identities = new Map<string, readonly ClientRange[]>();
+  for (const { name, from, to } of defaultShares) {
     const ranges = roles.map(({ name: role }) => {
       const total = memberCount(program, role, clients);
       const first = Math.floor(from * total);
       return { role, first, count: Math.floor(to * total) - first };
     });
-    return [name, ranges.filter(({ count }) => count > 0)] as const;
-  });
-  return new Map(shares.filter(([, ranges]) => ranges.length > 0));
+    const nonEmpty = ranges.filter(({ count }) => count > 0);
+    if (nonEmpty.length > 0) identities.set(name, nonEmpty);
+  }
+  return identities;
 }
 
 function newKeys(): Promise<webcrypto.CryptoKeyPair> {

@@ -16,9 +16,11 @@ import { withSolver } from './with-solver.ts';
 /** Checks every declared invariant and lemma. Only invariants fall back to model checking. */
 export async function invariantProofs(program: Program, signal: AbortSignal): Promise<Proofs> {
   const proofs = await withSolver((solver) => proveInvariants(program, solver, signal));
-  const open = proofs.flatMap(({ invariant, outcome }) =>
-    outcome.kind === 'not shown' && program.invariants.includes(invariant) ? [invariant] : [],
-  );
+  // Lemmas only support the proofs of invariants, so they are not model-checked.
+  const open = proofs
+    .filter(({ outcome }) => outcome.kind === 'not shown')
+    .map(({ invariant }) => invariant)
+    .filter((invariant) => program.invariants.includes(invariant));
   const bounded = await modelCheckInvariants(program, open, signal);
   const obligations = proofs.map((each) => toObligation(each, bounded.get(each.invariant) ?? null));
   return {
@@ -53,16 +55,17 @@ function toObligation(
     };
   }
   const others = outcome.restsOn.length;
-  const [how, what] =
-    outcome.by === 'ticks'
-      ? ['on the ticks of a run', counted(others, 'other statement')]
-      : ['on the derivation of facts', `${counted(others, 'claim')} about earlier facts`];
+  const isByTicks = outcome.by === 'ticks';
+  const induction = isByTicks ? 'on the ticks of a run' : 'on the derivation of facts';
+  const lemmas = isByTicks
+    ? counted(others, 'other statement')
+    : `${counted(others, 'claim')} about earlier facts`;
   return {
     ...about,
     kind: 'instance',
     verdict: 'proved',
-    claim: `holds in every run, by induction ${how}`,
-    at: others === 0 ? 'without lemmas' : `with ${what}`,
+    claim: `holds in every run, by induction ${induction}`,
+    at: others === 0 ? 'without lemmas' : `with ${lemmas}`,
     satisfiable: true,
   };
 }

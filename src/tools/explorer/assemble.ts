@@ -150,14 +150,13 @@ const run = z.looseObject({
 });
 
 /** A cycle of premises would keep the page busy forever. */
+function isAcyclic(steps: readonly { readonly premises: readonly number[] }[]): boolean {
+  const components = stronglyConnected([...steps.keys()], (at) => steps[at]?.premises ?? []);
+  return components.every(({ cyclic }) => !cyclic);
+}
+
 const explanation = z.looseObject({
-  steps: z
-    .array(z.looseObject({ premises: z.array(z.int()) }))
-    .refine((steps) =>
-      stronglyConnected([...steps.keys()], (at) => steps[at]?.premises ?? []).every(
-        ({ cyclic }) => !cyclic,
-      ),
-    ),
+  steps: z.array(z.looseObject({ premises: z.array(z.int()) })).refine(isAcyclic),
 });
 
 const benchSide = z.looseObject({

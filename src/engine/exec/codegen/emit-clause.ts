@@ -112,11 +112,10 @@ export function emitCanFire(
   plan: ClausePlan,
   pending: PendingInsertions = () => undefined,
 ): string {
-  const slots =
-    plan.defaultDomains.length > 0
-      ? plan.defaultDomains.map((over) => over.slot)
-      : plan.goals.flatMap((goal) => (goal.kind === 'match' ? [goal.slot] : []));
-  const tables = [...new Set(slots)].map((slot) => {
+  // An aggregate with a default fires for each of its groups, even if the body has no match.
+  const matches = plan.goals.filter((goal) => goal.kind === 'match');
+  const required = plan.defaultDomains.length > 0 ? plan.defaultDomains : matches;
+  const tables = [...new Set(required.map(({ slot }) => slot))].map((slot) => {
     const votes = context.join.tableOf(slot).options.virtualCount?.votes;
     const { isNonEmpty } = context.join.tableOf(votes?.slot ?? slot);
     const when = pending(slot);

@@ -151,28 +151,46 @@ function slotHandle(holds: Table, derived: Table, isInitial: boolean): Lines {
   const { virtualCount } = holds.options;
   if (virtualCount !== null) return viewHandle(`counts_${virtualCount.index}`);
   if (holds.isList || holds.options.isRaw) return listHandle(holds);
+  const emitMembers = holds.options.isEvent ? eventMembers : stateMembers;
+  return ['{', ...indent(emitMembers(holds, derived, isInitial)), '},'];
+}
+
+/** The members of the handle of a table whose facts last one tick. */
+function eventMembers(holds: Table, derived: Table, isInitial: boolean): Lines {
   const put = `put_${derived.id}(${factArguments(derived)})`;
-  const isEvent = holds.options.isEvent;
-  const isCarried = !isEvent && derived.isCarried;
-  const input = isInitial ? (isEvent ? put : `${derived.support(put, 't')} = T`) : 'unknownInput()';
-  const load = isEvent ? put : isCarried ? `${put}.q = 1; Q_${derived.id} += 1` : 'unknownInput()';
-  const carried = `gather(${derived.heads}, (r) => r.q === 1, (r) => ${factOf('r', derived.arity)})`;
-  const changes = isEvent ? `L_${holds.id}` : `E_${holds.id}`;
+  const toFact = `(r) => ${factOf('r', holds.arity)}`;
   return [
-    '{',
-    ...indent([
-      `input: (f) => { ${input}; },`,
-      `load: (f) => { ${load}; },`,
-      `facts: () => gather(${holds.heads}, (r) => r.n === 1, (r) => ${factOf('r', holds.arity)}),`,
-      `carried: () => ${isCarried ? carried : '[]'},`,
-      `changed: () => ${changes} !== null,`,
-      `flippedAt: () => ${isEvent ? '0' : `F_${derived.id}`},`,
-      `added: () => pick(${changes}, ${isEvent ? "'w'" : "'v'"}, 1, (r) => ${factOf('r', holds.arity)}),`,
-      `removed: () => ${isEvent ? '[]' : `pick(${changes}, 'v', 0, (r) => ${factOf('r', holds.arity)})`},`,
-      `count: () => ${isEvent ? `N_${holds.id}` : `tally(${holds.heads}, (r) => r.n === 1)`},`,
-      `carriedCount: () => ${isEvent ? '0' : `Q_${derived.id}`},`,
-    ]),
-    '},',
+    `input: (f) => { ${isInitial ? put : 'unknownInput()'}; },`,
+    `load: (f) => { ${put}; },`,
+    `facts: () => gather(${holds.heads}, (r) => r.n === 1, ${toFact}),`,
+    'carried: () => [],',
+    `changed: () => L_${holds.id} !== null,`,
+    'flippedAt: () => 0,',
+    `added: () => pick(L_${holds.id}, 'w', 1, ${toFact}),`,
+    'removed: () => [],',
+    `count: () => N_${holds.id},`,
+    'carriedCount: () => 0,',
+  ];
+}
+
+/** The members of the handle of a table that is maintained from tick to tick. */
+function stateMembers(holds: Table, derived: Table, isInitial: boolean): Lines {
+  const put = `put_${derived.id}(${factArguments(derived)})`;
+  const toFact = `(r) => ${factOf('r', holds.arity)}`;
+  const input = isInitial ? `${derived.support(put, 't')} = T` : 'unknownInput()';
+  const load = derived.isCarried ? `${put}.q = 1; Q_${derived.id} += 1` : 'unknownInput()';
+  const carried = `gather(${derived.heads}, (r) => r.q === 1, (r) => ${factOf('r', derived.arity)})`;
+  return [
+    `input: (f) => { ${input}; },`,
+    `load: (f) => { ${load}; },`,
+    `facts: () => gather(${holds.heads}, (r) => r.n === 1, ${toFact}),`,
+    `carried: () => ${derived.isCarried ? carried : '[]'},`,
+    `changed: () => E_${holds.id} !== null,`,
+    `flippedAt: () => F_${derived.id},`,
+    `added: () => pick(E_${holds.id}, 'v', 1, ${toFact}),`,
+    `removed: () => pick(E_${holds.id}, 'v', 0, ${toFact}),`,
+    `count: () => tally(${holds.heads}, (r) => r.n === 1),`,
+    `carriedCount: () => Q_${derived.id},`,
   ];
 }
 

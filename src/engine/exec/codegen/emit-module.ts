@@ -352,7 +352,9 @@ function emitIsIdle(
 function negatedEventSlots({ plan }: ModuleContext): readonly number[] {
   const negated = plan.clauses
     .filter(({ index }) => plan.transient.clauses.has(index))
-    .flatMap(({ goals }) => goals.flatMap((goal) => (goal.kind === 'absent' ? [goal.slot] : [])));
+    .flatMap(({ goals }) => goals)
+    .filter((goal) => goal.kind === 'absent')
+    .map(({ slot }) => slot);
   return [...new Set(negated)].filter((slot) => plan.isPerTick[slot] === true);
 }
 
@@ -390,11 +392,11 @@ function allTables(context: ModuleContext): readonly Table[] {
 }
 
 function emitBegin(tables: readonly Table[]): Lines {
-  const forget = tables.map((table) =>
-    table.options.isEvent
-      ? `if (N_${table.id} !== 0) end_${table.id}();`
-      : `if (${table.isChanged}${table.isPooled ? ` || FR_${table.id} !== null` : ''}) clear_delta_${table.id}();`,
-  );
+  const forget = tables.map(({ id, options, isChanged, isPooled }) => {
+    if (options.isEvent) return `if (N_${id} !== 0) end_${id}();`;
+    const hasDelta = isPooled ? `${isChanged} || FR_${id} !== null` : isChanged;
+    return `if (${hasDelta}) clear_delta_${id}();`;
+  });
   return block('function begin()', [
     'if (TICK_OPEN) { TICK_OPEN = false; resume(); return; }',
     'T += 1; CHANGED = false; FLUSHED = false; OUT = []; SINCE = 0; OLDER = CHANGES; CHANGES = NOTHING;',

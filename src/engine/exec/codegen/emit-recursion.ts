@@ -115,38 +115,33 @@ function emitVariant(context: ModuleContext, plan: ClausePlan, at: number, name:
 function emitInsert(context: ModuleContext, slot: number, number: number): Lines {
   const { holds } = tablesOf(context, slot);
   const limit = context.limits.factsPerTickMax;
-  const add = [
-    'if (r.n === 1) return;',
-    `r.n = 1; W_${slot}.push(r);`,
-    ...(Number.isFinite(limit)
-      ? [`if (++DERIVED_${number} > ${limit}) tooManyFacts(${limit});`]
-      : []),
-  ];
+  const add = ['if (r.n === 1) return;', `r.n = 1; W_${slot}.push(r);`];
+  if (Number.isFinite(limit))
+    add.push(`if (++DERIVED_${number} > ${limit}) tooManyFacts(${limit});`);
   const head = `function insert_${slot}(${holds.parameters})`;
-  const lists = [`let W_${slot} = [];`];
+  const worklist = `let W_${slot} = [];`;
   if (!isLattice(context, slot)) {
-    return [...lists, ...block(head, [`const r = put_${holds.id}(${holds.parameters});`, ...add])];
+    return [worklist, ...block(head, [`const r = put_${holds.id}(${holds.parameters});`, ...add])];
   }
   const keys = keysOf(context, slot);
-  const { head: loop, test } = holds.probe(
-    'v',
-    keys,
-    keys.map((column) => `c${column}`),
-  );
+  const parameterOf = (column: number): string => `c${column}`;
+  const { head: loop, test } = holds.probe('v', keys, keys.map(parameterOf));
+  const mergedColumns = range(holds.arity).map((column) => `f[${column}]`);
+  const putMerged = `const r = put_${holds.id}(${mergedColumns});`;
   return [
-    ...lists,
+    worklist,
     ...block(head, [
-      `let f = ${list(range(holds.arity).map((column) => `c${column}`))};`,
+      `let f = ${list(range(holds.arity).map(parameterOf))};`,
       ...block(loop, [
         `if (${['v.n === 1', ...test].join(' && ')}) {`,
         `  f = MERGE[${slot}](${factOf('v', holds.arity)}, f);`,
-        `  const r = put_${holds.id}(${range(holds.arity).map((c) => `f[${c}]`)});`,
+        `  ${putMerged}`,
         '  if (r === v) return;',
         `  v.n = 0; touch_${holds.id}(v);`,
         '  break;',
         '}',
       ]),
-      `const r = put_${holds.id}(${range(holds.arity).map((c) => `f[${c}]`)});`,
+      putMerged,
       ...add,
     ]),
   ];
@@ -161,27 +156,30 @@ export function keysOf(context: ModuleContext, slot: number): readonly number[] 
 function emitStratumFunction(context: ModuleContext, stratum: Stratum, number: number): Lines {
   const redo = `REDO_${number}`;
   const { slots } = stratum;
+  const eventClauses = stratum.clauses.filter(({ strategy }) => strategy === 'event');
+  const plainSlots = slots.filter((slot) => !isLattice(context, slot));
+  // The fixpoint is extended if facts were only added. These tests find all other cases.
+  const recomputeTests = eventClauses.map(
+    (plan) => `if (${emitCanFire(context, plan)}) { recompute = true; ${redo} = true; }`,
+  );
+  if (plainSlots.length < slots.length) recomputeTests.push('recompute = true;');
+  for (const slot of plainSlots) {
+    const loop = tablesOf(context, slot).derived.eachTouched('r');
+    recomputeTests.push(
+      `if (!recompute) ${loop} if (r.o === 1 && r.q !== 1 && r.t !== T) recompute = true;`,
+    );
+  }
+  for (const { table, isNonMonotone } of inputsOf(context, stratum)) {
+    if (isNonMonotone) recomputeTests.push(`if (${table.isChanged}) recompute = true;`);
+    else
+      recomputeTests.push(
+        `if (!recompute) ${table.eachChange('e')} if (e.n === 0) recompute = true;`,
+      );
+  }
   return block(`function stratum_${number}()`, [
     `let recompute = ${redo} || SKIPPED_${number}; ${redo} = false; DERIVED_${number} = 0;`,
     ...slots.map((slot) => `W_${slot}.length = 0;`),
-    ...stratum.clauses.flatMap((plan) =>
-      plan.strategy === 'event'
-        ? [`if (${emitCanFire(context, plan)}) { recompute = true; ${redo} = true; }`]
-        : [],
-    ),
-    ...(slots.some((slot) => isLattice(context, slot)) ? ['recompute = true;'] : []),
-    ...slots.flatMap((slot) => {
-      const { derived } = tablesOf(context, slot);
-      if (isLattice(context, slot)) return [];
-      return [
-        `if (!recompute) ${derived.eachTouched('r')} if (r.o === 1 && r.q !== 1 && r.t !== T) recompute = true;`,
-      ];
-    }),
-    ...inputsOf(context, stratum).flatMap(({ table, isNonMonotone }) =>
-      isNonMonotone
-        ? [`if (${table.isChanged}) recompute = true;`]
-        : [`if (!recompute) ${table.eachChange('e')} if (e.n === 0) recompute = true;`],
-    ),
+    ...recomputeTests,
     ...emitFixpoint(context, stratum, number),
     ...slots.flatMap((slot) => differences(context, slot)),
   ]);

@@ -146,13 +146,10 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
   }
   const stableOf = Array.from(layout.stable).find(([, stable]) => stable === slot)?.[0];
   const isGiven = isStatic || (stableOf !== undefined && plan.carried.has(stableOf));
-  const carry: Carry = isGiven
-    ? 'given'
-    : plan.persisted.has(slot)
-      ? 'persist'
-      : plan.carried.has(slot) || stableOf !== undefined
-        ? 'next'
-        : 'none';
+  let carry: Carry = 'none';
+  if (isGiven) carry = 'given';
+  else if (plan.persisted.has(slot)) carry = 'persist';
+  else if (plan.carried.has(slot) || stableOf !== undefined) carry = 'next';
   const mayRepeat = isEvent && toleratesDuplicates(plan, slot);
   const isRaw = mayRepeat && isOnlyScanned(plan, slot);
   const virtualCount = virtualCountOf(plan, slot);
@@ -168,18 +165,17 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
 
 /** Whether the slot is a channel with columns that clauses only scan and never probe. */
 function isOnlyScanned({ clauses, layout, isSmall }: RolePlan, slot: number): boolean {
+  const isChannel = [...layout.channels.values()].includes(slot);
+  if (!isChannel || layout.columns[slot]?.length === 0) return false;
+  if (layout.sites.some(({ source }) => source === slot)) return false;
+  const domains = clauses.flatMap(({ defaultDomains }) => defaultDomains);
+  if (domains.some((domain) => domain.slot === slot)) return false;
   const accesses = clauses
     .filter(({ reads }) => reads.includes(slot))
-    .flatMap((plan) => accessesOf(plan, (its) => isSmall[its] === true))
+    .flatMap((plan) => accessesOf(plan, (other) => isSmall[other] === true))
     .filter((access) => access.slot === slot);
-  return (
-    [...layout.channels.values()].includes(slot) &&
-    layout.columns[slot]?.length !== 0 &&
-    layout.sites.every(({ source }) => source !== slot) &&
-    clauses.every(({ defaultDomains: overs }) => overs.every((over) => over.slot !== slot)) &&
-    accesses.every(({ args, known, isAbsent }) =>
-      isAbsent ? known.length === 0 : probedColumns(args, known).length === 0,
-    )
+  return accesses.every(({ args, known, isAbsent }) =>
+    isAbsent ? known.length === 0 : probedColumns(args, known).length === 0,
   );
 }
 

@@ -71,9 +71,9 @@ export class LoadCounter {
 
   /** Returns the load per command of each role's busiest process, in program order. */
   roles(commands: number): readonly RoleLoad[] {
-    return [...groupBy(this.processes(commands), (load) => load.role).values()].map((group) =>
-      group.reduce((a, b) => (workOf(b) > workOf(a) ? b : a)),
-    );
+    const byRole = groupBy(this.processes(commands), (load) => load.role);
+    const busier = (a: RoleLoad, b: RoleLoad): RoleLoad => (workOf(b) > workOf(a) ? b : a);
+    return [...byRole.values()].map((loads) => loads.reduce(busier));
   }
 
   /** Returns the load per command of every process. */

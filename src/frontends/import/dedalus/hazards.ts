@@ -61,12 +61,10 @@ export function signedRemainders(
         (part) =>
           ('operator' in part && part.operator === '-') || (part.kind === 'int' && part.value < 0),
       );
-    const bound = rule.body.flatMap((literal) =>
-      isPositive(literal)
-        ? literal.args.filter((_, column) => signed.has(key(literal.relation, column)))
-        : [],
-    );
-    for (const name of bound.flatMap(variablesOf)) names.add(name);
+    for (const { relation, args } of rule.body.filter(isPositive)) {
+      const signedArgs = args.filter((_, column) => signed.has(key(relation, column)));
+      for (const name of signedArgs.flatMap(variablesOf)) names.add(name);
+    }
     for (const literal of rule.body) {
       if (literal.kind !== 'each' || !isSigned(literal.list)) continue;
       for (const name of variablesOf(literal.pattern)) names.add(name);

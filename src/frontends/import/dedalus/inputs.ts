@@ -46,7 +46,8 @@ export function readInput(written: RoleWiring['inputs'][string], scope: Entry): 
   }
   const [, each = '', index, bound = ''] = /^(.*) for (\w+) *<(.*)$/.exec(written) ?? [];
   if (index === undefined) return readRows('always', written, scope);
-  const [value, limit] = [readExpression(each, scope, [index]), readExpression(bound, scope)];
+  const value = readExpression(each, scope, [index]);
+  const limit = readExpression(bound, scope);
   return value && limit && rangeOf(value, index, limit);
 }
 

@@ -80,15 +80,12 @@ export function isFalseWhenSettled(rule: Rule, role: RoleFacts): boolean {
   const isInhabited = (name: string, known: readonly Known[], path: readonly string[]): boolean => {
     if (known.some((each) => isPositive(each) && each.relation === name)) return true;
     if (path.includes(name) || steps++ > stepsMax) return false;
-    return (derivations.get(name) ?? []).some(
-      (deriving) =>
-        onlyTestsEmptiness(deriving) &&
-        atomsOf(deriving).every((literal) =>
-          isPositive(literal)
-            ? isInhabited(literal.relation, known, [...path, name])
-            : known.some((each) => each.relation === literal.relation && saysEmpty(each)),
-        ),
-    );
+    const isImplied = (literal: Known): boolean => {
+      if (isPositive(literal)) return isInhabited(literal.relation, known, [...path, name]);
+      return known.some((each) => each.relation === literal.relation && saysEmpty(each));
+    };
+    const rules = derivations.get(name) ?? [];
+    return rules.some((rule) => onlyTestsEmptiness(rule) && atomsOf(rule).every(isImplied));
   };
 
   const isContradictory = (known: readonly Known[]): boolean =>

@@ -48,11 +48,13 @@ export class Setup {
   }
 
   #portOf(code: string): Port | undefined {
-    const values = reachable([code], (each) =>
-      [...each.matchAll(identifier)].flatMap(([name]) =>
-        name === 'ports' ? [] : (this.#bindings.get(name) ?? []),
-      ),
-    );
+    const valuesNamedIn = (text: string) => {
+      const names = [...text.matchAll(identifier)].map(([name]) => name);
+      return names
+        .filter((name) => name !== 'ports')
+        .flatMap((name) => this.#bindings.get(name) ?? []);
+    };
+    const values = reachable([code], valuesNamedIn);
     const [, group, index = '0'] = /"\w+\$(\w+)(?:\$(\w+))?"/.exec([...values].join(' ')) ?? [];
     return group === undefined ? undefined : { group, index };
   }

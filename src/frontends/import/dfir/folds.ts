@@ -165,10 +165,8 @@ function foldGroup(
       columns: [...keys, ...columns],
     }),
   };
-  const [sums, merged] = [
-    parts.filter(({ op }) => op === 'sum'),
-    parts.filter(({ op }) => op !== 'sum'),
-  ];
+  const sums = parts.filter(({ op }) => op === 'sum');
+  const merged = parts.filter(({ op }) => op !== 'sum');
   const holders: (readonly [Relation, readonly Part[]])[] = [];
   if (sums.length > 0) holders.push([summed(group, sums), sums]);
   if (sums.length === 0 || merged.length > 0) holders.push([joined(group, merged), merged]);
@@ -335,11 +333,9 @@ function summed({ site, keys, cases, isTotal, relation }: Group, parts: readonly
   site.requireIdentities(cases.map(({ item }) => item.branch));
   const columns = parts.map(({ column }) => column);
   const items = relation('items', [...columns, { name: 'item', type: STRING }]);
-  const [added, before, total] = [
-    relation('added', columns),
-    relation('before', columns),
-    relation('', columns, 'sum'),
-  ];
+  const added = relation('added', columns);
+  const before = relation('before', columns);
+  const total = relation('', columns, 'sum');
   const isUnion = cases.some(({ source }) => source > 0);
   for (const each of cases) {
     const { key, branch } = each.item;
@@ -355,11 +351,9 @@ function summed({ site, keys, cases, isTotal, relation }: Group, parts: readonly
     );
   }
   const row = variablesFor(items);
-  const [key, amounts, item] = [
-    row.slice(0, keys.length),
-    row.slice(keys.length, -1),
-    row.slice(-1),
-  ];
+  const key = row.slice(0, keys.length);
+  const amounts = row.slice(keys.length, -1);
+  const item = row.slice(-1);
   const at = (target: Relation, terms: readonly Term[]) => atom(target, [...key, ...terms]);
   const lacks = (target: Relation): Literal =>
     absent(target, [...key, ...variablesFor(target).slice(key.length)]);

@@ -87,11 +87,9 @@ function requests(
     const name = messageName(message);
     if (stream === undefined) round.accepted.add(name);
     if (stream === undefined && !tables.isRequest(name)) return [];
-    const [value, sender, id] = [
-      fresh(message),
-      variable('sender', CLIENT_ADDRESS),
-      variable('id', NATURAL),
-    ];
+    const value = fresh(message);
+    const sender = variable('sender', CLIENT_ADDRESS);
+    const id = variable('id', NATURAL);
     const isVariant = message.kind === 'product' && message.variant !== '';
     // The variables are the columns, so a pattern that names one later also names its column.
     const fields = termsIn(value, site.at).flatMap(variablesOf);

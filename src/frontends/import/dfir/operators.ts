@@ -18,7 +18,7 @@ import { panic, scopeIn } from './rust/context.ts';
 import { itemOf, truth } from './rust/operations.ts';
 import { descendants, operands, optional } from './rust/syntax.ts';
 import { continued, type Site } from './site.ts';
-import { plain, renamed, type Stream } from './streams.ts';
+import { type Branch, plain, renamed, type Stream } from './streams.ts';
 import { absent, atom, conjuncts, constantOf, type Literal, type Term, test } from './terms.ts';
 import { shapeOf, unify } from './types.ts';
 import {
@@ -299,19 +299,16 @@ function portsOf(site: Site): readonly string[] {
 function demux(site: Site, port: string): Stream {
   const ports = portsOf(site);
   requirePort(site, port, ports);
-  return site.input().flatMap((branch) =>
-    site
-      .explore(
-        branch,
-        (runner) => site.call(runner, branch.value),
-        (target) => ports.includes(target),
-      )
-      .flatMap((outcome) =>
-        outcome.effects
-          .filter(({ target }) => target === port)
-          .map(({ value }) => continued(branch, outcome, value)),
-      ),
-  );
+  const isPort = (target: string): boolean => ports.includes(target);
+  const branches: Branch[] = [];
+  for (const branch of site.input()) {
+    const outcomes = site.explore(branch, (runner) => site.call(runner, branch.value), isPort);
+    for (const outcome of outcomes) {
+      const sent = outcome.effects.filter(({ target }) => target === port);
+      branches.push(...sent.map(({ value }) => continued(branch, outcome, value)));
+    }
+  }
+  return branches;
 }
 
 function partition(site: Site, port: string): Stream {
@@ -356,10 +353,8 @@ function product(site: Site, lefts: Stream, rights: Stream, keyed: boolean): Str
       let value: Value = tuple([left.value, right.value]);
       let conditions: readonly Term[] = [];
       if (keyed) {
-        const [[key, a], [other, b]] = [
-          pairOf(left.value, 'the input `[0]` of a join', at),
-          pairOf(right.value, 'the input `[1]` of a join', at),
-        ];
+        const [key, a] = pairOf(left.value, 'the input `[0]` of a join', at);
+        const [other, b] = pairOf(right.value, 'the input `[1]` of a join', at);
         conditions = conjuncts(equal(key, other, at)).filter((term) => constantOf(term) !== true);
         value = tuple([key, tuple([a, b])]);
       }

@@ -138,10 +138,14 @@ export class Printer {
     if (Object.hasOwn(functions, op)) {
       this.declarations.add(`function ${op}(a: int, b: int): int = ${functions[op]}`);
     }
-    if (op === '{:}')
-      return `{${args.map((arg, i) => (i % 2 === 0 ? `${i > 0 ? ', ' : ''}${arg}: ` : arg)).join('')}}`;
-    if (/^(\(\)|\[\]|\{\}|\w+<>)$/.test(op))
-      return `${op.slice(0, -1)}${args.join(', ')}${op.slice(-1)}`;
+    if (op === '{:}') {
+      const entries: string[] = [];
+      for (let key = 0; key < args.length; key += 2) entries.push(`${args[key]}: ${args[key + 1]}`);
+      return `{${entries.join(', ')}}`;
+    }
+    // The operator of a tuple, a list, a set or an aggregate ends with its pair of brackets.
+    const isBracketed = /^(\(\)|\[\]|\{\}|\w+<>)$/.test(op);
+    if (isBracketed) return `${op.slice(0, -1)}${args.join(', ')}${op.slice(-1)}`;
     if (op === 'if') return `(if ${a} then ${b} else ${c})`;
     if (op === '.') return `(${a}).${b}`;
     if (op === '-' && a === '0') return `(-(${b}))`;

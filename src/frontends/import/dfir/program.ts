@@ -44,7 +44,11 @@ class ProgramWriter {
     const all = [...this.#clauses.values()].flat();
     const used = new Set(all.flatMap((clause) => [...relationsRead(clause), clause.head.relation]));
     const channels = [...tables.channels].filter(([relation]) => used.has(relation));
-    const rank = ({ from, to }: Channel): number => (from === CLIENT ? 0 : to === CLIENT ? 2 : 1);
+    // Requests come first, then internal channels, then replies.
+    const rank = ({ from, to }: Channel): number => {
+      if (from === CLIENT) return 0;
+      return to === CLIENT ? 2 : 1;
+    };
     this.#channels = new Map(channels.toSorted(([, a], [, b]) => rank(a) - rank(b)));
     const sizes = system.roles.flatMap(({ name, members }) => {
       const size = members ?? round.sizes.get(name);
@@ -119,42 +123,32 @@ class ProgramWriter {
       ({ kind }) => kind === 'relation' || kind === 'timer',
     );
     this.#name(own, new Set(this.#taken));
-    const declarations = own.map((relation) => ({
-      text: relation.period
-        ? `timer ${printer.nameOf(relation)} every ${printer.term(relation.period, () => '_', flow)}`
-        : `relation ${printer.signature(relation)}`,
-      origin: clauses.find((clause) => relationsRead(clause).includes(relation))?.at,
-    }));
     const size = this.#parameters.has(sizeOf(name).name) ? `[${sizeOf(name).name}]` : '';
+    const fragments: Fragment[] = [{ text: `role ${name}${size} {`, origin: flow.at }];
+    for (const relation of own) {
+      const text = relation.period
+        ? `timer ${printer.nameOf(relation)} every ${printer.term(relation.period, () => '_', flow)}`
+        : `relation ${printer.signature(relation)}`;
+      const firstReader = clauses.find((clause) => relationsRead(clause).includes(relation));
+      fragments.push({ text, origin: firstReader?.at });
+    }
+    fragments.push({ text: '' });
     const printed = new Set<string>();
-    const print = (clause: Clause): Fragment[] => {
+    const printOnce = (clause: Clause): void => {
       const text = printer.clause(clause);
-      if (printed.has(text)) return [];
+      if (!printed.has(text)) fragments.push({ text, origin: clause.at });
       printed.add(text);
-      return [{ text, origin: clause.at }];
     };
-    const body = flow.statements.flatMap((statement) => {
-      const remarks =
-        statement.comments.length > 0
-          ? [{ text: `\n${comment(statement.comments).trimEnd()}` }]
-          : [];
-      return [...remarks, ...clauses.filter(({ at }) => at === statement).flatMap(print)];
-    });
-    const acknowledgements =
-      receipts.length > 0
-        ? [
-            { text: '\n// Receipts for the workload. They are not in the source.' },
-            ...receipts.flatMap(print),
-          ]
-        : [];
-    return [
-      { text: `role ${name}${size} {`, origin: flow.at },
-      ...declarations,
-      { text: '' },
-      ...body,
-      ...acknowledgements,
-      { text: '}' },
-    ];
+    for (const statement of flow.statements) {
+      const { comments } = statement;
+      if (comments.length > 0) fragments.push({ text: `\n${comment(comments).trimEnd()}` });
+      for (const clause of clauses) if (clause.at === statement) printOnce(clause);
+    }
+    if (receipts.length > 0) {
+      fragments.push({ text: '\n// Receipts for the workload. They are not in the source.' });
+      for (const receipt of receipts) printOnce(receipt);
+    }
+    return [...fragments, { text: '}' }];
   }
 
   #workload(): readonly Fragment[] {
@@ -226,7 +220,8 @@ class ProgramWriter {
     this.#name([receipt], this.#taken);
     this.#channels.set(receipt, { from: to, to: CLIENT, isLocal, message: NATURAL, at });
     const args = variablesFor(request);
-    const [head, destination] = [atom(receipt, args.slice(-1)), itemAt(args, args.length - 2)];
+    const head = atom(receipt, args.slice(-1));
+    const destination = itemAt(args, args.length - 2);
     this.#receipts.push([to, { kind: ':~', head, destination, body: [atom(request, args)], at }]);
     return receipt;
   }

@@ -135,11 +135,9 @@ export class Site {
   name(purpose = ''): string {
     const { label, kind } = this.operator;
     const source = [...upstreamOf(this.operator)].find((each) => each.label !== undefined)?.label;
-    return (
-      label === undefined ? [source, kind === 'for_each' ? '' : kind, purpose] : [label, purpose]
-    )
-      .filter(Boolean)
-      .join('_');
+    const kindName = kind === 'for_each' ? '' : kind;
+    const words = label === undefined ? [source, kindName, purpose] : [label, purpose];
+    return words.filter(Boolean).join('_');
   }
 
   emit(
@@ -160,32 +158,27 @@ export class Site {
   table(purpose: string, key: string = purpose): Table {
     const { tables } = this.state;
     const own = tables.local.get(this.operator) ?? new Map<string, Table>();
+    const known = own.get(key);
+    if (known !== undefined) return known;
     const name = this.name(purpose);
-    const table =
-      own.get(key) ??
-      new Table(
-        (type) => ({
-          kind: 'relation',
-          name,
-          qualifiers: [...qualifiersOf(type), ...(key === '' ? ['items'] : [])],
-        }),
-        () => {
-          tables.changed = true;
-        },
-      );
-    tables.local.set(this.operator, own.set(key, table));
+    const declare = (type: Type) => {
+      const qualifiers = [...qualifiersOf(type)];
+      if (key === '') qualifiers.push('items');
+      return { kind: 'relation', name, qualifiers } as const;
+    };
+    const table = new Table(declare, () => {
+      tables.changed = true;
+    });
+    own.set(key, table);
+    tables.local.set(this.operator, own);
     return table;
   }
 
   /** Derives a stream into a table, and returns the stream that reads it. */
   store(table: Table, stream: Stream, kind: ':-' | ':+' = ':-'): Stream {
     for (const [index, branch] of stream.entries()) {
-      this.emit(
-        kind,
-        table.headFor(branch, stream.length > 1 ? [index] : []),
-        branch.body,
-        branch.at,
-      );
+      const unionArm = stream.length > 1 ? [index] : [];
+      this.emit(kind, table.headFor(branch, unionArm), branch.body, branch.at);
     }
     return table.read(this.operator.statement);
   }
@@ -337,23 +330,25 @@ export class Site {
         columns: [...columns, { name: 'item', type: STRING }],
       };
       for (const [index, { literals, positions, result }] of outcomes.entries()) {
-        const identity = identityTerm(
-          { terms: positions, lasting: false },
-          outcomes.length > 1 ? [index] : [],
-        );
-        this.emit(':-', atom(items, [...keys, pack(result, at), identity]), [
-          ...path.body,
-          ...literals,
-        ]);
+        const unionArm = outcomes.length > 1 ? [index] : [];
+        const identity = identityTerm({ terms: positions, lasting: false }, unionArm);
+        const head = atom(items, [...keys, pack(result, at), identity]);
+        this.emit(':-', head, [...path.body, ...literals]);
       }
       const all = variablesFor(items);
-      const aggregated = apply(`${op}<>`, ...all.slice(keys.length, op === 'sum' ? undefined : -1));
-      this.emit(':-', atom(total, [...all.slice(0, keys.length), aggregated]), [atom(items, all)]);
+      const group = all.slice(0, keys.length);
+      // A sum also ranges over the identity in the last column, so that equal items all count.
+      const operands = op === 'sum' ? all.slice(keys.length) : all.slice(keys.length, -1);
+      this.emit(':-', atom(total, [...group, apply(`${op}<>`, ...operands)]), [atom(items, all)]);
     }
     const result = variable('n', type);
     const exists = path.choose(2) === 0;
-    path.body.push((exists ? atom : absent)(total, [...keys, result]));
-    return exists ? unpack(result, type) : undefined;
+    if (!exists) {
+      path.body.push(absent(total, [...keys, result]));
+      return undefined;
+    }
+    path.body.push(atom(total, [...keys, result]));
+    return unpack(result, type);
   }
 }
 

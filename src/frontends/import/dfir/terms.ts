@@ -156,7 +156,8 @@ export function isComparison(op: string): boolean {
 /** Decides a comparison, given the sign of left minus right. */
 export function compares(op: string, sign: number): boolean {
   if (op === '!=') return sign !== 0;
-  return op.includes(sign === 0 ? '=' : sign < 0 ? '<' : '>');
+  if (sign === 0) return op.includes('=');
+  return op.includes(sign < 0 ? '<' : '>');
 }
 
 export function not(term: Term): Term {
@@ -193,7 +194,10 @@ const arithmetic: Readonly<Record<string, (a: number, b: number) => number>> = {
 export function binary(op: string, left: Term, right: Term): Term {
   const [a, b] = [constantOf(left), constantOf(right)];
   if (a !== undefined && b !== undefined) {
-    if (isComparison(op)) return constant(compares(op, a === b ? 0 : a < b ? -1 : 1));
+    if (isComparison(op)) {
+      const signIfDifferent = a < b ? -1 : 1;
+      return constant(compares(op, a === b ? 0 : signIfDifferent));
+    }
     const result = typeof a === 'number' ? arithmetic[op]?.(a, Number(b)) : undefined;
     if (result !== undefined && Number.isSafeInteger(result)) return constant(result);
   }

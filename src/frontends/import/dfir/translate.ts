@@ -84,10 +84,8 @@ function translateRole(system: System, tables: Tables, round: Round, role: Role)
   const streams = new Map<string, Stream | 'pending'>();
   const output = (operator: Operator, written: string): Stream => {
     const port = hasPorts(operator) ? written : '';
-    const [key, site] = [
-      `${role.flow.operators.indexOf(operator)} ${port}`,
-      new Site(state, operator),
-    ];
+    const key = `${role.flow.operators.indexOf(operator)} ${port}`;
+    const site = new Site(state, operator);
     const known = streams.get(key);
     if (known === 'pending' && operator.isNamed)
       return site.table(port, `[${port}]`).read(operator.statement);

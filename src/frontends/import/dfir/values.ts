@@ -187,8 +187,10 @@ export function typeOf(value: Value, at: Origin): Type {
 function build(type: Type, leaf: (type: Type, name: string) => Term, name = ''): Value {
   if (type.kind !== 'product') return scalar(leaf(type, name), type);
   const fields = mapFields(type.fields, (field, key) => {
-    const inherits = type.fields.size === 1;
-    return build(field, leaf, /^\d/.test(key) ? (inherits ? name : '') : key);
+    const isPositional = /^\d/.test(key);
+    if (!isPositional) return build(field, leaf, key);
+    // The only field of a wrapper inherits the wrapper's name.
+    return build(field, leaf, type.fields.size === 1 ? name : '');
   });
   return { ...type, fields };
 }
@@ -329,8 +331,9 @@ export function conform(value: Value, declared: Type, at: Origin): Value {
     return { kind: 'sequence', items: value.items.map((each) => conform(each, item, at)) };
   }
   if (value.kind === 'scalar') return conformScalar(value, type, at);
-  const variants = type.kind === 'enum' ? type.variants : type.kind === 'product' ? [type] : [];
-  const fields = variants.find(({ variant }) => variant === value.variant)?.fields;
+  const variants = type.kind === 'enum' ? type.variants : [type];
+  const products = variants.filter((each) => each.kind === 'product');
+  const fields = products.find(({ variant }) => variant === value.variant)?.fields;
   const conformed = mapFields(value.fields, (v, name) => conform(v, fields?.get(name) ?? ANY, at));
   return { ...value, fields: conformed };
 }

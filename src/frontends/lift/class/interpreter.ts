@@ -326,7 +326,9 @@ export class Interpreter {
     const assigns = kind >= ts.SyntaxKind.FirstAssignment && kind <= ts.SyntaxKind.LastAssignment;
     const target = assigns ? this.#target(node.left, scope) : undefined;
     const operator = node.operatorToken.getText().slice(0, assigns ? -1 : undefined);
-    const left = operator === '' ? undefined : target ? target.get() : this.value(node.left, scope);
+    // A plain assignment has no operator, and does not read its target.
+    let left: Value;
+    if (operator !== '') left = target ? target.get() : this.value(node.left, scope);
     if (operator === '??' && left != null) return left;
     if ((operator === '&&' || operator === '||') && this.#test(left) === (operator === '||')) {
       return isScalar(left) && left.type === 'bool' ? boolean(literal(operator === '||')) : left;

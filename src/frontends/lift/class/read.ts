@@ -202,56 +202,38 @@ function withFiniteOperands(
     size = infinite.size;
     for (const { cell, value } of flows) if (mayBeInfinite(value)) infinite.add(cell);
   }
-  return methods.map(({ operands, ...method }) => ({
-    ...method,
-    hazards: [
-      ...method.hazards,
-      ...operands
-        .filter(({ term }) => mayBeInfinite(term))
-        .map(({ term, when, span }) => ({
-          when: and(
-            when,
-            or(binary('==', term, int(infinity)), binary('==', term, int(-infinity))),
-          ),
-          span,
-          problem: 'an operand here can be infinite',
-        })),
-    ],
-  }));
+  return methods.map(({ operands, ...method }) => {
+    const hazards = [...method.hazards];
+    for (const { term, when, span } of operands) {
+      if (!mayBeInfinite(term)) continue;
+      const isInfinite = or(binary('==', term, int(infinity)), binary('==', term, int(-infinity)));
+      hazards.push({
+        when: and(when, isInfinite),
+        span,
+        problem: 'an operand here can be infinite',
+      });
+    }
+    return { ...method, hazards };
+  });
 }
 
 /** Inlines the cells that never change, and drops those on which no result depends. */
 function slice(model: ClassModel): ClassModel {
   const written = new Set(model.methods.flatMap(({ writes }) => writes.map(({ cell }) => cell)));
   const constant = model.cells.filter(({ name }) => !written.has(name));
-  const inline = (term: Expression): Expression => initially(constant, term);
+  const inlined = model.methods.map((method) => withCellsInlined(method, constant));
   const live = new Set<string>();
   for (;;) {
-    const methods = model.methods.map(
-      (method): Method => ({
-        ...method,
-        writes: method.writes
-          .map(({ cell, keys, guard, value }) => ({
-            cell,
-            keys: keys.map(inline),
-            guard: inline(guard),
-            value: inline(value),
-          }))
-          .filter(({ cell, guard }) => live.has(cell) && constantOf(guard) !== false),
-        results: method.results.map((result) => ({ ...result, term: inline(result.term) })),
-        hazards: method.hazards.map((hazard) => ({ ...hazard, when: inline(hazard.when) })),
-      }),
-    );
+    const methods = inlined.map((method) => ({
+      ...method,
+      writes: method.writes.filter(({ cell }) => live.has(cell)),
+    }));
     const cells = model.cells.filter(({ name }) => live.has(name));
-    const terms = methods.flatMap((each) => [
-      ...termsOf(each),
-      ...each.hazards.map(({ when }) => when),
-    ]);
-    for (const name of [
-      ...terms.flatMap(cellsRead),
-      ...cells.flatMap(({ counts }) => counts ?? []),
-    ])
-      live.add(name);
+    for (const method of methods) {
+      const terms = [...termsOf(method), ...method.hazards.map(({ when }) => when)];
+      for (const name of terms.flatMap(cellsRead)) live.add(name);
+    }
+    for (const { counts } of cells) if (counts !== undefined) live.add(counts);
     // A number that changes only with the membership of a collection may be a copy of its size.
     for (const { name, counts = '', keys } of model.cells) {
       const mayCopy = (write: Write): boolean =>
@@ -260,4 +242,21 @@ function slice(model: ClassModel): ClassModel {
     }
     if (live.size === cells.length) return { ...model, cells, methods };
   }
+}
+
+/** Replaces each read of the cells by its initial value, and drops the writes that this disables. */
+function withCellsInlined(method: Method, cells: ClassModel['cells']): Method {
+  const inline = (term: Expression): Expression => initially(cells, term);
+  const writes = method.writes.map(({ cell, keys, guard, value }) => ({
+    cell,
+    keys: keys.map(inline),
+    guard: inline(guard),
+    value: inline(value),
+  }));
+  return {
+    ...method,
+    writes: writes.filter(({ guard }) => constantOf(guard) !== false),
+    results: method.results.map((result) => ({ ...result, term: inline(result.term) })),
+    hazards: method.hazards.map((hazard) => ({ ...hazard, when: inline(hazard.when) })),
+  };
 }

@@ -91,7 +91,8 @@ export function emitReplicated(spec: Specification, { summaries, couplings }: De
     const results = method.results.map(({ term }) => term);
     if (method.writes.length === 0) clauses.add(`${channel}Reply`, ['req', ...results], ':~');
     else {
-      const [done, row] = [names.fresh(`${channel}Stored`), ['req', ...namesOf(method.results)]];
+      const done = names.fresh(`${channel}Stored`);
+      const row = ['req', ...namesOf(method.results)];
       clauses.lines.push(`durable relation ${signature(done, ...requestId, ...method.results)}`);
       clauses.add(done, ['c', 'req', ...results], ':+');
       clauses.lines.push(
@@ -103,10 +104,8 @@ export function emitReplicated(spec: Specification, { summaries, couplings }: De
 
   const enumerate = ([size, relation]: [Cell, string]): readonly string[] => {
     const has = cellNamed(spec, size.counts ?? '');
-    const [seen, keys] = [
-      names.fresh(shortName(size.name.replace(/size$/, 'key'))),
-      namesOf(keyColumns(has.keys)),
-    ];
+    const seen = names.fresh(shortName(size.name.replace(/size$/, 'key')));
+    const keys = namesOf(keyColumns(has.keys));
     const sources = subterms(defined(couplings.get(has.name), 'cells are coupled').value)
       .flatMap((term) => (term.kind === 'call' && summaryCalled(summaries, term.function)) || [])
       .filter((summary) => summary.keys.length === keys.length)

@@ -51,12 +51,10 @@ export function emitSingleServer(model: ClassModel): Service {
 
   const update = (method: Method, channel: string): readonly string[] => {
     const named = (suffix: string): string => names.fresh(channel + suffix);
-    const [waits, runs, result, due] = [
-      named('Waits'),
-      named('Runs'),
-      named('Result'),
-      named('Due'),
-    ];
+    const waits = named('Waits');
+    const runs = named('Runs');
+    const result = named('Result');
+    const due = named('Due');
     const root = callsIn(runs, method);
     const clauses = new Clauses(root, names, access);
     for (const { cell, keys, guard, value } of method.writes) {

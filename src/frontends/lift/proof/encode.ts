@@ -57,13 +57,16 @@ export function sameElement([hasA, a]: Element, [hasB, b]: Element): Formula {
 
 /** The merge of a summary's lattice column. That of a `sum` is the `max` of one request's amount. */
 export function join({ merge }: Summary, [hasA, a]: Element, [hasB, b]: Element): Element {
-  const wins =
-    merge === 'lex'
-      ? less([part(a, 0), part(b, 1)], [part(b, 0), part(a, 1)])
-      : merge === 'min'
-        ? less(b, a)
-        : less(a, b);
-  return [smt.or([hasA, hasB]), choose(smt.and([hasB, smt.or([smt.not(hasA), wins])]), b, a)];
+  const takesB = smt.and([hasB, smt.or([smt.not(hasA), beats(merge, b, a)])]);
+  return [smt.or([hasA, hasB]), choose(takesB, b, a)];
+}
+
+/** States that the merge of two values is the challenger, and not the incumbent. */
+function beats(merge: Summary['merge'], challenger: Encoded, incumbent: Encoded): Formula {
+  if (merge === 'min') return less(challenger, incumbent);
+  if (merge !== 'lex') return less(incumbent, challenger);
+  // The greater version wins, and among equal versions the smaller value.
+  return less([part(incumbent, 0), part(challenger, 1)], [part(challenger, 0), part(incumbent, 1)]);
 }
 
 export class Encoder {
@@ -149,12 +152,10 @@ export class Encoder {
       '>=': () => smt.not(less(left, right)),
       '+': () => smt.add([a, b]),
       '-': () => smt.subtract(a, b),
-      '*': () =>
-        a.kind === 'integer'
-          ? smt.scale(a.value, b)
-          : b.kind === 'integer'
-            ? smt.scale(b.value, a)
-            : opaque('product'),
+      '*': () => {
+        if (a.kind === 'integer') return smt.scale(a.value, b);
+        return b.kind === 'integer' ? smt.scale(b.value, a) : opaque('product');
+      },
       '/': () => (divisor ? smt.div(a, divisor) : opaque('quotient')),
       '%': () => (divisor ? smt.mod(a, divisor) : opaque('remainder')),
     };

@@ -12,7 +12,7 @@ import type { Solver } from '../../../proof/smt/solver.ts';
 import { describeVerdict } from '../../../proof/smt/verdict.ts';
 import type { Design, Summary } from '../design.ts';
 import type { Replicated } from '../emit/replicated.ts';
-import { cellNamed, type Method, updatesOf } from '../model.ts';
+import { cellNamed, updatesOf } from '../model.ts';
 import type { Specification } from '../order.ts';
 import { nth } from '../term.ts';
 import { type Element, equal, join, only, type Reads, sameElement } from './encode.ts';
@@ -84,65 +84,56 @@ function obligations(
   { summaries, replies, members }: Implementation,
   couplings: Design['couplings'],
 ): readonly Obligation[] {
-  const claim = (title: string, state: Statement): Obligation =>
-    claimAbout(spec, { summaries, couplings }, title, state);
+  const claims: Obligation[] = [];
+  const claim = (title: string, state: Statement): void => {
+    claims.push(claimAbout(spec, { summaries, couplings }, title, state));
+  };
   const anyKeys = (history: SymbolicHistory, cell: string) =>
     cellNamed(spec, cell).keys.map((type) => history.any(type));
-  const staysInSubset = (method: Method): Obligation =>
+
+  for (const summary of summaries) {
+    const title = `merging two replicas of ${summary.name} unites their updates`;
+    claim(title, (history) => [mergeLaws(history, summary)]);
+  }
+  for (const cell of couplings.keys()) {
+    claim(`the lattices determine ${cell} at the start`, (history) => [
+      history.coupled(cell, anyKeys(history, cell), history.initial),
+    ]);
+    for (const method of updatesOf(spec)) {
+      claim(`the lattices determine ${cell} after ${method.name}`, (history) => {
+        const next = history.anyCall(method);
+        return [history.coupled(cell, anyKeys(history, cell), history.after(next)), next];
+      });
+    }
+  }
+  for (const [{ name, counts = '' }, isCounted] of members) {
+    claim(`${name} counts the same entries`, (history) => {
+      const keys = anyKeys(history, counts);
+      const inClass = history.current(counts, keys);
+      const inProgram = history.encode(isCounted, keyBindings(keys), history.current);
+      return [equal(inClass, inProgram)];
+    });
+  }
+  for (const [method, columns] of replies) {
+    if (method.results.length === 0) continue;
+    claim(`${method.name} answers as the class does`, (history) => {
+      const { args } = history.anyCall(method);
+      const expected = method.results.map(({ term }) =>
+        history.encode(term, args, history.current),
+      );
+      const actual = columns.map((term) => history.encode(term, args, history.current));
+      return [equal(expected, actual)];
+    });
+  }
+  for (const method of spec.methods) {
+    if (method.hazards.length === 0) continue;
     claim(`${method.name} computes only with defined, finite values`, (history) => {
       const { args } = history.anyCall(method);
-      return [
-        not(
-          or(method.hazards.map(({ when }) => only(history.encode(when, args, history.current)))),
-        ),
-      ];
+      const hazards = method.hazards.map(({ when }) => history.encode(when, args, history.current));
+      return [not(or(hazards.map(only)))];
     });
-  return [
-    ...summaries.map((summary) =>
-      claim(`merging two replicas of ${summary.name} unites their updates`, (history) => [
-        mergeLaws(history, summary),
-      ]),
-    ),
-    ...[...couplings.keys()].flatMap((cell) => [
-      claim(`the lattices determine ${cell} at the start`, (history) => [
-        history.coupled(cell, anyKeys(history, cell), history.initial),
-      ]),
-      ...updatesOf(spec).map((method) =>
-        claim(`the lattices determine ${cell} after ${method.name}`, (history) => {
-          const next = history.anyCall(method);
-          return [history.coupled(cell, anyKeys(history, cell), history.after(next)), next];
-        }),
-      ),
-    ]),
-    ...[...members].map(([{ name, counts = '' }, isCounted]) =>
-      claim(`${name} counts the same entries`, (history) => {
-        const keys = anyKeys(history, counts);
-        return [
-          equal(
-            history.current(counts, keys),
-            history.encode(isCounted, keyBindings(keys), history.current),
-          ),
-        ];
-      }),
-    ),
-    ...[...replies]
-      .filter(([{ results }]) => results.length > 0)
-      .map(([method, columns]) =>
-        claim(`${method.name} answers as the class does`, (history) => {
-          const { args } = history.anyCall(method);
-          const expected = method.results.map(({ term }) =>
-            history.encode(term, args, history.current),
-          );
-          return [
-            equal(
-              expected,
-              columns.map((term) => history.encode(term, args, history.current)),
-            ),
-          ];
-        }),
-      ),
-    ...spec.methods.filter(({ hazards }) => hazards.length > 0).map(staysInSubset),
-  ];
+  }
+  return claims;
 }
 
 /**
@@ -151,11 +142,9 @@ function obligations(
  * is why each entry has a witness.
  */
 function mergeLaws(history: SymbolicHistory, summary: Summary): Formula {
-  const [a, b, delta] = [
-    history.anyElement(summary),
-    history.anyElement(summary),
-    history.anyElement(summary),
-  ];
+  const a = history.anyElement(summary);
+  const b = history.anyElement(summary);
+  const delta = history.anyElement(summary);
   const merge = (x: Element, y: Element): Element => join(summary, x, y);
   const united = merge(merge(a, b), delta);
   return and([

@@ -293,7 +293,8 @@ class Reader {
       ),
       clause,
     );
-    const expected = isSum ? 'sum 0' : summary === undefined ? 'count 0' : 'collect []';
+    let expected = summary === undefined ? 'count 0' : 'collect []';
+    if (isSum) expected = 'sum 0';
     check(`${result.aggregate} ${printExpression(result.fallback.value)}` === expected, clause);
     const at = keys.map((key) => substitute(key, bound));
     if (summary !== undefined) return lookup(summary, at);

@@ -154,12 +154,10 @@ export function flushOf(flow: Dataflow, buffer: Stream, args: readonly Expressio
   if (guard?.kind !== 'negated' || !areDistinctVariables(columns)) return null;
   const { relation, args: key } = guard.atom;
   const event = flow.at(buffer.role, relation);
-  const keyColumns = key.map((each) => columns.findIndex((column) => sameTerm(column, each)));
-  if (event.kind !== 'timer' && !isDelayOf(flow, event, buffer, keyColumns)) return null;
-  return atom(
-    relation,
-    key.map((each) => replaced(each, (sub) => args[columns.findIndex((c) => sameTerm(c, sub))])),
-  );
+  const columnOf = (term: Expression): number => columns.findIndex((each) => sameTerm(each, term));
+  if (event.kind !== 'timer' && !isDelayOf(flow, event, buffer, key.map(columnOf))) return null;
+  const eventArgs = key.map((each) => replaced(each, (sub) => args[columnOf(sub)]));
+  return atom(relation, eventArgs);
 }
 
 /** Matches `due(k) :- after .. since dirty(k)`, where `dirty` is the buffer or its projection. */

@@ -1,6 +1,13 @@
 /** The transfer function: the properties of what one clause derives, from those of what it reads. */
 
-import { type Atom, atomsOf, expressionsIn, type Literal, variablesIn } from '../../ir/clause.ts';
+import {
+  type Atom,
+  atomsOf,
+  expressionsIn,
+  type Literal,
+  plainArguments,
+  variablesIn,
+} from '../../ir/clause.ts';
 import { type Expression, int, ME, variablesOf } from '../../ir/expression.ts';
 import { headExpressions } from '../../ir/pattern.ts';
 import { conditionsOf } from '../../ir/predicate.ts';
@@ -41,6 +48,13 @@ interface Read extends Properties {
   readonly mode: Literal['kind'];
   readonly atom: Atom;
   readonly stream: Stream;
+}
+
+/** An argument that matches a column whose value may still change. */
+interface MovingArgument {
+  readonly arg: Expression;
+  readonly stream: Stream;
+  readonly growth: Growth;
 }
 
 export function clauseProperties(
@@ -85,40 +99,35 @@ class ClauseFlow {
   properties(): ClauseProperties {
     const reads = this.#reads;
     const racing = reads.filter(({ kind }) => kind === 'racing');
-    if (racing.length > 0)
-      return this.#result(
-        'racing',
-        racing.flatMap(({ causes }) => causes),
-      );
-    const timed = reads.find(
-      ({ mode, stream }) =>
-        (mode === 'stable' && !isAlwaysFlushed(stream)) ||
-        (mode === 'expired' && !this.#keepsFacts(stream)),
-    );
-    if (timed)
-      return this.#race(
-        'order',
-        `it depends on how long a fact of \`${timed.stream.name}\` lasts`,
-        [remedies.keep(timed.stream.name)],
-      );
+    const races = racing.flatMap(({ causes }) => causes);
+    if (racing.length > 0) return this.#result('racing', races);
+    const timed = reads.find((read) => this.#dependsOnLifetime(read));
+    if (timed) {
+      const { name } = timed.stream;
+      const text = `it depends on how long a fact of \`${name}\` lasts`;
+      return this.#race('order', text, [remedies.keep(name)]);
+    }
     if (reads.length === 0) return this.#result('constant');
     const events = reads.filter(isTransient);
     const state = reads.filter((each) => !isTransient(each));
     const [first] = events;
     if (first === undefined) return this.#overState(state);
     // A timer fires again and again, so it meets every fact that stays.
-    if (
-      events.length === 1 &&
-      first.stream.kind === 'timer' &&
-      first.mode === 'atom' &&
-      this.#groups().length === 0
-    ) {
+    const isTimer = first.stream.kind === 'timer' && first.mode === 'atom';
+    if (isTimer && events.length === 1 && this.#groups().length === 0) {
       const sampled = this.#overState(state);
       return { ...sampled, kind: sampled.kind === 'settling' ? 'racing' : 'events' };
     }
     return this.#overEvents(first, events, state);
   }
 
+  /** A fact that is removed early may never reach the disk, or never see its delay expire. */
+  #dependsOnLifetime({ mode, stream }: Read): boolean {
+    if (mode === 'stable') return !isAlwaysFlushed(stream);
+    return mode === 'expired' && !this.#keepsFacts(stream);
+  }
+
+  /** Returns the `over` atoms of the defaults, which list the groups of an aggregate. */
   #groups(): readonly Literal[] {
     return defaultAtoms(this.#producer.clause).map((atom) => ({ kind: 'atom', atom }));
   }
@@ -159,18 +168,17 @@ class ClauseFlow {
     ) {
       return { ...this.#result('growing'), sealed: reads.map(({ stream }) => stream) };
     }
+    const mayRetract = ({ mode, stream }: Read): boolean =>
+      mode === 'negated' || (mode === 'atom' && !this.#keepsFacts(stream));
     const final = reads.filter(
-      ({ mode, stream, atom }) =>
-        !hasDefault &&
-        (mode === 'negated' || (mode === 'atom' && !this.#keepsFacts(stream))) &&
-        seals.isFinal(atom),
+      (read) => !hasDefault && mayRetract(read) && seals.isFinal(read.atom),
     );
     const open = reads.filter((each) => !final.includes(each));
     return { ...this.#monotone(open), sealed: final.map(({ stream }) => stream) };
   }
 
   /** Returns the arguments that match a moving column. */
-  #moving(reads: readonly Read[]) {
+  #moving(reads: readonly Read[]): readonly MovingArgument[] {
     return reads.flatMap(({ atom, columns, stream }) =>
       atom.args
         .map((arg, column) => ({ arg, stream, growth: columns[column] ?? 'fixed' }))
@@ -182,50 +190,56 @@ class ClauseFlow {
   #monotone(reads: readonly Read[]): ClauseProperties {
     const { program } = this.#flow;
     const { clause } = this.#producer;
-    const retractions = reads.flatMap(({ mode, causes, stream: { name } }) =>
-      mode === 'negated'
-        ? [this.#cause(`it negates \`${name}\`, which may still gain facts`, [remedies.seal(name)])]
-        : causes,
-    );
+    const retractions = reads.flatMap(({ mode, causes, stream: { name } }) => {
+      if (mode !== 'negated') return causes;
+      const text = `it negates \`${name}\`, which may still gain facts`;
+      return [this.#cause(text, [remedies.seal(name)])];
+    });
     if (retractions.length > 0) return this.#result('settling', retractions);
     const moving = this.#moving(reads);
-    const of = (expression: Expression): Growth =>
-      growthOf(program, expression, (name) => {
-        const bind = clause.body.find((each) => each.kind === 'bind' && each.variable === name);
-        if (bind?.kind === 'bind') return of(bind.value);
-        return (
-          moving.find(({ arg }) => arg.kind === 'variable' && arg.name === name)?.growth ?? 'fixed'
-        );
-      });
-    const matched = [...atomsOf(clause), ...defaultAtoms(clause)].flatMap(({ args }) => args);
-    const binds = (arg: Expression): boolean =>
-      arg.kind === 'variable' &&
-      moving.some((each) => each.arg === arg) &&
-      matched.filter((each) => sameTerm(each, arg)).length === 1 &&
-      !clause.body.some((each) => each.kind === 'bind' && each.variable === arg.name);
-    const { destination, args } = clause.head;
-    const groups = isAggregating(clause)
-      ? args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : []))
-      : [];
-    const [exact] = [
-      ...moving
-        .filter(
-          ({ arg, growth }) =>
-            !binds(arg) && !(growth === 'up' && arg.kind === 'bool' && arg.value),
-        )
-        .map(({ arg }) => arg),
-      ...[...matched.filter((arg) => !binds(arg)), ...groups, destination ?? ME].filter(
-        (each) => !isFixed(of(each)),
-      ),
-      ...conditionsOf(clause).filter((each) => !['fixed', 'up'].includes(of(each))),
-    ];
+    const growthOfVariable = (name: string): Growth => {
+      const bind = clause.body.find((each) => each.kind === 'bind' && each.variable === name);
+      if (bind?.kind === 'bind') return growth(bind.value);
+      const source = moving.find(({ arg }) => arg.kind === 'variable' && arg.name === name);
+      return source?.growth ?? 'fixed';
+    };
+    const growth = (expression: Expression): Growth =>
+      growthOf(program, expression, growthOfVariable);
+    const exact = this.#findExactUse(moving, growth);
     if (exact !== undefined) return this.#result('settling', [this.#exactUse(exact, reads)]);
     const isNonNegative = (each: Expression): boolean =>
       entails(program, conditionsOf(clause), [int(0), each]);
     return {
       ...this.#result('growing'),
-      columns: args.flatMap((arg) => headGrowth(arg, of, isNonNegative)),
+      columns: clause.head.args.flatMap((arg) => headGrowth(arg, growth, isNonNegative)),
     };
+  }
+
+  /** Finds an expression that needs the exact value of a moving column, and not only a bound. */
+  #findExactUse(
+    moving: readonly MovingArgument[],
+    growth: (expression: Expression) => Growth,
+  ): Expression | undefined {
+    const { clause } = this.#producer;
+    const matched = [...atomsOf(clause), ...defaultAtoms(clause)].flatMap(({ args }) => args);
+    // A variable that occurs nowhere else only names the moving value, and does not test it.
+    const onlyBinds = (arg: Expression): boolean =>
+      arg.kind === 'variable' &&
+      moving.some((each) => each.arg === arg) &&
+      matched.filter((each) => sameTerm(each, arg)).length === 1 &&
+      !clause.body.some((each) => each.kind === 'bind' && each.variable === arg.name);
+    for (const { arg, growth: direction } of moving) {
+      const staysTrue = direction === 'up' && arg.kind === 'bool' && arg.value;
+      if (!onlyBinds(arg) && !staysTrue) return arg;
+    }
+    const joinKeys = matched.filter((arg) => !onlyBinds(arg));
+    const groupKeys = isAggregating(clause) ? plainArguments(clause.head) : [];
+    const keys = [...joinKeys, ...groupKeys, clause.head.destination ?? ME];
+    const movingKey = keys.find((each) => !isFixed(growth(each)));
+    // A condition is a threshold if it can change only from false to true.
+    return (
+      movingKey ?? conditionsOf(clause).find((each) => !['fixed', 'up'].includes(growth(each)))
+    );
   }
 
   /** Explains, in terms of the clause as the user wrote it, that growth may invalidate `exact`. */
@@ -242,9 +256,8 @@ class ClauseFlow {
     const isGenerated = read
       ? isEnumeration(read.stream)
       : isEnumeration(target) && sameTerm(exact, conditionsOf(clause).at(-1));
-    const use = isGenerated
-      ? 'the enumeration'
-      : `\`${read ? printAtom(read.atom) : printExpression(exact)}\``;
+    const written = read ? printAtom(read.atom) : printExpression(exact);
+    const use = isGenerated ? 'the enumeration' : `\`${written}\``;
     return this.#cause(`${use} needs the exact value of \`${name}\`, which may still change`, [
       remedies.threshold(name),
       remedies.seal(name),
@@ -273,17 +286,14 @@ class ClauseFlow {
       return this.#race('order', text, [remedies.keepExpiry(delayed)]);
     }
     if (request === null && !isSingle) {
-      const fleeting = events.find(({ stream }) => !stream.isEvent)?.stream.name;
-      if (fleeting === undefined) {
-        const names = listed(
-          events
-            .flatMap(({ stream }) => asWritten(this.#flow, stream))
-            .filter(({ isEvent }) => isEvent),
-        );
+      const transient = events.find(({ stream }) => !stream.isEvent)?.stream.name;
+      if (transient === undefined) {
+        const sources = events.flatMap(({ stream }) => asWritten(this.#flow, stream));
+        const names = listed(sources.filter(({ isEvent }) => isEvent));
         return this.#race('batching', `it depends on which facts of ${names} share a tick`, keep);
       }
-      const text = `\`${fleeting}\` loses facts, so the result depends on when it is read`;
-      return this.#race('order', text, [remedies.keep(fleeting)]);
+      const text = `\`${transient}\` loses facts, so the result depends on when it is read`;
+      return this.#race('order', text, [remedies.keep(transient)]);
     }
     const earlier = events.flatMap(({ causes }) => causes);
     const isExact = this.#moving(events).length === 0;
@@ -335,12 +345,8 @@ class ClauseFlow {
       (each) => each.kind === 'atom' && events.some((event) => event.atom === each.atom),
     );
     const bound = variablesIn(given);
-    if (
-      mode !== 'atom' ||
-      this.#groups().length > 0 ||
-      !atom.args.flatMap(variablesOf).every((name) => bound.includes(name))
-    )
-      return false;
+    const isGround = atom.args.flatMap(variablesOf).every((name) => bound.includes(name));
+    if (mode !== 'atom' || this.#groups().length > 0 || !isGround) return false;
     const unknowns = new Unknowns();
     const instance = unknowns.instance(given);
     const { facts } = evaluateTick(this.#flow, {

@@ -28,19 +28,22 @@ export function gossipCause(flow: Dataflow, { clause, target }: Producer): Cause
   const path = reachable(copies, (each) =>
     flow.readBy(each).flatMap(({ isPersisted, producers }) => (isPersisted ? [] : producers)),
   );
-  const culprit = [
+  const suspects = [
     ...[...path].flatMap((each) => losses(flow.program, each)),
     ...[...path].flatMap((each) => filters(flow.program, each)),
-  ]
+  ];
+  // The culprit is the first suspect without which the gap closes.
+  const culprit = suspects
     .slice(0, suspectsMax)
     .find(({ without }) => !gapsIn(dataflowOf(without), target).includes(clause.id));
+  const detail = culprit ? `: ${culprit.text}` : '';
   return {
     clause: culprit?.clause ?? clause.id,
     sensitiveTo: 'order',
     text:
       copies.length === 0
         ? `what it adds to \`${name}\` may never reach every \`${role.name}\`, so reads need not converge`
-        : `gossip is not shown to bring every write of \`${name}\` to every \`${role.name}\`${culprit ? `: ${culprit.text}` : ''}`,
+        : `gossip is not shown to bring every write of \`${name}\` to every \`${role.name}\`${detail}`,
     remedies: [remedies.gossip(name)],
   };
 }

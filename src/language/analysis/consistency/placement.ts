@@ -48,13 +48,11 @@ function follows(
   const isEverywhere =
     stream.kind !== 'relation' || (assumed.length > 0 && stream.initial.length > 0);
   if (isEverywhere || assumed.length > depthMax) return false;
-  return stream.producers.every((producer) =>
-    linksOf(flow, producer).some(({ head, read }) =>
-      translated(route, head, read).some((own) =>
-        follows(flow, read.stream, own, [...assumed, claim]),
-      ),
-    ),
-  );
+  const readsFromPartition = ({ head, read }: ReturnType<typeof linksOf>[number]): boolean => {
+    const routes = translated(route, head, read);
+    return routes.some((own) => follows(flow, read.stream, own, [...assumed, claim]));
+  };
+  return stream.producers.every((producer) => linksOf(flow, producer).some(readsFromPartition));
 }
 
 interface Occurrence {

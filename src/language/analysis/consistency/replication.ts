@@ -257,19 +257,17 @@ class Spread {
       const firing = this.#later(tick, [atom(name, []), ...state]);
       return evaluateTick(this.#flow, firing).undecided.flatMap(({ question }) => {
         if (!('relation' in question) || question.args.length !== goal.length + 1) return [];
-        return question.args.filter(
-          (peer, column) =>
-            this.#isHeld({ tick, goal }, [
-              atom(this.#state.name, question.args.toSpliced(column, 1)),
-            ]) &&
-            this.#isReceipt(this.#flow.at(role, question.relation), column) &&
-            evaluateTick(this.#flow, { ...firing, absent: [question] }).sent.some(
-              (each) =>
-                sameTerm(each.to, peer) &&
-                this.#isRepeated(role, each) &&
-                this.#isDerived({ tick: this.#arrival(tick, each), goal }),
-            ),
-        );
+        // The question is whether some peer holds the goal: its columns are the goal's and the peer.
+        return question.args.filter((peer, column) => {
+          const acknowledged = atom(this.#state.name, question.args.toSpliced(column, 1));
+          if (!this.#isHeld({ tick, goal }, [acknowledged])) return false;
+          if (!this.#isReceipt(this.#flow.at(role, question.relation), column)) return false;
+          const { sent } = evaluateTick(this.#flow, { ...firing, absent: [question] });
+          const resent = sent.filter(
+            (each) => sameTerm(each.to, peer) && this.#isRepeated(role, each),
+          );
+          return resent.some((each) => this.#isDerived({ tick: this.#arrival(tick, each), goal }));
+        });
       });
     });
   }
@@ -301,17 +299,15 @@ class Spread {
     const flow = this.#flow;
     // A message may reach only one partition, which need not be the one that holds the fact.
     if (partitionsOf(flow.program, role.name) > 1) return [];
-    return memberTerms(flow, role.name, this.#isGeneric)
-      .flatMap((me) =>
-        role.timers.map(({ name }) => this.#later({ role, me, conditions: [] }, [atom(name, [])])),
-      )
-      .flatMap((firing) => evaluateTick(flow, firing).sent)
-      .filter(
-        (message) =>
-          this.#isRepeated(role, message) &&
-          flow.at(role, message.fact.relation).role === role &&
-          message.fact.args.flatMap(variablesOf).length === 0,
-      );
+    const firings = memberTerms(flow, role.name, this.#isGeneric).flatMap((me) =>
+      role.timers.map(({ name }) => this.#later({ role, me, conditions: [] }, [atom(name, [])])),
+    );
+    const sent = firings.flatMap((firing) => evaluateTick(flow, firing).sent);
+    return sent.filter((message) => {
+      const { relation, args } = message.fact;
+      const isGround = args.flatMap(variablesOf).length === 0;
+      return this.#isRepeated(role, message) && flow.at(role, relation).role === role && isGround;
+    });
   });
 
   /** Returns the messages that are certain to arrive because of a tick, even if others are lost. */

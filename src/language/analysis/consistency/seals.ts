@@ -219,9 +219,10 @@ export class Seals {
   }
 
   #chase(known: Knowledge): void {
-    const pairs = known.ever.flatMap((a, index) =>
-      known.ever.slice(index + 1).flatMap((b) => (a.relation === b.relation ? [{ a, b }] : [])),
-    );
+    const pairs = known.ever.flatMap((a, index) => {
+      const later = known.ever.slice(index + 1);
+      return later.filter(({ relation }) => relation === a.relation).map((b) => ({ a, b }));
+    });
     for (let size = -1; size !== known.values.size; ) {
       size = known.values.size;
       for (const { a, b } of pairs) {
@@ -306,27 +307,23 @@ export class Seals {
         const { kind } = this.#stream(each);
         if (kind === 'members' && roleNamed(this.#flow.program, each.relation)?.external === false)
           continue;
-        const facts = (kind === 'static' ? known.ever : known.now).filter(
-          (f) => f.relation === each.relation,
-        );
-        choices = choices.flatMap((choice) =>
-          facts.flatMap((f) => [matched(choice, each, f)].filter((next) => next.covers(each, f))),
-        );
+        const held = kind === 'static' ? known.ever : known.now;
+        const candidates = held.filter(({ relation }) => relation === each.relation);
+        const extended: Knowledge[] = [];
+        for (const choice of choices) {
+          for (const candidate of candidates) {
+            const next = matched(choice, each, candidate);
+            if (next.covers(each, candidate)) extended.push(next);
+          }
+        }
+        choices = extended;
       }
-      const choice = choices.find(
-        (each) =>
-          each.covers(absent, head) &&
-          conditions.every((test) => each.tests.some((t) => each.same(t, test))),
-      );
+      const meetsConditions = (choice: Knowledge): boolean =>
+        conditions.every((condition) => choice.tests.some((test) => choice.same(test, condition)));
+      const choice = choices.find((each) => each.covers(absent, head) && meetsConditions(each));
       if (choice === undefined) return [];
-      return [
-        this.#unknowns.filled(
-          atom(
-            fact.relation,
-            lacked.args.map((arg) => choice.resolve(arg)),
-          ),
-        ),
-      ];
+      const args = lacked.args.map((arg) => choice.resolve(arg));
+      return [this.#unknowns.filled(atom(fact.relation, args))];
     });
   }
 
@@ -338,7 +335,8 @@ export class Seals {
       if (arg.kind !== 'aggregate' || arg.aggregate !== 'count' || arg.of.length !== 1) return [];
       if (arg.fallback !== null && !sameTerm(arg.fallback.value, int(0))) return [];
       const column = args.slice(0, index).reduce((total, each) => total + widthOf(each), 0);
-      const [counted, result] = [at(arg.of, 0), this.#known.resolve(at(fact.args, column))];
+      const counted = at(arg.of, 0);
+      const result = this.#known.resolve(at(fact.args, column));
       return this.#domains(producer, fact, counted)
         .filter(({ size }) => entails(this.#flow.program, this.#known.conditions, [size, result]))
         .map(({ includes }) => ({ producer, fact, column, counted, includes }));
@@ -362,17 +360,21 @@ export class Seals {
     // A bound must be the same for all valuations, so it may only mention what was known before.
     const isShared = (term: Expression): boolean =>
       variablesOf(term).every((name) => name < oldest);
-    const bounds = (sign: 1 | -1): readonly Expression[] =>
-      (type?.kind === 'int' ? group.conditions.flatMap(inequalitiesOf) : [])
-        .filter((each) => slackOf(program, each).get(termKey(value)) === sign)
-        .filter(
-          (each) =>
-            [...slackOf(program, each).keys()].filter((key) => key.includes(termKey(value)))
-              .length === 1,
-        )
-        .map(([low, high]) => (sign === 1 ? binary(low, '-', high) : binary(high, '-', low)))
-        .map((bound) => replaced(bound, (sub) => (sameTerm(sub, value) ? int(0) : undefined)))
-        .filter(isShared);
+    const valueKey = termKey(value);
+    const inequalities = type?.kind === 'int' ? group.conditions.flatMap(inequalitiesOf) : [];
+    /** Solves for the value where it occurs once: 1 gives its lower bounds, and -1 its upper. */
+    const bounds = (sign: 1 | -1): readonly Expression[] => {
+      const found: Expression[] = [];
+      for (const inequality of inequalities) {
+        const slack = slackOf(program, inequality);
+        const occurrences = [...slack.keys()].filter((key) => key.includes(valueKey));
+        if (slack.get(valueKey) !== sign || occurrences.length !== 1) continue;
+        const [low, high] = inequality;
+        const difference = sign === 1 ? binary(low, '-', high) : binary(high, '-', low);
+        found.push(replaced(difference, (sub) => (sameTerm(sub, value) ? int(0) : undefined)));
+      }
+      return found.filter(isShared);
+    };
     const ranges = bounds(1).flatMap((low) =>
       bounds(-1).map((high) => ({
         size: binary(binary(high, '-', low), '+', int(1)),
@@ -381,27 +383,27 @@ export class Seals {
           entails(program, known.conditions, [each, known.resolve(high)]),
       })),
     );
-    const collections = group.conditions
-      .flatMap((test) =>
-        test.kind === 'call' && test.function === 'contains' && sameTerm(test.args[1], value)
-          ? [at(test.args, 0)]
-          : [],
-      )
-      .filter(isShared)
-      .map((items) => ({
-        size: call('size', items),
-        includes: (known: Knowledge, each: Expression) =>
-          known.tests.some((test) => known.same(test, call('contains', items, each))),
-      }));
+    const containers = group.conditions
+      .filter((test) => test.kind === 'call')
+      .filter((test) => test.function === 'contains' && sameTerm(test.args[1], value))
+      .map((test) => at(test.args, 0));
+    const collections = containers.filter(isShared).map((items) => ({
+      size: call('size', items),
+      includes: (known: Knowledge, each: Expression) =>
+        known.tests.some((test) => known.same(test, call('contains', items, each))),
+    }));
     if (type?.kind !== 'id' || roleNamed(program, type.role)?.external)
       return [...ranges, ...collections];
+    // A value is a member of the role if some fact has it in a column of that role's ids.
+    const idsIn = (held: Atom): readonly Expression[] => {
+      const { columns } = this.#stream(held);
+      return held.args.filter((_, column) => {
+        const columnType = columns[column]?.type;
+        return columnType?.kind === 'id' && columnType.role === type.role;
+      });
+    };
     const includes = (known: Knowledge, each: Expression): boolean =>
-      known.ever.some((f) =>
-        this.#stream(f).columns.some(
-          ({ type: its }, column) =>
-            its.kind === 'id' && its.role === type.role && known.same(at(f.args, column), each),
-        ),
-      );
+      known.ever.flatMap(idsIn).some((id) => known.same(id, each));
     return [...collections, { size: int(membersOf(program, type.role)), includes }];
   }
 }

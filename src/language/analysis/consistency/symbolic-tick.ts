@@ -164,11 +164,13 @@ class Evaluator {
   /** Matches atoms before it tests anything, so that only tests that matter remain undecided. */
   #solve(clause: Clause, body: readonly Literal[], values: Valuation): readonly Valuation[] {
     if (body.length === 0) return [values];
-    const ready = body.filter((literal) =>
-      expressionsIn(literal)
-        .filter(({ kind }) => literal.kind !== 'atom' || kind !== 'variable')
-        .every((each) => variablesOf(each).every((name) => values.has(name))),
-    );
+    const isBound = (each: Expression): boolean =>
+      variablesOf(each).every((name) => values.has(name));
+    const ready = body.filter((literal) => {
+      // An atom binds the variables that are its arguments, so they need no value yet.
+      const isBinding = ({ kind }: Expression) => literal.kind === 'atom' && kind === 'variable';
+      return expressionsIn(literal).every((each) => isBinding(each) || isBound(each));
+    });
     const literal = ready.find(({ kind }) => kind === 'atom' || kind === 'bind') ?? ready[0];
     if (literal === undefined) return [];
     const rest = body.filter((each) => each !== literal);

@@ -45,11 +45,18 @@ export function replaced(
   term: Expression,
   by: (sub: Expression) => Expression | undefined,
 ): Expression {
-  const result = by(term) ?? mapSubexpressions(term, (sub) => replaced(sub, by));
-  const list = result.kind === 'call' && result.function === ITEM ? result.args[0] : undefined;
-  if (list?.kind === 'call' && list.function === COLLECTED) return list.args[0] ?? result;
-  if (result.kind !== 'component' || result.of.kind !== 'tuple') return result;
-  return result.of.items[result.index] ?? result;
+  return simplifyProjection(by(term) ?? mapSubexpressions(term, (sub) => replaced(sub, by)));
+}
+
+/** Rewrites `(a, b).0` to `a`, and `#item(#collected(x, ..))` to `x`. */
+function simplifyProjection(term: Expression): Expression {
+  if (term.kind === 'component' && term.of.kind === 'tuple') {
+    return term.of.items[term.index] ?? term;
+  }
+  if (term.kind !== 'call' || term.function !== ITEM) return term;
+  const [list] = term.args;
+  if (list?.kind !== 'call' || list.function !== COLLECTED) return term;
+  return list.args[0] ?? term;
 }
 
 /** Writes a condition as a test without `!`, `!=`, `>`, `<=` and `>=`, and the result it needs. */
@@ -101,14 +108,18 @@ export class Unknowns {
   /** Returns an arbitrary valuation of a body. It omits `after` literals. */
   instance(body: readonly Literal[], me: Expression = ME): Instance {
     const values = new Map<string, Expression>();
+    const valueOfVariable = (name: string): Expression => {
+      const known = values.get(name);
+      if (known !== undefined) return known;
+      const bind = body.find((each) => each.kind === 'bind' && each.variable === name);
+      const value = bind?.kind === 'bind' ? term(bind.value) : this.fresh();
+      values.set(name, value);
+      return value;
+    };
     const term = (expression: Expression): Expression =>
       replaced(expression, (sub) => {
-        if (sub.kind !== 'variable') return sub.kind === 'me' ? me : undefined;
-        const bind = body.find((each) => each.kind === 'bind' && each.variable === sub.name);
-        const value =
-          values.get(sub.name) ?? (bind?.kind === 'bind' ? term(bind.value) : this.fresh());
-        values.set(sub.name, value);
-        return value;
+        if (sub.kind === 'variable') return valueOfVariable(sub.name);
+        return sub.kind === 'me' ? me : undefined;
       });
     const atoms = (kind: 'atom' | 'negated' | 'stable'): readonly Atom[] =>
       body.flatMap((each) =>

@@ -47,16 +47,16 @@ function verdictOf(flow: Dataflow, output: Stream): StaticVerdict {
   const channel = output.name;
   const readers = readersBehind(flow, output);
   const snapshots = readers.flatMap((each) => streams.ofClause(each)?.snapshots ?? []);
-  const causes =
-    kind === 'racing'
-      ? races
-      : kind === 'events'
-        ? repetitions(flow, output)
-        : [
-            ...unanswered(flow, output),
-            ...divergences(flow, snapshots),
-            ...endlessGrowth(flow, snapshots),
-          ];
+  let causes: readonly Cause[];
+  if (kind === 'racing') causes = races;
+  else if (kind === 'events') causes = repetitions(flow, output);
+  else {
+    causes = [
+      ...unanswered(flow, output),
+      ...divergences(flow, snapshots),
+      ...endlessGrowth(flow, snapshots),
+    ];
+  }
   if (causes[0] !== undefined)
     return { channel, consistency: 'unknown', reason: causes[0].text, causes };
   if (kind === 'reads') {
@@ -209,29 +209,26 @@ export const reportStreams: (program: Program) => readonly StreamReport[] = memo
       const moving = stream.columns
         .filter((_, at) => kind !== 'racing' && columns[at] !== 'fixed')
         .map(({ name }) => name);
+      const sensitivities = new Set<StreamReport['sensitiveTo'][number]>(
+        causes.map((each) => each.sensitiveTo),
+      );
       // A duplicate is a late message, so it matters wherever an event races with other facts.
-      const isRepeated =
-        kind !== 'settling' &&
-        [...reachable([stream], flow.sourcesOf)]
-          .flatMap(({ producers }) => producers)
-          .filter(({ clause }) => causes.some((each) => each.clause === clause.id))
-          .flatMap((each) => [
-            ...reachable(flow.readBy(each), (read) =>
-              read.isPersisted ? [] : flow.sourcesOf(read),
-            ),
-          ])
-          .some(({ channel }) => channel?.flags.duplicating);
-      const sensitiveTo = [
-        ...new Set([
-          ...causes.map((each) => each.sensitiveTo),
-          ...(isRepeated ? (['duplication'] as const) : []),
-        ]),
-      ];
-      const text = [
-        streamKinds[kind],
-        ...(moving.length > 0 ? [`intermediate values of ${moving.join(', ')} vary`] : []),
-        ...(sensitiveTo.length > 0 ? [`sensitive to ${sensitiveTo.join(', ')}`] : []),
-      ].join('; ');
+      if (kind !== 'settling' && racesWithDuplicates(flow, stream, causes)) {
+        sensitivities.add('duplication');
+      }
+      const sensitiveTo = [...sensitivities];
+      let text: string = streamKinds[kind];
+      if (moving.length > 0) text += `; intermediate values of ${moving.join(', ')} vary`;
+      if (sensitiveTo.length > 0) text += `; sensitive to ${sensitiveTo.join(', ')}`;
       return { role: stream.role.name, name: stream.name, kind, moving, sensitiveTo, text };
     });
 });
+
+/** Checks whether a duplicating channel reaches a clause in `causes` without being persisted. */
+function racesWithDuplicates(flow: Dataflow, stream: Stream, causes: readonly Cause[]): boolean {
+  const upstream = [...reachable([stream], flow.sourcesOf)].flatMap(({ producers }) => producers);
+  const blamed = upstream.filter(({ clause }) => causes.some((each) => each.clause === clause.id));
+  const reads = blamed.flatMap((producer) => flow.readBy(producer));
+  const sources = reachable(reads, (read) => (read.isPersisted ? [] : flow.sourcesOf(read)));
+  return [...sources].some(({ channel }) => channel?.flags.duplicating);
+}

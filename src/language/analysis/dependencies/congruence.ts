@@ -67,7 +67,8 @@ export function columnsOf(term: Term): readonly number[] {
 export function scopeOf(term: Term): SymbolScope {
   if (term.kind !== 'apply') return 'ever';
   const scopes = [term.symbol.scope, ...term.args.map(scopeOf)];
-  return scopes.includes('tick') ? 'tick' : scopes.includes('node') ? 'node' : 'ever';
+  if (scopes.includes('tick')) return 'tick';
+  return scopes.includes('node') ? 'node' : 'ever';
 }
 
 /** Substitutes a term for every column. */

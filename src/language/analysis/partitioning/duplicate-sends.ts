@@ -41,8 +41,11 @@ export function messagesFollowKey(
       keyTermsInMessage(component, clause, policy, dependencies),
     );
     const [first] = keyTerms;
-    const carriesKey = first?.every((_, part) =>
-      [...(first[part] ?? [])].some((term) => keyTerms.every((each) => each[part]?.has(term))),
+    // For each part of the key, one term must stand for it in the messages of all clauses.
+    const isInAll = (term: string, part: number): boolean =>
+      keyTerms.every((each) => each[part]?.has(term));
+    const carriesKey = first?.every((terms, part) =>
+      [...terms].some((term) => isInAll(term, part)),
     );
     if (carriesKey === true) return [];
     if (repeated.kind === 'open') {

@@ -91,7 +91,8 @@ function callPieces(call: Call): Pieces {
 }
 
 function printField({ key, value }: Field): string {
-  const [name, text] = [key.kind === 'string' ? key.value : '', printExpression(value)];
+  const name = key.kind === 'string' ? key.value : '';
+  const text = printExpression(value);
   return name === text ? name : `${name}: ${text}`;
 }
 

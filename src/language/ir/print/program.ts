@@ -44,17 +44,15 @@ export function printProgram(program: Program): string {
   const blocks: readonly (readonly string[])[] = [
     program.parameters.flatMap((parameter) => fill(printedParameter(parameter, values), 0)),
     program.opaqueTypes.map((name) => `type ${name}`),
-    program.functions.flatMap((declaration) =>
-      fill(
-        functionPieces({
-          ...declaration,
-          parameters: declaration.parameters.map(columnText),
-          result: printType(declaration.result),
-          dependencies: declaration.dependencies.map((each) => dependencyText(each, null)),
-        }),
-        0,
-      ),
-    ),
+    program.functions.flatMap((declaration) => {
+      const pieces = functionPieces({
+        ...declaration,
+        parameters: declaration.parameters.map(columnText),
+        result: printType(declaration.result),
+        dependencies: declaration.dependencies.map((each) => dependencyText(each, null)),
+      });
+      return fill(pieces, 0);
+    }),
     program.lattices.flatMap((declaration) => {
       const element = printType(declaration.element);
       const parameters = declaration.parameters.map((name) => `${name}: ${element}`);
@@ -85,17 +83,15 @@ function roleLines(role: Role): readonly string[] {
   const header = roleHeader(role);
   if (role.external) return [header];
   const declarations = [
-    ...role.relations.flatMap((relation) =>
-      fill(
-        relationPieces({
-          kind: relation.durable ? 'durable relation' : 'relation',
-          name: relation.name,
-          columns: relation.columns.map(columnText),
-          dependencies: relation.dependencies.map((each) => dependencyText(each, relation.columns)),
-        }),
-        2,
-      ),
-    ),
+    ...role.relations.flatMap(({ name, columns, dependencies, durable }) => {
+      const pieces = relationPieces({
+        kind: durable ? 'durable relation' : 'relation',
+        name,
+        columns: columns.map(columnText),
+        dependencies: dependencies.map((each) => dependencyText(each, columns)),
+      });
+      return fill(pieces, 2);
+    }),
     ...role.statics.flatMap(staticLines),
     ...role.timers.flatMap((timer) => fill(timerPieces(timer.name, timer.periodMs), 2)),
     ...role.initial.flatMap((fact) => fill(initPieces(fact.relation, fact.args), 2)),
@@ -133,9 +129,11 @@ function printedChannel(channel: Channel): Pieces {
 
 function flagTexts(flags: ChannelFlags): readonly string[] {
   const { lossy, duplicating } = flags;
-  const faults =
-    lossy === duplicating ? (lossy ? [] : ['reliable']) : [lossy ? 'lossy' : 'duplicating'];
-  return [...faults, ...(['ordered', 'bag', 'stale'] as const).filter((flag) => flags[flag])];
+  const others = (['ordered', 'bag', 'stale'] as const).filter((flag) => flags[flag]);
+  // A channel has both faults by default, so that needs no word.
+  if (lossy && duplicating) return others;
+  if (lossy) return ['lossy', ...others];
+  return [duplicating ? 'duplicating' : 'reliable', ...others];
 }
 
 /** Returns the pieces of an invariant or a lemma: `invariant name: body => conclusion`. */

@@ -191,10 +191,8 @@ function expand(
     columns.map(({ name, type }) => enclosed(variable(name), type, filler));
   const storedColumns = columns.map(({ name, type }) => ({ name, type: stored(type) }));
 
-  const [parts, each] = [
-    fresh(`parts_${clause.head.relation}`),
-    fresh(`each_${clause.head.relation}`),
-  ];
+  const parts = fresh(`parts_${clause.head.relation}`);
+  const each = fresh(`each_${clause.head.relation}`);
   const name = unusedName('items', namesIn(context.program));
   const list = variable(name);
   const whole = of === 'list' ? collection : call('toList', collection);

@@ -214,7 +214,8 @@ function resultOf(
     return INT_TERM;
   }
   const isChoice = argument.kind === 'aggregate' && argument.aggregate === 'choose';
-  const wanted = rest.length > 0 ? undefined : isChoice ? hint : argumentOf(hint, 'list', 0);
+  const itemHint = isChoice ? hint : argumentOf(hint, 'list', 0);
+  const wanted = rest.length > 0 ? undefined : itemHint;
   const types = argument.of.map((each) => infer(each, environment, wanted));
   const [only] = types;
   const item = types.length === 1 && only !== undefined ? only : constructed('tuple', types);

@@ -227,7 +227,8 @@ export function checkMembership(
   const first = (isCollection ? argumentOf(whole, kind, 0) : undefined) ?? hole();
   const entry = constructed('tuple', [first, argumentOf(whole, 'map', 1) ?? hole()]);
   const isEntry = isInfix && kind === 'map' && item.kind === 'tuple' && item.items.length === 2;
-  const what = kind !== 'map' ? 'an element' : isEntry ? 'an entry' : 'a key';
+  const mapPart = isEntry ? 'an entry' : 'a key';
+  const what = kind === 'map' ? mapPart : 'an element';
   const expected = { type: isEntry ? entry : first, of: `${what} of \`${text}\``, declared: null };
   (expectPattern ?? expectType)(item, expected, environment);
   if (isEntry) requireBuiltin('toList', context);
@@ -235,7 +236,9 @@ export function checkMembership(
     const [from, value] = isInfix ? subexpressions(erased).toReversed() : subexpressions(erased);
     const all = defined(from, 'a collection');
     const test = call('contains', isEntry ? call('toList', all) : all, defined(value, 'an item'));
-    const of = kind === 'set' ? 'set' : kind === 'map' && !isEntry ? 'keys' : 'list';
+    let of: 'set' | 'keys' | 'list' = 'list';
+    if (kind === 'set') of = 'set';
+    if (kind === 'map' && !isEntry) of = 'keys';
     const membership = { of, item: kind === 'map' ? entry : first, isInfix } as const;
     if (expectPattern !== null) context.memberships.set(test, membership);
     return test;

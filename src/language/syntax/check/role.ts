@@ -179,7 +179,9 @@ export function checkStratification(role: Role, context: Context): void {
       head: printHead(clause.head),
       other: last === undefined ? null : (spanOf(context, last.clause.head) ?? null),
     };
-    const code = use === 'negation' ? 'IR0401' : use === 'lattice' ? 'IR0403' : 'IR0402';
+    let code: 'IR0401' | 'IR0402' | 'IR0403' = 'IR0402';
+    if (use === 'negation') code = 'IR0401';
+    if (use === 'lattice') code = 'IR0403';
     context.diagnostics.push(syntaxMessages.report(code, spanOf(context, node), parameters));
   }
 }

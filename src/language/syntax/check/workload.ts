@@ -145,8 +145,7 @@ function checkIssued(
   }
   const fits = issuedTypes(arg, channel, context);
   const isOpaque = context.program.opaqueTypes.includes(typeNameOf(at) ?? '');
-  const name = at.kind === 'hole' ? null : isOpaque ? 'opaque' : at.name;
-  if (fits !== null && (name === null || fits.includes(name))) return;
+  if (fits !== null && (at.kind === 'hole' || fits.includes(isOpaque ? 'opaque' : at.name))) return;
   const parameters = { column, expected: describeTerm(type), known: fits !== null };
   context.diagnostics.push(syntaxMessages.report('IR0611', spanOf(context, arg), parameters));
 }

@@ -174,16 +174,13 @@ export const nameMessages: MessageTable<NameTable> = {
   },
   IR0213: {
     title: 'unknown parameter',
-    render: ({ name, nearest, known }) => ({
-      message: `the program has no parameter \`${name}\``,
-      help: [
-        nearest !== null
-          ? `did you mean \`${nearest}\`?`
-          : known.length === 0
-            ? 'it has no parameters'
-            : `its parameters are ${known.map((each) => `\`${each}\``).join(', ')}`,
-      ],
-    }),
+    render: ({ name, nearest, known }) => {
+      const message = `the program has no parameter \`${name}\``;
+      if (nearest !== null) return { message, help: [`did you mean \`${nearest}\`?`] };
+      if (known.length === 0) return { message, help: ['it has no parameters'] };
+      const names = known.map((each) => `\`${each}\``).join(', ');
+      return { message, help: [`its parameters are ${names}`] };
+    },
   },
   IR0214: {
     title: 'parameter value is not an integer',

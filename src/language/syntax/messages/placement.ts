@@ -103,16 +103,20 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0508: {
     title: 'message without a channel',
-    render: ({ name, isOwn, channels }) => ({
-      message: isOwn
-        ? `\`:~\` needs a channel, but \`${name}\` is a relation of this role`
-        : `unknown channel \`${name}\``,
-      help: isOwn
-        ? ['write `:-` to derive it in the same tick, or `:+` for the next tick']
-        : didYouMean(name, channels).length > 0
-          ? didYouMean(name, channels)
-          : [`declare it: \`channel ${name}(..): SENDER -> RECEIVER\``],
-    }),
+    render: ({ name, isOwn, channels }) => {
+      if (isOwn) {
+        return {
+          message: `\`:~\` needs a channel, but \`${name}\` is a relation of this role`,
+          help: ['write `:-` to derive it in the same tick, or `:+` for the next tick'],
+        };
+      }
+      const similar = didYouMean(name, channels);
+      const declare = `declare it: \`channel ${name}(..): SENDER -> RECEIVER\``;
+      return {
+        message: `unknown channel \`${name}\``,
+        help: similar.length > 0 ? similar : [declare],
+      };
+    },
   },
   IR0509: {
     title: 'missing route to a partitioned role',

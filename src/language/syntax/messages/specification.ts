@@ -148,10 +148,16 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
   },
   IR0613: {
     title: 'history operation without its key or value',
-    render: ({ name, what, kind }) => ({
-      message: `the ${what} \`${name}\` is not a variable of the ${kind === 'write' ? 'call' : what === 'key' ? 'call or the reply' : 'reply'}`,
-      help: [`use \`${name}\` as an argument there; that is where a \`${kind}\` gets its ${what}`],
-    }),
+    render: ({ name, what, kind }) => {
+      let source = what === 'key' ? 'call or the reply' : 'reply';
+      if (kind === 'write') source = 'call';
+      return {
+        message: `the ${what} \`${name}\` is not a variable of the ${source}`,
+        help: [
+          `use \`${name}\` as an argument there; that is where a \`${kind}\` gets its ${what}`,
+        ],
+      };
+    },
   },
   IR0614: {
     title: 'amount too large',

@@ -19,11 +19,12 @@ export function parseInvariant(c: Cursor): InvariantItem | null {
   const kind = c.isWord('lemma') ? 'lemma' : 'invariant';
   const isEventual = c.isWord('eventually');
   c.advance();
-  const name = c.declaredName(
-    kind === 'lemma' ? 'a lemma' : isEventual ? 'a property' : 'an invariant',
-  );
+  const noun = isEventual ? 'a property' : 'an invariant';
+  const name = c.declaredName(kind === 'lemma' ? 'a lemma' : noun);
   if (name === null) return null;
-  const scope = isEventual ? 'eventually' : c.acceptWord('now') ? 'now' : 'ever';
+  let scope: InvariantItem['scope'] = 'ever';
+  if (isEventual) scope = 'eventually';
+  else if (c.acceptWord('now')) scope = 'now';
   if (!c.expect(':', '`:` or `now`')) return null;
   const body = parseBody(c, kind);
   if (body === null || !c.expect('=>', '`,` or `=>`')) return null;

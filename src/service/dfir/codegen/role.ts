@@ -284,7 +284,8 @@ function emitStatics(context: RoleContext): Lines {
   });
   const members = plan.layout.members.flatMap(({ slot, role }) => {
     const { size, external } = defined(roleNamed(program, baseRole(program, role)), 'a role');
-    const count = size === null ? (external ? 'clients' : 1) : constantIn(program, size);
+    const defaultCount = external ? 'clients' : 1;
+    const count = size === null ? defaultCount : constantIn(program, size);
     const name = tables.get(slot)?.name;
     return name === undefined
       ? []

@@ -176,7 +176,8 @@ export class Typing {
     }
     const signatures: readonly Signature[] = isBuiltin(name) ? builtins[name].signatures : [];
     const fitting = signatures.filter(({ parameters: [first] }) => {
-      const [expected, actual] = [first && instantiate(first.shape, new Map()).kind, args[0]?.kind];
+      const expected = first && instantiate(first.shape, new Map()).kind;
+      const actual = args[0]?.kind;
       return expected === actual || expected === 'hole' || actual === 'hole';
     });
     const [signature] = fitting;

@@ -568,7 +568,8 @@ export class Node {
       this.#phase === 'stopping';
     // The exception is the inbox of a paused node, which waits for a ping.
     const all = isPaused || this.#phase === 'waiting' ? 'outsiders' : 'all';
-    this.#inbound.pauseReading(waiting > 4 ? all : isHigh ? 'clients' : 'none');
+    const clients = isHigh ? 'clients' : 'none';
+    this.#inbound.pauseReading(waiting > 4 ? all : clients);
     if (isHigh) this.#poll();
   }
 

@@ -172,11 +172,15 @@ const lifetimes: Readonly<Record<RelationReport['lasts'], string>> = {
 
 function relationLines(relations: readonly RelationReport[], columns: number): readonly string[] {
   if (relations.length === 0) return [];
+  const betweenInputs = ({ existence, noChange }: RelationReport): string => {
+    if (existence.kind === 'holds') return 'empty';
+    return noChange.kind === 'holds' ? 'unchanged' : '-';
+  };
   const rows = relations.map((each) => [
     each.name,
     `${lifetimes[each.lasts]}${each.durable ? ', durable' : ''}`,
     each.monotone.kind === 'holds' ? 'grows' : each.monotone.kind,
-    each.existence.kind === 'holds' ? 'empty' : each.noChange.kind === 'holds' ? 'unchanged' : '-',
+    betweenInputs(each),
     keysText(each.keys),
   ]);
   const head = ['relation', 'lifetime', 'monotone', 'between inputs', 'key'];
@@ -204,16 +208,17 @@ function dependencyLines(
 }
 
 function channelLines({ channels }: Analysis, { style, columns }: Stream): readonly string[] {
+  const duplicatesText = (delivery: Analysis['channels'][number]['delivery']): string => {
+    if (!delivery.mayBeRepeated) return 'once';
+    const isHarmless = delivery.duplicateInsensitive.kind === 'holds';
+    return isHarmless ? 'duplicates harmless' : 'duplicates matter';
+  };
   const rows = channels.map(({ name, delivery, keys }) => [
     name,
     `${delivery.from}  ->  ${delivery.to}`,
     delivery.order === 'per-sender' ? 'ordered' : 'unordered',
     delivery.mayBeLost ? 'may be lost' : 'arrives',
-    delivery.mayBeRepeated
-      ? delivery.duplicateInsensitive.kind === 'holds'
-        ? 'duplicates harmless'
-        : 'duplicates matter'
-      : 'once',
+    duplicatesText(delivery),
     keys.length === 0 ? '' : `key ${keysText(keys)}`,
   ]);
   return [style.strong('channels'), ...foldTable(rows, columns - 2).map((line) => `  ${line}`)];

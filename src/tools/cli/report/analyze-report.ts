@@ -38,30 +38,28 @@ export function analyzeReport(
   const limit = (lines: readonly string[], max: number, indent?: number): readonly string[] =>
     verbose ? lines : limitLines(lines, max, indent);
   const { channels, dependencies, declined, roles } = analysis;
-  const rejected = `${counted(declined.length, 'rewrite')}: ${tally(declined.map(({ verdict }) => verdict.replace('-', ' ')))}`;
-  const standings = tally(dependencies.map(({ standing }) => standingTexts[standing]));
-  const next = [
-    ...roles.slice(0, 1).map(({ name }) => `--role ${name} explains one role`),
-    ...(verbose ? [] : ['--verbose shows all details']),
-  ];
   const summary = [
     '',
     ...wrap(style.strong(headline(analysis)), columns, 2),
     ...limit(roleTable(analysis, columns), 12, 2),
     ...limit(field('Legal', legalTexts(analysis), columns), 14),
-    ...field('Rejected', declined.length === 0 ? [] : [rejected], columns),
-    ...field('Channels', channels.length === 0 ? [] : [channelsText(analysis)], columns),
-    ...field(
-      'Declared',
-      dependencies.length === 0 ? [] : [`keys and dependencies: ${standings}`],
-      columns,
-    ),
   ];
-  return textOf([
-    ...limit(summary, Math.max(3, screenLines - linesUsed - 2)),
-    ...field('Next', next.length === 0 ? [] : [next.join('; ')], columns),
-    ...(verbose ? ['', ...analysisDetails(analysis, names, output)] : []),
-  ]);
+  if (declined.length > 0) {
+    const verdicts = tally(declined.map(({ verdict }) => verdict.replace('-', ' ')));
+    const text = `${counted(declined.length, 'rewrite')}: ${verdicts}`;
+    summary.push(...field('Rejected', [text], columns));
+  }
+  if (channels.length > 0) summary.push(...field('Channels', [channelsText(analysis)], columns));
+  if (dependencies.length > 0) {
+    const standings = tally(dependencies.map(({ standing }) => standingTexts[standing]));
+    summary.push(...field('Declared', [`keys and dependencies: ${standings}`], columns));
+  }
+  const lines = [...limit(summary, Math.max(3, screenLines - linesUsed - 2))];
+  const next = roles.slice(0, 1).map(({ name }) => `--role ${name} explains one role`);
+  if (!verbose) next.push('--verbose shows all details');
+  if (next.length > 0) lines.push(...field('Next', [next.join('; ')], columns));
+  if (verbose) return textOf([...lines, '', ...analysisDetails(analysis, names, output)]);
+  return textOf(lines);
 }
 
 const standingTexts = {
@@ -78,8 +76,10 @@ function headline({ roles, legal, search }: Analysis): string {
 }
 
 function roleTable({ roles }: Analysis, columns: number): readonly string[] {
-  const word = ({ kind }: Finding): string =>
-    kind === 'holds' ? 'yes' : kind === 'open' ? 'open' : 'no';
+  const word = ({ kind }: Finding): string => {
+    if (kind === 'holds') return 'yes';
+    return kind === 'open' ? 'open' : 'no';
+  };
   const rows = roles.map((role) => [
     role.name,
     word(role.functional),

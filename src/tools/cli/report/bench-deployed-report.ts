@@ -34,39 +34,36 @@ export function deployedReport(
 ): readonly string[] {
   const { throughput, latencyMs, history, nodes, retried, timedOut } = measured;
   const verdict = deployedVerdict(measured);
-  const lines = (label: string, texts: readonly string[]): readonly string[] =>
-    field(label, texts, stream.columns);
-  const problems = (label: string, found: readonly (readonly [string, string])[]) =>
-    limitLines(lines(label, describeProblems(found)), problemsMax);
   const sentence = `The deployment of ${program} serves ${rate(throughput)}, and ${findings[verdict]}.`;
+  const lines = [...verdictLines(verdict, tones[verdict], sentence, stream), ''];
+  const add = (label: string, ...texts: readonly string[]): void => {
+    lines.push(...field(label, texts, stream.columns));
+  };
+  const addProblems = (label: string, found: readonly (readonly [string, string])[]): void => {
+    lines.push(...limitLines(field(label, describeProblems(found), stream.columns), problemsMax));
+  };
+  add(
+    'Load',
+    `${counted(measured.clients, 'client')} for ${measured.seconds.toFixed(1)} s: ${counted(measured.commands, 'command')}, ${grouped(retried)} retried, ${grouped(timedOut)} given up`,
+    `the load generator used ${(100 * measured.generatorCores).toFixed(0)} % of a core`,
+  );
+  if (latencyMs !== null) {
+    add('Latency', `${milliseconds(latencyMs.p50)} median, ${milliseconds(latencyMs.p99)} at 99 %`);
+  }
   const isSaved = history.object === 'key-value' && history.verdict !== 'linearizable';
-  return [
-    ...verdictLines(verdict, tones[verdict], sentence, stream),
-    '',
-    ...lines('Load', [
-      `${counted(measured.clients, 'client')} for ${measured.seconds.toFixed(1)} s: ${counted(measured.commands, 'command')}, ${grouped(retried)} retried, ${grouped(timedOut)} given up`,
-      `the load generator used ${(100 * measured.generatorCores).toFixed(0)} % of a core`,
-    ]),
-    ...lines(
-      'Latency',
-      latencyMs === null
-        ? []
-        : [`${milliseconds(latencyMs.p50)} median, ${milliseconds(latencyMs.p99)} at 99 %`],
-    ),
-    ...lines('History', [historyText(history), ...(isSaved ? [`saved as ${historyFile}`] : [])]),
-    ...lines('CPU', cpuTexts(measured)),
-    ...problems(
-      'No CPU time',
-      nodes.flatMap(({ name, problem }) => (problem === null ? [] : [[name, problem] as const])),
-    ),
-    ...problems(
-      'Restarted',
-      nodes.flatMap(({ name, restarts }) =>
-        restarts === 0 ? [] : [[name, 'some CPU time before the restart is missing'] as const],
-      ),
-    ),
-    ...problems('Unreachable', Object.entries(measured.disconnected)),
-  ];
+  if (isSaved) add('History', historyText(history), `saved as ${historyFile}`);
+  else add('History', historyText(history));
+  add('CPU', ...cpuTexts(measured));
+  const unmeasured: [string, string][] = [];
+  const restarted: [string, string][] = [];
+  for (const { name, problem, restarts } of nodes) {
+    if (problem !== null) unmeasured.push([name, problem]);
+    if (restarts !== 0) restarted.push([name, 'some CPU time before the restart is missing']);
+  }
+  addProblems('No CPU time', unmeasured);
+  addProblems('Restarted', restarted);
+  addProblems('Unreachable', Object.entries(measured.disconnected));
+  return lines;
 }
 
 function cpuTexts({ nodes, throughput }: DeployedMeasurement): readonly string[] {

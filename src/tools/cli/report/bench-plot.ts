@@ -5,13 +5,14 @@ import { parseHTML } from 'linkedom';
 import { type BenchDocument, verdictSentence } from '../../../service/measure/bench-document.ts';
 import { latencyChart, roleChart } from '../../explorer/bench-charts.ts';
 
-const [curveWidth, barsWidth] = [480, 420];
-const [titleHeight, panelHeight] = [64, 320];
+const curveWidth = 480;
+const barsWidth = 420;
+const titleHeight = 64;
+const panelHeight = 320;
 
 export function benchPlot(document: BenchDocument): string {
-  const [width, height] = [curveWidth + barsWidth, titleHeight + panelHeight];
-  const text = (x: number, y: number, style: string, content: string): string =>
-    `<text x="${x}" y="${y}" font-family="system-ui, sans-serif" ${style}>${content.replace(/[<&]/g, (each) => `&#${each.charCodeAt(0)};`)}</text>`;
+  const width = curveWidth + barsWidth;
+  const height = titleHeight + panelHeight;
   const caption = 'font-size="12" fill="#555"';
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">`,
@@ -24,6 +25,11 @@ export function benchPlot(document: BenchDocument): string {
     '</svg>',
     '',
   ].join('\n');
+}
+
+function text(x: number, y: number, style: string, content: string): string {
+  const escaped = content.replace(/[<&]/g, (each) => `&#${each.charCodeAt(0)};`);
+  return `<text x="${x}" y="${y}" font-family="system-ui, sans-serif" ${style}>${escaped}</text>`;
 }
 
 function panel(left: number, options: Plot.PlotOptions): string {

@@ -2,6 +2,7 @@
 
 import { counted } from '../../../base/counted.ts';
 import { microseconds, milliseconds, rate, ratio } from '../../../base/figures.ts';
+import { sortedBy } from '../../../base/order.ts';
 import {
   type BenchDocument,
   type BenchSide,
@@ -93,16 +94,13 @@ function sideTable(document: BenchDocument): readonly string[] {
 
 /** Shows the CPU time per command of the busiest process of each role. */
 function roleTable({ original, optimized }: BenchDocument): readonly string[] {
-  const rowsOf = (name: string, { measured, predicted }: BenchSide) =>
-    [...roleTimes(measured)]
-      .sort(([, a], [, b]) => b - a)
-      .slice(0, rolesMax)
-      .map(([role, time], at) => [
-        at === 0 ? `  ${name}` : '',
-        role,
-        microseconds(time),
-        microseconds(predicted.roles[role] ?? 0),
-      ]);
+  const rowsOf = (name: string, { measured, predicted }: BenchSide) => {
+    const busiestFirst = sortedBy(roleTimes(measured), ([, time]) => -time);
+    return busiestFirst.slice(0, rolesMax).map(([role, time], index) => {
+      const label = index === 0 ? `  ${name}` : '';
+      return [label, role, microseconds(time), microseconds(predicted.roles[role] ?? 0)];
+    });
+  };
   const header = ['  CPU per command', 'role', 'measured', 'predicted'];
   const rows = [header, ...rowsOf('original', original), ...rowsOf('plan', optimized)];
   return table(rows, ['left', 'left', 'right', 'right']);

@@ -25,16 +25,12 @@ export function blockedLines(
   const { columns } = stream;
   const title = wrap('Blocked rewrites, with gains over the original:', columns - 2);
   for (let complete = blocked.length; ; complete--) {
-    const entries = blocked.flatMap((each, at) =>
-      at < complete
-        ? [
-            ...wrap(`${at + 1}. ${blockedHeading(document, each)}`, columns - 2, 3).map(
-              (line) => `  ${line}`,
-            ),
-            ...detailLines(document, each, stream),
-          ]
-        : [truncate(`  ${at + 1}. Line ${each.line}: ${blockedHeading(document, each)}`, columns)],
-    );
+    const entries = blocked.flatMap((each, at) => {
+      const heading = blockedHeading(document, each);
+      if (at >= complete) return [truncate(`  ${at + 1}. Line ${each.line}: ${heading}`, columns)];
+      const headingLines = wrap(`${at + 1}. ${heading}`, columns - 2, 3);
+      return [...headingLines.map((line) => `  ${line}`), ...detailLines(document, each, stream)];
+    });
     const lines = [...title.map((line) => `  ${line}`), ...entries];
     if (lines.length <= linesMax || complete === 1) return lines;
   }

@@ -61,36 +61,37 @@ export function optimizeReport(
   const reasons = why === null ? [] : labelled('', why, columns, 2);
   const body = isChanged ? roleTable(document, stream) : reasons;
   const caveat = `All figures are predictions of the cost model \`${document.cost.model}\`, not measurements.`;
-  const sections = [
+  const bodyMax = document.blocked.length > 0 ? bodyLinesMax.withAdvice : bodyLinesMax.alone;
+  const predictions = [
+    ...predictionTable(document, verbose, columns - 2),
+    ...wrap(caveat, columns - 2).map(style.faint),
+  ];
+  const opening = [
     wrap(headline(document, context, stream), columns, 2),
-    limit(body, document.blocked.length > 0 ? bodyLinesMax.withAdvice : bodyLinesMax.alone, 4),
+    limit(body, bodyMax, 4),
     verbose && isChanged ? planDiff(document, stream) : [],
-    [
-      ...predictionTable(document, verbose, columns - 2),
-      ...wrap(caveat, columns - 2).map(style.faint),
-    ].map((line) => `  ${line}`),
-    [
-      ...limit(unsafeLines(document, stream), 4),
-      ...limit(field('Replicas', document.replication ?? [], columns), 4),
-      ...field('Rewrites', [rewritesText(document, verbose)], columns),
-      ...certificateLines(document, columns, verbose),
-      ...field('Faults', ['the plan assumes crash faults, not Byzantine ones'], columns),
-      ...limit(field('Bug', refutedRewriteTexts(document), columns), 3).map(style.error),
-      ...(verbose ? searchLines(document, columns) : []),
-      ...limit(field('Clients', clientTexts(document), columns), 4),
-      ...machineLines(document, context, columns),
-      ...closingLines(context, columns),
-    ],
-  ].filter((lines) => lines.length > 0);
-  const room = screenLines - sections.flat().length - sections.length;
+    predictions.map((line) => `  ${line}`),
+  ];
+  const closing = [
+    ...limit(unsafeLines(document, stream), 4),
+    ...limit(field('Replicas', document.replication ?? [], columns), 4),
+    ...field('Rewrites', [rewritesText(document, verbose)], columns),
+    ...certificateLines(document, columns, verbose),
+    ...field('Faults', ['the plan assumes crash faults, not Byzantine ones'], columns),
+    ...limit(field('Bug', refutedRewriteTexts(document), columns), 3).map(style.error),
+    ...(verbose ? searchLines(document, columns) : []),
+    ...limit(field('Clients', clientTexts(document), columns), 4),
+    ...machineLines(document, context, columns),
+    ...closingLines(context, columns),
+  ];
+  const hasLines = (lines: readonly string[]): boolean => lines.length > 0;
+  // The advice gets the part of the screen that the other sections and their blank lines leave.
+  const others = [...opening, closing].filter(hasLines);
+  const room = screenLines - others.flat().length - others.length;
   const advice = verbose
     ? blockedLines(document, document.blocked, stream)
     : blockedLines(document, document.blocked.slice(0, blockedMax), stream, room);
-  return sections
-    .toSpliced(-1, 0, advice)
-    .filter((lines) => lines.length > 0)
-    .map(textOf)
-    .join('\n');
+  return [...opening, advice, closing].filter(hasLines).map(textOf).join('\n');
 }
 
 /** Names a plan by the first six hex digits of the hash of its rewritten program. */
@@ -126,25 +127,20 @@ function roleTable(document: PlanDocument, { style, columns }: Stream): readonly
   const head = ['  role', 'processes', 'what it does', ''] as const;
   const widest = (texts: readonly string[]): number =>
     Math.max(...texts.map((text) => stringWidth(text)));
-  const [indent, gap] = [2, 2];
-  const room =
-    columns -
-    indent -
-    widest([head[0], ...roles.map(({ name }) => name)]) -
-    head[1].length -
-    2 * gap;
+  const indent = 2;
+  const gap = 2;
+  const nameWidth = widest([head[0], ...roles.map(({ name }) => name)]);
+  const room = columns - indent - nameWidth - head[1].length - 2 * gap;
   const roomBeside = room - gap - widest(roles.map(({ origin }) => origin));
   // A role's origin goes below its channels if there is no room beside them.
-  const rows = roles.flatMap(({ name, size, verb, channels, origin }) =>
-    roomBeside >= channelColumnsMin
-      ? [[name, size, fitNames(verb, channels, roomBeside), origin]]
-      : [
-          [name, size, fitNames(verb, channels, room), ''],
-          ...(origin === ''
-            ? []
-            : wrap(origin, room).map((line) => ['', '', truncate(line, room), ''])),
-        ],
-  );
+  const rows = roles.flatMap(({ name, size, verb, channels, origin }) => {
+    if (roomBeside >= channelColumnsMin) {
+      return [[name, size, fitNames(verb, channels, roomBeside), origin]];
+    }
+    const originLines = origin === '' ? [] : wrap(origin, room);
+    const rowsBelow = originLines.map((line) => ['', '', truncate(line, room), '']);
+    return [[name, size, fitNames(verb, channels, room), ''], ...rowsBelow];
+  });
   return table([head, ...rows], [], gap).map((line) => ' '.repeat(indent) + line);
 }
 
@@ -171,15 +167,13 @@ function describeRole(
   );
   const received = own.filter(({ to }) => to === role.name);
   const key = commandKey(role, plan.channels);
-  const origin = [
-    ...(change.kind === 'new' ? [`split from ${role.origin}`] : []),
-    ...(key.length > 0 ? [`partitioned by ${key.join(', ')}`] : []),
-  ];
-  return {
-    verb: sent.length > 0 ? 'sends' : received.length > 0 ? 'receives' : 'internal messages',
-    channels: (sent.length > 0 ? sent : received).map(({ name }) => name),
-    origin: origin.join(', '),
-  };
+  const notes: string[] = [];
+  if (change.kind === 'new') notes.push(`split from ${role.origin}`);
+  if (key.length > 0) notes.push(`partitioned by ${key.join(', ')}`);
+  const origin = notes.join(', ');
+  if (sent.length > 0) return { verb: 'sends', channels: sent.map(({ name }) => name), origin };
+  const verb = received.length > 0 ? 'receives' : 'internal messages';
+  return { verb, channels: received.map(({ name }) => name), origin };
 }
 
 function predictionTable(
@@ -229,12 +223,12 @@ function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): stri
 function clientTexts({ cost, plan }: PlanDocument): readonly string[] {
   if (cost.routeClients !== true) return [];
   const roles = new Set(plan.roles.map(({ name }) => name));
-  const routes = plan.channels
-    .filter(({ from }) => !roles.has(from))
-    .map(
-      ({ name, to, route }) =>
-        `${name} to ${to}${route.replace(/^member(, )?/, (_, key) => (key ? ' by ' : ''))}`,
-    );
+  const requests = plan.channels.filter(({ from }) => !roles.has(from));
+  const routes = requests.map(({ name, to, route }) => {
+    // The route `member, k` reads as ` by k`, and `member` alone needs no words.
+    const byKey = route.replace(/^member, /, ' by ').replace(/^member/, '');
+    return `${name} to ${to}${byKey}`;
+  });
   return [`must know the routes: ${routes.join('; ')}`];
 }
 
@@ -242,11 +236,10 @@ function searchLines(document: PlanDocument, columns: number): readonly string[]
   const { stop, iterations, enodes, eclasses, optimal, cutOff } = document.search;
   const size = `${counted(iterations, 'iteration')}, ${grouped(enodes)} e-nodes, ${grouped(eclasses)} e-classes`;
   const bounds = Object.entries(cutOff).map(([bound, times]) => `${times} x ${bound}`);
-  const search = [
-    `${stop === 'saturated' ? stop : `stopped (${stop})`}: ${size}`,
-    `plan ${planName(document)} is the best ${optimal ? 'in the searched space' : 'that was found'}`,
-    ...(bounds.length === 0 ? [] : [`cut off by bounds: ${bounds.join(', ')}`]),
-  ];
+  const outcome = stop === 'saturated' ? stop : `stopped (${stop})`;
+  const among = optimal ? 'in the searched space' : 'that was found';
+  const search = [`${outcome}: ${size}`, `plan ${planName(document)} is the best ${among}`];
+  if (bounds.length > 0) search.push(`cut off by bounds: ${bounds.join(', ')}`);
   return [
     ...field('Search', search, columns),
     ...field('Runner-up', runnerUpTexts(document), columns),
@@ -302,10 +295,11 @@ function frontText(points: readonly string[], max: number): readonly string[] {
   if (points.length === 0) return [];
   const isShown = (at: number): boolean =>
     at < max / 2 || at >= points.length - max / 2 || points[at]?.endsWith('(plan)') === true;
-  const shown =
-    points.length <= max
-      ? points
-      : points.flatMap((point, at) => (isShown(at) ? point : isShown(at - 1) ? '...' : []));
+  const shown: string[] = [];
+  for (const [at, point] of points.entries()) {
+    if (points.length <= max || isShown(at)) shown.push(point);
+    else if (isShown(at - 1)) shown.push('...');
+  }
   return [shown.map((point) => point.replaceAll(' ', joiner)).join(', ')];
 }
 

@@ -22,14 +22,15 @@ export function planDiff(document: PlanDocument, stream: Stream): readonly strin
   const changes = roleChanges(document);
   const heads = changes.map((change) => headOf(change, document));
   const { lines: rows, shown } = fitTable(heads, columns - 4, { minColumns: 2 });
-  const lines = changes.flatMap((change, at) => [
-    `  ${markOf(change, style)} ${rows[at] ?? ''}`,
-    ...(heads[at] ?? [])
-      .slice(shown)
-      .filter((text) => text !== '')
-      .map((text) => `      ${text}`),
-    ...detailsOf(change, document, stream).map((line) => `      ${line}`),
-  ]);
+  const lines = changes.flatMap((change, at) => {
+    // The columns that did not fit into the row go below it.
+    const overflow = (heads[at] ?? []).slice(shown).filter((text) => text !== '');
+    const below = [...overflow, ...detailsOf(change, document, stream)];
+    return [
+      `  ${markOf(change, style)} ${rows[at] ?? ''}`,
+      ...below.map((line) => `      ${line}`),
+    ];
+  });
   return [...lines, '', ...wrap(totals(document, changes), columns - 2).map((line) => `  ${line}`)];
 }
 

@@ -36,50 +36,45 @@ export function simulationReport(view: SimulationView, output: Stream): string {
   const stream = reportStream(output);
   const { result, faults, trace, history, events } = view;
   const { figures, invariants, verdict, linearizable, fault } = result;
-  const row = (label: string, ...texts: readonly string[]): readonly string[] =>
-    field(label, texts, stream.columns);
+  const lines = [...verdictLines(verdict, ...conclusion(view), stream)];
+  const add = (label: string, ...texts: readonly string[]): void => {
+    lines.push(...field(label, texts, stream.columns));
+  };
+  const faultsText = faults.length === 0 ? 'no faults' : `faults: ${faults.join(', ')}`;
+  add('Run', `seed ${result.seed}, ${faultsText}`, stopTexts[result.stop]);
+  add(
+    'Commands',
+    `${grouped(figures.issued)} issued, ${grouped(figures.answered)} answered in ${(figures.simulatedUs / 1000).toFixed(1)} ms of simulated time`,
+  );
+  if (result.unanswered.length > 0) add('Pending', pendingText(view));
+  add(
+    'Messages',
+    `${grouped(figures.sent)} sent, ${grouped(figures.delivered)} delivered, ${grouped(figures.lost)} lost, ${grouped(figures.duplicated)} duplicated`,
+  );
+  const processCounts = [
+    counted(figures.ticks, 'tick'),
+    counted(figures.timers, 'timer'),
+    counted(figures.crashes, 'crash', 'crashes'),
+    counted(figures.restarts, 'restart'),
+    counted(figures.partitions, 'network partition'),
+  ];
+  add('Processes', processCounts.join(', '));
+  add('Invariants', ...invariantTexts(invariants, invariants.length));
+  add('Eventually', ...eventualTexts(result.eventually, result.eventually.length));
+  add('Violated by', ...result.violations.map(violationText));
+  add('Hint', ...result.metLate.slice(0, 1).map(eventuallyHint));
+  if (linearizable !== null) add('Registers', registersText(linearizable));
   const dependencies = result.brokenDependencies.map(describeBrokenDependency);
+  add('Declared', ...dependencies.map(violatedDependencyText));
+  if (fault !== null) add('Error', fault.message);
+
+  const relation = result.violations[0]?.atQuiescence === undefined ? 'before' : 'related to';
+  const traceTitle = verdict === 'stalls' ? 'Last events' : `Events ${relation} the violation`;
   return textOf([
-    ...verdictLines(verdict, ...conclusion(view), stream),
-    ...row(
-      'Run',
-      `seed ${result.seed}, ${faults.length === 0 ? 'no faults' : `faults: ${faults.join(', ')}`}`,
-      stopTexts[result.stop],
-    ),
-    ...row(
-      'Commands',
-      `${grouped(figures.issued)} issued, ${grouped(figures.answered)} answered in ${(figures.simulatedUs / 1000).toFixed(1)} ms of simulated time`,
-    ),
-    ...(result.unanswered.length === 0 ? [] : row('Pending', pendingText(view))),
-    ...row(
-      'Messages',
-      `${grouped(figures.sent)} sent, ${grouped(figures.delivered)} delivered, ${grouped(figures.lost)} lost, ${grouped(figures.duplicated)} duplicated`,
-    ),
-    ...row(
-      'Processes',
-      [
-        counted(figures.ticks, 'tick'),
-        counted(figures.timers, 'timer'),
-        counted(figures.crashes, 'crash', 'crashes'),
-        counted(figures.restarts, 'restart'),
-        counted(figures.partitions, 'network partition'),
-      ].join(', '),
-    ),
-    ...row('Invariants', ...invariantTexts(invariants, invariants.length)),
-    ...row('Eventually', ...eventualTexts(result.eventually, result.eventually.length)),
-    ...row('Violated by', ...result.violations.map(violationText)),
-    ...row('Hint', ...result.metLate.slice(0, 1).map(eventuallyHint)),
-    ...(linearizable === null ? [] : row('Registers', registersText(linearizable))),
-    ...row('Declared', ...dependencies.map(violatedDependencyText)),
-    ...(fault === null ? [] : row('Error', fault.message)),
+    ...lines,
     ...section('Client history', history),
     ...section('Events', events),
-    ...section(
-      verdict === 'stalls'
-        ? 'Last events'
-        : `Events ${result.violations[0]?.atQuiescence === undefined ? 'before' : 'related to'} the violation`,
-      trace,
-    ),
+    ...section(traceTitle, trace),
   ]);
 }
 

@@ -118,12 +118,10 @@ export function whyReport(document: PlanDocument, roleName: string, stream: Stre
       ? ''
       : `, busy ${Math.round(role.utilization * 100)}% of the time at the predicted throughput`;
   const size = `${counted(role.instances * role.of, 'machine')}${use}`;
-  const head =
-    steps.length === 0
-      ? `${roleName} is unchanged: ${size}`
-      : roleName === role.origin
-        ? `${roleName} is what remains of the original role: ${size}`
-        : `${roleName} was split from ${role.origin}: ${size}`;
+  let history = `was split from ${role.origin}`;
+  if (steps.length === 0) history = 'is unchanged';
+  else if (roleName === role.origin) history = 'is what remains of the original role';
+  const head = `${roleName} ${history}: ${size}`;
   const lines = [
     ...wrap(head, stream.columns, 2),
     ...steps.flatMap((number) => {

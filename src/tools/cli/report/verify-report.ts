@@ -42,44 +42,32 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
   const { exhaustive, random, invariants, counterexample, verdict, notCovered } = result;
   const { eventually = [] } = result;
   const { verbose } = view;
-  const isStopped = !verbose && counterexample !== null && counterexample.replay.seed === undefined;
-  const declared = field(
-    'Declared',
-    (random?.brokenDependencies ?? []).map(violatedDependencyText),
-    columns,
-  );
-  const summary = [
-    ...verdictLines(...conclusion(result, view), stream),
-    ...field('At fault', culpritTexts(result, view), columns),
-    ...field('Verdict', verbose ? [verdict] : [], columns),
-    ...field('Bounds', exhaustive === null ? [] : [boundsText(exhaustive)], columns),
-    ...field(
-      'Model check',
-      exhaustive === null
-        ? []
-        : isStopped
-          ? ['stopped at the counterexample below']
-          : modelCheckTexts(exhaustive, verbose),
-      columns,
-    ),
-    ...field(
-      'Simulation',
-      random === null ? [] : simulationTexts(random, counterexample === null),
-      columns,
-    ),
-    ...field('Schedules', random === null ? [] : scheduleTexts(random, view), columns),
-    ...field(
-      'Not covered',
-      notCovered.length === 0
-        ? []
-        : [`no command was sent on ${nameList(notCovered, verbose ? notCovered.length : 6)}`],
-      columns,
-    ),
-    ...field('Invariants', invariantTexts(invariants, verbose ? invariants.length : 6), columns),
-    ...field('Eventually', eventualTexts(eventually, verbose ? eventually.length : 6), columns),
-    ...field('Hint', counterexample?.hint === undefined ? [] : [counterexample.hint], columns),
-    ...(verbose ? declared : limitLines(declared, 3)),
-  ];
+  const summary = [...verdictLines(...conclusion(result, view), stream)];
+  const add = (label: string, ...texts: readonly string[]): void => {
+    summary.push(...field(label, texts, columns));
+  };
+  const namesMax = (items: readonly unknown[]): number => (verbose ? items.length : 6);
+  add('At fault', ...culpritTexts(result, view));
+  if (verbose) add('Verdict', verdict);
+  if (exhaustive !== null) {
+    add('Bounds', boundsText(exhaustive));
+    const isStopped = counterexample !== null && counterexample.replay.seed === undefined;
+    if (isStopped && !verbose) add('Model check', 'stopped at the counterexample below');
+    else add('Model check', ...modelCheckTexts(exhaustive, verbose));
+  }
+  if (random !== null) {
+    add('Simulation', ...simulationTexts(random, counterexample === null));
+    add('Schedules', ...scheduleTexts(random, view));
+  }
+  if (notCovered.length > 0) {
+    add('Not covered', `no command was sent on ${nameList(notCovered, namesMax(notCovered))}`);
+  }
+  add('Invariants', ...invariantTexts(invariants, namesMax(invariants)));
+  add('Eventually', ...eventualTexts(eventually, namesMax(eventually)));
+  if (counterexample?.hint !== undefined) add('Hint', counterexample.hint);
+  const broken = (random?.brokenDependencies ?? []).map(violatedDependencyText);
+  const declared = field('Declared', broken, columns);
+  summary.push(...(verbose ? declared : limitLines(declared, 3)));
   if (counterexample === null) return textOf(summary);
   const room = verbose ? Number.POSITIVE_INFINITY : screenLines - summary.length - 1;
   return textOf([
@@ -142,51 +130,59 @@ function culpritTexts({ culprit }: VerificationResult, view: VerifyView): readon
 
 /** Describes the bounds, as in `9 processes, 2 commands, 1 retry, 1 fault (loss or crash)`. */
 function boundsText({ nodes, commands, scope }: ModelCheck): string {
-  const kinds = [
-    ...(scope.losses > 0 ? ['loss'] : []),
-    ...(scope.duplicates > 0 ? ['duplication'] : []),
-    ...(scope.crashes > 0 ? ['crash'] : []),
-  ];
+  const faults: string[] = [];
+  if (scope.losses > 0) faults.push('loss');
+  if (scope.duplicates > 0) faults.push('duplication');
+  if (scope.crashes > 0) faults.push('crash');
+  const anyFault = faults.join(', ').replace(/, (\w+)$/, ' or $1');
   const named = scope.sends?.map(({ channel, member }) =>
     member === null ? channel : `${channel}@${member}`,
   );
-  return [
+  const names = named === undefined ? '' : ` (${named.join(', ')})`;
+  const bounds = [
     counted(nodes, 'process', 'processes'),
-    `${counted(commands, 'command')}${named === undefined ? '' : ` (${named.join(', ')})`}`,
+    counted(commands, 'command') + names,
     scope.retries === 0 ? 'no retries' : counted(scope.retries, 'retry', 'retries'),
-    kinds.length === 0
-      ? 'no faults'
-      : `1 fault (${kinds.join(', ').replace(/, (\w+)$/, ' or $1')})`,
-    ...(scope.batchMax === defaultScope.batchMax
-      ? []
-      : [`${counted(scope.batchMax, 'input')} per tick`]),
-  ].join(', ');
+    faults.length === 0 ? 'no faults' : `1 fault (${anyFault})`,
+  ];
+  if (scope.batchMax !== defaultScope.batchMax)
+    bounds.push(`${counted(scope.batchMax, 'input')} per tick`);
+  return bounds.join(', ');
 }
 
 /** Also states what was inferred instead of explored, because the verdict depends on it. */
 function modelCheckTexts(report: ModelCheck, verbose: boolean): readonly string[] {
   const { states, histories, complete, searches, searchesPlanned, composed } = report;
   const { quietCompletions, openCompletions, scope, near, eventual } = report;
-  const delays = complete ? null : (near?.delays ?? null);
   const explain = (text: string): string => (verbose ? ` (${text})` : '');
-  const configurations = `${complete ? '' : `${grouped(searches)} of `}${counted(searchesPlanned, 'configuration')}`;
-  const derived = `, ${grouped(composed)} of them derived from independent commands${explain('commands that never interact were explored separately, and their runs interleave freely')}`;
-  return [
-    `${complete ? 'complete' : 'incomplete'}: ${counted(states, 'state')}, ${counted(histories, 'client history', 'client histories')}`,
-    `${configurations}${composed === 0 ? '' : derived}`,
-    eventual === undefined
-      ? null
-      : `eventual properties checked from ${eventual.complete ? 'all' : 'the first'} ${counted(eventual.states, 'state')}`,
-    delays === null
-      ? null
-      : `invariants checked in all runs with up to ${counted(delays, 'delay')}${explain('a delay makes an input arrive late, early or in one tick with another')}`,
-    quietCompletions === 0
-      ? null
-      : `${counted(quietCompletions, 'state')} assumed quiescent after ${scope.quietRounds} timer rounds without output`,
-    openCompletions === 0
-      ? null
-      : `${counted(openCompletions, 'terminal state')} undecided${explain('it is not known whether the original may stop there')}`,
-  ].filter((text) => text !== null);
+  const extent = `${counted(states, 'state')}, ${counted(histories, 'client history', 'client histories')}`;
+  let configurations = counted(searchesPlanned, 'configuration');
+  if (!complete) configurations = `${grouped(searches)} of ${configurations}`;
+  if (composed !== 0) {
+    configurations += `, ${grouped(composed)} of them derived from independent commands`;
+    configurations += explain(
+      'commands that never interact were explored separately, and their runs interleave freely',
+    );
+  }
+  const texts = [`${complete ? 'complete' : 'incomplete'}: ${extent}`, configurations];
+  if (eventual !== undefined) {
+    const which = eventual.complete ? 'all' : 'the first';
+    texts.push(`eventual properties checked from ${which} ${counted(eventual.states, 'state')}`);
+  }
+  const delays = near?.delays ?? null;
+  if (!complete && delays !== null) {
+    const note = explain('a delay makes an input arrive late, early or in one tick with another');
+    texts.push(`invariants checked in all runs with up to ${counted(delays, 'delay')}${note}`);
+  }
+  if (quietCompletions !== 0) {
+    const rounds = `${scope.quietRounds} timer rounds without output`;
+    texts.push(`${counted(quietCompletions, 'state')} assumed quiescent after ${rounds}`);
+  }
+  if (openCompletions !== 0) {
+    const note = explain('it is not known whether the original may stop there');
+    texts.push(`${counted(openCompletions, 'terminal state')} undecided${note}`);
+  }
+  return texts;
 }
 
 type RandomTesting = NonNullable<VerificationResult['random']>;

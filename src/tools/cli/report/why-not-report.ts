@@ -36,21 +36,22 @@ export function whyNotParts(document: PlanDocument, { rule, role }: WhyNot): Why
   // The rules of a family share their obstacles. Other rules are not about partitions or halves.
   const family = rule?.split('/')[0] ?? null;
   const isRelated = (name: string): boolean => family === null || isIn(family, name);
+  const numbered = document.trace.map((step, at) => ({ step: at + 1, ...step }));
+  const diagnoses = document.diagnoses.filter((each) =>
+    roles.some(({ name }) => name === each.role),
+  );
+  const narrowed = (diagnosis: RoleDiagnosis): RoleDiagnosis => ({
+    role: diagnosis.role,
+    legal: diagnosis.legal.filter(isAsked),
+    obstacles: diagnosis.obstacles.filter((obstacle) => isRelated(obstacle.rule)),
+  });
   return {
-    trace: document.trace
-      .map((step, at) => ({ step: at + 1, ...step }))
-      .filter((step) => isAsked(step.rule) && (role === null || isNamed(roles, role, step.at))),
+    trace: numbered.filter(
+      (step) => isAsked(step.rule) && (role === null || isNamed(roles, role, step.at)),
+    ),
     declined: document.declined.filter((each) => isAsked(each.rule) && places.has(each.at)),
     blocked: document.blocked.filter((each) => isRelated(each.rule) && places.has(each.role)),
-    diagnoses: document.diagnoses
-      .filter((each) => roles.some(({ name }) => name === each.role))
-      .map(
-        (each): RoleDiagnosis => ({
-          role: each.role,
-          legal: each.legal.filter(isAsked),
-          obstacles: each.obstacles.filter((obstacle) => isRelated(obstacle.rule)),
-        }),
-      ),
+    diagnoses: diagnoses.map(narrowed),
   };
 }
 
@@ -66,23 +67,24 @@ export function whyNotReport(document: PlanDocument, question: WhyNot, stream: S
   const { rule, role } = question;
   const { trace, declined, blocked, diagnoses } = whyNotParts(document, question);
   const where = role === null ? '' : ` on ${role}`;
-  const isUsed = rule !== null && trace.length > 0;
-  const isLegal = diagnoses.some(({ legal }) => legal.length > 0);
-  const opening = isUsed
-    ? [`${rule}${where} is used: step ${trace.map(({ step }) => step).join(', ')}`]
-    : rule !== null && declined.length === 0 && !isLegal
-      ? [unmatchedText(document, rule, where)]
-      : [];
+  const sections: (readonly string[])[] = [];
+  if (rule !== null && trace.length > 0) {
+    const steps = trace.map(({ step }) => step).join(', ');
+    sections.push(wrap(`${rule}${where} is used: step ${steps}`, stream.columns, 2));
+  } else {
+    const isLegal = diagnoses.some(({ legal }) => legal.length > 0);
+    if (rule !== null && declined.length === 0 && !isLegal) {
+      sections.push(wrap(unmatchedText(document, rule, where), stream.columns, 2));
+    }
+    for (const diagnosis of diagnoses) {
+      const hasFindings = diagnosis.legal.length + diagnosis.obstacles.length > 0;
+      if (role !== null || hasFindings) sections.push(roleLines(document, diagnosis, stream));
+    }
+    sections.push(blockedLines(document, blocked, stream));
+  }
   // For a role, the rejections of whole-program passes would bury those that limit its scaling.
   const shown = declined.filter((each) => rule !== null || !isIn('normalize', each.rule));
-  const sections = [
-    opening.flatMap((text) => wrap(text, stream.columns, 2)),
-    ...(isUsed ? [] : diagnoses)
-      .filter(({ legal, obstacles }) => role !== null || legal.length + obstacles.length > 0)
-      .map((diagnosis) => roleLines(document, diagnosis, stream)),
-    isUsed ? [] : blockedLines(document, blocked, stream),
-    rejectedLines(document, shown, stream),
-  ];
+  sections.push(rejectedLines(document, shown, stream));
   return sections
     .filter((lines) => lines.length > 0)
     .map(textOf)

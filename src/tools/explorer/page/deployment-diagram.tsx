@@ -118,10 +118,8 @@ function roleNode(role: Role, props: DiagramProps): GraphNode {
   const mark = marks?.get(name);
   const time = timeOf(deployment, role);
   const isBottleneck = name === deployment.predicted.bottleneck;
-  const [size, load] = [
-    sizeText(role),
-    time === 0 ? 'idle in steady state' : `${microseconds(time)} per command`,
-  ];
+  const size = sizeText(role);
+  const load = time === 0 ? 'idle in steady state' : `${microseconds(time)} per command`;
   const tag = mark === undefined ? '' : `${changeMarks[mark]} ${mark}`;
   const widths = [
     textWidth(name, 'bold 14px') + (tag === '' ? 0 : textWidth(tag, '11px') + 20),

@@ -112,12 +112,8 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
 
 function Row({ node, isPlan }: { node: ENode; isPlan: boolean }) {
   const { op, chosen, machines, microseconds: time } = node;
-  const cost =
-    machines === null
-      ? 'too slow'
-      : machines === undefined
-        ? 'excluded'
-        : counted(machines, 'machine');
+  let cost = machines === null ? 'too slow' : 'excluded';
+  if (typeof machines === 'number') cost = counted(machines, 'machine');
   const [name, ...rest] = op.split(': ');
   const alone = op === 'alone' ? 'runs on one process' : '';
   const details = [time === undefined ? '' : microseconds(time), alone, rest.join(': ')];

@@ -69,9 +69,9 @@ export function layOut(
     name === undefined ? [] : [{ name, members }],
   );
   const source = nodes.findIndex(({ isSource }) => isSource);
-  const entered = new Set(
-    edges.flatMap(({ from, to, isBack }) => (from === to ? [] : isBack ? from : to)),
-  );
+  // A back edge is laid out in reverse, so it enters the node that it comes from.
+  const withoutLoops = edges.filter(({ from, to }) => from !== to);
+  const entered = new Set(withoutLoops.map(({ from, to, isBack }) => (isBack ? from : to)));
   const inches = (pixels: number): string => (pixels / 72).toFixed(3);
   const lines = [
     `digraph { newrank=true rankdir=${direction} nodesep=0.3 ranksep=${direction === 'LR' ? 0.55 : 0.36}`,

@@ -46,7 +46,8 @@ function Page({ document: initial, playground }: PageData) {
   const names = (Object.keys(titles) as ViewName[]).filter(
     (name) => name !== 'playground' || playground !== null,
   );
-  const first = plan !== null ? 'plan' : shown.runs.length > 0 ? 'runs' : names.at(-1);
+  const firstWithoutPlan = shown.runs.length > 0 ? 'runs' : names.at(-1);
+  const first = plan === null ? firstWithoutPlan : 'plan';
   const view = names.find((name) => name === route.view) ?? first ?? 'plan';
   useEffect(() => {
     document.title = [titles[view], plan?.program.name, 'compart'].filter(Boolean).join(' · ');

@@ -138,9 +138,10 @@ function Dataflow({ program, role, clauses, focused, onFocus }: DataflowProps) {
     .map((id) => {
       const name = id.replace('@', '');
       const isDurable = role.relations.some((each) => each.name === name && each.durable);
-      const kind =
-        channelNamed(program, name) !== undefined ? 'channel' : isDurable ? 'durable' : '';
-      const reader = channelNamed(program, name)?.to ?? role.name;
+      const channel = channelNamed(program, name);
+      const relationKind = isDurable ? 'durable' : '';
+      const kind = channel === undefined ? relationKind : 'channel';
+      const reader = channel?.to ?? role.name;
       const stream = reportStreams(program).find(
         (each) => each.role === reader && each.name === name,
       );

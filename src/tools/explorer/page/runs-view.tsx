@@ -85,13 +85,12 @@ function isViolation({ verdict }: TitledRun['document']): boolean {
 
 export function RunVerdict({ document }: Pick<TitledRun, 'document'>) {
   const isIdle = 'figures' in document && document.figures.issued === 0;
-  const isGood = !isIdle && ['ok', 'refines'].includes(document.verdict);
+  let tone = '';
+  if (isViolation(document)) tone = 'bad';
+  else if (!isIdle && ['ok', 'refines'].includes(document.verdict)) tone = 'good';
   return (
     <p>
-      <span class={`tag ${isViolation(document) ? 'bad' : isGood ? 'good' : ''}`}>
-        {document.verdict}
-      </span>{' '}
-      <Prose text={summaryOf(document)} />
+      <span class={`tag ${tone}`}>{document.verdict}</span> <Prose text={summaryOf(document)} />
     </p>
   );
 }
@@ -114,10 +113,10 @@ function summaryOf(document: TitledRun['document']): string {
   return [
     `Seed ${seed}: ${figures.answered} of ${counted(figures.commands, 'command')} answered, ${counted(figures.faults, 'fault')}.`,
     ...violated.map(({ name }) => `The invariant \`${name}\` is violated.`),
-    ...(document.eventually ?? []).map(
-      ({ name, verdict }) =>
-        `The eventual property \`${name}\` ${verdict === 'held' ? verdict : `is ${verdict}`}.`,
-    ),
+    ...(document.eventually ?? []).map(({ name, verdict }) => {
+      const outcome = verdict === 'held' ? verdict : `is ${verdict}`;
+      return `The eventual property \`${name}\` ${outcome}.`;
+    }),
     ...brokenDependencies.map(
       (each) => `The declared \`${each.dependency}\` of \`${each.relation}\` is violated.`,
     ),

@@ -64,7 +64,8 @@ function sectionsOf(plan: PlanDocument, index: number): readonly Section[] {
   const step = at(plan.trace, index);
   const original = originalOf(plan).program;
   const programs = [index === 0 ? original : programOf(at(plan.trace, index - 1)), programOf(step)];
-  const [before, after] = [roleLines(plan, at(programs, 0)), roleLines(plan, at(programs, 1))];
+  const before = roleLines(plan, at(programs, 0));
+  const after = roleLines(plan, at(programs, 1));
   const moves = [...after].flatMap(([name, lines]): Section[] => {
     if (before.has(name)) return [];
     const [from, stay] = [before, after].map((side) => side.get(step.at) ?? []);

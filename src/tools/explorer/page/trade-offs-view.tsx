@@ -13,8 +13,10 @@ export function TradeOffsView({ plan, argument }: ViewProps) {
   const { frontier, original, cost } = plan;
   const matches = (side: typeof original) => (point: FrontierPoint) =>
     point.machines === side.machines && point.throughput === side.predicted.throughput;
-  const nameOf = (point: FrontierPoint): string =>
-    matches(plan.plan)(point) ? 'plan' : matches(original)(point) ? 'original' : '';
+  const nameOf = (point: FrontierPoint): string => {
+    if (matches(plan.plan)(point)) return 'plan';
+    return matches(original)(point) ? 'original' : '';
+  };
   const index = positionIn(
     argument,
     frontier.length,

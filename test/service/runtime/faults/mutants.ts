@@ -263,7 +263,7 @@ const bounds: readonly Mutant[] = [
     name: 'back-pressure is off',
     file: 'src/service/runtime/node/node.ts',
     edits: edit(
-      "this.#inbound.pauseReading(waiting > 4 ? all : isHigh ? 'clients' : 'none');",
+      'this.#inbound.pauseReading(waiting > 4 ? all : clients);',
       "this.#inbound.pauseReading('none');",
     ),
     test: 'back-pressure keeps excess requests at the clients',

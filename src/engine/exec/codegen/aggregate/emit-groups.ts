@@ -111,21 +111,26 @@ export function emitGroupTable(context: ModuleContext, plan: ClausePlan, kind: G
     names.map((name, at) => emitEquals(typeAt[at] ?? null, `r.${name}`, name)),
   );
   const cleared = names.flatMap((name, at) => emitClearField(name, typeAt[at] ?? null));
+  const hashAndKey = ['h', ...names];
+  const hashAndKeyList = hashAndKey.join(', ');
+  const reinitialize = hashAndKey.map((name) => `r.${name} = ${name};`).join(' ');
+  const reset = [kind.fields.replaceAll('this.', 'r.'), ...cleared].join(' ');
+  const forgetDirty = needsFlush(kind) ? `CD_${index} = null; ` : '';
   return [
     ...emitHashFunction(`group_${index}`, names.join(', '), hashes),
     `let CH_${index} = new Array(8).fill(null), CM_${index} = 7, CN_${index} = 0, CE_${index} = 0, CP_${index} = null;`,
-    ...block(`function find_group_${index}(${['h', ...names].join(', ')})`, [
+    ...block(`function find_group_${index}(${hashAndKeyList})`, [
       `let r = CH_${index}[h & CM_${index}];`,
       `while (r !== null && !(${same.join(' && ')})) r = r.x;`,
       'return r;',
     ]),
     ...block(`function group_${index}(${['sg', ...names, ...kind.parameters].join(', ')})`, [
       `const h = hash_group_${index}(${names.join(', ')});`,
-      `let r = find_group_${index}(${['h', ...names].join(', ')});`,
+      `let r = find_group_${index}(${hashAndKeyList});`,
       ...block('if (r === null)', [
         `r = CP_${index};`,
-        `if (r === null) r = new C_${index}(${['h', ...names].join(', ')});`,
-        `else { CP_${index} = r.x; ${['h', ...names].map((name) => `r.${name} = ${name};`).join(' ')} }`,
+        `if (r === null) r = new C_${index}(${hashAndKeyList});`,
+        `else { CP_${index} = r.x; ${reinitialize} }`,
         `r.x = CH_${index}[h & CM_${index}]; CH_${index}[h & CM_${index}] = r;`,
         `if (++CN_${index} * ${context.plan.bucketsPerFact} > CM_${index}) grow_group_${index}();`,
       ]),
@@ -154,12 +159,12 @@ export function emitGroupTable(context: ModuleContext, plan: ClausePlan, kind: G
       `if (CH_${index}[at] === r) CH_${index}[at] = r.x;`,
       `else { let p = CH_${index}[at]; while (p.x !== r) p = p.x; p.x = r.x; }`,
       `CN_${index} -= 1;`,
-      `${[kind.fields.replaceAll('this.', 'r.'), ...cleared].join(' ')} r.x = CP_${index}; CP_${index} = r;`,
+      `${reset} r.x = CP_${index}; CP_${index} = r;`,
       // Shrink only after enough deletions to amortize the resize.
       `if (CM_${index} > 63 && CN_${index} < (CM_${index} >> 4) && ++CE_${index} > CM_${index}) { CE_${index} = 0; CP_${index} = null; resize_group_${index}((CM_${index} + 1) >> 1); }`,
     ]),
     ...(needsFlush(kind) ? emitFlushFunction(index, kind) : []),
-    `function wipe_group_${index}() { CH_${index} = new Array(8).fill(null); CM_${index} = 7; CN_${index} = 0; ${needsFlush(kind) ? `CD_${index} = null; ` : ''}}`,
+    `function wipe_group_${index}() { CH_${index} = new Array(8).fill(null); CM_${index} = 7; CN_${index} = 0; ${forgetDirty}}`,
     ...block(`function size_${index}()`, [
       'let size = 0;',
       `for (const head of CH_${index}) for (let r = head; r !== null; r = r.x) size += ${kind.size};`,

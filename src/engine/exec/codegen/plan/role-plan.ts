@@ -3,7 +3,7 @@
  * and the properties of each slot that determine its table (ADR 6).
  */
 
-import { defined } from '../../../../base/assert.ts';
+import { at, defined } from '../../../../base/assert.ts';
 import { stronglyConnected } from '../../../../base/graph.ts';
 import { atomOf, type Clause, isPersist } from '../../../../language/ir/clause.ts';
 import { eventRelations, isEventClause } from '../../../../language/ir/events.ts';
@@ -106,10 +106,10 @@ export function planRole(
     clauses.filter(({ clause, strategy }) => clause.kind === 'now' && strategy !== 'view'),
     layout.names.length,
   );
-  const isLattice = layout.columns.map((columns, slot) =>
-    [...layout.stable.values(), ...layout.sites.map((site) => site.slot)].includes(slot)
-      ? false
-      : columns.some((column) => column.type.kind === 'lattice'),
+  const neverMerged = new Set([...layout.stable.values(), ...layout.sites.map(({ slot }) => slot)]);
+  const isLattice = layout.columns.map(
+    (columns, slot) =>
+      !neverMerged.has(slot) && columns.some(({ type }) => type.kind === 'lattice'),
   );
   const isEventOrTransient = isEvent.map((its, slot) => its || transient.slots.has(slot));
   const remembered = new Set([
@@ -184,25 +184,22 @@ function planClause(clause: Clause, index: number, site: ClauseSite): ClausePlan
   );
   const goals = exposeFailures(evaluable(written), isTotal);
   const head = planHead(clause.head);
+  const slotOf = (relation: string): number =>
+    defined(layout.slotOf.get(relation), 'the checker resolves every relation name');
   const overs = head.fallbacks.map(({ over }) => ({
-    slot: defined(layout.slotOf.get(over.relation), 'the checker resolves every relation name'),
+    slot: slotOf(over.relation),
     args: over.args,
   }));
   const mustRecompute =
     head.shape === 'index' || overs.length > 0 || !goals.every(canStartDeltaJoin(goals));
+  const stateStrategy = mustRecompute ? 'recompute' : 'delta';
   return {
     clause,
     index,
     goals,
     head,
-    strategy: isEventClause(clause, events) ? 'event' : mustRecompute ? 'recompute' : 'delta',
-    slot:
-      clause.kind === 'send'
-        ? -1
-        : defined(
-            layout.slotOf.get(clause.head.relation),
-            'the checker resolves every relation name',
-          ),
+    strategy: isEventClause(clause, events) ? 'event' : stateStrategy,
+    slot: clause.kind === 'send' ? -1 : slotOf(clause.head.relation),
     reads: readsOf(goals, overs),
     defaultDomains: overs,
   };
@@ -274,13 +271,10 @@ function smallSlots(
   clauses: readonly ClausePlan[],
   isEvent: readonly boolean[],
 ): readonly boolean[] {
-  const single = new Set(
-    role.relations.flatMap(({ name, columns, dependencies }) =>
-      dependencies.some(({ from, to }) => from.length === 0 && to.length === columns.length)
-        ? [name]
-        : [],
-    ),
+  const withEmptyKey = role.relations.filter(({ columns, dependencies }) =>
+    dependencies.some(({ from, to }) => from.length === 0 && to.length === columns.length),
   );
+  const single = new Set(withEmptyKey.map(({ name }) => name));
   return layout.names.map((name, slot) => {
     const heads = clauses.filter((plan) => plan.slot === slot);
     const isGlobalAggregate = (plan: ClausePlan): boolean =>
@@ -330,15 +324,14 @@ function keyColumnsOf(
   return layout.columns.map((columns, slot) => {
     const name = (layout.names[slot] ?? '').replace(/^stable /, '');
     const all = columns.map((_, column) => column);
-    const keys = (visible.get(name)?.dependencies ?? []).flatMap(({ from, to }) => {
-      const isKey = columns.every(
-        (column) => from.includes(column.name) || to.includes(column.name),
-      );
-      return isKey && from.length > 0
-        ? [columns.flatMap((column, at) => (from.includes(column.name) ? [at] : []))]
-        : [];
-    });
-    return keys.reduce((best, key) => (key.length < best.length ? key : best), all);
+    let shortest = all;
+    for (const { from, to } of visible.get(name)?.dependencies ?? []) {
+      const isKey = columns.every((each) => from.includes(each.name) || to.includes(each.name));
+      if (!isKey || from.length === 0) continue;
+      const key = all.filter((column) => from.includes(at(columns, column).name));
+      if (key.length < shortest.length) shortest = key;
+    }
+    return shortest;
   });
 }
 

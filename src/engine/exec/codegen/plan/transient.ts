@@ -81,17 +81,12 @@ export function isRegisterClause(plan: ClausePlan): boolean {
   const own = goals.find((goal) => goal.kind === 'match' && goal.slot === slot);
   if (own?.kind !== 'match' || head.shape !== 'plain') return false;
   const others = goals.filter((goal) => goal !== own);
-  return (
-    own.args.length > 0 &&
-    repeatsGoal(plan, own) &&
-    others.some(({ kind }) => kind === 'absent') &&
-    others.every(
-      (goal) =>
-        (goal.kind === 'absent' || goal.kind === 'match') &&
-        goal.args.every(({ kind }) => kind === 'wildcard') &&
-        (goal.kind === 'absent' || goal.args.length === 0),
-    )
-  );
+  const onlyTestsEmptiness = others.every((goal) => {
+    if (goal.kind === 'absent') return goal.args.every(({ kind }) => kind === 'wildcard');
+    return goal.kind === 'match' && goal.args.length === 0;
+  });
+  const hasNegation = others.some(({ kind }) => kind === 'absent');
+  return own.args.length > 0 && repeatsGoal(plan, own) && hasNegation && onlyTestsEmptiness;
 }
 
 function staysTransient(

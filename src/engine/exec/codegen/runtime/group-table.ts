@@ -104,12 +104,9 @@ export class GroupTable {
 
   #newGroup(row: Fact): Group {
     const columns = this.#aggregates.map(({ aggregate }): Column => {
-      const heap =
-        aggregate === 'max'
-          ? new TupleHeap((a, b) => compareFacts(b, a))
-          : aggregate === 'min' || aggregate === 'choose'
-            ? new TupleHeap(compareFacts)
-            : null;
+      let heap: Column['heap'] = null;
+      if (aggregate === 'max') heap = new TupleHeap((a, b) => compareFacts(b, a));
+      else if (aggregate === 'min' || aggregate === 'choose') heap = new TupleHeap(compareFacts);
       return { tuples: new Map(), sum: 0, heap };
     });
     return { plain: row, columns, rows: 0, head: null, isDirty: false };

@@ -66,12 +66,16 @@ function variables({ id, options, indexes, isPooled }: Table): Lines {
       ? `let H${at}_${id} = null, Z${at}_${id} = null;`
       : `let H${at}_${id} = new Array(8).fill(null);`,
   );
-  return [
-    ...(isPooled ? [`let P_${id} = null${options.isEvent ? '' : `, FR_${id} = null`};`] : []),
+  const lines: string[] = [];
+  if (isPooled) {
+    lines.push(options.isEvent ? `let P_${id} = null;` : `let P_${id} = null, FR_${id} = null;`);
+  }
+  lines.push(
     `let H_${id} = new Array(8).fill(null), M_${id} = 7, N_${id} = 0, S_${id} = 0, L_${id} = null, LT_${id} = null;`,
-    ...(options.isEvent ? [] : [`let E_${id} = null, ET_${id} = null, Q_${id} = 0, F_${id} = 0;`]),
-    ...heads,
-  ];
+  );
+  if (!options.isEvent)
+    lines.push(`let E_${id} = null, ET_${id} = null, Q_${id} = 0, F_${id} = 0;`);
+  return [...lines, ...heads];
 }
 
 /** Emits the hash functions of the primary key and of each index. */

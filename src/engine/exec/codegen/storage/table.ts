@@ -237,19 +237,15 @@ export class Table {
     const complete = this.#indexes.filter(
       ({ columns, predicate }) => predicate === null || this.sharesChains(columns),
     );
-    const [best] = [
-      ...(this.isList ? [] : [this.options.keyColumns]),
-      ...complete.map(({ columns }) => columns),
-    ]
-      .filter((columns) => columns.length > 0 && columns.every((at) => values[at] != null))
-      .sort((a, b) => b.length - a.length);
-    // Parentheses keep boolean constants from selecting a partial index.
-    if (best !== undefined)
-      return this.probeRecords(
-        record,
-        best,
-        best.map((at) => `(${values[at]})`),
-      ).head;
+    const keys = complete.map(({ columns }) => columns);
+    if (!this.isList) keys.unshift(this.options.keyColumns);
+    const usable = keys.filter((key) => key.length > 0 && key.every((at) => values[at] != null));
+    const [longest] = usable.sort((a, b) => b.length - a.length);
+    if (longest !== undefined) {
+      // Parentheses keep boolean constants from selecting a partial index.
+      const keyValues = longest.map((at) => `(${values[at]})`);
+      return this.probeRecords(record, longest, keyValues).head;
+    }
     if (this.options.isEvent) return this.eachTouched(record);
     return `for (const ${record} of eachRecord(H_${this.id}))`;
   }

@@ -7,8 +7,10 @@ export function isEnabled(attribute: string): boolean | undefined {
   let condition = /^#\[cfg\((.*)\)\]$/.exec(text)?.[1];
   if (condition === undefined) return true;
   // The innermost calls are replaced by 1 (true), 0 (false) or ? (unknown) until none is left.
-  const known = (option: string): string =>
-    /^(0|test|doc|doctest|false)$/.test(option) ? '0' : /^(1|true)$/.test(option) ? '1' : '?';
+  const known = (option: string): string => {
+    if (/^(0|test|doc|doctest|false)$/.test(option)) return '0';
+    return /^(1|true)$/.test(option) ? '1' : '?';
+  };
   for (let before = ''; before !== condition; ) {
     before = condition;
     condition = before.replace(/(not|all|any)\(([^()]*)\)/, (_, op: string, list: string) => {

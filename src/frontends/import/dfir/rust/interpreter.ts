@@ -325,7 +325,8 @@ export class Interpreter {
   }
 
   #field(node: Node, scope: Scope): Place {
-    const [owner, name] = [this.#place(child(node, 'value'), scope), child(node, 'field').text];
+    const owner = this.#place(child(node, 'value'), scope);
+    const name = child(node, 'field').text;
     const value = owner.get();
     if (isScalar(value, 'lex') && (name === 'key' || name === 'val')) {
       return fieldPlace(readOnly(revealed(value)), name === 'key' ? '0' : '1', node);

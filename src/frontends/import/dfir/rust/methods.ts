@@ -103,7 +103,8 @@ function condition(term: Term): Value {
 function generalMethods({ context, place, a, at }: MethodCall, self: Value): Methods {
   const ordering = (): Value => {
     const is = (op: string): boolean => context.path.holds(compare(context, op, self, a, at));
-    return tuple([], 'Ordering', is('<') ? 'Less' : is('>') ? 'Greater' : 'Equal');
+    if (is('<')) return tuple([], 'Ordering', 'Less');
+    return tuple([], 'Ordering', is('>') ? 'Greater' : 'Equal');
   };
   const comparison = (op: string) => (): Value => operate(context, op, self, a, at);
   const unwrapped = (): Value => self;
@@ -348,7 +349,8 @@ function iteratorMethods({ context, a, type, at }: MethodCall, self: Value): Met
     return found === undefined ? NONE : some(found);
   };
   const known = self.kind === 'sequence' ? self.items : undefined;
-  const size = known ? constant(known.length) : self.kind === 'iterator' ? self.size : undefined;
+  const iteratorSize = self.kind === 'iterator' ? self.size : undefined;
+  const size = known ? constant(known.length) : iteratorSize;
   const length = (): Value => (size === undefined ? count(item) : scalar(size, NATURAL));
   const isIterable = self.kind !== 'scalar' || /list|set|map|hole/.test(self.type.kind);
   if (!isIterable || (self.kind === 'product' && !isOptional(self))) return {};

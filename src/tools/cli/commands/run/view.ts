@@ -39,14 +39,11 @@ export class RunView {
   /** Formats one summary line, for output that is not a terminal. */
   line(): string {
     const { nodes } = this.#supervisor;
-    const before = this.#last;
-    const now = this.#read();
-    this.#last = now;
+    const { before, now, seconds } = this.#nextInterval();
     const up = nodes.filter(({ phase }) => phase === 'up').length;
-    const seconds = Math.max(1e-3, (now.at - before.at) / 1000);
     const messages = (sum(now.received) - sum(before.received)) / seconds;
-    const queued = nodes.reduce((all, { status }) => all + (status?.queued ?? 0), 0);
-    const waiting = nodes.reduce((all, { status }) => all + (status?.inbox ?? 0), 0);
+    const queued = sum(nodes.map(({ status }) => status?.queued ?? 0));
+    const waiting = sum(nodes.map(({ status }) => status?.inbox ?? 0));
     const parts = [
       `${((now.at - this.#startedAt) / 1000).toFixed(0).padStart(5)} s`,
       `${up} of ${nodes.length} up`,
@@ -61,30 +58,36 @@ export class RunView {
 
   /** Formats one row per process, for a terminal. */
   rows(): readonly string[] {
-    const before = this.#last;
-    const now = this.#read();
-    this.#last = now;
-    const seconds = Math.max(1e-3, (now.at - before.at) / 1000);
+    const { before, now, seconds } = this.#nextInterval();
     const header = ['node', 'pid', 'address', 'state', 'in', 'out', 'waiting', 'queued', 'cpu'];
     const rows = this.#supervisor.nodes.map((node, at) => {
-      const perSecond = (key: 'received' | 'sent'): string =>
-        rate(Math.max(0, (now[key][at] ?? 0) - (before[key][at] ?? 0)) / seconds);
-      const cpu = Math.max(0, (now.cpuUs[at] ?? 0) - (before.cpuUs[at] ?? 0)) / 1e4 / seconds;
+      const perSecond = (key: 'received' | 'sent' | 'cpuUs'): number =>
+        Math.max(0, (now[key][at] ?? 0) - (before[key][at] ?? 0)) / seconds;
+      // One percent of a core is 10,000 µs of CPU time per second.
+      const cpuPercent = perSecond('cpuUs') / 10_000;
       return [
         ...identityCells(node),
         stateOf(node),
-        perSecond('received'),
-        perSecond('sent'),
+        rate(perSecond('received')),
+        rate(perSecond('sent')),
         `${node.status?.inbox ?? 0}`,
         bytes(node.status?.queued ?? 0),
-        `${cpu.toFixed(0)} %`,
+        `${cpuPercent.toFixed(0)} %`,
       ];
     });
-    const answers =
-      this.#load === null ? [] : [`${rate((now.answered - before.answered) / seconds)} answers`];
-    const right = 'right' as const;
-    const align = ['left', right, 'left', 'left', right, right, right, right, right] as const;
-    return [...table([header, ...rows], [...align]), ...answers];
+    const textColumns = ['node', 'address', 'state'];
+    const alignments = header.map((name) => (textColumns.includes(name) ? 'left' : 'right'));
+    const lines = table([header, ...rows], alignments);
+    if (this.#load === null) return lines;
+    return [...lines, `${rate((now.answered - before.answered) / seconds)} answers`];
+  }
+
+  /** Takes a reading, and returns it with the previous one and the time between them. */
+  #nextInterval(): { before: Reading; now: Reading; seconds: number } {
+    const before = this.#last;
+    const now = this.#read();
+    this.#last = now;
+    return { before, now, seconds: Math.max(1e-3, (now.at - before.at) / 1000) };
   }
 
   #read(): Reading {
@@ -169,13 +172,14 @@ function identityCells({ identity, pid, address }: NodeView): readonly string[] 
 }
 
 function stateOf({ phase, restarts, incarnation }: NodeView): string {
-  const restartCount = restarts === 0 ? '' : `, ${counted(restarts, 'restart')}`;
-  return `${phase}${incarnation === 0 ? '' : ` (incarnation ${incarnation})`}${restartCount}`;
+  let text: string = phase;
+  if (incarnation !== 0) text += ` (incarnation ${incarnation})`;
+  if (restarts !== 0) text += `, ${counted(restarts, 'restart')}`;
+  return text;
 }
 
 function bytes(count: number): string {
   if (count < 1024) return `${count} B`;
-  return count < 1 << 20
-    ? `${(count / 1024).toFixed(0)} KiB`
-    : `${(count / 2 ** 20).toFixed(1)} MiB`;
+  if (count < 2 ** 20) return `${(count / 1024).toFixed(0)} KiB`;
+  return `${(count / 2 ** 20).toFixed(1)} MiB`;
 }
