@@ -12,7 +12,6 @@ import { decoupleMutuallyIndependent } from './decouple/mutually-independent/rul
 import { decoupleStateMachine } from './decouple/state-machine/rule.ts';
 import { askQuorum } from './normalize/ask-quorum/rule.ts';
 import { batchMessages } from './normalize/batch-messages/rule.ts';
-import { broadcastTree } from './normalize/broadcast-tree/rule.ts';
 import { deadCode } from './normalize/dead-code/rule.ts';
 import { edgeTrigger } from './normalize/edge-trigger/rule.ts';
 import { flexibleQuorums } from './normalize/flexible-quorums/rule.ts';
@@ -20,18 +19,9 @@ import { fuseClauses } from './normalize/fuse-clauses/rule.ts';
 import { fuseRoles } from './normalize/fuse-roles/rule.ts';
 import { gridQuorums } from './normalize/grid-quorums/rule.ts';
 import { joinRigidLast } from './normalize/join-rigid-last/rule.ts';
-import { nameEvents } from './normalize/name-events/rule.ts';
-import { pushAggregation } from './normalize/push-aggregation/rule.ts';
-import { pushProjection } from './normalize/push-projection/rule.ts';
-import { pushSelection } from './normalize/push-selection/rule.ts';
-import { pushSemiJoin } from './normalize/push-semi-join/rule.ts';
-import { pushTotal } from './normalize/push-total/rule.ts';
 import { quorumFirst } from './normalize/quorum-first/rule.ts';
-import { sendOnce } from './normalize/send-once/rule.ts';
-import { shareDefinitions } from './normalize/share-definitions/rule.ts';
 import { shareProxies } from './normalize/share-proxies/rule.ts';
 import { slowPath } from './normalize/slow-path/rule.ts';
-import { splitMessage } from './normalize/split-message/rule.ts';
 import { takeOnce } from './normalize/take-once/rule.ts';
 import { partitionCoHashing } from './partition/co-hashing/rule.ts';
 import { partitionDependencies } from './partition/dependencies/rule.ts';
@@ -47,18 +37,9 @@ export const rules: readonly Rule[] = [
   gridQuorums,
   flexibleQuorums,
   fuseRoles,
-  shareDefinitions,
-  splitMessage,
   takeOnce,
-  pushSelection,
-  pushSemiJoin,
-  pushProjection,
-  sendOnce,
-  pushAggregation,
-  pushTotal,
   slowPath,
   batchMessages,
-  broadcastTree,
   shareProxies,
   askQuorum,
   quorumFirst,
@@ -68,7 +49,6 @@ export const rules: readonly Rule[] = [
   joinRigidLast,
   deadCode,
   fuseClauses,
-  nameEvents,
   edgeTrigger,
 
   // Refinements: first decoupling, then partitioning.

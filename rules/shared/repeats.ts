@@ -1,25 +1,16 @@
-/** Follows a repeated fact through a role, for the passes that stop repeating it. */
+/** Finds the orders that the witness of `normalize/take-once` needs. */
 
 import { reachable } from '../../src/base/graph.ts';
 import { persistenceOf } from '../../src/language/analysis/clause-shape.ts';
-import { presentAtoms, readsOf } from '../../src/language/ir/clause.ts';
+import {
+  type Atom,
+  type HeadArgument,
+  presentAtoms,
+  readsOf,
+} from '../../src/language/ir/clause.ts';
+import { sameExpression } from '../../src/language/ir/predicate.ts';
 import type { Role } from '../../src/language/ir/program.ts';
 import type { Order, Orders } from '../../src/proof/certify/witness.ts';
-import { type ConditionResult, no, yes } from '../../src/proof/prove/condition-result.ts';
-import type { ChannelUse } from './channel/channel-use.ts';
-
-/**
- * The reader sends nothing in answer to a repeated message. The original would have to deliver that
- * answer too, or could use it as a retransmission.
- */
-export function repeatsUnanswered({ channel, readers }: ChannelUse): ConditionResult {
-  for (const role of new Set(readers.map((each) => each.role))) {
-    const answer = [...reachedFrom(role, channel.name)].find((name) => name.startsWith('@'));
-    if (answer === undefined) continue;
-    return no(`each repeated \`${channel.name}\` message sends \`${answer.slice(1)}\` again`);
-  }
-  return yes();
-}
 
 /**
  * Guesses, for a witness, in which order garbage collection keeps the best facts of each relation
@@ -35,13 +26,15 @@ export function collectedOrders(role: Role, source: string): Orders {
   );
 }
 
-/** Returns the heads that a fact reaches until it is persisted. Messages are marked with `@`. */
+/** Returns the relations that a fact reaches until it is persisted. */
 function reachedFrom(role: Role, source: string): ReadonlySet<string> {
-  return reachable([source], (name) =>
-    role.clauses
-      .filter((each) => readsOf(each).includes(name) && persistenceKinds(role, name).length === 0)
-      .map(({ kind, head }) => (kind === 'send' ? `@${head.relation}` : head.relation)),
-  );
+  return reachable([source], (name) => {
+    if (persistenceKinds(role, name).length > 0) return [];
+    const readers = role.clauses.filter(
+      (each) => each.kind !== 'send' && readsOf(each).includes(name),
+    );
+    return readers.map(({ head }) => head.relation);
+  });
 }
 
 function persistenceKinds({ clauses }: Role, relation: string): readonly string[] {
@@ -50,19 +43,22 @@ function persistenceKinds({ clauses }: Role, relation: string): readonly string[
     .flatMap((each) => (each?.relation === relation ? each.kind : []));
 }
 
+/** Returns the order of each `min` and `max` that a clause takes over the relation. */
 function ordersOver({ clauses }: Role, relation: string): readonly Order[] {
   return clauses.flatMap((clause) =>
-    presentAtoms(clause, relation).flatMap(({ args }) =>
-      clause.head.args.flatMap((arg): readonly Order[] => {
-        if (arg.kind !== 'aggregate') return [];
-        const { aggregate: operator, of } = arg;
-        const ranked = of.map((value) =>
-          args.findIndex((each) => JSON.stringify(each) === JSON.stringify(value)),
-        );
-        if ((operator !== 'min' && operator !== 'max') || ranked.includes(-1)) return [];
-        const free = [...args.keys()].filter((column) => args[column]?.kind === 'wildcard');
-        return [{ operator, ranked, free }];
-      }),
+    presentAtoms(clause, relation).flatMap((atom) =>
+      clause.head.args.flatMap((arg) => orderOf(arg, atom) ?? []),
     ),
   );
+}
+
+/** Returns null unless the argument is a `min` or `max` over columns of the atom. */
+function orderOf(argument: HeadArgument, { args }: Atom): Order | null {
+  if (argument.kind !== 'aggregate') return null;
+  const operator = argument.aggregate;
+  if (operator !== 'min' && operator !== 'max') return null;
+  const ranked = argument.of.map((value) => args.findIndex((each) => sameExpression(each, value)));
+  if (ranked.includes(-1)) return null;
+  const free = [...args.keys()].filter((column) => args[column]?.kind === 'wildcard');
+  return { operator, ranked, free };
 }

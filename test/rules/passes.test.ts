@@ -41,37 +41,14 @@ const summaries: Readonly<Record<string, readonly string[]>> = {
   'normalize/batch-messages': [
     'batches the `line` messages of a tick into one `lineBatch` per receiver',
   ],
-  'normalize/broadcast-tree': ['feed.4 sends `copy` to its 4 receivers through 2 branches'],
   'normalize/share-proxies': [
     'sends `copy` through the proxies of all 2 `front` members, round-robin by `x`, and through its own proxy after a retransmission',
-  ],
-  'normalize/share-definitions': [
-    'reads `seen` instead of `known`, which has the same definition',
-    'reads `size` instead of `much`, which has the same definition',
-  ],
-  'normalize/split-message': [
-    'moves `entry` messages with `kind == 0` to the new channel `entryPaid`',
-    'moves `entry` messages with `kind == 0` to the new channel `entryPaid`',
   ],
   'normalize/take-once': [
     'derives each `seen` fact from `kept` only once',
     'derives each `seen` fact from `kept` only once',
   ],
-  'normalize/push-selection': ['sends `copy` only if `x > 1`, as its readers require'],
-  'normalize/push-semi-join': [
-    'sends `copy` only if it joins `wanted(x, least), x >= least`, as its readers require',
-  ],
-  'normalize/push-projection': ['sends `copy` without `y`, which no clause reads'],
-  'normalize/push-aggregation': [
-    'server.3 sends only the `max<x>` of each group of `copy` messages',
-    'server.3 sends only the `max<x>` of each group of `copy` messages',
-    'server.3 sends only the `max<x>` of each group of `copy` messages',
-  ],
-  'normalize/push-total': [
-    'server.3 computes the `sum<x, part>` of `line` before sending, instead of store.1',
-  ],
   'replicate/lattice': ['keeps 2 replicas of `best`, which gossip deltas after 10 ms'],
-  'normalize/send-once': ['sends each `copy` of server.4 once'],
   'normalize/slow-path': Array(3).fill(
     'handles `put` at once unless it changes `terms`, and otherwise raises that first',
   ),
@@ -107,36 +84,11 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'nothing-lost': '`line` may lose the one message that replaces several',
     'repeats-harmless': 'clients count duplicates of `packed`, because it is a `bag`',
   },
-  'normalize/broadcast-tree': {
-    unwatched: 'the invariant `told` refers to `copy`',
-    'sent-together': '`feed.4` has no triggering event, so it sends only newly derived facts',
-    'may-be-lost': '`copy` is reliable, but a crash loses the messages in transit to a branch',
-    'said-in-one-place': '`feed.5` also sends `copy`, bypassing the tree',
-  },
   'normalize/share-proxies': {
     unwatched: 'the invariant `told` refers to `copy`',
     'keeps-order': '`copy` is `ordered`, and the rewrite could reorder its messages',
     'may-be-lost': '`copy` is not both lossy and duplicating',
     'told-again': 'no timer retransmits `copy` if a member of the quorum has stopped',
-  },
-  'normalize/push-aggregation': {
-    unwatched: 'the invariant `told` refers to `copy`',
-    'read-as-present': '`store.3` depends on more than the presence of a message',
-    'sent-together': '`server.3` has no triggering event, so it sends only newly derived facts',
-    'nothing-lost': '`copy` may lose the one message that replaces several',
-    'not-routed': '`copy` is routed by `x`',
-    'keeps-order': '`copy` is `ordered`, and the rewrite could reorder its messages',
-    'repeats-harmless':
-      '`copy` is read together with facts that may change before a duplicate arrives',
-    'best-is-enough':
-      'store.5 gets the same result from only the best `copy` messages: refuted; ask(client0); got(2, -1); client(client0)',
-  },
-  'normalize/push-total': {
-    unwatched: 'the invariant `heavy` refers to `line`',
-    'nothing-lost': '`line` may lose the one message that replaces several',
-    'not-routed': '`line` is routed by `part`',
-    'keeps-order': '`line` is `ordered`, and the rewrite could reorder its messages',
-    'group-says-all': 'two `seen` facts may make `server.3` send different facts for one group',
   },
   'normalize/ask-quorum': {
     unwatched: 'the invariant `everywhere` refers to `copy`',
@@ -150,14 +102,6 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'may-be-lost': '`copy` is not both lossy and duplicating',
     'told-again': 'no timer retransmits `copy` if a member of the quorum has stopped',
   },
-  'normalize/send-once': {
-    'nothing-lost': '`copy` is lossy, so the repeated messages act as retransmissions',
-    'restarts-together':
-      '`store` may restart and lose the `copy` messages it received, and `server` would not send it again',
-    'plain-columns': '`copy` merges its facts in a lattice column',
-    'repeats-harmless':
-      '`copy` is read together with facts that may change before a duplicate arrives',
-  },
   'replicate/lattice': {
     'merge-of-writes': 'a write to `best` reads `best`, so writes need not commute',
     'stale-reads': '`done` reads the same state, and is not `stale`',
@@ -168,51 +112,16 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'normalize/slow-path': {
     certificate: 'a `put` message that waits on disk may be handled twice after a crash',
   },
-  'normalize/share-definitions': {
-    unwatched: 'the invariant `got` refers to `known`',
-    'kept-alike': '`known` and `seen` differ in schema, durability or initial facts',
-  },
-  'normalize/split-message': {
-    unwatched: 'the invariant `told` refers to `entry` messages of both kinds',
-    'read-as-present': '`books.7` tests for the absence of `entry`',
-    'keeps-order': '`entry` is `ordered`, and the rewrite could reorder its messages',
-    'sender-decides': '`front.1` aggregates its facts, so it cannot filter them first',
-    'takes-one-kind':
-      'books.4 reads only one kind of `entry` message: refuted; entry(client0, 0, 2)',
-  },
   'normalize/take-once': {
     unwatched: 'the invariant `heard` refers to `seen`',
     'plain-columns': '`seen` merges its facts in a lattice column',
     'repeats-harmless': '`seen` deletes the fact, and then treats a duplicate as a new fact',
-  },
-  'normalize/push-selection': {
-    unwatched: 'the invariant `told` refers to `copy`',
-    'read-as-present': '`store.2` tests for the absence of `copy`',
-    'sender-decides': '`server.1` aggregates its facts, so it cannot filter them first',
-    'every-reader-asks':
-      'store.2 uses only the `copy` messages that are still sent: refuted; copy(client0, 0)',
-  },
-  'normalize/push-semi-join': {
-    unwatched: 'the invariant `told` refers to `copy`',
-    'read-as-present': '`store.2` tests for the absence of `copy`',
-    'sender-decides': '`server.1` aggregates its facts, so it cannot filter them first',
-    'every-reader-asks':
-      'store.2 uses only the `copy` messages that are still sent: refuted; copy(client0, 0)',
-  },
-  'normalize/push-projection': {
-    unwatched: 'the invariant `hashed` refers to `copy`',
-    'not-routed': '`copy` is routed by `y`',
-    'keeps-groups': '`server.3` groups its facts by the column',
-    'keeps-order': '`copy` is `ordered`, and the rewrite could reorder its messages',
-    'one-message-each':
-      '`server.3` would send messages that differ only in `y` once, and the reader can observe that',
   },
 };
 
 /** Model checking the examples of these passes takes up to a minute each. */
 const slowToCheck = [
   'normalize/slow-path',
-  'normalize/broadcast-tree',
   'normalize/ask-quorum',
   'normalize/quorum-first',
   'normalize/grid-quorums',

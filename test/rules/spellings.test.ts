@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { shippedText } from '../../bench/shipped.ts';
 import { publishedModel } from '../../cost-models/index.ts';
 import { decoupleAsymmetricPartitioned } from '../../rules/decouple/asymmetric-partitioned/rule.ts';
 import { deadCode } from '../../rules/normalize/dead-code/rule.ts';
@@ -41,7 +40,7 @@ const gainOf = ({ plan, original }: PlanDocument): number =>
 const rulesOf = ({ trace }: PlanDocument): readonly string[] => trace.map(({ rule }) => rule);
 
 describe('the handed cases', () => {
-  test('a pass that joins two independent halves is left out', async () => {
+  test('two independent halves with equal definitions are cut apart', async () => {
     const plan = await planOf(caseText('phase-order'), null);
     expect(rulesOf(plan)).toEqual(['decouple/mutually-independent']);
     expect(gainOf(plan)).toBeGreaterThan(1.8);
@@ -71,9 +70,6 @@ describe('the handed cases', () => {
     expect(gainOf(plan)).toBeGreaterThan(2);
   });
 
-  const inlinedRival = shippedText('paxos')
-    .replace('seen(i, n) :- rival(i, n)', '')
-    .replace('rival(i, n) :- p2b', 'seen(i, n) :- p2b');
   test.each([
     [
       'one channel for two watermarks',
@@ -81,7 +77,6 @@ describe('the handed cases', () => {
       'decouple/asymmetric-partitioned',
     ],
     ['a level-triggered commit', caseText('paxos-plain-commit'), 'normalize/edge-trigger'],
-    ['rejections read without a name', inlinedRival, 'normalize/name-events'],
   ])('Paxos with %s', soak, async (_, text, rule) => {
     const plan = await planOf(text, 20);
     expect(rulesOf(plan)).toContain(rule);

@@ -167,24 +167,6 @@ describe('partial operations and lookups', () => {
   });
 
   test.each([
-    ['x / 2 > 1', 1],
-    ['x * 2 > 1', 0],
-  ])('the guarded condition `%s` moves to the sender %i times', async (condition, times) => {
-    const text = broadcasting('get(x)')
-      .replace('client(c)', `client(c), small(x), ${condition}`)
-      .replace('got@c', 'relation small(x: int)  init small(4)  persist small  got@c');
-    expect((await searchWith(text, 'push-selection')).normalized.steps).toHaveLength(times);
-  });
-
-  test('a semi-join looks up a value that the sender defines with `=`', async () => {
-    const text = broadcasting('get(k), x = k / 2')
-      .replace('client(c)', 'client(c), wanted(x)')
-      .replace('got@c', 'static wanted(x: int) { (1) }  got@c');
-    const { normalized } = await searchWith(text, 'push-semi-join');
-    expect(printChecked(normalized.program)).toContain('wanted(k / 2)');
-  });
-
-  test.each([
     ['', 'int', true],
     ['init last(7)', 'int', false],
     ['', 'max<int>', false],

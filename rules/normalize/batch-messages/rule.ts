@@ -1,6 +1,5 @@
 /** The whole-program pass `normalize/batch-messages`. */
 
-import { duplicateInsensitive } from '../../../src/language/analysis/delivery.ts';
 import { binary, call, holds, is, now, volatile } from '../../../src/language/ir/build.ts';
 import type { Clause, HeadArgument } from '../../../src/language/ir/clause.ts';
 import { changeRole, mapClauses } from '../../../src/language/ir/edit.ts';
@@ -10,25 +9,18 @@ import type { Channel, Program, Role } from '../../../src/language/ir/program.ts
 import { INT, type Type } from '../../../src/language/ir/type.ts';
 import {
   type Examples,
-  type PassCondition,
   type PassProposal,
   type PassRule,
   passRule,
 } from '../../../src/optimizer/rewrite/rule.ts';
 import {
   type ClauseChange,
-  changedChannel,
   internalChannels,
   sendsRows,
 } from '../../shared/channel/channel-use.ts';
-import {
-  channelReliable,
-  requireFinding,
-  sentOften,
-  sentTogether,
-  unwatched,
-} from '../../shared/channel/conditions.ts';
+import { sentOften, unwatched } from '../../shared/channel/conditions.ts';
 import { sendsSeveral } from '../../shared/channel/multiplicity.ts';
+import { channelReliable, duplicatesHarmless, sentTogether } from './conditions.ts';
 
 /** Proposes a batch channel for each unrouted channel that has a single sending clause. */
 function* proposeBatches(program: Program): Iterable<PassProposal<ClauseChange>> {
@@ -131,19 +123,6 @@ function unpackBatch(program: Program, reader: Role, channel: Channel, batch: Ch
     ],
   };
 }
-
-/**
- * The reader is insensitive to duplicates. A message contained in two batches that arrive in the
- * same tick becomes one fact, so a reader that counts arrivals would miss one.
- */
-const duplicatesHarmless: PassCondition<ClauseChange> = {
-  name: 'repeats-harmless',
-  holds: (match) => {
-    const { channel } = changedChannel(match);
-    const found = duplicateInsensitive(match.before, channel, 'same-incarnation');
-    return requireFinding(found);
-  },
-};
 
 const program = ({ source = 'put(k)', flags = 'reliable', packed = '', tail = '' }): string => `
 role client external

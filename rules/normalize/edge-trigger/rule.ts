@@ -1,9 +1,10 @@
 /** The equation rule `normalize/edge-trigger`. */
 
+import { defined } from '../../../src/base/assert.ts';
 import { canonicalJson } from '../../../src/base/digest.ts';
 import { camelCase } from '../../../src/base/unused-name.ts';
 import { isAggregating, persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
-import { holds, lacks, next, now, variables } from '../../../src/language/ir/build.ts';
+import { holds, lacks, next, now, variables, volatile } from '../../../src/language/ir/build.ts';
 import {
   type Atom,
   type Clause,
@@ -15,8 +16,9 @@ import {
 import { dropUnusedVariables } from '../../../src/language/ir/edit.ts';
 import { eventRelations, isEventClause } from '../../../src/language/ir/events.ts';
 import { type Expression, WILDCARD } from '../../../src/language/ir/expression.ts';
-import type { Role } from '../../../src/language/ir/program.ts';
+import type { Relation, Role } from '../../../src/language/ir/program.ts';
 import { isStatic, roleNamed, visibleIn } from '../../../src/language/ir/schema.ts';
+import { variableTypes } from '../../../src/language/ir/typing.ts';
 import {
   type EquationRule,
   equation,
@@ -24,7 +26,6 @@ import {
   type Respelling,
   type Site,
 } from '../../../src/optimizer/rewrite/rule.ts';
-import { relationOver } from '../../shared/subquery.ts';
 
 /** Proposes a trigger for each busy clause without an event. */
 function* addTriggers(site: Site): Iterable<Respelling> {
@@ -130,6 +131,21 @@ function triggered(site: Site, clause: Clause, causes: readonly Atom[]): Respell
     argument: { kind: 'triggered', role: role.name, channel, record: built.record },
     summary: `sends \`${channel}\` on the arrival of ${inputs.join(' or ')}, instead of on a change`,
   };
+}
+
+/** Declares a relation whose columns are variables that `body` binds. */
+function relationOver(
+  { view: { program, role } }: Site,
+  name: string,
+  body: readonly Literal[],
+  columns: readonly string[],
+): Relation {
+  const types = variableTypes(program, role, body);
+  const typed = columns.map((each) => ({
+    name: each,
+    type: defined(types.get(each), 'it is bound'),
+  }));
+  return volatile(name, typed);
 }
 
 const program = (keep: string): string => `

@@ -6,7 +6,7 @@ import { componentOfRole } from '../../../src/language/analysis/component.ts';
 import { repetitionUnobservable } from '../../../src/language/analysis/delivery.ts';
 import type { Clause } from '../../../src/language/ir/clause.ts';
 import type { Role } from '../../../src/language/ir/program.ts';
-import { roleNamed } from '../../../src/language/ir/schema.ts';
+import { relationsIn, roleNamed } from '../../../src/language/ir/schema.ts';
 import {
   type PassCondition,
   type PassMatch,
@@ -15,7 +15,6 @@ import {
 import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { asDeclared } from '../../../src/proof/prove/encode/dependencies.ts';
 import { fromFinding } from '../../../src/proof/prove/questions.ts';
-import { unwatchedRelation } from '../../shared/channel/conditions.ts';
 import { copiedColumns, type TakeOnce } from './match.ts';
 
 /** The share of messages that must have the most frequent value in each copied column. */
@@ -43,9 +42,15 @@ export function resolveChange({ before, after, change }: PassMatch<TakeOnce>): R
  * No invariant refers to the relation. `invariant known now: kept(_, e) => seen(e)` needs a fact
  * that may have been deleted since its first derivation.
  */
-export const derivedUnwatched: PassCondition<TakeOnce> = unwatchedRelation(
-  (match) => resolveChange(match).deriving.head.relation,
-);
+export const derivedUnwatched: PassCondition<TakeOnce> = {
+  name: 'unwatched',
+  holds: (match) => {
+    const { relation } = resolveChange(match).deriving.head;
+    const watching = match.before.invariants.find((each) => relationsIn(each).includes(relation));
+    if (watching === undefined) return yes();
+    return no(`the invariant \`${watching.name}\` refers to \`${relation}\``);
+  },
+};
 
 /** The relation has no lattice column, which would record the merge of the derived values. */
 export const plainColumns: PassCondition<TakeOnce> = {

@@ -7,11 +7,10 @@ import { defined } from '../../../src/base/assert.ts';
 import { groupBy } from '../../../src/base/collections.ts';
 import { memoized } from '../../../src/base/memoized.ts';
 import {
-  type Atom,
-  atomOf,
   type Clause,
   type HeadArgument,
   type Literal,
+  namesReadBy,
   variablesIn,
 } from '../../../src/language/ir/clause.ts';
 import { variablesOf } from '../../../src/language/ir/expression.ts';
@@ -25,15 +24,10 @@ export interface LocatedClause {
   readonly clause: Clause;
 }
 
-/** A clause that reads a channel, with the atoms that do so. */
-export interface Reader extends LocatedClause {
-  readonly atoms: readonly Atom[];
-}
-
 export interface ChannelUse {
   readonly channel: Channel;
   readonly senders: readonly LocatedClause[];
-  readonly readers: readonly Reader[];
+  readonly readers: readonly LocatedClause[];
 }
 
 export function channelUse(program: Program, channel: Channel): ChannelUse {
@@ -58,23 +52,22 @@ interface ClauseIndex {
   /** By channel. */
   readonly sent: ReadonlyMap<string, readonly LocatedClause[]>;
   /** By name that a body reads. */
-  readonly read: ReadonlyMap<string, ChannelUse['readers']>;
+  readonly read: ReadonlyMap<string, readonly LocatedClause[]>;
 }
 
 /** Memoized, because `channelUse` is called for every channel of a program. */
 const clauseIndexOf: (program: Program) => ClauseIndex = memoized((program) => {
   const places = program.roles.flatMap((role) => role.clauses.map((clause) => ({ role, clause })));
   const sends = places.filter(({ clause }) => clause.kind === 'send');
-  const reads = places.flatMap(({ role, clause }) => {
-    const atoms = [...clause.body.map(atomOf), ...groupAtoms(clause)].filter((a) => a !== null);
-    const byName = groupBy(atoms, (atom) => atom.relation);
-    return [...byName].map(([name, read]) => ({ name, place: { role, clause, atoms: read } }));
-  });
-  const read = groupBy(reads, ({ name }) => name);
-  return {
-    sent: groupBy(sends, ({ clause }) => clause.head.relation),
-    read: new Map([...read].map(([name, found]) => [name, found.map(({ place }) => place)])),
-  };
+  const read = new Map<string, LocatedClause[]>();
+  for (const place of places) {
+    for (const name of new Set(namesReadBy(place.clause))) {
+      const readers = read.get(name) ?? [];
+      readers.push(place);
+      read.set(name, readers);
+    }
+  }
+  return { sent: groupBy(sends, ({ clause }) => clause.head.relation), read };
 });
 
 /** Recognizes a send to all members: `ask@a(..) :~ .., acceptor(a)`, with no other use of `a`. */
@@ -111,23 +104,11 @@ export function sends(clause: Clause, channel: string): boolean {
   return clause.kind === 'send' && clause.head.relation === channel;
 }
 
-/** Returns the `over` atoms, which supply the groups of aggregates that have a default. */
-function groupAtoms(clause: Clause): readonly Atom[] {
-  return clause.head.args.flatMap((arg) =>
-    arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback.over] : [],
-  );
-}
-
-/** Whether the clause reads the channel only in positive body atoms. */
-export function isReadAsPresent(place: LocatedClause, channel: string): boolean {
-  const isAbsence = (literal: Literal): boolean =>
-    literal.kind !== 'atom' && atomOf(literal)?.relation === channel;
-  return !place.clause.body.some(isAbsence) && !isDefaultDomain(place, channel);
-}
-
 /** Whether an aggregate with a default takes its groups from the channel's messages. */
 export function isDefaultDomain({ clause }: LocatedClause, channel: string): boolean {
-  return groupAtoms(clause).some((atom) => atom.relation === channel);
+  return clause.head.args.some(
+    (arg) => arg.kind === 'aggregate' && arg.fallback?.over.relation === channel,
+  );
 }
 
 /** Returns one head argument per column, or none if a `min` or `max` fills several columns. */
@@ -144,18 +125,6 @@ export interface ChannelChange {
 export interface ClauseChange extends ChannelChange {
   /** The id of the sending clause. */
   readonly clause: string;
-}
-
-/** A change that drops or aggregates some columns of a channel. */
-export interface ColumnsChange extends ChannelChange {
-  /** Zero-based column positions. */
-  readonly columns: readonly number[];
-}
-
-/** A change that makes the senders of a channel test each message before they send it. */
-export interface FilterChange extends ChannelChange {
-  /** The names of the channel's columns that the test uses. */
-  readonly testedColumns: readonly string[];
 }
 
 /** Returns the changed channel with its senders and readers, as they were before the change. */

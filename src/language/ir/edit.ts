@@ -28,7 +28,7 @@ export function mapClauses(
 }
 
 /** Replaces every clause by one or more. Roles without a changed clause keep their identity. */
-export function replaceClauses(
+function replaceClauses(
   program: Program,
   change: (clause: Clause, role: Role) => readonly Clause[],
 ): Program {
@@ -116,7 +116,7 @@ export function dropUnusedVariables(clause: Clause): Clause {
   return { ...clause, body: clause.body.map((each) => mapAtom(each, (a) => a.map(blank))) };
 }
 
-export function mapAtom(
+function mapAtom(
   literal: Literal,
   change: (args: readonly Expression[]) => readonly Expression[],
 ): Literal {
@@ -125,7 +125,7 @@ export function mapAtom(
 }
 
 /** Counts the occurrences of a variable in a clause, including its head and destination. */
-export function occurrences(clause: Clause, name: string): number {
+function occurrences(clause: Clause, name: string): number {
   const inBody = clause.body.map((literal) => {
     switch (literal.kind) {
       case 'condition':

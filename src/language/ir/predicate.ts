@@ -12,11 +12,6 @@ export function conjuncts(expression: Expression): readonly Expression[] {
     : [expression];
 }
 
-/** Joins a non-empty list of expressions with `&&`. */
-export function conjunction(expressions: readonly Expression[]): Expression {
-  return expressions.reduce((left, right) => ({ kind: 'binary', operator: '&&', left, right }));
-}
-
 /** Returns the conjuncts of all conditions in a clause's body. */
 export function conditionsOf({ body }: Clause): readonly Expression[] {
   return body.flatMap((literal) =>
@@ -26,15 +21,6 @@ export function conditionsOf({ body }: Clause): readonly Expression[] {
 
 export function isConstant({ kind }: Expression): boolean {
   return kind === 'int' || kind === 'bool' || kind === 'string';
-}
-
-/** Recognizes `e == e`, which arises when a predicate is specialized to constant arguments. */
-export function isTriviallyTrue(expression: Expression): boolean {
-  return (
-    expression.kind === 'binary' &&
-    expression.operator === '==' &&
-    sameExpression(expression.left, expression.right)
-  );
 }
 
 /** Tests for syntactic equality. A variable differs from a parameter of the same name. */

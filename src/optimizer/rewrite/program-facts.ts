@@ -10,8 +10,6 @@ export interface ProgramFacts {
   readonly topValueShare: (channel: string, column: number) => number | null;
   /** Facts that a clause of the role derives per command, on the busiest member. */
   readonly rate: (role: string, clause: string) => number | null;
-  /** A lower bound on the average number of times that each message of the channel is sent. */
-  readonly repetitions: (channel: string) => number | null;
   /**
    * Simulates both programs and describes a difference in the clients' replies, or returns null if
    * there is none. The field itself is null if simulation is unavailable.
@@ -43,7 +41,6 @@ export interface ProgramFacts {
 export const NO_FACTS: ProgramFacts = {
   topValueShare: () => null,
   rate: () => null,
-  repetitions: () => null,
   difference: null,
   rateWithTimeouts: () => null,
   certify: null,

@@ -15,7 +15,9 @@ import { precedes } from './execution.ts';
 import { all, arbitrary, type Fact, type FactSet, some } from './logic.ts';
 import type { Proof } from './proof.ts';
 import { type Contents, type Derivation, pick, Tick, union } from './tick.ts';
-import type { Operator } from './witness.ts';
+
+/** The aggregates whose results the checker can compare. */
+type Operator = 'count' | 'sum' | 'min' | 'max';
 
 /** States that the first tuple is at least as good as the second, lexicographically. */
 export function isAsGood(operator: 'min' | 'max', one: Fact, other: Fact): Formula {
@@ -23,7 +25,7 @@ export function isAsGood(operator: 'min' | 'max', one: Fact, other: Fact): Formu
 }
 
 /** States that the integer in a column of some fact is out of range. */
-export function overflows(sorts: readonly Sort[], facts: FactSet, column: number): Formula {
+function overflows(sorts: readonly Sort[], facts: FactSet, column: number): Formula {
   return some(sorts, (fact) => smt.and([facts(fact), smt.not(isInRange(at(fact, column)))]));
 }
 

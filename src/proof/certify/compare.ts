@@ -128,16 +128,12 @@ export function sameMessages(
   channel: string,
   images: readonly PerPartition<Derivation>[],
   originals: readonly Derivation[] = comparison.original.derivations('send', channel),
-  { sorts, share }: Pick<Counterparts, 'sorts' | 'share'> = {
-    sorts: messageSorts(comparison.original, channel),
-    share: null,
-  },
 ): void {
   const common = {
     lemma: 'messages',
     title: `the same \`${channel}\` messages are sent`,
-    sorts,
-    share,
+    sorts: messageSorts(comparison.original, channel),
+    share: null,
   };
   sameFacts(comparison, {
     ...common,
@@ -213,7 +209,7 @@ function sameAggregation(
     ((partition) => (group: Fact) => {
       const fact = results.map((result, index) => group[groupColumns.indexOf(index)] ?? result);
       const isOwn = share(partition)(fact);
-      covered(!mentions(isOwn, results), 'a key or a filter uses the result of an aggregate');
+      covered(!mentions(isOwn, results), 'a key uses the result of an aggregate');
       return isOwn;
     });
   const own = found(PARTITION);

@@ -7,7 +7,7 @@ import { canonicalJson } from '../../base/digest.ts';
 import { namesReadBy } from '../../language/ir/clause.ts';
 import { printExpression } from '../../language/ir/print/expression.ts';
 import type { Channel, Program, Role } from '../../language/ir/program.ts';
-import { baseRole, channelNamed, relationsIn, roleNamed } from '../../language/ir/schema.ts';
+import { baseRole, channelNamed, roleNamed } from '../../language/ir/schema.ts';
 import { membersOf, partitionsOf } from '../../language/ir/size.ts';
 import { sameTypes } from './compare.ts';
 import { equivalent } from './product.ts';
@@ -22,8 +22,7 @@ export function checkFrame(step: Step, accounted: Accounted): void {
   checkSpecification(step, accounted);
   const images = new Set(before.roles.flatMap((role) => imagesOf(step, role)));
   for (const role of after.roles) {
-    const isAdded = accounted.added?.includes(role.name) === true;
-    demand(images.has(role) || isAdded, `the role \`${role.name}\` has no origin`);
+    demand(images.has(role), `the role \`${role.name}\` has no origin`);
   }
   const owners = new Map<Role, string>();
   for (const role of before.roles) {
@@ -80,11 +79,10 @@ function checkSpecification({ before, after }: Step, accounted: Accounted): void
   const isCut = before.roles.length < after.roles.length || accounted.partitioned !== undefined;
   for (const invariant of before.invariants) {
     const kept = after.invariants.find(({ name }) => name === invariant.name);
-    const mayChange = relationsIn(invariant).some((name) => accounted.channels.includes(name));
     demand(
       kept === undefined
         ? isCut && invariant.scope === 'now'
-        : mayChange || canonicalJson(kept) === canonicalJson(invariant),
+        : canonicalJson(kept) === canonicalJson(invariant),
       `the invariant \`${invariant.name}\` is not kept`,
     );
   }

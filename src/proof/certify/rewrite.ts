@@ -25,8 +25,6 @@ export interface Accounted {
   readonly channels: readonly string[];
   /** The role after the step whose partitions and routes the argument has justified. */
   readonly partitioned?: string;
-  /** Roles after the step that replace no role. */
-  readonly added?: readonly string[];
 }
 
 /** Returns the roles that replace a role, according to the witness. */
@@ -44,6 +42,13 @@ export function onlyImageOf(step: Step, role: Role): Role {
   const [image, ...others] = imagesOf(step, role);
   demand(image !== undefined && others.length === 0, `\`${role.name}\` was split or removed`);
   return image;
+}
+
+/** Returns a role of the original that has clauses. */
+export function internalRole({ before }: Step, name: string): Role {
+  const role = roleNamed(before, name);
+  demand(role?.external === false, `\`${name}\` is not a role with clauses`);
+  return role;
 }
 
 /** Returns the role that a refinement rewrites. It must run as one process per member. */

@@ -19,8 +19,14 @@ import { sameTypes } from './compare.ts';
 import { Execution, nothing, type Situation } from './execution.ts';
 import { all, arbitrary, type FactSet, some } from './logic.ts';
 import { covered, demand } from './proof.ts';
-import { internalRole } from './redundancy.ts';
-import { type Accounted, addedChannels, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
+import {
+  type Accounted,
+  addedChannels,
+  internalRole,
+  oldChannel,
+  onlyImageOf,
+  type Step,
+} from './rewrite.ts';
 import { dominatedBy } from './thinning.ts';
 import { clausesOf, relationNamed, Tick, union } from './tick.ts';
 import type { SlowPath } from './witness.ts';

@@ -14,8 +14,7 @@ import { countLemmas, Execution, nothing, type Situation } from './execution.ts'
 import { all, arbitrary, type FactSet } from './logic.ts';
 import { equivalent, relatedTicks, sameOutputs, sameState } from './product.ts';
 import { covered, demand } from './proof.ts';
-import { internalRole } from './redundancy.ts';
-import { type Accounted, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
+import { type Accounted, internalRole, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
 import { clausesOf, relationNamed, Tick, union } from './tick.ts';
 import type { DeadCode, Triggered } from './witness.ts';
 

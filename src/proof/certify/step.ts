@@ -10,7 +10,6 @@ import { memoized } from '../../base/memoized.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { baseRole } from '../../language/ir/schema.ts';
 import type { Solver } from '../smt/solver.ts';
-import { combined } from './combining.ts';
 import { withInheritedDependencies } from './dependencies.ts';
 import { relay, tail } from './forwarding.ts';
 import { checkFrame } from './frame.ts';
@@ -18,18 +17,15 @@ import { fusion } from './fusion.ts';
 import { InferredPremises } from './inferred.ts';
 import { journal } from './journal.ts';
 import { lagging } from './lagging.ts';
-import { mapping } from './mapping.ts';
 import { ownMessagesStay } from './own-messages.ts';
 import { partition, split } from './product.ts';
 import { Mismatch, NotCovered, Proof, type StepCertificate } from './proof.ts';
 import { protocol } from './protocol/argument.ts';
-import { derivedOnce, sentIfBest, sentOnce } from './redundancy.ts';
+import { derivedOnce } from './redundancy.ts';
 import { replicated } from './replication.ts';
 import type { Accounted, Step } from './rewrite.ts';
-import { sharing } from './sharing.ts';
 import { slowPath } from './slow-path.ts';
 import { deadCode, triggered } from './spelling.ts';
-import { tree } from './tree.ts';
 import type { Witness } from './witness.ts';
 
 /** Decides whether `after` refines `before`. Never throws because of a wrong witness. */
@@ -95,14 +91,8 @@ function argue(step: Step): Accounted {
     .with({ kind: 'tail' }, () => tail(step))
     .with({ kind: 'lagging' }, () => lagging(step))
     .with({ kind: 'derived-once' }, (names) => derivedOnce(step, names))
-    .with({ kind: 'sent-once' }, (names) => sentOnce(step, names))
-    .with({ kind: 'sent-if-best' }, (names) => sentIfBest(step, names))
-    .with({ kind: 'combined' }, (names) => combined(step, names))
     .with({ kind: 'slow-path' }, (names) => slowPath(step, names))
-    .with({ kind: 'mapping' }, ({ channel, images }) => mapping(step, channel, images))
-    .with({ kind: 'sharing' }, (names) => sharing(step, names))
     .with({ kind: 'fusion' }, ({ first, second }) => fusion(step, first, second))
-    .with({ kind: 'tree' }, (names) => tree(step, names))
     .with({ kind: 'replicated' }, (names) => replicated(step, names))
     .exhaustive();
 }

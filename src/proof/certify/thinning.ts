@@ -13,7 +13,7 @@ import { type Clause, type ClauseKind, namesReadBy } from '../../language/ir/cla
 import type { Program, Role } from '../../language/ir/program.ts';
 import { relationsIn } from '../../language/ir/schema.ts';
 import { type Column, hasLattice, printType, type Type } from '../../language/ir/type.ts';
-import { and, equal, falsity, implies, not, or } from '../smt/build.ts';
+import { and, equal, implies, or } from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import type { Sort } from '../smt/sort.ts';
 import { Aggregates, AggregatingTick, isAsGood } from './aggregates.ts';
@@ -37,12 +37,10 @@ import type { Order, Orders } from './witness.ts';
 export interface Difference {
   /** The plan's version. Without it, the original's text runs on both sides. */
   readonly image?: Role;
-  /** The relations and channels of which the plan lacks dominated facts. */
+  /** The relations of which the plan lacks dominated facts. */
   readonly orders?: Orders;
   /** A channel on which the two sides receive different batches. */
   readonly batch?: { readonly channel: string; readonly original: FactSet; readonly plan: FactSet };
-  /** A channel whose outgoing messages the caller compares. */
-  readonly output?: string;
   /** The only new relation that carries facts. The caller must call `checkRecord`. */
   readonly record?: string;
 }
@@ -64,8 +62,8 @@ export class Thinning {
   readonly #orders: ReadonlyMap<string, Order>;
   readonly #given: NonNullable<Claim['given']>[number][] = [];
 
-  constructor(step: Step, role: Role, difference: Difference, aggregates?: Aggregates) {
-    const { image = role, batch, record, output } = difference;
+  constructor(step: Step, role: Role, difference: Difference) {
+    const { image = role, batch, record } = difference;
     this.#step = step;
     this.#difference = difference;
     this.#orders = new Map(Object.entries(difference.orders ?? {}));
@@ -77,10 +75,8 @@ export class Thinning {
       [...views, ...added].filter((name) => !this.#orders.has(name) && name !== record),
     );
     const isChosen = (clause: Clause): boolean =>
-      this.differs(clause) ||
-      added.includes(clause.head.relation) ||
-      clause.head.relation === output;
-    const shared = aggregates ?? new Aggregates(step.proof);
+      this.differs(clause) || added.includes(clause.head.relation);
+    const shared = new Aggregates(step.proof);
     const tick = (program: Program, of: Role, side: 'original' | 'plan') =>
       new AggregatingTick({ program, role: of }, (s) => this.#contents(s, side), shared, isChosen);
     this.original = tick(step.before, role, 'original');
@@ -98,34 +94,23 @@ export class Thinning {
     );
   }
 
-  /** Adds a hypothesis to all later obligations. */
-  suppose(text: string, formula: Formula): void {
-    this.#given.push({ text, formula });
-  }
-
-  get comparison(): Comparison {
+  get #comparison(): Comparison {
     const { original } = this;
-    // If facts may be missing, a better order or invariant could still show the step.
-    const isSufficient = this.#difference.orders !== undefined;
-    return { proof: this.#step.proof, original, given: [...this.#given], isSufficient };
+    // A better order or invariant could still show a step whose obligations fail.
+    return { proof: this.#step.proof, original, given: [...this.#given], isSufficient: true };
   }
 
   /** Adds an obligation that may use the definitions of `names` and of their inputs. */
-  claim(lemma: string, title: string, goal: Formula, names: readonly string[]): void {
-    const { proof, given = [], isSufficient = false } = this.comparison;
+  #claim(lemma: string, title: string, goal: Formula, names: readonly string[]): void {
+    const { proof, given = [], isSufficient = false } = this.#comparison;
     const premises = () => this.original.premises(names);
     proof.claim({ lemma, title, goal, given, premises, isSufficient });
   }
 
-  /**
-   * Shows that the plan keeps the relations, sends the messages and adds no fault. It may fault if
-   * `faultsSoon` holds, which must mean that the original can fault right after this tick.
-   */
-  compare(
-    absorbed: ReadonlyMap<string, Absorbed> = new Map(),
-    faultsSoon: Formula = falsity,
-  ): void {
-    const { original, plan, comparison } = this;
+  /** Shows that the plan keeps the relations, sends the messages and adds no fault. */
+  compare(absorbed: ReadonlyMap<string, Absorbed>): void {
+    const { original, plan } = this;
+    const comparison = this.#comparison;
     for (const { name } of original.role.relations) {
       if (this.unfolded.has(name)) continue;
       const stored = absorbed.get(name);
@@ -133,15 +118,13 @@ export class Thinning {
       if (stored !== undefined) this.#staysAbsorbed(name, stored);
     }
     for (const name of sentBy([original.role, plan.role])) {
-      if (name === this.#difference.output) continue;
       sameMessages(
         comparison,
         name,
         derivationsOf(() => plan, 'send', name),
       );
     }
-    const faults = plan.faults().map((fault) => and([fault, not(faultsSoon)]));
-    noNewFaults(comparison, plan.role.name, faults);
+    noNewFaults(comparison, plan.role.name, plan.faults());
   }
 
   /** Shows that the record starts empty, only grows, and gains only facts of `source`. */
@@ -161,7 +144,7 @@ export class Thinning {
     const goal = all(plan.sorts(name), (fact) =>
       and([implies(now(fact), next(fact)), implies(next(fact), or([now(fact), source(fact)]))]),
     );
-    this.claim('record', `\`${name}\` records only what has happened`, goal, []);
+    this.#claim('record', `\`${name}\` records only what has happened`, goal, []);
     return { now, next };
   }
 
@@ -201,10 +184,12 @@ export class Thinning {
         `an invariant needs all of \`${name}\``,
       );
       const dominated = this.#dominatedBy(name, plan.facts(name));
-      this.suppose(
-        `the plan has a \`${name}\` fact that is as good as each of the original's`,
-        all(original.sorts(name), (fact) => implies(original.facts(name)(fact), dominated(fact))),
-      );
+      this.#given.push({
+        text: `the plan has a \`${name}\` fact that is as good as each of the original's`,
+        formula: all(original.sorts(name), (fact) =>
+          implies(original.facts(name)(fact), dominated(fact)),
+        ),
+      });
     }
   }
 
@@ -219,7 +204,7 @@ export class Thinning {
     const lemma = kind === 'now' ? 'tick' : 'state';
     const sorts = original.sorts(name);
     const isOpaque = (each: Derivation): boolean => each.kind !== 'plain';
-    sameFacts(this.comparison, {
+    sameFacts(this.#comparison, {
       lemma,
       title,
       sorts,
@@ -234,7 +219,7 @@ export class Thinning {
         implies(wanted(fact), or([absorbed(fact), this.#dominatedBy(name, found)(fact)])),
       ]),
     );
-    this.claim(
+    this.#claim(
       lemma,
       title,
       goal,
@@ -253,7 +238,7 @@ export class Thinning {
     const definitions = original
       .premises(clausesOf(original.role, 'next', name).flatMap(namesReadBy))
       .flatMap(({ standing, formula }) => (standing === 'known' ? formula : []));
-    this.claim(
+    this.#claim(
       'absorbed',
       `\`${name}\` never loses a repeated fact, unless it keeps a better one`,
       implies(and([holds, ...definitions]), covers(derived('next'), next)),

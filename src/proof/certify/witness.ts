@@ -59,13 +59,6 @@ function byName<T>(value: z.ZodType<T>) {
 /** The partitioning key of each relation (`ir/partition-key.ts`). */
 const keys = byName(list(z.union([z.int().nonnegative(), expression])));
 
-const channelImage = z.object({
-  channel: name,
-  where: list(expression),
-  joins: z.object({ table: name, args: list(expression) }).exactOptional(),
-  neverSentBy: list(z.string()).exactOptional(),
-});
-
 const columns = list(z.int().nonnegative());
 
 const order = z.object({ operator: z.enum(['min', 'max']), ranked: columns, free: columns });
@@ -148,40 +141,11 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('tail') }),
   z.object({ kind: z.literal('lagging') }),
   z.object({ kind: z.literal('derived-once'), role: name, relation: name, record: name, orders }),
-  z.object({ kind: z.literal('sent-once'), role: name, channel: name, record: name, orders }),
-  z.object({
-    kind: z.literal('sent-if-best'),
-    role: name,
-    channel: name,
-    orders,
-    repeatOrders: orders,
-  }),
-  z.object({
-    kind: z.literal('combined'),
-    role: name,
-    channel: name,
-    operator: z.enum(['count', 'sum', 'min', 'max']),
-    groups: columns,
-    of: columns,
-    results: columns,
-    orders,
-  }),
   names('role', 'channel', 'shared', 'ready', 'waiting', 'raise').extend({
     kind: z.literal('slow-path'),
     order,
   }),
-  z.object({ kind: z.literal('mapping'), channel: name, images: list(channelImage) }),
-  z.object({ kind: z.literal('sharing'), role: name, removed: name, kept: name }),
   z.object({ kind: z.literal('fusion'), first: name, second: name }),
-  z.object({
-    kind: z.literal('tree'),
-    root: name,
-    channel: name,
-    branch: name,
-    counter: name,
-    queue: name,
-    pause: name,
-  }),
   journal,
   names('role', 'table').extend({
     kind: z.literal('replicated'),
@@ -211,15 +175,9 @@ export type Argument =
   | { readonly kind: 'tail' }
   | { readonly kind: 'lagging' }
   | DerivedOnce
-  | SentOnce
-  | SentIfBest
-  | Combined
   | SlowPath
-  | { readonly kind: 'mapping'; readonly channel: string; readonly images: readonly ChannelImage[] }
-  | Sharing
   /** The role `first` sends the messages that become facts, and `second` reads them. */
   | { readonly kind: 'fusion'; readonly first: string; readonly second: string }
-  | BroadcastTree
   | ProtocolWitness
   | JournalNames
   | Replicated
@@ -242,39 +200,6 @@ export interface Triggered {
   readonly record: string;
 }
 
-/** A channel of the plan that carries some messages, and some columns, of an old channel. */
-export interface ChannelImage {
-  readonly channel: string;
-  /** The conditions on a message, over the names of the columns and the variables of `joins`. */
-  readonly where: readonly Expression[];
-  /** A pattern that must match a row of one of the receiver's static tables. */
-  readonly joins?: { readonly table: string; readonly args: readonly Expression[] };
-  /** The texts of the original's sending clauses that have no counterpart on this channel. */
-  readonly neverSentBy?: readonly string[];
-}
-
-/** The readers of the relation `removed` read `kept` instead. */
-export interface Sharing {
-  readonly kind: 'sharing';
-  readonly role: string;
-  readonly removed: string;
-  readonly kept: string;
-}
-
-/** The role `root` sends `channel` through the partitions of the new role `branch`. */
-export interface BroadcastTree {
-  readonly kind: 'tree';
-  readonly root: string;
-  readonly channel: string;
-  readonly branch: string;
-  /** The relation in which the root numbers its ticks. */
-  readonly counter: string;
-  /** The relation in which a branch keeps the messages that it has not forwarded. */
-  readonly queue: string;
-  /** The relation that holds while a branch rests. */
-  readonly pause: string;
-}
-
 /**
  * A fact is as good as another if its `ranked` columns are lexicographically no worse, and all
  * others except the `free` ones are equal. Columns are counted from 0.
@@ -285,7 +210,7 @@ export interface Order {
   readonly free: readonly number[];
 }
 
-/** The relations and channels of which the plan keeps only the best facts. */
+/** The relations of which the plan keeps only the best facts. */
 export type Orders = Readonly<Record<string, Order>>;
 
 /** The role does not derive the facts of `relation` again that the new relation `record` holds. */
@@ -294,46 +219,6 @@ export interface DerivedOnce {
   readonly role: string;
   readonly relation: string;
   readonly record: string;
-  readonly orders: Orders;
-}
-
-/** The role does not send the messages again that the new relation `record` holds. */
-export interface SentOnce {
-  readonly kind: 'sent-once';
-  readonly role: string;
-  readonly channel: string;
-  readonly record: string;
-  /** The receiver's relations in which a repeated message may restore a dominated fact. */
-  readonly orders: Orders;
-}
-
-/** The role omits messages that are dominated by others of the same tick. */
-export interface SentIfBest {
-  readonly kind: 'sent-if-best';
-  readonly role: string;
-  readonly channel: string;
-  /** The channel, and the receiver's relations that then lack dominated facts. */
-  readonly orders: Orders;
-  /** The receiver's relations in which a repeated message may restore a dominated fact. */
-  readonly repeatOrders: Orders;
-}
-
-/** The aggregates whose results the checker can compare. */
-export type Operator = 'count' | 'sum' | 'min' | 'max';
-
-/** The role sends one aggregate for each group of messages. Columns are those of the original. */
-export interface Combined {
-  readonly kind: 'combined';
-  readonly role: string;
-  readonly channel: string;
-  readonly operator: Operator;
-  /** The columns that identify a group. */
-  readonly groups: readonly number[];
-  /** The columns that are aggregated. */
-  readonly of: readonly number[];
-  /** The columns that hold the result. The channel keeps only these and those of the group. */
-  readonly results: readonly number[];
-  /** The receiver's relations that then lack dominated facts. */
   readonly orders: Orders;
 }
 

@@ -187,7 +187,8 @@ interface Share {
 /** The durable state of the original, by `shareName`. */
 type OriginalState = ReadonlyMap<string, Share>;
 
-function shareName({ role, relation }: Origin, { key }: OriginalStore, node: TopologyNode): string {
+function shareName({ origin, key }: OriginalStore, node: TopologyNode): string {
+  const { role, relation } = origin;
   return `${relation} of ${role}:${node.member}/${key === null ? node.part : 0}`;
 }
 
@@ -208,12 +209,10 @@ function gather(source: Side, images: Images): Result<OriginalState, string> {
         `${node.name} holds facts of \`${store.relation.name}\` that belong to another partition; check that --functions is the file that the source ran with, and that clients followed the plan's routes`,
       );
     }
-    for (const origin of store.origins) {
-      const name = shareName(origin, store, node);
-      const share = state.get(name) ?? { origin, facts: new Map() };
-      state.set(name, share);
-      for (const fact of facts) share.facts.set(keyOfFact(fact), fact);
-    }
+    const name = shareName(store, node);
+    const share = state.get(name) ?? { origin: store.origin, facts: new Map() };
+    state.set(name, share);
+    for (const fact of facts) share.facts.set(keyOfFact(fact), fact);
   }
   return ok(state);
 }
@@ -226,20 +225,13 @@ function distribute(target: Side, state: OriginalState): Result<Images, string> 
   }
   const unplaced = new Map(state);
   for (const [node, store] of originalStores(target)) {
-    const names = store.origins.map((origin) => shareName(origin, store, node));
-    for (const name of names) unplaced.delete(name);
-    const [all = new Map(), ...copies] = names.map((name) => state.get(name)?.facts ?? new Map());
-    if (
-      copies.some((copy) => copy.size !== all.size || [...copy.keys()].some((key) => !all.has(key)))
-    ) {
-      return err(
-        `the target keeps one copy of ${names.join(' and ')}, but they differ in the source; run the source until it is idle, and stop it again`,
-      );
-    }
+    const share = shareName(store, node);
+    unplaced.delete(share);
+    const all = state.get(share)?.facts.values() ?? [];
     const { name } = store.relation;
     const place = placement(target, store);
     const facts: Fact[] = [];
-    for (const fact of all.values()) {
+    for (const fact of all) {
       const part = place(fact, node);
       if (part === null) return err(`the partition key of \`${name}\` fails on a stored fact`);
       if (part === node.part) facts.push(fact);
@@ -287,7 +279,7 @@ function summary(source: Side, target: Side, state: OriginalState): readonly Car
         origin.role === role && origin.relation === relation;
       const holders = (side: Side): readonly Holder[] =>
         side.stores.flatMap((store) =>
-          store.kind === 'original' && store.origins.some(isThis) ? holderOf(side, store) : [],
+          store.kind === 'original' && isThis(store.origin) ? holderOf(side, store) : [],
         );
       const shares = [...state.values()].filter(({ origin }) => isThis(origin));
       const facts = sum(shares.map((share) => share.facts.size));

@@ -1,7 +1,7 @@
 /**
  * Where a plan stores the durable relations of its original (ADR 33). The witnesses of the plan's
- * steps say so: they name the roles that replace each role, the keys of partitioned relations, the
- * relations that were merged, and the generated ones.
+ * steps say so: they name the roles that replace each role, the keys of partitioned relations, and
+ * the generated relations.
  */
 
 import { defined } from '../../base/assert.ts';
@@ -41,8 +41,7 @@ export type Generated =
 
 export interface OriginalStore extends Store {
   readonly kind: 'original';
-  /** Several if the plan keeps one copy of relations that have the same definition. */
-  readonly origins: readonly Origin[];
+  readonly origin: Origin;
   /** The key that divides the facts. Null if the plan has the same partitions as the original. */
   readonly key: readonly KeyTerm[] | null;
 }
@@ -53,7 +52,7 @@ export interface Storage {
   readonly quorums: readonly string[];
 }
 
-/** A relation on its way through the steps: its current name, and the roles that may declare it. */
+/** A relation on its way through the steps: its name, and the roles that may declare it. */
 interface Tracked {
   readonly content: Origin | Generated;
   readonly name: string;
@@ -116,15 +115,13 @@ function successors({ roles }: Witness, role: string): readonly string[] {
 
 function follow({ content, name, roles, keys }: Tracked, witness: Witness): Tracked {
   const { argument, subject } = witness;
-  const isMerged =
-    argument.kind === 'sharing' && argument.removed === name && roles.includes(argument.role);
   const keysAfter = roles.flatMap((role) => {
     const own = role === subject && 'keys' in argument ? argument.keys : keys.get(role);
     return own === undefined ? [] : successors(witness, role).map((each) => [each, own] as const);
   });
   return {
     content,
-    name: isMerged ? argument.kept : name,
+    name,
     roles: roles.flatMap((role) => successors(witness, role)),
     keys: new Map(keysAfter),
   };
@@ -151,21 +148,19 @@ function explain(
   store: Store,
   found: readonly Tracked[],
 ): Result<Storage['stores'][number], string> {
-  const [first] = found;
+  const [first, ...others] = found;
   if (first === undefined) return err('is on disk, but no step of the plan says what it holds');
   if (typeof first.content === 'string') return ok({ ...store, kind: first.content });
-  const origins = found.flatMap(({ content }) => (typeof content === 'string' ? [] : content));
+  if (others.length > 0) return err('stands for several relations of the original');
+  const origin = first.content;
   const { name } = store.relation;
-  for (const origin of origins) {
-    const before = roleNamed(original, origin.role)?.relations.find(
-      (each) => each.name === origin.relation,
-    );
-    if (before === undefined || typesOf(before) !== typesOf(store.relation)) {
-      return err(`has other columns than \`${origin.relation}\` of the original`);
-    }
+  const originRole = roleNamed(original, origin.role);
+  const before = originRole?.relations.find((each) => each.name === origin.relation);
+  if (before === undefined || typesOf(before) !== typesOf(store.relation)) {
+    return err(`has other columns than \`${origin.relation}\` of the original`);
   }
-  const kept = { ...store, kind: 'original', origins } as const;
-  if (role.parts === null || roleNamed(original, first.content.role)?.parts !== null) {
+  const kept = { ...store, kind: 'original', origin } as const;
+  if (role.parts === null || originRole?.parts !== null) {
     return ok({ ...kept, key: null });
   }
   const keys = first.keys.get(role.name) ?? {};

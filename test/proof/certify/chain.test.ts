@@ -122,6 +122,16 @@ const noArgument = ({ witness }: TraceStep): object => ({
   witness: { ...(witness as object), argument: { kind: 'none' } },
 });
 
+test('prove names a step whose witness is of an unknown kind', async () => {
+  const witness = { roles: {}, subject: null, argument: { kind: 'unknown' } };
+  const { status, out } = await runOn(
+    'prove',
+    withSteps(() => ({ witness })),
+  );
+  expect(status).toBe(1);
+  expect(out).toContain('this version cannot read the witness of step 1');
+});
+
 const forgeries: Readonly<Record<string, () => PlanDocument>> = {
   'no steps': () => ({ ...plan, trace: [] }),
   'an invalid witness': () => withSteps(() => ({ witness: { argument: 7 } })),

@@ -1,4 +1,4 @@
-/** Certificates for monotonic cuts, and for passes that omit or combine facts and messages. */
+/** Certificates for monotonic cuts, and for steps that omit repeated facts or repeat messages. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -24,14 +24,7 @@ import { type SingleStep, singleSteps } from './support/single-steps.ts';
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
 
-const names = [
-  'monotonic',
-  'monotonic-parts',
-  'send-once',
-  'take-once',
-  'push-aggregation',
-  'push-total',
-];
+const names = ['monotonic', 'monotonic-parts', 'take-once'];
 
 function ruleNamed(name: string): Exclude<Rule, { kind: 'equation' }> {
   const rule = rules.find((each) => each.name.endsWith(name));
@@ -79,15 +72,7 @@ function channelProgram(name: string): string {
   return readFileSync(join(root, 'test/data/programs/channels', `${name}.ir`), 'utf8');
 }
 
-const resent = { of: 'of server', server: 'copy@me(x) :~ get(_), seen(x)' };
-
 const largest = 'total(max<x>) :- held(x)  big@c(x) :~ total(x), client(c)';
-const collected = `held(x) :- copy(x)  persist held(x) until total(t), x < t  ${largest}`;
-const lines = {
-  copy: 'k: int, x: int',
-  server:
-    'static all(k: int, x: int) { (1, 1), (1, 2) }  copy@n(k, x) :~ put(_, k), all(k, x), store(n)',
-};
 
 describe('correct steps are certified', () => {
   test.each(names)('the examples of %s', async (name) => {
@@ -96,18 +81,8 @@ describe('correct steps are certified', () => {
 
   test.each([
     ['monotonic-parts', 'credits'],
-    ['send-once', 'repeated-rates'],
     ['take-once', 'epochs'],
-    ['push-aggregation', 'best-offer'],
-    ['push-total', 'parcels'],
   ])('%s on %s.ir', soak, (name, file) => expectCertified(name, channelProgram(file)));
-
-  test('a total that needs the key of a channel lists that assumption', soak, async () => {
-    const { assumptions } = await certify(
-      at(await stepsOf('push-total', channelProgram('parcels')), 0),
-    );
-    expect(assumptions).toEqual([expect.stringContaining('`order` satisfies')]);
-  });
 
   const stable = example('monotonic')
     .replace('relation known', 'durable relation known')
@@ -125,48 +100,12 @@ describe('correct steps are certified', () => {
       'monotonic',
       example('monotonic').replace(/\s*$/, ' bag'),
     ],
-    [
-      'a reader that keeps only the maximum',
-      'send-once',
-      serverAndStore({ ...resent, store: collected }),
-    ],
-    [
-      'a reader that stores in the next tick',
-      'send-once',
-      serverAndStore({
-        ...resent,
-        store: `up(x) :- copy(x)  held(x) :+ up(x)  persist held  ${largest}`,
-      }),
-    ],
-    [
-      'a reader that sends the maximum of a batch',
-      'push-aggregation',
-      serverAndStore({ ...lines, store: 'big@c(max<x>) :~ copy(_, x), client(c)' }),
-    ],
-    [
-      'a count under a guard',
-      'push-total',
-      serverAndStore({
-        ...lines,
-        store:
-          'relation n(k: int, n: int)  held(1) :- ask(_)  n(k, count<x>) :- copy(k, x), held(k)  big@c(x) :~ n(_, x), client(c)',
-      }),
-    ],
   ])('%s (%s)', soak, (_, name, text) => expectCertified(name, text));
 
-  // The analyses of the rules reject these two, although the plans are correct.
+  // The analyses of the rules reject this, although the plan is correct.
   test('a copy of a recursive relation that is not persisted', soak, () =>
     expectCertified('monotonic', viewed, 'inputs-last'),
   );
-
-  test('a reader that merges repeated messages into a set', soak, () => {
-    const text = serverAndStore({
-      ...resent,
-      store:
-        'relation every(s: set<int>)  every({x}) :- copy(x)  persist every  big@c(size(s)) :~ ask(c), every(s)',
-    });
-    return expectCertified('send-once', text, 'repeats-harmless');
-  });
 });
 
 describe('partitions that may send the same message', () => {
@@ -192,10 +131,20 @@ describe('partitions that may send the same message', () => {
     return certifyStep(load(inner(before)), load(inner(routed(after))), witness, solver);
   };
 
-  test('are certified if their member only stores it', soak, async () => {
-    expect(await partitioned(`held(x) :- copy(x)  persist held  ${largest}`)).toMatchObject({
-      status: 'certified',
-    });
+  test.each([
+    ['at once', `held(x) :- copy(x)  persist held  ${largest}`],
+    ['in the next tick', `held(x) :+ copy(x)  persist held  ${largest}`],
+    [
+      'in a set',
+      'relation every(s: set<int>)  every({x}) :- copy(x)  persist every  big@c(size(s)) :~ ask(c), every(s)',
+    ],
+  ])('are certified if their member only stores it %s', soak, async (_, store) => {
+    expect(await partitioned(store)).toMatchObject({ status: 'certified' });
+  });
+
+  test('are not certified if the receiver may delete it between two copies', soak, async () => {
+    const store = `held(x) :- copy(x)  persist held(_) until ask(_)  ${largest}`;
+    expect((await partitioned(store)).status).not.toBe('certified');
   });
 
   test('are not certified if the receiver answers each copy', soak, async () => {
@@ -260,14 +209,6 @@ const edits: Readonly<Record<string, readonly Edit[]>> = {
     ['a forward is sent from an event', [[':~ member(x), x < 3', ':~ memberForward(x), x < 3']]],
     ['a late relation forgets', [['persist owner', 'persist owner(x) until owner(9)']]],
   ],
-  'send-once': [
-    ['one message suppresses all others', [['!copySent(x)', '!copySent(_)']]],
-    ['a message is recorded without being sent', [[':+ get(_, _), seen(x)', ':+ seen(x)']]],
-    ['the record survives a crash', [['relation copySent', 'durable relation copySent']]],
-    ['the record starts with a fact', [['persist copySent', 'persist copySent  init copySent(1)']]],
-    ['another clause reads the record', [[':~ get(c, _)', ':~ get(c, _), !copySent(1)']]],
-    ['the reader changed', [['persist held', '']]],
-  ],
   'take-once': [
     ['one fact suppresses all others', [['!seenTold(e)', '!seenTold(_)']]],
     ['a better fact is recorded', [['seenTold(e) :+', 'seenTold(e + 1) :+']]],
@@ -282,20 +223,6 @@ const edits: Readonly<Record<string, readonly Edit[]>> = {
       [['kept(x, _), client(c)', 'kept(x, e), seenNews(e), client(c)']],
       1,
     ],
-  ],
-  'push-aggregation': [
-    ['the minimum is sent', [['copyFolded(k, max', 'copyFolded(k, min']]],
-    ['the minimum of the state is sent', [['copyFolded(k, max', 'copyFolded(k, min']], 1],
-    ['all groups are folded together', [['get(_, k), all(k, x)', 'get(_, k), all(_, x)']]],
-    ['the channel may lose messages', [['store reliable', 'store lossy']]],
-    ['the reader takes another value', [['top(k, max<x>)', 'top(k, max<k>)']]],
-  ],
-  'push-total': [
-    ['values are counted', [['sum<x, part>', 'count<x, part>']]],
-    ['equal values are added once', [['sum<x, part>', 'sum<x>']]],
-    ['the reader swaps the columns', [['line(k, lineTotal)', 'line(lineTotal, k)']]],
-    ['the total is sent only once', [[':- put(_, k), parts', ':- seen(k), parts']]],
-    ['the channel may duplicate', [['store reliable', 'store duplicating']]],
   ],
 };
 
@@ -314,13 +241,6 @@ describe('a wrong witness does not help', () => {
     witness: { ...step.witness, argument: { ...step.witness.argument, ...change } as Argument },
   });
 
-  test('an order for the repeated channel itself', async () => {
-    const counting = at(ruleNamed('send-once').examples.rejects, 3);
-    const step = at(await stepsOf('send-once', counting.program, counting.condition), 0);
-    const orders = { copy: { operator: 'max', ranked: [], free: [] } };
-    expect((await certify(withArgument(step, { orders }))).status).toBe('refuted');
-  });
-
   test('an order in which all facts are equally good', soak, async () => {
     const step = at(await stepsOf('take-once', example('take-once', 1)), 0);
     const orders = { seen: { operator: 'max', ranked: [], free: [0] } };
@@ -329,8 +249,9 @@ describe('a wrong witness does not help', () => {
   });
 
   test('columns that do not exist', async () => {
-    const step = at(await stepsOf('push-total', example('push-total')), 0);
-    expect((await certify(withArgument(step, { of: [7] }))).status).toBe('refuted');
+    const step = at(await stepsOf('take-once', example('take-once', 1)), 0);
+    const orders = { seen: { operator: 'max', ranked: [7], free: [] } };
+    expect((await certify(withArgument(step, { orders }))).status).toBe('refuted');
   });
 });
 

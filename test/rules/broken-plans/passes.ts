@@ -43,20 +43,6 @@ const broken: Readonly<Record<string, readonly BrokenPlan[]>> = {
     ],
     ['the fused component no longer answers', [[/done@b.*/, '']], ['put(0, 1)'], 'stalls'],
   ],
-  'normalize/share-definitions': [
-    [
-      'the shared relation is not persisted',
-      [['seen(x) :+ seen(x)', '']],
-      ['put(0, 1)', 'get(0, 1)', 'get(0, 2)'],
-      'stalls',
-    ],
-    [
-      'the count is replaced by another aggregate',
-      [['count<x>', 'max<x>']],
-      ['put(0, 2)', 'get(0, 2)'],
-      'violated',
-    ],
-  ],
   'replicate/lattice': [
     [
       'gossip changes the value',
@@ -85,10 +71,6 @@ const broken: Readonly<Record<string, readonly BrokenPlan[]>> = {
       'stalls',
     ],
   ],
-  'normalize/split-message': [
-    ['a sender keeps the old channel', [['entryPaid@b', 'entry@b']], ['put(0, 1)'], 'stalls'],
-    ['a reader keeps the old channel', [[':- entryPaid', ':- entry']], ['put(0, 1)'], 'stalls'],
-  ],
   'normalize/take-once': [
     [
       'only facts that were already seen count as new',
@@ -103,102 +85,12 @@ const broken: Readonly<Record<string, readonly BrokenPlan[]>> = {
       'stalls',
     ],
   ],
-  'normalize/push-selection': [
-    [
-      'the filter of the sender is too strict',
-      [['store(n), x > 1', 'store(n), x > 2']],
-      ['put(0, 2)'],
-      'stalls',
-    ],
-    ['neither side applies the filter', [[/, x > 1/g, '']], ['put(0, 1)'], 'violated'],
-  ],
-  'normalize/push-semi-join': [
-    [
-      'the filter of the sender is too strict',
-      [['x >= least', 'x > least']],
-      ['put(0, 1)'],
-      'stalls',
-    ],
-    ['the table of the sender lacks a row', [['(1, 1),', '']], ['put(0, 1)'], 'stalls'],
-  ],
-  'normalize/push-projection': [
-    [
-      'messages that differ in a remaining column are merged',
-      [['copy@n(c, x)', 'copy@n(c, max<x>)']],
-      ['put(0, 1)', 'put(0, 2)'],
-      'stalls',
-    ],
-    [
-      'equal messages are sent only once',
-      [[':~ put(c, x), store', ':~ seen(c, x), store']],
-      ['put(0, 1)', 'put(0, 1)'],
-      'stalls',
-    ],
-  ],
-  'normalize/send-once': [
-    [
-      'only messages that were already sent are sent',
-      [['!copySent', 'copySent']],
-      ['put(0, 1)', 'get(0, 1)'],
-      'stalls',
-    ],
-    [
-      'one sent message suppresses all others',
-      [['!copySent(x)', '!copySent(_)']],
-      ['put(0, 1)', 'get(0, 1)', 'put(0, 2)', 'get(0, 2)'],
-      'stalls',
-    ],
-  ],
-  'normalize/push-aggregation': [
-    [
-      'the minimum is sent instead of the maximum',
-      [['copyFolded(k, max', 'copyFolded(k, min']],
-      ['get(0, 1)'],
-      'stalls',
-    ],
-    [
-      'the sum is sent instead of the maximum',
-      [['copyFolded(k, max', 'copyFolded(k, sum']],
-      ['get(0, 1)'],
-      'violated',
-    ],
-  ],
-  'normalize/push-total': [
-    [
-      'values are counted instead of summed',
-      [['sum<x, part>', 'count<x, part>']],
-      ['put(0, 1)'],
-      'violated',
-    ],
-    [
-      'all groups are added up',
-      [['parts(k, part, x)', 'parts(_, part, x)']],
-      ['put(0, 1)'],
-      'violated',
-    ],
-  ],
   'normalize/batch-messages': [
     ['the last item is left out', [['at + 1 <', 'at + 2 <']], ['put(1)'], 'stalls'],
     [
       'items are read from the wrong index',
       [[/get\(items, at,/g, 'get(items, 0,']],
       ['put(1)'],
-      'stalls',
-    ],
-  ],
-  'normalize/broadcast-tree': [
-    ['a branch gets no message', [[/,\s+\(1\)/, '']], ['put(1)'], 'stalls'],
-    ['ticks are not numbered', [['turn + 1', 'turn']], ['put(1)', 'put(2)'], 'violated'],
-    [
-      'the channel to the branches is unordered',
-      [['reliable ordered by', 'reliable by']],
-      ['put(1)', 'put(2)'],
-      'violated',
-    ],
-    [
-      'buffered messages are not persisted',
-      [[/copyWaits\(.*\) :\+.*/, '']],
-      ['put(1)', 'put(2)'],
       'stalls',
     ],
   ],
@@ -251,18 +143,6 @@ const broken: Readonly<Record<string, readonly BrokenPlan[]>> = {
 
 /** Additions to an example that make the mutants visible to clients. */
 const extraOutputs: Readonly<Record<string, readonly Change[]>> = {
-  'normalize/share-definitions': [
-    ['old@c', 'ok@c(x) :~ put(c, x)  old@c'],
-    ['channel', 'channel ok(x: int): server -> client\nchannel'],
-  ],
-  'normalize/send-once': [
-    ['persist', 'ok@c(x) :~ put(c, x)  asked@c(x) :~ get(c, x)  persist'],
-    ['ask(c), held(x)', 'client(c), held(x)'],
-    [
-      'channel',
-      'channel ok(x: int): server -> client\nchannel asked(x: int): server -> client\nchannel',
-    ],
-  ],
   'normalize/share-proxies': [['front -> client', 'front -> client reliable']],
   'normalize/quorum-first': [
     ['got@f(me, x)', 'each@c(me, x) :~ copy(x), client(c)  got@f(me, x)'],

@@ -102,24 +102,10 @@ const holdsAcknowledged =
   (node: string, relation: string): Case['invariant'] =>
   (stored, acknowledged) => [missing(acknowledged, column(stored(node, relation), 0)), []];
 
-export const sharing: Case = {
-  name: 'two relations with one definition',
-  rules: ['normalize/share-definitions'],
-  text: behindFront(`durable relation seen(id: int)
-    durable relation known(id: int)
-    seen(id) :- put(_, id, _)
-    persist seen
-    known(id) :- put(_, id, _)
-    persist known
-    done@c(id) :~ put(c, id, _), seen(id), known(id)`),
-  invariant: holdsAcknowledged('server', 'known'),
-};
-
 export const cases: readonly Case[] = [
   journal,
   slowPath,
   coHashing,
-  sharing,
   {
     name: 'a key that is an expression',
     rules: ['partition/dependencies'],

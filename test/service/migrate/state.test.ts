@@ -6,7 +6,7 @@ import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { type Images, migrateState } from '../../../src/service/migrate/state.ts';
 import type { Lineage } from '../../../src/service/runtime/volume.ts';
 import { load } from '../../engine/verify/support.ts';
-import { type Case, cases, coHashing, journal, sharing, slowPath } from './programs.ts';
+import { type Case, cases, coHashing, journal, slowPath } from './programs.ts';
 import {
   asWritten,
   canonical,
@@ -119,12 +119,6 @@ describe('a state that cannot be carried is refused', () => {
     expect(refusal(plan, images.set(name, image), plan)).toMatch(/its journal lacks an entry/);
   });
 
-  test('relations that the target merges, and that differ', async () => {
-    const plan = await planOf(sharing);
-    const images = new Map([['server', [[[1]], [[2]]]]]);
-    expect(refusal(asWritten(plan.original), images, plan)).toMatch(/keeps one copy of seen/);
-  });
-
   test('more facts than one process may hold', async () => {
     const plan = await planOf(coHashing);
     const options = {
@@ -147,7 +141,7 @@ describe('a state that cannot be carried is refused', () => {
   });
 
   test('other members and quorums', () => {
-    const original = load(sharing.text);
+    const original = load(coHashing.text);
     const roles = original.roles.map((role) =>
       role.name === 'server' ? { ...role, size: int(4) } : role,
     );

@@ -33,12 +33,6 @@ const cases: Readonly<Record<string, readonly Case[]>> = {
     ['repeats-harmless', ['put(1)', 'put(1)', 'put(2)'], 'stalls'],
     ['nothing-lost', ['put(1)'], 'stalls', { losses: 1 }],
   ],
-  'normalize/broadcast-tree': [
-    ['unwatched', ['put(1)'], 'violated'],
-    ['sent-together', ['put(1)'], 'violated', { statesMax: 5_000, statesPerSearchMax: 5_000 }],
-    ['may-be-lost', ['put(1)', 'put(2)'], 'stalls', { crashes: 1, crashing: 'feed 0' }],
-    ['said-in-one-place', ['put(2)'], 'violated'],
-  ],
   // The certificate checker rejects what these conditions let through.
   'replicate/lattice': ['merge-of-writes', 'stale-reads', 'groups-by-replica', 'unwatched'].map(
     (without) => [without, [], 'as it was'],
