@@ -19,8 +19,8 @@ import {
   sendsRows,
 } from '../../shared/channel/channel-use.ts';
 import { sentOften, unwatched } from '../../shared/channel/conditions.ts';
-import { sendsSeveral } from '../../shared/channel/multiplicity.ts';
 import { channelReliable, duplicatesHarmless, sentTogether } from './conditions.ts';
+import { sendsSeveral } from './multiplicity.ts';
 
 /** Proposes a batch channel for each unrouted channel that has a single sending clause. */
 function* proposeBatches(program: Program): Iterable<PassProposal<ClauseChange>> {

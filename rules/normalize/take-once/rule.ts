@@ -1,7 +1,6 @@
 /** The whole-program pass `normalize/take-once`. */
 
 import { type PassRule, passRule } from '../../../src/optimizer/rewrite/rule.ts';
-import { collectedOrders } from '../../shared/repeats.ts';
 import { examples } from './cases.ts';
 import {
   derivedUnwatched,
@@ -11,6 +10,7 @@ import {
   resolveChange,
 } from './conditions.ts';
 import { proposeTakeOnce } from './match.ts';
+import { collectedOrders } from './orders.ts';
 
 /**
  * Derives a persisted fact from a channel only the first time. Replies often repeat a value, such

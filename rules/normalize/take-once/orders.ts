@@ -1,16 +1,16 @@
 /** Finds the orders that the witness of `normalize/take-once` needs. */
 
-import { reachable } from '../../src/base/graph.ts';
-import { persistenceOf } from '../../src/language/analysis/clause-shape.ts';
+import { reachable } from '../../../src/base/graph.ts';
+import { persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
 import {
   type Atom,
   type HeadArgument,
   presentAtoms,
   readsOf,
-} from '../../src/language/ir/clause.ts';
-import { sameExpression } from '../../src/language/ir/predicate.ts';
-import type { Role } from '../../src/language/ir/program.ts';
-import type { Order, Orders } from '../../src/proof/certify/witness.ts';
+} from '../../../src/language/ir/clause.ts';
+import { sameExpression } from '../../../src/language/ir/predicate.ts';
+import type { Role } from '../../../src/language/ir/program.ts';
+import type { Order, Orders } from '../../../src/proof/certify/witness.ts';
 
 /**
  * Guesses, for a witness, in which order garbage collection keeps the best facts of each relation
