@@ -37,7 +37,6 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/service/dfir/crate-files.ts',
     'src/tools/explorer/html.ts',
     'src/tools/lsp/workspace.ts',
-    'src/proof/smt/reply-cache.ts',
     'src/service/measure/load-process.ts',
     'src/service/migrate/source.ts',
     'src/service/migrate/target.ts',
@@ -52,7 +51,6 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
   ],
   'node:fs/promises': [
     'src/tools/cli/',
-    'src/proof/smt/reply-cache.ts',
     'src/proof/smt/z3-worker.mjs',
   ],
   'node:tls': ['src/service/wire/sockets.ts', 'src/tools/cli/'],

@@ -59,7 +59,7 @@ export function obligation(parts: ObligationParts): Obligation {
     parts.goal,
     ...parts.show.map((shown) => shown.term),
   ]);
-  const statement = printStatement(declarations, parts.hypotheses, [parts.goal]);
+  const statement = printStatement(declarations, parts.hypotheses, parts.goal);
   const id = `sha256:${sha256(canonicalText(statement))}`;
   return { ...parts, id, declarations, instantiates, statement };
 }

@@ -40,7 +40,7 @@ export function smtFile({ obligation, verdict }: QueryResult): string {
       `(assert ${hypothesis})`,
     ]),
     '; the goal, negated',
-    ...statement.goals.map((goal) => `(assert (not ${goal}))`),
+    `(assert (not ${statement.goal}))`,
     '(check-sat)',
   ]);
 }

@@ -4,11 +4,10 @@
  */
 
 import { availableParallelism } from 'node:os';
-import type { Formula } from './formula.ts';
 import { fragmentOf } from './fragment.ts';
-import type { Hypothesis, Obligation } from './obligation.ts';
-import { createReplyCache, type ReplyCache } from './reply-cache.ts';
-import { readTableVerdict, readVerdict } from './smtlib/response.ts';
+import type { Obligation } from './obligation.ts';
+import { ReplyCache } from './reply-cache.ts';
+import { readVerdict } from './smtlib/response.ts';
 import {
   defaultRlimit,
   type InstantiationStrategy,
@@ -16,17 +15,13 @@ import {
   smtScript,
   valuesQuery,
 } from './smtlib/script.ts';
-import { type Table, type TableVerdict, tableScript } from './table.ts';
 import { createPool, type Pool } from './thread-pool.ts';
 import { readValidity, type Validity, validityJob, validityStrategies } from './validity.ts';
 import type { Verdict } from './verdict.ts';
 import { engineName, type Job, type Reply } from './z3-thread.ts';
 
 export interface SolverOptions {
-  /**
-   * The maximum number of threads. The default is the number of cores, up to 2. With 0, only the
-   * cache answers.
-   */
+  /** The maximum number of threads. The default is the number of cores, up to 2. */
   readonly workersMax?: number;
   /** The solver's deterministic budget for one check. */
   readonly rlimit?: number;
@@ -35,8 +30,6 @@ export interface SolverOptions {
    * cached.
    */
   readonly wallMs?: number;
-  /** The path of a JSON file that caches replies across runs. */
-  readonly cacheFile?: string;
 }
 
 export interface CheckOptions {
@@ -59,8 +52,6 @@ export interface Solver {
     obligations: readonly Obligation[],
     options?: CheckOptions,
   ) => Promise<readonly Verdict[]>;
-  /** Checks many goals under the same hypotheses in one script. */
-  readonly checkTable: (table: Table, options?: CheckOptions) => Promise<TableVerdict>;
   /**
    * Checks an obligation with arbitrary quantifiers, which may end with `unknown`. It does not test
    * the hypotheses for vacuity, so they must be definitions or be established separately.
@@ -68,24 +59,22 @@ export interface Solver {
   readonly checkValidity: (obligation: Obligation, options?: ValidityOptions) => Promise<Validity>;
   /** Starts a thread before the first query. */
   readonly warm: () => Promise<void>;
-  /** Stops all threads and writes the cache. Pending queries end with `unknown`. */
+  /** Stops all threads. Pending queries end with `unknown`. */
   readonly dispose: () => Promise<void>;
 }
 
 /** Creates a solver. The caller must call `dispose` when it is done. */
 export function createSolver(options: SolverOptions = {}): Solver {
-  const engine = engineName();
   const { rlimit = defaultRlimit, wallMs = 60_000 } = options;
-  const cache = createReplyCache(engine, options.cacheFile ?? null);
+  const cache = new ReplyCache();
   const pool = createPool({ threadsMax: options.workersMax ?? coresUsed(), wallMs });
   const check: Solver['check'] = (obligation, { signal } = {}) =>
     checkOne(obligation, { pool, cache, rlimit, signal });
   return {
-    engine,
+    engine: engineName(),
     check,
     checkMany: (obligations, checkOptions) =>
       Promise.all(obligations.map((obligation) => check(obligation, checkOptions))),
-    checkTable: (table, { signal } = {}) => checkTable(table, { pool, cache, rlimit, signal }),
     checkValidity: async (obligation, { signal, withCore = false, isQuick = false } = {}) => {
       for (const strategy of isQuick ? validityStrategies.slice(0, 1) : validityStrategies) {
         const job = validityJob(obligation, { strategy, withCore, rlimit });
@@ -97,10 +86,7 @@ export function createSolver(options: SolverOptions = {}): Solver {
       return { verdict: 'unknown', core: [] };
     },
     warm: pool.warm,
-    dispose: async () => {
-      await pool.dispose();
-      await cache.save();
-    },
+    dispose: pool.dispose,
   };
 }
 
@@ -126,7 +112,6 @@ async function checkWithStrategy(
   obligation: Obligation,
   context: Context,
 ): Promise<Verdict> {
-  const { hypotheses, goal } = obligation;
   // Instantiation tends to find a proof quickly or to diverge, so each strategy gets part of the
   // budget.
   const rlimit = context.rlimit / (instantiates === null ? 1 : instantiates === 'deep' ? 2 : 4);
@@ -135,7 +120,7 @@ async function checkWithStrategy(
     onSat: valuesQuery(obligation),
     onUnsat: '(get-unsat-core)\n',
   };
-  const rejection = rejectionReason(hypotheses, instantiates === null ? [goal] : [], job);
+  const rejection = rejectionReason(obligation, job);
   if (rejection !== null) return { kind: 'unsupported', reason: rejection };
   const reply = await solve(job, context);
   return reply.kind === 'answered'
@@ -143,42 +128,24 @@ async function checkWithStrategy(
     : withoutAnswer(reply);
 }
 
-async function checkTable(table: Table, context: Context): Promise<TableVerdict> {
-  const job: Job = { script: tableScript(table, context.rlimit), onSat: '', onUnsat: '' };
-  const rejection = rejectionReason(table.hypotheses, table.goals, job);
-  if (rejection !== null) return { kind: 'unsupported', reason: rejection };
-  const reply = await solve(job, context);
-  return reply.kind === 'answered' ? readTableVerdict(table, reply.answer) : withoutAnswer(reply);
-}
-
 async function solve(job: Job, { pool, cache, signal }: Context): Promise<Reply> {
   return cache.lookup(job, () => pool.submit(job, signal));
 }
 
 /** Returns why a query must not be sent (too long, or undecidable), or null if it may be sent. */
-function rejectionReason(
-  hypotheses: readonly Hypothesis[],
-  goals: readonly Formula[],
-  { script }: Job,
-): string | null {
+function rejectionReason(obligation: Obligation, { script }: Job): string | null {
   if (script.length > scriptCharactersMax) return `a text of ${script.length} characters`;
-  const given = hypotheses.map((hypothesis) => hypothesis.formula);
-  for (const goal of goals) {
-    const fragment = fragmentOf(given, goal);
-    if (fragment.kind === 'err') return fragment.error;
-  }
-  return null;
+  if (obligation.instantiates) return null;
+  const given = obligation.hypotheses.map((hypothesis) => hypothesis.formula);
+  const fragment = fragmentOf(given, obligation.goal);
+  return fragment.kind === 'err' ? fragment.error : null;
 }
 
-function withoutAnswer(reply: Exclude<Reply, { kind: 'answered' }>): Unanswered {
+function withoutAnswer(reply: Exclude<Reply, { kind: 'answered' }>): Verdict {
   return reply.kind === 'stopped'
     ? { kind: 'unknown', reason: reply.reason }
     : { kind: 'error', message: reply.message };
 }
-
-type Unanswered =
-  | { readonly kind: 'unknown'; readonly reason: string }
-  | { readonly kind: 'error'; readonly message: string };
 
 /** More than two threads contend for memory bandwidth and gain little. */
 function coresUsed(): number {

@@ -24,8 +24,6 @@ export interface PoolOptions {
  */
 const waitingPerThread = 4;
 
-const forbidden: Reply = { kind: 'stopped', reason: 'no solver thread is allowed' };
-
 interface Task {
   readonly job: Job;
   readonly signal: AbortSignal | undefined;
@@ -82,7 +80,6 @@ export function createPool({ threadsMax, wallMs }: PoolOptions): Pool {
   return {
     submit: (job, signal) => {
       if (disposed || signal?.aborted) return Promise.resolve(interrupted);
-      if (threadsMax === 0) return Promise.resolve(forbidden);
       // Every queued job adds a listener to the same signal.
       if (signal !== undefined) setMaxListeners(0, signal);
       return new Promise((resolve) => {

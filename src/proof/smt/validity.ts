@@ -40,7 +40,7 @@ export function validityJob({ statement }: Obligation, options: JobOptions): Job
     ...statement.hypotheses.map((text, index) =>
       withCore ? `(assert (! ${text} :named h.${index}))` : `(assert ${text})`,
     ),
-    ...statement.goals.map((goal) => `(assert (not ${goal}))`),
+    `(assert (not ${statement.goal}))`,
     '(check-sat)',
     // Options leak into the next script.
     '(set-option :smt.pull_nested_quantifiers false)',

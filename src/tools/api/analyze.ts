@@ -13,8 +13,6 @@ import {
   checkDeclaredDependencies,
   provenanceOf,
 } from '../../proof/prove/declared-dependencies.ts';
-import type { StateMachineClaims } from '../../proof/prove/state-machine.ts';
-import { confirmStateMachines } from '../../proof/prove/state-machine.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
 import { consistency, type OutputVerdict } from './consistency.ts';
 import { withSolver } from './with-solver.ts';
@@ -26,8 +24,6 @@ export interface Analysis extends ProgramReport {
   readonly dependencies: readonly DeclaredDependency[];
   /** The solver's answers to the questions that the static analyses left open. */
   readonly answers: readonly Answer[];
-  /** Per role, the solver's check that relations are empty or unchanged in ticks without input. */
-  readonly betweenInputs: readonly StateMachineClaims[];
   /** The number of applications of each rule. */
   readonly applied: SearchReport['rules'];
   readonly legal: readonly LegalRewrite[];
@@ -76,7 +72,6 @@ async function analyze(
   const dependencies = await checkDeclaredDependencies(program, solver, signal);
   const subject = { program, declared: provenanceOf(dependencies) };
   const answers = await answerQuestions(subject, questionsOf(properties), solver, signal);
-  const betweenInputs = await confirmStateMachines(subject, solver, signal);
   const { rules: applied, stop, cutOff } = saturated.report;
   return {
     schema: 'compart/analysis@1',
@@ -84,7 +79,6 @@ async function analyze(
     ...properties,
     dependencies: dependencies.map(withoutObligations),
     answers,
-    betweenInputs,
     applied,
     legal: legalRewrites(saturated),
     declined: saturated.declined,

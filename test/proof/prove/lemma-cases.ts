@@ -6,12 +6,10 @@
 import { coPartitions } from './cases/co-partition.ts';
 import { functionalDependencies } from './cases/functional-dependency.ts';
 import { lattices } from './cases/lattice.ts';
-import { stateMachines } from './cases/state-machine.ts';
 import type { LemmaCase } from './cases/vocabulary.ts';
 
 export const lemmaCases: readonly LemmaCase[] = [
   ...functionalDependencies,
   ...coPartitions,
   ...lattices,
-  ...stateMachines,
 ];

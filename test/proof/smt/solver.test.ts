@@ -1,9 +1,6 @@
 /** Tests the solver's verdicts, limits, interruption and cache. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { apply, equal, forall, not, or, variable } from '../../../src/proof/smt/build.ts';
 import { printValue } from '../../../src/proof/smt/model.ts';
@@ -22,11 +19,7 @@ import {
 } from './examples.ts';
 
 const solver = createSolver({ rlimit: 200_000, wallMs: 20_000 });
-const folder = mkdtempSync(join(tmpdir(), 'smt-'));
-afterAll(async () => {
-  await solver.dispose();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => solver.dispose());
 
 test('a proof reports the hypotheses that it used', async () => {
   expect(await solver.check(samePartition())).toMatchObject({ kind: 'proved', core: ['same key'] });
@@ -83,27 +76,6 @@ test('an exhausted budget deterministically gives unknown', async () => {
   await fresh.dispose();
 });
 
-test('a table returns one answer per goal', async () => {
-  const key = namedSort('Key');
-  const [a, b, c] = ['a', 'b', 'c'].map((name) => variable(name, key));
-  if (a === undefined || b === undefined || c === undefined) throw new Error('three keys');
-  const hypotheses = [{ name: 'same', formula: equal(a, b), text: 'a is b' }];
-  const goals = [equal(a, b), equal(a, c), equal(b, a)];
-  expect(await solver.checkTable({ hypotheses, goals })).toEqual({
-    kind: 'answered',
-    answers: ['proved', 'refuted', 'proved'],
-  });
-  expect(await solver.checkTable({ hypotheses, goals: [] })).toEqual({
-    kind: 'answered',
-    answers: [],
-  });
-  const impossible = [
-    ...hypotheses,
-    { name: 'not', formula: not(equal(a, b)), text: 'a is not b' },
-  ];
-  expect(await solver.checkTable({ hypotheses: impossible, goals })).toEqual({ kind: 'vacuous' });
-});
-
 test('an interrupted query is unknown, and the next one succeeds', async () => {
   const unlimited = createSolver({ rlimit: 0, workersMax: 1 });
   await unlimited.warm();
@@ -139,39 +111,12 @@ test('concurrent queries each get their own verdict', async () => {
   expect(verdicts.map(({ kind }) => kind)).toEqual([...expected, ...expected]);
 });
 
-test('the cache file answers a later run without the solver', async () => {
-  const cacheFile = join(folder, 'verdicts.json');
-  const first = createSolver({ cacheFile });
-  const verdict = await first.check(samePartition());
-  await first.dispose();
-  const second = createSolver({ cacheFile, workersMax: 0 });
-  expect(await second.check(samePartition())).toEqual(verdict);
-  expect(await second.check(trivial)).toEqual({
-    kind: 'unknown',
-    reason: 'no solver thread is allowed',
-  });
-  // The core uses the names of the current obligation, not those of the cached one.
+test('a cached reply is read with the names of the current obligation', async () => {
+  await solver.check(samePartition());
   const [sameKey, ...rest] = samePartition().hypotheses;
   if (sameKey === undefined) throw new Error('the example has hypotheses');
   const renamed = { ...samePartition(), hypotheses: [{ ...sameKey, name: 'renamed' }, ...rest] };
-  expect(await second.check(renamed)).toMatchObject({ core: ['renamed'] });
-  await second.dispose();
-});
-
-test('a forged or malformed cache file proves nothing', async () => {
-  const cacheFile = join(folder, 'forged.json');
-  const first = createSolver({ cacheFile });
-  await first.check(anyKeys());
-  await first.dispose();
-  const text = readFileSync(cacheFile, 'utf8');
-  writeFileSync(cacheFile, text.replace(String.raw`#main\nsat`, String.raw`#main\nunsat`));
-  const second = createSolver({ cacheFile });
-  expect((await second.check(anyKeys())).kind).toBe('error');
-  await second.dispose();
-  writeFileSync(cacheFile, '{"engine": 1');
-  const third = createSolver({ cacheFile });
-  expect((await third.check(anyKeys())).kind).toBe('refuted');
-  await third.dispose();
+  expect(await solver.check(renamed)).toMatchObject({ core: ['renamed'] });
 });
 
 test('a process exits even if it does not dispose of its solver', () => {

@@ -129,38 +129,38 @@ function datatypeName(sort: Term['sort'] | undefined): string {
   return sort.name;
 }
 
-/** The printed hypotheses and goals of an obligation, shared by its id and all of its scripts. */
+/** The printed hypotheses and goal of an obligation, shared by its id and all of its scripts. */
 export interface Statement {
   /** The declarations, followed by the definitions of shared terms. */
   readonly preamble: readonly string[];
   readonly hypotheses: readonly string[];
-  readonly goals: readonly string[];
+  readonly goal: string;
 }
 
 export function printStatement(
   declarations: Declarations,
   hypotheses: readonly { readonly formula: Formula }[],
-  goals: readonly Formula[],
+  goal: Formula,
 ): Statement {
   const names = createNames();
   const declared = printDeclarations(declarations, names);
   const formulas = hypotheses.map(({ formula }) => formula);
-  const definitions = printDefinitions([...formulas, ...goals], names);
+  const definitions = printDefinitions([...formulas, goal], names);
   return {
     preamble: [...declared, ...definitions],
     hypotheses: formulas.map((formula) => printTerm(formula, names)),
-    goals: goals.map((goal) => printTerm(goal, names)),
+    goal: printTerm(goal, names),
   };
 }
 
 /**
  * Returns the text that identifies an obligation. It has no options, comments or hypothesis names.
  */
-export function canonicalText({ preamble, hypotheses, goals }: Statement): string {
+export function canonicalText({ preamble, hypotheses, goal }: Statement): string {
   return lines([
     ...preamble,
     ...hypotheses.map((hypothesis) => `(assert ${hypothesis})`),
-    ...goals.map((goal) => `(assert (not ${goal}))`),
+    `(assert (not ${goal}))`,
   ]);
 }
 

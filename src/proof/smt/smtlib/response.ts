@@ -5,11 +5,8 @@
 
 import { parseValues } from '../model.ts';
 import type { Obligation } from '../obligation.ts';
-import type { Table, TableAnswer, TableVerdict } from '../table.ts';
 import type { Verdict } from '../verdict.ts';
 import { parseSExpressions } from './s-expression.ts';
-
-type Status = 'sat' | 'unsat' | 'unknown';
 
 const checkPattern =
   /^#vacuity\n(sat|unsat|unknown)\n#main\n(sat|unsat|unknown)\n\(:reason-unknown "(.*)"\)\n\(:rlimit (\d+)\)\n*$/;
@@ -41,27 +38,6 @@ export function readVerdict(obligation: Obligation, answer: string, details: str
   return { kind: 'error', message: `unexpected core: ${excerpt(details)}` };
 }
 
-/** Parses the output of `tableScript`. */
-export function readTableVerdict(table: Table, answer: string): TableVerdict {
-  const problem = reportedError(answer);
-  if (problem !== null) return { kind: 'error', message: problem };
-  const [vacuityMark, vacuity, mainMark, ...statuses] = answer.trimEnd().split('\n');
-  const wellFormed =
-    vacuityMark === '#vacuity' &&
-    isStatus(vacuity) &&
-    mainMark === '#main' &&
-    statuses.length === table.goals.length &&
-    statuses.every(isStatus);
-  if (!wellFormed) return { kind: 'error', message: `unexpected answer: ${excerpt(answer)}` };
-  if (vacuity === 'unsat') return { kind: 'vacuous' };
-  const trusted = vacuity === 'sat';
-  const answers = statuses.map((status): TableAnswer => {
-    if (status === 'sat') return 'refuted';
-    return status === 'unsat' && trusted ? 'proved' : 'unknown';
-  });
-  return { kind: 'answered', answers };
-}
-
 /**
  * Returns the names of the hypotheses in an unsat core, in the obligation's order. Returns null for
  * a core without the goal, because that would contradict the vacuity check.
@@ -84,10 +60,6 @@ function explain(reason: string): string {
   return reason === 'canceled' || reason.includes('resource limit')
     ? "the solver's budget is used up"
     : reason;
-}
-
-function isStatus(text: string | undefined): text is Status {
-  return text === 'sat' || text === 'unsat' || text === 'unknown';
 }
 
 function excerpt(text: string): string {

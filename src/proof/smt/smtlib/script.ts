@@ -5,7 +5,7 @@
 
 import type { Obligation } from '../obligation.ts';
 import { createNames } from './names.ts';
-import { lines, printDeclarations, printTerm, type Statement } from './print.ts';
+import { lines, printDeclarations, printTerm } from './print.ts';
 
 /**
  * Z3's resource limit per check. It is ample for every lemma here, and takes about 1 to 5 s to
@@ -33,10 +33,6 @@ export interface ScriptOptions {
  * those two often succeeds where the other diverges.
  */
 export type InstantiationStrategy = 'shallow' | 'deep' | 'structured';
-
-/** Markers that the script echoes before the vacuity check and before the main check. */
-const vacuityMark = '#vacuity';
-export const mainMark = '#main';
 
 /**
  * Prints all options, even those at their defaults, because options leak from one script to the
@@ -71,10 +67,14 @@ export function printOptions({
 export function smtScript({ statement }: Obligation, options: ScriptOptions = {}): string {
   return lines([
     ...printOptions(options),
-    ...printContext(statement),
-    ...printVacuity,
-    ...statement.goals.map((goal) => `(assert (! (not ${goal}) :named goal))`),
-    `(echo "${mainMark}")`,
+    ...statement.preamble,
+    ...statement.hypotheses.map((text, index) => `(assert (! ${text} :named h.${index}))`),
+    '(push 1)',
+    '(echo "#vacuity")',
+    '(check-sat)',
+    '(pop 1)',
+    `(assert (! (not ${statement.goal}) :named goal))`,
+    '(echo "#main")',
     '(check-sat)',
     '(get-info :reason-unknown)',
     '(get-info :rlimit)',
@@ -90,19 +90,3 @@ export function valuesQuery({ declarations, show }: Obligation): string {
   const terms = show.map(({ term }) => printTerm(term, names));
   return `(get-value (${terms.join(' ')}))\n`;
 }
-
-/** Prints the preamble and the hypotheses, which are named `h.0`, `h.1` and so on. */
-export function printContext({ preamble, hypotheses }: Statement): readonly string[] {
-  return [
-    ...preamble,
-    ...hypotheses.map((hypothesis, index) => `(assert (! ${hypothesis} :named h.${index}))`),
-  ];
-}
-
-/** The commands that check whether the hypotheses are satisfiable. */
-export const printVacuity: readonly string[] = [
-  '(push 1)',
-  `(echo "${vacuityMark}")`,
-  '(check-sat)',
-  '(pop 1)',
-];

@@ -63,7 +63,6 @@ export function roleDetails(
     streams: analysis.streams.filter(isOwn),
     dependencies: analysis.dependencies.filter(isOwn),
     answers: analysis.answers.filter(({ question }) => isOwn(question)),
-    betweenInputs: analysis.betweenInputs.filter(isOwn),
     legal: analysis.legal.filter(isAt),
     declined: analysis.declined.filter(isAt),
   };
@@ -260,19 +259,14 @@ function declaredLines(
 }
 
 function answerLines(
-  { answers, betweenInputs }: Analysis,
+  { answers }: Analysis,
   locate: ClauseLocator,
   { style, columns }: Stream,
 ): readonly string[] {
-  if (answers.length === 0 && betweenInputs.length === 0) return [];
+  if (answers.length === 0) return [];
   return [
     '',
     style.strong('solver checks'),
-    ...betweenInputs.flatMap(({ role, claims, verdict, open }) => {
-      const rest = open.length === 0 ? '' : `: ${locate(open.join('; '))}`;
-      const text = `${role}: ${claims} claims that relations are empty or unchanged without input: ${verdict}${rest}`;
-      return labelled('', text, columns, 2);
-    }),
     ...answers.flatMap(({ question, verdict, claims, counterexample }) => [
       ...labelled(
         '',
