@@ -4,7 +4,6 @@ import { canonicalJson } from '../../base/digest.ts';
 import { memoized } from '../../base/memoized.ts';
 import type { Atom, Clause, Literal } from '../ir/clause.ts';
 import type { Expression } from '../ir/expression.ts';
-import { headOperators, operators } from '../ir/operator.ts';
 import type { Type } from '../ir/type.ts';
 import { type Component, namesOf, type Read, readsOf } from './component.ts';
 
@@ -59,7 +58,7 @@ function isSameExpression(a: Expression, b: Expression): boolean {
 
 /** Checks whether the head contains an aggregate or an index. */
 export function isAggregating(clause: Clause): boolean {
-  return headOperators(clause.head).some((name) => operators[name].blocking);
+  return clause.head.args.some((arg) => arg.kind !== 'plain');
 }
 
 /** Checks whether a read requires a fact that holds in the current tick. */

@@ -9,7 +9,6 @@ import { groupBy, groupByEach } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
 import { sortedStrings } from '../../base/order.ts';
 import type { Atom, Clause } from '../ir/clause.ts';
-import { type Operator, type OperatorName, operators } from '../ir/operator.ts';
 import type { Program, Relation, Role } from '../ir/program.ts';
 import { isStatic, type VisibleNames, visibleIn } from '../ir/schema.ts';
 
@@ -24,19 +23,6 @@ export interface Component {
  * default. `expired` is a timeout: it reads the relation as state, and is itself an event.
  */
 export type ReadMode = 'positive' | 'negated' | 'stable' | 'expired' | 'over';
-
-const operatorOfMode: Readonly<Record<ReadMode, OperatorName>> = {
-  positive: 'scan',
-  negated: 'antijoin',
-  stable: 'stable',
-  expired: 'expired',
-  over: 'default',
-};
-
-/** Returns the operator registry's entry for a read mode. */
-export function operatorOf({ mode }: Pick<Read, 'mode'>): Operator {
-  return operators[operatorOfMode[mode]];
-}
 
 /** One atom of a clause that refers to a relation, channel or timer. */
 export interface Read {

@@ -3,7 +3,7 @@
 import { reachable, stronglyConnected } from '../../base/graph.ts';
 import type { Clause } from '../ir/clause.ts';
 import { isPositive, requiredReads } from './clause-shape.ts';
-import { type Component, derivations, operatorOf, readsOf, relationOf } from './component.ts';
+import { type Component, derivations, readsOf, relationOf } from './component.ts';
 import { eventRelations } from './events.ts';
 
 /** Returns the clauses that can derive a fact in a tick without input. */
@@ -14,7 +14,7 @@ function silentClauses(component: Component): readonly Clause[] {
 
 function hasEvent(component: Component, clause: Clause, events: ReadonlySet<string>): boolean {
   return requiredReads(component, clause).some(
-    (read) => operatorOf(read).event || events.has(read.relation),
+    (read) => read.mode === 'expired' || events.has(read.relation),
   );
 }
 

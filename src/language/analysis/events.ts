@@ -21,7 +21,6 @@ import {
   componentOfRole,
   derivations,
   interfaceOf,
-  operatorOf,
   type Read,
   readsOf,
   sentBy,
@@ -78,7 +77,7 @@ export function eventClause(component: Component, clause: Clause): boolean {
 }
 
 function isEvent(read: Read, events: ReadonlySet<string>): boolean {
-  return operatorOf(read).event || events.has(read.relation);
+  return read.mode === 'expired' || events.has(read.relation);
 }
 
 /**
@@ -128,7 +127,7 @@ function refuteWithoutEvent(
     const name = clause.head.relation;
     if (!candidates.has(name) || isRefuted(name)) continue;
     const events = requiredReads(component, clause).filter(
-      (read) => operatorOf(read).event || !isRefuted(read.relation),
+      (read) => read.mode === 'expired' || !isRefuted(read.relation),
     );
     if (events.length > 0) continue;
     found.set(name, fails(noEventReason(component, clause)));
@@ -151,7 +150,7 @@ function sendsOnEvents(
   const without = sends.filter(
     (clause) =>
       !requiredReads(component, clause).some(
-        (read) => operatorOf(read).event || found.get(read.relation)?.kind === 'holds',
+        (read) => read.mode === 'expired' || found.get(read.relation)?.kind === 'holds',
       ),
   );
   return conjunction(without.map((clause) => fails(noEventReason(component, clause))));
@@ -197,7 +196,7 @@ function unchanged(
   exists: ReadonlyMap<string, Finding>,
 ): Finding {
   const isEmpty = (read: Read): boolean =>
-    operatorOf(read).event || exists.get(read.relation)?.kind === 'holds';
+    read.mode === 'expired' || exists.get(read.relation)?.kind === 'holds';
   if (requiredReads(component, clause).some(isEmpty)) return HOLDS;
   if (clause.kind !== 'next') return HOLDS;
   const keeping = persistenceOf(clause);
@@ -226,7 +225,7 @@ function propagateChange(
     for (const clause of clauses) {
       if (clause.kind !== 'now') continue;
       const eventful = requiredReads(component, clause).some(
-        (read) => operatorOf(read).event || exists.get(read.relation)?.kind === 'holds',
+        (read) => read.mode === 'expired' || exists.get(read.relation)?.kind === 'holds',
       );
       if (eventful) continue;
       for (const read of readsOf(component, clause)) {

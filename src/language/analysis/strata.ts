@@ -6,7 +6,7 @@
 
 import { stronglyConnected } from '../../base/graph.ts';
 import { isAggregating } from './clause-shape.ts';
-import { type Component, derivations, operatorOf, readsOf } from './component.ts';
+import { type Component, derivations, readsOf } from './component.ts';
 
 export type Strata =
   | {
@@ -38,7 +38,7 @@ export function strata(component: Component): Strata {
     const list = now.flatMap((clause) =>
       readsOf(component, clause).map((read) => ({
         read: read.relation,
-        complete: operatorOf(read).blocking || isAggregating(clause),
+        complete: read.mode === 'negated' || isAggregating(clause),
         clause: clause.id,
       })),
     );

@@ -14,6 +14,9 @@ export type ClauseKind = 'now' | 'next' | 'send';
 
 export type AggregateName = 'count' | 'sum' | 'min' | 'max' | 'collect' | 'choose';
 
+/** The operators that reduce or rank a group of facts: the aggregates and `index`. */
+export type FoldName = AggregateName | 'index';
+
 /**
  * An argument of a clause head.
  *

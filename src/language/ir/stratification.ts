@@ -10,7 +10,6 @@ import { groupBy } from '../../base/collections.ts';
 import { stronglyConnected } from '../../base/graph.ts';
 import type { Clause } from './clause.ts';
 import { latticeMisuse } from './lattice-monotonicity.ts';
-import { headOperators, literalOperator, operators } from './operator.ts';
 import type { Role } from './program.ts';
 import type { Column } from './type.ts';
 
@@ -50,20 +49,19 @@ function clauseDependences(
   ): void => {
     if (columns.has(from)) found.push({ from, to, use, clause, node, reason });
   };
-  // A blocking operator in the head needs every relation in the body to be complete.
-  const blockingHead = headOperators(clause.head).find((name) => operators[name].blocking);
+  // An aggregate or an index in the head needs every relation in the body to be complete.
+  const fold = clause.head.args.find((arg) => arg.kind !== 'plain');
   for (const literal of clause.body) {
     if (literal.kind !== 'atom' && literal.kind !== 'negated') continue;
     const from = literal.atom.relation;
-    if (operators[literalOperator(literal)].blocking) {
+    if (literal.kind === 'negated') {
       add(from, 'negation', literal);
       continue;
     }
-    if (blockingHead !== undefined) {
-      add(from, blockingHead === 'index' ? 'index' : 'aggregate', literal);
+    if (fold !== undefined) {
+      add(from, fold.kind, literal);
       continue;
     }
-    if (literal.kind !== 'atom') continue;
     const fromColumns = columns.get(from) ?? [];
     const misuse = latticeMisuse(clause, literal.atom, fromColumns, columns.get(to) ?? []);
     if (misuse === null) add(from, 'grows', literal);

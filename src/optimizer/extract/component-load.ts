@@ -12,7 +12,6 @@ import type { Clause } from '../../language/ir/clause.ts';
 import { atomsOf } from '../../language/ir/clause.ts';
 import { eventRelations } from '../../language/ir/events.ts';
 import type { Expression } from '../../language/ir/expression.ts';
-import { headOperators, operators } from '../../language/ir/operator.ts';
 import type { Channel, Program } from '../../language/ir/program.ts';
 import { channelNamed, inboundChannels, roleNamed } from '../../language/ir/schema.ts';
 import { partitionsOf } from '../../language/ir/size.ts';
@@ -23,7 +22,7 @@ import type {
   Traffic,
 } from '../../language/plan/load-profile.ts';
 import type { ComponentView } from '../rewrite/component-view.ts';
-import { chargedTo, mapWork, type Work } from './cost-model.ts';
+import { mapWork, type Work } from './cost-model.ts';
 import { functionTime, type RouteTimes } from './function-time.ts';
 import { observedChannel, observedKey } from './instrument.ts';
 
@@ -93,7 +92,7 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     held: sum(sends.filter((each) => each.held).map((each) => each.traffic.messages)),
     byte: sum([...received, ...sends].map((each) => each.traffic.bytes)),
     fact: count(facts),
-    aggregate: count(facts.filter(aggregates)),
+    aggregate: count(facts.filter(({ head }) => head.args.some((arg) => arg.kind !== 'plain'))),
     sync: Math.min(load.syncs, count(facts.filter((clause) => writesToDisk(durable, clause)))),
     stored: count(insertions(facts)),
     retained: retainedFacts(view, load),
@@ -192,10 +191,6 @@ function dependsOnFlush(clause: Clause, waiting: ReadonlySet<string>): boolean {
     (literal) =>
       literal.kind === 'stable' || (literal.kind === 'atom' && waiting.has(literal.atom.relation)),
   );
-}
-
-function aggregates(clause: Clause): boolean {
-  return headOperators(clause.head).some((name) => chargedTo[operators[name].cost] === 'aggregate');
 }
 
 function durableOf({ role }: ComponentView): ReadonlySet<string> {

@@ -5,8 +5,6 @@
  * reads them, `component-load.ts` counts the work, and `predict.ts` makes the predictions.
  */
 
-import type { CostClass } from '../../language/ir/operator.ts';
-
 /** All work terms, in the order in which reports list them. */
 export const workTerms = [
   'wake',
@@ -46,22 +44,6 @@ export const workTerms = [
  *   through tables instead of local variables.
  */
 export type WorkTerm = (typeof workTerms)[number];
-
-/**
- * The term that each class of operators is charged to, in addition to the derived fact. Null means
- * that `fact` already covers it.
- */
-export const chargedTo: Readonly<Record<CostClass, WorkTerm | null>> = {
-  free: null,
-  fact: null,
-  probe: null,
-  group: 'aggregate',
-  sort: 'aggregate',
-  state: null,
-  disk: 'sync',
-  timer: null,
-  message: 'send',
-};
 
 /** A value per term: either units per command, or microseconds of processor time per unit. */
 export type Work = Readonly<Record<WorkTerm, number>>;

@@ -11,6 +11,7 @@
 import { stronglyConnected } from '../../../base/graph.ts';
 import { memoized } from '../../../base/memoized.ts';
 import {
+  type AggregateName,
   type Atom,
   atomOf,
   type Clause,
@@ -19,7 +20,6 @@ import {
   widthOf,
 } from '../../ir/clause.ts';
 import { type Expression, variablesOf } from '../../ir/expression.ts';
-import { folds, literalOperator, operators } from '../../ir/operator.ts';
 import { columnTypes, persistenceOf } from '../clause-shape.ts';
 import { type Component, derivations, namesOf, readersOf } from '../component.ts';
 import { type Finding, finding, type Reason, type ReasonKind, reason } from '../finding.ts';
@@ -136,6 +136,31 @@ function headDirections(
 }
 
 /**
+ * The monotonicity of an aggregate. `grows` is the direction in which its first result changes when the
+ * group gains facts, or `mixed` if it can be either.
+ */
+interface Fold {
+  readonly grows: 'up' | 'down' | 'mixed';
+  /**
+   * Whether `grows` requires the folded values to `stay` fixed, or also holds if they `move` in the
+   * direction of the result. `max` allows values to rise. `count` does not: {1, 2} could become
+   * {2}.
+   */
+  readonly values: 'stay' | 'move';
+  /** True if `grows` holds only for non-negative values. */
+  readonly needsNonNegative: boolean;
+}
+
+const folds: Readonly<Record<AggregateName, Fold>> = {
+  count: { grows: 'up', values: 'stay', needsNonNegative: false },
+  sum: { grows: 'up', values: 'stay', needsNonNegative: true },
+  min: { grows: 'down', values: 'move', needsNonNegative: false },
+  max: { grows: 'up', values: 'move', needsNonNegative: false },
+  collect: { grows: 'mixed', values: 'stay', needsNonNegative: false },
+  choose: { grows: 'mixed', values: 'stay', needsNonNegative: false },
+};
+
+/**
  * Returns the direction of one result column of an aggregate. `of` is the direction of its inputs.
  */
 function aggregateDirection(
@@ -221,16 +246,15 @@ function literalReasons(
   literal: Literal,
   variables: ReadonlyMap<string, Direction>,
 ): readonly Reason[] {
-  const { monotone, event } = operators[literalOperator(literal)];
   const relation = atomOf(literal)?.relation ?? '';
-  if (monotone === 'first') {
+  if (literal.kind === 'negated') {
     const kind = namesOf(component).get(relation)?.kind;
     if (kind === 'static' || kind === 'members') return [];
     const text = `it holds only while there is no \`${relation}\``;
     return [reason('negation', clause.id, [relation], text)];
   }
   // A timeout grows with its relation, but its effect depends on the state at the moment it fires.
-  if (event) {
+  if (literal.kind === 'expired') {
     return [reason('timer', clause.id, [relation], `it waits for a timeout of \`${relation}\``)];
   }
   if (literal.kind !== 'condition') return [];

@@ -10,7 +10,6 @@ import {
   type Expression,
   substitute as replaceVariables,
 } from '../../../language/ir/expression.ts';
-import { operators } from '../../../language/ir/operator.ts';
 import { keyColumn } from '../../../language/ir/partition-key.ts';
 import { printExpression } from '../../../language/ir/print/expression.ts';
 import type { Program, Role } from '../../../language/ir/program.ts';
@@ -131,7 +130,7 @@ class Encoder {
         case 'stable':
         case 'expired': {
           const { relation, args } = this.#atom(literal.atom);
-          const { event } = operators[literal.kind];
+          const event = literal.kind === 'expired';
           positive.push(clauses.atom({ ...relation, earlier: true, event }, args));
           break;
         }

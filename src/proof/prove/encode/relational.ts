@@ -5,7 +5,7 @@
  */
 
 import { defined, invariant } from '../../../base/assert.ts';
-import type { FoldName } from '../../../language/ir/operator.ts';
+import type { FoldName } from '../../../language/ir/clause.ts';
 import { and, equal, equalAll, implies, not, variable } from '../../smt/build.ts';
 import type { Formula, Term, Variable } from '../../smt/formula.ts';
 import type { Hypothesis, ShownTerm } from '../../smt/obligation.ts';
