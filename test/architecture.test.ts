@@ -47,20 +47,12 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/service/runtime/folder-lock.ts',
     'src/service/runtime/authority.ts',
     'src/service/wire/identity.ts',
-    'src/service/runtime/supervisor/supervisor.ts',
   ],
-  'node:fs/promises': [
-    'src/tools/cli/',
-    'src/proof/smt/z3-worker.mjs',
-  ],
+  'node:fs/promises': ['src/tools/cli/', 'src/proof/smt/z3-worker.mjs'],
   'node:tls': ['src/service/wire/sockets.ts', 'src/tools/cli/'],
   '@peculiar/x509': ['src/service/runtime/authority.ts'],
   'node:net': ['src/service/wire/sockets.ts'],
-  'node:os': [
-    'src/tools/cli/',
-    'src/proof/smt/solver.ts',
-    'src/service/runtime/supervisor/deployment-folder.ts',
-  ],
+  'node:os': ['src/tools/cli/', 'src/proof/smt/solver.ts'],
   'node:worker_threads': ['src/proof/smt/z3-', 'src/tools/cli/'],
 };
 

@@ -198,7 +198,6 @@ describe('a single node', integration, () => {
       const { cluster, call } = await storeOn(engines, {
         limits,
         batching: 'none',
-        transport: 'unix',
       });
       await cluster.start();
       expect(await call('divide', 5)).toBe(20);
@@ -231,9 +230,9 @@ describe('a single node', integration, () => {
   });
 });
 
-test('`run` builds the engine, and mixes it with Node processes', integration, async () => {
+test('`run` builds the engine, and runs every node on it', integration, async () => {
   freshFolder();
-  const engine = 'dfir=leader,participant:1';
+  const engine = 'dfir';
   const argv = ['run', 'voting.ir', '--engine', engine, '--load', '256', '--for', '2', '--json'];
   const { status, out } = await runProcess(argv);
   const document = JSON.parse(out);
@@ -241,7 +240,7 @@ test('`run` builds the engine, and mixes it with Node processes', integration, a
   expect(document.measured.load.answered).toBeGreaterThan(0);
   // No Node.js process is this small.
   const isSmall = ({ residentBytes }: { residentBytes: number }) => residentBytes < 30 << 20;
-  expect(document.measured.nodes.map(isSmall)).toEqual([true, false, true, false]);
+  expect(document.measured.nodes.map(isSmall)).toEqual([true, true, true, true]);
 });
 
 test('the unit tests of the crate pass', integration, async () => {

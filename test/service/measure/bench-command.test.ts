@@ -21,15 +21,15 @@ test.each([
   expect(err).toContain(message);
 });
 
-test.each([
-  ['bench', 'voting.ir', '--plot', 'no/such/a.svg'],
-  ['calibrate', '--out', 'no/such/model.json'],
-])('%s reports an unwritable file before anything is measured', async (...argv) => {
-  freshFolder();
-  const { status, out, err } = await run(...argv);
-  expect({ status, out }).toEqual({ status: 2, out: '' });
-  expect(err).toContain('no/such');
-});
+test.each([['calibrate', '--out', 'no/such/model.json']])(
+  '%s reports an unwritable file before anything is measured',
+  async (...argv) => {
+    freshFolder();
+    const { status, out, err } = await run(...argv);
+    expect({ status, out }).toEqual({ status: 2, out: '' });
+    expect(err).toContain('no/such');
+  },
+);
 
 test(
   'a machine limit below the original is refused before anything is measured',

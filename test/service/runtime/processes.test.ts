@@ -1,7 +1,7 @@
 /** Real processes on loopback: replies, kill -9, graceful stops and cleanup. */
 
 import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -57,7 +57,6 @@ async function expectNothingLeft(cluster: TestCluster): Promise<void> {
 
 describe.each([
   ['voting', 'protocols/voting.ir', {}],
-  ['voting over Unix sockets', 'protocols/voting.ir', { transport: 'unix' }],
   ['a plan of voting', 'test/data/runtime/voting.plan.ir', {}],
   ['a plan of voting, unbatched', 'test/data/runtime/voting.plan.ir', { batching: 'none' }],
 ] as const)('%s', (name, path, options) => {
@@ -83,10 +82,6 @@ describe.each([
       const after = await Promise.all(Array.from({ length: 10 }, () => vote(cluster)));
       expect(after).toHaveLength(10);
       await expectNothingLeft(cluster);
-      const sockets = cluster.supervisor.addresses.flatMap((each) =>
-        each?.kind === 'unix' ? [each.path] : [],
-      );
-      expect(sockets.filter((file) => existsSync(file))).toEqual([]);
     },
   );
 });

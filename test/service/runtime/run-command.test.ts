@@ -5,10 +5,7 @@ import { freshFolder, run, runProcess } from '../../tools/cli/support.ts';
 
 test.each([
   [['--engine', 'flink'], 'there is no engine `flink`'],
-  [['--engine', 'dfir='], 'dfir=ROLE,NODE'],
-  [['--engine', 'dfir=leadr'], 'did you mean `leader`'],
   [['--durability', 'always'], 'there is no durability `always`'],
-  [['--transport', 'udp'], 'there is no transport `udp`'],
   [['--batching', 'some'], 'there is no batching `some`'],
   [['--for', '0'], '--for'],
   [['--load', 'many'], '--load'],

@@ -131,7 +131,7 @@ test.each([
   [['optimize', 'paxos.ir', '--model', 'fast.json'], /there is no file fast\.json/],
   [['optimize', 'paxos.ir', '--machines', '0'], /--machines got `0`/],
   [['optimize', 'paxos.ir', '--target', 'much'], /--target got `much`/],
-  [['optimize', 'paxos.ir', '--limit-nodes', 'x'], /--limit-nodes got `x`/],
+  [['optimize', 'paxos.ir', '--limit-iterations', 'x'], /--limit-iterations got `x`/],
   [['optimize', 'paxos.ir', '--functions', 'none.mjs'], /there is no file none\.mjs\n/],
   [['optimize', 'paxos.ir', '--out', 'no/plan.json'], /there is no folder no/],
   [['optimize', 'paxos.ir', '--out', 'folder'], /folder is a directory/],

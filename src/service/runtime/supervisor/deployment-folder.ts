@@ -4,8 +4,7 @@
  * `peers.json` is the peers file for clients. Everything is private to the user.
  */
 
-import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Topology, TopologyNode } from '../../../engine/exec/topology.ts';
 import { fileNameOf } from '../../wire/identity.ts';
@@ -36,7 +35,6 @@ export class DeploymentFolder {
   readonly #topology: Topology;
   readonly #plan: string;
   readonly #unlock: () => void;
-  #socketFolder: string | null = null;
   /** Names of the nodes that wrote durable state in an earlier run of the same plan. */
   readonly kept: ReadonlySet<string>;
 
@@ -58,12 +56,6 @@ export class DeploymentFolder {
   /** Returns the node's data folder, which lies inside the folder of its member. */
   dataFolder(node: TopologyNode): string {
     return join(this.#folder, dataFolderOf(this.#topology, node));
-  }
-
-  /** Returns a socket path in a temporary folder, because Unix socket paths must be short. */
-  socketFile({ index }: TopologyNode): string {
-    this.#socketFolder ??= mkdtempSync(join(tmpdir(), 'compart-'));
-    return join(this.#socketFolder, `${index}`);
   }
 
   /** Replaces `deployment.json` and `peers.json`. Returns an error message, or null on success. */
@@ -104,7 +96,6 @@ export class DeploymentFolder {
 
   close(): void {
     this.#unlock();
-    if (this.#socketFolder !== null) rmSync(this.#socketFolder, { recursive: true, force: true });
   }
 }
 

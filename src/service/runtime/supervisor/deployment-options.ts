@@ -16,7 +16,6 @@ export interface DeploymentOptions {
   readonly clients: number;
   readonly batching: Batching;
   readonly durability: Durability;
-  readonly transport: 'tcp' | 'unix';
   /** The port of the first node; the others use consecutive ports. Null selects free ports. */
   readonly portBase: number | null;
   readonly limits: RuntimeLimits;
@@ -71,7 +70,6 @@ export const defaultDeploymentOptions: Omit<DeploymentOptions, 'folder'> = {
   clients: 4096,
   batching: 'tick',
   durability: 'group',
-  transport: 'tcp',
   portBase: null,
   limits: defaultRuntimeLimits,
   restart: defaultRestartOptions,

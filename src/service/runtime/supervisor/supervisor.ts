@@ -4,7 +4,6 @@
  * else from it (ADR 31). All processes exit when it does.
  */
 
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { defined } from '../../../base/assert.ts';
 import { counted } from '../../../base/counted.ts';
@@ -276,7 +275,6 @@ export class Supervisor {
     const { functionsFile, clients, batching, durability, limits, seed, statusMs } = this.#options;
     const { program } = this.topology;
     const address = this.#addressFor(record);
-    if (address.kind === 'unix') rmSync(address.path, { force: true });
     const settings = {
       ...{ program, source, functionsFile, clients, batching, durability, limits, seed },
       texts: this.#texts,
@@ -294,8 +292,7 @@ export class Supervisor {
   /** Reuses the previous address, if any, so that peers and clients can reconnect. */
   #addressFor({ address, identity }: NodeRecord): Address {
     if (address !== null) return address;
-    const { transport, portBase } = this.#options;
-    if (transport === 'unix') return { kind: 'unix', path: this.#folder.socketFile(identity) };
+    const { portBase } = this.#options;
     return loopback(portBase === null ? 0 : portBase + identity.index);
   }
 

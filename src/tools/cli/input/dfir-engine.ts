@@ -44,7 +44,7 @@ export function readExterns(
 }
 
 /** Returns the path of the program's binary. It announces a build on stderr. */
-export async function obtainEngine(
+async function obtainEngine(
   { terminal }: Context,
   program: Program,
   functionsFile: string | null | undefined,

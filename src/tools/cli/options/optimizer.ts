@@ -4,7 +4,6 @@
 
 import { costModels } from '../../../../cost-models/index.ts';
 import { rules as allRules, defaultRules } from '../../../../rules/index.ts';
-import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { defaultLimits } from '../../../base/limits.ts';
 import { sortedStrings } from '../../../base/order.ts';
 import { err, mapErr, ok, type Result } from '../../../base/result.ts';
@@ -13,7 +12,7 @@ import type { CostModel } from '../../../optimizer/extract/cost-model.ts';
 import { readCostModel } from '../../../optimizer/extract/cost-model-file.ts';
 import type { OptimizeRequest } from '../../../optimizer/optimize.ts';
 import type { Rule } from '../../../optimizer/rewrite/rule.ts';
-import { type SearchLimits, searchLimits } from '../../../optimizer/rewrite/saturate.ts';
+import { searchLimits } from '../../../optimizer/rewrite/saturate.ts';
 import { type Failure, inputError } from '../failure.ts';
 import { locate, readText } from '../input/files.ts';
 import { commandMessages } from '../messages.ts';
@@ -28,7 +27,7 @@ import {
   unknownName,
 } from './values.ts';
 
-export interface JobFlags extends LimitFlags {
+export interface JobFlags {
   readonly cost: string;
   readonly machines?: string;
   readonly target?: string;
@@ -37,6 +36,7 @@ export interface JobFlags extends LimitFlags {
   readonly model?: string;
   readonly functions?: string;
   readonly seed: string;
+  readonly limitIterations?: string;
   readonly limitMs?: string;
   readonly certifiedOnly?: boolean;
   readonly routeClients?: boolean;
@@ -58,7 +58,9 @@ export type Job = Omit<OptimizeRequest, 'source' | 'signal' | 'searchSignal' | '
 export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
   const objective = oneOf('objective', flags.cost, objectives);
   const rules = readRules(flags.rules);
-  const limits = readLimits(flags);
+  const iterations = optional(flags.limitIterations, (text) =>
+    readInteger('--limit-iterations', text, 1),
+  );
   const set = readSettings(flags.set);
   const seed = readInteger('--seed', flags.seed, 0);
   const machines = optional(flags.machines, (text) =>
@@ -69,7 +71,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     readInteger('--limit-ms', text, 1, 2 ** 31 - 1),
   );
   const functions = await readFunctionsFlag(flags.functions);
-  const parsed = [objective, rules, limits, set, seed, machines, target, limitMs, functions];
+  const parsed = [objective, rules, iterations, set, seed, machines, target, limitMs, functions];
   const problems = parsed.flatMap((each) => (each.kind === 'err' ? each.error : []));
   const model = await readModel(flags.model ?? 'node');
   if (model.kind === 'err') {
@@ -78,7 +80,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
   if (
     objective.kind === 'err' ||
     rules.kind === 'err' ||
-    limits.kind === 'err' ||
+    iterations.kind === 'err' ||
     set.kind === 'err' ||
     seed.kind === 'err' ||
     machines.kind === 'err' ||
@@ -91,7 +93,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
   return ok({
     objective: objective.value,
     rules: rules.value,
-    limits: limits.value,
+    limits: { ...searchLimits, iterationsMax: iterations.value ?? searchLimits.iterationsMax },
     set: set.value,
     seed: seed.value,
     machinesMax: machines.value,
@@ -152,32 +154,6 @@ export function readRules(text: string): Parsed<readonly Rule[]> {
       (rule) => rule.kind === 'equation' || names.some((name) => matches(rule, name)),
     ),
   );
-}
-
-interface LimitFlags {
-  readonly limitIterations?: string;
-  readonly limitNodes?: string;
-  readonly limitMatches?: string;
-  readonly limitComponents?: string;
-}
-
-function readLimits(flags: LimitFlags): Parsed<SearchLimits> {
-  const errors: Diagnostic[] = [];
-  const read = (flag: string, text: string | undefined, fallback: number): number => {
-    if (text === undefined) return fallback;
-    const value = readInteger(flag, text, 1);
-    if (value.kind === 'ok') return value.value;
-    errors.push(...value.error);
-    return fallback;
-  };
-  const limits: SearchLimits = {
-    ...searchLimits,
-    iterationsMax: read('--limit-iterations', flags.limitIterations, searchLimits.iterationsMax),
-    nodesMax: read('--limit-nodes', flags.limitNodes, searchLimits.nodesMax),
-    matchesMax: read('--limit-matches', flags.limitMatches, searchLimits.matchesMax),
-    componentsMax: read('--limit-components', flags.limitComponents, searchLimits.componentsMax),
-  };
-  return errors.length > 0 ? err(errors) : ok(limits);
 }
 
 /** Lists the names of all rules, sorted. */

@@ -12,7 +12,7 @@ import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { errorDocument, reportFailure } from '../../failure.ts';
 import { obtainBinaries } from '../../input/dfir-engine.ts';
-import { checkWritable, writeAtomically } from '../../input/files.ts';
+import { writeAtomically } from '../../input/files.ts';
 import { obtainPlan } from '../../input/obtain-plan.ts';
 import { benchFolder } from '../../input/saved-runs.ts';
 import { benchPlot } from '../../report/bench-plot.ts';
@@ -49,8 +49,6 @@ export async function benchCommand(
   if (flags.credentials !== undefined || flags.insecure) {
     return fail('--credentials and --insecure need --peers', EXIT.input);
   }
-  const writable = flags.plot === undefined ? null : checkWritable(flags.plot, file);
-  if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   // Each engine has a cost model of its name.
   const input = await obtainPlan(context, file, flags, options.value.engine);
   if (input.kind === 'err') return reportFailure(terminal, input.error, flags.json);
@@ -136,8 +134,9 @@ function report(
   { terminal }: Context,
   document: BenchDocument,
   folder: string,
-  { plot = join(folder, 'plot.svg'), json }: BenchFlags,
+  { json }: BenchFlags,
 ): ExitStatus | null {
+  const plot = join(folder, 'plot.svg');
   const text = `${JSON.stringify(document, null, 2)}\n`;
   terminal.out.write(json ? text : textOf(benchReport(document, plot, reportStream(terminal.out))));
   for (const [file, content] of [

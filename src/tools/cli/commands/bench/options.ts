@@ -40,7 +40,6 @@ const localOnly = [
   'durability',
   'cap',
   'repeats',
-  'plot',
 ];
 
 /** Adds the command without its action, which `program.ts` loads on demand. */
@@ -55,7 +54,7 @@ the same share of a core. The default run takes at most 3 minutes.
 
   optimize bench paxos.ir
   optimize bench voting.ir --machines 26 --repeats 20
-  optimize bench latest --plot latest.svg
+  optimize bench latest --folder results
   optimize bench plan.json --peers peers.json --credentials clients/client`,
     )
     .argument('<plan>', 'a program, a plan, or latest')
@@ -90,7 +89,6 @@ the same share of a core. The default run takes at most 3 minutes.
     .option('--warmup <seconds>', 'longest warm-up of each side', '40')
     .option('--seed <n>', 'seed of the workload', '0')
     .optionsGroup('Output:')
-    .option('--plot <file.svg>', 'where to save the plot (default: in the folder)')
     .option('--folder <folder>', 'where to keep the result, the plot and the logs')
     .option('--json', 'print JSON', false);
 }
@@ -108,7 +106,6 @@ export interface BenchFlags extends PlanFlags {
   readonly repeats?: string;
   readonly warmup: string;
   readonly seed: string;
-  readonly plot?: string;
   readonly folder?: string;
   readonly json: boolean;
 }

@@ -13,14 +13,7 @@ import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { type Failure, inputError, reportFailure } from '../../failure.ts';
 import { readText } from '../../input/files.ts';
 import { readWithTypes } from '../../input/read-program.ts';
-import {
-  badValue,
-  optional,
-  type Parsed,
-  readFunctionsFlag,
-  readInteger,
-  readSettings,
-} from '../../options/values.ts';
+import { badValue, readFunctionsFlag, readInteger, readSettings } from '../../options/values.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { GatewayFlags } from './options.ts';
 import { cannotStart, checkToken, type Serving, serve } from './serve.ts';
@@ -61,17 +54,15 @@ async function readServing(
   const address = parseAddress(flags.listen);
   const listen = address === null ? badValue('--listen', flags.listen, 'HOST:PORT') : ok(address);
   const seconds = readInteger('--timeout', flags.timeout, 1, 3600);
-  const ids = optional(flags.ids, readIds);
   const set = readSettings(flags.set);
   const functions = await readFunctionsFlag(flags.functions);
   if (
     listen.kind === 'err' ||
     seconds.kind === 'err' ||
-    ids.kind === 'err' ||
     set.kind === 'err' ||
     functions.kind === 'err'
   ) {
-    const read = [listen, seconds, ids, set, functions];
+    const read = [listen, seconds, set, functions];
     return err(inputError(...read.flatMap((each) => (each.kind === 'err' ? each.error : []))));
   }
   const token = await readToken(flags.tokenFile);
@@ -87,19 +78,12 @@ async function readServing(
   const timeoutMs = seconds.value * 1000;
   return ok({
     service,
-    connect: { peers, credentials, timeoutMs, functions: functions.value, ...ids.value },
+    connect: { peers, credentials, timeoutMs, functions: functions.value },
     listen: listen.value,
     token: token.value,
     log: newLogger('gateway', systemClock),
     ...tls.value,
   });
-}
-
-function readIds(text: string): Parsed<{ ids: { first: number; last: number } }> {
-  const [, first = Number.NaN, last = 0] = /^(\d{1,10})-(\d{1,10})$/.exec(text)?.map(Number) ?? [];
-  return first <= last
-    ? ok({ ids: { first, last } })
-    : badValue('--ids', text, 'a range such as `0-511`');
 }
 
 async function readToken(file: string | undefined): Promise<Result<string, Failure>> {

@@ -24,7 +24,6 @@ export function defineGateway(program: Command): Command {
     .option('--tls-cert <file>', 'serve HTTPS with this certificate chain')
     .option('--tls-key <file>', 'the private key of --tls-cert')
     .option('--timeout <seconds>', 'the time that a request may take, with its retries', '10')
-    .option('--ids <first-last>', 'use only these client ids (default: all of the identity)')
     .addOption(setOption())
     .addOption(functionsOption());
 }
@@ -38,7 +37,6 @@ export interface GatewayFlags {
   readonly tlsCert?: string;
   readonly tlsKey?: string;
   readonly timeout: string;
-  readonly ids?: string;
   readonly set: readonly string[];
   readonly functions?: string;
 }

@@ -5,7 +5,6 @@
 import { join } from 'node:path';
 import { counted } from '../../../../base/counted.ts';
 import type { Diagnostic } from '../../../../base/diagnostic.ts';
-import { wireTopology } from '../../../../engine/exec/topology.ts';
 import type { Program } from '../../../../language/ir/program.ts';
 import { machinesOf } from '../../../../language/ir/size.ts';
 import type { DeploymentEvent } from '../../../../service/runtime/supervisor/deployment-options.ts';
@@ -13,10 +12,9 @@ import { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { errorDocument, inputError, reportFailure } from '../../failure.ts';
-import { obtainEngine } from '../../input/dfir-engine.ts';
+import { obtainBinaries } from '../../input/dfir-engine.ts';
 import { readDeployable } from '../../input/read-program.ts';
 import { commandMessages } from '../../messages.ts';
-import { nodesOnDfir } from '../../options/engine.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -41,18 +39,15 @@ export async function runCommand(
   const read = await readDeployable(context, file, { set, functions });
   if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
   const { program } = read.value;
-  const ports = checkPorts(program, deployment);
+  const ports = checkPorts(program, deployment.portBase);
   if (ports !== null) return reportFailure(terminal, inputError(ports), flags.json);
   const port = options.value.http;
   const http = port === null ? null : prepareHttp(read.value, port, functions);
   if (http?.kind === 'err') return reportFailure(terminal, http.error, flags.json);
   const startHttp = http?.value ?? null;
-  const onDfir = nodesOnDfir(options.value.engine, wireTopology(program, functions).nodes);
-  if (onDfir.kind === 'err')
-    return reportFailure(terminal, inputError(...onDfir.error), flags.json);
-  const binary =
-    onDfir.value.size === 0 ? null : await obtainEngine(context, program, deployment.functionsFile);
-  if (binary?.kind === 'err') return reportFailure(terminal, binary.error, flags.json);
+  const { engine } = options.value;
+  const binaryOf = await obtainBinaries(context, engine, [program], deployment.functionsFile);
+  if (binaryOf.kind === 'err') return reportFailure(terminal, binaryOf.error, flags.json);
   const folder = options.value.folder ?? freshFolder(program.name);
   const events: DeploymentEvent[] = [];
   let supervisor: Supervisor;
@@ -61,7 +56,7 @@ export async function runCommand(
       ...deployment,
       folder,
       origin: read.value,
-      binaryOf: (_, { name }) => (binary !== null && onDfir.value.has(name) ? binary.value : null),
+      binaryOf: binaryOf.value,
       onEvent: (event) => {
         events.push(event);
         terminal.err.write(`${[event.node, event.kind].join(' ').trim()}: ${event.text}\n`);
@@ -82,11 +77,8 @@ export async function runCommand(
 }
 
 /** Checks that there are enough consecutive ports above `--port`, one per process. */
-function checkPorts(
-  program: Program,
-  { transport, portBase }: RunOptions['deployment'],
-): Diagnostic | null {
-  if (portBase === null || transport === 'unix') return null;
+function checkPorts(program: Program, portBase: number | null): Diagnostic | null {
+  if (portBase === null) return null;
   const processes = machinesOf(program);
   const portMax = 65_536 - processes;
   if (portBase <= portMax) return null;
@@ -196,14 +188,13 @@ function finish(
   const failures = [...supervisor.failures, ...survived];
   const answered = load?.answered() ?? 0;
   if (flags.json) {
-    const { transport, durability, batching } = options.deployment;
+    const { durability, batching } = options.deployment;
     const counts = { clients: options.load, answered, retried: load?.retried() ?? 0 };
     out.write(
       runDocument(
         {
           program: program.name,
           engine: flags.engine,
-          transport,
           durability,
           batching,
           folder,

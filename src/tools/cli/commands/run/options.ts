@@ -7,10 +7,10 @@ import {
   defaultDeploymentOptions,
 } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import { type Failure, inputError } from '../../failure.ts';
-import { type EngineMix, engineOption, readEngineMix } from '../../options/engine.ts';
+import { type Engine, engineOption, readEngine } from '../../options/engine.ts';
 import { addRuntimeOptions, type RuntimeFlags, readRuntimeFlags } from '../../options/runtime.ts';
 import { functionsOption, setOption } from '../../options/shared.ts';
-import { oneOf, optional, readInteger } from '../../options/values.ts';
+import { optional, readInteger } from '../../options/values.ts';
 
 /** Adds the command without its action, which `program.ts` loads on demand. */
 export function defineRun(program: Command): Command {
@@ -24,11 +24,10 @@ one process, and the processes communicate over loopback.
   optimize run paxos.ir --http 8080
   optimize run plan.json --load 64 --for 10
   optimize run plan.json --engine dfir
-  optimize run latest --transport unix --durability each`,
+  optimize run latest --durability each`,
     )
     .argument('<plan>', 'a plan, a program, or latest')
-    .addOption(engineOption('; `dfir=ROLE,NODE` leaves the other nodes on Node.js'))
-    .option('--transport <kind>', 'tcp or unix', 'tcp')
+    .addOption(engineOption())
     .option('--port <n>', 'first of the consecutive ports to listen on (default: any free ports)')
     .option('--http <port>', 'also serve requests as HTTP and JSON on this loopback port')
     .option('--for <seconds>', 'stop after this time')
@@ -42,7 +41,6 @@ one process, and the processes communicate over loopback.
 
 export interface RunFlags extends RuntimeFlags {
   readonly engine: string;
-  readonly transport: string;
   readonly port?: string;
   readonly http?: string;
   readonly for?: string;
@@ -53,7 +51,7 @@ export interface RunFlags extends RuntimeFlags {
 
 export interface RunOptions {
   readonly deployment: Omit<DeploymentOptions, 'folder' | 'onEvent'>;
-  readonly engine: EngineMix;
+  readonly engine: Engine;
   readonly folder: string | null;
   /** The gateway's port, or null for no gateway. Port 0 is any free one. */
   readonly http: number | null;
@@ -64,8 +62,7 @@ export interface RunOptions {
 }
 
 export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, Failure>> {
-  const engine = readEngineMix(flags.engine);
-  const transport = oneOf('transport', flags.transport, ['tcp', 'unix'] as const);
+  const engine = readEngine(flags.engine);
   const port = optional(flags.port, (text) => readInteger('--port', text, 1, 65_535));
   const http = optional(flags.http, (text) => readInteger('--http', text, 0, 65_535));
   const seconds = optional(flags.for, (text) => readInteger('--for', text, 1, 1_000_000));
@@ -73,14 +70,13 @@ export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, 
   const runtime = await readRuntimeFlags(flags);
   if (
     engine.kind === 'err' ||
-    transport.kind === 'err' ||
     port.kind === 'err' ||
     http.kind === 'err' ||
     seconds.kind === 'err' ||
     load.kind === 'err' ||
     runtime.kind === 'err'
   ) {
-    const read = [engine, transport, port, http, seconds, load, runtime];
+    const read = [engine, port, http, seconds, load, runtime];
     return err(inputError(...read.flatMap((each) => (each.kind === 'err' ? each.error : []))));
   }
   const { set, ...settings } = runtime.value;
@@ -88,7 +84,6 @@ export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, 
     deployment: {
       ...defaultDeploymentOptions,
       ...settings,
-      transport: transport.value,
       portBase: port.value,
       // The load must stay within the first half of the ids, since gateways have the second.
       clients: Math.max(settings.clients, 2 * (load.value ?? 0)),

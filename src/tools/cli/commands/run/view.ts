@@ -124,7 +124,6 @@ export function repaint(stream: Stream, lines: readonly string[], before: number
 export interface RunReport {
   readonly program: string;
   readonly engine: string;
-  readonly transport: string;
   readonly durability: string;
   readonly batching: string;
   readonly folder: string;
