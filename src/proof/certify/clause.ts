@@ -327,7 +327,7 @@ class Body {
       if (arg.kind !== 'tuple' || sort.kind !== 'datatype') {
         return smt.ite(isUndefined(arg), any, coerce(this.term(arg, valuation), sort));
       }
-      const items = arg.items.map((item, i) => column(item, smt.field(any, sort.name, `${i}`)));
+      const items = arg.items.map((item, i) => column(item, smt.field(any, i)));
       return smt.tuple(sort, items);
     };
     return some(sorts, (any) => facts(args.map((arg, index) => column(arg, at(any, index)))));

@@ -13,13 +13,13 @@ import { type Expression, subexpressions, variable } from '../../language/ir/exp
 import type { LatticeDeclaration, Program, Role } from '../../language/ir/program.ts';
 import type { Lattice, Type } from '../../language/ir/type.ts';
 import * as smt from '../smt/build.ts';
-import type { Term } from '../smt/formula.ts';
-import type { Obligation } from '../smt/obligation.ts';
+import type { Term, Variable } from '../smt/formula.ts';
+import { type Obligation, obligation } from '../smt/obligation.ts';
+import type { Sort } from '../smt/sort.ts';
 import { substitute, substitution } from '../smt/substitute.ts';
 import { encodeClause } from './encode/clause.ts';
 import { orderAxioms } from './encode/order-axioms.ts';
 import { sortOf } from './encode/sorts.ts';
-import { latticeLaws } from './lemmas/lattice.ts';
 
 /** Returns the obligations for commutativity, associativity and idempotence, in that order. */
 export function lawsOf(program: Program, declaration: LatticeDeclaration): readonly Obligation[] {
@@ -35,11 +35,38 @@ export function lawsOf(program: Program, declaration: LatticeDeclaration): reado
         [b, other],
       ]),
     );
-  const lemma = { rule: 'lattice', name: declaration.name, sort, merge };
-  return latticeLaws(lemma).map((plain, index) => {
-    const given = orderAxioms([plain.goal]);
-    return given.length === 0 ? plain : (latticeLaws({ ...lemma, given })[index] ?? plain);
-  });
+  return latticeLaws(declaration.name, sort, merge);
+}
+
+/** Returns the obligations that `merge` is commutative, associative and idempotent. */
+export function latticeLaws(
+  name: string,
+  sort: Sort,
+  merge: (left: Term, right: Term) => Term,
+): readonly Obligation[] {
+  const law = (which: string, values: readonly Variable[], left: Term, right: Term): Obligation => {
+    const goal = smt.equal(left, right);
+    return obligation({
+      rule: 'lattice',
+      lemma: `lattice: ${which}`,
+      title: `${name} is ${which}`,
+      hypotheses: orderAxioms([goal]),
+      goal,
+      show: [
+        ...values.map((term) => ({ label: term.name, term })),
+        { label: 'one way', term: left },
+        { label: 'the other way', term: right },
+      ],
+    });
+  };
+  const a = smt.variable('a', sort);
+  const b = smt.variable('b', sort);
+  const c = smt.variable('c', sort);
+  return [
+    law('commutative', [a, b], merge(a, b), merge(b, a)),
+    law('associative', [a, b, c], merge(merge(a, b), c), merge(a, merge(b, c))),
+    law('idempotent', [a], merge(a, a), a),
+  ];
 }
 
 /** Encodes the merge as a term over its two parameters, by way of a synthetic clause. */

@@ -18,7 +18,6 @@ import { hashCons } from './hash-cons.ts';
 import {
   boolSort,
   type DatatypeSort,
-  type Field,
   type FunctionSymbol,
   intSort,
   type Sort,
@@ -47,37 +46,18 @@ export function apply(symbol: FunctionSymbol, args: readonly Term[]): Term {
   return compound({ kind: 'apply', function: symbol }, args, symbol.result);
 }
 
-/** Applies the datatype constructor `tag` to its fields. */
-export function construct(sort: DatatypeSort, tag: string, args: readonly Term[]): Term {
-  const fields = fieldsOf(sort, tag).map((field) => field.sort);
-  expectSorts(args, fields, tag);
-  return compound({ kind: 'construct', tag }, args, sort);
-}
-
-/** Applies the only constructor of a tuple sort. */
 export function tuple(sort: DatatypeSort, args: readonly Term[]): Term {
-  const only = defined(sort.constructors[0], 'a datatype has a constructor');
-  return construct(sort, only.name, args);
+  expectSorts(args, sort.items, sort.name);
+  return compound({ kind: 'construct', tag: sort.name }, args, sort);
 }
 
-export function field(term: Term, tag: string, name: string): Term {
-  const fields = fieldsOf(datatypeOf(term), tag);
-  const index = fields.findIndex((candidate) => candidate.name === name);
-  const { sort } = defined(fields[index], `${tag} has a field ${name}`);
-  if (term.kind === 'compound' && isConstruct(term, tag)) {
-    return defined(term.args[index], 'a constructor has all its fields');
-  }
-  return compound({ kind: 'field', tag, field: name }, [term], sort);
-}
-
-export function hasTag(term: Term, tag: string): Formula {
-  const { constructors } = datatypeOf(term);
-  fieldsOf(datatypeOf(term), tag);
-  if (constructors.length === 1) return truth;
-  if (term.kind === 'compound' && term.operator.kind === 'construct') {
-    return boolean(term.operator.tag === tag);
-  }
-  return compound({ kind: 'has-tag', tag }, [term], boolSort);
+/** Selects the item of a tuple at `index`. */
+export function field(term: Term, index: number): Term {
+  const { sort } = term;
+  invariant(sort.kind === 'datatype', 'only tuples have fields');
+  const itemSort = defined(sort.items[index], `${sort.name} has a field ${index}`);
+  if (isOperator(term, 'construct')) return defined(term.args[index], 'a tuple has all its items');
+  return compound({ kind: 'field', tag: sort.name, index }, [term], itemSort);
 }
 
 export function equal(left: Term, right: Term): Formula {
@@ -86,13 +66,8 @@ export function equal(left: Term, right: Term): Formula {
   if (isLiteral(left) && isLiteral(right)) return falsity;
   if (left.kind === 'boolean') return left.value ? right : not(right);
   if (right.kind === 'boolean') return right.value ? left : not(left);
-  if (
-    left.kind === 'compound' &&
-    right.kind === 'compound' &&
-    left.operator.kind === 'construct' &&
-    right.operator.kind === 'construct'
-  ) {
-    return left.operator.tag === right.operator.tag ? equalAll(left.args, right.args) : falsity;
+  if (isOperator(left, 'construct') && isOperator(right, 'construct')) {
+    return equalAll(left.args, right.args);
   }
   return compound({ kind: 'equal' }, [left, right], boolSort);
 }
@@ -189,10 +164,6 @@ export function atLeast(left: Term, right: Term): Formula {
   return atMost(right, left);
 }
 
-export function greater(left: Term, right: Term): Formula {
-  return less(right, left);
-}
-
 export function forall(variables: readonly Variable[], body: Formula): Formula {
   return quantify('forall', variables, body);
 }
@@ -256,23 +227,8 @@ function isOperator(term: Term, kind: Operator['kind']): term is Compound {
   return term.kind === 'compound' && term.operator.kind === kind;
 }
 
-function isConstruct(term: Compound, tag: string): boolean {
-  return term.operator.kind === 'construct' && term.operator.tag === tag;
-}
-
 function isLiteral(term: Term): boolean {
   return term.kind === 'integer' || term.kind === 'boolean';
-}
-
-function datatypeOf(term: Term): DatatypeSort {
-  const { sort } = term;
-  invariant(sort.kind === 'datatype', 'fields and tags belong to datatypes');
-  return sort;
-}
-
-function fieldsOf(sort: DatatypeSort, tag: string): readonly Field[] {
-  const found = sort.constructors.find((candidate) => candidate.name === tag);
-  return defined(found, `${sort.name} has a constructor ${tag}`).fields;
 }
 
 function expectSorts(args: readonly Term[], sorts: readonly Sort[], name: string): void {

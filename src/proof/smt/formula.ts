@@ -24,11 +24,10 @@ export type Literal =
 /** The head of a compound term. */
 export type Operator =
   | { readonly kind: 'apply'; readonly function: FunctionSymbol }
-  /** Applies the datatype constructor named `tag`. */
+  /** Builds a tuple. `tag` is the name of its sort. */
   | { readonly kind: 'construct'; readonly tag: string }
-  /** Selects a field of the constructor `tag`. The result is unspecified for other constructors. */
-  | { readonly kind: 'field'; readonly tag: string; readonly field: string }
-  | { readonly kind: 'has-tag'; readonly tag: string }
+  /** Selects an item of a tuple. */
+  | { readonly kind: 'field'; readonly tag: string; readonly index: number }
   | { readonly kind: 'equal' | 'distinct' }
   | { readonly kind: 'not' | 'and' | 'or' | 'implies' | 'ite' }
   | { readonly kind: 'add' | 'at-most' | 'less' }
@@ -74,10 +73,9 @@ function operatorKey(operator: Operator): string {
     case 'apply':
       return symbolKey(operator.function);
     case 'construct':
-    case 'has-tag':
       return `${operator.kind} ${operator.tag}`;
     case 'field':
-      return `field ${operator.tag}.${operator.field}`;
+      return `field ${operator.tag}.${operator.index}`;
     case 'scale':
       return `scale ${operator.factor}`;
     case 'div':

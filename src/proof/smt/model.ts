@@ -11,7 +11,7 @@ export type Value =
   | { readonly kind: 'integer'; readonly value: number }
   /** An element of an uninterpreted sort, such as `slot0`. */
   | { readonly kind: 'element'; readonly name: string }
-  | { readonly kind: 'construct'; readonly tag: string; readonly fields: readonly Value[] };
+  | { readonly kind: 'construct'; readonly fields: readonly Value[] };
 
 export interface ShownValue {
   readonly label: string;
@@ -42,11 +42,8 @@ export function printValue(value: Value): string {
       return `${value.value}`;
     case 'element':
       return value.name;
-    case 'construct': {
-      const fields = value.fields.map(printValue).join(', ');
-      if (value.tag.startsWith('tuple(')) return `(${fields})`;
-      return value.fields.length === 0 ? value.tag : `${value.tag}(${fields})`;
-    }
+    case 'construct':
+      return `(${value.fields.map(printValue).join(', ')})`;
   }
 }
 
@@ -60,15 +57,13 @@ function readValue(read: SExpression | undefined, elements: Map<string, string>)
   if (typeof head !== 'string' || !head.startsWith('c.')) return null;
   const fields = rest.map((part) => readValue(part, elements));
   const known = fields.filter((field) => field !== null);
-  return known.length === fields.length
-    ? { kind: 'construct', tag: head.slice(2), fields: known }
-    : null;
+  return known.length === fields.length ? { kind: 'construct', fields: known } : null;
 }
 
 function readAtom(text: string, elements: Map<string, string>): Value | null {
   if (text === 'true' || text === 'false') return { kind: 'boolean', value: text === 'true' };
   if (/^\d+$/.test(text)) return { kind: 'integer', value: Number(text) };
-  if (text.startsWith('c.')) return { kind: 'construct', tag: text.slice(2), fields: [] };
+  if (text.startsWith('c.')) return { kind: 'construct', fields: [] };
   const element = /^s\.(.+)!val!\d+$/.exec(text);
   return element?.[1] === undefined
     ? null

@@ -35,8 +35,8 @@ export interface Obligation {
   readonly goal: Formula;
   readonly show: readonly ShownTerm[];
   /**
-   * Whether the obligation is outside the decidable fragments. The solver then tries quantifier
-   * instantiation, which either finds a proof or ends with `unknown`.
+   * Whether the obligation has quantifiers that make it undecidable. The solver then tries
+   * E-matching, which either finds a proof or ends with `unknown`.
    */
   readonly instantiates: boolean;
   readonly statement: Statement;

@@ -4,7 +4,6 @@
  */
 
 import { availableParallelism } from 'node:os';
-import { fragmentOf } from './fragment.ts';
 import type { Obligation } from './obligation.ts';
 import { ReplyCache } from './reply-cache.ts';
 import { readVerdict } from './smtlib/response.ts';
@@ -120,8 +119,10 @@ async function checkWithStrategy(
     onSat: valuesQuery(obligation),
     onUnsat: '(get-unsat-core)\n',
   };
-  const rejection = rejectionReason(obligation, job);
-  if (rejection !== null) return { kind: 'unsupported', reason: rejection };
+  const { length } = job.script;
+  if (length > scriptCharactersMax) {
+    return { kind: 'unknown', reason: `the query is too long (${length} characters)` };
+  }
   const reply = await solve(job, context);
   return reply.kind === 'answered'
     ? readVerdict(obligation, reply.answer, reply.details)
@@ -130,15 +131,6 @@ async function checkWithStrategy(
 
 async function solve(job: Job, { pool, cache, signal }: Context): Promise<Reply> {
   return cache.lookup(job, () => pool.submit(job, signal));
-}
-
-/** Returns why a query must not be sent (too long, or undecidable), or null if it may be sent. */
-function rejectionReason(obligation: Obligation, { script }: Job): string | null {
-  if (script.length > scriptCharactersMax) return `a text of ${script.length} characters`;
-  if (obligation.instantiates) return null;
-  const given = obligation.hypotheses.map((hypothesis) => hypothesis.formula);
-  const fragment = fragmentOf(given, obligation.goal);
-  return fragment.kind === 'err' ? fragment.error : null;
 }
 
 function withoutAnswer(reply: Exclude<Reply, { kind: 'answered' }>): Verdict {

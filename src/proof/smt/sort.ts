@@ -1,10 +1,7 @@
 /**
- * Sorts of the solver-independent logic. Ids, keys and values are uninterpreted. Tagged messages
- * and tuples are datatypes. A sort is plain data that contains its own definition, so declarations
- * can be derived from the terms.
+ * Sorts of the solver-independent logic. Ids, keys and values are uninterpreted. A sort is
+ * plain data that contains its own definition, so declarations can be derived from the terms.
  */
-
-import { invariant } from '../../base/assert.ts';
 
 export type Sort =
   | { readonly kind: 'bool' }
@@ -13,21 +10,11 @@ export type Sort =
   | { readonly kind: 'named'; readonly name: string }
   | DatatypeSort;
 
-/** A non-recursive algebraic datatype. */
+/** A tuple, which SMT-LIB declares as a datatype with one constructor. */
 export interface DatatypeSort {
   readonly kind: 'datatype';
   readonly name: string;
-  readonly constructors: readonly Constructor[];
-}
-
-export interface Constructor {
-  readonly name: string;
-  readonly fields: readonly Field[];
-}
-
-export interface Field {
-  readonly name: string;
-  readonly sort: Sort;
+  readonly items: readonly Sort[];
 }
 
 /**
@@ -47,20 +34,10 @@ export function namedSort(name: string): Sort {
   return { kind: 'named', name };
 }
 
-export function datatypeSort(name: string, constructors: readonly Constructor[]): DatatypeSort {
-  invariant(constructors.length > 0, 'a datatype has a constructor');
-  return { kind: 'datatype', name, constructors };
-}
-
-/**
- * Returns a datatype with one constructor. It is named after its fields' sorts, so tuples of the
- * same shape have the same sort.
- */
+/** Names the sort after the sorts of its items, so tuples of the same shape have the same sort. */
 export function tupleSort(items: readonly Sort[]): DatatypeSort {
   const name = `tuple(${items.map(sortKey).join(',')})`;
-  return datatypeSort(name, [
-    { name, fields: items.map((sort, index) => ({ name: `${index}`, sort })) },
-  ]);
+  return { kind: 'datatype', name, items };
 }
 
 export function functionSymbol(

@@ -6,14 +6,12 @@ import {
   and,
   apply,
   atMost,
-  construct,
   distinct,
   div,
   equal,
   exists,
   field,
   forall,
-  hasTag,
   implies,
   ite,
   less,
@@ -21,6 +19,7 @@ import {
   not,
   or,
   scale,
+  tuple,
 } from './build.ts';
 import { type Operator, type Term, termKey, type Variable } from './formula.ts';
 import type { Sort } from './sort.ts';
@@ -67,11 +66,9 @@ export function rebuild(operator: Operator, args: readonly Term[], sort: Sort): 
     case 'apply':
       return apply(operator.function, args);
     case 'construct':
-      return sort.kind === 'datatype' ? construct(sort, operator.tag, args) : arg(0);
+      return sort.kind === 'datatype' ? tuple(sort, args) : arg(0);
     case 'field':
-      return field(arg(0), operator.tag, operator.field);
-    case 'has-tag':
-      return hasTag(arg(0), operator.tag);
+      return field(arg(0), operator.index);
     case 'equal':
       return equal(arg(0), arg(1));
     case 'distinct':

@@ -9,21 +9,13 @@ export type Verdict =
       readonly kind: 'proved';
       /** Names of the hypotheses that the proof used, in the obligation's order. */
       readonly core: readonly string[];
-      /** The work done, in Z3's deterministic resource units. */
-      readonly rlimit: number;
     }
   /** The hypotheses hold and the goal does not. `values` is the counterexample. */
-  | {
-      readonly kind: 'refuted';
-      readonly values: readonly ShownValue[];
-      readonly rlimit: number;
-    }
+  | { readonly kind: 'refuted'; readonly values: readonly ShownValue[] }
   /** The hypotheses contradict each other, so they would prove anything. */
   | { readonly kind: 'vacuous' }
   /** The solver gave up: its budget ran out, or it was interrupted. */
   | { readonly kind: 'unknown'; readonly reason: string }
-  /** The obligation lies outside the decidable fragments and was not sent. */
-  | { readonly kind: 'unsupported'; readonly reason: string }
   /** The solver or its driver failed. */
   | { readonly kind: 'error'; readonly message: string };
 
@@ -43,8 +35,6 @@ export function describeVerdict(verdict: Verdict): string {
       return 'not proved: the hypotheses contradict each other';
     case 'unknown':
       return `not proved: ${verdict.reason}`;
-    case 'unsupported':
-      return `not proved: outside the decidable fragments, ${verdict.reason}`;
     case 'error':
       return `not proved: the solver failed, ${verdict.message}`;
     default:

@@ -8,7 +8,6 @@ import {
   apply,
   atMost,
   boolean,
-  construct,
   distinct,
   div,
   equal,
@@ -16,7 +15,6 @@ import {
   falsity,
   field,
   forall,
-  hasTag,
   iff,
   implies,
   integer,
@@ -34,7 +32,6 @@ import {
 import { freeVariables, type Term, termKey } from '../../../src/proof/smt/formula.ts';
 import {
   boolSort,
-  datatypeSort,
   functionSymbol,
   intSort,
   namedSort,
@@ -68,17 +65,9 @@ test('trivial terms are simplified', () => {
   expect(forall([x], truth)).toEqual(truth);
 });
 
-test('values of datatypes are equal when tag and fields are', () => {
-  const message = datatypeSort('Message', [
-    { name: 'ask', fields: [{ name: 'of', sort: intSort }] },
-    { name: 'stop', fields: [] },
-  ]);
-  const ask = construct(message, 'ask', [x]);
-  expect(equal(ask, construct(message, 'ask', [y]))).toEqual(equal(x, y));
-  expect(equal(ask, construct(message, 'stop', []))).toEqual(falsity);
-  expect(field(ask, 'ask', 'of')).toEqual(x);
-  expect(hasTag(ask, 'stop')).toEqual(falsity);
+test('tuples are equal when their items are', () => {
   const pair = tupleSort([intSort, boolSort]);
+  expect(field(tuple(pair, [x, p]), 0)).toEqual(x);
   expect(equal(tuple(pair, [x, p]), tuple(pair, [y, p]))).toEqual(equal(x, y));
 });
 

@@ -11,7 +11,6 @@ import {
   implies,
   integer,
   less,
-  not,
   or,
   truth,
   variable,
@@ -70,17 +69,6 @@ export function contradictory(): Obligation {
     hypotheses: [
       bound(0),
       { name: 'positive', formula: less(integer(0), n), text: 'n is positive' },
-    ],
-    goal: falsity,
-  });
-}
-
-export function endless(): Obligation {
-  const x = variable('x', key);
-  const next = functionSymbol('next', [key], key);
-  return example('endless', {
-    hypotheses: [
-      { name: 'moves', formula: forall([x], not(equal(apply(next, [x]), x))), text: 'next moves' },
     ],
     goal: falsity,
   });

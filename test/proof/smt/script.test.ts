@@ -3,19 +3,17 @@
 import { expect, test } from 'vitest';
 import {
   add,
-  and,
   apply,
   atMost,
-  construct,
   equal,
   exists,
   field,
   forall,
-  hasTag,
   implies,
   integer,
   mod,
   scale,
+  tuple,
   variable,
 } from '../../../src/proof/smt/build.ts';
 import { parseValues, printValue } from '../../../src/proof/smt/model.ts';
@@ -24,23 +22,14 @@ import { parseSExpressions } from '../../../src/proof/smt/smtlib/s-expression.ts
 import { smtScript, valuesQuery } from '../../../src/proof/smt/smtlib/script.ts';
 import {
   boolSort,
-  datatypeSort,
   functionSymbol,
   intSort,
   namedSort,
+  tupleSort,
 } from '../../../src/proof/smt/sort.ts';
 
 const slot = namedSort('Slot');
-const message = datatypeSort('Message', [
-  {
-    name: 'ask',
-    fields: [
-      { name: 'slot', sort: slot },
-      { name: 'count', sort: intSort },
-    ],
-  },
-  { name: 'stop', fields: [] },
-]);
+const message = tupleSort([slot, intSort]);
 const s = variable('slot', slot);
 const m = variable('m', message);
 const parts: ObligationParts = {
@@ -50,12 +39,12 @@ const parts: ObligationParts = {
   hypotheses: [
     {
       name: 'asked',
-      formula: and([hasTag(m, 'ask'), equal(field(m, 'ask', 'slot'), s)]),
+      formula: equal(field(m, 0), s),
       text: 'm asks for slot',
     },
     {
       name: 'small',
-      formula: atMost(add([scale(-2, field(m, 'ask', 'count')), integer(-1)]), integer(5)),
+      formula: atMost(add([scale(-2, field(m, 1)), integer(-1)]), integer(5)),
       text: 'small',
     },
     {
@@ -64,7 +53,7 @@ const parts: ObligationParts = {
       text: 'another slot',
     },
   ],
-  goal: equal(m, construct(message, 'ask', [s, integer(0)])),
+  goal: equal(m, tuple(message, [s, integer(0)])),
   show: [{ label: 'm', term: m }],
 };
 
@@ -82,22 +71,21 @@ test('an obligation prints as the expected script', () => {
 (set-option :smt.qi.lazy_threshold 20.0)
 (set-option :smt.case_split 1)
 (declare-sort s.Slot 0)
-(declare-datatypes ((s.Message 0)) (((c.ask (c.ask.slot s.Slot) (c.ask.count Int)) (c.stop))))
-(declare-fun v.m () s.Message)
+(declare-datatypes ((|s.tuple(named:Slot,int)| 0)) (((|c.tuple(named:Slot,int)| (|c.tuple(named:Slot,int).0| s.Slot) (|c.tuple(named:Slot,int).1| Int)))))
+(declare-fun v.m () |s.tuple(named:Slot,int)|)
 (declare-fun v.slot () s.Slot)
 (declare-fun v.slot~1 () Int)
-(assert (! (and ((_ is c.ask) v.m) (= (c.ask.slot v.m) v.slot)) :named h.0))
-(assert (! (<= (+ (* (- 2) (c.ask.count v.m)) (- 1)) 5) :named h.1))
+(assert (! (= (|c.tuple(named:Slot,int).0| v.m) v.slot) :named h.0))
+(assert (! (<= (+ (* (- 2) (|c.tuple(named:Slot,int).1| v.m)) (- 1)) 5) :named h.1))
 (assert (! (= (mod v.slot~1 4) 3) :named h.2))
 (push 1)
 (echo "#vacuity")
 (check-sat)
 (pop 1)
-(assert (! (not (= v.m (c.ask v.slot 0))) :named goal))
+(assert (! (not (= v.m (|c.tuple(named:Slot,int)| v.slot 0))) :named goal))
 (echo "#main")
 (check-sat)
 (get-info :reason-unknown)
-(get-info :rlimit)
 `);
   expect(valuesQuery(obligation(parts))).toBe('(get-value (v.m))\n');
 });
@@ -152,14 +140,14 @@ test('values of a model get short names', () => {
     ],
   });
   const answer =
-    '((v.m (c.ask s.Slot!val!7 (- 3)))\n (v.slot s.Slot!val!2) (v.t (as s.Slot!val!7 s.Slot)) (v.n 4))';
+    '((v.m (|c.tuple(named:Slot,int)| s.Slot!val!7 (- 3)))\n (v.slot s.Slot!val!2) (v.t (as s.Slot!val!7 s.Slot)) (v.n 4))';
   const values = parseValues(several, answer);
   expect(values?.map(({ label, value }) => `${label} = ${printValue(value)}`)).toEqual([
-    'm = ask(slot0, -3)',
+    'm = (slot0, -3)',
     's = slot1',
     't = slot0',
     'n = 4',
   ]);
-  expect(parseValues(several, '((v.m c.stop))')).toBeNull();
+  expect(parseValues(several, '((v.m 1))')).toBeNull();
   expect(parseValues(several, answer.replace('(- 3)', '(lambda x)'))).toBeNull();
 });

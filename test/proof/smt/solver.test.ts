@@ -2,21 +2,13 @@
 
 import { execFileSync } from 'node:child_process';
 import { afterAll, expect, test } from 'vitest';
-import { apply, equal, forall, not, or, variable } from '../../../src/proof/smt/build.ts';
+import { apply, forall, or, variable } from '../../../src/proof/smt/build.ts';
 import { printValue } from '../../../src/proof/smt/model.ts';
 import { obligation } from '../../../src/proof/smt/obligation.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { boolSort, functionSymbol, namedSort } from '../../../src/proof/smt/sort.ts';
 import { describeVerdict } from '../../../src/proof/smt/verdict.ts';
-import {
-  anyKeys,
-  contradictory,
-  endless,
-  pigeons,
-  quantified,
-  samePartition,
-  trivial,
-} from './examples.ts';
+import { anyKeys, contradictory, pigeons, quantified, samePartition, trivial } from './examples.ts';
 
 const solver = createSolver({ rlimit: 200_000, wallMs: 20_000 });
 afterAll(() => solver.dispose());
@@ -58,13 +50,6 @@ test('a quantifier may shadow a constant that a definition uses', async () => {
 
 test('contradictory hypotheses prove nothing', async () => {
   expect(await solver.check(contradictory())).toEqual({ kind: 'vacuous' });
-});
-
-test('an undecidable obligation is not sent to the solver', async () => {
-  const verdict = await solver.check(endless());
-  expect(describeVerdict(verdict)).toBe(
-    'not proved: outside the decidable fragments, instantiating Key, then Key need not end',
-  );
 });
 
 test('an exhausted budget deterministically gives unknown', async () => {

@@ -311,7 +311,7 @@ class Encoder {
         if (whole.sort.kind !== 'datatype') {
           return this.#opaque(`component/${expression.index}`, [expression.of], expression);
         }
-        return smt.field(whole, whole.sort.name, `${expression.index}`);
+        return smt.field(whole, expression.index);
       }
       case 'set':
         return this.#opaque(`set/${expression.items.length}`, expression.items, expression);

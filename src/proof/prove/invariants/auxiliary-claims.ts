@@ -96,13 +96,6 @@ class Columns {
       return;
     }
     if (term.kind !== 'compound' || term.operator.kind !== 'construct') return;
-    const { tag } = term.operator;
-    const { sort } = value;
-    if (sort.kind !== 'datatype') return;
-    const fields = sort.constructors.find((each) => each.name === tag)?.fields ?? [];
-    for (const [index, item] of term.args.entries()) {
-      const name = fields[index]?.name;
-      if (name !== undefined) this.#note(item, field(value, tag, name));
-    }
+    for (const [index, item] of term.args.entries()) this.#note(item, field(value, index));
   }
 }

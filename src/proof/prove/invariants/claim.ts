@@ -149,11 +149,10 @@ export function instantiate(
 export class Matcher {
   readonly equations: Formula[] = [];
   readonly #open: Set<string>;
-  readonly #found: Map<string, Term>;
+  readonly #found = new Map<string, Term>();
 
-  constructor(open: readonly Variable[], known: Substitution = new Map()) {
+  constructor(open: readonly Variable[]) {
     this.#open = new Set(open.map(termKey));
-    this.#found = new Map(known);
   }
 
   add(patterns: readonly Term[], terms: readonly Term[]): void {

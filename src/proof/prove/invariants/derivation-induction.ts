@@ -28,6 +28,7 @@ import {
   renameClaim,
 } from './claim.ts';
 import { unstableName } from './history.ts';
+import type { NamedFormula } from './tick.ts';
 
 export interface Case {
   readonly claim: Claim;
@@ -91,7 +92,7 @@ export function obligationOf(found: Case, { proved, assumed }: Assumptions): Obl
     ])
     .flatMap(withFlushedSource);
   const possible: ConditionalFact[] = facts.map(({ atom }) => ({ atom, if: truth }));
-  const known: Named[] = [];
+  const known: NamedFormula[] = [];
   const use = (each: Claim, chosen: readonly Fact[]): void => {
     const copy = renameClaim(each, `by${known.length}`);
     const used = instantiate(
@@ -127,11 +128,6 @@ export function obligationOf(found: Case, { proved, assumed }: Assumptions): Obl
   });
 }
 
-interface Named {
-  readonly name: string;
-  readonly formula: Formula;
-}
-
 /** Adds, for a `stable` fact, the earlier fact that was flushed. */
 function withFlushedSource(fact: Fact): readonly Fact[] {
   const { relation, args } = fact.atom;
@@ -141,7 +137,7 @@ function withFlushedSource(fact: Fact): readonly Fact[] {
 }
 
 /** Instantiates the declared keys of client channels for each pair of messages. */
-function clientKeyInstances(possible: readonly ConditionalFact[]): readonly Named[] {
+function clientKeyInstances(possible: readonly ConditionalFact[]): readonly NamedFormula[] {
   const sent = possible.filter(({ atom }) => atom.relation.dependencies.length > 0);
   return pairs(sent).flatMap(([one, other]) =>
     fdInstances([one.atom, other.atom]).map(({ name, formula }) => ({

@@ -5,16 +5,16 @@
 
 import { atomOf } from '../../../language/ir/clause.ts';
 import { and, equal, forall, implies, or, variable } from '../../smt/build.ts';
-import { type Formula, type Term, termKey } from '../../smt/formula.ts';
+import { type Formula, termKey } from '../../smt/formula.ts';
 import { substitute } from '../../smt/substitute.ts';
 import { encodeClauses } from '../encode/clause.ts';
 import type { Atom, Clause, Relation } from '../encode/relational.ts';
 import { uninterpreted } from '../encode/sorts.ts';
 import { elementOf, isIn, setSort, sizeOf } from './cardinality.ts';
-import { extremumSubstitution, Matcher } from './claim.ts';
+import { extremumSubstitution } from './claim.ts';
 import type { History } from './history.ts';
 import { encodedRelation } from './role-clauses.ts';
-import { columnVariables, existsOf, type NamedFormula } from './tick.ts';
+import { columnVariables, derivationFormula, type NamedFormula } from './tick.ts';
 
 /** A set of history relations, and the provenance axioms for them. */
 export class Origins {
@@ -71,23 +71,12 @@ export class Origins {
         ...atoms.filter((atom) => this.names.has(atom.relation.name)).map(holds),
         ...conditions.map(({ formula }) => formula),
       ]);
-    const derivation = (
-      clause: Clause,
-      patterns: readonly Term[],
-      terms: readonly Term[],
-    ): Formula => {
-      const matcher = new Matcher(clause.variables);
-      matcher.add(patterns, terms);
-      return existsOf(
-        clause,
-        and([...matcher.equations, body(clause)].map((each) => matcher.of(each))),
-      );
-    };
     const laws: Formula[] = [];
     const alternatives = clauses.map((clause) => {
       const picked = extremumSubstitution(clause.aggregates);
-      const derived = derivation(
+      const derived = derivationFormula(
         clause,
+        body(clause),
         clause.head.args.map((arg) => substitute(arg, picked)),
         args,
       );
@@ -107,7 +96,7 @@ export class Origins {
           [any, ...args],
           implies(
             and([holds({ relation, args }), isIn(any, counted)]),
-            derivation(clause, [...group, element], [...groupOfAny, any]),
+            derivationFormula(clause, body(clause), [...group, element], [...groupOfAny, any]),
           ),
         ),
       );

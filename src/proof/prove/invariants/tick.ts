@@ -79,6 +79,19 @@ export function existsOf(clause: HasVariables, formula: Formula): Formula {
   return exists(ownFreeVariables(clause, formula), formula);
 }
 
+/** States that `body` holds for some values of the clause under which `patterns` equal `terms`. */
+export function derivationFormula(
+  clause: HasVariables,
+  body: Formula,
+  patterns: readonly Term[],
+  terms: readonly Term[],
+): Formula {
+  const matcher = new Matcher(clause.variables);
+  matcher.add(patterns, terms);
+  const matched = [...matcher.equations, body].map((each) => matcher.of(each));
+  return existsOf(clause, and(matched));
+}
+
 function ownFreeVariables({ variables }: HasVariables, formula: Formula): readonly Variable[] {
   const own = new Set(variables.map(termKey));
   return freeVariables(formula).filter((each) => own.has(termKey(each)));
@@ -203,12 +216,8 @@ export class Tick {
     ];
   }
 
-  /** States that the body holds for some values under which `patterns` equal `terms`. */
   #derivation(clause: RoleClause, patterns: readonly Term[], terms: readonly Term[]): Formula {
-    const matcher = new Matcher(clause.variables);
-    matcher.add(patterns, terms);
-    const body = and([...matcher.equations, this.body(clause)].map((each) => matcher.of(each)));
-    return existsOf(clause, body);
+    return derivationFormula(clause, this.body(clause), patterns, terms);
   }
 
   /**

@@ -53,7 +53,6 @@ export interface CoPartitionLemma {
   readonly clause: Clause;
   /** The key of each relation of the component. A head without an entry is an output. */
   readonly keys: ReadonlyMap<string, PartitionKey>;
-  readonly given?: readonly Hypothesis[];
   readonly equations?: EquationsOf;
 }
 
@@ -84,7 +83,7 @@ export function satisfies({ relation, args }: Atom, { column, value }: RelationE
 }
 
 export function coPartition(lemma: CoPartitionLemma): Obligation {
-  const { rule, clause, keys, given = [], equations = () => [] } = lemma;
+  const { rule, clause, keys, equations = () => [] } = lemma;
   const first = copyClause(clause, '1');
   const second = copyClause(clause, '2');
   const partitions = partitionsOf(first, keys);
@@ -94,7 +93,6 @@ export function coPartition(lemma: CoPartitionLemma): Obligation {
     lemma: 'co-partition',
     title: `the facts of each derivation by ${clause.name} are on one partition`,
     hypotheses: mergeHypotheses([
-      ...given,
       ...equationInstances(grouped ? [...first.body, ...second.body] : first.body, equations),
       ...conditionHypotheses(grouped ? [first, second] : [first]),
       ...(grouped

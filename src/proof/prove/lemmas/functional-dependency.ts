@@ -31,8 +31,6 @@ export interface FunctionalDependencyLemma {
   /** Initial facts, as clauses without a body. They never coexist with facts from `:+` clauses. */
   readonly initial?: readonly Clause[];
   readonly dependency: Dependency;
-  /** Additional declared hypotheses. */
-  readonly given?: readonly Hypothesis[];
 }
 
 export function functionalDependency(lemma: FunctionalDependencyLemma): readonly Obligation[] {
@@ -46,7 +44,7 @@ export function functionalDependency(lemma: FunctionalDependencyLemma): readonly
 }
 
 function dependencyOfPair(
-  { rule, dependency, given = [] }: FunctionalDependencyLemma,
+  { rule, dependency }: FunctionalDependencyLemma,
   first: Clause,
   second: Clause,
 ): Obligation {
@@ -59,10 +57,9 @@ function dependencyOfPair(
     rule,
     lemma: 'functional dependency',
     title: `${printDependency(first.head.relation, dependency)} in ${first.name} and ${second.name}`,
-    hypotheses: mergeHypotheses([
-      ...given,
-      ...(together ? dependenciesOfOneState(left, right) : factsOfTwoStates(left, right)),
-    ]),
+    hypotheses: mergeHypotheses(
+      together ? dependenciesOfOneState(left, right) : factsOfTwoStates(left, right),
+    ),
     // The bodies belong in the goal. As hypotheses, mutually exclusive bodies would give `vacuous`.
     goal: implies(
       and([

@@ -3,9 +3,8 @@
  * occurrence, so equal obligations print identically.
  */
 
-import { invariant } from '../../../base/assert.ts';
 import { type Compound, freeVariables, type Term, visit } from '../formula.ts';
-import { type DatatypeSort, type FunctionSymbol, type Sort, sortKey, symbolKey } from '../sort.ts';
+import { type DatatypeSort, type FunctionSymbol, type Sort, symbolKey } from '../sort.ts';
 
 export interface Declarations {
   /** Names of uninterpreted sorts. */
@@ -56,20 +55,7 @@ function addFunction(
 
 function addSort(sort: Sort, sorts: Set<string>, datatypes: Map<string, DatatypeSort>): void {
   if (sort.kind === 'named') sorts.add(sort.name);
-  if (sort.kind !== 'datatype') return;
-  const known = datatypes.get(sort.name);
-  if (known !== undefined) {
-    invariant(known === sort || shape(known) === shape(sort), 'one datatype has one definition');
-    return;
-  }
-  for (const { fields } of sort.constructors) {
-    for (const field of fields) addSort(field.sort, sorts, datatypes);
-  }
+  if (sort.kind !== 'datatype' || datatypes.has(sort.name)) return;
+  for (const item of sort.items) addSort(item, sorts, datatypes);
   datatypes.set(sort.name, sort);
-}
-
-function shape(sort: DatatypeSort): string {
-  return sort.constructors
-    .map(({ name, fields }) => `${name}(${fields.map((f) => `${f.name}:${sortKey(f.sort)}`)})`)
-    .join('|');
 }

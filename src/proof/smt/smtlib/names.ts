@@ -11,8 +11,8 @@ export interface Names {
   readonly sort: (sort: Sort) => string;
   readonly variable: (variable: Variable) => string;
   readonly function: (symbol: FunctionSymbol) => string;
-  readonly tag: (datatype: string, tag: string) => string;
-  readonly field: (datatype: string, tag: string, field: string) => string;
+  readonly tag: (tuple: string) => string;
+  readonly field: (tuple: string, index: number) => string;
   /** Assigns a name to a shared term. */
   readonly define: (term: Compound) => string;
   /** Returns the name of a term, or undefined if it was not defined. */
@@ -46,8 +46,8 @@ export function createNames(): Names {
         ? name('v', base, termKey({ kind: 'variable', name: base, sort: result }))
         : name('f', base, symbolKey(symbol));
     },
-    tag: (datatype, tag) => name('c', tag, `${datatype} ${tag}`),
-    field: (datatype, tag, field) => name('c', `${tag}.${field}`, `${datatype} ${tag} ${field}`),
+    tag: (tuple) => name('c', tuple, tuple),
+    field: (tuple, index) => name('c', `${tuple}.${index}`, `${tuple} ${index}`),
     define: (term) => {
       const chosen = `d.${definitions.size}`;
       definitions.set(term, chosen);

@@ -1,6 +1,5 @@
 /** Prints declarations, terms and whole statements as SMT-LIB 2.6. */
 
-import { invariant } from '../../../base/assert.ts';
 import type { Compound, Formula, Term } from '../formula.ts';
 import type { DatatypeSort } from '../sort.ts';
 import type { Declarations } from './declaration.ts';
@@ -18,13 +17,10 @@ export function printDeclarations(declarations: Declarations, names: Names): rea
 }
 
 function printDatatype(datatype: DatatypeSort, names: Names): string {
-  const constructors = datatype.constructors.map(({ name: tag, fields }) => {
-    const columns = fields.map(
-      ({ name, sort }) => ` (${names.field(datatype.name, tag, name)} ${names.sort(sort)})`,
-    );
-    return `(${names.tag(datatype.name, tag)}${columns.join('')})`;
-  });
-  return `(declare-datatypes ((${names.sort(datatype)} 0)) ((${constructors.join(' ')})))`;
+  const { name, items } = datatype;
+  const fields = items.map((item, index) => ` (${names.field(name, index)} ${names.sort(item)})`);
+  const declared = `(${names.tag(name)}${fields.join('')})`;
+  return `(declare-datatypes ((${names.sort(datatype)} 0)) ((${declared})))`;
 }
 
 /** The minimum length of a definition, in characters. Shorter terms are more readable inline. */
@@ -94,16 +90,14 @@ function printCompound(term: Compound, names: Names): string {
 }
 
 /** Prints the head of a compound term. */
-function printOperator({ operator, args, sort }: Compound, names: Names): string {
+function printOperator({ operator }: Compound, names: Names): string {
   switch (operator.kind) {
     case 'apply':
       return names.function(operator.function);
     case 'construct':
-      return names.tag(datatypeName(sort), operator.tag);
+      return names.tag(operator.tag);
     case 'field':
-      return names.field(datatypeName(args[0]?.sort), operator.tag, operator.field);
-    case 'has-tag':
-      return `(_ is ${names.tag(datatypeName(args[0]?.sort), operator.tag)})`;
+      return names.field(operator.tag, operator.index);
     case 'forall':
     case 'exists': {
       const bound = operator.variables.map((v) => `(${names.variable(v)} ${names.sort(v.sort)})`);
@@ -122,11 +116,6 @@ function printOperator({ operator, args, sort }: Compound, names: Names): string
     default:
       return operator.kind;
   }
-}
-
-function datatypeName(sort: Term['sort'] | undefined): string {
-  invariant(sort?.kind === 'datatype', 'constructors and fields belong to datatypes');
-  return sort.name;
 }
 
 /** The printed hypotheses and goal of an obligation, shared by its id and all of its scripts. */

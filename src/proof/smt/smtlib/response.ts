@@ -9,7 +9,7 @@ import type { Verdict } from '../verdict.ts';
 import { parseSExpressions } from './s-expression.ts';
 
 const checkPattern =
-  /^#vacuity\n(sat|unsat|unknown)\n#main\n(sat|unsat|unknown)\n\(:reason-unknown "(.*)"\)\n\(:rlimit (\d+)\)\n*$/;
+  /^#vacuity\n(sat|unsat|unknown)\n#main\n(sat|unsat|unknown)\n\(:reason-unknown "(.*)"\)\n*$/;
 
 /**
  * Parses the output of `smtScript`. `details` is the model after `sat`, or the core after `unsat`.
@@ -17,14 +17,13 @@ const checkPattern =
 export function readVerdict(obligation: Obligation, answer: string, details: string): Verdict {
   const problem = reportedError(answer) ?? reportedError(details);
   if (problem !== null) return { kind: 'error', message: problem };
-  const [, vacuity, main, reason, work] = checkPattern.exec(answer) ?? [];
+  const [, vacuity, main, reason] = checkPattern.exec(answer) ?? [];
   if (main === undefined)
     return { kind: 'error', message: `unexpected answer: ${excerpt(answer)}` };
   if (vacuity === 'unsat') return { kind: 'vacuous' };
-  const rlimit = Number(work);
   if (main === 'sat') {
     const values = parseValues(obligation, details);
-    if (values !== null) return { kind: 'refuted', values, rlimit };
+    if (values !== null) return { kind: 'refuted', values };
     return { kind: 'error', message: `unexpected values: ${excerpt(details)}` };
   }
   if (main === 'unknown') return { kind: 'unknown', reason: explain(reason ?? '') };
@@ -34,7 +33,7 @@ export function readVerdict(obligation: Obligation, answer: string, details: str
     return { kind: 'unknown', reason: 'the hypotheses may contradict each other' };
   }
   const core = parseCore(obligation, details);
-  if (core !== null) return { kind: 'proved', core, rlimit };
+  if (core !== null) return { kind: 'proved', core };
   return { kind: 'error', message: `unexpected core: ${excerpt(details)}` };
 }
 

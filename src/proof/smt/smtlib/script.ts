@@ -34,6 +34,17 @@ export interface ScriptOptions {
  */
 export type InstantiationStrategy = 'shallow' | 'deep' | 'structured';
 
+/** The marker that a script echoes before the main check. */
+export const mainMark = '#main';
+
+/** The commands that check whether the hypotheses are satisfiable. */
+export const printVacuity: readonly string[] = [
+  '(push 1)',
+  '(echo "#vacuity")',
+  '(check-sat)',
+  '(pop 1)',
+];
+
 /**
  * Prints all options, even those at their defaults, because options leak from one script to the
  * next in the same solver instance. The budget is `rlimit`, which unlike a timeout is
@@ -69,15 +80,11 @@ export function smtScript({ statement }: Obligation, options: ScriptOptions = {}
     ...printOptions(options),
     ...statement.preamble,
     ...statement.hypotheses.map((text, index) => `(assert (! ${text} :named h.${index}))`),
-    '(push 1)',
-    '(echo "#vacuity")',
-    '(check-sat)',
-    '(pop 1)',
+    ...printVacuity,
     `(assert (! (not ${statement.goal}) :named goal))`,
-    '(echo "#main")',
+    `(echo "${mainMark}")`,
     '(check-sat)',
     '(get-info :reason-unknown)',
-    '(get-info :rlimit)',
   ]);
 }
 

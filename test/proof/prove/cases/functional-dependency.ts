@@ -7,10 +7,10 @@ import {
   relation,
 } from '../../../../src/proof/prove/encode/relational.ts';
 import { functionalDependency } from '../../../../src/proof/prove/lemmas/functional-dependency.ts';
-import { apply, construct, equal } from '../../../../src/proof/smt/build.ts';
+import { apply, boolean, equal, tuple } from '../../../../src/proof/smt/build.ts';
 import type { Formula } from '../../../../src/proof/smt/formula.ts';
 import type { Obligation } from '../../../../src/proof/smt/obligation.ts';
-import { datatypeSort, functionSymbol } from '../../../../src/proof/smt/sort.ts';
+import { boolSort, functionSymbol, tupleSort } from '../../../../src/proof/smt/sort.ts';
 import {
   anyProposal,
   b,
@@ -48,10 +48,7 @@ const inverse = functionSymbol('inverse', [slotSort], slotSort);
 const moved = (conditions: readonly Formula[]): Clause =>
   clause({ head: atom(chosen, [apply(f, [s]), v]), body: [atom(proposal, [s, v])], conditions });
 
-const key = datatypeSort('Key', [
-  { name: 'client', fields: [{ name: 'id', sort: nodeSort }] },
-  { name: 'server', fields: [{ name: 'id', sort: nodeSort }] },
-]);
+const key = tupleSort([boolSort, nodeSort]);
 const tagged = relation('tagged', [
   ['key', key],
   ['value', valueSort],
@@ -75,7 +72,7 @@ const fromServer = relation(
 const tag = (name: string, which: string, input: Relation): Clause =>
   clause({
     name,
-    head: atom(tagged, [construct(key, which, [n]), v]),
+    head: atom(tagged, [tuple(key, [boolean(which === 'client'), n]), v]),
     body: [atom(input, [n, v])],
   });
 
