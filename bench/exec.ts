@@ -10,9 +10,10 @@
  */
 
 import { Machine } from '../src/engine/exec/machine.ts';
-import { initialState, settle } from '../src/engine/exec/node.ts';
+import { initialState } from '../src/engine/exec/node.ts';
 import type { Program } from '../src/language/ir/program.ts';
 import { loadProgram } from '../src/language/syntax/load.ts';
+import { settle } from '../test/engine/exec/settle.ts';
 import { type Recorded, recordInputs } from './recorded-inputs.ts';
 import { shippedText } from './shipped.ts';
 

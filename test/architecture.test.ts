@@ -179,6 +179,15 @@ function unusedExports(
     .filter((name) => !imported.has(name));
 }
 
+/** Exports that their own file does not use, and that none of `users` imports. */
+function deadExports(
+  files: readonly SourceFacts[],
+  users: readonly SourceFacts[],
+): readonly string[] {
+  const usedAtHome = new Set(files.flatMap((file) => file.usedExports));
+  return unusedExports(files, users).filter((name) => !usedAtHome.has(name));
+}
+
 function reachedFrom({ path, imports, started }: SourceFacts): readonly string[] {
   return [...imports, ...started].filter((target) => target !== path);
 }
@@ -282,6 +291,13 @@ test('every exported value is imported somewhere', () => {
   expect(unusedExports(sources, [...sources, ...testsAndBenchmarks])).toEqual([]);
 });
 
+test('no exported value exists only for the tests', () => {
+  const benchmarks = testsAndBenchmarks.filter(({ path }) => path.startsWith('bench/'));
+  // The catalog of rules also lists them by kind, for the tests that cover every rule.
+  const checked = sources.filter(({ path }) => path !== 'rules/index.ts');
+  expect(deadExports(checked, [...sources, ...benchmarks])).toEqual([]);
+});
+
 test('only the public entry points re-export', () => {
   const barrels = sources.filter((file) => file.reexports && !publicEntries.includes(file.path));
   expect(barrels.map((file) => file.path)).toEqual([]);
@@ -369,6 +385,8 @@ test('each check detects a violation', () => {
     ),
   );
   expect(unusedExports([bad], [bad])).toEqual(['src/engine/exec/bad.ts#noise']);
+  const library = factsOf('src/base/a.ts', 'export const a = 1; export const b = a;');
+  expect(deadExports([library], [])).toEqual(['src/base/a.ts#b']);
   expect(bad.reexports).toBe(true);
   const borrower = factsOf('rules/alias/rule.ts', "import { relay } from '../relay/rule.ts';");
   expect(crossRuleImports(borrower)).toEqual(['rules/alias/rule.ts imports rules/relay/rule.ts']);

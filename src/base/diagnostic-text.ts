@@ -1,6 +1,6 @@
 /**
  * Formats diagnostics for the terminal: a header, the location, a source snippet with labels, then
- * notes and help. `renderShort` gives a one-line form for editors.
+ * notes and help.
  */
 
 import { counted } from './counted.ts';
@@ -66,19 +66,6 @@ export function renderDiagnostic(
   options: RenderOptions = defaultRenderOptions,
 ): string {
   return renderOne(diagnostic, diagnostic.source ?? source, options).join('\n');
-}
-
-/** Renders one diagnostic as `file:line:column: severity[CODE]: message (first help)`. */
-export function renderShort(diagnostic: Diagnostic, source: Source | undefined): string {
-  const { source: text = source, span } = diagnostic;
-  const position = text === undefined || span === undefined ? '' : location(locationOf(text, span));
-  const file = position === '' && source !== undefined ? source.name : position;
-  const help =
-    diagnostic.help[0] === undefined ? '' : ` (${diagnostic.help[0].split('\n').join(' ')})`;
-  const prefix = file === '' ? '' : `${file}: `;
-  return visible(
-    `${prefix}${diagnostic.severity}[${diagnostic.code}]: ${diagnostic.message}${help}`,
-  );
 }
 
 /** Formats the summary line, such as `paxos.ir: 2 errors, 1 warning (1 more not shown)`. */

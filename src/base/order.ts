@@ -20,10 +20,6 @@ export function compareStrings(a: string, b: string): number {
   return a > b ? 1 : 0;
 }
 
-export function compareBooleans(a: boolean, b: boolean): number {
-  return Number(a) - Number(b);
-}
-
 /** Lexicographic order on arrays. A proper prefix sorts first. */
 export function compareArrays<T>(compare: Comparator<T>): Comparator<readonly T[]> {
   return (a, b) => {
@@ -39,10 +35,6 @@ export function compareArrays<T>(compare: Comparator<T>): Comparator<readonly T[
 /** Compares items by a key. The keys must be all strings or all numbers. */
 export function by<T>(key: (item: T) => string | number): Comparator<T> {
   return (a, b) => compareKeys(key(a), key(b));
-}
-
-export function reversed<T>(compare: Comparator<T>): Comparator<T> {
-  return (a, b) => compare(b, a);
 }
 
 /** Combines comparators: each one breaks the ties of those before it. */

@@ -15,10 +15,6 @@ export function err<E>(error: E): Err<E> {
   return { kind: 'err', error };
 }
 
-export function isOk<T, E>(result: Result<T, E>): result is Ok<T> {
-  return result.kind === 'ok';
-}
-
 /** Applies `transform` to the value. An error passes through unchanged. */
 export function map<T, U, E>(result: Result<T, E>, transform: (value: T) => U): Result<U, E> {
   return result.kind === 'ok' ? ok(transform(result.value)) : result;

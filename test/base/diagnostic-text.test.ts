@@ -9,7 +9,6 @@ import {
   plainPalette,
   renderDiagnostic,
   renderDiagnostics,
-  renderShort,
 } from '../../src/base/diagnostic-text.ts';
 import type { Source, Span } from '../../src/base/source.ts';
 
@@ -178,9 +177,6 @@ test('a diagnostic without a span has no snippet', () => {
     'error[CF0001]: no parameter `g`\n  = help: the program has: `f`',
   );
   expect(renderDiagnostics([diagnostic], undefined)).toContain('\n\n1 error, 0 warnings\n');
-  expect(renderShort(diagnostic, source)).toBe(
-    'paxos.ir: error[CF0001]: no parameter `g` (the program has: `f`)',
-  );
 });
 
 test('an empty list of diagnostics renders as the empty string', () => {
@@ -255,12 +251,6 @@ test('a very long line is cut around the span', () => {
 test('control characters are made visible', () => {
   const rendered = snippetFor('a\u001b[31m\u0000\ud800\u202eb', { start: 8, end: 9 });
   expect(rendered).toContain('1 | a␛[31m␀\ufffd\ufffdb\n  |         ^ this');
-});
-
-test('the short form is one line', () => {
-  expect(renderShort(unknownRelation, source)).toBe(
-    'paxos.ir:10:16: error[IR0201]: unknown relation `p2bb` (did you mean `p2b`?)',
-  );
 });
 
 test('diagnostics beyond the limit are only counted', () => {

@@ -7,11 +7,9 @@ import { canonicalJson, sha256 } from '../../src/base/digest.ts';
 import {
   by,
   compareArrays,
-  compareBooleans,
   compareNumbers,
   compareStrings,
   inOrder,
-  reversed,
   sorted,
   sortedBy,
   sortedStrings,
@@ -20,7 +18,6 @@ import {
 test('strings compare by code unit, not by locale', () => {
   expect(sortedStrings(['ä', 'a', 'Z', 'z', 'a'])).toEqual(['Z', 'a', 'z', 'ä']);
   expect(compareStrings('a', 'a')).toBe(0);
-  expect(sorted([true, false], compareBooleans)).toEqual([false, true]);
 });
 
 test('sorting is stable and does not mutate its input', () => {
@@ -31,10 +28,10 @@ test('sorting is stable and does not mutate its input', () => {
   ];
   expect(sortedBy(items, (item) => item.key).map((item) => item.tag)).toEqual(['b', 'a', 'c']);
   const order = inOrder<{ key: number; tag: string }>(
-    reversed(by((item) => item.key)),
-    reversed(by((item) => item.tag)),
+    by((item) => item.key),
+    by((item) => item.tag),
   );
-  expect(sorted(items, order).map((item) => item.tag)).toEqual(['c', 'a', 'b']);
+  expect(sorted(items.toReversed(), order).map((item) => item.tag)).toEqual(['b', 'a', 'c']);
   expect(items.map((item) => item.tag)).toEqual(['a', 'b', 'c']);
 });
 

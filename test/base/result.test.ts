@@ -1,7 +1,7 @@
 /** Tests of the `Result` combinators. */
 
 import { expect, test } from 'vitest';
-import { all, andThen, err, isOk, map, mapErr, ok, type Result } from '../../src/base/result.ts';
+import { all, andThen, err, map, mapErr, ok, type Result } from '../../src/base/result.ts';
 
 const parse = (text: string): Result<number, readonly string[]> =>
   /^\d+$/.test(text) ? ok(Number(text)) : err([`not a number: ${text}`]);
@@ -24,6 +24,4 @@ test('all keeps order and reports every failure', () => {
   expect(all(['1', '2'].map(parse))).toEqual(ok([1, 2]));
   expect(all(['a', '2', 'b'].map(parse))).toEqual(err(['not a number: a', 'not a number: b']));
   expect(all([])).toEqual(ok([]));
-  expect(isOk(parse('1'))).toBe(true);
-  expect(isOk(parse('x'))).toBe(false);
 });

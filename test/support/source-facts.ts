@@ -12,6 +12,8 @@ export type SourceFacts = {
   readonly imports: readonly string[];
   /** The exported functions, classes and constants, each as `path#name`. */
   readonly exports: readonly string[];
+  /** The exports that the file itself mentions again. */
+  readonly usedExports: readonly string[];
   /** The names that the file imports, each as `path#name`, or `path#*` for a namespace. */
   readonly importedNames: readonly string[];
   /** Files that are started by name (`new URL('./worker.mjs', import.meta.url)`). */
@@ -31,8 +33,10 @@ export function factsOf(path: string, text: string): SourceFacts {
   const started = new Set<string>();
   const uses = new Set<string>();
   const importedNames: string[] = [];
+  const identifiers: string[] = [];
   let reexports = false;
   const visit = (node: ts.Node): void => {
+    if (ts.isIdentifier(node)) identifiers.push(node.text);
     const specifier = importSpecifier(node);
     if (specifier !== undefined) {
       const target = resolve(path, specifier);
@@ -47,11 +51,14 @@ export function factsOf(path: string, text: string): SourceFacts {
   };
   const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true);
   visit(file);
+  const exported = file.statements.flatMap(exportedValues);
+  const used = exported.filter((name) => identifiers.indexOf(name) < identifiers.lastIndexOf(name));
   return {
     path,
     text,
     imports: [...imports],
-    exports: file.statements.flatMap(exportedValues).map((name) => `${path}#${name}`),
+    exports: exported.map((name) => `${path}#${name}`),
+    usedExports: used.map((name) => `${path}#${name}`),
     importedNames,
     started: [...started],
     uses: [...uses],
@@ -68,8 +75,13 @@ function exportedValues(statement: ts.Statement): readonly string[] {
   return isValue && statement.name !== undefined ? [statement.name.text] : [];
 }
 
-/** The names in `import { a }`, `export { a } from` and `const { a } = await import(...)`. */
+/**
+ * The names in `import { a }`, `export { a } from`, `const { a } = await import(...)` and
+ * `(await import(...)).a`.
+ */
 function namesImportedBy(node: ts.Node): readonly string[] {
+  const access = ts.isCallExpression(node) ? node.parent.parent.parent : node;
+  if (ts.isPropertyAccessExpression(access)) return [access.name.text];
   const names: string[] = [];
   const visit = (each: ts.Node): void => {
     if (ts.isImportSpecifier(each) || ts.isExportSpecifier(each) || ts.isBindingElement(each)) {

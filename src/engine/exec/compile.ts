@@ -65,7 +65,6 @@ export function compileRole(program: Program, role: Role, options: CompileOption
   const persists = plan.clauses.filter(({ clause }) => isPersist(clause));
   return {
     role: role.name,
-    slotCount: layout.names.length,
     names: layout.names,
     relationCount: layout.relationCount,
     merging,

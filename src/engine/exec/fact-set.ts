@@ -79,17 +79,6 @@ export class FactSet {
     return fact;
   }
 
-  /** Returns a copy without these facts. The set must have no lattice columns. */
-  without(facts: readonly Fact[]): FactSet {
-    const gone = FactSet.of(facts);
-    const kept = FactSet.make(this.#merging);
-    for (let position = 0; position < this.#size; position++) {
-      const key = this.#store.keys[position] as string;
-      if (gone.#positionOf(key) === -1) kept.#append(key, this.#store.facts[position] as Fact);
-    }
-    return kept;
-  }
-
   /** Whether the set contains exactly this fact, including its lattice values. */
   has(fact: Fact): boolean {
     if (this.#size === 0) return false;
@@ -138,12 +127,6 @@ export class FactSet {
       if (existing === -1) return true;
       return this.#merging !== null && !sameFact(older.#store.facts[existing] as Fact, fact);
     });
-  }
-
-  equals(other: FactSet): boolean {
-    if (this === other) return true;
-    if (this.#size !== other.#size) return false;
-    return this.#store === other.#store || this.missingIn(other).length === 0;
   }
 
   /**

@@ -78,10 +78,6 @@ export class Machine {
     return this.#generation;
   }
 
-  get phase(): NodeState['phase'] {
-    return this.#phase;
-  }
-
   /** Runs one full tick with these inputs. */
   tick(inbox: readonly NodeInput[]): MachineResult {
     let failed = this.#attempt(inbox);

@@ -16,7 +16,6 @@ export interface InitialCode {
 
 export interface NodeCode {
   readonly role: string;
-  readonly slotCount: number;
   /** By slot: the name in the program, for messages and observers. */
   readonly names: readonly string[];
   /** The number of relations. They occupy the first slots, in declaration order. */

@@ -9,12 +9,9 @@
  * derived from them is lost.
  */
 import { defined } from '../../base/assert.ts';
-import type { RuntimeFault } from './fault.ts';
 import { freshState, Machine } from './machine.ts';
 import type { NodeCode } from './node-code.ts';
-import type { NodeInput, NodeState, Stepped, StepResult } from './node-state.ts';
-import { SettlingWatch } from './settling.ts';
-import { compareFacts, type Fact } from './value.ts';
+import type { NodeInput, NodeState, StepResult } from './node-state.ts';
 
 /** Returns the state before the first tick. */
 export function initialState(code: NodeCode, me: number): NodeState {
@@ -50,15 +47,10 @@ export function step(code: NodeCode, state: NodeState, inbox: readonly NodeInput
   return { kind: 'stepped', state: machine.save(), outbox, stats };
 }
 
-/** Returns the facts that a slot held in the last tick that `step` ran for this member. */
-export function factsOfLastStep(code: NodeCode, me: number, slot: number): readonly Fact[] {
-  return machineOf(code, me).facts(slot);
-}
-
 /**
  * Returns the machine that runs all states of a member. `step` loads a state into it when needed.
  */
-function machineOf(code: NodeCode, me: number): Machine {
+export function machineOf(code: NodeCode, me: number): Machine {
   const members = machines.get(code) ?? new Map<number, Machine>();
   machines.set(code, members);
   const machine = members.get(me) ?? new Machine(code, me);
@@ -67,40 +59,3 @@ function machineOf(code: NodeCode, me: number): Machine {
 }
 
 const machines = new WeakMap<NodeCode, Map<number, Machine>>();
-
-export type SettleResult =
-  /** `ticks` lists every tick in order, and the last one's state is settled. */
-  | { readonly kind: 'settled'; readonly ticks: readonly Stepped[]; readonly state: NodeState }
-  | { readonly kind: 'fault'; readonly ticks: readonly Stepped[]; readonly fault: RuntimeFault };
-
-/** Runs a tick with the inbox, then empty ticks until the state is settled or a fault occurs. */
-export function settle(
-  code: NodeCode,
-  state: NodeState,
-  inbox: readonly NodeInput[],
-): SettleResult {
-  const ticks: Stepped[] = [];
-  let current = state;
-  let input = inbox;
-  const watch = new SettlingWatch(machineOf(code, state.me));
-  for (;;) {
-    const result = step(code, current, input);
-    if (result.kind === 'fault') return { kind: 'fault', ticks, fault: result.fault };
-    ticks.push(result);
-    current = result.state;
-    if (current.settled) return { kind: 'settled', ticks, state: current };
-    const fault = watch.faultAfter(ticks.length);
-    if (fault !== null) return { kind: 'fault', ticks, fault };
-    input = [];
-  }
-}
-
-/** Returns the armed timers, ordered by site and then by fact. */
-export function armedTimers(state: NodeState): readonly { site: number; fact: Fact }[] {
-  return state.armed.flatMap((facts, site) =>
-    facts
-      .values()
-      .toSorted(compareFacts)
-      .map((fact) => ({ site, fact })),
-  );
-}

@@ -9,7 +9,6 @@ import { type ArmedTimer, Machine } from '../exec/machine.ts';
 import { restart } from '../exec/node.ts';
 import type { NodeInput, NodeState, Outgoing, TickStats } from '../exec/node-state.ts';
 import { SettlingWatch } from '../exec/settling.ts';
-import type { FaultDomain } from '../exec/topology.ts';
 import { compareFacts, type Fact, keyOfFact } from '../exec/value.ts';
 import type { Address, Deployment, Process } from './deployment.ts';
 
@@ -52,10 +51,6 @@ export class Cluster {
 
   process(index: number): Process {
     return defined(this.deployment.processes[index], 'a process of the deployment');
-  }
-
-  domain(index: number): FaultDomain {
-    return defined(this.deployment.domains[index], 'a domain of the deployment');
   }
 
   machine(index: number): Machine {

@@ -22,13 +22,3 @@ export interface ClientEvent {
 }
 
 export type History = readonly ClientEvent[];
-
-/** Prints a history as JSON Lines, with keys in a fixed order. */
-export function printHistory(history: History): string {
-  return history
-    .map(({ kind, client, channel, to, fact, at, command, attempt }) => {
-      const event = { kind, client, channel, to, fact, at, command, attempt };
-      return `${JSON.stringify(event)}\n`;
-    })
-    .join('');
-}

@@ -102,10 +102,6 @@ export class InvariantMonitor {
     this.reset([]);
   }
 
-  get broken(): ReadonlySet<string> {
-    return this.#broken;
-  }
-
   /** The invariants whose body has matched since the monitor was created. */
   get matched(): ReadonlySet<string> {
     return this.#matched;

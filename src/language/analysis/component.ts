@@ -4,7 +4,7 @@
  * candidate cut.
  */
 
-import { defined, invariant } from '../../base/assert.ts';
+import { defined } from '../../base/assert.ts';
 import { groupBy, groupByEach } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
 import { sortedStrings } from '../../base/order.ts';
@@ -61,17 +61,6 @@ const wholeRole: (program: Program, role: Role) => Component = memoizedByRole((p
   role,
   clauses: role.clauses,
 }));
-
-/**
- * Returns the component of the clauses with these ids, in program order. Throws on an unknown id.
- */
-export function componentOf(program: Program, role: string, ids: Iterable<string>): Component {
-  const whole = componentOfRole(program, role);
-  const wanted = new Set(ids);
-  const clauses = whole.clauses.filter((clause) => wanted.has(clause.id));
-  invariant(clauses.length === wanted.size, 'clause ids are taken from the role');
-  return { ...whole, clauses };
-}
 
 /** Returns the component of the role's remaining clauses. */
 export function complement(component: Component): Component {

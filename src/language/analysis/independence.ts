@@ -10,32 +10,7 @@
  */
 
 import { sortedStrings } from '../../base/order.ts';
-import type { Clause } from '../ir/clause.ts';
-import { type Component, interfaceOf, type ReadMode, readsOf } from './component.ts';
-
-/**
- * An edge of the dependency graph. The mode `aggregate` marks a positive read in a clause with an
- * aggregate or an index, where more facts may retract a result.
- */
-export interface DependenceEdge {
-  readonly reader: string;
-  readonly read: string;
-  readonly mode: ReadMode | 'aggregate';
-  readonly clause: Clause;
-}
-
-/** Returns one edge per read, from the head of the clause to the name that it reads. */
-export function dependenceEdges(component: Component): readonly DependenceEdge[] {
-  return component.clauses.flatMap((clause) => {
-    const folds = clause.head.args.some((arg) => arg.kind !== 'plain');
-    return readsOf(component, clause).map((read) => ({
-      reader: clause.head.relation,
-      read: read.relation,
-      mode: folds && read.mode === 'positive' ? ('aggregate' as const) : read.mode,
-      clause,
-    }));
-  });
-}
+import { type Component, interfaceOf } from './component.ts';
 
 export type Independence =
   | { readonly kind: 'independent' }

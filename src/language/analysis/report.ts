@@ -16,7 +16,7 @@ import { type Delivery, deliveries } from './delivery.ts';
 import { columnsOf } from './dependencies/congruence.ts';
 import { closure, equationsOf, inferDependencies } from './dependencies/inference.ts';
 import { ephemeralRelations } from './ephemeral.ts';
-import { eventClause, existence, noChange, stateMachine } from './events.ts';
+import { existence, noChange, stateMachine } from './events.ts';
 import { type Finding, HOLDS } from './finding.ts';
 import { functional } from './functional.ts';
 import { type GarbageCollection, garbageCollections } from './garbage-collection.ts';
@@ -26,7 +26,6 @@ import { monotoneRelations } from './monotonicity/relations.ts';
 import { messagesFollowKey } from './partitioning/duplicate-sends.ts';
 import { type KeySearch, partitioningPolicies } from './partitioning/policies.ts';
 import { recoverable } from './recoverability.ts';
-import { type Strata, strata } from './strata.ts';
 
 export interface DependencyReport {
   readonly from: readonly string[];
@@ -68,7 +67,6 @@ export interface ChannelReport extends ColumnsReport {
 export interface RoleReport {
   readonly name: string;
   readonly interface: ComponentInterface;
-  readonly strata: Strata;
   readonly relations: readonly RelationReport[];
   readonly monotone: Monotonicity;
   readonly functional: Finding;
@@ -79,11 +77,6 @@ export interface RoleReport {
   readonly keys: KeySearch;
   /** For each policy in `keys`, whether two partitions never send the same message observably. */
   readonly messagesFollowKey: readonly Finding[];
-  /**
-   * The ids of the clauses that send in every tick in which their body holds. Other clauses send
-   * only when their body becomes true.
-   */
-  readonly eventClauses: readonly string[];
 }
 
 export interface ProgramReport {
@@ -120,7 +113,6 @@ function reportRole(component: Component): RoleReport {
   return {
     name: component.role.name,
     interface: interfaceOf(component),
-    strata: strata(component),
     relations: reportRelations(component),
     monotone: monotone(component),
     functional: functional(component),
@@ -129,9 +121,6 @@ function reportRole(component: Component): RoleReport {
     forgettings: garbageCollections(component),
     keys,
     messagesFollowKey: keys.policies.map((policy) => messagesFollowKey(component, policy)),
-    eventClauses: component.clauses
-      .filter((clause) => clause.kind === 'send' && eventClause(component, clause))
-      .map((clause) => clause.id),
   };
 }
 

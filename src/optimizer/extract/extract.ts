@@ -49,10 +49,6 @@ export interface Extracted {
   readonly path: CommandPath | null;
   /** False if no plan under the cap reaches the target. */
   readonly reached: boolean;
-  /**
-   * The fewest machines that reach the target. Null if there is no target or no plan reaches it.
-   */
-  readonly machinesNeeded: number | null;
   /** The second-best plan under the cap, or null if there is none. */
   readonly runnerUp: PlanForest | null;
   /**
@@ -99,7 +95,7 @@ export function* extractPlan(
     periodSweep,
     front: points,
   };
-  const { ranked, optimal, machinesNeeded } = yield* rankPlans(problem);
+  const { ranked, optimal } = yield* rankPlans(problem);
   const isInterrupted = yield;
   const [best, second] = ranked;
   return {
@@ -113,7 +109,6 @@ export function* extractPlan(
     path,
     forest: best ?? original,
     reached: best !== undefined,
-    machinesNeeded,
     runnerUp: second ?? null,
     optimal,
   };
@@ -150,7 +145,6 @@ interface Problem {
 interface Ranking {
   /** Plans that meet the cap and the target, best first. Empty if there are none. */
   readonly ranked: readonly PlanForest[];
-  readonly machinesNeeded: number | null;
   readonly optimal: boolean;
 }
 
@@ -159,17 +153,16 @@ function* rankPlans(problem: Problem): TimeSliced<Ranking> {
   const { objective, target } = request;
   if (objective === 'latency') return yield* rankByLatency(problem);
   if (objective === 'throughput' && target === null) {
-    return { ranked: rankByThroughput(problem), machinesNeeded: null, optimal: true };
+    return { ranked: rankByThroughput(problem), optimal: true };
   }
   // All machines have the same price, so the fewest machines also cost the fewest dollars.
   const period = target === null ? problem.period : PICOSECONDS_PER_SECOND / target;
   const cap = isCapped(request) ? machinesMax : Number.POSITIVE_INFINITY;
-  const machinesNeeded = target === null ? null : (cheapestForest(table, period)?.machines ?? null);
   // Of the plans with the fewest machines, only the fastest is not dominated.
   const fewest = cheapestForest(table, period)?.machines;
   const fastest = fewest === undefined ? null : fastestWithin(sweep(table, fewest), fewest);
   const ranked = cheapestAt(table, Math.min(period, fastest?.period ?? period), cap);
-  return { ranked, machinesNeeded, optimal: true };
+  return { ranked, optimal: true };
 }
 
 /**
@@ -229,7 +222,5 @@ function* rankByLatency({
     latencyOf,
     known: front,
   });
-  const machinesNeeded =
-    request.target === null ? null : (cheapestForest(table, period)?.machines ?? null);
-  return { ranked, machinesNeeded, optimal: complete };
+  return { ranked, optimal: complete };
 }

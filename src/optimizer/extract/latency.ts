@@ -8,7 +8,7 @@
  */
 
 import { compareNumbers, inOrder, sorted } from '../../base/order.ts';
-import { runToCompletion, type TimeSliced } from '../../base/time-slice.ts';
+import type { TimeSliced } from '../../base/time-slice.ts';
 import type { ClassId } from '../../egraph/ids.ts';
 import {
   cheapestForest,
@@ -41,14 +41,9 @@ export interface LatencyRanking {
 /** The most combinations of cuts, over all roles, that are enumerated. */
 const forestsMax = 512;
 
-/** Ranks the plans of `table` by latency, then by machines. */
-export function searchByLatency(table: PlanTable, options: LatencySearchOptions): LatencyRanking {
-  return runToCompletion(searchByLatencyTimeSliced(table, options));
-}
-
 /**
- * The time-sliced form of `searchByLatency`, with one plan per slice. After an interruption, only
- * the cheapest plan and the known plans are still rated.
+ * Ranks the plans of `table` by latency, then by machines, with one plan per time slice. After an
+ * interruption, only the cheapest plan and the known plans are still rated.
  */
 export function* searchByLatencyTimeSliced(
   table: PlanTable,

@@ -7,7 +7,7 @@
  */
 
 import { compareNumbers, sorted } from '../../base/order.ts';
-import { runToCompletion, type TimeSliced } from '../../base/time-slice.ts';
+import type { TimeSliced } from '../../base/time-slice.ts';
 import { cheapestForest, type PlanForest, processesMax } from './cheapest-plan.ts';
 import { leavesOf, type PlanTable, periodOf } from './plan-table.ts';
 
@@ -61,15 +61,6 @@ export function fastestWithin(sweep: Sweep, machinesMax: number): PlanForest | n
  */
 const frontPointsMax = 48;
 
-/**
- * Returns the Pareto front by ascending machines, up to the cap. A front that spans more than
- * `frontPointsMax` machine counts is sampled on a logarithmic scale, downwards from the fastest
- * plan.
- */
-export function paretoFront(sweep: Sweep, machinesMax: number): readonly PlanForest[] {
-  return runToCompletion(paretoFrontTimeSliced(sweep, machinesMax, machinesMax)).points;
-}
-
 export interface ParetoFront {
   readonly points: readonly PlanForest[];
   /** False if an interruption left points out. */
@@ -77,8 +68,12 @@ export interface ParetoFront {
 }
 
 /**
- * The time-sliced form of `paretoFront`, with one point per slice. After an interruption, it adds
- * only the fastest plan under `cap` and the smallest plan.
+ * Returns the Pareto front by ascending machines, up to the cap. A front that spans more than
+ * `frontPointsMax` machine counts is sampled on a logarithmic scale, downwards from the fastest
+ * plan.
+ *
+ * Each time slice adds one point. After an interruption, it adds only the fastest plan under `cap`
+ * and the smallest plan.
  */
 export function* paretoFrontTimeSliced(
   sweep: Sweep,

@@ -1,10 +1,11 @@
 /** Run-time faults: failing expressions and functions, divergence, and limits. */
 
 import { expect, test } from 'vitest';
-import { initialState, settle, step } from '../../../src/engine/exec/node.ts';
+import { initialState, step } from '../../../src/engine/exec/node.ts';
 import type { ExecLimits } from '../../../src/engine/exec/node-code.ts';
 import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
 import { codeOf, message, roleOf, runnerOf } from './role-runner.ts';
+import { settle } from './settle.ts';
 
 test.each([
   {

@@ -2,9 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { initialState, settle } from '../../../src/engine/exec/node.ts';
+import { initialState } from '../../../src/engine/exec/node.ts';
 import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
 import { codeOf, message, programOf, roleOf, runnerOf } from './role-runner.ts';
+import { settle } from './settle.ts';
 import { stateKey } from './support/state-key.ts';
 
 const voting = programOf(readFileSync('protocols/voting.ir', 'utf8'));

@@ -6,7 +6,7 @@
 import { invariant } from '../../../src/base/assert.ts';
 import { compileRole } from '../../../src/engine/exec/compile.ts';
 import type { ExternalFunctions } from '../../../src/engine/exec/functions.ts';
-import { factsOfLastStep, initialState, settle, step } from '../../../src/engine/exec/node.ts';
+import { initialState, machineOf, step } from '../../../src/engine/exec/node.ts';
 import {
   defaultExecLimits,
   type ExecLimits,
@@ -18,6 +18,7 @@ import { compareFacts, type Fact, printValue, type Value } from '../../../src/en
 import type { Program } from '../../../src/language/ir/program.ts';
 import { loadProgram } from '../../../src/language/syntax/load.ts';
 import { readImport } from '../../support/protocols.ts';
+import { settle } from './settle.ts';
 
 export function programOf(text: string): Program {
   const loaded = loadProgram({ name: 'test.ir', text }, { readImport });
@@ -92,7 +93,7 @@ export function runnerOf(program: Program, role: string, code?: NodeCode): Runne
     },
     facts: (name) => {
       const slot = compiled.names.indexOf(name);
-      return [...factsOfLastStep(compiled, 0, slot)].sort(compareFacts).map(printFact);
+      return [...machineOf(compiled, 0).facts(slot)].sort(compareFacts).map(printFact);
     },
   };
   return runner;

@@ -1,7 +1,7 @@
 /** State over time: expiry timers, stable views and restarts. */
 
 import { expect, test } from 'vitest';
-import { armedTimers, restart } from '../../../src/engine/exec/node.ts';
+import { restart } from '../../../src/engine/exec/node.ts';
 import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
 import { message, roleOf, runnerOf } from './role-runner.ts';
 
@@ -14,15 +14,16 @@ test('a fact expires once while it holds, and is armed again only after a deleti
 `);
   const node = runnerOf(program, 'n');
   const expire = (x: number): NodeInput => ({ kind: 'expiry', site: 0, fact: [x] });
+  const armed = () => node.state.armed.flatMap((facts) => facts.values().toSorted());
   node.settle(message('ping', 1), message('ping', 2));
-  expect(armedTimers(node.state).map(({ fact }) => fact)).toEqual([[1], [2]]);
+  expect(armed()).toEqual([[1], [2]]);
   expect(node.settle(expire(1))).toEqual(['out@0(1, 0)']);
-  expect(armedTimers(node.state).map(({ fact }) => fact)).toEqual([[2]]);
+  expect(armed()).toEqual([[2]]);
   node.settle(message('in', 1, 0));
   node.settle(message('ping', 1));
-  expect(armedTimers(node.state).map(({ fact }) => fact)).toEqual([[1], [2]]);
+  expect(armed()).toEqual([[1], [2]]);
   node.settle(message('in', 2, 0));
-  expect(armedTimers(node.state).map(({ fact }) => fact)).toEqual([[1]]);
+  expect(armed()).toEqual([[1]]);
 });
 
 const journal = roleOf(`

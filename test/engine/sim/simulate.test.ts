@@ -3,7 +3,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { faultNames, parseFaults } from '../../../src/engine/sim/faults.ts';
-import { printHistory } from '../../../src/engine/sim/history.ts';
 import {
   defaultSimulationOptions,
   type SimulationOptions,
@@ -36,7 +35,7 @@ test('every command is answered when nothing fails', () => {
 test('the seed determines the run', () => {
   const text = (seed: number): string => {
     const result = run(voting, { seed, faults: faultNames });
-    return printHistory(result.history) + JSON.stringify(result.figures);
+    return JSON.stringify([result.history, result.figures]);
   };
   expect(text(1)).toBe(text(1));
   expect(text(1)).not.toBe(text(2));
@@ -56,8 +55,6 @@ test('a history lists client events in real-time order and prints as JSON Lines'
   expect(history.every((event, at) => at === 0 || event.at >= (history[at - 1]?.at ?? 0))).toBe(
     true,
   );
-  const [line] = printHistory(history).split('\n');
-  expect(JSON.parse(line ?? '')).toEqual(history[0]);
 });
 
 test('message loss leaves commands unanswered if clients do not retry', () => {

@@ -1,7 +1,6 @@
 /** Tests the linearizability checker on known histories and against a brute-force search. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { isOk } from '../../../src/base/result.ts';
 import {
   type Action,
   actionsOf,
@@ -40,7 +39,9 @@ function history(text: string): readonly ClientEvent[] {
 
 function verdictOf(text: string, workMax = 100_000): string {
   const operations = operationsOf(history(text));
-  return isOk(operations) ? checkLinearizable(operations.value, { workMax }).kind : 'malformed';
+  return operations.kind === 'ok'
+    ? checkLinearizable(operations.value, { workMax }).kind
+    : 'malformed';
 }
 
 const cases: readonly (readonly [string, string, string])[] = [
@@ -106,7 +107,7 @@ test('exceeding the work limit gives unknown', () => {
 
 test('a violation names the operation that cannot be linearized', () => {
   const operations = operationsOf(history('a w 1\na ok\nb w 2\nb ok\nc r\nc ok 1'));
-  if (!isOk(operations)) throw new Error('the history is well formed');
+  if (operations.kind === 'err') throw new Error('the history is well formed');
   const verdict = checkLinearizable(operations.value);
   expect(verdict).toMatchObject({
     kind: 'violated',

@@ -2,11 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { interfaceOf } from '../../../src/language/analysis/component.ts';
-import {
-  dependenceEdges,
-  independent,
-  mutuallyIndependent,
-} from '../../../src/language/analysis/independence.ts';
+import { independent, mutuallyIndependent } from '../../../src/language/analysis/independence.ts';
 import { componentWithHeads, node, protocol } from './support.ts';
 
 const voting = protocol('voting');
@@ -79,19 +75,4 @@ test('a timer is a reference', () => {
     componentWithHeads(shared, 'node', ['right']),
   );
   expect(verdict).toEqual({ kind: 'dependent', shared: ['t'], consumed: [] });
-});
-
-test('dependency edges record the read mode', () => {
-  const edges = dependenceEdges(counting).map(
-    ({ reader, read, mode }) => `${reader} ${mode} ${read}`,
-  );
-  expect(edges).toEqual([
-    'votes positive vote',
-    'votes positive votes',
-    'votes negated done',
-    'tally aggregate votes',
-    'done positive tally',
-    'done positive votes',
-    'reply positive done',
-  ]);
 });

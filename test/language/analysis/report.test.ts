@@ -33,7 +33,6 @@ test('the report lists the properties of each role of voting', () => {
   expect(leader).toMatchObject({
     monotone: { finding: { kind: 'fails' } },
     recoverable: { kind: 'fails' },
-    eventClauses: ['leader.1'],
   });
   expect(leader?.forgettings.map((each) => summarize(each.finding))).toEqual([['holds']]);
   expect(participant).toMatchObject({

@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { initialState, settle, step } from '../../../src/engine/exec/node.ts';
+import { initialState, step } from '../../../src/engine/exec/node.ts';
 import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
 import type { Component } from '../../../src/language/analysis/component.ts';
 import { columnsOf } from '../../../src/language/analysis/dependencies/congruence.ts';
@@ -15,7 +15,10 @@ import {
 import { eventRelations, stateMachine } from '../../../src/language/analysis/events.ts';
 import { functional, functionalClause } from '../../../src/language/analysis/functional.ts';
 import { monotone } from '../../../src/language/analysis/monotonicity/monotonicity.ts';
-import { clauseMonotonicity } from '../../../src/language/analysis/monotonicity/relations.ts';
+import {
+  clauseReasons,
+  columnDirections,
+} from '../../../src/language/analysis/monotonicity/relations.ts';
 import { messagesFollowKey } from '../../../src/language/analysis/partitioning/duplicate-sends.ts';
 import {
   type PartitioningPolicy,
@@ -24,6 +27,7 @@ import {
 import type { Clause } from '../../../src/language/ir/clause.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import { codeOf, printOutgoing, type Runner, runnerOf } from '../../engine/exec/role-runner.ts';
+import { settle } from '../../engine/exec/settle.ts';
 import { soak } from '../../support/tiers.ts';
 import { type Batches, randomBatches, randomProgram, withClauses } from './random-programs.ts';
 import { whole } from './support.ts';
@@ -141,8 +145,11 @@ test('a functional role gives the same outputs for a batch as for its facts one 
 
 test('more input never removes an output of a monotonic role', () => {
   checkProperty((random, batches) => {
-    const reasons = clauseMonotonicity(whole(random));
-    const program = withClauses(random, ({ id }) => reasons.get(id)?.length === 0);
+    const directions = columnDirections(whole(random));
+    const program = withClauses(
+      random,
+      (clause) => clauseReasons(whole(random), clause, directions).length === 0,
+    );
     if (monotone(whole(program)).finding.kind !== 'holds') return false;
     const [first = []] = batches;
     const few = newRunner(program).tick(...first);

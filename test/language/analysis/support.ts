@@ -2,11 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { invariant } from '../../../src/base/assert.ts';
-import {
-  type Component,
-  componentOf,
-  componentOfRole,
-} from '../../../src/language/analysis/component.ts';
+import { type Component, componentOfRole } from '../../../src/language/analysis/component.ts';
 import type { Finding } from '../../../src/language/analysis/finding.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import { loadProgram } from '../../../src/language/syntax/load.ts';
@@ -38,14 +34,9 @@ export function componentWithHeads(
   role: string,
   heads: readonly string[],
 ): Component {
-  const clauses = componentOfRole(program, role).clauses.filter((clause) =>
-    heads.includes(clause.head.relation),
-  );
-  return componentOf(
-    program,
-    role,
-    clauses.map((clause) => clause.id),
-  );
+  const all = componentOfRole(program, role);
+  const clauses = all.clauses.filter((clause) => heads.includes(clause.head.relation));
+  return { ...all, clauses };
 }
 
 /** Summarizes a finding as `holds`, or as the kind and relations of each reason or question. */

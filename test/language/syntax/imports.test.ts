@@ -1,9 +1,11 @@
 /** Tests of linking, and of diagnostics in programs of several files. */
 import { posix } from 'node:path';
 import { expect, test } from 'vitest';
+import type { Diagnostic } from '../../../src/base/diagnostic.ts';
 import { diagnosticsJson } from '../../../src/base/diagnostic-json.ts';
-import { renderDiagnostics, renderShort } from '../../../src/base/diagnostic-text.ts';
+import { renderDiagnostics } from '../../../src/base/diagnostic-text.ts';
 import { err, ok } from '../../../src/base/result.ts';
+import type { Source } from '../../../src/base/source.ts';
 import { textAt } from '../../../src/base/source.ts';
 import { loadProgram } from '../../../src/language/syntax/load.ts';
 
@@ -23,8 +25,16 @@ function load(text: string, files: Readonly<Record<string, string>>) {
     source,
     loaded,
     diagnostics,
-    lines: diagnostics.map((each) => renderShort(each, source)),
+    lines: diagnostics.map((each) => oneLine(each, source)),
   };
+}
+
+/** Renders a diagnostic as `file:line:column: severity[CODE]: message (first help)`. */
+function oneLine(diagnostic: Diagnostic, source: Source): string {
+  const { severity, code, message, help } = diagnostic;
+  const place = /--> (.*)/.exec(renderDiagnostics([diagnostic], source))?.[1] ?? source.name;
+  const hint = help[0] === undefined ? '' : ` (${help[0].replaceAll('\n', ' ')})`;
+  return `${place}: ${severity}[${code}]: ${message}${hint}`;
 }
 
 test('a file is included once, and the linked text loads without any file', () => {

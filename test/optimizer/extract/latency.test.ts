@@ -1,9 +1,10 @@
 /** The search for the plan with the lowest latency. */
 
 import { expect, test } from 'vitest';
+import { runToCompletion } from '../../../src/base/time-slice.ts';
 import { classId } from '../../../src/egraph/ids.ts';
 import type { PlanForest, PlanTree } from '../../../src/optimizer/extract/cheapest-plan.ts';
-import { searchByLatency } from '../../../src/optimizer/extract/latency.ts';
+import { searchByLatencyTimeSliced } from '../../../src/optimizer/extract/latency.ts';
 import type { RoleTable } from '../../../src/optimizer/extract/plan-table.ts';
 import { cutOf, leafOf, tableOf } from './support/random-table.ts';
 
@@ -30,7 +31,15 @@ const role: RoleTable = {
 };
 
 const search = (cap: number, period: number, tolerance: number = 0) =>
-  searchByLatency(tableOf([role]), { cap, period: period * 1e6, tolerance, latencyOf, known: [] });
+  runToCompletion(
+    searchByLatencyTimeSliced(tableOf([role]), {
+      cap,
+      period: period * 1e6,
+      tolerance,
+      latencyOf,
+      known: [],
+    }),
+  );
 
 test('a cut lowers latency only if it needs no forward', () => {
   const { ranked, complete } = search(4, Number.POSITIVE_INFINITY);
@@ -63,7 +72,7 @@ test('a search with too many cuts is reported as incomplete', () => {
     latencyOf,
     known: [],
   };
-  const { ranked, complete } = searchByLatency(tableOf([deep]), options);
+  const { ranked, complete } = runToCompletion(searchByLatencyTimeSliced(tableOf([deep]), options));
   expect(complete).toBe(false);
   expect(ranked.length).toBeGreaterThan(100);
 });

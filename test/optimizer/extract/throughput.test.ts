@@ -2,12 +2,21 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { runToCompletion } from '../../../src/base/time-slice.ts';
 import { classId } from '../../../src/egraph/ids.ts';
 import { forestOf } from '../../../src/optimizer/extract/cheapest-plan.ts';
 import type { RoleTable } from '../../../src/optimizer/extract/plan-table.ts';
-import { fastestWithin, paretoFront, sweep } from '../../../src/optimizer/extract/throughput.ts';
+import {
+  fastestWithin,
+  paretoFrontTimeSliced,
+  type Sweep,
+  sweep,
+} from '../../../src/optimizer/extract/throughput.ts';
 import { allTrees } from './support/all-trees.ts';
 import { leafOf, roleTables, tableOf } from './support/random-table.ts';
+
+const paretoFront = (swept: Sweep, machinesMax: number) =>
+  runToCompletion(paretoFrontTimeSliced(swept, machinesMax, machinesMax)).points;
 
 test('the plan found under a cap is the cheapest of the fastest plans', () => {
   fc.assert(

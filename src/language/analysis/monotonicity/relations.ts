@@ -70,14 +70,6 @@ function computeMonotonicity(component: Component): ReadonlyMap<string, Relation
   return found;
 }
 
-/** Maps each clause id to the reasons why it may retract a fact; empty for a monotonic clause. */
-export function clauseMonotonicity(component: Component): ReadonlyMap<string, readonly Reason[]> {
-  const directions = columnDirections(component);
-  return new Map(
-    component.clauses.map((clause) => [clause.id, clauseReasons(component, clause, directions)]),
-  );
-}
-
 /** Returns the body without the guards of a `persist .. until` clause. */
 function unguardedBody(clause: Clause): readonly Literal[] {
   const persistence = persistenceOf(clause);
@@ -87,7 +79,8 @@ function unguardedBody(clause: Clause): readonly Literal[] {
 
 type ColumnDirections = ReadonlyMap<string, readonly Direction[]>;
 
-const columnDirections: (component: Component) => ColumnDirections = memoized(computeDirections);
+export const columnDirections: (component: Component) => ColumnDirections =
+  memoized(computeDirections);
 
 /** Computes the directions of all derived columns as a least fixpoint. */
 function computeDirections(component: Component): ColumnDirections {
@@ -226,7 +219,8 @@ function columnDirection(
   return type === undefined ? 'fixed' : latticeDirection(type);
 }
 
-function clauseReasons(
+/** Returns the reasons why a clause may retract a fact. A monotonic clause has none. */
+export function clauseReasons(
   component: Component,
   clause: Clause,
   directions: ColumnDirections,

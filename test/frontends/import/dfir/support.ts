@@ -7,7 +7,7 @@ import type { Diagnostic } from '../../../../src/base/diagnostic.ts';
 import type { Result } from '../../../../src/base/result.ts';
 import type { Source } from '../../../../src/base/source.ts';
 import { compileRole, defaultCompileOptions } from '../../../../src/engine/exec/compile.ts';
-import { initialState, settle } from '../../../../src/engine/exec/node.ts';
+import { initialState } from '../../../../src/engine/exec/node.ts';
 import type { NodeCode } from '../../../../src/engine/exec/node-code.ts';
 import type { NodeInput, NodeState } from '../../../../src/engine/exec/node-state.ts';
 import { memberCount } from '../../../../src/engine/exec/topology.ts';
@@ -15,6 +15,7 @@ import type { Value } from '../../../../src/engine/exec/value.ts';
 import { dfirImporter } from '../../../../src/frontends/import/dfir/importer.ts';
 import { finish, type Imported } from '../../../../src/frontends/import/finish.ts';
 import type { Program } from '../../../../src/language/ir/program.ts';
+import { settle } from '../../../engine/exec/settle.ts';
 import { filesUnder, root } from '../../../support/files.ts';
 
 export const programs = 'test/frontends/import/dfir/programs';
