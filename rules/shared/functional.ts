@@ -133,7 +133,7 @@ export const moveFunctional: Condition = {
  */
 export const repeatsHarmless: Condition = {
   name: 'repeats-harmless',
-  holds: ({ base, declared, move }) => {
+  holds: ({ base, move }) => {
     const questions: Question[] = [];
     for (const clause of move.component.clauses) {
       if (clause.kind !== 'send') continue;
@@ -165,6 +165,6 @@ export const repeatsHarmless: Condition = {
         `\`${channel.name}\` is not declared \`duplicating\`, its reader is sensitive to duplicates, and several forwarded facts may send the same message`,
       );
     }
-    return fromFinding(finding([], questions), { program: base, declared });
+    return fromFinding(finding([], questions), base);
   },
 };

@@ -18,7 +18,7 @@ import { lateComponents, lateSends, sendersOf, wholeProgram } from './conditions
 export const singleSender: Condition = {
   name: 'said-in-one-place',
   holds: (match) => {
-    const { base, declared, site, move } = match;
+    const { base, site, move } = match;
     const questions: Question[] = [];
     for (const clause of lateSends(match)) {
       const channel = site.program.channels.find((each) => each.name === clause.head.relation);
@@ -39,7 +39,7 @@ export const singleSender: Condition = {
         `\`${clause.id}\` and \`${others.join('`, `')}\` may send one \`${channel.name}\` in one tick, which its reader would get twice`,
       );
     }
-    return fromFinding(finding([], questions), { program: base, declared });
+    return fromFinding(finding([], questions), base);
   },
 };
 

@@ -88,14 +88,14 @@ export const keyedInputs: Condition = {
 export const messagesCarryKey: Condition = {
   name: 'messages-carry-key',
   isConservative: true,
-  holds: ({ base, declared, site, proposal }) => {
+  holds: ({ base, site, proposal }) => {
     const policy = proposal.kind === 'partition' ? proposal.policy : {};
     const absorbed = (channel: Channel): Finding =>
       duplicateInsensitive(wholeProgram(base, channel, site), channel);
     const component = asComponent(site);
     const dependencies = inferDependencies(component.program);
     const found = messagesFollowKey(component, policy, dependencies, absorbed);
-    const result = fromFinding(found, { program: base, declared });
+    const result = fromFinding(found, base);
     const [name = ''] = found.kind === 'fails' ? found.reasons.flatMap((r) => r.relations) : [];
     const channel = channelNamed(base, name);
     return result.kind === 'no' && channel !== undefined
@@ -108,9 +108,9 @@ export const messagesCarryKey: Condition = {
 export const coHashLemma: Condition = {
   name: 'co-hashing',
   holds: (match) => {
-    const { site, proposal, declared } = match;
+    const { site, proposal } = match;
     const policy = proposal.kind === 'partition' ? proposal.policy : {};
-    const dependencies = dependenciesIn(asComponent(site), declared);
+    const dependencies = dependenciesIn(asComponent(site));
     return {
       kind: 'ask',
       obligations: site.component.clauses.flatMap((clause) =>

@@ -10,10 +10,7 @@ import { optimize, prove } from '../../src/index.ts';
 import { analyzeProgram } from '../../src/language/analysis/report.ts';
 import { loadProgram } from '../../src/language/syntax/load.ts';
 import { questionsOf } from '../../src/proof/prove/answer-questions.ts';
-import {
-  checkDeclaredDependencies,
-  provenanceOf,
-} from '../../src/proof/prove/declared-dependencies.ts';
+import { checkDeclaredDependencies } from '../../src/proof/prove/declared-dependencies.ts';
 import { lawsOf } from '../../src/proof/prove/lattice-laws.ts';
 import { obligationsFor } from '../../src/proof/prove/questions.ts';
 import type { Obligation } from '../../src/proof/smt/obligation.ts';
@@ -34,9 +31,8 @@ async function programObligations(): Promise<readonly Obligation[]> {
     const loaded = loadProgram({ name, text });
     if (loaded.kind === 'err') throw new Error(`${name} loads`);
     const { program } = loaded.value;
-    const declared = provenanceOf(await checkDeclaredDependencies(program, solver));
     for (const question of questionsOf(analyzeProgram(program))) {
-      found.push(...(obligationsFor({ program, declared }, question) ?? []));
+      found.push(...(obligationsFor(program, question) ?? []));
     }
   }
   for (const name of ['kvs', 'quota', '2pc']) {

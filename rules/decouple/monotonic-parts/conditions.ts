@@ -10,7 +10,6 @@ import {
 } from '../../../src/language/analysis/monotonicity/monotonicity.ts';
 import { atomOf, type Clause } from '../../../src/language/ir/clause.ts';
 import type { Condition } from '../../../src/optimizer/rewrite/rule.ts';
-import type { ConditionResult } from '../../../src/proof/prove/condition-result.ts';
 import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { fromFinding } from '../../../src/proof/prove/questions.ts';
 import { lateComponents } from '../../shared/conditions.ts';
@@ -19,10 +18,9 @@ import { lateComponents } from '../../shared/conditions.ts';
 export const lateMonotonic: Condition = {
   name: 'monotonic(late)',
   holds: (match) => {
-    const found = lateComponents(match).map((component): ConditionResult => {
-      const context = { ...match, program: component.program };
-      return fromFinding(monotone(component).finding, context);
-    });
+    const found = lateComponents(match).map((component) =>
+      fromFinding(monotone(component).finding, component.program),
+    );
     const failed = found.find(({ kind }) => kind === 'no');
     if (failed !== undefined) return failed;
     const obligations = found.flatMap((each) => (each.kind === 'ask' ? each.obligations : []));

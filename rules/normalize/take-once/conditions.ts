@@ -13,7 +13,6 @@ import {
   RATE_MIN,
 } from '../../../src/optimizer/rewrite/rule.ts';
 import { no, yes } from '../../../src/proof/prove/condition-result.ts';
-import { asDeclared } from '../../../src/proof/prove/encode/dependencies.ts';
 import { fromFinding } from '../../../src/proof/prove/questions.ts';
 import { copiedColumns, type TakeOnce } from './match.ts';
 
@@ -74,7 +73,7 @@ export const repeatsHarmless: PassCondition<TakeOnce> = {
   holds: (match) => {
     const { after, delta } = resolveChange(match);
     const found = repetitionUnobservable(componentOfRole(match.after, after.name), delta);
-    return fromFinding(found, { program: match.after, declared: asDeclared });
+    return fromFinding(found, match.after);
   },
 };
 

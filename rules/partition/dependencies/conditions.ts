@@ -42,9 +42,9 @@ const RULE = 'partition/dependencies';
  */
 export const dependencyLemma: Condition = {
   name: 'dependencies',
-  holds: ({ site, proposal, declared }: Match) => {
+  holds: ({ site, proposal }: Match) => {
     const policy = proposal.kind === 'partition' ? proposal.policy : {};
-    const dependencies = dependenciesIn(asComponent(site), declared);
+    const dependencies = dependenciesIn(asComponent(site));
     const equations = equationsIn(site);
     const named = (clause: string): string => `${clause} under column equations`;
     const read = new Set(site.component.clauses.flatMap(readsOf));

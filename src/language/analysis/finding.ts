@@ -6,8 +6,6 @@
 import { sortedStrings } from '../../base/order.ts';
 
 export type ReasonKind =
-  | 'shared-reference'
-  | 'reads-output'
   | 'negation'
   | 'aggregate'
   | 'equality-with-aggregate'

@@ -14,7 +14,6 @@ import type { Clause } from '../../language/ir/clause.ts';
 import type { Channel, Program, Relation } from '../../language/ir/program.ts';
 import type { Argument, JournalNames, ProtocolWitness } from '../../proof/certify/witness.ts';
 import type { ConditionResult, ProofProcedure } from '../../proof/prove/condition-result.ts';
-import type { DependencyProvenance } from '../../proof/prove/encode/dependencies.ts';
 import type { ComponentView } from './component-view.ts';
 import type { Forward, Payload, Policy } from './language.ts';
 import type { ProgramFacts } from './program-facts.ts';
@@ -107,8 +106,6 @@ export type Proposal =
 export interface Match {
   /** The whole program after the passes, even if the site results from earlier cuts. */
   readonly base: Program;
-  /** Whether each declared functional dependency is proved, assumed or only monitored. */
-  readonly declared: DependencyProvenance;
   readonly site: ComponentView;
   readonly proposal: Proposal;
   /** The staying and the moved component. For a partitioning, both are the site. */

@@ -21,7 +21,6 @@ import type { Program } from '../../language/ir/program.ts';
 import {
   type CheckedDependency,
   checkDeclaredDependencies,
-  provenanceOf,
 } from '../../proof/prove/declared-dependencies.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
 import { boundVariablesIn } from './bound-variables.ts';
@@ -173,13 +172,9 @@ class Search {
   #programWork = 0;
 
   constructor(start: Start, options: SaturateOptions) {
-    const { normalized, dependencies } = start;
+    const { normalized } = start;
     this.#start = start;
-    this.#space = new SearchSpace(
-      normalized.program,
-      provenanceOf(dependencies),
-      options.routeClients,
-    );
+    this.#space = new SearchSpace(normalized.program, options.routeClients);
     this.#programSize = normalized.program.roles.flatMap((role) => role.clauses).length;
     this.#rate = rateAfter(normalized, options);
     for (const { rule } of normalized.steps) this.#count(rule.name, 1);
@@ -466,9 +461,9 @@ function ruleNameOf(rewrite: string): string {
 
 /** Builds the views of the staying and the moved component for a proposal. */
 function matchOf(space: SearchSpace, site: ComponentView, proposal: Proposal): Match {
-  const { base, declared } = space;
+  const { base } = space;
   if (proposal.kind === 'partition') {
-    return { base, declared, site, proposal, stay: site, move: site };
+    return { base, site, proposal, stay: site, move: site };
   }
   const view = (clauses: readonly DraftClause[], relayed: readonly string[]): ComponentView => {
     const { role, observed } = site.component;
@@ -482,7 +477,6 @@ function matchOf(space: SearchSpace, site: ComponentView, proposal: Proposal): M
   const { relayed } = site.component;
   return {
     base,
-    declared,
     site,
     proposal,
     stay: view(proposal.stay, relayed),

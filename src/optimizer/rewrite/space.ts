@@ -15,7 +15,6 @@ import { namesIn } from '../../language/ir/names.ts';
 import type { Channel, Program, Relation, Role } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
 import { variableTypes } from '../../language/ir/typing.ts';
-import { asDeclared, type DependencyProvenance } from '../../proof/prove/encode/dependencies.ts';
 import {
   type ComponentView,
   type Introduced,
@@ -75,8 +74,6 @@ export type PlanNode =
 
 export class SearchSpace {
   readonly base: Program;
-  /** Whether each declared functional dependency is proved, assumed or only monitored. */
-  readonly declared: DependencyProvenance;
   readonly egraph: EGraph<Payload> = new EGraph<Payload>({ payloadKey });
   readonly #channels = new Map<string, Channel>();
   readonly #relations = new Map<string, Relation>();
@@ -90,10 +87,9 @@ export class SearchSpace {
   readonly #staticNames: ReadonlySet<string>;
   readonly #routeClients: boolean;
 
-  constructor(base: Program, declared: DependencyProvenance = asDeclared, routeClients = false) {
+  constructor(base: Program, routeClients = false) {
     this.#routeClients = routeClients;
     this.base = base;
-    this.declared = declared;
     this.#staticNames = staticNames(base);
     this.#taken = new Set(namesIn(base));
   }

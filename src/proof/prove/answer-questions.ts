@@ -4,10 +4,11 @@ import { canonicalJson } from '../../base/digest.ts';
 import type { ObligationVerdict } from '../../base/search-record.ts';
 import type { Question } from '../../language/analysis/finding.ts';
 import type { ProgramReport } from '../../language/analysis/report.ts';
+import type { Program } from '../../language/ir/program.ts';
 import type { Solver } from '../smt/solver.ts';
 import { verdictWord } from '../smt/verdict.ts';
 import { printCounterexample } from './encode/counterexample.ts';
-import { obligationsFor, type QuestionContext } from './questions.ts';
+import { obligationsFor } from './questions.ts';
 
 export interface Answer {
   readonly question: Question;
@@ -34,7 +35,7 @@ export function questionsOf({ roles, channels }: ProgramReport): readonly Questi
 
 /** Checks each question. It is proved if all of its obligations are. */
 export async function answerQuestions(
-  context: QuestionContext,
+  program: Program,
   questions: readonly Question[],
   solver: Solver,
   signal?: AbortSignal,
@@ -42,7 +43,7 @@ export async function answerQuestions(
   const options = signal === undefined ? {} : { signal };
   const answers: Answer[] = [];
   for (const question of questions) {
-    const obligations = obligationsFor(context, question);
+    const obligations = obligationsFor(program, question);
     const verdicts = await solver.checkMany(obligations ?? [], options);
     const failed = verdicts.find((verdict) => verdict.kind !== 'proved');
     const claims = [...new Set((obligations ?? []).map((each) => each.title))];

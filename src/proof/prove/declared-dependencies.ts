@@ -9,7 +9,6 @@
  * A refuted induction step is not a violating run, because its starting state may be unreachable.
  */
 
-import { canonicalJson } from '../../base/digest.ts';
 import { componentOfRole } from '../../language/analysis/component.ts';
 import { determines, inferDependencies } from '../../language/analysis/dependencies/inference.ts';
 import type { Clause } from '../../language/ir/clause.ts';
@@ -24,7 +23,7 @@ import { namedSort } from '../smt/sort.ts';
 import { describeVerdict, type Verdict } from '../smt/verdict.ts';
 import { encodeClause } from './encode/clause.ts';
 import { printCounterexample } from './encode/counterexample.ts';
-import { type DependencyProvenance, dependenciesIn } from './encode/dependencies.ts';
+import { dependenciesIn } from './encode/dependencies.ts';
 import type * as smt from './encode/relational.ts';
 import { functionalDependency } from './lemmas/functional-dependency.ts';
 
@@ -271,28 +270,4 @@ function unproved(
     counterexample: printCounterexample(verdict.values),
     obligations: [failed],
   };
-}
-
-/** Returns a function that describes, for proofs, how each declared dependency is known. */
-export function provenanceOf(known: readonly CheckedDependency[]): DependencyProvenance {
-  const standings = new Map(
-    known.map((each) => [canonicalJson([each.role, each.relation, each.columns]), each.standing]),
-  );
-  return (role, relation, { from, to }) => {
-    const found = standings.get(canonicalJson([role, relation, { from, to }]));
-    return found === undefined ? 'declared' : standingText(found);
-  };
-}
-
-function standingText(standing: DependencyStatus): string {
-  switch (standing) {
-    case 'given':
-      return 'declared, given from outside';
-    case 'inferred':
-      return 'inferred from the clauses';
-    case 'proved':
-      return 'declared, proved from the clauses';
-    case 'monitored':
-      return 'declared, monitored by the simulator';
-  }
 }

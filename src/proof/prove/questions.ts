@@ -21,25 +21,16 @@ import { not } from '../smt/build.ts';
 import type { Obligation } from '../smt/obligation.ts';
 import type { ConditionResult } from './condition-result.ts';
 import { encodeClause } from './encode/clause.ts';
-import { type DependencyProvenance, dependenciesIn } from './encode/dependencies.ts';
+import { dependenciesIn } from './encode/dependencies.ts';
 import { unfold } from './encode/inline.ts';
 import type * as smt from './encode/relational.ts';
 import { type Drift, deletedFactIsDead } from './lemmas/garbage-collection.ts';
 
-/** The program that questions refer to, and the provenance of its declared dependencies. */
-export interface QuestionContext {
-  readonly program: Program;
-  readonly declared: DependencyProvenance;
-}
-
 /**
  * Converts a finding to the result of a side condition. An open finding becomes obligations. It
- * fails if there is no context, or if a question cannot be encoded.
+ * fails if there is no program, or if a question cannot be encoded.
  */
-export function fromFinding(
-  found: Finding,
-  context: QuestionContext | null = null,
-): ConditionResult {
+export function fromFinding(found: Finding, program: Program | null = null): ConditionResult {
   switch (found.kind) {
     case 'holds':
       return { kind: 'yes' };
@@ -48,7 +39,7 @@ export function fromFinding(
     case 'open': {
       const encoded = found.questions.map((each) => ({
         each,
-        obligations: context === null ? null : obligationsFor(context, each),
+        obligations: program === null ? null : obligationsFor(program, each),
       }));
       const unencodable = encoded.filter(({ obligations }) => obligations === null);
       if (unencodable.length > 0)
@@ -64,12 +55,9 @@ function no(reasons: readonly string[]): ConditionResult {
 }
 
 /** Returns obligations that together prove a question, or null if it cannot be encoded. */
-export function obligationsFor(
-  { program, declared }: QuestionContext,
-  question: Question,
-): readonly Obligation[] | null {
+export function obligationsFor(program: Program, question: Question): readonly Obligation[] | null {
   const component = componentOfRole(program, question.role);
-  const dependencies = dependenciesIn(component, declared);
+  const dependencies = dependenciesIn(component);
   const encode: Encode = (clause) => encodeClause(component, clause, dependencies);
   return deletionObligations(component, question, encode);
 }

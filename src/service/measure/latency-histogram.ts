@@ -26,9 +26,7 @@ export class LatencyHistogram {
     const at = (percentile: number): number => histogram.getValueAtPercentile(percentile) / 1000;
     const stats = {
       p50: at(50),
-      p90: at(90),
       p99: at(99),
-      p999: at(99.9),
       max: histogram.maxValue / 1000,
       mean: histogram.mean / 1000,
     };

@@ -92,9 +92,7 @@ export type FromLoad =
 /** Latencies in milliseconds, measured from the intended start of each command. */
 export interface LatencyStats {
   readonly p50: number;
-  readonly p90: number;
   readonly p99: number;
-  readonly p999: number;
   readonly max: number;
   readonly mean: number;
 }

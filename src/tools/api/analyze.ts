@@ -11,7 +11,6 @@ import { answerQuestions, questionsOf } from '../../proof/prove/answer-questions
 import {
   type CheckedDependency,
   checkDeclaredDependencies,
-  provenanceOf,
 } from '../../proof/prove/declared-dependencies.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
 import { consistency, type OutputVerdict } from './consistency.ts';
@@ -70,8 +69,7 @@ async function analyze(
     signal,
   });
   const dependencies = await checkDeclaredDependencies(program, solver, signal);
-  const subject = { program, declared: provenanceOf(dependencies) };
-  const answers = await answerQuestions(subject, questionsOf(properties), solver, signal);
+  const answers = await answerQuestions(program, questionsOf(properties), solver, signal);
   const { rules: applied, stop, cutOff } = saturated.report;
   return {
     schema: 'compart/analysis@1',

@@ -123,9 +123,9 @@ async function restsOn(sent: string, fd: string = ''): Promise<readonly string[]
   return [...new Set(queries.flat(2).filter((text) => text.includes('->')))];
 }
 
-test('a proof reports the provenance of each dependency that it uses', async () => {
+test('a proof names each dependency that it uses', async () => {
   expect(await restsOn('(k + s) % 4')).toEqual([]);
-  expect(await restsOn('k % 4', '')).toEqual(['r: k -> s (inferred from the clauses)']);
-  expect(await restsOn('s', 'fd (k -> s)')).toEqual(['r: k -> s (inferred from what is declared)']);
+  expect(await restsOn('k % 4', '')).toEqual(['r: k -> s']);
+  expect(await restsOn('s', 'fd (k -> s)')).toEqual(['r: k -> s']);
   expect(await restsOn('s')).toEqual([]);
 });

@@ -13,7 +13,6 @@ import {
   answerQuestions,
   questionsOf,
 } from '../../../src/proof/prove/answer-questions.ts';
-import { provenanceOf } from '../../../src/proof/prove/declared-dependencies.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { programOf } from '../../language/analysis/support.ts';
 import { search } from '../../rules/support/apply-rules.ts';
@@ -41,7 +40,7 @@ function rejections(found: Saturated, role: string, condition: string): readonly
 function forgettingOf(name: string): Promise<readonly Answer[]> {
   const program = load(name);
   const asked = questionsOf(analyzeProgram(program));
-  return answerQuestions({ program, declared: provenanceOf([]) }, asked, solver);
+  return answerQuestions(program, asked, solver);
 }
 
 test('facts below a rising watermark are never read again', async () => {

@@ -1,8 +1,4 @@
-/**
- * Collects the functional dependencies that lemmas may assume of a component's relations. Each one
- * records its provenance: inferred, proved, monitored by the simulator, or given by the
- * environment.
- */
+/** Collects the functional dependencies that lemmas may assume of a component's relations. */
 
 import { type Component, namesOf } from '../../../language/analysis/component.ts';
 import { columnsOf } from '../../../language/analysis/dependencies/congruence.ts';
@@ -14,24 +10,10 @@ import {
 import type { DependenciesOf } from './clause.ts';
 import type { Dependency } from './relational.ts';
 
-/** Describes how a declared dependency is known, for use in a proof. */
-export type DependencyProvenance = (
-  role: string,
-  relation: string,
-  dependency: Pick<Dependency, 'from' | 'to'>,
-) => string;
-
-/** The provenance when declarations were not checked: they are taken on trust. */
-export const asDeclared: DependencyProvenance = () => 'declared';
-
 /** Returns a memoized lookup of each relation's declared and inferred dependencies. */
-export function dependenciesIn(
-  component: Component,
-  how: DependencyProvenance = asDeclared,
-): DependenciesOf {
+export function dependenciesIn(component: Component): DependenciesOf {
   const { program, role } = component;
-  const trusting = inferDependencies(program);
-  const unconditional = inferDependencies(program, 'environment');
+  const inferred = inferDependencies(program);
   const known = new Map<string, readonly Dependency[]>();
   return (relation) => {
     const found = known.get(relation) ?? dependenciesOf(relation);
@@ -48,40 +30,29 @@ export function dependenciesIn(
       from: from.map(index),
       to: to.map(index),
     }));
-    const ever = new Set(shapesOf(trusting, role.name, relation, 'ever').map(keyOf));
-    const certain = new Set(shapesOf(unconditional, role.name, relation, 'tick').map(keyOf));
-    const isUnconditional = ({ from, to }: Dependency): boolean =>
-      to.every((column) => from.includes(column) || certain.has(keyOf({ from, to: [column] })));
+    const ever = new Set(shapesOf(inferred, role.name, relation, 'ever').map(keyOf));
     const own = written.map(
       (each): Dependency => ({
         ...each,
         ever: each.to.every(
           (to) => each.from.includes(to) || ever.has(keyOf({ ...each, to: [to] })),
         ),
-        how: isUnconditional(each) ? PROVENANCE.inferred : how(role.name, relation, each),
       }),
     );
     const covered = new Set(
       own.flatMap(({ from, to }) => to.map((column) => keyOf({ from, to: [column] }))),
     );
-    const others = shapesOf(trusting, role.name, relation, 'tick')
+    const others = shapesOf(inferred, role.name, relation, 'tick')
       .filter((each) => !covered.has(keyOf(each)))
       .map(
         (each): Dependency => ({
           ...each,
           ever: ever.has(keyOf(each)),
-          how: isUnconditional(each) ? PROVENANCE.inferred : PROVENANCE.following,
         }),
       );
     return [...own, ...others];
   }
 }
-
-/** The provenance of dependencies that are inferred. */
-const PROVENANCE = {
-  inferred: 'inferred from the clauses',
-  following: 'inferred from what is declared',
-} as const;
 
 type Shape = Pick<Dependency, 'from' | 'to'>;
 

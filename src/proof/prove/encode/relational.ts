@@ -5,6 +5,7 @@
  */
 
 import { defined, invariant } from '../../../base/assert.ts';
+import { groupBy } from '../../../base/collections.ts';
 import type { FoldName } from '../../../language/ir/clause.ts';
 import { and, equal, equalAll, implies, not, variable } from '../../smt/build.ts';
 import type { Formula, Term, Variable } from '../../smt/formula.ts';
@@ -23,8 +24,6 @@ export interface Dependency {
   readonly to: readonly number[];
   /** Whether the dependency also holds across all nodes and ticks. */
   readonly ever?: boolean;
-  /** The provenance, which a proof that uses the dependency reports. */
-  readonly how?: string;
 }
 
 export interface Relation {
@@ -166,7 +165,7 @@ export function printDependency(of: Relation, { from, to }: Dependency): string 
  * needed, because these atoms are the only facts known to hold.
  */
 export function fdInstances(atoms: readonly Atom[]): readonly Hypothesis[] {
-  const instances: Named[] = [];
+  const instances: NamedFormula[] = [];
   for (const [first, second] of pairs(atoms)) {
     if (first.relation.name !== second.relation.name) continue;
     // Facts of different ticks satisfy only the dependencies that hold across ticks.
@@ -175,10 +174,8 @@ export function fdInstances(atoms: readonly Atom[]): readonly Hypothesis[] {
       if (apart && dependency.ever !== true) continue;
       const agree = (indexes: readonly number[]): Formula =>
         equalAll(columnsOf(first, indexes), columnsOf(second, indexes));
-      const name = printDependency(first.relation, dependency);
       instances.push({
-        name,
-        text: dependency.how === undefined ? name : `${name} (${dependency.how})`,
+        name: printDependency(first.relation, dependency),
         formula: implies(agree(dependency.from), agree(dependency.to)),
       });
     }
@@ -243,24 +240,20 @@ export function showAtoms(
   );
 }
 
-interface Named {
+export interface NamedFormula {
   readonly name: string;
   readonly formula: Formula;
-  /** Defaults to the name. */
-  readonly text?: string;
 }
 
 /**
  * Conjoins formulas with the same name into one hypothesis, so that an unsat core lists it once.
  */
-export function conjoinByName(instances: readonly Named[]): readonly Hypothesis[] {
-  const byName = new Map<string, { readonly text: string; readonly formulas: Formula[] }>();
-  for (const { name, formula, text = name } of instances) {
-    const known = byName.get(name);
-    if (known === undefined) byName.set(name, { text, formulas: [formula] });
-    else known.formulas.push(formula);
-  }
-  return [...byName].map(([name, { text, formulas }]) => ({ name, formula: and(formulas), text }));
+export function conjoinByName(instances: readonly NamedFormula[]): readonly Hypothesis[] {
+  return [...groupBy(instances, ({ name }) => name)].map(([name, group]) => ({
+    name,
+    formula: and(group.map(({ formula }) => formula)),
+    text: name,
+  }));
 }
 
 /** Returns all unordered pairs of items. */

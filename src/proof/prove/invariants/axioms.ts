@@ -11,12 +11,13 @@ import type { Formula, Term } from '../../smt/formula.ts';
 import { intSort, namedSort, type Sort, sortKey } from '../../smt/sort.ts';
 import { encodeExpression, type Scope } from '../encode/clause.ts';
 import { isOrder } from '../encode/order-axioms.ts';
+import type { NamedFormula } from '../encode/relational.ts';
 import { uninterpreted } from '../encode/sorts.ts';
 import { quorumIntersection } from './cardinality.ts';
 import type { History } from './history.ts';
 import { historyFact } from './induction-step.ts';
 import { encodedRelation } from './role-clauses.ts';
-import { columnVariables, type NamedFormula } from './tick.ts';
+import { columnVariables } from './tick.ts';
 
 /**
  * Returns the definitions of derived parameters, and quorum intersection for each role. Parameters

@@ -118,7 +118,6 @@ function keysOfClients({ scope, clientKeys: promised }: History): DependenciesOf
           (at) => !key.includes(at),
         ),
         ever: true,
-        how: 'promised by clients',
       }),
     );
 }

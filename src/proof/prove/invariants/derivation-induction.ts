@@ -15,6 +15,7 @@ import {
   type Atom,
   conjoinByName,
   fdInstances,
+  type NamedFormula,
   pairs,
   type Relation,
   showAtoms,
@@ -28,7 +29,6 @@ import {
   renameClaim,
 } from './claim.ts';
 import { unstableName } from './history.ts';
-import type { NamedFormula } from './tick.ts';
 
 export interface Case {
   readonly claim: Claim;

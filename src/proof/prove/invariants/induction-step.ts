@@ -19,7 +19,7 @@ import {
 import { type Formula, type Term, termKey } from '../../smt/formula.ts';
 import { namedSort, sortKey } from '../../smt/sort.ts';
 import { substitute, substitution } from '../../smt/substitute.ts';
-import type { Atom, Relation } from '../encode/relational.ts';
+import type { Atom, NamedFormula, Relation } from '../encode/relational.ts';
 import { uninterpreted } from '../encode/sorts.ts';
 import { isIn, setSort, sizeOf, subsetAxioms } from './cardinality.ts';
 import { Matcher } from './claim.ts';
@@ -27,15 +27,7 @@ import { type History, stableName } from './history.ts';
 import type { Origins } from './origins.ts';
 import { encodedRelation, type RoleClauses, sentName } from './role-clauses.ts';
 import { type Conjunction, type CountedFacts, everName, type Statement } from './statement.ts';
-import {
-  bodyFormula,
-  columnVariables,
-  existsOf,
-  forAllOf,
-  type NamedFormula,
-  predicate,
-  Tick,
-} from './tick.ts';
+import { bodyFormula, columnVariables, existsOf, forAllOf, predicate, Tick } from './tick.ts';
 
 /**
  * A prefix of the run. The values are part of SMT symbol names.

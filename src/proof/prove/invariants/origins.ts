@@ -8,13 +8,13 @@ import { and, equal, forall, implies, or, variable } from '../../smt/build.ts';
 import { type Formula, termKey } from '../../smt/formula.ts';
 import { substitute } from '../../smt/substitute.ts';
 import { encodeClauses } from '../encode/clause.ts';
-import type { Atom, Clause, Relation } from '../encode/relational.ts';
+import type { Atom, Clause, NamedFormula, Relation } from '../encode/relational.ts';
 import { uninterpreted } from '../encode/sorts.ts';
 import { elementOf, isIn, setSort, sizeOf } from './cardinality.ts';
 import { extremumSubstitution } from './claim.ts';
 import type { History } from './history.ts';
 import { encodedRelation } from './role-clauses.ts';
-import { columnVariables, derivationFormula, type NamedFormula } from './tick.ts';
+import { columnVariables, derivationFormula } from './tick.ts';
 
 /** A set of history relations, and the provenance axioms for them. */
 export class Origins {

@@ -16,7 +16,7 @@ import { type Formula, visit } from '../../smt/formula.ts';
 import { type Obligation, obligation } from '../../smt/obligation.ts';
 import type { ObligationResult } from '../../smt/query-file.ts';
 import type { Solver } from '../../smt/solver.ts';
-import { conjoinByName } from '../encode/relational.ts';
+import { conjoinByName, type NamedFormula } from '../encode/relational.ts';
 import { backgroundAxioms, historyGrowthAxioms, orderByRank } from './axioms.ts';
 import { type History, historyOf } from './history.ts';
 import {
@@ -38,7 +38,6 @@ import {
   splitConclusion,
   statementOf,
 } from './statement.ts';
-import type { NamedFormula } from './tick.ts';
 
 /** The proof of one invariant. */
 export interface TickProof {

@@ -30,16 +30,18 @@ import {
 } from '../../smt/formula.ts';
 import { boolSort, intSort, type Sort } from '../../smt/sort.ts';
 import { substitute, substitution } from '../../smt/substitute.ts';
-import type { Aggregate, Atom, Clause, NegatedAtom, Relation } from '../encode/relational.ts';
+import type {
+  Aggregate,
+  Atom,
+  Clause,
+  NamedFormula,
+  NegatedAtom,
+  Relation,
+} from '../encode/relational.ts';
 import { less as lessValue, uninterpreted } from '../encode/sorts.ts';
 import { elementOf, isIn, setSort, sizeOf } from './cardinality.ts';
 import { Matcher } from './claim.ts';
 import type { RoleClause, RoleClauses } from './role-clauses.ts';
-
-export interface NamedFormula {
-  readonly name: string;
-  readonly formula: Formula;
-}
 
 export function predicate(name: string, args: readonly Term[]): Formula {
   return uninterpreted(name, args, boolSort);

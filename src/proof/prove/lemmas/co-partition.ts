@@ -32,7 +32,7 @@ import {
   type Relation,
   showAtoms,
 } from '../encode/relational.ts';
-import { factsOfOneState, mergeHypotheses } from './functional-dependency.ts';
+import { factsOfOneState } from './functional-dependency.ts';
 
 /** A key as terms over `columnVariable`s, or null for a replicated relation. */
 export type PartitionKey = readonly Term[] | null;
@@ -92,7 +92,7 @@ export function coPartition(lemma: CoPartitionLemma): Obligation {
     rule,
     lemma: 'co-partition',
     title: `the facts of each derivation by ${clause.name} are on one partition`,
-    hypotheses: mergeHypotheses([
+    hypotheses: conjoinByName([
       ...equationInstances(grouped ? [...first.body, ...second.body] : first.body, equations),
       ...conditionHypotheses(grouped ? [first, second] : [first]),
       ...(grouped

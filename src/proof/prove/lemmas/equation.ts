@@ -4,14 +4,18 @@
  */
 
 import { type Obligation, obligation } from '../../smt/obligation.ts';
-import { type Clause, conditionHypotheses, showAtoms } from '../encode/relational.ts';
+import {
+  type Clause,
+  conditionHypotheses,
+  conjoinByName,
+  showAtoms,
+} from '../encode/relational.ts';
 import {
   type EquationsOf,
   equationInstances,
   type RelationEquation,
   satisfies,
 } from './co-partition.ts';
-import { mergeHypotheses } from './functional-dependency.ts';
 
 export interface EquationLemma {
   readonly rule: string;
@@ -26,7 +30,7 @@ export function equationHolds({ rule, clause, equation, equations }: EquationLem
     rule,
     lemma: 'equation',
     title: `${equation.text} in every ${head.relation.name} of ${clause.name}`,
-    hypotheses: mergeHypotheses([
+    hypotheses: conjoinByName([
       ...equationInstances(body, equations),
       ...conditionHypotheses([clause]),
     ]),

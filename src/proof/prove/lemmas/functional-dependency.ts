@@ -57,7 +57,7 @@ function dependencyOfPair(
     rule,
     lemma: 'functional dependency',
     title: `${printDependency(first.head.relation, dependency)} in ${first.name} and ${second.name}`,
-    hypotheses: mergeHypotheses(
+    hypotheses: conjoinByName(
       together ? dependenciesOfOneState(left, right) : factsOfTwoStates(left, right),
     ),
     // The bodies belong in the goal. As hypotheses, mutually exclusive bodies would give `vacuous`.
@@ -114,14 +114,4 @@ function factsOfTwoStates(left: Clause, right: Clause): readonly Hypothesis[] {
   }));
   const each = [left, right].flatMap(({ body }) => fdInstances(body));
   return [...each, ...fdInstances(constants), ...fdInstances(acrossTicks)];
-}
-
-/** Conjoins hypotheses that have the same name. */
-export function mergeHypotheses(hypotheses: readonly Hypothesis[]): readonly Hypothesis[] {
-  const texts = new Map(hypotheses.map(({ name, text }) => [name, text]));
-  return conjoinByName(hypotheses).map(({ name, formula }) => ({
-    name,
-    formula: and([formula]),
-    text: texts.get(name) ?? name,
-  }));
 }

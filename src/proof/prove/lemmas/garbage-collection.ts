@@ -20,12 +20,12 @@ import {
   absenceInstances,
   atom,
   type Clause,
+  conjoinByName,
   copyClause,
   fdInstances,
   type NegatedAtom,
   showAtoms,
 } from '../encode/relational.ts';
-import { mergeHypotheses } from './functional-dependency.ts';
 
 /** How a column of an inflationary fact may change. `free` means that nothing is known. */
 export type Drift = 'fixed' | 'up' | 'down' | 'free';
@@ -80,7 +80,7 @@ export function deletedFactIsDead(lemma: GarbageCollectionLemma): Obligation {
     rule,
     lemma: 'forgetting',
     title: `${reader.name} derives nothing from a ${name} that ${lemma.deletion.name} deleted`,
-    hypotheses: mergeHypotheses(hypotheses),
+    hypotheses: conjoinByName(hypotheses),
     goal: not(and(holds)),
     show: [
       ...showAtoms(deletion.body, 'given up: '),
