@@ -19,7 +19,7 @@ export const lateMonotonic: Condition = {
   name: 'monotonic(late)',
   holds: (match) => {
     const found = lateComponents(match).map((component) =>
-      fromFinding(monotone(component).finding, component.program),
+      fromFinding(monotone(component), component.program),
     );
     const failed = found.find(({ kind }) => kind === 'no');
     if (failed !== undefined) return failed;

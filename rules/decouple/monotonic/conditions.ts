@@ -30,5 +30,5 @@ export const inputsPersist: Condition = {
 /** More input only adds output, whenever it arrives. Deleted facts must be provably garbage. */
 export const moveMonotonic: Condition = {
   name: 'monotonic(move)',
-  holds: (match) => fromFinding(monotone(asComponent(match.move)).finding, match.move.program),
+  holds: (match) => fromFinding(monotone(asComponent(match.move)), match.move.program),
 };

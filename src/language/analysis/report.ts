@@ -21,7 +21,7 @@ import { type Finding, HOLDS } from './finding.ts';
 import { functional } from './functional.ts';
 import { type GarbageCollection, garbageCollections } from './garbage-collection.ts';
 import type { Direction } from './monotonicity/direction.ts';
-import { logicallyPersisted, type Monotonicity, monotone } from './monotonicity/monotonicity.ts';
+import { logicallyPersisted, monotone } from './monotonicity/monotonicity.ts';
 import { monotoneRelations } from './monotonicity/relations.ts';
 import { messagesFollowKey } from './partitioning/duplicate-sends.ts';
 import { type KeySearch, partitioningPolicies } from './partitioning/policies.ts';
@@ -68,7 +68,7 @@ export interface RoleReport {
   readonly name: string;
   readonly interface: ComponentInterface;
   readonly relations: readonly RelationReport[];
-  readonly monotone: Monotonicity;
+  readonly monotone: Finding;
   readonly functional: Finding;
   readonly stateMachine: Finding;
   readonly recoverable: Finding;

@@ -23,7 +23,7 @@ export interface Answer {
 export function questionsOf({ roles, channels }: ProgramReport): readonly Question[] {
   const findings = [
     ...roles.flatMap((role) => [
-      role.monotone.finding,
+      role.monotone,
       ...role.forgettings.map((each) => each.finding),
       ...role.messagesFollowKey,
     ]),

@@ -115,7 +115,7 @@ function analysisOf(program: Program, { kind, name: { text }, parent }: Definiti
   if (kind !== 'role' || roleNamed(program, text)?.external !== false) return [];
   const component = componentOfRole(program, text);
   return [
-    verdict('Monotone', monotone(component).finding),
+    verdict('Monotone', monotone(component)),
     verdict('Functional', functional(component)),
     verdict('State machine', stateMachine(component)),
     verdict('Recoverable', recoverable(component)),

@@ -23,7 +23,7 @@ const count = `relation votes(a: int, x: int)
 `;
 
 function check(members: string): readonly string[] {
-  return summarize(monotone(whole(node(members, channels))).finding);
+  return summarize(monotone(whole(node(members, channels))));
 }
 
 function counting(condition: string): readonly string[] {
@@ -135,24 +135,21 @@ test('persistent inputs may be joined, but transient and shared inputs may not',
     return monotone({ ...whole(program), clauses });
   };
   expect(ids).toHaveLength(9);
-  expect(only(3)).toEqual({
-    finding: { kind: 'holds' },
-    inputs: [{ relation: 'acks', feed: 'kept' }],
-  });
-  expect(only(4).inputs).toEqual([{ relation: 'fresh', feed: 'forward' }]);
-  expect(summarize(only(5).finding)).toEqual(['input-not-persisted: fresh']);
-  expect(summarize(only(6).finding)).toEqual(['timer: t']);
-  expect(summarize(only(7).finding)).toEqual(['input-read-elsewhere: q']);
+  expect(only(3)).toEqual({ kind: 'holds' });
+  expect(only(4)).toEqual({ kind: 'holds' });
+  expect(summarize(only(5))).toEqual(['input-not-persisted: fresh']);
+  expect(summarize(only(6))).toEqual(['timer: t']);
+  expect(summarize(only(7))).toEqual(['input-read-elsewhere: q']);
 });
 
 test('in verified-kvs, detecting inconsistency is monotonic and building certificates is not', () => {
   const program = protocol('verified-kvs');
   expect(
-    summarize(monotone(componentWithHeads(program, 'leader', ['inconsistent'])).finding),
+    summarize(monotone(componentWithHeads(program, 'leader', ['inconsistent']))),
   ).toEqual(['holds']);
   expect(
     summarize(
-      monotone(componentWithHeads(program, 'leader', ['certified', 'certs', 'tally'])).finding,
+      monotone(componentWithHeads(program, 'leader', ['certified', 'certs', 'tally'])),
     )[0],
   ).toBe('equality-with-aggregate: tally');
 });

@@ -31,13 +31,13 @@ test('a count is monotonic with a moving column', () => {
 
 test('the report lists the properties of each role of voting', () => {
   expect(leader).toMatchObject({
-    monotone: { finding: { kind: 'fails' } },
+    monotone: { kind: 'fails' },
     recoverable: { kind: 'fails' },
   });
   expect(leader?.forgettings.map((each) => summarize(each.finding))).toEqual([['holds']]);
   expect(participant).toMatchObject({
     functional: { kind: 'holds' },
-    monotone: { finding: { kind: 'holds' } },
+    monotone: { kind: 'holds' },
     recoverable: { kind: 'holds' },
     stateMachine: { kind: 'holds' },
   });

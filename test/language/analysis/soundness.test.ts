@@ -150,7 +150,7 @@ test('more input never removes an output of a monotonic role', () => {
       random,
       (clause) => clauseReasons(whole(random), clause, directions).length === 0,
     );
-    if (monotone(whole(program)).finding.kind !== 'holds') return false;
+    if (monotone(whole(program)).kind !== 'holds') return false;
     const [first = []] = batches;
     const few = newRunner(program).tick(...first);
     const many = newRunner(program).tick(...batches.flat());

@@ -32,32 +32,14 @@ import { garbageCollections } from '../garbage-collection.ts';
 import { joinDirections, latticeDirection } from './direction.ts';
 import { monotoneRelations } from './relations.ts';
 
-/**
- * How a moved component must receive one input.
- *
- * - `kept`: the input is already persistent.
- * - `keep`: the component must persist each fact that arrives.
- * - `forward`: facts are handled one at a time, and nothing is persisted.
- */
-export interface InputFeed {
-  readonly relation: string;
-  readonly feed: 'kept' | 'keep' | 'forward';
-}
-
-export interface Monotonicity {
-  readonly finding: Finding;
-  readonly inputs: readonly InputFeed[];
-}
-
-export function monotone(component: Component): Monotonicity {
+export function monotone(component: Component): Finding {
   const relations = monotoneRelations(component);
-  const result = inputFeeds(component);
   const clauses = [...relations.values()].flatMap(({ finding: each }) =>
     each.kind === 'fails' ? each.reasons : [],
   );
-  const reasons = [...new Set([...clauses, ...movingOutputs(component), ...result.reasons])];
+  const reasons = [...new Set([...clauses, ...movingOutputs(component), ...unsafeInputs(component)])];
   const collections = garbageCollections(component).map((each) => each.finding);
-  return { finding: conjunction([finding(reasons), ...collections]), inputs: result.inputs };
+  return conjunction([finding(reasons), ...collections]);
 }
 
 /** Reports output relations with a column that moves other than by its own lattice order. */
@@ -78,22 +60,21 @@ function movingOutputs(component: Component): readonly Reason[] {
   });
 }
 
-function inputFeeds(component: Component): {
-  readonly inputs: readonly InputFeed[];
-  readonly reasons: readonly Reason[];
-} {
+/**
+ * Reports the inputs that a moved component cannot receive. An input is safe if it is persistent,
+ * if its facts are handled one at a time, or if it is a channel that no other clause reads.
+ */
+function unsafeInputs(component: Component): readonly Reason[] {
   const names = namesOf(component);
   const persistent = logicallyPersisted(componentOfRole(component.program, component.role.name));
   const rest = complement(component);
   const elsewhere = new Set(rest.clauses.flatMap((clause) => referencesOf(rest, clause)));
-  const inputs: InputFeed[] = [];
   const reasons: Reason[] = [];
   for (const relation of interfaceOf(component).inputs) {
     const kind = names.get(relation)?.kind;
     const reader = firstNonFunctionalReader(component, relation);
-    if (persistent.has(relation)) inputs.push({ relation, feed: 'kept' });
-    else if (reader === null) inputs.push({ relation, feed: 'forward' });
-    else if (kind === 'timer') {
+    if (persistent.has(relation) || reader === null) continue;
+    if (kind === 'timer') {
       const text = `it reads the timer \`${relation}\` together with other facts`;
       reasons.push(reason('timer', reader.id, [relation], text));
     } else if (kind !== 'channel') {
@@ -102,9 +83,9 @@ function inputFeeds(component: Component): {
     } else if (elsewhere.has(relation)) {
       const text = `\`${relation}\` is read by other clauses too, which would see it at another time`;
       reasons.push(reason('input-read-elsewhere', reader.id, [relation], text));
-    } else inputs.push({ relation, feed: 'keep' });
+    }
   }
-  return { inputs, reasons };
+  return reasons;
 }
 
 /**

@@ -137,7 +137,7 @@ function roleLines(
     ...row('reads', ports.inputs.join(', ') || 'nothing'),
     ...row('sends and stores', ports.outputs.join(', ') || 'nothing'),
     ...row('functional', findingText(role.functional, detail)),
-    ...row('monotone clauses', findingText(role.monotone.finding, detail)),
+    ...row('monotone clauses', findingText(role.monotone, detail)),
     ...row('state machine', findingText(role.stateMachine, detail)),
     ...row('recoverable', findingText(role.recoverable, detail)),
     ...role.forgettings.flatMap((each) =>
