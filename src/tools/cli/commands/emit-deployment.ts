@@ -33,7 +33,14 @@ import { readExterns } from '../input/dfir-engine.ts';
 import { checkWritableFolder, exists, isDirectory, writeFailure } from '../input/files.ts';
 import { commandMessages } from '../messages.ts';
 import { readEngine } from '../options/engine.ts';
-import { badValue, optional, type Parsed, readFunctionsFlag, readRate } from '../options/values.ts';
+import {
+  allParsed,
+  badValue,
+  optional,
+  type Parsed,
+  readFunctionsFlag,
+  readRate,
+} from '../options/values.ts';
 import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { describePlan } from './emit-dfir.ts';
@@ -135,47 +142,35 @@ async function readSettings(flags: DeploymentFlags, { document, program }: Loade
     if (read.kind === 'err' || read.value <= throughput) return read;
     return badValue('--rate', text, `at most the predicted throughput of ${rateText(throughput)}`);
   };
-  const image = matching(
-    '--image',
-    flags.image,
-    /^[a-z\d][a-z\d._:/-]*(:\w[\w.-]*)?(@sha256:[\da-f]{64})?$/,
-    'an image name, such as `registry.example.com/paxos:1`',
-  );
-  const namespace = matching(
-    '--namespace',
-    flags.namespace,
-    /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/,
-    'at most 63 lower-case letters, digits and inner hyphens',
-  );
-  const storage = matching(
-    '--storage',
-    flags.storage,
-    /^[1-9]\d*[MGT]i?$/,
-    'a size, such as `10Gi`',
-  );
-  const engine = optional(flags.engine, readEngine);
-  const rate = optional(flags.rate, readReachable);
-  const functions = await readFunctionsFlag(flags.functions);
-  if (
-    image.kind === 'err' ||
-    namespace.kind === 'err' ||
-    storage.kind === 'err' ||
-    engine.kind === 'err' ||
-    rate.kind === 'err' ||
-    functions.kind === 'err'
-  ) {
-    const read = [image, namespace, storage, engine, rate, functions];
-    return err(read.flatMap((each) => (each.kind === 'err' ? each.error : [])));
-  }
-  const missing = missingFunctions(program, functions.value);
+  const parsed = allParsed({
+    image: matching(
+      '--image',
+      flags.image,
+      /^[a-z\d][a-z\d._:/-]*(:\w[\w.-]*)?(@sha256:[\da-f]{64})?$/,
+      'an image name, such as `registry.example.com/paxos:1`',
+    ),
+    namespace: matching(
+      '--namespace',
+      flags.namespace,
+      /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/,
+      'at most 63 lower-case letters, digits and inner hyphens',
+    ),
+    storage: matching('--storage', flags.storage, /^[1-9]\d*[MGT]i?$/, 'a size, such as `10Gi`'),
+    engine: optional(flags.engine, readEngine),
+    rate: optional(flags.rate, readReachable),
+    functions: await readFunctionsFlag(flags.functions),
+  });
+  if (parsed.kind === 'err') return parsed;
+  const { namespace, storage, engine, rate, functions } = parsed.value;
+  const missing = missingFunctions(program, functions);
   if (missing !== null) return err([missing]);
   return ok({
-    functions: functions.value,
-    isCompiled: engine.value === 'dfir',
-    namespace: namespace.value,
-    storage: storage.value ?? '1Gi',
+    functions,
+    isCompiled: engine === 'dfir',
+    namespace,
+    storage: storage ?? '1Gi',
     // The default fits a development cluster.
-    rate: rate.value ?? Math.min(2000, throughput / 20),
+    rate: rate ?? Math.min(2000, throughput / 20),
   });
 }
 

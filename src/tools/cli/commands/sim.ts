@@ -30,6 +30,7 @@ import { type Failure, inputError, reportFailure, sourceError } from '../failure
 import { checkWritable } from '../input/files.ts';
 import { readDeployable } from '../input/read-program.ts';
 import {
+  allParsed,
   optional,
   type Parsed,
   readFunctionsFlag,
@@ -74,36 +75,26 @@ export async function simCommand(
   flags: SimFlags,
 ): Promise<ExitStatus> {
   const { terminal } = context;
-  const seed = readInteger('--seed', flags.seed, 0);
-  const faults = readFaults(flags.faults);
-  const commands = readInteger('--commands', flags.commands, 1, 100_000);
-  const clients = optional(flags.clients, (text) => readInteger('--clients', text, 1, 10_000));
-  const keys = optional(flags.keys, (text) => readInteger('--keys', text, 1, 1_000_000));
-  const limitTicks = optional(flags.limitTicks, (text) => readInteger('--limit-ticks', text, 1));
-  const rates = readRates(flags.rates);
-  const only = readNumbers('--only', flags.only);
-  const set = readSettings(flags.set);
-  const functions = await readFunctionsFlag(flags.functions);
-  if (
-    seed.kind === 'err' ||
-    faults.kind === 'err' ||
-    commands.kind === 'err' ||
-    clients.kind === 'err' ||
-    keys.kind === 'err' ||
-    limitTicks.kind === 'err' ||
-    rates.kind === 'err' ||
-    only.kind === 'err' ||
-    set.kind === 'err' ||
-    functions.kind === 'err'
-  ) {
-    const all = [seed, faults, commands, clients, keys, limitTicks, rates, only, set, functions];
-    const errors = all.flatMap((each) => (each.kind === 'err' ? each.error : []));
-    return reportFailure(terminal, inputError(...errors), flags.json);
-  }
+  const parsed = allParsed({
+    seed: readInteger('--seed', flags.seed, 0),
+    faults: readFaults(flags.faults),
+    commands: readInteger('--commands', flags.commands, 1, 100_000),
+    clients: optional(flags.clients, (text) => readInteger('--clients', text, 1, 10_000)),
+    keys: optional(flags.keys, (text) => readInteger('--keys', text, 1, 1_000_000)),
+    limitTicks: optional(flags.limitTicks, (text) => readInteger('--limit-ticks', text, 1)),
+    rates: readRates(flags.rates),
+    only: readNumbers('--only', flags.only),
+    set: readSettings(flags.set),
+    functions: await readFunctionsFlag(flags.functions),
+  });
+  if (parsed.kind === 'err')
+    return reportFailure(terminal, inputError(...parsed.error), flags.json);
+  const { seed, faults, commands, clients, keys, limitTicks, rates, only, set, functions } =
+    parsed.value;
   const writable = flags.svg === undefined ? null : checkWritable(flags.svg, file);
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
   const interrupt = watchInterrupts(terminal, null, 'reporting the run so far');
-  const given = { set: set.value, functions: functions.value };
+  const given = { set, functions };
   const read = await readDeployable(context, file, given);
   if (read.kind === 'err') {
     interrupt.dispose();
@@ -113,8 +104,8 @@ export async function simCommand(
   const isAsked = flags.why.length + flags.whyNot.length > 0;
   const explaining = isAsked ? await import('../../api/explain.ts') : null;
   const explainer = explaining?.createExplainer(texts, {
-    clients: clients.value,
-    functions: functions.value,
+    clients,
+    functions,
   });
   const questions = explainer ? readQuestions(flags, explainer) : ok<readonly Question[]>([]);
   if (questions.kind === 'err') {
@@ -125,20 +116,20 @@ export async function simCommand(
     limits: flags.events ? { traceMax: eventsMax } : {},
     records: flags.svg !== undefined || (flags.events && flags.json),
     log: explainer?.log ?? null,
-    seed: seed.value,
-    faults: faults.value,
-    commands: commands.value,
-    clients: clients.value,
-    keys: keys.value,
-    limitTicks: limitTicks.value,
-    rates: rates.value,
-    keptFaults: only.value,
-    functions: functions.value,
+    seed,
+    faults,
+    commands,
+    clients,
+    keys,
+    limitTicks,
+    rates,
+    keptFaults: only,
+    functions,
     signal: interrupt.signal,
   });
   interrupt.dispose();
   const provenance = explainer ? questions.value.map((each) => explainer.explain(...each)) : [];
-  printRun(context, { file, flags, program, result, provenance, faults: faults.value });
+  printRun(context, { file, flags, program, result, provenance, faults });
   if (flags.svg !== undefined && result.run !== null) {
     const { writeSequenceSvg } = await import('../report/sequence-svg.ts');
     const title = `${program.name}, seed ${result.seed}: ${result.verdict}`;

@@ -20,7 +20,7 @@ import { checkWritable, noteShipped } from '../input/files.ts';
 import { rejectPlanFlags } from '../input/obtain-plan.ts';
 import { readPlanOrProgram } from '../input/read-plan.ts';
 import { readScope, type ScopeFlags, withSends } from '../options/scope.ts';
-import { readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
+import { allParsed, readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
 import { verifyReport } from '../report/verify-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
 import { verifyProgressView } from '../terminal/verify-progress.ts';
@@ -58,43 +58,35 @@ export async function verifyCommand(
   file: string,
   flags: VerifyFlags,
 ): Promise<ExitStatus> {
-  const seeds = readInteger('--seeds', flags.seeds, 0, 1_000_000);
-  const seed = readInteger('--seed', flags.seed, 0);
   const defaultStates = flags.exhaustive ? exhaustiveStates : quickStates;
-  const states = readInteger('--states', flags.states ?? String(defaultStates), 1, 1_000_000_000);
-  const workers = readInteger(
-    '--workers',
-    flags.workers ?? String(Math.min(availableParallelism(), workersMax)),
-    1,
-    workersMax,
-  );
-  const bounds = readScope(flags);
-  const functions = await readFunctionsFlag(flags.functions);
-  if (
-    seeds.kind === 'err' ||
-    seed.kind === 'err' ||
-    states.kind === 'err' ||
-    workers.kind === 'err' ||
-    bounds.kind === 'err' ||
-    functions.kind === 'err'
-  ) {
-    const errors = [seeds, seed, states, workers, bounds, functions].flatMap((each) =>
-      each.kind === 'err' ? each.error : [],
-    );
-    return reportFailure(terminal, inputError(...errors), flags.json);
-  }
+  const parsed = allParsed({
+    seeds: readInteger('--seeds', flags.seeds, 0, 1_000_000),
+    seed: readInteger('--seed', flags.seed, 0),
+    states: readInteger('--states', flags.states ?? String(defaultStates), 1, 1_000_000_000),
+    workers: readInteger(
+      '--workers',
+      flags.workers ?? String(Math.min(availableParallelism(), workersMax)),
+      1,
+      workersMax,
+    ),
+    bounds: readScope(flags),
+    functions: await readFunctionsFlag(flags.functions),
+  });
+  if (parsed.kind === 'err')
+    return reportFailure(terminal, inputError(...parsed.error), flags.json);
+  const { seeds, seed, states, workers, bounds, functions } = parsed.value;
   const writable = flags.svg === undefined ? null : checkWritable(flags.svg, file);
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
-  const read = await readSubject(terminal, file, flags.set, functions.value);
+  const read = await readSubject(terminal, file, flags.set, functions);
   if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
   const { original, plan, name } = read.value;
-  const missing = missingFunctions(plan, functions.value);
+  const missing = missingFunctions(plan, functions);
   if (missing !== null) return reportFailure(terminal, inputError(missing), flags.json);
-  const named = withSends(bounds.value, original, flags.send);
+  const named = withSends(bounds, original, flags.send);
   if (named.kind === 'err') return reportFailure(terminal, inputError(...named.error), flags.json);
-  const scope = withStates(named.value, states.value);
+  const scope = withStates(named.value, states);
   const { functions: _, ...defaults } = defaultVerifyOptions;
-  const compared = Math.ceil(seeds.value / seedsPerRound);
+  const compared = Math.ceil(seeds / seedsPerRound);
   const interrupt = watchInterrupts(terminal, null, 'reporting the verdict so far');
   const view = verifyProgressView(terminal);
   terminal.err.write(`verifying ${name}${original === plan ? '' : ` against ${original.name}`}\n`);
@@ -105,16 +97,16 @@ export async function verifyCommand(
       options: {
         ...defaults,
         scope,
-        seeds: seeds.value,
+        seeds,
         comparedSeeds: compared,
-        seed: seed.value,
+        seed,
       },
       modelCheck: true,
       functionsFile: flags.functions ?? null,
     },
     {
-      workers: workers.value,
-      functions: functions.value,
+      workers,
+      functions,
       signal: interrupt.signal,
       onProgress: view.show,
     },

@@ -17,6 +17,7 @@ import { type Failure, inputError } from '../failure.ts';
 import { locate, readText } from '../input/files.ts';
 import { commandMessages } from '../messages.ts';
 import {
+  allParsed,
   oneOf,
   optional,
   type Parsed,
@@ -56,52 +57,41 @@ export type Job = Omit<OptimizeRequest, 'source' | 'signal' | 'searchSignal' | '
 
 /** Validates the optimizer's flags and reports all errors together. */
 export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
-  const objective = oneOf('objective', flags.cost, objectives);
-  const rules = readRules(flags.rules);
-  const iterations = optional(flags.limitIterations, (text) =>
-    readInteger('--limit-iterations', text, 1),
-  );
-  const set = readSettings(flags.set);
-  const seed = readInteger('--seed', flags.seed, 0);
-  const machines = optional(flags.machines, (text) =>
-    readInteger('--machines', text, 1, defaultLimits.machinesMax),
-  );
-  const target = optional(flags.target, (text) => readRate('--target', text));
-  const limitMs = optional(flags.limitMs, (text) =>
-    readInteger('--limit-ms', text, 1, 2 ** 31 - 1),
-  );
-  const functions = await readFunctionsFlag(flags.functions);
-  const parsed = [objective, rules, iterations, set, seed, machines, target, limitMs, functions];
-  const problems = parsed.flatMap((each) => (each.kind === 'err' ? each.error : []));
+  const parsed = allParsed({
+    objective: oneOf('objective', flags.cost, objectives),
+    rules: readRules(flags.rules),
+    iterations: optional(flags.limitIterations, (text) =>
+      readInteger('--limit-iterations', text, 1),
+    ),
+    set: readSettings(flags.set),
+    seed: readInteger('--seed', flags.seed, 0),
+    machines: optional(flags.machines, (text) =>
+      readInteger('--machines', text, 1, defaultLimits.machinesMax),
+    ),
+    target: optional(flags.target, (text) => readRate('--target', text)),
+    limitMs: optional(flags.limitMs, (text) => readInteger('--limit-ms', text, 1, 2 ** 31 - 1)),
+    functions: await readFunctionsFlag(flags.functions),
+  });
   const model = await readModel(flags.model ?? 'node');
   if (model.kind === 'err') {
+    const problems = parsed.kind === 'err' ? parsed.error : [];
     return err({ ...model.error, diagnostics: [...problems, ...model.error.diagnostics] });
   }
-  if (
-    objective.kind === 'err' ||
-    rules.kind === 'err' ||
-    iterations.kind === 'err' ||
-    set.kind === 'err' ||
-    seed.kind === 'err' ||
-    machines.kind === 'err' ||
-    target.kind === 'err' ||
-    limitMs.kind === 'err' ||
-    functions.kind === 'err'
-  ) {
-    return err(inputError(...problems));
-  }
+  if (parsed.kind === 'err') return err(inputError(...parsed.error));
+  const { objective, rules, iterations, set, seed, machines, target, limitMs, functions } =
+    parsed.value;
   return ok({
-    objective: objective.value,
-    rules: rules.value,
-    limits: { ...searchLimits, iterationsMax: iterations.value ?? searchLimits.iterationsMax },
-    set: set.value,
-    seed: seed.value,
-    machinesMax: machines.value,
-    target: target.value,
-    limitMs: limitMs.value,
+    objective,
+    rules,
+    limits: { ...searchLimits, iterationsMax: iterations ?? searchLimits.iterationsMax },
+    set,
+    seed,
+    machinesMax: machines,
+    target,
+    limitMs,
     certifiedOnly: flags.certifiedOnly ?? false,
     routeClients: flags.routeClients ?? false,
-    functions: functions.value,
+    functions,
     model: model.value,
   });
 }

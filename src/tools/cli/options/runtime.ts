@@ -2,11 +2,12 @@
 
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { err, ok } from '../../../base/result.ts';
+import { ok } from '../../../base/result.ts';
 import { defaultRuntimeLimits } from '../../../service/runtime/limits.ts';
 import type { DeploymentOptions } from '../../../service/runtime/supervisor/deployment-options.ts';
 import { limitTicksOption } from './shared.ts';
 import {
+  allParsed,
   oneOf,
   optional,
   type Parsed,
@@ -70,38 +71,29 @@ export interface RuntimeOptions
 }
 
 export async function readRuntimeFlags(flags: RuntimeFlags): Promise<Parsed<RuntimeOptions>> {
-  const durability = oneOf('durability', flags.durability, ['none', 'group', 'each'] as const);
-  const batching = oneOf('batching', flags.batching, ['tick', 'none'] as const);
-  const onFault = oneOf('reaction to faults', flags.onFault, ['skip', 'stop'] as const);
-  const clients = readInteger('--clients', flags.clients, 1, 10_000_000);
-  const seed = readInteger('--seed', flags.seed, 0, 2 ** 31 - 1);
-  const limitTicks = optional(flags.limitTicks, (text) => readInteger('--limit-ticks', text, 1));
-  const set = readSettings(flags.set);
-  const functions = await readFunctionsFlag(flags.functions);
-  if (
-    durability.kind === 'err' ||
-    batching.kind === 'err' ||
-    onFault.kind === 'err' ||
-    clients.kind === 'err' ||
-    seed.kind === 'err' ||
-    limitTicks.kind === 'err' ||
-    set.kind === 'err' ||
-    functions.kind === 'err'
-  ) {
-    const read = [durability, batching, onFault, clients, seed, limitTicks, set, functions];
-    return err(read.flatMap((each) => (each.kind === 'err' ? each.error : [])));
-  }
+  const parsed = allParsed({
+    durability: oneOf('durability', flags.durability, ['none', 'group', 'each'] as const),
+    batching: oneOf('batching', flags.batching, ['tick', 'none'] as const),
+    onFault: oneOf('reaction to faults', flags.onFault, ['skip', 'stop'] as const),
+    clients: readInteger('--clients', flags.clients, 1, 10_000_000),
+    seed: readInteger('--seed', flags.seed, 0, 2 ** 31 - 1),
+    limitTicks: optional(flags.limitTicks, (text) => readInteger('--limit-ticks', text, 1)),
+    set: readSettings(flags.set),
+    functions: await readFunctionsFlag(flags.functions),
+  });
+  if (parsed.kind === 'err') return parsed;
+  const { durability, batching, onFault, clients, seed, limitTicks, set, functions } = parsed.value;
   const { exec } = defaultRuntimeLimits;
-  const settleTicksMax = limitTicks.value ?? exec.settleTicksMax;
+  const settleTicksMax = limitTicks ?? exec.settleTicksMax;
   return ok({
-    limits: { ...defaultRuntimeLimits, exec: { ...exec, settleTicksMax, onFault: onFault.value } },
-    durability: durability.value,
-    batching: batching.value,
+    limits: { ...defaultRuntimeLimits, exec: { ...exec, settleTicksMax, onFault } },
+    durability,
+    batching,
     isSecure: !flags.insecure,
-    clients: clients.value,
-    seed: seed.value,
-    functions: functions.value,
+    clients,
+    seed,
+    functions,
     functionsFile: flags.functions === undefined ? null : resolve(flags.functions),
-    set: set.value,
+    set,
   });
 }

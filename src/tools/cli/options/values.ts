@@ -4,13 +4,21 @@
  */
 
 import type { Diagnostic } from '../../../base/diagnostic.ts';
-import { err, mapErr, ok, type Result } from '../../../base/result.ts';
+import { all, err, map, mapErr, ok, type Result } from '../../../base/result.ts';
 import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
 import { readFunctions } from '../../api/external-functions.ts';
 import { candidateFiles, exists } from '../input/files.ts';
 import { commandMessages } from '../messages.ts';
 
 export type Parsed<T> = Result<T, readonly Diagnostic[]>;
+
+/** Returns the values of all flags by name, or else the errors of all of them. */
+export function allParsed<T extends object>(flags: { [K in keyof T]: Parsed<T[K]> }): Parsed<T> {
+  const entries = Object.entries<Parsed<unknown>>(flags).map(([name, parsed]) =>
+    map(parsed, (value) => [name, value] as const),
+  );
+  return map(all(entries), (values) => Object.fromEntries(values) as T);
+}
 
 /** Parses an integer from `min` to `max` inclusive. */
 export function readInteger(

@@ -13,7 +13,13 @@ import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { type Failure, inputError, reportFailure } from '../../failure.ts';
 import { readText } from '../../input/files.ts';
 import { readWithTypes } from '../../input/read-program.ts';
-import { badValue, readFunctionsFlag, readInteger, readSettings } from '../../options/values.ts';
+import {
+  allParsed,
+  badValue,
+  readFunctionsFlag,
+  readInteger,
+  readSettings,
+} from '../../options/values.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { GatewayFlags } from './options.ts';
 import { cannotStart, checkToken, type Serving, serve } from './serve.ts';
@@ -52,34 +58,29 @@ async function readServing(
     return err(cannotStart('it needs either --credentials or --insecure', help));
   }
   const address = parseAddress(flags.listen);
-  const listen = address === null ? badValue('--listen', flags.listen, 'HOST:PORT') : ok(address);
-  const seconds = readInteger('--timeout', flags.timeout, 1, 3600);
-  const set = readSettings(flags.set);
-  const functions = await readFunctionsFlag(flags.functions);
-  if (
-    listen.kind === 'err' ||
-    seconds.kind === 'err' ||
-    set.kind === 'err' ||
-    functions.kind === 'err'
-  ) {
-    const read = [listen, seconds, set, functions];
-    return err(inputError(...read.flatMap((each) => (each.kind === 'err' ? each.error : []))));
-  }
+  const parsed = allParsed({
+    listen: address === null ? badValue('--listen', flags.listen, 'HOST:PORT') : ok(address),
+    seconds: readInteger('--timeout', flags.timeout, 1, 3600),
+    set: readSettings(flags.set),
+    functions: await readFunctionsFlag(flags.functions),
+  });
+  if (parsed.kind === 'err') return err(inputError(...parsed.error));
+  const { listen, seconds, set, functions } = parsed.value;
   const token = await readToken(flags.tokenFile);
   if (token.kind === 'err') return token;
   const tls = await readTls(flags);
   if (tls.kind === 'err') return tls;
-  const read = await readWithTypes(context, file, set.value);
+  const read = await readWithTypes(context, file, set);
   if (read.kind === 'err') return read;
   const service = describeService(read.value.program, read.value.types);
   // The gateway calls only the functions in partition keys.
-  const missing = missingFunctions(declarationsOf(service), functions.value);
+  const missing = missingFunctions(declarationsOf(service), functions);
   if (missing !== null) return err(inputError(missing));
-  const timeoutMs = seconds.value * 1000;
+  const timeoutMs = seconds * 1000;
   return ok({
     service,
-    connect: { peers, credentials, timeoutMs, functions: functions.value },
-    listen: listen.value,
+    connect: { peers, credentials, timeoutMs, functions },
+    listen,
     token: token.value,
     log: newLogger('gateway', systemClock),
     ...tls.value,

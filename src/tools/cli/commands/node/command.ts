@@ -33,7 +33,7 @@ import { exists, readText } from '../../input/files.ts';
 import { readDeployable } from '../../input/read-program.ts';
 import { commandMessages } from '../../messages.ts';
 import { readRuntimeFlags } from '../../options/runtime.ts';
-import { badValue, oneOf, optional, type Parsed } from '../../options/values.ts';
+import { allParsed, badValue, oneOf, optional, type Parsed } from '../../options/values.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { NodeFlags } from './options.ts';
 
@@ -96,40 +96,34 @@ async function readNode(
   const { program } = lineage.value;
   const names = wireTopology(program, runtime.value.functions).nodes.map(({ name }) => name);
   // Folders and pods are named without `:` and `/`, so that spelling is accepted too.
-  const name = oneOf(
-    'node',
-    names.find((each) => fileNameOf(each) === flags.name) ?? flags.name,
-    names,
-  );
-  const listen = optional(flags.listen, (text) => readAddress('--listen', text));
-  const metrics = optional(flags.metrics, (text) => readAddress('--metrics', text));
-  if (name.kind === 'err' || listen.kind === 'err' || metrics.kind === 'err') {
-    const errors = [name, listen, metrics].flatMap((each) =>
-      each.kind === 'err' ? each.error : [],
-    );
-    return err(inputError(...errors));
-  }
+  const parsed = allParsed({
+    name: oneOf('node', names.find((each) => fileNameOf(each) === flags.name) ?? flags.name, names),
+    listen: optional(flags.listen, (text) => readAddress('--listen', text)),
+    metrics: optional(flags.metrics, (text) => readAddress('--metrics', text)),
+  });
+  if (parsed.kind === 'err') return err(inputError(...parsed.error));
+  const { name, listen, metrics } = parsed.value;
   const text = await readText(flags.peers);
   if (text.kind === 'err') return text;
   const peers = parsePeers(text.value.source.text, names);
   if (peers.kind === 'err') return unusable(flags.peers, peers.error, []);
   const folder = flags.credentials ?? join(dirname(flags.peers), 'credentials');
-  const credentials = flags.insecure ? ok(null) : readNodeCredentials(folder, name.value);
+  const credentials = flags.insecure ? ok(null) : readNodeCredentials(folder, name);
   if (credentials.kind === 'err') {
     const help = exists(folder)
-      ? `use nodes/${fileNameOf(name.value)} in the output of \`optimize credentials\`, or issue it again`
+      ? `use nodes/${fileNameOf(name)} in the output of \`optimize credentials\`, or issue it again`
       : `make them once with \`optimize credentials ${file} --out ${folder}\`, or use --insecure`;
     return unusable(`the credentials in ${folder}`, credentials.error, [help]);
   }
-  const own = defined(peers.value.get(name.value), 'the peers file lists every node');
+  const own = defined(peers.value.get(name), 'the peers file lists every node');
   const settings: NodeSettings = {
     ...runtime.value,
     program,
     texts: programRecord(lineage.value),
     plan: planHash(program),
-    name: name.value,
-    address: listen.value ?? own.address,
-    metricsAddress: metrics.value ?? own.metrics,
+    name,
+    address: listen ?? own.address,
+    metricsAddress: metrics ?? own.metrics,
     credentials: credentials.value,
     folder: flags.folder,
     expectsData: false,

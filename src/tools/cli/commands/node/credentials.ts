@@ -11,7 +11,13 @@ import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { inputError, reportFailure } from '../../failure.ts';
 import { writeFailure } from '../../input/files.ts';
 import { readAsProgram } from '../../input/read-program.ts';
-import { badValue, type Parsed, readInteger, readSettings } from '../../options/values.ts';
+import {
+  allParsed,
+  badValue,
+  type Parsed,
+  readInteger,
+  readSettings,
+} from '../../options/values.ts';
 import { table } from '../../terminal/layout.ts';
 import type { CredentialsFlags } from './options.ts';
 
@@ -23,22 +29,22 @@ export async function credentialsCommand(
   flags: CredentialsFlags,
 ): Promise<ExitStatus> {
   const { terminal } = context;
-  const days = readInteger('--days', flags.days, 1, 3650);
-  const clients = readInteger('--clients', flags.clients, 1, 10_000_000);
-  const set = readSettings(flags.set);
-  if (days.kind === 'err' || clients.kind === 'err' || set.kind === 'err') {
-    const errors = [days, clients, set].flatMap((each) => (each.kind === 'err' ? each.error : []));
-    return reportFailure(terminal, inputError(...errors), false);
-  }
-  const program = await readAsProgram(context, file, set.value);
+  const parsed = allParsed({
+    days: readInteger('--days', flags.days, 1, 3650),
+    clients: readInteger('--clients', flags.clients, 1, 10_000_000),
+    set: readSettings(flags.set),
+  });
+  if (parsed.kind === 'err') return reportFailure(terminal, inputError(...parsed.error), false);
+  const { days, clients, set } = parsed.value;
+  const program = await readAsProgram(context, file, set);
   if (program.kind === 'err') return reportFailure(terminal, program.error, false);
   const topology = wireTopology(program.value, {});
-  const identities = readIdentities(flags.client, topology, clients.value);
+  const identities = readIdentities(flags.client, topology, clients);
   if (identities.kind === 'err')
     return reportFailure(terminal, inputError(...identities.error), false);
   const folder = flags.out;
   try {
-    const authority = await Authority.open({ folder, nowMs: Date.now(), days: days.value });
+    const authority = await Authority.open({ folder, nowMs: Date.now(), days });
     for (const { name } of topology.nodes) await authority.issueNode(name);
     for (const [name, ranges] of identities.value) await authority.issueClient(name, ranges);
   } catch (thrown) {
@@ -55,7 +61,7 @@ export async function credentialsCommand(
   ];
   const issued = counted(topology.nodes.length + identities.value.size, 'certificate');
   const lines = [
-    `[ok] Issued ${issued} for ${program.value.name}, valid for ${counted(days.value, 'day')}.`,
+    `[ok] Issued ${issued} for ${program.value.name}, valid for ${counted(days, 'day')}.`,
     ...table(rows, ['left', 'left']).map((line) => `  ${line}`),
   ];
   terminal.out.write(`${lines.join('\n')}\n`);

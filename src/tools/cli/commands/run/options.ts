@@ -10,7 +10,7 @@ import { type Failure, inputError } from '../../failure.ts';
 import { type Engine, engineOption, readEngine } from '../../options/engine.ts';
 import { addRuntimeOptions, type RuntimeFlags, readRuntimeFlags } from '../../options/runtime.ts';
 import { functionsOption, setOption } from '../../options/shared.ts';
-import { optional, readInteger } from '../../options/values.ts';
+import { allParsed, optional, readInteger } from '../../options/values.ts';
 
 /** Adds the command without its action, which `program.ts` loads on demand. */
 export function defineRun(program: Command): Command {
@@ -62,37 +62,30 @@ export interface RunOptions {
 }
 
 export async function readRunFlags(flags: RunFlags): Promise<Result<RunOptions, Failure>> {
-  const engine = readEngine(flags.engine);
-  const port = optional(flags.port, (text) => readInteger('--port', text, 1, 65_535));
-  const http = optional(flags.http, (text) => readInteger('--http', text, 0, 65_535));
-  const seconds = optional(flags.for, (text) => readInteger('--for', text, 1, 1_000_000));
-  const load = optional(flags.load, (text) => readInteger('--load', text, 1, 100_000));
-  const runtime = await readRuntimeFlags(flags);
-  if (
-    engine.kind === 'err' ||
-    port.kind === 'err' ||
-    http.kind === 'err' ||
-    seconds.kind === 'err' ||
-    load.kind === 'err' ||
-    runtime.kind === 'err'
-  ) {
-    const read = [engine, port, http, seconds, load, runtime];
-    return err(inputError(...read.flatMap((each) => (each.kind === 'err' ? each.error : []))));
-  }
-  const { set, ...settings } = runtime.value;
+  const parsed = allParsed({
+    engine: readEngine(flags.engine),
+    port: optional(flags.port, (text) => readInteger('--port', text, 1, 65_535)),
+    http: optional(flags.http, (text) => readInteger('--http', text, 0, 65_535)),
+    seconds: optional(flags.for, (text) => readInteger('--for', text, 1, 1_000_000)),
+    load: optional(flags.load, (text) => readInteger('--load', text, 1, 100_000)),
+    runtime: await readRuntimeFlags(flags),
+  });
+  if (parsed.kind === 'err') return err(inputError(...parsed.error));
+  const { engine, port, http, seconds, load, runtime } = parsed.value;
+  const { set, ...settings } = runtime;
   return ok({
     deployment: {
       ...defaultDeploymentOptions,
       ...settings,
-      portBase: port.value,
+      portBase: port,
       // The load must stay within the first half of the ids, since gateways have the second.
-      clients: Math.max(settings.clients, 2 * (load.value ?? 0)),
+      clients: Math.max(settings.clients, 2 * (load ?? 0)),
     },
-    engine: engine.value,
+    engine,
     folder: flags.folder ?? null,
-    http: http.value,
-    forMs: seconds.value === null ? null : seconds.value * 1000,
-    load: load.value ?? 0,
+    http,
+    forMs: seconds === null ? null : seconds * 1000,
+    load: load ?? 0,
     set,
   });
 }
