@@ -1,13 +1,8 @@
 /**
- * Logical clients that send a program's workload in a closed or an open loop. Each client has at
- * most one outstanding command and retries it with the same request id. The first reply completes
- * the command, and later replies are compared with it.
- *
- * Latency is measured from the intended start. In an open loop that is the scheduled arrival time,
- * however late the command was sent. This avoids coordinated omission, where one slow reply hides
- * the delay of the commands queued behind it.
+ * Logical clients that send a program's workload in a closed loop. Each client has at most one
+ * outstanding command and retries it with the same request id. The first reply completes the
+ * command, and later replies are compared with it.
  */
-import { defined } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
 import { equalValues, type Fact } from '../../engine/exec/value.ts';
 import {
@@ -44,8 +39,8 @@ export interface LoadGeneratorOptions {
 
 interface Request {
   readonly command: Command;
-  /** The intended start time, in milliseconds. */
-  readonly intended: number;
+  /** The time of the first attempt, in milliseconds. */
+  readonly issuedAt: number;
   sentAt: number;
   member: number;
   attempts: number;
@@ -86,12 +81,6 @@ export class LoadGenerator {
   #load: Load | null = null;
   /** The number of commands that a closed loop may still issue. */
   #remaining = 0;
-  /**
-   * The arrival times of an open loop, ascending. Those before index `#arrived` have been issued.
-   */
-  #schedule: readonly number[] = [];
-  #arrived = 0;
-  readonly #free: Client[] = [];
   #open = 0;
   /** No request is overdue before this time. */
   #dueAt = 0;
@@ -106,7 +95,7 @@ export class LoadGenerator {
 
   /** True if no command is outstanding and the load will issue no more. */
   get isDrained(): boolean {
-    return this.#open === 0 && this.#isIdle();
+    return this.#open === 0 && this.#remaining <= 0;
   }
 
   get totals(): LoadReading['totals'] {
@@ -124,7 +113,7 @@ export class LoadGenerator {
 
   /** Replaces the current load. Outstanding commands continue. */
   start(load: Load): void {
-    const { now, prng, program } = this.#options;
+    const { program } = this.#options;
     this.pause();
     this.#load = load;
     if (load.kind === 'audit') {
@@ -132,13 +121,6 @@ export class LoadGenerator {
       return;
     }
     const clients = this.#clients.slice(0, load.clients);
-    if (load.kind === 'open') {
-      const began = now();
-      const due = poissonArrivals(load.perSecond, load.seconds, prng.split());
-      this.#schedule = due.map((at) => began + at);
-      for (const client of clients) if (client.open === null) this.#free.push(client);
-      return;
-    }
     this.#remaining = program.workload === null ? 0 : (load.commands ?? Number.POSITIVE_INFINITY);
     for (const client of clients) if (client.open === null) this.#next(client);
   }
@@ -147,9 +129,6 @@ export class LoadGenerator {
   pause(): void {
     this.#load = null;
     this.#remaining = 0;
-    this.#schedule = [];
-    this.#arrived = 0;
-    this.#free.length = 0;
   }
 
   /** Handles a reply that process `node` sent to client `number`. */
@@ -170,11 +149,8 @@ export class LoadGenerator {
     }
   }
 
-  /**
-   * Issues due arrivals, and retries or abandons overdue requests. Call it every few milliseconds.
-   */
+  /** Retries or abandons overdue requests. Call it every few milliseconds. */
   poll(): void {
-    this.#issueArrivals();
     const { retryMs, timeoutMs } = this.#retryPolicy;
     const now = this.#options.now();
     if (now < this.#dueAt) return;
@@ -183,7 +159,7 @@ export class LoadGenerator {
       const { open } = client;
       if (open === null) continue;
       this.#watch(open);
-      if (now - open.intended > timeoutMs) {
+      if (now - open.issuedAt > timeoutMs) {
         this.#totals.timedOut += 1;
         this.#close(client, open, 'info');
       } else if (retryMs !== null && now - open.sentAt >= retryMs) {
@@ -203,53 +179,20 @@ export class LoadGenerator {
       latency: this.#latency.take(),
       totals: { ...this.#totals },
       open: this.#open,
-      waiting: this.#overdue(),
     };
   }
 
-  #watch({ intended }: Request): void {
+  #watch({ issuedAt }: Request): void {
     const { retryMs, timeoutMs } = this.#retryPolicy;
-    this.#dueAt = Math.min(this.#dueAt, intended + Math.min(retryMs ?? timeoutMs, timeoutMs));
-  }
-
-  #isIdle(): boolean {
-    if (this.#load?.kind === 'open') return this.#arrived >= this.#schedule.length;
-    return this.#remaining <= 0;
-  }
-
-  #overdue(): number {
-    const now = this.#options.now();
-    let at = this.#arrived;
-    while (at < this.#schedule.length && (this.#schedule[at] ?? now) < now) at++;
-    return at - this.#arrived;
-  }
-
-  #issueArrivals(): void {
-    const now = this.#options.now();
-    for (; this.#arrived < this.#schedule.length; this.#arrived++) {
-      const intended = defined(this.#schedule[this.#arrived], 'a scheduled arrival');
-      if (intended > now) return;
-      const client = this.#free.pop();
-      if (client === undefined) return;
-      this.#draw(client, intended);
-    }
+    this.#dueAt = Math.min(this.#dueAt, issuedAt + Math.min(retryMs ?? timeoutMs, timeoutMs));
   }
 
   #next(client: Client): void {
-    if (this.#load?.kind === 'open') {
-      if (client.number < this.#load.clients) this.#free.push(client);
-      this.#issueArrivals();
-      return;
-    }
     const isActive = this.#load?.kind === 'closed' && client.number < this.#load.clients;
     if (!isActive || this.#remaining <= 0) return;
     this.#remaining -= 1;
-    this.#draw(client, this.#options.now());
-  }
-
-  #draw(client: Client, intended: number): void {
     const command = drawCommand(this.#options.program, this.#drawContext(client));
-    if (command !== null) this.#issue(client, command, intended);
+    if (command !== null) this.#issue(client, command);
   }
 
   #drawContext({ number }: Client): DrawContext {
@@ -260,7 +203,7 @@ export class LoadGenerator {
 
   /** Reads all keys concurrently, with one free client per key. Workloads have few keys. */
   #audit(): void {
-    const { program, now } = this.#options;
+    const { program } = this.#options;
     const reads = (program.history?.operations ?? []).filter(({ kind }) => kind === 'read');
     const channel = reads[0]?.call.relation;
     if (channel === undefined) return;
@@ -268,18 +211,19 @@ export class LoadGenerator {
     const keys = Math.min(program.workload?.keys ?? 0, free.length);
     for (const [key, client] of free.slice(0, keys).entries()) {
       const command = commandOn(program, channel, key, this.#drawContext(client));
-      if (command !== null) this.#issue(client, command, now());
+      if (command !== null) this.#issue(client, command);
     }
   }
 
-  #issue(client: Client, command: Command, intended: number): void {
+  #issue(client: Client, command: Command): void {
+    const issuedAt = this.#options.now();
     const member = command.member ?? this.#target % Math.max(1, command.members);
-    const open = { command, intended, sentAt: 0, member, attempts: 1, answer: null, repliedBy: [] };
+    const open = { command, issuedAt, sentAt: 0, member, attempts: 1, answer: null, repliedBy: [] };
     client.open = open;
     this.#watch(open);
     this.#open += 1;
     this.#totals.issued += 1;
-    this.#options.recorder?.invoked(command, this.#options.now());
+    this.#options.recorder?.invoked(command, issuedAt);
     this.#send(open);
   }
 
@@ -298,7 +242,7 @@ export class LoadGenerator {
     this.#options.recorder?.closed(request.command, type, request.answer, now);
     if (type === 'ok') {
       this.#totals.answered += 1;
-      this.#latency.record(now - request.intended);
+      this.#latency.record(now - request.issuedAt);
     }
     this.#next(client);
   }
@@ -329,21 +273,4 @@ export class LoadGenerator {
 
 function equalFacts(a: Fact, b: Fact): boolean {
   return a.length === b.length && a.every((value, at) => equalValues(value, b[at] ?? ''));
-}
-
-/**
- * Draws the arrival times of a Poisson process, in ascending milliseconds from the start. The whole
- * schedule is drawn in advance, so a slow reply cannot delay an arrival.
- */
-export function poissonArrivals(perSecond: number, seconds: number, prng: Prng): readonly number[] {
-  const times: number[] = [];
-  const meanMs = 1000 / perSecond;
-  let at = 0;
-  for (;;) {
-    // Drawn from (0, 1], because the logarithm of 0 is infinite.
-    const uniform = (prng.below(2 ** 32) + 1) / 2 ** 32;
-    at -= Math.log(uniform) * meanMs;
-    if (at >= seconds * 1000) return times;
-    times.push(at);
-  }
 }

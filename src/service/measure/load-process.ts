@@ -32,9 +32,8 @@ export const LOAD_ROLE = '--compart-load';
 const eventsPerWrite = 100_000;
 const progressMs = 250;
 const connectMs = 3000;
-/** The polling intervals for retries and timeouts, and for open-loop arrivals. */
+/** The polling interval for retries and timeouts. */
 const pollMs = 5;
-const arrivalMs = 1;
 
 interface Running {
   readonly topology: Topology;
@@ -121,7 +120,7 @@ function poll(state: Running): void {
     state.isDraining = false;
     sendToParent({ kind: 'drained' });
   }
-  systemClock.after(state.load?.kind === 'open' ? arrivalMs : pollMs, () => poll(state));
+  systemClock.after(pollMs, () => poll(state));
 }
 
 function reportProgress(state: Running): void {

@@ -13,15 +13,6 @@ export type Load =
    * ends after `commands` commands in total, or never if that is null.
    */
   | { readonly kind: 'closed'; readonly clients: number; readonly commands: number | null }
-  /**
-   * Open loop: Poisson arrivals, scheduled in advance. An arrival waits if all clients are busy.
-   */
-  | {
-      readonly kind: 'open';
-      readonly clients: number;
-      readonly perSecond: number;
-      readonly seconds: number;
-    }
   /** Reads every key of the store once. */
   | { readonly kind: 'audit' };
 
@@ -89,7 +80,7 @@ export type FromLoad =
   | { readonly kind: 'checked'; readonly verdict: HistoryVerdict }
   | { readonly kind: 'failed'; readonly message: string };
 
-/** Latencies in milliseconds, measured from the intended start of each command. */
+/** Latencies in milliseconds, measured from the first attempt of each command. */
 export interface LatencyStats {
   readonly p50: number;
   readonly p99: number;
@@ -106,8 +97,6 @@ export interface LoadReading {
   readonly totals: LoadTotals;
   /** The number of outstanding commands. */
   readonly open: number;
-  /** The number of overdue arrivals that are waiting for a free client. */
-  readonly waiting: number;
   /** The generator's user and system CPU time so far, in microseconds. */
   readonly cpuUs: number;
   /** By name of a node that faces clients: why the generator is not connected to it. */

@@ -1,22 +1,8 @@
-/**
- * Unit tests for the harness's helpers: arrivals, histograms, statistics and control groups.
- */
+/** Unit tests for the harness's helpers: histograms, statistics and control groups. */
 import { expect, test } from 'vitest';
 import { findCpuHierarchy } from '../../../bench/capacity/cgroups.ts';
-import { Prng } from '../../../src/base/prng.ts';
 import { LatencyHistogram } from '../../../src/service/measure/latency-histogram.ts';
-import { poissonArrivals } from '../../../src/service/measure/load-generator.ts';
 import { spreadOf } from '../../../src/service/measure/statistics.ts';
-
-test('arrivals have the rate and the median gap of a Poisson process', () => {
-  const times = poissonArrivals(1000, 20, Prng.fromSeed(3));
-  expect(times.length / 20_000).toBeCloseTo(1, 1);
-  expect(times.every((time, at) => time > (times[at - 1] ?? -1) && time < 20_000)).toBe(true);
-  const gaps = times.map((time, at) => time - (times[at - 1] ?? 0));
-  const short = gaps.filter((gap) => gap < Math.LN2).length / gaps.length;
-  expect(short).toBeGreaterThan(0.47);
-  expect(short).toBeLessThan(0.53);
-});
 
 test('a histogram keeps three digits over six orders of magnitude and resets when read', () => {
   const histogram = new LatencyHistogram();

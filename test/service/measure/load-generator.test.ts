@@ -124,39 +124,6 @@ test('a closed loop with a command limit ends by itself', () => {
   expect([sent.length, generator.isDrained]).toEqual([5, true]);
 });
 
-test('an open loop includes the wait for a free client in the latency', () => {
-  const { generator, sent, advance, answer } = setUp();
-  // One client, an arrival every 10 ms on average, and a server that pauses for a second.
-  generator.start({ kind: 'open', clients: 1, perSecond: 100, seconds: 1 });
-  advance(1000);
-  expect(sent).toHaveLength(1);
-  const { waiting } = generator.read();
-  expect(waiting).toBeGreaterThan(70);
-  expect(waiting).toBeLessThan(130);
-  for (let at = 0; at < sent.length; at++) answer(sent[at]);
-  const { latency, totals } = generator.read();
-  expect(totals.answered).toBe(waiting + 1);
-  // Measured from the send, every command but the first would have zero latency.
-  expect(latency?.p50).toBeGreaterThan(300);
-  expect(generator.isDrained).toBe(true);
-});
-
-test('arrivals depend only on the seed, and slow replies do not delay them', () => {
-  const times = (isSlow: boolean): readonly number[] => {
-    const { generator, sent, advance, answer } = setUp();
-    generator.start({ kind: 'open', clients: 8, perSecond: 50, seconds: 1 });
-    for (let at = 0; at < 1000; at++) {
-      advance(1);
-      const last = sent.at(-1);
-      if (!isSlow || at % 40 === 0) answer(last);
-    }
-    return sent.map(({ at }) => at);
-  };
-  const fast = times(false);
-  expect(fast.length).toBeGreaterThan(25);
-  expect(times(true).slice(0, 8)).toEqual(fast.slice(0, 8));
-});
-
 test('an unanswered request is retried at the next member and finally abandoned', () => {
   const { generator, recorder, sent, advance, answer } = setUp({ retryMs: 20, timeoutMs: 50 });
   generator.start({ kind: 'closed', clients: 1, commands: 1 });
