@@ -5,11 +5,11 @@ export function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
 }
 
-/** Returns all permutations of distinct items, starting with the given order. */
+/** Returns all permutations of the items, starting with the given order. */
 export function permutations<T>(items: readonly T[]): readonly (readonly T[])[] {
   if (items.length === 0) return [[]];
-  return items.flatMap((item) =>
-    permutations(items.filter((each) => each !== item)).map((rest) => [item, ...rest]),
+  return items.flatMap((item, at) =>
+    permutations(items.toSpliced(at, 1)).map((rest) => [item, ...rest]),
   );
 }
 

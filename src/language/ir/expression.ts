@@ -154,3 +154,9 @@ export function substitute(
   if (expression.kind === 'variable') return replacement.get(expression.name) ?? expression;
   return mapSubexpressions(expression, (sub) => substitute(sub, replacement));
 }
+
+/** Returns the names of the functions that an expression calls, outermost first. */
+export function callsIn(expression: Expression): readonly string[] {
+  const inner = subexpressions(expression).flatMap(callsIn);
+  return expression.kind === 'call' ? [expression.function, ...inner] : inner;
+}

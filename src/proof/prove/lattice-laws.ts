@@ -9,7 +9,7 @@
 
 import { volatile } from '../../language/ir/build.ts';
 import type { Clause } from '../../language/ir/clause.ts';
-import { type Expression, subexpressions, variable } from '../../language/ir/expression.ts';
+import { callsIn, type Expression, variable } from '../../language/ir/expression.ts';
 import type { LatticeDeclaration, Program, Role } from '../../language/ir/program.ts';
 import type { Lattice, Type } from '../../language/ir/type.ts';
 import * as smt from '../smt/build.ts';
@@ -122,11 +122,6 @@ export function externalFunctions(
   };
   collect(merge);
   return [...found];
-}
-
-function callsIn(expression: Expression): readonly string[] {
-  const inner = subexpressions(expression).flatMap(callsIn);
-  return expression.kind === 'call' ? [expression.function, ...inner] : inner;
 }
 
 /**

@@ -3,6 +3,7 @@
  * column of the accumulator is a sum, or is merged in a lattice, alone or with other columns.
  */
 
+import { permutations } from '../../../base/collections.ts';
 import type { Outcome } from './paths.ts';
 import { MERGE } from './rust/operations.ts';
 import {
@@ -189,13 +190,6 @@ function allSigns([first, ...rest]: readonly Selected[]): readonly Signs[] {
   if (first === undefined) return [new Map()];
   return allSigns(rest).flatMap((signs) =>
     [-1, 0, 1].map((sign) => new Map(signs).set(first, sign)),
-  );
-}
-
-function permutations<T>(items: readonly T[]): readonly (readonly T[])[] {
-  if (items.length === 0) return [[]];
-  return items.flatMap((item, i) =>
-    permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]),
   );
 }
 

@@ -1,7 +1,7 @@
 /** Checks the declarations of functions and lattices. */
 
 import { stronglyConnected } from '../../../base/graph.ts';
-import { type Expression, subexpressions } from '../../ir/expression.ts';
+import { callsIn } from '../../ir/expression.ts';
 import type { FunctionDeclaration, LatticeDeclaration } from '../../ir/program.ts';
 import { syntaxMessages } from '../messages.ts';
 import { type Context, declarationSpan, type Environment, spanOf, termOfType } from './context.ts';
@@ -57,7 +57,7 @@ function checkRecursion(functions: readonly FunctionDeclaration[], context: Cont
   const byName = new Map(functions.map((each) => [each.name, each]));
   const calls = (name: string): readonly string[] => {
     const body = byName.get(name)?.body ?? null;
-    return body === null ? [] : calledIn(body);
+    return body === null ? [] : callsIn(body);
   };
   for (const component of stronglyConnected([...byName.keys()], calls)) {
     if (!component.cyclic) continue;
@@ -68,9 +68,4 @@ function checkRecursion(functions: readonly FunctionDeclaration[], context: Cont
       syntaxMessages.report('IR0215', declarationSpan(context, 'function', first), parameters),
     );
   }
-}
-
-function calledIn(expression: Expression): readonly string[] {
-  const inner = subexpressions(expression).flatMap(calledIn);
-  return expression.kind === 'call' ? [expression.function, ...inner] : inner;
 }

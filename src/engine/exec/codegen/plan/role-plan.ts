@@ -8,6 +8,7 @@ import { stronglyConnected } from '../../../../base/graph.ts';
 import { atomOf, type Clause, isPersist } from '../../../../language/ir/clause.ts';
 import { eventRelations, isEventClause } from '../../../../language/ir/events.ts';
 import { type Expression, variablesOf } from '../../../../language/ir/expression.ts';
+import { hasWildcard } from '../../../../language/ir/pattern.ts';
 import type { Program, Role } from '../../../../language/ir/program.ts';
 import { visibleIn } from '../../../../language/ir/schema.ts';
 import type { Type } from '../../../../language/ir/type.ts';
@@ -219,11 +220,6 @@ export function canStartDeltaJoin(goals: readonly Goal[]): (goal: Goal) => boole
         (!hasWildcard(arg) && variablesOf(arg).every((name) => elsewhere.has(name))),
     );
   };
-}
-
-function hasWildcard(expression: Expression): boolean {
-  if (expression.kind === 'wildcard') return true;
-  return expression.kind === 'tuple' && expression.items.some(hasWildcard);
 }
 
 function planStrata(derivations: readonly ClausePlan[], slotCount: number): readonly Stratum[] {
