@@ -12,6 +12,7 @@ import { type Expression, substitute, WILDCARD } from '../../src/language/ir/exp
 import { keyExpression } from '../../src/language/ir/partition-key.ts';
 import type { Channel, Program, Role } from '../../src/language/ir/program.ts';
 import { type ComponentView, externalInputs } from '../../src/optimizer/rewrite/component-view.ts';
+import type { Policy } from '../../src/optimizer/rewrite/language.ts';
 import type { Condition, Match } from '../../src/optimizer/rewrite/rule.ts';
 import { no, noBecauseOf, yes } from '../../src/proof/prove/condition-result.ts';
 import type { Obligation } from '../../src/proof/smt/obligation.ts';
@@ -64,15 +65,8 @@ export const stayIndependent: Condition = {
 export const keepsOrder: Condition = {
   name: 'keeps-order',
   holds: (match) => {
-    const { site, move, stay, proposal } = match;
-    const ordered = site.program.channels.filter((channel) => channel.flags.ordered);
-    const touched = ordered.find((channel) =>
-      proposal.kind === 'partition'
-        ? readsChannel(site, channel) || sends(site, channel)
-        : relays(relayedBy(proposal), channel) ||
-          (sends(move, channel) && sends(stay, channel)) ||
-          (cutsThrough(proposal) && lateSends(match).some((c) => c.head.relation === channel.name)),
-    );
+    const ordered = match.site.program.channels.filter((channel) => channel.flags.ordered);
+    const touched = ordered.find((channel) => mayReorder(match, channel));
     if (touched === undefined) return yes();
     return noBecauseOf(
       touched,
@@ -82,6 +76,15 @@ export const keepsOrder: Condition = {
   },
 };
 
+function mayReorder(match: Match, channel: Channel): boolean {
+  const { site, move, stay, proposal } = match;
+  if (proposal.kind === 'partition') return isRead(site, channel.name) || sends(site, channel);
+  if (proposal.relayed.includes(channel.name)) return true;
+  if (sends(move, channel) && sends(stay, channel)) return true;
+  const forwardsBindings = proposal.forwards.some(({ relays }) => relays === null);
+  return forwardsBindings && lateSends(match).some(({ head }) => head.relation === channel.name);
+}
+
 /**
  * A process with a disk sends no message of the original to another process of its member. With
  * `log(k) :- put(k)` and `hop@me(k) :~ put(k)`, the receiver could answer `hop` although a crash
@@ -90,41 +93,40 @@ export const keepsOrder: Condition = {
 export const ownMessagesStay: Condition = {
   name: 'own-messages-stay',
   holds: ({ stay, move, proposal }) => {
-    const policy = proposal.kind === 'partition' ? proposal.policy : {};
-    const keyOf = (name: string, args: readonly Expression[]): string => {
-      const columns = new Map(args.map((arg, index) => [`#${index}`, arg]));
-      const key = policy[name]?.map((term) => substitute(keyExpression(term, []), columns));
-      return canonicalJson(key ?? name);
-    };
-    const keepsKey = (clause: Clause): boolean => {
-      const args = clause.head.args.map((arg) => (arg.kind === 'plain' ? arg.value : WILDCARD));
-      const key = keyOf(clause.head.relation, args);
-      return (
-        proposal.kind === 'partition' &&
-        atomsOf(clause).some((atom) => keyOf(atom.relation, atom.args) === key)
-      );
-    };
-    const leaving = (from: ComponentView, to: ComponentView): readonly Clause[] =>
-      from.role.relations.some(({ durable }) => durable)
-        ? from.component.clauses.filter(
-            (each) =>
-              each.kind === 'send' &&
-              isRead(to, each.head.relation) &&
-              mayAddressSelf(each) &&
-              !keepsKey(each),
-          )
-        : [];
-    const [first] = [...leaving(stay, move), ...leaving(move, stay)].filter(({ head }) =>
+    const staysInPartition = (clause: Clause): boolean =>
+      proposal.kind === 'partition' && keepsKey(clause, proposal.policy);
+    const isForOwnRole = ({ head }: Clause): boolean =>
       stay.program.channels.some(
         ({ name, to }) => name === head.relation && to === stay.component.role,
-      ),
-    );
+      );
+    const between = [...sendsFromDisk(stay, move), ...sendsFromDisk(move, stay)];
+    const first = between.find((clause) => isForOwnRole(clause) && !staysInPartition(clause));
     if (first === undefined) return yes();
     return no(
       `another process could receive \`${first.head.relation}\` before its cause is on disk`,
     );
   },
 };
+
+/** Returns the clauses by which a component with a disk may send to `to` in its own member. */
+function sendsFromDisk(from: ComponentView, to: ComponentView): readonly Clause[] {
+  if (!from.role.relations.some(({ durable }) => durable)) return [];
+  return from.component.clauses.filter(
+    (each) => each.kind === 'send' && isRead(to, each.head.relation) && mayAddressSelf(each),
+  );
+}
+
+/** Checks whether the head has the same partitioning key as an atom of the body. */
+function keepsKey(clause: Clause, policy: Policy): boolean {
+  const keyOf = (name: string, args: readonly Expression[]): string => {
+    const columns = new Map(args.map((arg, index) => [`#${index}`, arg]));
+    const key = policy[name]?.map((term) => substitute(keyExpression(term, []), columns));
+    return canonicalJson(key ?? name);
+  };
+  const headArgs = clause.head.args.map((arg) => (arg.kind === 'plain' ? arg.value : WILDCARD));
+  const headKey = keyOf(clause.head.relation, headArgs);
+  return atomsOf(clause).some((atom) => keyOf(atom.relation, atom.args) === headKey);
+}
 
 /** Every relation that is read is derived on only one side of the cut. */
 export const ownsState: Condition = {
@@ -180,22 +182,6 @@ export function sendersOf(base: Program, role: string, channel: string): readonl
   return sends.map((each) => each.id);
 }
 
-function relayedBy(proposal: Match['proposal']): readonly string[] {
-  return proposal.kind === 'decouple' ? proposal.relayed : [];
-}
-
-/**
- * Checks whether the proposal forwards derived bindings, as opposed to only relaying input
- * channels.
- */
-function cutsThrough(proposal: Match['proposal']): boolean {
-  return proposal.kind === 'decouple' && proposal.forwards.some((each) => each.relays === null);
-}
-
-function relays(relayed: readonly string[], channel: Channel): boolean {
-  return relayed.includes(channel.name);
-}
-
 /** Returns both sides as components of one role that contains the clauses of both. */
 function bothSides({ stay, move }: Match): readonly [Component, Component] {
   const role: Role = {
@@ -213,12 +199,6 @@ function bothSides({ stay, move }: Match): readonly [Component, Component] {
   ];
 }
 
-function readsChannel(view: ComponentView, channel: Channel): boolean {
-  return view.component.clauses.some((clause) =>
-    atomsOf(clause).some((atom) => atom.relation === channel.name),
-  );
-}
-
 function sends(view: ComponentView, channel: Channel): boolean {
   return view.component.clauses.some((clause) => clause.head.relation === channel.name);
 }
@@ -232,12 +212,10 @@ function isRead(view: ComponentView, relation: string): boolean {
 
 function describeSharing(shared: readonly string[], consumed: readonly string[]): string {
   const list = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
-  const phrases = [
-    ...(shared.length > 0 ? [`both components read ${list(shared)}`] : []),
-    ...(consumed.length > 0
-      ? [`one component reads ${list(consumed)}, which the other derives`]
-      : []),
-  ];
+  const phrases: string[] = [];
+  if (shared.length > 0) phrases.push(`both components read ${list(shared)}`);
+  if (consumed.length > 0)
+    phrases.push(`one component reads ${list(consumed)}, which the other derives`);
   return phrases.join('; ');
 }
 

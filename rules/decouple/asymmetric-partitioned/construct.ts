@@ -86,39 +86,45 @@ export function buildKeyedStreams(
     return { clause, key: spec.keys.get(clause.id) ?? [] };
   };
   const isSent = (clause: Clause): boolean => clause.kind === 'send' && byId.has(clause.id);
-  const built = buildAckStream(
-    {
-      role: split.role,
-      key,
-      deltas: crossings.map((relation): DeltaRelation => {
-        const own = process.filter(
-          ({ head }) => relationByChannel.get(head.relation) === relation.name,
-        );
-        return { relation, clauses: own.map((each) => keyed(asLocalClause(each, relation.name))) };
-      }),
-      sends: process
-        .filter((each) => isSent(each) && !relationByChannel.has(each.head.relation))
-        .map((clause): KeyedSend => ({ ...keyed(clause), ...spec.sent(clause) })),
-      inner: process.filter((each) => !isSent(each)),
-    },
-    fresh,
-  );
+  const deltas = crossings.map((relation): DeltaRelation => {
+    const senders = process.filter(
+      ({ head }) => relationByChannel.get(head.relation) === relation.name,
+    );
+    const clauses = senders.map((each) => keyed(asLocalClause(each, relation.name)));
+    return { relation, clauses };
+  });
+  const sends = process
+    .filter((each) => isSent(each) && !relationByChannel.has(each.head.relation))
+    .map((clause): KeyedSend => ({ ...keyed(clause), ...spec.sent(clause) }));
+  const inner = process.filter((each) => !isSent(each));
+  const built = buildAckStream({ role: split.role, key, deltas, sends, inner }, fresh);
   const { receivers, names } = built;
+  if (barrier === null) {
+    return {
+      relations: built.relations,
+      channels: built.channels,
+      parameters: [],
+      measured: built.measured,
+      stay: receivers,
+      move: built.move,
+      numbered: [],
+      broadcasts: [],
+      taken: names.taken,
+      witness: { barrier: null, stream: built.witness },
+    };
+  }
   const anyBatch = [...wildcardsFor(key), variable('b')];
   return {
-    relations: [...(barrier?.relations ?? []), ...built.relations],
-    channels: [...(barrier?.channels ?? []), ...built.channels],
-    parameters: barrier?.parameters ?? [],
-    measured: [...(barrier?.measured ?? []), ...built.measured],
-    stay: [...(barrier?.stay ?? []), ...receivers],
-    move:
-      barrier === null
-        ? built.move
-        : confirmLockWhenDrained(built.move, barrier, names.alive, anyBatch),
-    numbered: barrier?.numbered ?? [],
-    broadcasts: barrier?.broadcasts ?? [],
+    relations: [...barrier.relations, ...built.relations],
+    channels: [...barrier.channels, ...built.channels],
+    parameters: barrier.parameters ?? [],
+    measured: [...barrier.measured, ...built.measured],
+    stay: [...barrier.stay, ...receivers],
+    move: confirmLockWhenDrained(built.move, barrier, names.alive, anyBatch),
+    numbered: barrier.numbered,
+    broadcasts: barrier.broadcasts,
     taken: names.taken,
-    witness: { barrier: barrier?.witness ?? null, stream: built.witness },
+    witness: { barrier: barrier.witness, stream: built.witness },
   };
 }
 

@@ -92,10 +92,8 @@ function proposalOf(site: Site, moved: MovedClauses, { policy, spec }: KeyedForm
   const draft = drafterFor(site);
   const numbers = Object.fromEntries(built.numbered.map(({ name }) => [name, []]));
   const crossed = spec.crossings.map(({ name }) => `\`${name}\``).join(', ');
-  const barrier =
-    replicatedInputs.length === 0
-      ? ''
-      : `, and broadcasts ${replicatedInputs.map((name) => `\`${name}\``).join(', ')} in barrier rounds`;
+  const broadcast = replicatedInputs.map((name) => `\`${name}\``).join(', ');
+  const barrier = broadcast === '' ? '' : `, and broadcasts ${broadcast} in barrier rounds`;
   const text = printPolicy(spec.view, policy);
   return {
     kind: 'decouple',
@@ -163,12 +161,11 @@ function formsOf(
     if (shared.length > 0 && !isReplicated) continue;
     const partitioned = asComponent(partitionedView(view, split));
     const limits = { policiesMax: KEYS_MAX, stepsMax: 20_000 };
-    const forms = partitioningPolicies(partitioned, undefined, limits).policies.flatMap(
-      (policy) => {
-        const spec = specOf({ view, split, policy }, crossings);
-        return spec === null ? [] : [{ view, split, policy, spec }];
-      },
-    );
+    const { policies } = partitioningPolicies(partitioned, undefined, limits);
+    const forms = policies.flatMap((policy) => {
+      const spec = specOf({ view, split, policy }, crossings);
+      return spec === null ? [] : [{ view, split, policy, spec }];
+    });
     if (forms.length > 0) return forms;
   }
   return [];
@@ -233,17 +230,14 @@ function typesOf(columns: readonly Column[]): string {
 
 /** Returns the split in which every channel is keyed and nothing is replicated. */
 function fullyPartitioned(view: ComponentView): Split {
-  const none = {
+  return {
+    role: view.component.role,
+    inputs: readChannels(view),
+    partitioned: view.component.clauses,
     replicatedInputs: [],
     replicated: [],
     replicatedSends: [],
     sums: [],
     sumSends: [],
-  };
-  return {
-    ...none,
-    role: view.component.role,
-    inputs: readChannels(view),
-    partitioned: view.component.clauses,
   };
 }

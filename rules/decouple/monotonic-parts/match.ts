@@ -46,17 +46,13 @@ interface Piece {
 
 /** Proposes to move each piece that has enough work. */
 export function* monotonicPartsCuts(site: Site): Iterable<Proposal> {
-  for (const piece of limitPieces(
-    site,
-    persistentPieces(site).filter((each) => isWorthAProcess(site, each)),
-  )) {
-    yield moveApart(site, piece);
-  }
+  const pieces = persistentPieces(site).filter((each) => isWorthAProcess(site, each));
+  for (const piece of limitPieces(site, pieces)) yield moveApart(site, piece);
 }
 
 /** Checks that both sides have work. If the staying side only forwards, `relay` covers the cut. */
 function isWorthAProcess(site: Site, piece: Piece): boolean {
-  const incoming = crossing(site, piece, 'in');
+  const incoming = incomingClauses(site, piece);
   const isBusy = ({ clause }: KnownClause): boolean =>
     persistenceOf(clause) === null && site.rate(clause.id) >= RATE_MIN;
   const rest = site.clauses.filter((each) => !piece.clauses.has(each) && !incoming.includes(each));
@@ -101,44 +97,50 @@ function persistentPieces(site: Site): readonly Piece[] {
 /** A graph node that stands for all channels and timers. No relation has this name. */
 const EVENTS = '';
 
-/**
- * Returns the clauses that derive facts into the piece from outside (`in`), or the reverse (`out`).
- */
-function crossing(site: Site, piece: Piece, direction: 'in' | 'out'): readonly KnownClause[] {
+/** Returns the clauses outside the piece that derive its facts. */
+function incomingClauses(site: Site, piece: Piece): readonly KnownClause[] {
   return site.clauses.filter((each) => {
     const { kind, head } = each.clause;
-    if (kind === 'send' || piece.clauses.has(each) !== (direction === 'out')) return false;
-    if (direction === 'in') return piece.names.has(head.relation);
+    return kind !== 'send' && !piece.clauses.has(each) && piece.names.has(head.relation);
+  });
+}
+
+/** Returns the clauses of the piece that derive facts which are read outside it. */
+function outgoingClauses(site: Site, piece: Piece): readonly KnownClause[] {
+  return site.clauses.filter((each) => {
+    const { kind, head } = each.clause;
+    if (kind === 'send' || !piece.clauses.has(each)) return false;
     return !piece.names.has(head.relation) && readersIn(site).has(head.relation);
   });
 }
 
 function moveApart(site: Site, piece: Piece): Proposal {
   const forwards: Forward[] = [];
-  const sides = { in: [] as DraftClause[], out: [] as DraftClause[] };
+  const addedToStay: DraftClause[] = [];
+  const addedToMove: DraftClause[] = [];
   const cut = new Set<KnownClause>();
   const kept = new Set<string>();
-  for (const direction of ['in', 'out'] as const) {
-    const [from, to] = direction === 'in' ? [sides.out, sides.in] : [sides.in, sides.out];
-    for (const each of crossing(site, piece, direction)) {
-      const { forward, sends, arrives } = splitAtForward(site, each);
-      cut.add(each);
-      if (!forwards.some(({ name }) => name === forward.name)) {
-        forwards.push(forward);
-        from.push(sends);
-      }
-      to.push(arrives);
-      const { relation } = each.clause.head;
-      if (!kept.has(relation) && !isKept(site, relation)) to.push(persistClause(site, relation));
-      kept.add(relation);
+  const cutThrough = (known: KnownClause, from: DraftClause[], to: DraftClause[]): void => {
+    const { forward, sends, arrives } = splitAtForward(site, known);
+    cut.add(known);
+    if (!forwards.some(({ name }) => name === forward.name)) {
+      forwards.push(forward);
+      from.push(sends);
     }
-  }
+    to.push(arrives);
+    const { relation } = known.clause.head;
+    if (!kept.has(relation) && !isKept(site, relation)) to.push(persistClause(site, relation));
+    kept.add(relation);
+  };
+  for (const each of incomingClauses(site, piece)) cutThrough(each, addedToStay, addedToMove);
+  for (const each of outgoingClauses(site, piece)) cutThrough(each, addedToMove, addedToStay);
+
   const uncut = site.clauses.filter((each) => !cut.has(each));
   const list = [...piece.names].map((name) => `\`${name}\``).join(', ');
   return {
     kind: 'decouple',
-    stay: [...uncut.filter((each) => !piece.clauses.has(each)), ...sides.out],
-    move: [...uncut.filter((each) => piece.clauses.has(each)), ...sides.in],
+    stay: [...uncut.filter((each) => !piece.clauses.has(each)), ...addedToStay],
+    move: [...uncut.filter((each) => piece.clauses.has(each)), ...addedToMove],
     relayed: [],
     forwards,
     summary: `keeps ${list} on a process of its own`,

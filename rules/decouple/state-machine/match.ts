@@ -103,10 +103,9 @@ function companionsIn(
   return ({ clause }) => {
     const { relation } = clause.head;
     const kept = referencesOf(component, clause).filter((name) => !crosses(name));
-    return [
-      ...(isState(relation) ? (readers.get(relation) ?? []) : []),
-      ...[relation, ...kept].flatMap((name) => derivers.get(name) ?? []),
-    ];
+    const headReaders = isState(relation) ? readers.get(relation) : undefined;
+    const neededDerivers = [relation, ...kept].flatMap((name) => derivers.get(name) ?? []);
+    return [...(headReaders ?? []), ...neededDerivers];
   };
 }
 
@@ -116,6 +115,7 @@ function proposalOf(site: Site, component: Component, moved: MovedClauses): Prop
   const built = site.construct(key, (fresh) => buildFollower(spec, fresh));
   const draft = drafterFor(site);
   const sent = spec.moved.flatMap(({ kind, head }) => (kind === 'send' ? [head.relation] : []));
+  const inputs = spec.inputs.map(({ name }) => name);
   const quoted = (list: readonly string[]): string =>
     [...new Set(list)].map((name) => `\`${name}\``).join(', ');
   return {
@@ -125,7 +125,7 @@ function proposalOf(site: Site, component: Component, moved: MovedClauses): Prop
     relayed: [],
     forwards: forwardsOf(built),
     protocol: { kind: 'protocol', keys: {}, barrier: null, stream: built.witness },
-    summary: `sends ${quoted(sent)} from a process that gets ${quoted(spec.inputs.map(({ name }) => name))} in batches`,
+    summary: `sends ${quoted(sent)} from a process that gets ${quoted(inputs)} in batches`,
   };
 }
 

@@ -62,16 +62,20 @@ function causesOf(
       return name === undefined ? WILDCARD : { kind: 'variable', name };
     });
     const kind = visibleIn(program, role).get(relation)?.kind;
-    if (kind !== undefined && kind !== 'relation' && !isStatic(kind))
+    if (kind === undefined || isStatic(kind)) continue;
+    if (kind !== 'relation') {
       causes.push({ relation, args, at: null });
-    for (const deriver of kind === 'relation' ? deriversOf(role, relation) : []) {
+      continue;
+    }
+    for (const deriver of deriversOf(role, relation)) {
       if (deriver.kind === 'next') return null;
       const found = causesOf(site, deriver, headBinding(deriver, args), [...above, relation]);
       if (found === null) return null;
       causes.push(...found);
     }
   }
-  return [...new Map(causes.map((each) => [canonicalJson(each), each])).values()];
+  const distinct = new Map(causes.map((each) => [canonicalJson(each), each]));
+  return [...distinct.values()];
 }
 
 function deriversOf({ clauses }: Role, relation: string): readonly Clause[] {
@@ -84,7 +88,8 @@ function headBinding({ head }: Clause, args: readonly Expression[]) {
     arg.kind === 'plain' ? [arg.value] : Array<Expression>(widthOf(arg)).fill(WILDCARD),
   );
   return (name: string): string | undefined => {
-    const arg = args[columns.findIndex((each) => each.kind === 'variable' && each.name === name)];
+    const column = columns.findIndex((each) => each.kind === 'variable' && each.name === name);
+    const arg = args[column];
     return arg?.kind === 'variable' ? arg.name : undefined;
   };
 }
@@ -93,12 +98,12 @@ function triggered(site: Site, clause: Clause, causes: readonly Atom[]): Respell
   const { role, program } = site.view;
   const channel = clause.head.relation;
   // The record leaves out a join with the receivers, which would multiply its facts.
-  const isBroadcast = (literal: Literal): boolean =>
-    literal.kind === 'atom' &&
-    roleNamed(program, literal.atom.relation) !== undefined &&
-    variablesIn(clause.body.filter((each) => each !== literal)).every(
-      (name) => !variablesIn([literal]).includes(name),
-    );
+  const isBroadcast = (literal: Literal): boolean => {
+    if (literal.kind !== 'atom') return false;
+    const isMemberList = roleNamed(program, literal.atom.relation) !== undefined;
+    const usedElsewhere = variablesIn(clause.body.filter((each) => each !== literal));
+    return isMemberList && !variablesIn([literal]).some((name) => usedElsewhere.includes(name));
+  };
   const body = clause.body.filter((each) => !isBroadcast(each));
   const sent = [...new Set(headVariables(clause))].filter((name) =>
     variablesIn(body).includes(name),
@@ -108,19 +113,19 @@ function triggered(site: Site, clause: Clause, causes: readonly Atom[]): Respell
     literals.every((each) => variablesIn([each]).includes(name)),
   );
   const built = site.construct(canonicalJson(['trigger', clause]), (fresh) => {
-    const [event, record] = [
-      fresh(camelCase(channel, 'Trigger')),
-      fresh(camelCase(channel, 'Before')),
-    ];
+    const event = fresh(camelCase(channel, 'Trigger'));
+    const record = fresh(camelCase(channel, 'Before'));
     const triggers = literals.map((each, at) =>
       dropUnusedVariables(now(event, variables(shared), [each], `${event}${at + 1}`)),
     );
-    const [only] = triggers.length === 1 ? triggers.flatMap((each) => each.body) : [];
+    // A single cause guards the clause directly. Several are first collected in `event`.
+    const onlyCause = triggers.length === 1 ? triggers[0]?.body[0] : undefined;
+    const recording = next(record, variables(sent), body);
     return {
       relations: [relationOver(site, event, body, shared), relationOver(site, record, body, sent)],
       channels: [],
-      measured: [...(only ? [] : triggers), next(record, variables(sent), body)],
-      guards: [only ?? holds(event, variables(shared)), lacks(record, variables(sent))],
+      measured: onlyCause === undefined ? [...triggers, recording] : [recording],
+      guards: [onlyCause ?? holds(event, variables(shared)), lacks(record, variables(sent))],
       record,
     };
   });

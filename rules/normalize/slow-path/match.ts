@@ -50,13 +50,14 @@ export function* proposeSlowPaths(program: Program): Iterable<PassProposal<SlowP
   for (const role of program.roles.filter(({ parts }) => parts === null)) {
     for (const channel of inboundChannels(program, role.name)) {
       const readers = role.clauses.filter((clause) => readsOf(clause).includes(channel.name));
-      for (const clause of readers.length > 1 ? readers : []) {
+      if (readers.length < 2) continue;
+      for (const clause of readers) {
         const raising = asRaising(role, channel, clause);
-        const guard = raising && guardOf(raising);
+        if (raising === null) continue;
         // State that the rest of the message affects could not be replicated anyway.
-        if (guard && !affectedBy(raising).has(raising.shared.name)) {
-          yield withSlowPath(program, raising, guard);
-        }
+        if (affectedBy(raising).has(raising.shared.name)) continue;
+        const guard = guardOf(raising);
+        if (guard !== null) yield withSlowPath(program, raising, guard);
       }
     }
   }
@@ -73,15 +74,15 @@ function asRaising(role: Role, channel: Channel, clause: Clause): Raising | null
     args.every(({ kind }) => kind === 'variable' || kind === 'wildcard') &&
     new Set(names).size === names.length;
   const columns = clause.head.args.map((head) =>
-    columnOf(args, head.kind === 'plain' && head.value),
+    head.kind === 'plain' ? columnOf(args, head.value) : -1,
   );
   const isProjection = !columns.includes(-1) && new Set(columns).size < args.length;
   return takesAll && isProjection ? { role, channel, clause, shared, columns } : null;
 }
 
 /** Returns the position of a variable among the arguments, or -1. */
-function columnOf(args: readonly Expression[], value: Expression | false): number {
-  if (value === false || value.kind !== 'variable') return -1;
+function columnOf(args: readonly Expression[], value: Expression): number {
+  if (value.kind !== 'variable') return -1;
   return args.findIndex((arg) => arg.kind === 'variable' && arg.name === value.name);
 }
 
@@ -102,24 +103,33 @@ function guardOf({ role, shared }: Raising): Guard | null {
     const order = { operator: 'max', ranked: [], free: [] } as const;
     return { order, covers: (fact) => [holds(shared.name, fact)] };
   }
-  for (const { kind, head, body } of role.clauses) {
-    const [[only], [best]] = [body, head.args];
-    if (kind !== 'now' || body.length > 1 || head.args.length > 1) continue;
-    if (only?.kind !== 'atom' || only.atom.relation !== shared.name) continue;
-    if (best?.kind !== 'aggregate' || best.fallback !== null) continue;
-    const { aggregate: operator, of } = best;
-    const ranked = of.map((value) => columnOf(only.atom.args, value));
-    const ranksAll = [...shared.columns.keys()].every((column) => ranked.includes(column));
-    if ((operator !== 'max' && operator !== 'min') || ranked.includes(-1) || !ranksAll) continue;
-    const top = ranked.map((_, index) => variable(`best${index + 1}`));
-    const covers = (fact: readonly Expression[]): readonly Literal[] => {
-      const own = ranked.map((column) => at(fact, column));
-      const isNoBetter = operator === 'max' ? isAtMost(own, top) : isAtMost(top, own);
-      return [holds(head.relation, top), is(isNoBetter)];
-    };
-    return { order: { operator, ranked, free: [] }, covers };
+  for (const clause of role.clauses) {
+    const guard = guardByBest(clause, shared);
+    if (guard !== null) return guard;
   }
   return null;
+}
+
+/** Returns null unless the clause takes the `min` or `max` of all columns of `shared`. */
+function guardByBest({ kind, head, body }: Clause, shared: Relation): Guard | null {
+  if (kind !== 'now' || body.length > 1 || head.args.length > 1) return null;
+  const [only] = body;
+  if (only?.kind !== 'atom' || only.atom.relation !== shared.name) return null;
+  const [best] = head.args;
+  if (best?.kind !== 'aggregate' || best.fallback !== null) return null;
+  const operator = best.aggregate;
+  if (operator !== 'max' && operator !== 'min') return null;
+  const ranked = best.of.map((value) => columnOf(only.atom.args, value));
+  const ranksAll = shared.columns.every((_, column) => ranked.includes(column));
+  if (ranked.includes(-1) || !ranksAll) return null;
+
+  const top = ranked.map((_, index) => variable(`best${index + 1}`));
+  const covers = (fact: readonly Expression[]): readonly Literal[] => {
+    const own = ranked.map((column) => at(fact, column));
+    const isNoBetter = operator === 'max' ? isAtMost(own, top) : isAtMost(top, own);
+    return [holds(head.relation, top), is(isNoBetter)];
+  };
+  return { order: { operator, ranked, free: [] }, covers };
 }
 
 /** Compares two non-empty lists of values lexicographically. */

@@ -8,7 +8,7 @@ import {
   inferDependencies,
 } from '../../../src/language/analysis/dependencies/inference.ts';
 import { expressionOf } from '../../../src/language/analysis/partitioning/key-functions.ts';
-import { readsOf } from '../../../src/language/ir/clause.ts';
+import { type Clause, readsOf } from '../../../src/language/ir/clause.ts';
 import type { Expression } from '../../../src/language/ir/expression.ts';
 import { undefinedCase } from '../../../src/language/ir/partial-operations.ts';
 import { keyExpression } from '../../../src/language/ir/partition-key.ts';
@@ -46,30 +46,21 @@ export const dependencyLemma: Condition = {
     const policy = proposal.kind === 'partition' ? proposal.policy : {};
     const dependencies = dependenciesIn(asComponent(site));
     const equations = equationsIn(site);
-    const named = (clause: string): string => `${clause} under column equations`;
-    const read = new Set(site.component.clauses.flatMap(readsOf));
-    return {
-      kind: 'ask',
-      obligations: [
-        ...equationLemmas(RULE, site, read),
-        ...site.component.clauses.flatMap((clause) => {
-          const known = readsOf(clause).map((name) => equations(name).map(({ text }) => text));
-          const cacheKey = named(
-            `${RULE} ${lemmaCacheKey(clause, policy, dependencies)} ${JSON.stringify(known)}`,
-          );
-          return cachedLemmas(clause, cacheKey, () =>
-            encodeClauses(site, clause, dependencies).map((each) =>
-              coPartition({
-                rule: RULE,
-                clause: each,
-                keys: keysOf(site, each, policy),
-                equations,
-              }),
-            ),
-          );
+    const lemmasOf = (clause: Clause): readonly Obligation[] => {
+      const known = readsOf(clause).map((name) => equations(name).map(({ text }) => text));
+      const policyKey = lemmaCacheKey(clause, policy, dependencies);
+      const cacheKey = `${RULE} ${policyKey} ${JSON.stringify(known)}`;
+      return cachedLemmas(clause, cacheKey, () =>
+        encodeClauses(site, clause, dependencies).map((encoded) => {
+          const keys = keysOf(site, encoded, policy);
+          return coPartition({ rule: RULE, clause: encoded, keys, equations });
         }),
-      ],
+      );
     };
+    const { clauses } = site.component;
+    const read = new Set(clauses.flatMap(readsOf));
+    const obligations = [...equationLemmas(RULE, site, read), ...clauses.flatMap(lemmasOf)];
+    return { kind: 'ask', obligations };
   },
 };
 

@@ -39,9 +39,10 @@ export function setsSharingState(site: Site): readonly MovedClauses[] {
   const fixed = new Set(externalInputs(site.view));
   const isFree = (moved: MovedClauses): boolean =>
     [...moved].every(({ clause }) => readsOf(clause).every((name) => !fixed.has(name)));
-  return sharing.filter(
-    (moved) => !plain.some((other) => isFree(other) && [...moved].every((each) => other.has(each))),
-  );
+  const free = plain.filter(isFree);
+  const isWithin = (inner: MovedClauses, outer: MovedClauses): boolean =>
+    [...inner].every((each) => outer.has(each));
+  return sharing.filter((moved) => !free.some((other) => isWithin(moved, other)));
 }
 
 /** Returns the channels with little traffic, and the relations that depend on nothing else. */
@@ -174,21 +175,23 @@ function closure(index: ClauseIndex, start: readonly KnownClause[]): MovedClause
   const known = new Set<string>();
   const derived = new Set<string>();
   const downstreamSends = new Set<KnownClause>();
+  const clausesTiedTo = (name: string): readonly KnownClause[] => {
+    const derivers = index.derivers.get(name) ?? [];
+    const readers = index.readers.get(name) ?? [];
+    const readersMayStay = index.shared.has(name) || (derived.has(name) && index.isDelta(name));
+    return readersMayStay ? derivers : [...derivers, ...readers];
+  };
   for (let added = start; added.length > 0; ) {
     const heads = added.filter((each) => !isSend(each)).map(({ clause }) => clause.head.relation);
-    const fresh = new Set([...heads, ...added.flatMap(index.reads)].filter((n) => !known.has(n)));
+    const used = [...heads, ...added.flatMap(index.reads)];
+    const fresh = new Set(used.filter((name) => !known.has(name)));
     for (const name of fresh) known.add(name);
     for (const name of heads) {
       if (derived.has(name)) continue;
       derived.add(name);
       for (const each of index.readers.get(name) ?? []) if (isSend(each)) downstreamSends.add(each);
     }
-    const needed = [...fresh].flatMap((name) => [
-      ...(index.derivers.get(name) ?? []),
-      ...(index.shared.has(name) || (derived.has(name) && index.isDelta(name))
-        ? []
-        : (index.readers.get(name) ?? [])),
-    ]);
+    const needed = [...fresh].flatMap(clausesTiedTo);
     const before = inside.size;
     for (const each of needed) inside.add(each);
     // All senders of a channel move together, or both sides could send the same message.

@@ -104,9 +104,11 @@ function keyedSets(site: Site): readonly ReadonlySet<string>[] {
     readers.get(name)?.some((clause) => site.rate(clause.id) >= RATE_MIN),
   );
   const interacts = interactionFilter(component);
-  const allBusy =
+  const candidates = subsets(channels);
+  const lacksBusySet =
     channels.length > CHANNELS_MAX && busy.length > 1 && busy.length < channels.length - 1;
-  return [...subsets(channels), ...(allBusy ? [new Set(busy)] : [])]
+  if (lacksBusySet) candidates.push(new Set(busy));
+  return candidates
     .filter((keyed) => busy.some((name) => keyed.has(name)) && interacts(keyed))
     .sort((a, b) => b.size - a.size);
 }
@@ -119,10 +121,13 @@ export function subsets(channels: readonly string[]): ReadonlySet<string>[] {
       new Set([one]),
     ]);
   }
-  return Array.from(
-    { length: 2 ** channels.length - 2 },
-    (_, at) => new Set(channels.filter((_each, index) => ((at + 1) >> index) % 2 === 1)),
-  );
+  const found: ReadonlySet<string>[] = [];
+  const everyChannel = 2 ** channels.length - 1;
+  // Each bit of the mask selects one channel.
+  for (let mask = 1; mask < everyChannel; mask++) {
+    found.push(new Set(channels.filter((_, index) => (mask & (1 << index)) !== 0)));
+  }
+  return found;
 }
 
 function policiesOf(site: Site, split: Split): readonly Policy[] {

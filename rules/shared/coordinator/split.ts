@@ -5,7 +5,9 @@
  */
 
 import { defined } from '../../../src/base/assert.ts';
+import { groupBy } from '../../../src/base/collections.ts';
 import { canonicalJson } from '../../../src/base/digest.ts';
+import { reachable } from '../../../src/base/graph.ts';
 import { persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
 import {
   type Component,
@@ -16,7 +18,13 @@ import {
 } from '../../../src/language/analysis/component.ts';
 import { eventClause, eventRelations } from '../../../src/language/analysis/events.ts';
 import { plain } from '../../../src/language/ir/build.ts';
-import { type Atom, atomOf, type Clause, type Literal } from '../../../src/language/ir/clause.ts';
+import {
+  type Atom,
+  atomOf,
+  atomsOf,
+  type Clause,
+  type Literal,
+} from '../../../src/language/ir/clause.ts';
 import { type Expression, variable } from '../../../src/language/ir/expression.ts';
 import type {
   Channel,
@@ -25,7 +33,7 @@ import type {
   Role,
   StaticRelation,
 } from '../../../src/language/ir/program.ts';
-import type { Column } from '../../../src/language/ir/type.ts';
+import { type Column, INT } from '../../../src/language/ir/type.ts';
 import type { ComponentView } from '../../../src/optimizer/rewrite/component-view.ts';
 import { asComponent } from '../cut.ts';
 
@@ -140,30 +148,46 @@ function sumsOf(
   rest: readonly Clause[],
   partitionedNames: ReadonlySet<string>,
 ): readonly Sum[] {
-  const deriversOf = derivations(component);
-  const isPartitioned = (each: Atom | null): boolean =>
-    each !== null && partitionedNames.has(each.relation);
   const isRest = new Set(rest);
-  return rest.flatMap((clause): readonly Sum[] => {
-    const { kind, head } = clause;
-    const aggregates = head.args.filter((arg) => arg.kind === 'aggregate');
-    if (kind !== 'now' || aggregates.length === 0) return [];
-    const groups = aggregates.flatMap(({ fallback }) => fallback?.over ?? []);
-    const [only, ...more] = clause.body.filter((literal) => isPartitioned(atomOf(literal)));
-    if (groups.some(isPartitioned) || more.length > 0 || only?.kind !== 'atom') return [];
-    const derivers = (deriversOf.get(head.relation) ?? []).filter((each) => isRest.has(each));
-    const readers = readersOf(component).get(head.relation) ?? [];
-    if (derivers.length !== 1 || readers.some((each) => each.kind !== 'send')) return [];
-    const fold = foldOf(clause);
-    const trigger = groups[0] ?? presentIn(clause, component, partitionedNames);
-    const [relation, reported] = [head, fold === null ? only.atom : head].map((each) =>
-      component.role.relations.find(({ name }) => name === each.relation),
-    );
-    if (relation === undefined || reported === undefined || readers.length === 0) return [];
-    // Without a trigger, it is more likely an aggregate within each key.
-    if (fold === null && trigger === null) return [];
-    return [{ relation, clause, reported, fold, over: only.atom, trigger }];
+  return rest.flatMap((clause) => {
+    const sum = asSum(component, clause, partitionedNames);
+    if (sum === null) return [];
+    const { name } = sum.relation;
+    const derivers = (derivations(component).get(name) ?? []).filter((each) => isRest.has(each));
+    const readers = readersOf(component).get(name) ?? [];
+    const isOnlySent = readers.length > 0 && readers.every(({ kind }) => kind === 'send');
+    return derivers.length === 1 && isOnlySent ? [sum] : [];
   });
+}
+
+/** Returns null unless the clause aggregates a single partitioned atom. */
+function asSum(
+  component: Component,
+  clause: Clause,
+  partitionedNames: ReadonlySet<string>,
+): Sum | null {
+  const { kind, head, body } = clause;
+  const aggregates = head.args.filter((arg) => arg.kind === 'aggregate');
+  if (kind !== 'now' || aggregates.length === 0) return null;
+
+  const isPartitioned = (atom: Atom | null): boolean =>
+    atom !== null && partitionedNames.has(atom.relation);
+  const groups = aggregates.flatMap(({ fallback }) => fallback?.over ?? []);
+  if (groups.some(isPartitioned)) return null;
+  const [only, ...more] = body.filter((literal) => isPartitioned(atomOf(literal)));
+  if (only?.kind !== 'atom' || more.length > 0) return null;
+
+  const fold = foldOf(clause);
+  const trigger = groups[0] ?? presentIn(clause, component, partitionedNames);
+  // Without a trigger, it is more likely an aggregate within each key.
+  if (fold === null && trigger === null) return null;
+
+  const declared = (name: string): Relation | undefined =>
+    component.role.relations.find((each) => each.name === name);
+  const relation = declared(head.relation);
+  const reported = fold === null ? declared(only.atom.relation) : relation;
+  if (relation === undefined || reported === undefined) return null;
+  return { relation, clause, reported, fold, over: only.atom, trigger };
 }
 
 /** Returns the first positive atom that is replicated and empty whenever the node is settled. */
@@ -176,34 +200,43 @@ function presentIn(clause: Clause, component: Component, partitioned: ReadonlySe
 
 /**
  * Checks whether a relation is empty whenever the node is settled. That is true of an event, and of
- * a relation that only events derive for the next tick. It is also true if each fact removes the fact that derives it, as in `answers(i) :- owed(i), ..` with
- * `persist owed(i) until answers(i)`.
+ * a relation that only events derive for the next tick. It is also true if each fact removes the
+ * fact that derives it, as in `answers(i) :- owed(i), ..` with `persist owed(i) until answers(i)`.
  */
 export function isTransient(component: Component, name: string): boolean {
-  const events = eventRelations(component);
-  if (events.has(name) || channelsReadBy(component).has(name)) return true;
-  const derivers = (relation: string): readonly Clause[] =>
-    (derivations(component).get(relation) ?? []).filter(({ kind }) => kind !== 'send');
-  const isSame = (atom: Atom, { head }: Clause): boolean =>
-    canonicalJson(atom.args.map(plain)) === canonicalJson(head.args);
-  const isRemoved = (clause: Clause): boolean =>
-    clause.kind === 'now'
-      ? eventClause(component, clause)
-      : clause.body.some(
-          (each) =>
-            each.kind === 'negated' && each.atom.relation === name && isSame(each.atom, clause),
-        );
-  const consumes = (clause: Clause): boolean =>
-    clause.kind === 'now' &&
-    clause.body.some(
-      (each) =>
-        each.kind === 'atom' &&
-        isSame(each.atom, clause) &&
-        derivers(each.atom.relation).length > 0 &&
-        derivers(each.atom.relation).every(isRemoved),
+  if (eventRelations(component).has(name) || channelsReadBy(component).has(name)) return true;
+  const derivers = localDerivers(component, name);
+  if (derivers.length === 0) return false;
+  return (
+    derivers.every((clause) => removesItsCause(component, clause)) ||
+    derivers.every((clause) => eventClause(component, clause))
+  );
+}
+
+/** Checks whether a `:-` clause copies a fact that is kept only until the copy holds. */
+function removesItsCause(component: Component, clause: Clause): boolean {
+  if (clause.kind !== 'now') return false;
+  const endsWithCopy = (deriver: Clause): boolean => {
+    if (deriver.kind === 'now') return eventClause(component, deriver);
+    const negated = deriver.body.flatMap((each) => (each.kind === 'negated' ? each.atom : []));
+    return negated.some(
+      (atom) => atom.relation === clause.head.relation && hasHeadArguments(atom, deriver),
     );
-  const isDelayed = (clause: Clause): boolean => eventClause(component, clause);
-  return derivers(name).length > 0 && [consumes, isDelayed].some((is) => derivers(name).every(is));
+  };
+  return clause.body.some((literal) => {
+    if (literal.kind !== 'atom' || !hasHeadArguments(literal.atom, clause)) return false;
+    const derivers = localDerivers(component, literal.atom.relation);
+    return derivers.length > 0 && derivers.every(endsWithCopy);
+  });
+}
+
+function localDerivers(component: Component, relation: string): readonly Clause[] {
+  const derivers = derivations(component).get(relation) ?? [];
+  return derivers.filter(({ kind }) => kind !== 'send');
+}
+
+function hasHeadArguments(atom: Atom, { head }: Clause): boolean {
+  return canonicalJson(atom.args.map(plain)) === canonicalJson(head.args);
 }
 
 /**
@@ -230,26 +263,19 @@ function isZero(value: Expression): boolean {
 
 /** Returns the clauses of the sums that run on each partition, or those that the coordinator runs. */
 export function sumClauses({ sums }: Split, side: 'partition' | 'coordinator'): readonly Clause[] {
-  return sums.flatMap(({ clause, fold }) =>
-    (fold === null) === (side === 'coordinator') ? clause : [],
-  );
+  const own = sums.filter(({ fold }) => (side === 'partition' ? fold !== null : fold === null));
+  return own.map(({ clause }) => clause);
 }
 
 /** Returns the replicated clauses that partitioned clauses depend on, transitively. */
 export function neededCopies(split: Split, component: Component): readonly Clause[] {
-  const needed = new Set([
-    ...[...split.partitioned, ...sumClauses(split, 'partition')].flatMap((clause) =>
-      referencesOf(component, clause),
-    ),
-    ...split.sums.flatMap(({ trigger }) => trigger?.relation ?? []),
-  ]);
-  for (let before = -1; before < needed.size; ) {
-    before = needed.size;
-    for (const clause of split.replicated) {
-      if (!needed.has(clause.head.relation)) continue;
-      for (const name of referencesOf(component, clause)) needed.add(name);
-    }
-  }
+  const readBy = (clause: Clause): readonly string[] => referencesOf(component, clause);
+  const read = [...split.partitioned, ...sumClauses(split, 'partition')].flatMap(readBy);
+  const triggers = split.sums.flatMap(({ trigger }) => trigger?.relation ?? []);
+  const derivers = groupBy(split.replicated, ({ head }) => head.relation);
+  const needed = reachable([...read, ...triggers], (name) =>
+    (derivers.get(name) ?? []).flatMap(readBy),
+  );
   return split.replicated.filter((clause) => needed.has(clause.head.relation));
 }
 
@@ -299,14 +325,12 @@ export function recoveryTicks(view: ComponentView, split: Split): 0 | 1 | 2 {
   const written = split.partitioned.filter(isDurable);
   const needsEvent = (clause: Clause): boolean => eventClause(asComponent(view), clause);
   if (written.some((each) => persistenceOf(each) === null && !needsEvent(each))) return 2;
-  const collectsGarbage = written.some(
-    ({ kind, head, body }) =>
-      kind === 'next' &&
-      body.some((each) => {
-        const name = atomOf(each)?.relation;
-        return name !== head.relation && !(name !== undefined && events.has(name));
-      }),
-  );
+  const hasStateGuard = ({ head, body }: Clause): boolean =>
+    body.some((literal) => {
+      const name = atomOf(literal)?.relation;
+      return name === undefined || (name !== head.relation && !events.has(name));
+    });
+  const collectsGarbage = written.some((clause) => clause.kind === 'next' && hasStateGuard(clause));
   return collectsGarbage ? 1 : 0;
 }
 
@@ -333,39 +357,17 @@ export function partitionedView(view: ComponentView, split: Split): ComponentVie
       .map(({ name, columns }) => table(name, columns)),
     ...split.replicatedInputs.map(({ name, columns }) => table(name, columns)),
   ];
-  const asTable = (literal: Literal): Literal =>
-    literal.kind === 'stable' && replicated.has(literal.atom.relation)
-      ? { kind: 'atom', atom: literal.atom }
-      : literal;
   const clauses = [
-    ...split.partitioned.map((clause) =>
-      clause.body.some((literal) => asTable(literal) !== literal)
-        ? { ...clause, body: clause.body.map(asTable) }
-        : clause,
-    ),
+    ...split.partitioned.map((clause) => withoutStable(clause, replicated)),
     ...split.sums.map(shareClause),
   ];
-  const read = new Set(
-    clauses.flatMap(({ body }) =>
-      body.flatMap((literal) =>
-        literal.kind === 'condition' || literal.kind === 'bind' ? [] : [literal.atom.relation],
-      ),
-    ),
-  );
+  const read = new Set(clauses.flatMap(atomsOf).map(({ relation }) => relation));
   const heads = new Set(clauses.map((clause) => clause.head.relation));
   const role: Role = {
     ...view.role,
     relations: [
       ...view.role.relations.filter(({ name }) => !replicated.has(name)),
-      ...split.sums.map((sum) => ({
-        name: shareOf(sum.relation.name),
-        columns: sum.over.args.map((_, at) => ({
-          name: `c${at + 1}`,
-          type: columnsOf(view, sum.over.relation)[at]?.type ?? { kind: 'int' as const },
-        })),
-        dependencies: [],
-        durable: false,
-      })),
+      ...split.sums.map((sum) => shareRelation(view, sum)),
     ],
     statics,
     timers: view.role.timers.filter((timer) => read.has(timer.name)),
@@ -381,8 +383,28 @@ export function partitionedView(view: ComponentView, split: Split): ComponentVie
   return { ...view, component: { ...view.component, clauses }, role, program };
 }
 
+/** Turns `stable` reads of the tables into plain ones. An unchanged clause keeps its identity. */
+function withoutStable(clause: Clause, tables: ReadonlySet<string>): Clause {
+  const body = clause.body.map((literal): Literal => {
+    const isTable = literal.kind === 'stable' && tables.has(literal.atom.relation);
+    return isTable ? { kind: 'atom', atom: literal.atom } : literal;
+  });
+  const isUnchanged = body.every((literal, at) => literal === clause.body[at]);
+  return isUnchanged ? clause : { ...clause, body };
+}
+
+/** Declares the relation that holds a partition's input facts for a sum. */
+function shareRelation(view: ComponentView, { relation, over }: Sum): Relation {
+  const inputColumns = columnsOf(view, over.relation);
+  const columns = over.args.map((_, at) => ({
+    name: `c${at + 1}`,
+    type: inputColumns[at]?.type ?? INT,
+  }));
+  return { name: shareOf(relation.name), columns, dependencies: [], durable: false };
+}
+
 /** Builds the clause that collects a partition's input facts for a sum. */
-function shareClause({ relation, clause, over }: Split['sums'][number]): Clause {
+function shareClause({ relation, clause, over }: Sum): Clause {
   const args = over.args.map((_, at) => variable(`c${at + 1}`));
   return {
     id: `${clause.id} share`,
