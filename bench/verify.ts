@@ -20,10 +20,6 @@ import { System } from '../src/engine/verify/model/system.ts';
 import { AmpleSets } from '../src/engine/verify/reduction/partial-order/ample-sets.ts';
 import { ClosedSets } from '../src/engine/verify/reduction/partial-order/closed-sets.ts';
 import { PreciseAnalysisBudget } from '../src/engine/verify/reduction/partial-order/precise-analysis-budget.ts';
-import {
-  emptySleepSet,
-  SleepSets,
-} from '../src/engine/verify/reduction/partial-order/sleep-sets.ts';
 import { Symmetry } from '../src/engine/verify/reduction/symmetry.ts';
 import { type ExhaustiveReport, modelCheck } from '../src/engine/verify/search/model-check.ts';
 import type { Program } from '../src/language/ir/program.ts';
@@ -80,19 +76,9 @@ const variants: Readonly<Record<string, () => Partial<Scope>>> = {
   eager: () => ({ reductions: 'eager' }),
   none: () => ({ reductions: 'none' }),
   'no-ample-sets': () =>
-    replaceMethods(
-      AmpleSets.prototype,
-      { *candidates() {}, recordTransition() {} },
-      { version: Infinity },
-    ),
+    replaceMethods(AmpleSets.prototype, { *candidates() {}, recordTransition() {} }),
   'no-closed-sets': () => replaceMethods(ClosedSets.prototype, { of: () => [] }),
   'no-precise-analysis': () => replaceMethods(PreciseAnalysisBudget.prototype, { at: () => null }),
-  // Pre-exploration stops as soon as enough local steps are known.
-  'no-pre-exploration': () => replaceMethods(AmpleSets.prototype, {}, { version: Infinity }),
-  'no-sleep-sets': () =>
-    replaceMethods(SleepSets.prototype, {
-      after: (_asleep, _world, steps) => steps.map(() => emptySleepSet),
-    }),
   'no-symmetry': () => replaceMethods(Symmetry.prototype, {}, { order: 1 }),
   'no-eager-delivery': () => {
     const { place } = System.prototype;
@@ -107,7 +93,6 @@ const variants: Readonly<Record<string, () => Partial<Scope>>> = {
       },
     });
   },
-  'no-batch-reduction': () => replaceMethods(System.prototype, { redundant: () => false }),
   // Searches are never split by key once a process has failed.
   'no-independent-keys': () => replaceMethods(ClientInterface.prototype, {}, { hasFailures: true }),
 };

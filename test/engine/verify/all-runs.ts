@@ -22,11 +22,6 @@ import {
   AmpleSets,
 } from '../../../src/engine/verify/reduction/partial-order/ample-sets.ts';
 import {
-  emptySleepSet,
-  type SleepSet,
-  SleepSets,
-} from '../../../src/engine/verify/reduction/partial-order/sleep-sets.ts';
-import {
   satisfiesCycleProviso,
   stepsOf,
 } from '../../../src/engine/verify/reduction/partial-order/steps.ts';
@@ -81,9 +76,8 @@ export function runsOf(
     enabled: isReduced,
   });
   const environment: Environment = { bounds, crashes, choices };
-  const sleepSets = new SleepSets(system, isReduced ? choices : []);
   for (;;) {
-    const runs = searched({ system, environment, ampleSets, free, sleepSets });
+    const runs = searched({ system, environment, ampleSets, free });
     if (!ampleSets.stale) return runs;
     ampleSets.restart();
   }
@@ -94,62 +88,51 @@ interface Search {
   readonly environment: Environment;
   readonly ampleSets: AmpleSets;
   readonly free: (info: { readonly process: number }, state: GlobalState) => boolean;
-  readonly sleepSets: SleepSets;
 }
 
 interface Node {
   readonly state: GlobalState;
   readonly seen: Seen;
-  readonly asleep: SleepSet;
 }
 
 /** Visits every pair of a global state and a history that reaches it. */
-function searched({ system, environment, ampleSets, free, sleepSets }: Search): Runs {
+function searched({ system, environment, ampleSets, free }: Search): Runs {
   const stateTable = new GlobalStateTable(system.engine.places.length);
   const nodes: Node[] = [];
   const committed: AmpleSet[] = [];
   const ids = new Map<string, number>();
   const add = (node: Node): number => {
-    const { state, seen, asleep } = node;
+    const { state, seen } = node;
     const sends = [...seen.sends].sort(([a], [b]) => a - b).map(([s, before]) => `${s}:${before}`);
-    const key = `${stateTable.idOf(state)} ${asleep} ${sends.join(' ')}`;
+    const key = `${stateTable.idOf(state)} ${sends.join(' ')}`;
     const known = ids.get(key);
     if (known !== undefined) return known;
     ids.set(key, nodes.length);
     return nodes.push(node) - 1;
   };
-  const follow = (
-    { state, seen, asleep }: Node,
-    steps: readonly Transition[],
-  ): readonly number[] => {
-    const after = sleepSets.after(asleep, state, steps);
-    return steps.flatMap((step, index) => {
-      const still = after[index] ?? null;
-      if (still === null) return [];
+  const follow = ({ state, seen }: Node, steps: readonly Transition[]): readonly number[] =>
+    steps.map((step) => {
       ampleSets.recordTransition(state, step);
       const { next, sends } = step;
       const all = new Map(seen.sends);
       for (const send of sends) all.set(send, seen.emitted);
-      const known = { emitted: next.emitted, sends: all };
-      return [add({ state: next, seen: known, asleep: still })];
+      return add({ state: next, seen: { emitted: next.emitted, sends: all } });
     });
-  };
   const expand = (node: number): void => {
     const at = defined(nodes[node], 'a node of the search');
     const id = stateTable.idOf(at.state);
-    const { asleep } = at;
-    for (const ample of [...ampleSets.candidates({ ...at.state, asleep })]) {
+    for (const ample of [...ampleSets.candidates(at.state)]) {
       const { list } = stepsOf({ system, environment, free }, at.state, ample);
       const children = follow(at, list);
       if (!satisfiesCycleProviso(node, ample, children)) continue;
-      ampleSets.commit({ stateTable, id, asleep, node, ample });
+      ampleSets.commit({ stateTable, id, node, ample });
       committed.push(ample);
       return;
     }
     follow(at, transitionsOf(system, at.state, environment).list);
   };
   const nothing = { emitted: [], sends: new Map() };
-  add({ state: system.start(), seen: nothing, asleep: emptySleepSet });
+  add({ state: system.start(), seen: nothing });
   for (let node = 0; node < nodes.length; node++) expand(node);
   const isEnd = (state: GlobalState): boolean => {
     const left = [...state.flight, ...state.queued].filter(

@@ -92,7 +92,7 @@ test.each([
   ['a body without a match', 'vacuous', stating('has(x), x < 0 => has(0)')],
 ])('without faults, %s: %s', async (_, verdict, text) => {
   const simulated = await simulateAndCheck(load(text), { commands: 3 });
-  const searched = check(text, { statesMax: 3000 });
+  const searched = check(text, { statesMax: 3500 });
   expect([simulated.eventually, searched.eventually]).toMatchObject([[{ verdict }], [{ verdict }]]);
   for (const result of [simulated, searched]) {
     expect(result.verdict === 'violated').toBe(verdict === 'violated');

@@ -1,4 +1,4 @@
-/** The successor function includes crashes in the middle of a redundant batch. */
+/** The successor function includes crashes in the middle of a batch. */
 import { expect, test } from 'vitest';
 import { ClientInterface, sendChoices } from '../../../src/engine/verify/model/client-interface.ts';
 import { makeEngine } from '../../../src/engine/verify/model/engine.ts';
@@ -31,13 +31,11 @@ function firstSteps(crashes: number): readonly Transition[] {
   return transitionsOf(system, system.start(), { bounds, crashes: [target], choices }).list;
 }
 
-test('a redundant batch is explored only if the process crashes during it', () => {
-  const both = (list: readonly Transition[]): readonly boolean[] =>
+test('a process can crash during a batch of several inputs', () => {
+  const crashesDuringBoth = (list: readonly Transition[]): readonly boolean[] =>
     list.flatMap(({ move }) =>
       move.kind === 'take' && move.inputs.length === 2 ? [move.crash !== null] : [],
     );
-  expect(both(firstSteps(0))).toEqual([]);
-  const failing = both(firstSteps(1));
-  expect(failing.length).toBeGreaterThan(0);
-  expect(failing.every((fails) => fails)).toBe(true);
+  expect(crashesDuringBoth(firstSteps(0))).toEqual([false]);
+  expect(crashesDuringBoth(firstSteps(1))).toContain(true);
 });

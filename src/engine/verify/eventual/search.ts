@@ -3,8 +3,8 @@
  * fairly, and checks the quiescent state in which it ends (ADR 40).
  *
  * The reductions of the refinement check preserve client histories, which says nothing about final
- * states. This search uses only the two that reorder commuting steps, and so reach the same final
- * states: batch reduction and eager delivery.
+ * states. This search uses only eager delivery, which reorders commuting steps and so reaches the
+ * same final states.
  */
 import { at } from '../../../base/assert.ts';
 import type { EventualOutcome } from '../../sim/eventual-monitor.ts';

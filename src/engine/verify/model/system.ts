@@ -8,7 +8,7 @@ import type { Channel } from '../../../language/ir/program.ts';
 import type { RuntimeFault } from '../../exec/fault.ts';
 import type { NodeInput, NodeState, Outgoing } from '../../exec/node-state.ts';
 import { type Fact, keyOfFact } from '../../exec/value.ts';
-import { BatchMemo, BoundedCache } from './caches.ts';
+import { BatchMemo } from './caches.ts';
 import type { ClientInterface } from './client-interface.ts';
 import type { Addressed, Engine, Place } from './engine.ts';
 import { type GlobalState, stopped, unused } from './global-state.ts';
@@ -48,8 +48,6 @@ export class System {
   readonly #streams = new Interner<string>();
   readonly #steps = new BatchMemo<LocalStep>(cacheCapacity);
   readonly #stages = new BatchMemo<readonly LocalStep[]>(cacheCapacity);
-  readonly #redundant = new BatchMemo<boolean>(cacheCapacity);
-  readonly #batches = new BoundedCache<readonly (readonly number[])[]>(cacheCapacity);
   readonly #ownInputs = new Map<number, readonly number[]>();
   /** The number of transitions that searches have generated, counting repeats. */
   stepsMet = 0;
@@ -176,19 +174,6 @@ export class System {
    */
   stages(process: number, local: number, batch: readonly number[]): readonly LocalStep[] {
     return this.#stages.of(local, batch, () => this.#computeStages(process, local, batch));
-  }
-
-  /** Caches a list of batches (batches.ts). */
-  cachedBatches(
-    key: string,
-    make: () => readonly (readonly number[])[],
-  ): readonly (readonly number[])[] {
-    return this.#batches.of(key, make);
-  }
-
-  /** Caches whether a batch is redundant (batches.ts). */
-  redundant(local: number, batch: readonly number[], decide: () => boolean): boolean {
-    return this.#redundant.of(local, batch, decide);
   }
 
   /**

@@ -3,12 +3,12 @@
  * deterministic order.
  */
 import { defined } from '../../../base/assert.ts';
-import { batchesOf, redundantBatchesOf } from '../reduction/batches.ts';
 import { bitOf, type SendChoice } from './client-interface.ts';
 import { applyCrash, type CrashTarget, dropUndeliverable, isWholeMember } from './crash.ts';
 import { type GlobalState, stopped, type Used } from './global-state.ts';
 import type { InputInfo } from './local-steps.ts';
 import { mergeSorted } from './sorted-lists.ts';
+import { subsetsUpTo } from './subsets.ts';
 import { heads, type System, streamOf } from './system.ts';
 
 /** The maximum numbers of timer firings and faults in one run. */
@@ -274,25 +274,20 @@ function waitingInputs(context: Context): ReadonlyMap<number, readonly Waiting[]
 }
 
 function takeBatches(context: Context, process: number, waiting: readonly Waiting[]): void {
-  const { system, state, environment } = context;
-  const local = defined(state.nodes[process], 'a process of the global state');
-  if (waiting.length > environment.bounds.batch) context.bounded = true;
-  const inputs = waiting.map((each) => each.input);
-  for (const places of batchesOf(system, process, local, inputs, environment.bounds.batch)) {
-    const batch = places.map((at) => defined(waiting[at], 'an index of the list'));
-    if (isPossible(context, batch)) take(context, process, batch);
+  const batchMax = context.environment.bounds.batch;
+  if (waiting.length > batchMax) context.bounded = true;
+  for (const batch of subsetsUpTo(waiting, batchMax)) {
+    if (!hasCopies(batch) && isPossible(context, batch)) take(context, process, batch);
   }
-  if (!mayCrash(context, process)) return;
-  for (const places of redundantBatchesOf(
-    system,
-    process,
-    local,
-    inputs,
-    environment.bounds.batch,
-  )) {
-    const batch = places.map((at) => defined(waiting[at], 'an index of the list'));
-    if (isPossible(context, batch)) crashDuring(context, process, batch);
-  }
+}
+
+/**
+ * Copies of one message never share a batch, because they would merge into one fact, which equals
+ * the loss of a copy.
+ */
+function hasCopies(batch: readonly Waiting[]): boolean {
+  const inputs = new Set(batch.map((each) => each.input));
+  return inputs.size < batch.length;
 }
 
 function mayCrash({ state, environment }: Context, process: number): boolean {

@@ -26,7 +26,6 @@ import { without } from '../model/sorted-lists.ts';
 import { type System, withMessage } from '../model/system.ts';
 import { type Bounds, type Environment, transitionsOf } from '../model/transitions.ts';
 import type { AmpleSets } from '../reduction/partial-order/ample-sets.ts';
-import { emptySleepSet } from '../reduction/partial-order/sleep-sets.ts';
 import { satisfiesCycleProviso, stepsOf } from '../reduction/partial-order/steps.ts';
 import type { Symmetry } from '../reduction/symmetry.ts';
 import {
@@ -391,19 +390,13 @@ export class Specification {
     const { free } = this.#options;
     const ampleSets = this.#ampleSets(level);
     const state = this.#stateTable.at(id);
-    for (const ample of ampleSets.candidates({ ...state, asleep: emptySleepSet })) {
+    for (const ample of ampleSets.candidates(state)) {
       const stepping = { system: this.#system, environment: this.#environment(level), free };
       const { list, bounded } = stepsOf(stepping, state, ample);
       for (const each of list) ampleSets.recordTransition(state, each);
       const next = list.map((each) => this.#idOf(each.next));
       if (!satisfiesCycleProviso(id, ample, next)) continue;
-      ampleSets.commit({
-        stateTable: this.#stateTable,
-        id,
-        asleep: emptySleepSet,
-        node: id,
-        ample,
-      });
+      ampleSets.commit({ stateTable: this.#stateTable, id, node: id, ample });
       if (bounded || (ample.kind === 'message' && ample.isCrowded)) this.#bounded[level] = true;
       return next;
     }

@@ -30,7 +30,6 @@ import { System } from '../model/system.ts';
 import type { Bounds, Environment } from '../model/transitions.ts';
 import { advanceToTimeout, type WarmUpState, warmUp } from '../model/warm-up.ts';
 import { AmpleSets } from '../reduction/partial-order/ample-sets.ts';
-import { preExplore } from '../reduction/partial-order/pre-exploration.ts';
 import { Symmetry } from '../reduction/symmetry.ts';
 import {
   Specification,
@@ -222,7 +221,6 @@ function searchUntilValid(
   });
   const specificationOptions = specificationOptionsOf(systems, configuration, scope, { enabled });
   const invariantContext = invariantContextOf(systems, configuration);
-  if (enabled && !isCompositional) preExplore(ampleSets, plan, environment, from);
   const isStrict = mode !== 'plain';
   const widths = limitsOf(scope);
   for (let width = 0; ; ) {

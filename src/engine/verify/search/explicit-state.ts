@@ -2,9 +2,8 @@
  * The explicit-state search: a breadth-first search of the plan's global states, with an on-the-fly
  * refinement check. Without partial-order reduction, its first counterexample is a shortest one.
  *
- * A node consists of a state of the plan, the states that the original can be in after the same
- * history, and a sleep set (sleep-sets.ts). The future depends on nothing else, so equal nodes are
- * explored once.
+ * A node consists of a state of the plan and the states that the original can be in after the same
+ * history. The future depends on nothing else, so equal nodes are explored once.
  *
  * The plan sends a command at the moment it is consumed, and an output is observed at the moment it
  * is sent. This yields the histories with the most output-before-send pairs. Any other history of
@@ -17,7 +16,6 @@ import { markedStepEvents, stepEvents } from '../model/history-event.ts';
 import { type Trail, trailOf } from '../model/trail.ts';
 import type { Transition } from '../model/transitions.ts';
 import type { AmpleSet, AmpleSets } from '../reduction/partial-order/ample-sets.ts';
-import { emptySleepSet, type SleepSet, SleepSets } from '../reduction/partial-order/sleep-sets.ts';
 import { inputsOf, satisfiesCycleProviso, stepsOf } from '../reduction/partial-order/steps.ts';
 import type { Symmetry } from '../reduction/symmetry.ts';
 import { Comparison, type ComparisonOptions } from '../refinement/comparison.ts';
@@ -52,10 +50,9 @@ export function explore(options: ExploreOptions): Exploration | null {
   return search.run();
 }
 
-/** A transition to follow, with the sleep set after it. */
+/** A transition to follow. */
 interface ChosenStep extends StepOf {
   readonly transition: Transition;
-  readonly asleep: SleepSet;
 }
 
 /**
@@ -72,7 +69,6 @@ class ExplicitStateSearch {
   readonly #options: ExploreOptions;
   readonly #nodes: SearchNodes;
   readonly #comparison: Comparison;
-  readonly #sleepSets: SleepSets;
   /** The number of nodes checked for liveness. A node can be expanded twice but is checked once. */
   #checkedCount = 0;
   #broken: Exploration['broken'] = null;
@@ -82,13 +78,12 @@ class ExplicitStateSearch {
     this.#options = options;
     this.#nodes = new SearchNodes(plan.engine.places.length, symmetry, specification);
     this.#comparison = new Comparison(options);
-    this.#sleepSets = new SleepSets(plan, options.environment.choices);
   }
 
   run(): Exploration | null {
     const { from, limits, invariantContext } = this.#options;
     const comparison = this.#comparison;
-    const root = { parent: -1, step: { ample: null, index: 0 }, age: 0, asleep: emptySleepSet };
+    const root = { parent: -1, step: { ample: null, index: 0 }, age: 0 };
     this.#nodes.add(from, {
       ...comparison.start(from),
       exposed: invariantContext?.from ?? 0,
@@ -143,11 +138,10 @@ class ExplicitStateSearch {
     const { ampleSets } = this.#options;
     const { stateTable } = this.#nodes;
     const id = this.#nodes.stateIdOf(node);
-    const { asleep } = this.#nodes.reached(node);
-    for (const ample of ampleSets.candidates({ ...state, asleep })) {
+    for (const ample of ampleSets.candidates(state)) {
       const answer = this.#followAll(node, state, ample);
       if (answer === 'earlier') continue;
-      if (answer === 'later') ampleSets.commit({ stateTable, id, asleep, node, ample });
+      if (answer === 'later') ampleSets.commit({ stateTable, id, node, ample });
       return;
     }
     this.#followAll(node, state, null);
@@ -165,11 +159,8 @@ class ExplicitStateSearch {
     const children: number[] = [];
     const steps = this.#steps(state, ample);
     const reached = this.#nodes.reached(node);
-    const sleepSets = this.#sleepSets.after(reached.asleep, state, steps);
     for (const [index, transition] of steps.entries()) {
-      const asleep = sleepSets[index] ?? null;
-      if (asleep === null) continue;
-      children.push(this.#follow(node, reached, state, { ample, index, transition, asleep }));
+      children.push(this.#follow(node, reached, state, { ample, index, transition }));
       if (this.#comparison.isOver) return 'over';
     }
     if (ample === null) return 'later';
@@ -187,7 +178,7 @@ class ExplicitStateSearch {
    * transition.
    */
   #follow(node: number, before: Reached, state: GlobalState, chosen: ChosenStep): number {
-    const { ample, index, transition, asleep } = chosen;
+    const { ample, index, transition } = chosen;
     this.#options.ampleSets.recordTransition(state, transition);
     const marks = this.#options.marksCrashes;
     const events = marks ? markedStepEvents(state, transition) : stepEvents(state, transition);
@@ -200,7 +191,7 @@ class ExplicitStateSearch {
       this.#broken ??= { trail: this.#trail(node, transition), violation };
     }
     const age = before.age + inputsOf(transition);
-    const reached = { ...historyState, exposed, parent: node, step: { ample, index }, age, asleep };
+    const reached = { ...historyState, exposed, parent: node, step: { ample, index }, age };
     return this.#nodes.add(transition.next, reached);
   }
 

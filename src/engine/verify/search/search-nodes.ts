@@ -5,7 +5,6 @@
 import { at, invariant } from '../../../base/assert.ts';
 import { type GlobalState, GlobalStateTable } from '../model/global-state.ts';
 import type { AmpleSet } from '../reduction/partial-order/ample-sets.ts';
-import type { SleepSet } from '../reduction/partial-order/sleep-sets.ts';
 import type { PermutationId, Symmetry } from '../reduction/symmetry.ts';
 import type { HistoryState } from '../refinement/comparison.ts';
 import type { SetId, Specification } from '../refinement/specification.ts';
@@ -21,8 +20,6 @@ export interface Reached extends HistoryState {
    * (steps.ts).
    */
   readonly age: number;
-  /** The sleep set: commands that other nodes explore. */
-  readonly asleep: SleepSet;
 }
 
 /** Identifies a transition by its ample set (null for all transitions) and its index there. */
@@ -44,11 +41,6 @@ export class SearchNodes {
   readonly #ids = new Map<number, number>();
   /** Ids for pairs of an inexact state set and a history. */
   readonly #inexactIds = new Map<number, number>();
-  /**
-   * Ids for pairs of a specification state and a sleep set, which distinguish the nodes of one
-   * global state.
-   */
-  readonly #contexts = new Map<number, number>();
   readonly #state: number[] = [];
   readonly #set: SetId[] = [];
   readonly #history: number[] = [];
@@ -57,7 +49,6 @@ export class SearchNodes {
   readonly #ample: (AmpleSet | null)[] = [];
   readonly #index: number[] = [];
   readonly #age: number[] = [];
-  readonly #asleep: SleepSet[] = [];
   readonly #back: PermutationId[] = [];
 
   constructor(processes: number, symmetry: Symmetry, specification: Specification) {
@@ -71,11 +62,10 @@ export class SearchNodes {
   }
 
   /** Returns the id of the node, and adds the node if it is new. */
-  add(next: GlobalState, { set, history, exposed, parent, step, age, asleep }: Reached): number {
+  add(next: GlobalState, { set, history, exposed, parent, step, age }: Reached): number {
     const { state, by } = this.#symmetry.least(next);
     const id = this.stateTable.idOf(state);
-    const key =
-      this.#contextOf(this.#specificationStateOf(set, history), asleep) * stateIdsMax + id;
+    const key = this.#specificationStateOf(set, history) * stateIdsMax + id;
     const known = this.#ids.get(key);
     if (known !== undefined) return known;
     this.#ids.set(key, this.#state.length);
@@ -88,7 +78,6 @@ export class SearchNodes {
     this.#ample.push(step.ample);
     this.#index.push(step.index);
     this.#age.push(age);
-    this.#asleep.push(asleep);
     this.#back.push(this.#symmetry.composed(this.#symmetry.inverse(by), before));
     return this.#state.length - 1;
   }
@@ -109,7 +98,6 @@ export class SearchNodes {
       parent: at(this.#parent, node),
       step: { ample: this.#ample[node] ?? null, index: at(this.#index, node) },
       age: at(this.#age, node),
-      asleep: at(this.#asleep, node),
     };
   }
 
@@ -138,12 +126,5 @@ export class SearchNodes {
     this.#inexactIds.set(key, specificationState);
     invariant(set < setIdsMax && this.#inexactIds.size < setIdsMax, 'set ids fit into a node key');
     return specificationState;
-  }
-
-  #contextOf(specificationState: number, asleep: SleepSet): number {
-    const key = specificationState * stateIdsMax + asleep;
-    const context = this.#contexts.get(key) ?? this.#contexts.size;
-    this.#contexts.set(key, context);
-    return context;
   }
 }

@@ -61,10 +61,9 @@ import { ClosedSets } from './closed-sets.ts';
 import { CommutativityChecker, type CommutativityQuery } from './commutativity.ts';
 import { Eligibility, type EligibilityOptions } from './eligibility.ts';
 import { KnownSteps } from './known-steps.ts';
-import { type Arriving, budgetOf, MayArriveAnalysis, type SearchState } from './may-arrive.ts';
+import { type Arriving, budgetOf, MayArriveAnalysis } from './may-arrive.ts';
 import { type Multiset, Multisets } from './multisets.ts';
 import { PreciseAnalysisBudget } from './precise-analysis-budget.ts';
-import type { SleepSet } from './sleep-sets.ts';
 
 export interface AmpleSetOptions extends EligibilityOptions {
   /** The commands that clients may send. */
@@ -95,8 +94,6 @@ export interface Decision {
   /** The search's state table. `id` is the state in which the ample set was found. */
   readonly stateTable: GlobalStateTable;
   readonly id: number;
-  /** The sleep set in that state. */
-  readonly asleep: SleepSet;
   /** The search node that uses the ample set. */
   readonly node: number;
   readonly ample: AmpleSet;
@@ -119,7 +116,7 @@ export class AmpleSets {
   /** The number of invalid decisions, by process or set of processes. */
   readonly #refuted = new Map<string, number>();
   /** The coarse analysis of the most recently queried state. */
-  #last: { readonly state: SearchState; readonly coarse: readonly Arriving[] } | null = null;
+  #last: { readonly state: GlobalState; readonly coarse: readonly Arriving[] } | null = null;
   /** The pairs of a local state and a message that were not ample at their last check. */
   readonly #rejected = new Set<string>();
   readonly #preciseBudget: PreciseAnalysisBudget;
@@ -145,11 +142,6 @@ export class AmpleSets {
       eligibility: this.#eligibility,
       preciseBudget: this.#preciseBudget,
     });
-  }
-
-  /** The number of known local steps. */
-  get version(): number {
-    return this.#steps.version;
   }
 
   /** Revalidates all decisions. True if one was invalid, so that the search must restart. */
@@ -187,18 +179,17 @@ export class AmpleSets {
 
   /** Groups the decisions by state, so that those of one state share its analysis. */
   #invalidAmong(decisions: readonly Decision[]): readonly Decision[] {
-    return [...groupBy(decisions, ({ id, asleep }) => `${id} ${asleep}`).values()].flatMap(
-      (list) => {
-        const { stateTable, id, asleep } = defined(list[0], 'a group is not empty');
-        const state = { ...stateTable.at(id), asleep };
-        const answers = new Map<AmpleSet, boolean>();
-        return list.filter(({ ample }) => {
-          const isAmple = answers.get(ample) ?? this.#isAmple(state, ample);
-          answers.set(ample, isAmple);
-          return !isAmple;
-        });
-      },
-    );
+    const byState = groupBy(decisions, ({ id }) => id);
+    return [...byState.values()].flatMap((list) => {
+      const { stateTable, id } = defined(list[0], 'a group is not empty');
+      const state = stateTable.at(id);
+      const answers = new Map<AmpleSet, boolean>();
+      return list.filter(({ ample }) => {
+        const isAmple = answers.get(ample) ?? this.#isAmple(state, ample);
+        answers.set(ample, isAmple);
+        return !isAmple;
+      });
+    });
   }
 
   /** Discards the decisions but keeps the known steps. */
@@ -255,7 +246,7 @@ export class AmpleSets {
    * Yields the ample sets of a state, single messages first. The caller must `commit` the one that
    * it uses.
    */
-  *candidates(state: SearchState): Generator<AmpleSet> {
+  *candidates(state: GlobalState): Generator<AmpleSet> {
     if (!this.#options.enabled || state.flight.length + state.queued.length === 0) return;
     this.#commutativity.allowMore();
     const coarse = this.#coarseIn(state);
@@ -284,7 +275,7 @@ export class AmpleSets {
     return { kind: 'message', message: query.message, isCrowded, query };
   }
 
-  #coarseIn(state: SearchState): readonly Arriving[] {
+  #coarseIn(state: GlobalState): readonly Arriving[] {
     if (this.#last?.state === state) return this.#last.coarse;
     const coarse = this.#mayArrive.coarse(state);
     this.#last = { state, coarse };
@@ -307,7 +298,7 @@ export class AmpleSets {
     return `${nodes[this.#system.input(message).process]} ${message}`;
   }
 
-  #isAmple(state: SearchState, ample: AmpleSet): boolean {
+  #isAmple(state: GlobalState, ample: AmpleSet): boolean {
     if (ample.kind === 'processes') return this.#closedSets.isClosed(state, ample.processes);
     const query =
       this.#coarseQuery(state, ample.message, this.#coarseIn(state)) ??
@@ -321,7 +312,7 @@ export class AmpleSets {
    * message to be ample.
    */
   #coarseQuery(
-    state: SearchState,
+    state: GlobalState,
     message: number,
     coarse: readonly Arriving[],
   ): CommutativityQuery | null {
@@ -346,7 +337,7 @@ export class AmpleSets {
   /**
    * Returns the successful query under the precise analysis, or null if the message is not ample.
    */
-  #preciseQuery(state: SearchState, message: number): CommutativityQuery | null {
+  #preciseQuery(state: GlobalState, message: number): CommutativityQuery | null {
     if (!this.#eligibility.mayTake(state, message)) return null;
     const { process } = this.#system.input(message);
     const queryWith = (inputs: Multiset): CommutativityQuery => this.#query(state, message, inputs);

@@ -10,11 +10,12 @@
  */
 import { at } from '../../../../base/assert.ts';
 import { compareNumbers, sorted } from '../../../../base/order.ts';
+import type { GlobalState } from '../../model/global-state.ts';
 import type { System } from '../../model/system.ts';
 import type { Bounds } from '../../model/transitions.ts';
 import { ownInputsLeft } from './commutativity.ts';
 import type { Eligibility } from './eligibility.ts';
-import { type Arriving, budgetOf, type MayArriveAnalysis, type SearchState } from './may-arrive.ts';
+import { type Arriving, budgetOf, type MayArriveAnalysis } from './may-arrive.ts';
 import type { PreciseAnalysisBudget } from './precise-analysis-budget.ts';
 
 export interface ClosedSetsOptions {
@@ -45,7 +46,7 @@ export class ClosedSets {
    * Returns closed sets, smallest first. A set that contains all active processes prunes nothing
    * and is omitted.
    */
-  of(state: SearchState, coarse: readonly Arriving[]): readonly (readonly number[])[] {
+  of(state: GlobalState, coarse: readonly Arriving[]): readonly (readonly number[])[] {
     const waiting = this.#options.eligibility.waiting(state);
     const active = [...state.nodes.keys()].filter(
       (process) =>
@@ -72,7 +73,7 @@ export class ClosedSets {
   /**
    * Returns a minimal set of processes that receive nothing while they all wait, or an empty list.
    */
-  #silent(state: SearchState, waiting: Waiting): readonly number[] {
+  #silent(state: GlobalState, waiting: Waiting): readonly number[] {
     const ready = [...waiting.keys()].filter((each) => this.#mayTakeAll(state, each, waiting));
     const all = this.#largestSilent(state, ready);
     let least = all;
@@ -88,7 +89,7 @@ export class ClosedSets {
    * Removes processes that can still receive something, up to a fixed point. Fewer waiting
    * processes block fewer senders, so the result contains every such subset of `among`.
    */
-  #largestSilent(state: SearchState, among: readonly number[]): readonly number[] {
+  #largestSilent(state: GlobalState, among: readonly number[]): readonly number[] {
     for (let set = among; ; ) {
       const arriving = this.#options.mayArrive.coarse(state, new Set(set));
       const left = set.filter((process) => {
@@ -103,7 +104,7 @@ export class ClosedSets {
   #smallest(
     process: number,
     coarse: readonly Arriving[],
-    state: SearchState,
+    state: GlobalState,
     closedBy: (arrivalsOf: ArrivalsOf) => readonly number[] | null,
   ): readonly number[] | null {
     const coarseSet = closedBy(() => coarse);
@@ -117,7 +118,7 @@ export class ClosedSets {
 
   /** Closes a process under its possible senders. Returns null if any of them is not eligible. */
   #closedFrom(
-    state: SearchState,
+    state: GlobalState,
     process: number,
     waiting: Waiting,
     arrivalsOf: ArrivalsOf,
@@ -135,7 +136,7 @@ export class ClosedSets {
     return closed;
   }
 
-  isClosed(state: SearchState, processes: readonly number[]): boolean {
+  isClosed(state: GlobalState, processes: readonly number[]): boolean {
     const waiting = this.#options.eligibility.waiting(state);
     if (!processes.every((process) => this.#mayTakeAll(state, process, waiting))) return false;
     const isServed = (arriving: readonly Arriving[]): boolean =>
@@ -149,7 +150,7 @@ export class ClosedSets {
     );
   }
 
-  #mayTakeAll(state: SearchState, process: number, waiting: Waiting): boolean {
+  #mayTakeAll(state: GlobalState, process: number, waiting: Waiting): boolean {
     const { eligibility } = this.#options;
     const here = waiting.get(process) ?? [];
     return (
@@ -157,12 +158,12 @@ export class ClosedSets {
     );
   }
 
-  #arrivalsWithout(state: SearchState, processes: Iterable<number>): readonly Arriving[] {
+  #arrivalsWithout(state: GlobalState, processes: Iterable<number>): readonly Arriving[] {
     return this.#options.mayArrive.of(state, { silent: new Set(processes) });
   }
 
   /** Returns whether the bounds allow one of the process's timers to fire. */
-  #mayFire(state: SearchState, process: number): boolean {
+  #mayFire(state: GlobalState, process: number): boolean {
     const { firings, expiries } = budgetOf(this.#system, this.#options.bounds, state, process);
     const local = at(state.nodes, process);
     return ownInputsLeft(this.#system, { process, local, firings, expiries }).length > 0;

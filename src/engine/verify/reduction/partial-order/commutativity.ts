@@ -5,11 +5,13 @@
  * batch in each. The answer is no if a work limit is exceeded.
  */
 import { defined } from '../../../../base/assert.ts';
+import { sortedBy } from '../../../../base/order.ts';
 import { BatchMemo } from '../../model/caches.ts';
 import { stopped } from '../../model/global-state.ts';
-import type { InputInfo } from '../../model/local-steps.ts';
+import type { Emission, InputInfo } from '../../model/local-steps.ts';
+import { mergeSorted, sameNumbers } from '../../model/sorted-lists.ts';
+import { subsetsUpTo } from '../../model/subsets.ts';
 import { type System, streamOf } from '../../model/system.ts';
-import { haveSameEffect, isRedundant, runInSequence, subsetsUpTo } from '../batches.ts';
 import type { Multiset, Multisets } from './multisets.ts';
 import { type Edge, SendBounds } from './send-bounds.ts';
 
@@ -187,7 +189,6 @@ export class CommutativityChecker {
     for (const inputs of subsetsUpTo(all, this.#batchMax)) {
       this.#spent[process] = (this.#spent[process] ?? 0) + 1;
       if (isOvertaken(system, message, inputs)) continue;
-      if (isRedundant(system, process, local, inputs)) continue;
       const rest = inputs.filter((input) => input !== message);
       const firings = query.firings - this.#count(rest, 'timer');
       const expiries = query.expiries - this.#count(rest, 'expiry');
@@ -262,6 +263,55 @@ function isOvertaken(system: System, message: number, inputs: readonly number[])
   const stream = streamOf(system, message);
   if (stream < 0 || inputs.includes(message)) return false;
   return inputs.some((input) => streamOf(system, input) === stream);
+}
+
+/** What a process sends, and the local state in which it ends. */
+type Effect = Emission & { readonly next: number };
+
+/**
+ * Runs two batches in sequence and combines their effects. Returns null if the second cannot follow
+ * the first.
+ */
+function runInSequence(
+  system: System,
+  process: number,
+  local: number,
+  first: readonly number[],
+  second: readonly number[],
+): Effect | null {
+  const one = system.advance(process, local, first);
+  if (system.localState(one.next) === null) return null;
+  // The first batch may have cancelled an expiry of the second.
+  const own = system.ownInputs(process, one.next);
+  const possible = second.every((id) => system.input(id).kind !== 'expiry' || own.includes(id));
+  if (!possible) return null;
+  const two = system.advance(process, one.next, second);
+  return {
+    next: two.next,
+    flight: mergeSorted(one.flight, two.flight),
+    queued: [...one.queued, ...two.queued],
+    outputs: mergeSorted(one.outputs, two.outputs),
+  };
+}
+
+/** Returns whether two steps reach the same local state and send the same messages and outputs. */
+function haveSameEffect(system: System, whole: Effect, parts: Effect): boolean {
+  return (
+    whole.next === parts.next &&
+    sameNumbers(whole.flight, parts.flight) &&
+    sameNumbers(byStream(system, whole.queued), byStream(system, parts.queued)) &&
+    sameNumbers(countedOnce(system, whole.outputs), countedOnce(system, parts.outputs))
+  );
+}
+
+/** Sorts by stream, because only the order within a stream is observable. */
+function byStream(system: System, queued: readonly number[]): readonly number[] {
+  return queued.length < 2 ? queued : sortedBy(queued, (id) => streamOf(system, id));
+}
+
+/** Drops repeated outputs, unless their channel is a bag. */
+function countedOnce(system: System, outputs: readonly number[]): readonly number[] {
+  return outputs.filter((id, at) => system.clients.output(id).bag || outputs.indexOf(id) === at);
 }
 
 /** A query, with the key of the query that led to it. */

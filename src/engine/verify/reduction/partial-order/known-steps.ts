@@ -19,8 +19,6 @@ export interface Step {
   readonly expiries: number;
   readonly crashes: boolean;
   readonly sends: Multiset;
-  /** The outputs to clients. */
-  readonly outputs: Multiset;
   /** True if the step consumes exactly one eager message. */
   readonly isEager: boolean;
 }
@@ -88,7 +86,7 @@ export class KnownSteps {
     if (this.#known.has(key)) return;
     this.#known.add(key);
     const kinds = batch.map((input) => this.#system.input(input).kind);
-    const { flight, queued, outputs } = this.#system.advance(process, local, batch);
+    const { flight, queued } = this.#system.advance(process, local, batch);
     this.#add(local, {
       next,
       takes: batch.filter((_, index) => kinds[index] === 'message'),
@@ -96,7 +94,6 @@ export class KnownSteps {
       expiries: kinds.filter((kind) => kind === 'expiry').length,
       crashes,
       sends: this.#multisets.of([...flight, ...queued]),
-      outputs: this.#multisets.of(outputs),
     });
   }
 
@@ -106,16 +103,9 @@ export class KnownSteps {
     const key = `${local} ${end} restart`;
     if (local === stopped || end === stopped || this.#known.has(key)) return;
     this.#known.add(key);
-    const { flight, queued, outputs } = this.#system.restarted(process, local);
-    const nothing = { takes: [], firings: 0, expiries: 0 };
+    const { flight, queued } = this.#system.restarted(process, local);
     const sends = this.#multisets.of([...flight, ...queued]);
-    this.#add(local, {
-      ...nothing,
-      next: end,
-      crashes: true,
-      sends,
-      outputs: this.#multisets.of(outputs),
-    });
+    this.#add(local, { next: end, takes: [], firings: 0, expiries: 0, crashes: true, sends });
   }
 
   #add(local: number, observed: Omit<Step, 'isEager'>): void {

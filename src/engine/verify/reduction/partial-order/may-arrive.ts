@@ -17,11 +17,9 @@ import type { SendChoice } from '../../model/client-interface.ts';
 import { type GlobalState, stopped } from '../../model/global-state.ts';
 import type { System } from '../../model/system.ts';
 import { type Bounds, canDuplicate } from '../../model/transitions.ts';
-import { ownInputsLeft } from './commutativity.ts';
 import type { KnownSteps, Step } from './known-steps.ts';
 import { emptySet, type Multiset, type Multisets, saturatedCount, setsMax } from './multisets.ts';
 import { type Edge, SendBounds } from './send-bounds.ts';
-import { type SleepSet, sleepsAt } from './sleep-sets.ts';
 
 /** The timer firings and crashes that the bounds still allow one process. */
 export interface Budget {
@@ -50,23 +48,6 @@ export interface Arriving {
   readonly hasUnsent: boolean;
 }
 
-/** A global state with its sleep set. */
-export interface SearchState extends GlobalState {
-  readonly asleep: SleepSet;
-}
-
-/** The messages and client outputs that a process may send. */
-interface Sent {
-  readonly sends: Multiset;
-  readonly outputs: Multiset;
-}
-
-/** The commands that clients may still send. */
-interface Unsent {
-  readonly awake: readonly number[];
-  readonly asleep: readonly number[];
-}
-
 /** Messages grouped by receiving process. */
 type Sends = readonly (readonly [number, Multiset])[];
 
@@ -87,11 +68,11 @@ export class MayArriveAnalysis {
    */
   readonly #sends: readonly SendBounds<AnalysisNode, number>[];
   /** The coarse send bounds of each process. */
-  readonly #repeated: readonly Map<number, Sent>[];
+  readonly #repeated: readonly Map<number, Multiset>[];
   readonly #byReceiver = new Map<Multiset, Sends>();
   readonly #duplicable = new Map<Multiset, Multiset>();
-  /** Keyed by the sent commands and the sleep set. */
-  readonly #unsentAfter = new Map<string, Unsent>();
+  /** Keyed by the sent commands. */
+  readonly #unsentAfter = new Map<number, readonly number[]>();
 
   constructor(system: System, options: MayArriveOptions) {
     this.#system = system;
@@ -118,7 +99,7 @@ export class MayArriveAnalysis {
    * assumed to send at most the given messages, and a process in `silent` to do nothing.
    */
   of(
-    state: SearchState,
+    state: GlobalState,
     {
       held,
       silent = noProcesses,
@@ -135,8 +116,8 @@ export class MayArriveAnalysis {
    * Runs the coarse analysis, in which any message that can be sent can be sent any number of
    * times.
    */
-  coarse(state: SearchState, silent: ReadonlySet<number> = noProcesses): readonly Arriving[] {
-    return this.#propagate(state, silent, (from, process) => this.#repeatedBy(from, process).sends);
+  coarse(state: GlobalState, silent: ReadonlySet<number> = noProcesses): readonly Arriving[] {
+    return this.#propagate(state, silent, (from, process) => this.#repeatedBy(from, process));
   }
 
   /**
@@ -144,12 +125,12 @@ export class MayArriveAnalysis {
    * inputs.
    */
   #propagate(
-    state: SearchState,
+    state: GlobalState,
     silent: ReadonlySet<number>,
     sentBy: (from: AnalysisNode, process: number) => Multiset,
   ): readonly Arriving[] {
     const { multisets } = this.#options;
-    const { awake, asleep } = this.#unsent(state);
+    const unsent = this.#unsent(state);
     const copies = Math.max(this.#options.bounds.duplicates - state.used.duplicates, 0);
     const given = state.nodes.map(() => emptySet);
     const inputs = given.slice();
@@ -160,8 +141,6 @@ export class MayArriveAnalysis {
       left: at(inputs, process),
       budget: budgetAt(process),
     });
-    const isActive = (process: number): boolean =>
-      at(state.nodes, process) !== stopped && !silent.has(process);
     const changed = new Set(state.nodes.keys());
     const gather = (process: number): void => {
       let all = at(given, process);
@@ -169,63 +148,28 @@ export class MayArriveAnalysis {
       inputs[process] = this.#copied(all, copies);
       changed.add(process);
     };
-    const give = (messages: readonly number[]): void => {
-      for (const [process, set] of this.#split(messages)) {
-        given[process] = multisets.sum(at(given, process), set);
-        gather(process);
+    for (const [process, set] of this.#split([...state.flight, ...state.queued, ...unsent])) {
+      given[process] = set;
+      gather(process);
+    }
+    for (const process of changed) {
+      changed.delete(process);
+      if (at(state.nodes, process) === stopped || silent.has(process)) continue;
+      for (const [receiver, some] of this.#receiversOf(sentBy(nodeOf(process), process))) {
+        const senders = at(from, receiver);
+        const before = senders.get(process) ?? emptySet;
+        const set = multisets.union(before, some);
+        if (set === before) continue;
+        senders.set(process, set);
+        gather(receiver);
       }
-      for (const process of changed) {
-        changed.delete(process);
-        if (!isActive(process)) continue;
-        for (const [receiver, some] of this.#receiversOf(sentBy(nodeOf(process), process))) {
-          const senders = at(from, receiver);
-          const before = senders.get(process) ?? emptySet;
-          const set = multisets.union(before, some);
-          if (set === before) continue;
-          senders.set(process, set);
-          gather(receiver);
-        }
-      }
-    };
-    give([...state.flight, ...state.queued, ...awake]);
-    const active = [...state.nodes.keys()].filter(isActive);
-    const wakes = asleep.length > 0 && this.#mayWake(state, asleep, active.map(nodeOf));
-    if (wakes) give(asleep);
-    const unsent = wakes ? [...awake, ...asleep] : awake;
+    }
     const awaited = new Set(unsent.map((input) => this.#system.input(input).process));
     return inputs.map((set, process) => ({
       inputs: set,
       senders: new Set(at(from, process).keys()),
       hasUnsent: awaited.has(process),
     }));
-  }
-
-  /**
-   * Returns whether a sleeping command can wake up, which takes a step of its receiver or a new
-   * output (sleep-sets.ts). `active` lists the processes that may act, with the inputs that they
-   * get without these commands.
-   */
-  #mayWake(
-    state: SearchState,
-    asleep: readonly number[],
-    active: readonly AnalysisNode[],
-  ): boolean {
-    const { losses, crashes } = this.#options.bounds;
-    if (losses + crashes > 0) return true;
-    const system = this.#system;
-    const receivers = new Set(asleep.map((input) => system.input(input).process));
-    const isNew = (output: number): boolean =>
-      system.clients.output(output).bag || !state.emitted.includes(output);
-    return active.some((from) => {
-      const process = system.processOf(from.local);
-      if (receivers.has(process) && this.#mayAct(process, from)) return true;
-      return this.#options.multisets.items(this.#repeatedBy(from, process).outputs).some(isNew);
-    });
-  }
-
-  #mayAct(process: number, { local, left, budget }: AnalysisNode): boolean {
-    if (left !== emptySet || this.#isCrashing(local)) return true;
-    return ownInputsLeft(this.#system, { process, local, ...budget }).length > 0;
   }
 
   /** Adds `copies` copies of each message that can be duplicated. */
@@ -259,34 +203,30 @@ export class MayArriveAnalysis {
   }
 
   /** Lists each command as often as it may still be sent. */
-  #unsent({ sent, asleep }: SearchState): Unsent {
-    const key = `${sent} ${asleep}`;
-    const known = this.#unsentAfter.get(key);
+  #unsent({ sent }: GlobalState): readonly number[] {
+    const known = this.#unsentAfter.get(sent);
     if (known !== undefined) return known;
-    const result: { readonly awake: number[]; readonly asleep: number[] } = {
-      awake: [],
-      asleep: [],
-    };
-    for (const [index, choice] of this.#options.choices.entries()) {
+    const unsent: number[] = [];
+    for (const choice of this.#options.choices) {
       const input = this.#system.inputOfSend(choice.send);
       if (input === null) continue;
-      const bits = [choice.bit, choice.retryBit].filter((bit) => bit !== 0 && (sent & bit) === 0);
-      const list = sleepsAt(asleep, index) ? result.asleep : result.awake;
-      list.push(...bits.map(() => input));
+      for (const bit of [choice.bit, choice.retryBit]) {
+        if (bit !== 0 && (sent & bit) === 0) unsent.push(input);
+      }
     }
-    this.#unsentAfter.set(key, result);
-    return result;
+    this.#unsentAfter.set(sent, unsent);
+    return unsent;
   }
 
   #sentBy(from: AnalysisNode, process: number): Multiset {
-    return at(this.#sends, process).from(from, () => this.#repeatedBy(from, process).sends);
+    return at(this.#sends, process).from(from, () => this.#repeatedBy(from, process));
   }
 
   /**
    * Computes the coarse send bound. With unlimited copies of each input, only local states need to
    * be tracked.
    */
-  #repeatedBy(from: AnalysisNode, process: number): Sent {
+  #repeatedBy(from: AnalysisNode, process: number): Multiset {
     const saturated = { ...from, left: this.#options.multisets.repeated(from.left) };
     const key = this.#keyOf(saturated);
     const memo = at(this.#repeated, process);
@@ -297,12 +237,15 @@ export class MayArriveAnalysis {
     return result;
   }
 
-  #coarseSendsFrom({ local, left, budget: { firings, expiries, crashes } }: AnalysisNode): Sent {
+  #coarseSendsFrom({
+    local,
+    left,
+    budget: { firings, expiries, crashes },
+  }: AnalysisNode): Multiset {
     const { multisets } = this.#options;
     const arriving = new Set(multisets.items(left));
     const reached = new Set([local]);
     const sent = new Set<number>();
-    const outputs = new Set<number>();
     for (const from of reached) {
       for (const step of this.#steps.from(from)) {
         const fits = step.firings <= firings && step.expiries <= expiries;
@@ -310,12 +253,11 @@ export class MayArriveAnalysis {
         const isThere = step.takes.every((input) => arriving.has(input));
         if (isThere) {
           for (const message of multisets.items(step.sends)) sent.add(message);
-          for (const output of multisets.items(step.outputs)) outputs.add(output);
         }
         if (isThere || step.isEager) reached.add(step.next);
       }
     }
-    return { sends: multisets.anyNumberOf(sent), outputs: multisets.anyNumberOf(outputs) };
+    return multisets.anyNumberOf(sent);
   }
 
   /**
