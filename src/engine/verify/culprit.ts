@@ -41,13 +41,11 @@ export function simulationBlamesOriginal(
 ): boolean {
   if (subject.original === subject.plan) return true;
   const alone = originalAlone(subject, what);
-  const seeds = Array.from({ length: what === 'an answer' ? stallSeedsMax : seedsMax }, (_, at) => {
-    return run.seed + at;
-  });
-  return (
-    seeds.some((seed) => violatesAlone(alone, { ...run, seed }, what)) ||
-    (what.startsWith('invariant ') && violatesInRounds(alone, what, run.seed))
-  );
+  const seeds = what === 'an answer' ? stallSeedsMax : seedsMax;
+  for (let offset = 0; offset < seeds; offset++) {
+    if (violatesAlone(alone, { ...run, seed: run.seed + offset }, what)) return true;
+  }
+  return what.startsWith('invariant ') && violatesInRounds(alone, what, run.seed);
 }
 
 /** Names the culprit in the counterexample of a scheduled run. */

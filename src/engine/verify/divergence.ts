@@ -5,6 +5,7 @@
  */
 
 import { at } from '../../base/assert.ts';
+import { compareNumbers } from '../../base/order.ts';
 import { Prng } from '../../base/prng.ts';
 import { namesReadBy } from '../../language/ir/clause.ts';
 import type { Channel, Program } from '../../language/ir/program.ts';
@@ -15,6 +16,7 @@ import {
   clientChannels,
   conflicts,
   generatedFact,
+  type ValueSource,
 } from './model/client-values.ts';
 import { makeEngine } from './model/engine.ts';
 import { type GlobalState, stopped } from './model/global-state.ts';
@@ -108,13 +110,14 @@ class Search {
     this.#productive.length = 0;
     for (let attempt = 0; this.#system.work < this.#workEnd; attempt++) {
       const random = this.#random;
-      const base =
-        this.#productive.length > 0 && attempt > 20 && random.chance(0.6)
-          ? random.pick(this.#productive)
-          : [];
-      const added = random.between(2, base.length > 0 ? 6 : 3 + (attempt >> 2));
-      const sends = this.#draw(base, Math.min(inputsMax, base.length + added), sign);
-      const pair = this.#compare(sends, 3, attempt % 4 === 3 ? 'duplicates' : 'batches');
+      const extendsEarlier = this.#productive.length > 0 && attempt > 20 && random.chance(0.6);
+      const base = extendsEarlier ? random.pick(this.#productive) : [];
+      // Fresh sets of inputs grow with the number of failed attempts.
+      const addedMax = base.length > 0 ? 6 : 3 + Math.floor(attempt / 4);
+      const size = Math.min(inputsMax, base.length + random.between(2, addedMax));
+      const sends = this.#draw(base, size, sign);
+      const freedom = attempt % 4 === 3 ? 'duplicates' : 'batches';
+      const pair = this.#compare(sends, 3, freedom);
       if (pair !== null) return this.#describe(this.#shrink(pair));
     }
     return null;
@@ -125,19 +128,9 @@ class Search {
     const { engine, clients: table } = this.#system;
     const { program } = engine;
     const random = this.#random;
-    const { ints, strings } = this.#constants;
-    const numbers = [
-      0,
-      1,
-      2,
-      ...(random.chance(0.5) ? [random.pick(ints), random.pick(ints)] : []),
-    ].map((each) => (sign > 0 ? each : 0 - each));
-    const source = {
-      int: () => random.pick(numbers),
-      string: () => random.pick(['a', 'b', ...strings.slice(2).filter((each) => each !== '')]),
-      below: (bound: number) => random.below(bound),
-    };
-    const [isOneClient, isOneMember] = [random.chance(0.6), random.chance(0.6)];
+    const source = this.#drawSource(sign);
+    const isOneClient = random.chance(0.6);
+    const isOneMember = random.chance(0.6);
     const isConstant = [0.75, 0.2, 0.6, 0.5].map((p) => random.chance(p));
     // A threshold on a count needs many distinct values.
     const isSpread = size > 5 && random.chance(0.3);
@@ -146,15 +139,11 @@ class Search {
     for (let id = base.length + 1; id <= size && channels.length > 0; id++) {
       const channel = random.pick(channels);
       const client = isOneClient ? 0 : random.below(memberCount(program, channel.from, clients));
-      const fresh = generatedFact(
-        program,
-        channel,
-        { client, clients, id: random.chance(0.7) ? id : 1 },
-        (column) => {
-          if (isConstant[column]) return { ...source, int: () => 1 };
-          return isSpread && random.chance(0.7) ? { ...source, int: () => id } : source;
-        },
-      );
+      const sender = { client, clients, id: random.chance(0.7) ? id : 1 };
+      const fresh = generatedFact(program, channel, sender, (column) => {
+        if (isConstant[column]) return { ...source, int: () => 1 };
+        return isSpread && random.chance(0.7) ? { ...source, int: () => id } : source;
+      });
       const member = isOneMember ? 0 : random.below(engine.receivers(channel.name));
       const earlier = sends
         .map((each) => table.send(each).command)
@@ -173,6 +162,23 @@ class Search {
       sends.push(table.sendOf({ client, channel: channel.name, fact, member }, member));
     }
     return [...new Set(sends)];
+  }
+
+  /** Chooses the few numbers and strings that one set of inputs uses. */
+  #drawSource(sign: 1 | -1): ValueSource {
+    const random = this.#random;
+    const { ints, strings } = this.#constants;
+    const magnitudes = [0, 1, 2];
+    if (random.chance(0.5)) magnitudes.push(random.pick(ints), random.pick(ints));
+    // Subtraction avoids the value -0.
+    const numbers = sign > 0 ? magnitudes : magnitudes.map((each) => 0 - each);
+    // The first two boundary strings are artificial, and the others occur in the program.
+    const literals = strings.slice(2).filter((each) => each !== '');
+    return {
+      int: () => random.pick(numbers),
+      string: () => random.pick(['a', 'b', ...literals]),
+      below: (bound) => random.below(bound),
+    };
   }
 
   /** Returns the two shortest runs that differ, among those of some random schedules. */
@@ -198,17 +204,19 @@ class Search {
     const atOneMember = new Set(
       found.sends.map((send) => table.sendOf(table.send(send).command, 0)),
     );
-    const simplest = (sends: readonly number[], schedules: number): Pair | null =>
-      freedoms
-        .slice(0, freedoms.indexOf(found.freedom) + 1)
-        .reduce<Pair | null>((pair, each) => pair ?? this.#compare(sends, schedules, each), null);
+    const allowed = freedoms.slice(0, freedoms.indexOf(found.freedom) + 1);
+    const simplest = (sends: readonly number[], schedules: number): Pair | null => {
+      for (const freedom of allowed) {
+        const pair = this.#compare(sends, schedules, freedom);
+        if (pair !== null) return pair;
+      }
+      return null;
+    };
     let best = simplest([...atOneMember], 8) ?? found;
-    for (const send of best.sends)
-      best =
-        simplest(
-          best.sends.filter((each) => each !== send),
-          8,
-        ) ?? best;
+    for (const send of best.sends) {
+      const others = best.sends.filter((each) => each !== send);
+      best = simplest(others, 8) ?? best;
+    }
     return simplest(best.sends, 24) ?? best;
   }
 
@@ -229,14 +237,13 @@ class Search {
     };
     const ordered = inputs.filter(isOrdered);
     // The first two runs take the inputs one by one, and together have each pair in both orders.
-    const order = [inputs, inputs.toReversed()][index] ?? random.shuffle(inputs);
-    const patience = index < 2 ? 1 : random.pick([0, 0.5, 1]);
+    const fixedOrders = [inputs, inputs.toReversed()];
+    const order = fixedOrders[index] ?? random.shuffle(inputs);
+    const patience = index < fixedOrders.length ? 1 : random.pick([0, 0.5, 1]);
     for (const input of order) {
-      execution.state = withMessage(
-        system,
-        execution.state,
-        (isOrdered(input) ? ordered.shift() : undefined) ?? input,
-      );
+      // Inputs on ordered channels keep their order, whichever places they are shuffled to.
+      const next = isOrdered(input) ? (ordered.shift() ?? input) : input;
+      execution.state = withMessage(system, execution.state, next);
       if (random.chance(patience)) execution.drain();
       if (random.chance(0.15)) execution.fireTimers([random.below(execution.state.nodes.length)]);
     }
@@ -336,7 +343,7 @@ class Execution {
   drain(): void {
     while (!this.isAbandoned && this.#deliverable().length > 0) {
       const { process } = this.#system.input(this.#random.pick(this.#deliverable()));
-      this.#take(process, [this.#receive(this.#random.pick(this.#deliverable(process)))]);
+      this.#take(process, [this.#receiveAny(process)]);
     }
   }
 
@@ -348,34 +355,26 @@ class Execution {
       : all.filter((id) => this.#system.input(id).process === process);
   }
 
-  /** Removes a message from the network, unless it leaves a duplicate there. */
-  #receive(id: number): number {
+  /** Removes a random message for the process from the network, unless it leaves a duplicate. */
+  #receiveAny(process: number): number {
+    const id = this.#random.pick(this.#deliverable(process));
     const info = this.#system.input(id);
-    if (
-      this.#mayDuplicate &&
-      info.kind === 'message' &&
-      info.channel.flags.duplicating &&
-      this.#random.chance(0.3)
-    ) {
-      this.#mayDuplicate = false;
-    } else {
-      this.state = withoutMessage(this.state, id);
-    }
+    const isDuplicating = info.kind === 'message' && info.channel.flags.duplicating;
+    const leavesDuplicate = this.#mayDuplicate && isDuplicating && this.#random.chance(0.3);
+    if (leavesDuplicate) this.#mayDuplicate = false;
+    else this.state = withoutMessage(this.state, id);
     return id;
   }
 
   /** Executes a batch, which further waiting messages may join. */
   #take(process: number, batch: number[]): void {
     while (this.#random.chance(this.#batchChance) && this.#deliverable(process).length > 0) {
-      batch.push(this.#receive(this.#random.pick(this.#deliverable(process))));
+      batch.push(this.#receiveAny(process));
     }
     const system = this.#system;
-    const [local, before] = [at(this.state.nodes, process), this.emitted];
-    const step = system.advance(
-      process,
-      local,
-      batch.toSorted((a, b) => a - b),
-    );
+    const local = at(this.state.nodes, process);
+    const before = this.emitted;
+    const step = system.advance(process, local, batch.toSorted(compareNumbers));
     this.state = system.applied(this.state, process, step.next, step);
     const isIdle =
       step.next === local && step.flight.length + step.queued.length + step.outputs.length === 0;

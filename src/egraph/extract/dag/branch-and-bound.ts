@@ -103,7 +103,8 @@ function independentRoots(graph: ChoiceGraph): readonly Int32Array[] {
     groupOf[root] = group;
     const stack = [root];
     for (let id = stack.pop(); id !== undefined; id = stack.pop()) {
-      const [first, end] = [at(nodeStart, id), at(nodeStart, id + 1)];
+      const first = at(nodeStart, id);
+      const end = at(nodeStart, id + 1);
       for (let edge = at(childStart, first); edge < at(childStart, end); edge++) {
         const child = at(children, edge);
         if (at(groupOf, child) < 0) {

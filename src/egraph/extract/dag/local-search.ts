@@ -94,7 +94,8 @@ export class LocalSearch {
   /** Selects the best node for a class, and returns the cost saved. */
   #improveClass(id: number): number {
     const { nodeStart, costs } = this.#graph;
-    const [first, end] = [at(nodeStart, id), at(nodeStart, id + 1)];
+    const first = at(nodeStart, id);
+    const end = at(nodeStart, id + 1);
     if (end - first < 2) return 0;
     const old = at(this.#selection, id);
     const paid = this.#dereference(old);

@@ -79,7 +79,8 @@ export function necessaryClasses(graph: ChoiceGraph, budget: Budget): ClassSets 
   const worklist = new Set(order);
   for (const id of worklist) {
     worklist.delete(id);
-    const [first, end] = [at(nodeStart, id), at(nodeStart, id + 1)];
+    const first = at(nodeStart, id);
+    const end = at(nodeStart, id + 1);
     budget.spend(1 + ((at(childStart, end) - at(childStart, first)) * sets.width) / 10);
     if (budget.isSpent) return undefined;
     common.fill(-1);

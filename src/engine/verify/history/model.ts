@@ -76,9 +76,10 @@ export class Store {
     for (const [done, transition] of transitions.entries()) {
       const { cell, requires, effect, tokens } = transition;
       const before = cell.state;
-      const after =
-        effect === 'none' ? before : follow(effect === 'append' ? before : rootOf(cell), tokens);
-      if ((requires !== null && requires !== before) || this.#strandsRead(cell, after)) {
+      const start = effect === 'replace' ? rootOf(cell) : before;
+      const after = effect === 'none' ? before : follow(start, tokens);
+      const seesOtherState = requires !== null && requires !== before;
+      if (seesOtherState || this.#strandsRead(cell, after)) {
         this.undo(done);
         return false;
       }
@@ -105,7 +106,8 @@ export class Store {
   /** An append-only key never returns to a state, or to the trie, once it has left. */
   #strandsRead({ isAppendOnly, state, observers }: Cell, after: State | null): boolean {
     if (!this.#looksAhead || !isAppendOnly || after === state) return false;
-    return (after === null ? observers : (state?.observers ?? 0)) > 0;
+    if (after === null) return observers > 0;
+    return state !== null && state.observers > 0;
   }
 
   #update({ cell, requires }: Transition, state: State | null, observers: number): void {
@@ -120,11 +122,10 @@ export class Store {
 
   #compile({ f, key, value, expected = null }: Action): Transition {
     const cell = this.#cellOf(printClientValue(key));
-    const isObserver = f === 'read' || f === 'cas';
-    const requires = isObserver
-      ? observe(cell, this.#tokens(f === 'cas' ? expected : value))
-      : null;
-    if (f === 'read') return { cell, requires, effect: 'none', tokens: [] };
+    if (f === 'read') {
+      return { cell, requires: observe(cell, this.#tokens(value)), effect: 'none', tokens: [] };
+    }
+    const requires = f === 'cas' ? observe(cell, this.#tokens(expected)) : null;
     if (f === 'append') {
       const tokens = this.#tokens(this.#model.name === 'list-append' ? [value] : value);
       return { cell, requires, effect: 'append', tokens };

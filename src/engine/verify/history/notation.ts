@@ -153,15 +153,7 @@ class Reader {
     if (closers.has(token)) return this.#collection();
     if (/^[)\]}"#]?$/.test(token)) this.#fail('a value');
     this.#advance();
-    if (token.startsWith('"')) {
-      return token
-        .slice(1, -1)
-        .replace(/\\(?:u([\da-fA-F]{4})|(.))/gs, (_, code: string | undefined, letter: string) =>
-          code === undefined
-            ? (escapes[letter] ?? letter)
-            : String.fromCharCode(Number.parseInt(code, 16)),
-        );
-    }
+    if (token.startsWith('"')) return unescaped(token.slice(1, -1));
     if (/^#[a-zA-Z:]/.test(token)) {
       const value = this.value();
       return isMap(value)
@@ -189,7 +181,8 @@ class Reader {
       } else members.push(member);
     }
     this.#advance();
-    return opener === '{' ? { entries } : opener === '#{' ? setOf(members) : members;
+    if (opener === '{') return { entries };
+    return opener === '#{' ? setOf(members) : members;
   }
 
   #separator(token: string): void {
@@ -226,6 +219,15 @@ class Reader {
     const what = this.#notation === 'json' ? 'a JSON object' : 'valid EDN';
     throw new MalformedHistory(line, `not ${what}: ${problem}`);
   }
+}
+
+/** Replaces the escape sequences of an EDN string: `\uXXXX`, or a backslash and one character. */
+function unescaped(text: string): string {
+  const sequence = /\\(?:u([\da-fA-F]{4})|(.))/gs;
+  return text.replace(sequence, (_, code: string | undefined, letter: string) => {
+    if (code !== undefined) return String.fromCharCode(Number.parseInt(code, 16));
+    return escapes[letter] ?? letter;
+  });
 }
 
 function tokenText(token: string): string {

@@ -46,7 +46,11 @@ export function valueOfType(
   clients: number,
 ): Value {
   const of = (each: Type): Value => valueOfType(program, each, source, clients);
-  const some = <T>(make: () => T): T[] => Array.from({ length: (source.below(3) + 1) % 3 }, make);
+  const some = <T>(make: () => T): T[] => {
+    // A source that always gives 0 gets one element, which is more useful than none.
+    const length = (source.below(3) + 1) % 3;
+    return Array.from({ length }, make);
+  };
   const element = (lattice: Lattice): Value => {
     switch (lattice.kind) {
       case 'max':
@@ -137,7 +141,8 @@ export const extremeInts: readonly number[] = [
  * are the most suspect, and are repeated to make up about a third of the integers.
  */
 export function boundaryValuesOf(original: Program, plan: Program): BoundaryValues {
-  const [before, after] = [constantsOf(original), constantsOf(plan)];
+  const before = constantsOf(original);
+  const after = constantsOf(plan);
   const all = [...new Set([...before, ...after])];
   const numbers = all.filter((value) => typeof value === 'number');
   const near = new Set([0, 1, ...numbers].flatMap((value) => [value - 1, value, value + 1]));

@@ -134,20 +134,25 @@ class Scheduler {
   #step(): boolean {
     const pending = this.#pending();
     if (this.#happens(this.#script.policy.timer) && this.#fireAnyTimer()) return true;
+    // The earliest message goes first, unless a command is due before it.
     let first = -1;
     let due = never;
     for (const input of pending) {
-      const each = this.#due.get(input) ?? never;
-      if (each < due) [first, due] = [input, each];
+      const priority = this.#due.get(input) ?? never;
+      if (priority >= due) continue;
+      first = input;
+      due = priority;
     }
-    const command = this.#open.reduce<OpenCommand | null>(
-      (best, each) => (each.due < (best?.due ?? due) ? each : best),
-      null,
-    );
+    let command: OpenCommand | null = null;
+    for (const open of this.#open) {
+      if (open.due >= due) continue;
+      command = open;
+      due = open.due;
+    }
     if (command === null && first < 0) return this.#wait();
     const isPatient = this.#options.awaitsDelays === true && this.#script.policy.isSequential;
     if (command !== null && isPatient && this.#fireInRounds()) return true;
-    this.#now = Math.max(this.#now, command?.due ?? due);
+    this.#now = Math.max(this.#now, due);
     const sends: number[] = [];
     const input = command === null ? first : this.#send(command, sends);
     if (input === null) return true;
@@ -184,7 +189,7 @@ class Scheduler {
       return info.kind === 'message' ? info.channel.name : '';
     });
     return [...byChannel.values()].flatMap((each) =>
-      this.#prng.shuffle(each).slice(0, (each.length - 1) >> 1),
+      this.#prng.shuffle(each).slice(0, Math.floor((each.length - 1) / 2)),
     );
   }
 
@@ -194,7 +199,9 @@ class Scheduler {
     if (delay === 0) return this.#now;
     const fraction = this.#prng.below(1024) / 1024;
     if (!isSlow && !this.#happens(delay)) return this.#now + fraction / 1024;
-    return this.#now + 2 ** (4 * fraction) * (isSlow && this.#happens(starve) ? 1024 : 1);
+    const wait = 2 ** (4 * fraction);
+    const isStarved = isSlow && this.#happens(starve);
+    return this.#now + (isStarved ? 1024 * wait : wait);
   }
 
   /** Sends a command, and returns its message. Returns null if the receiver does not exist. */
@@ -320,7 +327,11 @@ class Scheduler {
   #dueRestart(process: number, inputs: readonly number[]): CrashTarget | null {
     if (this.#restartAfter === null) return null;
     const isAtFlush = this.#script.policy.restarts === 'at a flush';
-    if (isAtFlush ? !this.#flushes(process, inputs) : this.#restartAfter-- > 0) return null;
+    if (isAtFlush && !this.#flushes(process, inputs)) return null;
+    if (!isAtFlush && this.#restartAfter > 0) {
+      this.#restartAfter--;
+      return null;
+    }
     this.#restartAfter = null;
     const targets = this.#options.restarts.filter(({ processes }) => processes.includes(process));
     return targets.length === 0 ? null : this.#prng.pick(targets);
@@ -330,9 +341,10 @@ class Scheduler {
     const system = this.#system;
     const local = at(this.#state.nodes, process);
     const { next } = system.advance(process, local, inputs.toSorted(compareNumbers));
-    const [before, after] = [local, next].map((each) => system.localState(each)?.disk ?? []);
+    const before = system.localState(local)?.disk ?? [];
+    const after = system.localState(next)?.disk ?? [];
     // Equal fact sets are shared (state-store.ts).
-    return before?.some((facts, index) => facts !== after?.[index]) === true;
+    return before.some((facts, index) => facts !== after[index]);
   }
 
   #follow(transition: Transition): void {

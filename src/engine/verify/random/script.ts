@@ -108,8 +108,8 @@ export function drawScript(
   const isDeclared = followsWorkload && workload !== null;
   const issued = new Set(workload?.commands.map(({ send }) => send.relation));
   const all = clientChannels(program).filter(({ name }) => !isDeclared || issued.has(name));
-  const channels =
-    kind === 'recovery' || prng.chance(0.6) ? all : prng.shuffle(all).slice(0, 1 + prng.below(2));
+  const usesAllChannels = kind === 'recovery' || prng.chance(0.6);
+  const channels = usesAllChannels ? all : prng.shuffle(all).slice(0, 1 + prng.below(2));
   const clientsMax = Math.min(scriptClients, isDeclared ? workload.clients : scriptClients);
   const clients = prng.between(1, Math.min(clientsMax, request.commands));
   const keysMax = Math.min(scriptKeys, isDeclared ? Math.max(workload.keys, 1) : scriptKeys);
@@ -174,13 +174,14 @@ function drawPolicy(kind: ScriptKind, prng: Prng): Policy {
   if (kind === 'recovery') return { ...promptPolicy, restarts: 'at a flush' };
   if (kind === 'long' || (kind === 'mixed' && prng.chance(0.4))) return promptPolicy;
   const sometimes = (rate: number): number => (kind !== 'race' && prng.chance(0.3) ? rate : 0);
+  const bareMajorityChance = kind === 'mixed' ? 0.3 : 0.9;
   return {
     isSequential: false,
     delay: prng.pick([0.1, 0.1, 1]),
     loss: sometimes(0.1),
     duplicate: sometimes(0.1),
     batch: sometimes(0.5),
-    bareMajority: prng.chance(kind === 'mixed' ? 0.3 : 0.9) ? 1 : 0,
+    bareMajority: prng.chance(bareMajorityChance) ? 1 : 0,
     starve: prng.pick([0.6, 0.8]),
     delaysInternal: prng.chance(0.5),
     restarts: kind === 'mixed' ? 'anywhere' : 'between steps',
@@ -219,9 +220,13 @@ function drawCommand(
   const { workload } = program;
   const templates = workload?.commands.filter(({ send }) => send.relation === channel.name) ?? [];
   if (workload === null || templates.length === 0) {
-    const fact = generatedFact(program, channel, { client, clients: scriptClients, id }, () =>
-      prng.chance(boundary) ? source : numbered(prng.chance(0.7) ? prng.below(keys) : id),
-    );
+    const sourceOfColumn = (): ValueSource => {
+      if (prng.chance(boundary)) return source;
+      const isKey = prng.chance(0.7);
+      return numbered(isKey ? prng.below(keys) : id);
+    };
+    const sender = { client, clients: scriptClients, id };
+    const fact = generatedFact(program, channel, sender, sourceOfColumn);
     return { client, channel: channel.name, fact, isAnswer: null, member: null };
   }
   const template = prng.pick(templates);

@@ -27,13 +27,12 @@ export function keyColumnsOf(programs: readonly Program[]): readonly KeyColumns[
   const [first] = programs;
   if (first === undefined) return [];
   const channels = first.channels.filter((channel) => isExternal(first, channel.from));
-  const choices = channels.reduce<readonly KeyColumns[]>(
-    (result, channel) =>
-      result.flatMap((each) =>
-        channel.columns.map((_, column) => new Map([...each, [channel.name, column]])),
-      ),
-    [new Map()],
-  );
+  let choices: readonly KeyColumns[] = [new Map()];
+  for (const { name, columns } of channels) {
+    choices = choices.flatMap((soFar) =>
+      columns.map((_, column) => new Map([...soFar, [name, column]])),
+    );
+  }
   if (channels.length === 0 || choices.length > choicesMax) return [];
   return choices.filter((columns) => programs.every((program) => isKeySeparable(program, columns)));
 }

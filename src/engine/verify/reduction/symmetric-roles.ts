@@ -221,11 +221,10 @@ function kindOf(expression: Expression, scope: Scope): Kind {
     case 'unary':
       return kindOf(expression.operand, scope) === 'other' ? 'other' : 'asymmetric';
     case 'if': {
-      const [then, otherwise] = [expression.then, expression.otherwise].map((each) =>
-        kindOf(each, scope),
-      );
+      const then = kindOf(expression.then, scope);
+      const otherwise = kindOf(expression.otherwise, scope);
       const isClear = kindOf(expression.condition, scope) === 'other' && then === otherwise;
-      return isClear && then !== undefined ? then : 'asymmetric';
+      return isClear ? then : 'asymmetric';
     }
     case 'call':
       return areOther(expression.args, scope);

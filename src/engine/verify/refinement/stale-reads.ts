@@ -121,7 +121,8 @@ function logOf(
   const items = [...columns.map(({ type }) => type), INT, INT];
   const offer = toReader(name, [{ name: 'write', type: { kind: 'tuple', items } }]);
   const log = volatile(`${offer.name}_log`, offer.columns);
-  const [fact, write] = [variables(columns.map((column) => column.name)), variable('write')];
+  const fact = variables(columns.map((column) => column.name));
+  const write = variable('write');
   const unwrapped = columns.map(
     (_, index): Expression => ({ kind: 'component', of: write, index }),
   );
