@@ -111,20 +111,16 @@ export const coHashLemma: Condition = {
     const { site, proposal } = match;
     const policy = proposal.kind === 'partition' ? proposal.policy : {};
     const dependencies = dependenciesIn(asComponent(site));
-    return {
-      kind: 'ask',
-      obligations: site.component.clauses.flatMap((clause) =>
-        cachedLemmas(clause, `co-hashed ${lemmaCacheKey(clause, policy, dependencies)}`, () =>
-          encodeClauses(site, clause, dependencies).map((each) =>
-            coPartition({
-              rule: 'partition/co-hashing',
-              clause: each,
-              keys: keysOf(site, each, policy),
-            }),
-          ),
-        ),
-      ),
-    };
+    const lemmasOf = (clause: Clause) =>
+      encodeClauses(site, clause, dependencies).map((encoded) => {
+        const keys = keysOf(site, encoded, policy);
+        return coPartition({ rule: 'partition/co-hashing', clause: encoded, keys });
+      });
+    const obligations = site.component.clauses.flatMap((clause) => {
+      const cacheKey = `co-hashed ${lemmaCacheKey(clause, policy, dependencies)}`;
+      return cachedLemmas(clause, cacheKey, () => lemmasOf(clause));
+    });
+    return { kind: 'ask', obligations };
   },
 };
 

@@ -138,14 +138,13 @@ function idlesWithout(
     );
   };
   const isSilent = (clause: Clause): boolean => isEventClause(clause, empty);
-  return (
-    moved.every((clause) => clause.kind !== 'send' || isSilent(clause)) &&
-    [...local].every(([name, clauses]) =>
-      clauses.some(({ kind }) => kind === 'next')
-        ? clauses.some(keepsAll) && clauses.every((each) => keepsAll(each) || isSilent(each))
-        : !initial.includes(name),
-    )
-  );
+  if (!moved.every((clause) => clause.kind !== 'send' || isSilent(clause))) return false;
+  return [...local].every(([name, clauses]) => {
+    const isState = clauses.some(({ kind }) => kind === 'next');
+    // An initial fact of a relation that is not carried would vanish in the first idle tick.
+    if (!isState) return !initial.includes(name);
+    return clauses.some(keepsAll) && clauses.every((each) => keepsAll(each) || isSilent(each));
+  });
 }
 
 function isNotNegated({ kind }: Clause['body'][number]): boolean {

@@ -44,15 +44,12 @@ function isDetermined(
         !visited.has(each) &&
         isDetermined(component, each, [...each.head.args.keys()], new Set([...visited, each])),
     );
-  const known = [
-    ...head.filter((_, at) => !columns.includes(at)).map(({ term }) => term),
-    ...(destination === null ? [] : [destination]),
-    ...clause.body.flatMap((literal) =>
-      literal.kind === 'atom' && isOneFact(literal.atom.relation)
-        ? terms.arguments(literal.atom)
-        : [],
-    ),
-  ];
+  const known = head.filter((_, at) => !columns.includes(at)).map(({ term }) => term);
+  if (destination !== null) known.push(destination);
+  for (const literal of clause.body) {
+    if (literal.kind !== 'atom' || !isOneFact(literal.atom.relation)) continue;
+    known.push(...terms.arguments(literal.atom));
+  }
   const isKnown = terms.congruence.determinedBy(known);
   return columns.every((at) => {
     const value = head[at];

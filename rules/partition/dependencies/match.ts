@@ -56,16 +56,12 @@ const ROWS = 65_521;
 function asGrid({ program, role }: ComponentView, policy: Policy): Policy | null {
   const keys = Object.values(policy);
   if (keys.some((key) => key.length !== 2)) return null;
-  const [remainder] = keys.flatMap((key) =>
-    key.flatMap((term, position) =>
-      typeof term !== 'number' &&
-      term.kind === 'binary' &&
-      term.operator === '%' &&
-      term.right.kind === 'int'
-        ? [{ position, width: term.right }]
-        : [],
-    ),
-  );
+  const remainderAt = (term: Expression | number, position: number) => {
+    if (typeof term === 'number' || term.kind !== 'binary') return [];
+    if (term.operator !== '%' || term.right.kind !== 'int') return [];
+    return [{ position, width: term.right }];
+  };
+  const [remainder] = keys.flatMap((key) => key.flatMap(remainderAt));
   if (remainder === undefined) return null;
   const { position, width } = remainder;
   const entries = Object.entries(policy).map(([name, key]) => {

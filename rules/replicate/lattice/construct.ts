@@ -79,22 +79,20 @@ export function replicate(
     ...store.state.map((relation, index) => gossipOf(store, relation, at(state, index), context)),
   ];
   const rows = Array.from({ length: replicas }, (_, replica) => [int(replica)]);
-  const changed = changeRole(program, store.role.name, (role) => ({
-    ...role,
-    relations: [
-      ...role.relations.map((each) =>
-        indexed.has(each.name) ? volatile(each.name, [first, ...each.columns]) : each,
-      ),
-      ...added.flatMap(({ relations }) => relations),
-    ],
-    statics: [...role.statics, { name: table, columns: [first], dependencies: [], facts: rows }],
-    clauses: [
-      ...role.clauses.map((each) =>
-        store.clauses.includes(each) ? byReplica(each, context) : each,
-      ),
-      ...added.flatMap(({ clauses }) => clauses),
-    ],
-  }));
+  const changed = changeRole(program, store.role.name, (role) => {
+    const relations = role.relations.map((each) =>
+      indexed.has(each.name) ? volatile(each.name, [first, ...each.columns]) : each,
+    );
+    const clauses = role.clauses.map((each) =>
+      store.clauses.includes(each) ? byReplica(each, context) : each,
+    );
+    return {
+      ...role,
+      relations: [...relations, ...added.flatMap((each) => each.relations)],
+      statics: [...role.statics, { name: table, columns: [first], dependencies: [], facts: rows }],
+      clauses: [...clauses, ...added.flatMap((each) => each.clauses)],
+    };
+  });
   const channels = [...program.channels, ...added.flatMap((each) => each.channels)];
   return {
     after: { ...changed, channels },

@@ -160,9 +160,10 @@ export const mayBeLost: Condition = {
         `\`${counted.name}\` is declared \`bag\`, so duplicates matter`,
       );
     const groups = [replicatedSends, sends, sumSends].map((clauses) => clauses.map(channelOf));
-    const twice = groups.flatMap((channels, at) =>
-      channels.filter((each) => groups.some((other, index) => index > at && other.includes(each))),
-    );
+    const twice = groups.flatMap((channels, at) => {
+      const sentLater = groups.slice(at + 1).flat();
+      return channels.filter((each) => sentLater.includes(each));
+    });
     const external = new Set(program.roles.filter((role) => role.external).map(({ name }) => name));
     const repeated = twice.find(({ flags, to }) => !flags.duplicating || external.has(to));
     if (repeated !== undefined)

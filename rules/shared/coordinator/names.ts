@@ -294,42 +294,40 @@ export function relationsOf(names: Names, { view }: NamingContext): readonly Rel
   const columnsOf = (name: string): readonly Column[] =>
     payloads.find((each) => each.kind === 'input' && each.of === name)?.columns ??
     relationNamed(view, name).columns;
-  const flags = [c.begun, c.starting, c.wants, c.busy, c.locks, c.grants, c.round, c.ends];
-  const processFlags = [p.free, p.admits, p.arrives, p.takes, p.opens, p.started];
-  return [
-    ...[...flags, ...processFlags].map((name) => relation(name, [])),
-    ...[c.each, c.lockedBy, c.finished, p.locking].map((name) => relation(name, [PARTITION])),
-    ...[c.lockedCount, c.takenCount].map((name) => relation(name, one)),
-    relation(c.takenBy, [PARTITION, ...sizes(sums)]),
-    relation(p.unlocked, [PARTITION, ...sizes(payloads)]),
-    ...payloads.flatMap(({ columns, taken, size, received, receivedCount, now, held, fresh }) => [
-      ...[taken, received, now, held, fresh ?? []].flat().map((name) => relation(name, columns)),
-      ...[size, receivedCount].map((name) => relation(name, one)),
-    ]),
-    ...sums.flatMap(({ sum, shares, size, received, receivedCount, total }) => [
-      relation(size, one),
-      relation(receivedCount, [PARTITION, ...one]),
-      relation(received, [PARTITION, TICK, ...sum.reported.columns]),
-      relation(shares, [TICK, ...sum.reported.columns]),
-      relation(total, [TICK, ...sum.relation.columns]),
-    ]),
-    ...Object.values(names.counters).flatMap(({ counts, number, counted }) => [
-      relation(counts, []),
-      ...[number, counted].map((name) => relation(name, [TICK])),
-    ]),
-    ...gates.flatMap(({ channel: { columns }, now, held }) =>
-      [now, held].map((name) => relation(name, columns)),
-    ),
-    ...[...names.copies].map(([name, copy]) => ({
-      ...relationNamed(view, name),
-      name: copy,
-      durable: false,
-    })),
-    ...[...names.diskCopies].map(([name, copy]) => relation(copy, columnsOf(name))),
-    ...[...names.kept, ...names.keptDisk].map(([name, kept]) =>
-      relation(kept, [TICK, ...columnsOf(name)]),
-    ),
-  ];
+  const relations: Relation[] = [];
+  const declare = (declared: readonly string[], columns: readonly Column[]): void => {
+    for (const name of declared) relations.push(relation(name, columns));
+  };
+  declare([c.begun, c.starting, c.wants, c.busy, c.locks, c.grants, c.round, c.ends], []);
+  declare([p.free, p.admits, p.arrives, p.takes, p.opens, p.started], []);
+  declare([c.each, c.lockedBy, c.finished, p.locking], [PARTITION]);
+  declare([c.lockedCount, c.takenCount], one);
+  declare([c.takenBy], [PARTITION, ...sizes(sums)]);
+  declare([p.unlocked], [PARTITION, ...sizes(payloads)]);
+  for (const { columns, taken, size, received, receivedCount, now, held, fresh } of payloads) {
+    declare([taken, received, now, held, fresh ?? []].flat(), columns);
+    declare([size, receivedCount], one);
+  }
+  for (const { sum, shares, size, received, receivedCount, total } of sums) {
+    declare([size], one);
+    declare([receivedCount], [PARTITION, ...one]);
+    declare([received], [PARTITION, TICK, ...sum.reported.columns]);
+    declare([shares], [TICK, ...sum.reported.columns]);
+    declare([total], [TICK, ...sum.relation.columns]);
+  }
+  for (const { counts, number, counted } of Object.values(names.counters)) {
+    declare([counts], []);
+    declare([number, counted], [TICK]);
+  }
+  for (const { channel, now, held } of gates) declare([now, held], channel.columns);
+  for (const [name, copy] of names.copies) {
+    relations.push({ ...relationNamed(view, name), name: copy, durable: false });
+  }
+  for (const [name, copy] of names.diskCopies) declare([copy], columnsOf(name));
+  for (const [name, kept] of [...names.kept, ...names.keptDisk]) {
+    declare([kept], [TICK, ...columnsOf(name)]);
+  }
+  return relations;
 }
 
 /**

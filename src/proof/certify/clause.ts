@@ -219,14 +219,14 @@ class Body {
         known.set(value.name, at(fact, index));
       }
     }
-    return this.#solution(known, (valuation) =>
-      smt.and([
-        ...this.#literals.map((literal) => this.#holds(literal, valuation, () => smt.falsity)),
-        ...fact.map((column, index) =>
-          smt.equal(column, coerce(this.term(at(values, index), valuation), column.sort)),
-        ),
-      ]),
-    );
+    return this.#solution(known, (valuation) => {
+      const body = this.#literals.map((each) => this.#holds(each, valuation, () => smt.falsity));
+      const equations = fact.map((column, index) => {
+        const value = this.term(at(values, index), valuation);
+        return smt.equal(column, coerce(value, column.sort));
+      });
+      return smt.and([...body, ...equations]);
+    });
   }
 
   /** States that a valuation falsifies no literal and leaves a literal or a value undefined. */

@@ -213,17 +213,13 @@ function sameAggregation(
       return isOwn;
     });
   const own = found(PARTITION);
+  const sameInputsOf = (group: Fact): readonly Formula[] =>
+    wanted.inputs.map(({ sorts: valueSorts, holds }, index) => {
+      const ownInput = at(own.inputs, index);
+      return all(valueSorts, (value) => iff(ownInput.holds(group, value), holds(group, value)));
+    });
   const sameInputs = all(groupSorts, (group) =>
-    implies(
-      own.groups(group),
-      and(
-        wanted.inputs.map(({ sorts: valueSorts, holds }, index) =>
-          all(valueSorts, (value) =>
-            iff(at(own.inputs, index).holds(group, value), holds(group, value)),
-          ),
-        ),
-      ),
-    ),
+    implies(own.groups(group), and(sameInputsOf(group))),
   );
   const groups: Share = (partition) => found(partition).groups;
   return and([agree(groupSorts, wanted.groups, groups, groupShare), sameInputs]);

@@ -65,56 +65,51 @@ export function simulatesDetour(
     ]);
   const becomes = (a: Term, b: Term): Formula => and([equal(firstNext, a), equal(secondNext, b)]);
   const takes = (stage: Term): Formula => and([atMost(one, batch), atMost(batch, stage)]);
-  const [more, fewer] = [(n: Term) => add([n, one]), (n: Term) => subtract(n, one)];
+  const more = (count: Term): Term => add([count, one]);
+  const fewer = (count: Term): Term => subtract(count, one);
   // The original may lose copies silently only on a lossy channel.
   const keeps = (expected: Term) => (next: Term) =>
     lossy ? atMost(next, expected) : equal(next, expected);
-  const steps: readonly [plan: Formula, original: (next: Term) => Formula, sent?: Formula][] = [
-    // The message is sent, or sent again.
-    [becomes(more(first), second), keeps(more(copies)), smt.truth],
-    [and([boolean(detour.repeats), wasSent, becomes(more(first), second)]), keeps(copies)],
-    // Copies that share a batch pass to the second stage as one.
-    [and([takes(first), becomes(subtract(first, batch), more(second))]), keeps(copies)],
-    // A stage loses or duplicates a copy.
-    [and([boolean(early.lossy), takes(first), becomes(fewer(first), second)]), keeps(copies)],
-    [and([boolean(late.lossy), takes(second), becomes(first, fewer(second))]), keeps(copies)],
-    [
-      and([
-        boolean(early.duplicating && !channel.flags.duplicating),
-        takes(first),
-        becomes(more(first), second),
-      ]),
-      keeps(copies),
-    ],
-    [
-      and([
-        boolean(late.duplicating && !channel.flags.duplicating),
-        takes(second),
-        becomes(first, more(second)),
-      ]),
-      keeps(copies),
-    ],
-    // The receiver gets the message in both programs.
-    [
-      and([takes(second), becomes(first, subtract(second, batch))]),
-      (next) => (mayRepeat ? and([wasSent, atMost(next, copies)]) : less(next, copies)),
-    ],
-    // The member crashes and loses the detour. The original loses only messages addressed to it.
-    detour.at === 'receiver'
-      ? [
-          and([atMost(zero, firstNext), atMost(firstNext, first), equal(secondNext, zero)]),
-          (next) => atMost(next, copies),
-        ]
-      : [becomes(zero, second), keeps(copies)],
-  ];
-  const simulated = steps.map(([plan, original, sent = wasSent]) =>
-    implies(
-      plan,
-      some([intSort], (next) =>
-        and([original(at(next, 0)), related(at(next, 0), add([firstNext, secondNext]), sent)]),
-      ),
-    ),
-  );
+  const simulated: Formula[] = [];
+  /** Demands that the original can match a step of the plan, and that both stay related. */
+  const simulate = (
+    plan: Formula,
+    original: (next: Term) => Formula,
+    sent: Formula = wasSent,
+  ): void => {
+    const isMatched = some([intSort], (values) => {
+      const next = at(values, 0);
+      return and([original(next), related(next, add([firstNext, secondNext]), sent)]);
+    });
+    simulated.push(implies(plan, isMatched));
+  };
+  const unchanged = keeps(copies);
+  // The message is sent, or sent again.
+  simulate(becomes(more(first), second), keeps(more(copies)), smt.truth);
+  simulate(and([boolean(detour.repeats), wasSent, becomes(more(first), second)]), unchanged);
+  // Copies that share a batch pass to the second stage as one.
+  simulate(and([takes(first), becomes(subtract(first, batch), more(second))]), unchanged);
+  // A stage loses a copy.
+  simulate(and([boolean(early.lossy), takes(first), becomes(fewer(first), second)]), unchanged);
+  simulate(and([boolean(late.lossy), takes(second), becomes(first, fewer(second))]), unchanged);
+  // A stage duplicates a copy.
+  const earlyDuplicates = boolean(early.duplicating && !channel.flags.duplicating);
+  const lateDuplicates = boolean(late.duplicating && !channel.flags.duplicating);
+  simulate(and([earlyDuplicates, takes(first), becomes(more(first), second)]), unchanged);
+  simulate(and([lateDuplicates, takes(second), becomes(first, more(second))]), unchanged);
+  // The receiver gets the message in both programs.
+  const delivers = and([takes(second), becomes(first, subtract(second, batch))]);
+  if (mayRepeat) simulate(delivers, (next) => and([wasSent, atMost(next, copies)]));
+  else simulate(delivers, (next) => less(next, copies));
+  // The member crashes and loses the detour. The original loses only messages addressed to it.
+  if (detour.at === 'receiver') {
+    const crashes = and([
+      atMost(zero, firstNext),
+      atMost(firstNext, first),
+      equal(secondNext, zero),
+    ]);
+    simulate(crashes, (next) => atMost(next, copies));
+  } else simulate(becomes(zero, second), unchanged);
   proof.claim({
     lemma: 'in-flight',
     title: `the original can delay, lose and repeat \`${channel.name}\` as the plan does, also in a crash`,

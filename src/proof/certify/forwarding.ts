@@ -197,29 +197,25 @@ class Tail {
   sendsOnce(channel: string, direct: readonly PerPartition<Derivation>[]): void {
     const yields = (forward: Channel, fact: Fact, message: Fact): Formula =>
       union(this.withFact(forward, fact).derivations('send', channel))(message);
-    const isOnlySource = (forward: Channel, fact: Fact, message: Fact): Formula =>
-      and([
-        ...direct.map((image) => not(mayDerive(image(PARTITION), message))),
-        ...this.#forwards.map((other) =>
-          all(sortsOf(other.columns), (second) =>
-            implies(
-              yields(other, second, message),
-              other === forward ? equalAll(fact, second) : falsity,
-            ),
-          ),
-        ),
-      ]);
+    const isOnlySource = (forward: Channel, fact: Fact, message: Fact): Formula => {
+      const notDirect = direct.map((image) => not(mayDerive(image(PARTITION), message)));
+      const noOtherFact = this.#forwards.map((other) =>
+        all(sortsOf(other.columns), (second) => {
+          const isSameFact = other === forward ? equalAll(fact, second) : falsity;
+          return implies(yields(other, second, message), isSameFact);
+        }),
+      );
+      return and([...notDirect, ...noOtherFact]);
+    };
+    const isUniqueOn = (forward: Channel, message: Fact): Formula =>
+      all(sortsOf(forward.columns), (fact) =>
+        implies(yields(forward, fact, message), isOnlySource(forward, fact, message)),
+      );
     this.#step.proof.claim({
       lemma: 'one-sender',
       title: `each \`${channel}\` message comes from one forwarded fact`,
       goal: all(messageSorts({ program: this.#step.after }, channel), (message) =>
-        and(
-          this.#forwards.map((forward) =>
-            all(sortsOf(forward.columns), (fact) =>
-              implies(yields(forward, fact, message), isOnlySource(forward, fact, message)),
-            ),
-          ),
-        ),
+        and(this.#forwards.map((forward) => isUniqueOn(forward, message))),
       ),
       // The receiver may ignore duplicates.
       isSufficient: true,

@@ -74,11 +74,11 @@ function join(
   const kept = new Set(local.filter(isPersist).map(({ head }) => head.relation));
   const stored = arrivals.map(({ head }) => head.relation);
   for (const name of stored) covered(kept.has(name), `\`${name}\` forgets forwarded facts`);
-  const late = reachable(stored, (name) =>
-    local.flatMap((each) =>
-      each.kind !== 'send' && namesReadBy(each).includes(name) ? each.head.relation : [],
-    ),
-  );
+  const deriving = local.filter(({ kind }) => kind !== 'send');
+  const late = reachable(stored, (name) => {
+    const readers = deriving.filter((each) => namesReadBy(each).includes(name));
+    return readers.map(({ head }) => head.relation);
+  });
   // Persisting a relation that grows anyway changes nothing. `isMonotonic` shows that it does.
   const isAdded = (clause: Clause): boolean =>
     isPersist(clause) &&

@@ -346,29 +346,31 @@ function returnsToSender(
 function oneSender(step: Step, role: Role, processes: readonly Process[], channel: string) {
   const sorts = messageSorts({ program: step.before }, channel);
   const related = ['', 'later '].map((label) => relatedTicks(step, role, processes, label));
-  const [one, other] = related.map(({ ticks }) =>
-    ticks.flatMap((tick, process) =>
-      derivationsOf(tick, 'send', channel)
+  const [earlier = [], later = []] = related.map(({ ticks }) =>
+    ticks.flatMap((tick, process) => {
+      const images = derivationsOf(tick, 'send', channel);
+      return images
         .filter((image) => !image(PARTITION).isEvent)
-        .map((image) => ({ process, image })),
-    ),
+        .map((image) => ({ process, image }));
+    }),
   );
-  const second = variable('another partition', intSort);
-  const goal = all(sorts, (message) =>
-    and(
-      (one ?? []).flatMap((first) =>
-        (other ?? []).map(({ process, image }) =>
-          implies(
-            and([mayDerive(first.image(PARTITION), message), mayDerive(image(second), message)]),
-            and([
-              boolean(first.process === process),
-              at(processes, process).share === undefined ? boolean(true) : equal(PARTITION, second),
-            ]),
-          ),
-        ),
-      ),
-    ),
-  );
+  const otherPartition = variable('another partition', intSort);
+  const goal = all(sorts, (message) => {
+    const cases: Formula[] = [];
+    for (const first of earlier) {
+      for (const second of later) {
+        const bothDerive = and([
+          mayDerive(first.image(PARTITION), message),
+          mayDerive(second.image(otherPartition), message),
+        ]);
+        const isPartitioned = at(processes, second.process).share !== undefined;
+        const samePartition = isPartitioned ? equal(PARTITION, otherPartition) : boolean(true);
+        const sameProcess = and([boolean(first.process === second.process), samePartition]);
+        cases.push(implies(bothDerive, sameProcess));
+      }
+    }
+    return and(cases);
+  });
   step.proof.claim({
     lemma: 'one-sender',
     title: `two processes never send the same \`${channel}\` message`,

@@ -91,12 +91,11 @@ export function replicated(step: Step, names: Replicated): Accounted {
 }
 
 function storeOf({ before }: Step, { role, inputs, state }: Replicated): Store {
-  const listed = [inputs, state].map((list) => list.map(({ of }) => of).join()).join(';');
+  const hasNames = (found: readonly { name: string }[], listed: readonly { of: string }[]) =>
+    found.map(({ name }) => name).join() === listed.map(({ of }) => of).join();
   const store = staleStores(before).find(
     (each) =>
-      each.role.name === role &&
-      [each.inputs, each.state].map((list) => list.map(({ name }) => name).join()).join(';') ===
-        listed,
+      each.role.name === role && hasNames(each.inputs, inputs) && hasNames(each.state, state),
   );
   demand(
     store !== undefined,

@@ -58,11 +58,9 @@ export function triggered(step: Step, { role: name, channel, record }: Triggered
     const planLater = imageOf(later, union(planEarlier?.derivations('next', record) ?? []));
     const wanted = sent(channel, earlier?.tick ?? null, later.tick);
     const found = sent(channel, planEarlier, planLater);
-    const lemmas = role.relations.flatMap((each) =>
-      earlier !== null && feeds(role, each.name, channel)
-        ? countLemmas(earlier, later, each.name)
-        : [],
-    );
+    const sources = role.relations.filter(({ name: source }) => feeds(role, source, channel));
+    const lemmas =
+      earlier === null ? [] : sources.flatMap((each) => countLemmas(earlier, later, each.name));
     step.proof.claim({
       lemma: 'messages',
       title: `the same \`${channel}\` messages are sent ${when}`,
@@ -115,12 +113,12 @@ function feeds({ clauses }: Role, source: string, target: string): boolean {
 
 /** Returns the messages of the later tick. A clause without an event omits those of the earlier. */
 function sent(channel: string, earlier: Tick | null, later: Tick): FactSet {
-  return (message) =>
-    or(
-      later.derivations('send', channel).map((each) => {
-        const remembered =
-          each.isEvent || earlier === null ? [] : [earlier.derivation(each.clause)];
-        return and([union([each])(message), not(union(remembered)(message))]);
-      }),
-    );
+  return (message) => {
+    const byClause = later.derivations('send', channel).map((each) => {
+      const isFresh = each.isEvent || earlier === null;
+      const remembered = isFresh ? [] : [earlier.derivation(each.clause)];
+      return and([union([each])(message), not(union(remembered)(message))]);
+    });
+    return or(byClause);
+  };
 }

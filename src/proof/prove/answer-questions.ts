@@ -47,11 +47,11 @@ export async function answerQuestions(
     const verdicts = await solver.checkMany(obligations ?? [], options);
     const failed = verdicts.find((verdict) => verdict.kind !== 'proved');
     const claims = [...new Set((obligations ?? []).map((each) => each.title))];
+    const solved = failed === undefined ? 'proved' : verdictWord(failed);
     answers.push({
       question,
       claims,
-      verdict:
-        obligations === null ? 'unknown' : failed === undefined ? 'proved' : verdictWord(failed),
+      verdict: obligations === null ? 'unknown' : solved,
       counterexample: failed?.kind === 'refuted' ? printCounterexample(failed.values) : [],
     });
   }

@@ -58,6 +58,7 @@ export function noBecauseOf(
   blocking: BlockingFlag['flag'] | 'repeats',
   reason: string,
 ): ConditionResult {
-  const flag = blocking !== 'repeats' ? blocking : flags.bag ? 'bag' : 'duplicating';
+  const againstRepeats = flags.bag ? 'bag' : 'duplicating';
+  const flag = blocking === 'repeats' ? againstRepeats : blocking;
   return { kind: 'no', reason, counterexample: [], blockedBy: { channel: name, flag } };
 }

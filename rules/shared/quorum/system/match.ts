@@ -69,11 +69,11 @@ export function* proposeSubstitutions(
     if (members < 3 || members % 2 === 0) continue;
     const faults = (members - 1) / 2;
     const replies = repliesTo(program, channel.name);
+    const isAwaited = (tally: Tally): boolean =>
+      tally.role.clauses.some(({ body }) => waitsIn(program, body, tally, faults).length > 0);
     const common = talliesOf(program, receiver)
       .filter((tally) => replies.some((name) => countedChannels(program, tally).has(name)))
-      .filter((tally) =>
-        tally.role.clauses.some(({ body }) => waitsIn(program, body, tally, faults).length > 0),
-      )
+      .filter(isAwaited)
       .map(({ clause }) => clause.id);
     if (common.length === 0) continue;
     const system = systemFor(faults);
@@ -161,14 +161,14 @@ function countFor(program: Program, tally: Tally, demand: Demand, system: Quorum
 /** Adds the counts that differ from the original tally. */
 function addCounts(program: Program, tally: Tally, counts: readonly Count[]): Program {
   const added = counts.filter(({ demand }) => demand.of !== 'members');
+  const withCounts = (clause: Clause): readonly Clause[] => {
+    if (clause.id !== tally.clause.id) return [clause];
+    return [clause, ...added.map(({ clauseFrom }) => clauseFrom(clause))];
+  };
   return changeRole(program, tally.role.name, (role) => ({
     ...role,
     relations: [...role.relations, ...added.map(({ relation }) => relation)],
-    clauses: role.clauses.flatMap((each) =>
-      each.id === tally.clause.id
-        ? [each, ...added.map(({ clauseFrom }) => clauseFrom(each))]
-        : [each],
-    ),
+    clauses: role.clauses.flatMap(withCounts),
   }));
 }
 

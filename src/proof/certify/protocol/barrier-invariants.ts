@@ -165,159 +165,120 @@ function invariants(
     some(sorts, (fact) => state.inFlight(sent, p, ...fact));
   const shareSorts = (shares: string) => sortsIn(member, 'moved', shares);
 
-  const statements: readonly (readonly [string, Formula])[] = [
-    [
-      'the flags of the coordinator follow the rounds',
-      and([
-        iff(stays(coordinator.begun), begun),
-        implies(inRound, busy),
-        implies(busy, begun),
-        implies(isUnlocking, inRound),
-        implies(state.holds(settling('staying'), ONLY), isUnlocking),
-      ]),
-    ],
-    [
-      'a partition is in at most one phase',
-      each((p) =>
-        and(
-          Object.values(phasesOf(p)).map((phase, index) =>
-            implies(phase, not(isIn(p, index + 1, TAKEN_BY))),
-          ),
-        ),
-      ),
-    ],
-    [
-      'every partition takes part in locking',
-      each((p) => iff(isIn(p, LOCK, LOCKED_BY), and([isPartition(p), busy, not(inRound)]))),
-    ],
-    [
-      'every partition takes part in a round',
-      each((p) => iff(isIn(p, SETTLED, TAKEN_BY), and([isPartition(p), inRound]))),
-    ],
-    [
-      'the phase tells whether a partition is behind',
-      each((p) =>
+  const invariants: { text: string; formula: Formula }[] = [];
+  const claim = (text: string, ...conjuncts: Formula[]): void => {
+    invariants.push({ text, formula: and(conjuncts) });
+  };
+  const claimOfEach = (text: string, body: (p: Term) => Formula): void => claim(text, each(body));
+  const isLocking = and([busy, not(inRound)]);
+
+  claim(
+    'the flags of the coordinator follow the rounds',
+    iff(stays(coordinator.begun), begun),
+    implies(inRound, busy),
+    implies(busy, begun),
+    implies(isUnlocking, inRound),
+    implies(state.holds(settling('staying'), ONLY), isUnlocking),
+  );
+  claimOfEach('a partition is in at most one phase', (p) => {
+    const phases = Object.values(phasesOf(p));
+    return and(phases.map((phase, index) => implies(phase, not(isIn(p, index + 1, TAKEN_BY)))));
+  });
+  claimOfEach('every partition takes part in locking', (p) =>
+    iff(isIn(p, LOCK, LOCKED_BY), and([isPartition(p), busy, not(inRound)])),
+  );
+  claimOfEach('every partition takes part in a round', (p) =>
+    iff(isIn(p, SETTLED, TAKEN_BY), and([isPartition(p), inRound])),
+  );
+  claimOfEach('the phase tells whether a partition is behind', (p) =>
+    and([
+      iff(state.holds(variable.behind, p), isIn(p, SETTLED, UNLOCKED)),
+      iff(state.holds(variable.unreported, p), isIn(p, SETTLED, TURN)),
+      iff(state.holds(variable.started, p), keeps(p, process.started)),
+    ]),
+  );
+  claimOfEach('a partition is free unless it is locked', (p) =>
+    and([
+      iff(keeps(p, process.free), and([isPartition(p), begun, not(isIn(p, LOCKING, TURN))])),
+      implies(state.holds(settling('moved'), p), keeps(p, process.free)),
+    ]),
+  );
+  claimOfEach('a locked partition has no batch in flight', (p) =>
+    implies(hasBatches(state, p), and([begun, not(isIn(p, LOCKED, TURN))])),
+  );
+  const sentInRound = [channel.settled, ...payloads.map(({ sent }) => sent)];
+  claim(
+    'no message of a round is mistaken for one of the previous tick',
+    implies(state.remembers('staying', ONLY, channel.lock), isLocking),
+    not(state.remembers('staying', ONLY, channel.unlock)),
+    ...sentInRound.map((name) => implies(state.remembers('staying', ONLY, name), isUnlocking)),
+    each((p) => implies(state.remembers('moved', p, channel.locked), not(phasesOf(p).locking))),
+  );
+  claim(
+    'each message of a round that is still to come has a cause',
+    implies(and([begun, not(busy)]), state.holds(credit(channel.lock), ONLY)),
+    implies(isUnlocking, state.holds(credit(channel.unlock), ONLY)),
+    each((p) => implies(phasesOf(p).locking, state.holds(credit(channel.locked), p))),
+    implies(isLocking, hasHeldInput(member, names, state)),
+  );
+  const someYetToLock = exists((p) => not(phasesOf(p).lockedBy));
+  claim(
+    'the coordinator waits only for a partition that has yet to lock',
+    implies(isLocking, someYetToLock),
+  );
+  const someYetToReport = exists((p) => {
+    const isUnreported = not(phasesOf(p).takenBy);
+    const sharesInFlight = sums.map(({ sent, shares }) => inFlightTo(p, sent, shareSorts(shares)));
+    return or([isUnreported, ...sharesInFlight]);
+  });
+  claim(
+    'the coordinator waits only for a partition that has yet to report',
+    implies(inRound, someYetToReport),
+  );
+  claimOfEach('a partition waits only for facts in flight', (p) =>
+    implies(
+      phasesOf(p).unlocked,
+      or(payloads.map(({ sent, now }) => inFlightTo(p, sent, sortsIn(member, 'moved', now)))),
+    ),
+  );
+  for (const [index, { sent, received, now }] of payloads.entries()) {
+    claimOfEach(`each fact of a round is in flight on \`${sent}\` or has arrived`, (p) =>
+      all(sortsIn(member, 'moved', now), (fact) => {
+        const isPayload = state.holds(variable.payload(index), ...fact);
+        const isDue = and([state.holds(variable.behind, p), isPayload]);
+        return isInOnePlace(isDue, state.inFlight(sent, p, ...fact), keeps(p, received, ...fact));
+      }),
+    );
+  }
+  for (const [index, { sent, received, shares }] of sums.entries()) {
+    claimOfEach(`each reported share is in flight on \`${sent}\` or has arrived`, (p) =>
+      all(shareSorts(shares), (share) => {
+        const isShare = state.holds(variable.shares(index), p, ...share);
+        const isDue = and([isIn(p, TAKEN, TAKEN_BY), isShare]);
+        return isInOnePlace(isDue, state.inFlight(sent, p, ...share), stays(received, p, ...share));
+      }),
+    );
+  }
+  for (const { of, held } of gates) {
+    claimOfEach(`\`${held}\` holds the waiting inputs of a locked partition`, (p) =>
+      all(sortsIn(member, 'moved', of), (fact) =>
         and([
-          iff(state.holds(variable.behind, p), isIn(p, SETTLED, UNLOCKED)),
-          iff(state.holds(variable.unreported, p), isIn(p, SETTLED, TURN)),
-          iff(state.holds(variable.started, p), keeps(p, process.started)),
+          iff(state.holds(pendingInputs(of), p, ...fact), keeps(p, held, ...fact)),
+          implies(keeps(p, held, ...fact), and([isPartition(p), not(keeps(p, process.free))])),
         ]),
       ),
-    ],
-    [
-      'a partition is free unless it is locked',
-      each((p) =>
-        and([
-          iff(keeps(p, process.free), and([isPartition(p), begun, not(isIn(p, LOCKING, TURN))])),
-          implies(state.holds(settling('moved'), p), keeps(p, process.free)),
-        ]),
-      ),
-    ],
-    [
-      'a locked partition has no batch in flight',
-      each((p) => implies(hasBatches(state, p), and([begun, not(isIn(p, LOCKED, TURN))]))),
-    ],
-    [
-      'no message of a round is mistaken for one of the previous tick',
-      and([
-        implies(state.remembers('staying', ONLY, channel.lock), and([busy, not(inRound)])),
-        not(state.remembers('staying', ONLY, channel.unlock)),
-        ...[channel.settled, ...payloads.map(({ sent }) => sent)].map((name) =>
-          implies(state.remembers('staying', ONLY, name), isUnlocking),
-        ),
-        each((p) => implies(state.remembers('moved', p, channel.locked), not(phasesOf(p).locking))),
-      ]),
-    ],
-    [
-      'each message of a round that is still to come has a cause',
-      and([
-        implies(and([begun, not(busy)]), state.holds(credit(channel.lock), ONLY)),
-        implies(isUnlocking, state.holds(credit(channel.unlock), ONLY)),
-        each((p) => implies(phasesOf(p).locking, state.holds(credit(channel.locked), p))),
-        implies(and([busy, not(inRound)]), hasHeldInput(member, names, state)),
-      ]),
-    ],
-    [
-      'the coordinator waits only for a partition that has yet to lock',
-      implies(
-        and([busy, not(inRound)]),
-        exists((p) => not(phasesOf(p).lockedBy)),
-      ),
-    ],
-    [
-      'the coordinator waits only for a partition that has yet to report',
-      implies(
-        inRound,
-        exists((p) =>
-          or([
-            not(phasesOf(p).takenBy),
-            ...sums.map(({ sent, shares }) => inFlightTo(p, sent, shareSorts(shares))),
-          ]),
-        ),
-      ),
-    ],
-    [
-      'a partition waits only for facts in flight',
-      each((p) =>
-        implies(
-          phasesOf(p).unlocked,
-          or(payloads.map(({ sent, now }) => inFlightTo(p, sent, sortsIn(member, 'moved', now)))),
-        ),
-      ),
-    ],
-    ...payloads.map(({ sent, received, now }, index): readonly [string, Formula] => [
-      `each fact of a round is in flight on \`${sent}\` or has arrived`,
-      each((p) =>
-        all(sortsIn(member, 'moved', now), (fact) =>
-          isInOnePlace(
-            and([state.holds(variable.behind, p), state.holds(variable.payload(index), ...fact)]),
-            state.inFlight(sent, p, ...fact),
-            keeps(p, received, ...fact),
-          ),
-        ),
-      ),
-    ]),
-    ...sums.map(({ sent, received, shares }, index): readonly [string, Formula] => [
-      `each reported share is in flight on \`${sent}\` or has arrived`,
-      each((p) =>
-        all(shareSorts(shares), (share) =>
-          isInOnePlace(
-            and([isIn(p, TAKEN, TAKEN_BY), state.holds(variable.shares(index), p, ...share)]),
-            state.inFlight(sent, p, ...share),
-            stays(received, p, ...share),
-          ),
-        ),
-      ),
-    ]),
-    ...gates.map(({ of, held }): readonly [string, Formula] => [
-      `\`${held}\` holds the waiting inputs of a locked partition`,
-      each((p) =>
-        all(sortsIn(member, 'moved', of), (fact) =>
-          and([
-            iff(state.holds(pendingInputs(of), p, ...fact), keeps(p, held, ...fact)),
-            implies(keeps(p, held, ...fact), and([isPartition(p), not(keeps(p, process.free))])),
-          ]),
-        ),
-      ),
-    ]),
-    ...payloads
-      .filter(({ kind }) => kind === 'input')
-      .map(({ of, held }): readonly [string, Formula] => [
-        `\`${held}\` holds the waiting inputs`,
-        each((p) =>
-          all(sortsIn(member, 'staying', of), (fact) =>
-            and([
-              iff(
-                state.holds(pendingInputs(of), p, ...fact),
-                and([equal(p, ONLY), stays(held, ...fact)]),
-              ),
-              implies(stays(held, ...fact), begun),
-            ]),
-          ),
-        ),
-      ]),
-  ];
-  return statements.map(([text, formula]) => ({ text, formula }));
+    );
+  }
+  for (const { of, held } of payloads.filter(({ kind }) => kind === 'input')) {
+    claimOfEach(`\`${held}\` holds the waiting inputs`, (p) =>
+      all(sortsIn(member, 'staying', of), (fact) => {
+        const isPending = state.holds(pendingInputs(of), p, ...fact);
+        const isHeld = stays(held, ...fact);
+        return and([iff(isPending, and([equal(p, ONLY), isHeld])), implies(isHeld, begun)]);
+      }),
+    );
+  }
+  return invariants;
 }
 
 /** States that a fact that is `due` is either in flight or buffered, and that no other fact is. */

@@ -125,43 +125,40 @@ export function outputsAreHeldBack(
     inBuffers((each) => tick.facts(each), [...batch, ...message]);
   const derived = (kind: 'now' | 'next') => (buffer: string) =>
     union(tick.derivations(kind, buffer));
+  const isSentWhenDue = (message: Fact): Formula => {
+    const isSent = union(sends)(message);
+    const needsNoBatch = some(keySorts, (key) => {
+      const isDerived = derives(key, message);
+      const mustWait = some([intSort], (number) => tick.facts(waits)([...key, at(number, 0)]));
+      return and([isDerived, not(mustWait)]);
+    });
+    const isReleased = some(batchSorts, (batch) =>
+      and([isHeld(batch, message), tick.facts(closed)(batch)]),
+    );
+    return iff(isSent, or([needsNoBatch, isReleased]));
+  };
+  const isHeldUntilClosed = (batch: Fact, message: Fact): Formula => {
+    const entry = [...batch, ...message];
+    const isOnlyCarried = not(inBuffers(derived('now'), entry));
+    const isOpen = (): Formula => not(tick.facts(closed)(batch));
+    // A message that moved between buffers would keep the process from settling.
+    const staysInItsBuffer = buffers.map((buffer) =>
+      implies(and([tick.facts(buffer)(entry), isOpen()]), derived('next')(buffer)(entry)),
+    );
+    const isHeldNext = inBuffers(derived('next'), entry);
+    const startsWaiting = and([derives(batch.slice(0, -1), message), tick.facts(waits)(batch)]);
+    const keepsWaiting = and([isHeld(batch, message), isOpen()]);
+    return and([
+      isOnlyCarried,
+      ...staysInItsBuffer,
+      iff(isHeldNext, or([startsWaiting, keepsWaiting])),
+    ]);
+  };
   ticks.proof.claim({
     lemma: 'messages',
     title: `a \`${channel}\` message is sent at once, or held until the batch that it waits for is closed`,
     goal: all(sorts, (message) =>
-      and([
-        iff(
-          union(sends)(message),
-          or([
-            some(keySorts, (key) =>
-              and([
-                derives(key, message),
-                not(some([intSort], (number) => tick.facts(waits)([...key, at(number, 0)]))),
-              ]),
-            ),
-            some(batchSorts, (batch) => and([isHeld(batch, message), tick.facts(closed)(batch)])),
-          ]),
-        ),
-        all(batchSorts, (batch) =>
-          and([
-            not(inBuffers(derived('now'), [...batch, ...message])),
-            // A message that moved between buffers would keep the process from settling.
-            ...buffers.map((buffer) =>
-              implies(
-                and([tick.facts(buffer)([...batch, ...message]), not(tick.facts(closed)(batch))]),
-                derived('next')(buffer)([...batch, ...message]),
-              ),
-            ),
-            iff(
-              inBuffers(derived('next'), [...batch, ...message]),
-              or([
-                and([derives(batch.slice(0, -1), message), tick.facts(waits)(batch)]),
-                and([isHeld(batch, message), not(tick.facts(closed)(batch))]),
-              ]),
-            ),
-          ]),
-        ),
-      ]),
+      and([isSentWhenDue(message), all(batchSorts, (batch) => isHeldUntilClosed(batch, message))]),
     ),
   });
 }

@@ -99,31 +99,28 @@ function bounds(member: Member, stream: Stream, state: State): readonly Bound[] 
       },
     ];
   };
-  return [
-    ...ofQueued(
-      stream.batch,
-      stream.size,
-      crossings.map(() => intSort),
-      (batch, sizes) =>
-        equalAll(
-          sizes,
-          crossings.map((_, index) => state.sizes(streamVariable.content(index))(batch)),
-        ),
-    ),
-    ...crossings.flatMap(({ sent, received, applied }, index) =>
-      ofQueued(sent, received, sortsIn(member, receiver, applied), (batch, fact) =>
-        state.holds(streamVariable.content(index), ...batch, ...fact),
-      ),
-    ),
-    ...(acknowledgements === null ? [] : [acknowledgements.open]).map(
-      (open): Bound => ({
-        variable: variableFor.kept('moved', open),
-        sorts: [intSort, ...batchSorts],
-        holds: ([partition = ONLY, ...batch]) =>
-          and([equal(partition, stream.ownerOf(batch.slice(0, -1))), isPartition(partition)]),
-      }),
+  const sizesOf = (batch: Fact): Fact =>
+    crossings.map((_, index) => state.sizes(streamVariable.content(index))(batch));
+  const sizeSorts = crossings.map(() => intSort);
+  const found = [
+    ...ofQueued(stream.batch, stream.size, sizeSorts, (batch, sizes) =>
+      equalAll(sizes, sizesOf(batch)),
     ),
   ];
+  for (const [index, { sent, received, applied }] of crossings.entries()) {
+    const isContent = (batch: Fact, fact: Fact): Formula =>
+      state.holds(streamVariable.content(index), ...batch, ...fact);
+    found.push(...ofQueued(sent, received, sortsIn(member, receiver, applied), isContent));
+  }
+  if (acknowledgements !== null) {
+    found.push({
+      variable: variableFor.kept('moved', acknowledgements.open),
+      sorts: [intSort, ...batchSorts],
+      holds: ([partition = ONLY, ...batch]) =>
+        and([equal(partition, stream.ownerOf(batch.slice(0, -1))), isPartition(partition)]),
+    });
+  }
+  return found;
 }
 
 function invariants(member: Member, stream: Stream, state: State): readonly Statement[] {
@@ -143,6 +140,13 @@ function invariants(member: Member, stream: Stream, state: State): readonly Stat
         some(valueSorts(applied), (fact) => state.inFlight(sent, ...batch, ...fact)),
       ),
     );
+
+  const hasMessageComing = (key: Fact, number: Term): Formula => {
+    const earlierLacksFacts = some([intSort], ([other = ONLY]) =>
+      and([smt.atMost(other, number), lacksFacts([...key, other])]),
+    );
+    return or([state.inFlight(stream.wakeUp), earlierLacksFacts]);
+  };
 
   const statements: (readonly [string, Formula])[] = [
     [
@@ -178,15 +182,7 @@ function invariants(member: Member, stream: Stream, state: State): readonly Stat
       'the receiver has a message coming while a batch waits',
       all(keySorts, (key) =>
         all([intSort], ([number = ONLY]) =>
-          implies(
-            isStored([...key, number]),
-            or([
-              state.inFlight(stream.wakeUp),
-              some([intSort], ([other = ONLY]) =>
-                and([smt.atMost(other, number), lacksFacts([...key, other])]),
-              ),
-            ]),
-          ),
+          implies(isStored([...key, number]), hasMessageComing(key, number)),
         ),
       ),
     ],

@@ -11,7 +11,7 @@ import { intSort } from '../../smt/sort.ts';
 import { type Aggregation, messageSorts } from '../clause.ts';
 import { PARTITION } from '../compare.ts';
 import { Execution, nothing, operatorOf } from '../execution.ts';
-import { all, arbitrary, type FactSet, some } from '../logic.ts';
+import { all, arbitrary, type Fact, type FactSet, some } from '../logic.ts';
 import { NO_PARTITION } from '../product.ts';
 import { covered, demand } from '../proof.ts';
 import { clausesOf, relationNamed, sentBy, Tick, union } from '../tick.ts';
@@ -28,18 +28,15 @@ type Sum = BarrierNames['sums'][number];
 export function sumRelations(barrier: BarrierNames | null, side: Side): readonly string[] {
   if (barrier === null || barrier.sums.length === 0) return [];
   const { sums, snapshots, counters } = barrier;
-  return side === 'moved'
-    ? [
-        ...sums.flatMap(({ of, shares, gathers }) =>
-          gathers === undefined ? [of, shares] : [shares],
-        ),
-        ...Object.values(counters.process),
-      ]
-    : [
-        ...sums.map(({ total }) => total),
-        ...snapshots.map(({ copy }) => copy),
-        ...Object.values(counters.coordinator),
-      ];
+  if (side === 'moved') {
+    const shared = sums.flatMap(({ of, shares, gathers }) =>
+      gathers === undefined ? [of, shares] : [shares],
+    );
+    return [...shared, ...Object.values(counters.process)];
+  }
+  const totals = sums.map(({ total }) => total);
+  const copies = snapshots.map(({ copy }) => copy);
+  return [...totals, ...copies, ...Object.values(counters.coordinator)];
 }
 
 /**
@@ -221,41 +218,39 @@ function sharesAddUp(ticks: Ticks, { of, trigger, total, received }: Sum, ends: 
   const other = smt.variable('another partition', intSort);
   const isIn = (partition: Term): Aggregation['inputs'][number]['holds'] =>
     at(shareAt(partition).inputs, 0).holds;
+  const isDivided = (group: Fact, value: Fact): Formula => {
+    const isInShare = (partition: Term): Formula => isIn(partition)(group, value);
+    const isInWhole = values.holds(group, value);
+    const isInSomeShare = some([intSort], (partition) => isInShare(at(partition, 0)));
+    return and([
+      iff(isInWhole, isInSomeShare),
+      // There may be no partition without facts.
+      implies(isInShare(NO_PARTITION), isInShare(PARTITION)),
+      implies(
+        and([smt.boolean(isCount), isInShare(PARTITION), isInShare(other)]),
+        equal(PARTITION, other),
+      ),
+    ]);
+  };
+  // Every partition reports each group of a default, so the default must add nothing.
+  const defaultAddsNothing = (group: Fact): readonly Formula[] => {
+    if (fallback === undefined) return [];
+    const sameGroups = iff(shareAt(PARTITION).groups(group), whole.groups(group));
+    const isZero = all([intSort], (value) => {
+      const ofWhole = fallback.holds(group, value);
+      const ofShare = at(shareAt(PARTITION).inputs, 1).holds(group, value);
+      return implies(or([ofWhole, ofShare]), equal(at(value, 0), smt.integer(0)));
+    });
+    return [sameGroups, isZero];
+  };
   proof.claim({
     lemma: 'tick',
     title: `the partitions divide the values of \`${of}\` among them, and only when \`${trigger}\` holds`,
     goal: all(groupSorts, (group) =>
       and([
         implies(whole.groups(group), some(original.sorts(trigger), original.facts(trigger))),
-        all(values.sorts, (value) =>
-          and([
-            iff(
-              values.holds(group, value),
-              some([intSort], (partition) => isIn(at(partition, 0))(group, value)),
-            ),
-            // There may be no partition without facts.
-            implies(isIn(NO_PARTITION)(group, value), isIn(PARTITION)(group, value)),
-            implies(
-              and([smt.boolean(isCount), isIn(PARTITION)(group, value), isIn(other)(group, value)]),
-              equal(PARTITION, other),
-            ),
-          ]),
-        ),
-        // Every partition reports each group of a default, so the default must add nothing.
-        ...(fallback === undefined
-          ? []
-          : [
-              iff(shareAt(PARTITION).groups(group), whole.groups(group)),
-              all([intSort], (value) =>
-                implies(
-                  or([
-                    fallback.holds(group, value),
-                    at(shareAt(PARTITION).inputs, 1).holds(group, value),
-                  ]),
-                  equal(at(value, 0), smt.integer(0)),
-                ),
-              ),
-            ]),
+        all(values.sorts, (value) => isDivided(group, value)),
+        ...defaultAddsNothing(group),
       ]),
     ),
     premises: () => original.premises(clausesOf(original.role, 'now', of).flatMap(namesReadBy)),
