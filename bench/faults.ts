@@ -75,12 +75,11 @@ async function kill(names: readonly string[], json: boolean): Promise<boolean> {
 
 function lineOf({ verdict, seconds }: Row, { name, testFile }: Mutant): string {
   const file = testFile.replace('test/service/runtime/', '').replace('.test.ts', '');
-  const by =
-    verdict.kind === 'caught'
-      ? `${file}: ${verdict.by[0]}${verdict.by.length > 1 ? ` (and ${verdict.by.length - 1} more)` : ''}`
-      : verdict.kind === 'survived'
-        ? 'NOT CAUGHT'
-        : `BROKEN: ${verdict.text.split('\n')[0]}`;
+  let by = 'NOT CAUGHT';
+  if (verdict.kind === 'caught') {
+    const others = verdict.by.length > 1 ? ` (and ${verdict.by.length - 1} more)` : '';
+    by = `${file}: ${verdict.by[0]}${others}`;
+  } else if (verdict.kind !== 'survived') by = `BROKEN: ${verdict.text.split('\n')[0]}`;
   return `${name.padEnd(52)} ${seconds.toFixed(0).padStart(4)} s   ${by}`;
 }
 

@@ -15,7 +15,10 @@ import { root } from '../support/files.ts';
 import { soak } from '../support/tiers.ts';
 
 const folder = join(root, 'cost-models/calibration/node');
-const truth = mapWork((term) => (term === 'wake' ? 0 : term === 'byte' ? 0.004 : 0.3));
+const truth = mapWork((term) => {
+  if (term === 'wake') return 0;
+  return term === 'byte' ? 0.004 : 0.3;
+});
 
 /** Pretends that the calibration programs ran on a machine with known costs. */
 async function observed(): Promise<readonly Observed[]> {

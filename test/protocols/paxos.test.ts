@@ -104,7 +104,9 @@ test('no relation grows with history', () => {
   for (const [relation, size] of run.sizes) {
     // The store has 100 keys. Everything else is bounded by the commands in flight.
     // A candidate that lost an election keeps one log per acceptor until its next attempt.
-    const bound = relation.endsWith('.cell') ? 100 : relation.endsWith('.entry') ? 150 : 40;
+    let bound = 40;
+    if (relation.endsWith('.cell')) bound = 100;
+    if (relation.endsWith('.entry')) bound = 150;
     expect({ relation, size: Math.min(size, bound) }).toEqual({ relation, size });
   }
 });

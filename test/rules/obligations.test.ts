@@ -40,7 +40,8 @@ async function programObligations(): Promise<readonly Obligation[]> {
     found.push(...established.flatMap((each) => each.obligations));
   }
   for (const merge of ['max(a, b)', 'b', 'if a.0 >= b.0 then a else b', 'if a > b then a else b']) {
-    const element = merge.includes('.0') ? '(int, int)' : merge === 'max(a, b)' ? 'int' : 'string';
+    const scalar = merge === 'max(a, b)' ? 'int' : 'string';
+    const element = merge.includes('.0') ? '(int, int)' : scalar;
     const text = `lattice Top(a: ${element}, b: ${element}) = ${merge}\nrole node { relation r(x: Top) r(x) :+ r(x) }`;
     const loaded = loadProgram({ name: 'top.ir', text });
     if (loaded.kind === 'err') throw new Error('a lattice loads');

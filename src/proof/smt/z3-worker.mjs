@@ -61,7 +61,9 @@ function run(z3, { script, onSat, onUnsat }) {
   try {
     const answer = evaluate(z3, context, script);
     const status = answer.match(/^(?:sat|unsat|unknown)$/gm)?.at(-1);
-    const query = status === 'sat' ? onSat : status === 'unsat' ? onUnsat : '';
+    let query = '';
+    if (status === 'sat') query = onSat;
+    if (status === 'unsat') query = onUnsat;
     return { answer, details: query === '' ? '' : evaluate(z3, context, query) };
   } finally {
     z3._Z3_del_context(context);

@@ -76,8 +76,9 @@ test('ties are broken by the terms, not by insertion order', () => {
 });
 
 test('extraction agrees with a naive fixpoint on random graphs', () => {
+  const ownCosts: Record<string, number> = { f: 3, g: 2 };
   const cost = (node: ENode<number>, costs: readonly number[]): number =>
-    costs.reduce((sum, each) => sum + each, node.op === 'f' ? 3 : node.op === 'g' ? 2 : 1);
+    costs.reduce((sum, each) => sum + each, ownCosts[node.op] ?? 1);
   const sizeOf = (term: Term<number>): number =>
     cost({ op: term.op, payload: term.payload, children: [] }, term.children.map(sizeOf));
   fc.assert(

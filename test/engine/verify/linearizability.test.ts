@@ -27,7 +27,7 @@ function history(text: string): readonly ClientEvent[] {
         key,
         value: invokedValue,
       } = open.get(process) ?? { f: 'read', key: 'x', value: null };
-      const answer = f === 'write' ? invokedValue : value === undefined ? null : value;
+      const answer = f === 'write' ? invokedValue : (value ?? null);
       return [{ process, type: word, f, key, value: answer }];
     }
     const [kind = '', key = 'x'] = word.split(':');

@@ -79,9 +79,10 @@ test('the routing vectors of docs/clients.md are right', () => {
   const rows = [...page.matchAll(/^\| `(\[.*\])` \| `(.*)` \| (0x\w+) \|$/gm)];
   expect(rows.length).toBeGreaterThan(5);
   for (const [, json = '', text, hash] of rows) {
-    const data = JSON.parse(json, (_, value) =>
-      value.set ? new Set(value.set) : value.map?.[0] ? new Map(value.map) : value,
-    );
+    const data = JSON.parse(json, (_, value) => {
+      if (value.set) return new Set(value.set);
+      return value.map?.[0] ? new Map(value.map) : value;
+    });
     const key = asValue(data) as [];
     expect([keyOfFact(key), routeHash(key)]).toEqual([text, Number(hash)]);
   }

@@ -161,7 +161,10 @@ describe('closures', () => {
     ['[1, x].iter().all(|k| *k > 0)', (x) => x > 0],
     [
       'match (x, 1).cmp(&(3, 1)) { Ordering::Less => "<", Ordering::Equal => "=", _ => ">" }',
-      (x) => (x < 3 ? '<' : x > 3 ? '>' : '='),
+      (x) => {
+        if (x === 3) return '=';
+        return x < 3 ? '<' : '>';
+      },
     ],
     ['format!("{{{}}}{x}", "a\\"".to_string() + "b")', (x) => `{a"b}${x}`],
   ])('%s', async (body, expected) => {

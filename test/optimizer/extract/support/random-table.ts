@@ -107,13 +107,14 @@ export function roleTables(options: { readonly cyclic: boolean }): fc.Arbitrary<
       max: count - 1,
     });
     const cut = fc.tuple(child, child, fc.integer({ min: 0, max: 1 }));
+    const cutsMax = id === 0 ? 2 : 1;
     return fc
       .record({
         time: fc.integer({ min: 1, max: 12 }),
         machines: fc.integer({ min: 1, max: 2 }),
         keys: fc.option(fc.integer({ min: 1, max: 4 })),
         cuts: fc.array(cut, {
-          maxLength: id === count - 1 && !options.cyclic ? 0 : id === 0 ? 2 : 1,
+          maxLength: id === count - 1 && !options.cyclic ? 0 : cutsMax,
         }),
       })
       .map(({ time, machines, keys, cuts }) => ({

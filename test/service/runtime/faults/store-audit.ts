@@ -183,7 +183,8 @@ export class StoreAudit {
     const { f, key } = open;
     const isNothing = f === 'read' && (type === 'invoke' || value === '');
     const event = { process: client.number, type, f, key };
-    this.#events.push({ ...event, value: isNothing ? null : f === 'write' ? open.value : value });
+    const reported = f === 'write' ? open.value : value;
+    this.#events.push({ ...event, value: isNothing ? null : reported });
   }
 
   #send({ number, open }: Client): void {
