@@ -322,6 +322,16 @@ class NodeDerivations {
       firings(node, clause, [], tick, overlay).map(
         (each) => [slot, this.#byClause(slot, each, tick)] as const,
       );
+    /** Each recursive atom in turn reads only the new facts. */
+    const fireOnDelta = (slot: number, clause: Clause, delta: ReadonlyMap<number, Timeline>) => {
+      const recursive = clause.body.filter(
+        (each) => each.kind === 'atom' && all.has(node.slotOf(each)),
+      );
+      return recursive.flatMap((pinned) => {
+        const overlay: Overlay = (literal, read) => (literal === pinned ? delta : all).get(read);
+        return fire(slot, clause, overlay);
+      });
+    };
     let round = [
       ...slots.flatMap((slot) => this.#given(slot, [], tick).map((step) => [slot, step] as const)),
       ...clauses.flatMap(({ slot, clause }) => fire(slot, clause, (_, read) => all.get(read))),
@@ -339,15 +349,7 @@ class NodeDerivations {
         this.#known.set(keyOfFact([slot, tick, fact]), merged);
         for (const each of [all, delta]) each.get(slot)?.add(fact, { from: tick, to: tick });
       }
-      // In the next round, each recursive atom in turn reads only the new facts.
-      round = [];
-      for (const { slot, clause } of clauses) {
-        for (const pinned of clause.body) {
-          if (pinned.kind !== 'atom' || !all.has(node.slotOf(pinned))) continue;
-          const overlay: Overlay = (literal, read) => (literal === pinned ? delta : all).get(read);
-          for (const derived of fire(slot, clause, overlay)) round.push(derived);
-        }
-      }
+      round = clauses.flatMap(({ slot, clause }) => fireOnDelta(slot, clause, delta));
     }
   }
 }

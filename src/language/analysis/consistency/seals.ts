@@ -309,14 +309,12 @@ export class Seals {
           continue;
         const held = kind === 'static' ? known.ever : known.now;
         const candidates = held.filter(({ relation }) => relation === each.relation);
-        const extended: Knowledge[] = [];
-        for (const choice of choices) {
-          for (const candidate of candidates) {
+        choices = choices.flatMap((choice) =>
+          candidates.flatMap((candidate) => {
             const next = matched(choice, each, candidate);
-            if (next.covers(each, candidate)) extended.push(next);
-          }
-        }
-        choices = extended;
+            return next.covers(each, candidate) ? [next] : [];
+          }),
+        );
       }
       const meetsConditions = (choice: Knowledge): boolean =>
         conditions.every((condition) => choice.tests.some((test) => choice.same(test, condition)));
