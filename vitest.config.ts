@@ -3,6 +3,7 @@
 import { dirname, relative, resolve } from 'node:path';
 import { defineConfig, type Plugin, type ViteUserConfigFnObject } from 'vitest/config';
 import { tierReporter } from './test/harness/reporter.ts';
+import { tierSequencer } from './test/harness/sequencer.ts';
 import { filesOf, tagFilters, testFilesMatching } from './test/harness/tier-selection.ts';
 import { compiledFolders, compiledPath } from './test/support/compiled.ts';
 import { root } from './test/support/files.ts';
@@ -19,15 +20,8 @@ const compiledSources: Plugin = {
   },
 };
 
-/**
- * Each test file has a short-lived process, in which eager JIT compilation and parallel garbage
- * collection cost more CPU time than they save. The last flag does not exist after Node 20.
- */
-const shortRunFlags = [
-  '--min-semi-space-size=16',
-  '--single-threaded-gc',
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=800000'] : []),
-];
+/** Both cores run tests, so parallel garbage collection would only take time from the other file. */
+const nodeFlags = ['--min-semi-space-size=16', '--single-threaded-gc'];
 
 const config: ViteUserConfigFnObject = defineConfig(({ mode }) => {
   const tier = mode === 'integration' || mode === 'soak' ? mode : 'default';
@@ -36,7 +30,7 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => {
   const mocking = testFilesMatching(/\bvi\.mock\(/);
   const shared = {
     pool: 'forks',
-    execArgv: tier === 'default' ? shortRunFlags : [],
+    execArgv: tier === 'default' ? nodeFlags : [],
     tags: [{ name: 'integration' }, { name: 'soak' }],
     tagsFilter: mode === 'all' ? [] : [tagFilters[tier]],
     // These limits only stop tests that hang. Speed is measured in bench/.
@@ -46,6 +40,7 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => {
   return {
     test: {
       maxWorkers: 2,
+      sequence: { sequencer: tierSequencer(tier) },
       globalSetup: 'test/harness/global-setup.ts',
       reporters: [tierReporter(mode === 'all' ? null : tier)],
       projects: [
@@ -54,6 +49,9 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => {
           test: {
             ...shared,
             name: 'compiled',
+            // Most files of the default tier take less time than loading and warming up the compiler.
+            isolate: tier !== 'default',
+            setupFiles: 'test/harness/file-setup.ts',
             include: files,
             exclude: mocking,
             server: { deps: { external: [/\/compart-tests-[^/]*\/compiled-/] } },

@@ -7,6 +7,7 @@
 import { relative } from 'node:path';
 import type { Reporter, SerializedError, TestCase, TestModule, Vitest } from 'vitest/node';
 import { root } from '../support/files.ts';
+import { recordDurations } from './durations.ts';
 import { filesOf, type Tier, tierOf } from './tier-selection.ts';
 
 interface Failure {
@@ -15,6 +16,8 @@ interface Failure {
 }
 
 const slowestFilesShown = 10;
+
+const { COMPART_RECORD_DURATIONS } = process.env;
 
 const pathOf = (file: TestModule): string => relative(root, file.moduleId);
 
@@ -79,6 +82,10 @@ export function tierReporter(tier: Tier | null): Reporter {
         logger.log(
           ['\nSlowest files:', ...slowest.slice(0, slowestFilesShown).map(timedPath)].join('\n'),
         );
+      }
+      if (tier !== null && COMPART_RECORD_DURATIONS !== undefined) {
+        const measured = files.map((file) => [pathOf(file), secondsOf(file)]);
+        recordDurations(tier, Object.fromEntries(measured));
       }
       logger.log(`\n${passed} passed, ${failures.length} failed`);
       if (failures.length > 0) process.exitCode = 1;
