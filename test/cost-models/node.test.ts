@@ -100,19 +100,6 @@ test('no machine is spent on a gain within the error of the model, even under a 
   expect(plan.machines).toBe(enough?.machines);
 });
 
-test(
-  'the original is returned if the smallest good plan gains less than the error',
-  soak,
-  async () => {
-    const text = readFileSync(join(root, 'protocols/kvs.ir'), 'utf8');
-    const result = await optimize({ name: 'kvs.ir', text }, {});
-    if (result.kind === 'err') throw new Error('kvs is optimized');
-    const { trace, runnerUp } = result.value.document;
-    expect(trace).toEqual([]);
-    expect(runnerUp?.lost).toContain("within the cost model's tolerance");
-  },
-);
-
 test('the plan for a target is not dominated by a point of its front', soak, async () => {
   const { frontier } = await planOf({});
   const [slower, faster] = frontier.slice(-2);

@@ -22,28 +22,25 @@ const resultsPage = readFileSync(new URL('../../../docs/results.md', import.meta
 const rounding = 1 - 1e-5;
 
 /**
- * The expected results are exact, so that an improvement is noticed as well as a regression. Paxos
- * with 29 machines is omitted, because it repeats the search for 20 with a looser limit.
+ * The results must equal those on the page, so that an improvement is noticed as well as a
+ * regression. Paxos with 29 machines is omitted, because it repeats the search for 20.
  */
-const expectedResults = [
-  { label: 'voting', ratio: 2.44, experts: 2.44, used: 10 },
-  { label: '2PC', ratio: 8.6, experts: 6.26, used: 23 },
-  { label: 'Paxos, 20 machines', ratio: 2.16, experts: 2.16, used: 20 },
-  { label: 'Paxos, grid', ratio: 2.16, experts: 2.16, used: 15 },
-  { label: 'Paxos, f = 2', ratio: 2.86, experts: 2.86, used: 35 },
-  { label: 'verified KVS', ratio: 3.39, experts: 3.23, used: 11 },
+const labels = [
+  'voting',
+  '2PC',
+  'Paxos, 20 machines',
+  'Paxos, grid',
+  'Paxos, f = 2',
+  'verified KVS',
 ];
 
-for (const { label, ratio, experts, used } of expectedResults) {
+for (const label of labels) {
   test(
     `${label}: the plan is at least as good as the experts' plan for the same program`,
     soak,
     async () => {
       const found = await compareWithExperts(caseOf(label));
       expect(found.ratio).toBeGreaterThanOrEqual(found.experts.ratio * rounding);
-      expect(found.ratio).toBeCloseTo(ratio, 2);
-      expect(found.experts.ratio).toBeCloseTo(experts, 2);
-      expect(found.used).toBe(used);
       expect(found.used).toBeLessThanOrEqual(found.machines);
       expect(resultsPage).toContain(tableLine(expertsCells(found)));
     },

@@ -291,11 +291,6 @@ test('a target without a machine limit uses as many machines as it needs', soak,
   expect(text).toMatch(/^voting\.ir: no plan fits on 3 machines; the original is shown below\n/);
 });
 
-test('the default machine limit is three times the original', async () => {
-  const { out } = await run('paxos.ir', '--no-save', '--limit-iterations', '1');
-  expect(out).toContain('limit 24, three times the original 8; set another with --machines N');
-});
-
 test.skipIf(!existsSync('/dev/full'))(
   'the plan is still printed if the disk is full',
   soak,
@@ -323,26 +318,14 @@ test('a search that reaches its time limit reports that and succeeds', async () 
   expect(JSON.parse(out).search.stop).toBe('time');
 });
 
+test('`throughput` is another name for the published model', async () => {
+  const { out } = await run('tickets.ir', '--model', 'throughput', '--no-save');
+  expect(out).toContain('cost model `published`');
+});
+
 test('the default report of prove fits one screen and lists the steps', async () => {
   const { status, out } = await run('prove', 'plan.json');
   expect(status).toBe(0);
   expectOneScreen(out, /^\[ok\] (\d+) of \1 rewrites certified: /);
   expect(out).toMatch(/^ {2}1\. \S+ +certified +\d+ +\d+\.\d\d$/m);
 });
-
-test(
-  'the default report for Paxos fits one screen and shows no generated clauses',
-  soak,
-  async () => {
-    const { status, out } = await run('paxos.ir', '--model', 'throughput');
-    expect(out).toContain('cost model `published`');
-    expect(status).toBe(0);
-    expectOneScreen(out, /^paxos\.ir: \d\.\d\dx predicted throughput on \d+ machines \(was 8\)$/);
-    expect(out).toMatch(/^ {2}\+ proposerP2a +2 +sends p2a +split from proposer$/m);
-    expect(out).toMatch(/^ {2}Pareto front /m);
-    expect(out).toMatch(
-      /Partitioning replica: at most .*\n +`next` puts all commands in one order/,
-    );
-    expect(out.replace(/^ +paxos\.ir:\d+ \|.*$/gm, '')).not.toMatch(/ :[-+~] /);
-  },
-);

@@ -1,0 +1,73 @@
+/**
+ * One transcript per shipped protocol, in `transcripts/`. It holds what `optimize` reports and the
+ * steps of the trace, so that a diff shows what a change did to each plan.
+ *
+ * `npm run transcripts` rewrites them.
+ */
+
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { sha256 } from '../../src/base/digest.ts';
+import { filesUnder, root } from '../support/files.ts';
+import { soakUnless } from '../support/tiers.ts';
+import { expectOneScreen, freshFolder, run } from '../tools/cli/support.ts';
+
+const folder = 'test/protocols/transcripts';
+
+const protocols = filesUnder('protocols', ['.ir'])
+  .filter((path) => !path.startsWith('protocols/lemmas/'))
+  .map((path) => basename(path, '.ir'));
+
+/** These are the stores that gain from clients that address partitions or replicas themselves. */
+const routed = ['kvs', 'kvs-causal', 'kvs-lww', 'kvs-lww-hot'];
+
+/** These need many searches or long proofs, so they run in the soak tier. */
+const slow = ['2pc-recovery', 'abd', 'corfu', 'kvs-causal', 'kvs-lww', 'kvs-lww-hot', 'raft'];
+
+function flagsOf(protocol: string): readonly string[] {
+  const usual = ['', '--model published --machines 20'];
+  return routed.includes(protocol) ? [...usual, '--route-clients --machines 8'] : usual;
+}
+
+/** Runs a command that must succeed, and returns what it prints. */
+async function outputOf(...argv: readonly string[]): Promise<string> {
+  const { status, out, err } = await run(...argv);
+  expect(status, err).toBe(0);
+  return out.replace(/ +$/gm, '');
+}
+
+/** The diffs of a trace would bury its steps. The digest of the plan stands in for them. */
+function withoutDiffs(trace: string): string {
+  return trace.replace(/^ {2}--- .*\n(?: .*\n|\n(?!step ))*/gm, '');
+}
+
+async function transcriptOf(protocol: string, flags: string): Promise<string> {
+  const command = `${protocol}.ir ${flags}`.trim();
+  const report = await outputOf(...command.split(' '), '--no-save', '--out', 'plan.json');
+  expectOneScreen(report, new RegExp(`^${protocol}\\.ir: `));
+  const trace = await outputOf('trace', 'plan.json');
+  const { ir } = JSON.parse(readFileSync('plan.json', 'utf8'));
+  return [
+    `$ optimize ${command}`,
+    report,
+    '$ optimize trace latest',
+    withoutDiffs(trace),
+    `# SHA-256 of the plan's text: ${sha256(ir)}\n`,
+  ].join('\n');
+}
+
+for (const protocol of protocols) {
+  test(`the transcript of ${protocol}`, soakUnless(!slow.includes(protocol)), async () => {
+    freshFolder();
+    const parts: string[] = [];
+    for (const flags of flagsOf(protocol)) parts.push(await transcriptOf(protocol, flags));
+    await expect(parts.join('\n')).toMatchFileSnapshot(join(root, folder, `${protocol}.txt`));
+  });
+}
+
+test('each transcript belongs to a shipped protocol', () => {
+  const recorded = filesUnder(folder, ['.txt']).map((path) => basename(path, '.txt'));
+  expect(protocols).toEqual(expect.arrayContaining(recorded));
+  expect(protocols).toContain('paxos');
+});
