@@ -9,6 +9,7 @@
 import { invariant } from '../../base/assert.ts';
 import type { Rule } from '../rule.ts';
 import type { NodePattern, Pattern, PayloadPattern } from './pattern.ts';
+import type { Variable } from './substitution.ts';
 
 /** The register that holds the root e-class of a match. */
 export const rootSlot = 0;
@@ -35,9 +36,6 @@ export type CompiledPayload =
 export type Constant<P> =
   | { readonly kind: 'operator'; readonly op: string }
   | { readonly kind: 'symbol'; readonly op: string; readonly payload: P | undefined };
-
-/** What a variable stands for, and its register. */
-export type Variable = { readonly kind: 'class' | 'payload'; readonly slot: number };
 
 export type CompiledRule<P> = {
   readonly rule: Rule<P>;

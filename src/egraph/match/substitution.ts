@@ -3,7 +3,9 @@ import { invariant } from '../../base/assert.ts';
 import type { SymbolTable } from '../core/symbol-table.ts';
 import { type ClassId, classId } from '../ids.ts';
 import { at } from '../typed-arrays.ts';
-import type { Variable } from './compiled-pattern.ts';
+
+/** What a variable stands for, and its register. */
+export type Variable = { readonly kind: 'class' | 'payload'; readonly slot: number };
 
 /**
  * The bindings of one match. An accessor throws if the name is unbound or has another kind.

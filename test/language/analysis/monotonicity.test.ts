@@ -144,13 +144,11 @@ test('persistent inputs may be joined, but transient and shared inputs may not',
 
 test('in verified-kvs, detecting inconsistency is monotonic and building certificates is not', () => {
   const program = protocol('verified-kvs');
+  expect(summarize(monotone(componentWithHeads(program, 'leader', ['inconsistent'])))).toEqual([
+    'holds',
+  ]);
   expect(
-    summarize(monotone(componentWithHeads(program, 'leader', ['inconsistent']))),
-  ).toEqual(['holds']);
-  expect(
-    summarize(
-      monotone(componentWithHeads(program, 'leader', ['certified', 'certs', 'tally'])),
-    )[0],
+    summarize(monotone(componentWithHeads(program, 'leader', ['certified', 'certs', 'tally'])))[0],
   ).toBe('equality-with-aggregate: tally');
 });
 

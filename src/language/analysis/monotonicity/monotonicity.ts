@@ -37,7 +37,9 @@ export function monotone(component: Component): Finding {
   const clauses = [...relations.values()].flatMap(({ finding: each }) =>
     each.kind === 'fails' ? each.reasons : [],
   );
-  const reasons = [...new Set([...clauses, ...movingOutputs(component), ...unsafeInputs(component)])];
+  const reasons = [
+    ...new Set([...clauses, ...movingOutputs(component), ...unsafeInputs(component)]),
+  ];
   const collections = garbageCollections(component).map((each) => each.finding);
   return conjunction([finding(reasons), ...collections]);
 }
