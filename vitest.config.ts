@@ -50,7 +50,7 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => {
             ...shared,
             name: 'compiled',
             // Most files of the default tier take less time than loading and warming up the compiler.
-            isolate: tier !== 'default',
+            isolate: tier !== 'default' || mode === 'all',
             setupFiles: 'test/harness/file-setup.ts',
             include: files,
             exclude: mocking,

@@ -11,6 +11,7 @@ import {
   renderDiagnostics,
 } from '../../src/base/diagnostic-text.ts';
 import type { Source, Span } from '../../src/base/source.ts';
+import { soak } from '../support/tiers.ts';
 
 const program = `protocol paxos;
 
@@ -300,7 +301,7 @@ test('the JSON form resolves every span to lines and columns', () => {
   ]);
 });
 
-test('any text and any span can be rendered without breaking the frame', () => {
+test('any text and any span can be rendered without breaking the frame', soak, () => {
   const texts = fc.string({ unit: 'binary', maxLength: 300 });
   fc.assert(
     fc.property(texts, fc.nat(400), fc.nat(400), fc.nat(400), (text, start, end, other) => {

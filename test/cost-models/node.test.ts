@@ -90,15 +90,19 @@ async function planOf(options: OptimizeOptions) {
   return result.value.document;
 }
 
-test('no machine is spent on a gain within the error of the model, even under a cap', async () => {
-  const { plan, frontier, cost } = await planOf({ machinesMax: 40 });
-  expect(cost.model).toBe('node');
-  const fastest = Math.max(...frontier.filter((p) => p.machines <= 40).map((p) => p.throughput));
-  const enough = frontier.find(
-    ({ throughput }) => throughput * (1 + nodeModel.tolerance) >= fastest,
-  );
-  expect(plan.machines).toBe(enough?.machines);
-});
+test(
+  'no machine is spent on a gain within the error of the model, even under a cap',
+  soak,
+  async () => {
+    const { plan, frontier, cost } = await planOf({ machinesMax: 40 });
+    expect(cost.model).toBe('node');
+    const fastest = Math.max(...frontier.filter((p) => p.machines <= 40).map((p) => p.throughput));
+    const enough = frontier.find(
+      ({ throughput }) => throughput * (1 + nodeModel.tolerance) >= fastest,
+    );
+    expect(plan.machines).toBe(enough?.machines);
+  },
+);
 
 test('the plan for a target is not dominated by a point of its front', soak, async () => {
   const { frontier } = await planOf({});

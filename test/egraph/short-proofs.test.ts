@@ -6,6 +6,7 @@ import { checkProof } from '../../src/egraph/explain/check-proof.ts';
 import { Explainer, explain } from '../../src/egraph/explain/explain.ts';
 import { proofLength } from '../../src/egraph/explain/proof.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
+import { soak } from '../support/tiers.ts';
 import { goalProofs, languages, provedGraph } from './support/goal-proofs.ts';
 import { lambdaGoals, mathGoals } from './support/goals.ts';
 import { outline } from './support/prove.ts';
@@ -35,7 +36,7 @@ test('a short proof uses a rule application that changed nothing during saturati
   ]);
 });
 
-test('under random rules, short proofs replay and are never longer than plain ones', () => {
+test('under random rules, short proofs replay and are never longer than plain ones', soak, () => {
   let shorter = 0;
   fc.assert(
     fc.property(commands, someRules, (script, rules) => {

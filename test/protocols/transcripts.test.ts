@@ -22,8 +22,8 @@ const protocols = filesUnder('protocols', ['.ir'])
 /** These are the stores that gain from clients that address partitions or replicas themselves. */
 const routed = ['kvs', 'kvs-causal', 'kvs-lww', 'kvs-lww-hot'];
 
-/** These need many searches or long proofs, so they run in the soak tier. */
-const slow = ['2pc-recovery', 'abd', 'corfu', 'kvs-causal', 'kvs-lww', 'kvs-lww-hot', 'raft'];
+/** These run in `npm test`, and the others in the soak tier. */
+const representative = ['paxos', 'voting', 'tickets', 'kvs-talk'];
 
 function flagsOf(protocol: string): readonly string[] {
   const usual = ['', '--model published --machines 20'];
@@ -58,7 +58,7 @@ async function transcriptOf(protocol: string, flags: string): Promise<string> {
 }
 
 for (const protocol of protocols) {
-  test(`the transcript of ${protocol}`, soakUnless(!slow.includes(protocol)), async () => {
+  test(`the transcript of ${protocol}`, soakUnless(representative.includes(protocol)), async () => {
     freshFolder();
     const parts: string[] = [];
     for (const flags of flagsOf(protocol)) parts.push(await transcriptOf(protocol, flags));

@@ -7,6 +7,7 @@ import {
   type EvaluatorFactory,
 } from '../../../src/service/runtime/node/evaluator.ts';
 import { programOf, shippedSource } from '../../support/protocols.ts';
+import { soak } from '../../support/tiers.ts';
 
 /**
  * Paxos with a report every 10 ms (100 commands here), and so few keys that all are soon written.
@@ -59,7 +60,7 @@ test('Paxos holds about as many records after ten times as many commands', () =>
   }
 });
 
-test('the test detects a proposer that never deletes its decisions', () => {
+test('the test detects a proposer that never deletes its decisions', soak, () => {
   const clause = 'persist decided(_, s) until lowest(w), s < w';
   const program = paxos((text) => {
     expect(text).toContain(clause);

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { initialState, step } from '../../../src/engine/exec/node.ts';
 import type { ExecLimits } from '../../../src/engine/exec/node-code.ts';
 import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
+import { soak } from '../../support/tiers.ts';
 import { codeOf, message, roleOf, runnerOf } from './role-runner.ts';
 import { settle } from './settle.ts';
 
@@ -79,7 +80,7 @@ test('exceeding the join limit or the limit on carried facts is a fault', () => 
   );
 });
 
-test('a chain of two thousand clauses is derived in one tick', () => {
+test('a chain of two thousand clauses is derived in one tick', soak, () => {
   const chain = Array.from({ length: 2_000 }, (_, at) => `r${at + 1}(x) :- r${at}(x)`);
   const declared = Array.from({ length: 2_001 }, (_, at) => `relation r${at}(x: int)`);
   const program = roleOf(

@@ -14,6 +14,7 @@ import {
   type EvaluatorFactory,
 } from '../../../src/service/runtime/node/evaluator.ts';
 import { shipped } from '../../support/protocols.ts';
+import { soak } from '../../support/tiers.ts';
 import { FaultyCluster } from './support/faulty-cluster.ts';
 
 const program = shipped('paxos');
@@ -78,7 +79,7 @@ test.each([1, 2, 3, 4, 5, 6])(
   },
 );
 
-test('the test detects an acceptor that loses its disk in a restart', () => {
+test('the test detects an acceptor that loses its disk in a restart', soak, () => {
   const forgets: EvaluatorFactory = (code, me, recovered) =>
     handwritten(code, me, code.role === 'acceptor' ? null : recovered);
   const verdicts = Array.from({ length: 16 }, (_, seed) => {

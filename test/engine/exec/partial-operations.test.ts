@@ -145,7 +145,7 @@ function compareRandomClauses(from: number, to: number): number {
   return faults;
 }
 
-test('random clauses agree with the reference in any order of their literals', () => {
+test('random clauses agree with the reference in any order of their literals', soak, () => {
   const faults = compareRandomClauses(0, 30);
   expect(faults).toBeGreaterThan(5);
   expect(faults).toBeLessThan(25);

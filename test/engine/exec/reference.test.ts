@@ -126,7 +126,7 @@ for (const [handling, seed] of [
   ['saved and loaded', 20261123],
   ['both', 20261124],
 ] as const) {
-  const tier = soakUnless(handling !== 'saved and loaded');
+  const tier = soakUnless(handling === 'both');
   test(`compiled ticks agree with the reference: ${handling}`, tier, () => {
     accepted = 0;
     const property = fc.property(randomRole, (role) => compare(role, handling));

@@ -1,6 +1,7 @@
 /** Virtual counts, which are read by group and have no table (codegen/plan/virtual-counts.ts). */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { soak } from '../../support/tiers.ts';
 import { codeOf, programOf } from './role-runner.ts';
 import { type ChannelInput, compareWithReference } from './support/compare-reference.ts';
 
@@ -59,7 +60,7 @@ test.each([
 test.each([
   ['one column', 'voters(count<a>, s) :- votes(a, s, _)'],
   ['two columns', 'voters(count<a, n % 2>, s) :- votes(a, s, n)'],
-])('a count of %s that several facts share agrees with the reference', (_, counting) => {
+])('a count of %s that several facts share agrees with the reference', soak, (_, counting) => {
   const text = votesOf(`
     relation voters(k: int, s: int)
     ${counting}

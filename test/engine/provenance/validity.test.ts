@@ -134,7 +134,7 @@ test('the check accepts a derivation in Paxos, and rejects damaged copies', asyn
   }
 });
 
-test('asking does not change the run, seed 3', async () => {
+test('asking does not change the run, seed 3', soak, async () => {
   const [paxos, options] = [shipped('paxos'), { seed: 3, faults: faultNames }];
   const run = valueIn(await explain(paxos, options));
   expect(valueIn(run.why('answer(90, _)')).matches).toBe(1);

@@ -216,7 +216,7 @@ describe('rare schedules', () => {
     invariants: [{ name: 'agreement', verdict: 'violated' }],
   };
 
-  test('an acceptor that accepts without a promise breaks agreement', () => {
+  test('an acceptor that accepts without a promise breaks agreement', soak, () => {
     expect(alone(synod, 0)).toMatchObject({ ...disagrees, culprit: 'original' });
   });
 

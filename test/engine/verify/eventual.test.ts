@@ -14,6 +14,7 @@ import { proveInvariants } from '../../../src/proof/prove/invariants/prove-invar
 import { simulateAndCheck } from '../../../src/tools/api/simulate.ts';
 import { withSolver } from '../../../src/tools/api/with-solver.ts';
 import { root } from '../../support/files.ts';
+import { soak } from '../../support/tiers.ts';
 import { load } from './support.ts';
 
 const caseText = (name: string): string =>
@@ -152,7 +153,7 @@ test.each([0, 1, 2, 3])('anti-entropy repairs all faults (seed %i)', async (seed
   expect(eventually).toMatchObject([{ verdict: 'held' }]);
 });
 
-test('a plan that breaks a property is at fault', () => {
+test('a plan that breaks a property is at fault', soak, () => {
   expect(check(once, {}, {}, relaying(''))).toMatchObject({ verdict: 'violated', culprit: 'plan' });
 });
 

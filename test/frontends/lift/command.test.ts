@@ -2,6 +2,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { soak } from '../../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from '../../tools/cli/support.ts';
 
 async function lift(members: string, ...flags: readonly string[]) {
@@ -72,7 +73,7 @@ test.each(['', 'tim', 'set < get', 'set < set', 'set > set'])('"%s" is no order'
 test.each([
   'if (this.s.size < 50) this.s.add(u);',
   'if (this.n < 3 && !this.s.has(u)) { this.s.add(u); this.n++; }',
-])('two different elements compete for the last place in %s', async (body) => {
+])('two different elements compete for the last place in %s', soak, async (body) => {
   const { out } = await lift(`s = new Set<string>(); book(u: string) { ${body} }
     has(u: string) { return this.s.has(u); }`);
   expect(out).toMatch(/^A: impossible/);
@@ -88,14 +89,18 @@ test('a capped counter is not blamed for a conflict between other updates', asyn
 test.each([
   ['this.n = 0;', ['time, down < up', 'time, up < down'], '--order'],
   ['this.n = Math.max(0, this.n - 1);', [], '--single-server'],
-])('an order that disables %s is not offered, and gets a warning', async (body, orders, next) => {
-  const members = `up() { this.n++; } down() { ${body} }`;
-  const { out } = await lift(members);
-  expect((out.match(/(?<=").*(?=":)/g) ?? []).toSorted()).toEqual(orders);
-  expect(out).toContain(next);
-  const chosen = await lift(members, '--order', 'down < up');
-  expect(chosen.out.match(/\w+(?= never has an effect)/g)).toEqual(['down']);
-});
+])(
+  'an order that disables %s is not offered, and gets a warning',
+  soak,
+  async (body, orders, next) => {
+    const members = `up() { this.n++; } down() { ${body} }`;
+    const { out } = await lift(members);
+    expect((out.match(/(?<=").*(?=":)/g) ?? []).toSorted()).toEqual(orders);
+    expect(out).toContain(next);
+    const chosen = await lift(members, '--order', 'down < up');
+    expect(chosen.out.match(/\w+(?= never has an effect)/g)).toEqual(['down']);
+  },
+);
 
 test.each([
   'inc() { if (this.n < 1000) this.n++; }',
@@ -110,7 +115,7 @@ test.each([
 test.each([
   ['gossip', []],
   ['server', ['--single-server']],
-])('the renamed channel of %s is reported', async (method, flags) => {
+])('the renamed channel of %s is reported', soak, async (method, flags) => {
   const members = `${method}() { this.n++; }`;
   expect((await lift(members, ...flags)).out).toContain(`${method} has the channels ${method}2`);
   const { renamed, ir } = JSON.parse((await lift(members, ...flags, '--json')).out);

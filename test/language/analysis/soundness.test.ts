@@ -101,7 +101,7 @@ test('inferred dependencies hold within their scope', soak, () => {
   }, 40);
 });
 
-test('events hold only in ticks with input', () => {
+test('events hold only in ticks with input', soak, () => {
   checkProperty((program, batches) => {
     const events = eventRelations(whole(program));
     const ticks = history(program, batches);

@@ -180,7 +180,7 @@ const wrongPass = passRule({
   examples: { fires: [], rejects: [] },
 });
 
-test('a refuted pass is reported as a bug, and the next best plan is emitted', async () => {
+test('a refuted pass is reported as a bug, and the next best plan is emitted', soak, async () => {
   const found = await planOf({ rules: [wrongPass, ...defaultRules] });
   expect(found.ir).toBe(plan.ir);
   expect(found.certificate).toEqual(plan.certificate);

@@ -63,15 +63,19 @@ test('the store is partitioned without a relay, and the certificate lists the ro
   });
 });
 
-test('a wrong client route is refuted, and so is a redirect that the witness does not declare', async () => {
-  const ir = plan.ir.replace(/(channel get.*) by \(k\)/, '$1 by (id)');
-  expect(ir).not.toBe(plan.ir);
-  expect((await certify({ ir })).status).toBe('refuted');
-  const { routeClients: _, ...witness } = at(plan.trace, 0).witness as { routeClients: true };
-  expect((await certify({ witness })).problems).toEqual([
-    'clients send `put` and cannot be redirected',
-  ]);
-});
+test(
+  'a wrong client route is refuted, and so is a redirect that the witness does not declare',
+  soak,
+  async () => {
+    const ir = plan.ir.replace(/(channel get.*) by \(k\)/, '$1 by (id)');
+    expect(ir).not.toBe(plan.ir);
+    expect((await certify({ ir })).status).toBe('refuted');
+    const { routeClients: _, ...witness } = at(plan.trace, 0).witness as { routeClients: true };
+    expect((await certify({ witness })).problems).toEqual([
+      'clients send `put` and cannot be redirected',
+    ]);
+  },
+);
 
 test('the model checker accepts the routed plan', () => {
   expect(verify(plan, briefly)).toMatchObject({ value: { verdict: 'refines' } });

@@ -4,6 +4,7 @@ import { rules } from '../../../rules/index.ts';
 import { defined } from '../../../src/base/assert.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { checkPlan, commandSet, load } from '../../engine/verify/support.ts';
+import { soak } from '../../support/tiers.ts';
 import { planBy } from '../broken-plans/plan.ts';
 import { meetsFlush, readsBeforeFlush } from '../broken-plans/protocols.ts';
 import { search } from '../support/apply-rules.ts';
@@ -50,27 +51,31 @@ const rule = defined(
   'the rule is in the index',
 );
 
-test('a plan with delayed writes refines the original, with and without a crash', async () => {
-  const text = await planBy(rule, program, solver)();
-  expect(text).toContain('serverParts');
-  const scope = {
-    retries: 0,
-    losses: 0,
-    duplicates: 0,
-    statesMax: 300_000,
-    statesPerSearchMax: 300_000,
-  };
-  for (const commands of [
-    ['up(0, 1)', 'write(0, 1, 1)'],
-    ['write(0, 1, 0)', 'write(0, 1, 0)'],
-  ]) {
-    for (const crashes of [0, 1]) {
-      expect(
-        checkPlan(program, text, [commandSet(...commands)], { ...scope, crashes }).verdict,
-      ).toBe('refines');
+test(
+  'a plan with delayed writes refines the original, with and without a crash',
+  soak,
+  async () => {
+    const text = await planBy(rule, program, solver)();
+    expect(text).toContain('serverParts');
+    const scope = {
+      retries: 0,
+      losses: 0,
+      duplicates: 0,
+      statesMax: 300_000,
+      statesPerSearchMax: 300_000,
+    };
+    for (const commands of [
+      ['up(0, 1)', 'write(0, 1, 1)'],
+      ['write(0, 1, 0)', 'write(0, 1, 0)'],
+    ]) {
+      for (const crashes of [0, 1]) {
+        expect(
+          checkPlan(program, text, [commandSet(...commands)], { ...scope, crashes }).verdict,
+        ).toBe('refines');
+      }
     }
-  }
-});
+  },
+);
 
 test('a delay must not write to the disk of a partition', async () => {
   const durable = program.replace('relation cell', 'durable $&');

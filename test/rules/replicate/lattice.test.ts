@@ -29,20 +29,24 @@ async function planOf(text: string, options: OptimizeOptions = {}): Promise<Plan
   return result.value.document;
 }
 
-test('without the declaration, the report promises the plan that declaring it gives', async () => {
-  const text = textOf('test/cases/lattices/kvs-lww-hot.ir');
-  const { trace, blocked } = await planOf(text);
-  expect(trace).toEqual([]);
-  expect(blocked).toMatchObject([{ rule: rule.name, line: 17, option: '--route-clients' }]);
-  const { edits = [], throughput, gainIfUnblocked } = at(blocked, 0);
-  expect(gainIfUnblocked).toBeGreaterThan(2);
+test(
+  'without the declaration, the report promises the plan that declaring it gives',
+  soak,
+  async () => {
+    const text = textOf('test/cases/lattices/kvs-lww-hot.ir');
+    const { trace, blocked } = await planOf(text);
+    expect(trace).toEqual([]);
+    expect(blocked).toMatchObject([{ rule: rule.name, line: 17, option: '--route-clients' }]);
+    const { edits = [], throughput, gainIfUnblocked } = at(blocked, 0);
+    expect(gainIfUnblocked).toBeGreaterThan(2);
 
-  const declared = await planOf(applyReplacements(text, edits), { routeClients: true });
-  expect(declared.plan.predicted.throughput).toBe(throughput);
-  expect(declared.certificate.verdict).toBe('certified');
-  const claims = at(declared.trace, 0).obligations.map(({ claim }) => claim);
-  expect(claims).toContain('`max<(int, client, string)>` is associative');
-});
+    const declared = await planOf(applyReplacements(text, edits), { routeClients: true });
+    expect(declared.plan.predicted.throughput).toBe(throughput);
+    expect(declared.certificate.verdict).toBe('certified');
+    const claims = at(declared.trace, 0).obligations.map(({ claim }) => claim);
+    expect(claims).toContain('`max<(int, client, string)>` is associative');
+  },
+);
 
 test.each([
   ['keys 1000', 'none', 'k'],

@@ -67,7 +67,7 @@ const brief = ['--peers', 'peers.json', '--duration', '1', '--warmup', '0', '--c
 /** Its ids do not start at 0. */
 const identity = ['--credentials', 'credentials/clients/gateway-1'];
 
-test('a second run passes on the data and request ids of the first', () =>
+test('a second run passes on the data and request ids of the first', soak, () =>
   withStore(async () => {
     const first = await run('bench', 'kvs.ir', ...brief, ...identity);
     expectOneScreen(first.out, /^\[ok\] The deployment of kvs serves/);
@@ -78,7 +78,8 @@ test('a second run passes on the data and request ids of the first', () =>
       nodes: [{ name: 'server', cpuMsPerCommand: expect.any(Number), problem: null }],
     });
     expect([first.status, second.status]).toEqual([0, 0]);
-  }));
+  }),
+);
 
 test('the error says why a node refuses, or cannot be reached', soak, () =>
   withStore(async () => {

@@ -18,6 +18,7 @@ import {
 } from '../../../src/service/runtime/volume.ts';
 import { planHash } from '../../../src/service/wire/plan-hash.ts';
 import { load } from '../../engine/verify/support.ts';
+import { soak } from '../../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from '../../tools/cli/support.ts';
 import { asWritten, migrationOptions } from './support.ts';
 
@@ -193,31 +194,36 @@ describe('at each file operation', () => {
 
   const injected = new Error('injected');
 
-  test('a kill leaves the source as it was, the target absent or whole, and a rerun works', () => {
-    const source = contents('old');
-    let total = 0;
-    migrateWith(() => total++);
-    const whole = contents('new');
-    const outcomes = new Set<boolean>();
-    for (let fatal = 0; fatal < total; fatal++) {
-      fs.rmSync('new', { recursive: true });
-      // A dead process performs no later operation either, so it cannot clean up.
-      migrateWith((count) => {
-        if (count >= fatal) throw injected;
-      });
-      // Another start time turns this process's lock into that of a dead process.
-      const workshop = '.new.migrating';
-      for (const name of fs.existsSync(workshop) ? fs.readdirSync(workshop) : []) {
-        if (name.startsWith('lock-')) fs.renameSync(`${workshop}/${name}`, `${workshop}/${name}1`);
+  test(
+    'a kill leaves the source as it was, the target absent or whole, and a rerun works',
+    soak,
+    () => {
+      const source = contents('old');
+      let total = 0;
+      migrateWith(() => total++);
+      const whole = contents('new');
+      const outcomes = new Set<boolean>();
+      for (let fatal = 0; fatal < total; fatal++) {
+        fs.rmSync('new', { recursive: true });
+        // A dead process performs no later operation either, so it cannot clean up.
+        migrateWith((count) => {
+          if (count >= fatal) throw injected;
+        });
+        // Another start time turns this process's lock into that of a dead process.
+        const workshop = '.new.migrating';
+        for (const name of fs.existsSync(workshop) ? fs.readdirSync(workshop) : []) {
+          if (name.startsWith('lock-'))
+            fs.renameSync(`${workshop}/${name}`, `${workshop}/${name}1`);
+        }
+        outcomes.add(fs.existsSync('new'));
+        if (fs.existsSync('new')) expect(contents('new'), `operation ${fatal}`).toEqual(whole);
+        expect(migrateWith(() => undefined)?.kind, `operation ${fatal}`).toBe('ok');
+        expect([contents('old'), contents('new')], `operation ${fatal}`).toEqual([source, whole]);
+        expect(fs.existsSync('.new.migrating')).toBe(false);
       }
-      outcomes.add(fs.existsSync('new'));
-      if (fs.existsSync('new')) expect(contents('new'), `operation ${fatal}`).toEqual(whole);
-      expect(migrateWith(() => undefined)?.kind, `operation ${fatal}`).toBe('ok');
-      expect([contents('old'), contents('new')], `operation ${fatal}`).toEqual([source, whole]);
-      expect(fs.existsSync('.new.migrating')).toBe(false);
-    }
-    expect(outcomes.size).toBe(2);
-  });
+      expect(outcomes.size).toBe(2);
+    },
+  );
 
   test('every file and folder is flushed before the rename, and the rename after it', () => {
     const seen: string[] = [];

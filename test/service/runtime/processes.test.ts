@@ -242,7 +242,7 @@ test('a port in use is reported, and no process is left running', async () => {
   server.close();
 });
 
-test('all processes exit when the supervisor dies', async () => {
+test('all processes exit when the supervisor dies', soak, async () => {
   const scratch = mkdtempSync(join(tmpdir(), 'compart-'));
   const file = join(scratch, 'parent.mjs');
   const program = join(scratch, 'program.json');

@@ -1,6 +1,7 @@
 /** The `run` command: its flags, output and exit status. */
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
+import { soak } from '../../support/tiers.ts';
 import { freshFolder, run, runProcess } from '../../tools/cli/support.ts';
 
 test.each([
@@ -26,7 +27,7 @@ test('a folder that cannot be created is an environment failure', async () => {
   expect(JSON.parse(out)).toMatchObject({ schema: 'compart/error@1' });
 });
 
-test('voting runs its workload until Ctrl-C, then prints one JSON document', async () => {
+test('voting runs its workload until Ctrl-C, then prints one JSON document', soak, async () => {
   freshFolder();
   const argv = ['run', 'voting.ir', '--set', 'participants=1', '--load', '4', '--json'];
   const interrupt = { after: ' s   2 of 2 up', signal: 'SIGINT' } as const;

@@ -2,6 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { soak } from '../../support/tiers.ts';
 import { freshFolder, run } from './support.ts';
 
 /** With `key (c)`, the declaration holds only until a client sends its second command. */
@@ -20,21 +21,25 @@ workload {
 }
 `;
 
-test('a key that the workload violates is reported in the text, in the plan and on stderr', async () => {
-  freshFolder();
-  writeFileSync('untrue.ir', program('key (c)'));
-  writeFileSync('true.ir', program('key (c, id)'));
-  const json = await run('optimize', 'untrue.ir', '--json', '--no-save');
-  const text = await run('optimize', 'untrue.ir', '--no-save');
-  const fine = await run('optimize', 'true.ir', '--json', '--no-save');
-  const [broken] = JSON.parse(json.out).brokenDependencies;
-  expect(broken).toMatchObject({ relation: 'last', dependency: 'key (c)', node: 'server' });
-  expect(broken.facts).toHaveLength(2);
-  expect(json.err).toContain('warning: the declared `key (c)` of last does not hold');
-  expect(text.out).toContain('UNSAFE');
-  writeFileSync('plan.json', json.out);
-  expect((await run('prove', 'plan.json')).out).toContain('UNSAFE');
-  expect((await run('trace', 'plan.json')).out).toContain('UNSAFE');
-  expect(JSON.parse(fine.out)).not.toHaveProperty('brokenDependencies');
-  expect(fine.err).not.toContain('does not hold');
-});
+test(
+  'a key that the workload violates is reported in the text, in the plan and on stderr',
+  soak,
+  async () => {
+    freshFolder();
+    writeFileSync('untrue.ir', program('key (c)'));
+    writeFileSync('true.ir', program('key (c, id)'));
+    const json = await run('optimize', 'untrue.ir', '--json', '--no-save');
+    const text = await run('optimize', 'untrue.ir', '--no-save');
+    const fine = await run('optimize', 'true.ir', '--json', '--no-save');
+    const [broken] = JSON.parse(json.out).brokenDependencies;
+    expect(broken).toMatchObject({ relation: 'last', dependency: 'key (c)', node: 'server' });
+    expect(broken.facts).toHaveLength(2);
+    expect(json.err).toContain('warning: the declared `key (c)` of last does not hold');
+    expect(text.out).toContain('UNSAFE');
+    writeFileSync('plan.json', json.out);
+    expect((await run('prove', 'plan.json')).out).toContain('UNSAFE');
+    expect((await run('trace', 'plan.json')).out).toContain('UNSAFE');
+    expect(JSON.parse(fine.out)).not.toHaveProperty('brokenDependencies');
+    expect(fine.err).not.toContain('does not hold');
+  },
+);

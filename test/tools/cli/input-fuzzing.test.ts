@@ -84,7 +84,7 @@ function withValue(document: unknown, path: readonly string[], value: unknown): 
   return Array.isArray(document) ? entries.map(([, each]) => each) : Object.fromEntries(entries);
 }
 
-test('a damaged plan is either read or rejected with a diagnostic', async () => {
+test('a damaged plan is either read or rejected with a diagnostic', soak, async () => {
   const plan: unknown = JSON.parse(readFileSync('whole.json', 'utf8'));
   const values = [undefined, null, -1, 1.5, 1e308, '', 'x', true, [], {}, [null], 'sha256:0'];
   const damage = fc.record({
