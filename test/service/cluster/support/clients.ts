@@ -65,3 +65,9 @@ export class Clients extends EventEmitter {
     return checkHistory(this.#events, { issued, answered, ...hidden });
   }
 }
+
+/** Clients without a pause would take the CPU time that restarting nodes need. */
+export const lightLoad: Load = { count: 8, pauseMs: 200 };
+
+/** What `finish` returns if nothing went wrong. */
+export const intact = { verdict: 'linearizable', lost: 0, problem: null } as const;
