@@ -14,5 +14,6 @@ test('each item is in exactly one shard, and the shards weigh about the same', (
 test('every recorded file exists', () => {
   const text = readFileSync(join(root, 'test/harness/durations.json'), 'utf8');
   const recorded = Object.values<Durations>(JSON.parse(text)).flatMap(Object.keys);
+  expect(recorded.length).toBeGreaterThan(50);
   expect(filesUnder('test', ['.test.ts'])).toEqual(expect.arrayContaining(recorded));
 });
