@@ -144,10 +144,9 @@ export function findEdit(document: PlanDocument): string | null {
   }
   if (digestOf(document) === document.certificate.digest) return null;
   for (const [index, { rule, witness }] of document.trace.entries()) {
-    const parsed = readWitness(witness);
-    if (parsed.kind === 'ok') continue;
+    if (readWitness(witness).kind === 'ok') continue;
     // The plan may come from a version of compart that had other rules.
-    return `this version cannot read the witness of step ${index + 1}, \`${rule}\` (${parsed.error})`;
+    return `this version cannot read the witness of step ${index + 1}, \`${rule}\`; optimize the program again`;
   }
   return 'the texts, witnesses or recorded results do not match `certificate.digest`';
 }
