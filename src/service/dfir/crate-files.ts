@@ -1,8 +1,8 @@
 /**
  * Reads the hand-written crates and the lock file, which every project contains.
  *
- * This module must stay two folders below the package root, at the same depth as the bundled chunks
- * in `dist/src/shared`, so that the relative path is valid in both layouts.
+ * This module must stay three folders below the package root, at the depth of the bundled chunks in
+ * `dist/src/shared/chunks`, so that the relative path is valid in both layouts.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';

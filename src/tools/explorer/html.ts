@@ -1,8 +1,8 @@
 /**
  * Writes the explorer as one HTML text, with its script, its style and its data.
  *
- * This module must stay two folders below the package root, at the same depth as the bundled chunks
- * in `dist/src/shared`, so that the path of the page's bundle is valid in both layouts.
+ * This module must stay three folders below the package root, at the depth of the bundled chunks in
+ * `dist/src/shared/chunks`, so that the path of the page's bundle is valid in both layouts.
  */
 
 import { createHash } from 'node:crypto';
