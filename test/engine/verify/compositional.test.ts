@@ -74,7 +74,7 @@ function everything(
   const found = new Map<string, Reached>([['', { state: stateTable.idOf(from), events: [] }]]);
   for (const before of found.values()) {
     const state = stateTable.at(before.state);
-    if (found.size > 4_000 || state.flight.length + state.queued.length > 8) return null;
+    if (found.size > 5_000 || state.flight.length + state.queued.length > 8) return null;
     if (before.events.length > 16) return null;
     for (const step of transitionsWithin(system, state, environment, state.nodes.keys()).list) {
       const events = [...before.events, ...stepEvents(state, step)];
