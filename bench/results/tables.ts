@@ -7,10 +7,6 @@ import { memoized } from '../../src/base/memoized.ts';
 import { defaultScope, type Scope } from '../../src/engine/verify/model/scope.ts';
 import { type PlanDocument, verify } from '../../src/index.ts';
 import { planProofs } from '../../src/tools/api/plan-proofs.ts';
-import { withSolver } from '../../src/tools/api/with-solver.ts';
-import { type CheckedEdit, checkEdits } from '../../test/proof/certify/support/edits.ts';
-import { harmfulMutants } from '../../test/proof/certify/support/mutants.ts';
-import { steppingRules } from '../../test/proof/certify/support/steps.ts';
 import { compareWithPublished } from '../cost-model/comparison.ts';
 import { fitCosts } from '../cost-model/fit.ts';
 import { readLoads } from '../cost-model/published.ts';
@@ -133,46 +129,6 @@ function certificates(): Promise<string> {
   });
 }
 
-type Verdicts = readonly (readonly [title: string, statuses: readonly Status[]])[];
-
-const statuses = ['refuted', 'uncertified', 'certified'] as const;
-
-type Status = (typeof statuses)[number];
-
-function verdictTable(first: string, rows: Verdicts): Promise<string> {
-  const header = [first, 'Checked', 'Refuted', 'Uncertified', 'Certified'];
-  return table(header, rows, ([title, found]) => [
-    title,
-    found.length,
-    ...statuses.map((status) => found.filter((each) => each === status).length),
-  ]);
-}
-
-function mutants(): Promise<string> {
-  return withSolver(async (solver) => {
-    const found = { condition: [] as Status[], plan: [] as Status[] };
-    for (const { kind, rule, check } of harmfulMutants) {
-      if (steppingRules.some(({ name }) => name === rule)) found[kind].push(await check(solver));
-    }
-    return verdictTable('Harmful mutants', [
-      ['A rule without one side condition', found.condition],
-      ['A plan with an injected bug', found.plan],
-    ]);
-  });
-}
-
-function edits(): Promise<string> {
-  return withSolver(async (solver) => {
-    const found: CheckedEdit[] = [];
-    for (const rule of steppingRules) found.push(...(await checkEdits(rule, solver, 20)));
-    const wrong = found.filter(({ difference }) => difference !== null);
-    return verdictTable('Edits', [
-      ['All', found.map(({ status }) => status)],
-      ['Certified, but `verify` finds a difference', wrong.map(({ status }) => status)],
-    ]);
-  });
-}
-
 function published(): Promise<string> {
   const loads = readLoads(root);
   const { regions } = fitCosts(loads);
@@ -254,8 +210,6 @@ export const sections: readonly Section[] = [
     published,
     experts,
     certificates: dated(certificates),
-    mutants: dated(mutants),
-    edits: dated(edits),
     verification: dated(verification),
     measured: measuredDefaults,
     larger: measuredLarger,
