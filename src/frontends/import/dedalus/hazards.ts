@@ -11,37 +11,113 @@ interface Role {
   readonly statements: readonly { readonly kind: string }[];
 }
 
+type Reads = (rule: Rule, relation: string) => boolean;
+
+function reads(rule: Rule, relation: string): boolean {
+  return atomsOf(rule).some((atom) => atom.relation === relation);
+}
+
+function readsPositively(rule: Rule, relation: string): boolean {
+  return atomsOf(rule).some((atom) => atom.relation === relation && isPositive(atom));
+}
+
+/** Returns the head of `start` and the relations that `rules` derive from it, transitively. */
+function derivedFrom(start: Rule, rules: readonly Rule[], dependsOn: Reads): readonly string[] {
+  const reached = new Set([start.relation]);
+  // The loop also visits the relations that it adds.
+  for (const relation of reached) {
+    const readers = rules.filter((rule) => dependsOn(rule, relation));
+    for (const reader of readers) reached.add(reader.relation);
+  }
+  return [...reached];
+}
+
+/** Returns the relations that a `:+` rule derives from themselves, without negation. */
+function carriedRelations(rules: readonly Rule[]): readonly string[] {
+  const immediate = rules.filter(({ operator }) => operator === ':-');
+  const delayed = rules.filter(({ operator }) => operator === ':+');
+  const carrying = delayed.filter((rule) => {
+    const derived = derivedFrom(rule, immediate, readsPositively);
+    return derived.some((relation) => readsPositively(rule, relation));
+  });
+  return carrying.map(({ relation }) => relation);
+}
+
 /**
  * Returns a `:+` rule of each cycle whose facts may alternate without input. Such a cycle has a
  * second `:+` or a negation, and nothing keeps its facts from one tick to the next.
  */
 export function alternatingRules(role: RoleFacts): readonly Rule[] {
   const inputsOf = requiredInputs(role);
-  const free = role.rules.filter((rule) => inputsOf(rule).size === 0);
-  const reads = (rule: Rule, names: ReadonlySet<string>, signs: 'positive' | 'all'): boolean =>
-    atomsOf(rule).some((each) => names.has(each.relation) && (signs === 'all' || isPositive(each)));
-  const derivedFrom = (start: Rule, rules: readonly Rule[], signs: 'positive' | 'all') => {
-    const reached = new Set([start.relation]);
-    for (const name of reached) {
-      for (const rule of rules) if (reads(rule, new Set([name]), signs)) reached.add(rule.relation);
-    }
-    return reached;
-  };
-  const immediate = free.filter(({ operator }) => operator === ':-');
-  const delayed = free.filter(({ operator }) => operator === ':+');
-  const carried = delayed.filter((rule) =>
-    reads(rule, derivedFrom(rule, immediate, 'positive'), 'positive'),
-  );
-  const kept = new Set([...role.lasting, ...carried.map(({ relation }) => relation)]);
-  const transient = free.filter(({ relation }) => !kept.has(relation));
+  const withoutInput = role.rules.filter((rule) => inputsOf(rule).size === 0);
+  const kept = new Set([...role.lasting, ...carriedRelations(withoutInput)]);
+  const transient = withoutInput.filter(({ relation }) => !kept.has(relation));
+  const alternating: Rule[] = [];
   const reported = new Set<string>();
-  return transient.filter((rule) => {
-    if (rule.operator !== ':+' || reported.has(rule.relation)) return false;
-    const reached = derivedFrom(rule, transient, 'all');
-    if (!reads(rule, reached, 'all')) return false;
-    for (const name of reached) reported.add(name);
-    return true;
-  });
+  for (const rule of transient) {
+    if (rule.operator !== ':+' || reported.has(rule.relation)) continue;
+    const derived = derivedFrom(rule, transient, reads);
+    const isOnCycle = derived.some((relation) => reads(rule, relation));
+    if (!isOnCycle) continue;
+    alternating.push(rule);
+    for (const relation of derived) reported.add(relation);
+  }
+  return alternating;
+}
+
+/** A rule with the scope of its relations. All roles share a channel. */
+interface ScopedRule {
+  readonly rule: Rule;
+  readonly columnKey: (relation: string, column: number) => string;
+}
+
+function scopedRules(role: Role, channels: ReadonlySet<string>): readonly ScopedRule[] {
+  const columnKey = (relation: string, column: number): string => {
+    const scope = channels.has(relation) ? '' : role.name;
+    return [scope, relation, column].join();
+  };
+  return rulesOf(role.statements).map((rule) => ({ rule, columnKey }));
+}
+
+/** A value is signed if it may be negative. */
+function isSigned(value: Expression, signedNames: ReadonlySet<string>): boolean {
+  const parts = partsOf(value);
+  const hasMinus = parts.some((part) => 'operator' in part && part.operator === '-');
+  const hasNegativeLiteral = parts.some((part) => part.kind === 'int' && part.value < 0);
+  return hasMinus || hasNegativeLiteral || variablesOf(value).some((name) => signedNames.has(name));
+}
+
+function signedVariables(
+  { rule, columnKey }: ScopedRule,
+  columns: ReadonlySet<string>,
+): ReadonlySet<string> {
+  const names = new Set<string>();
+  for (const { relation, args } of rule.body.filter(isPositive)) {
+    const signedArgs = args.filter((_, column) => columns.has(columnKey(relation, column)));
+    for (const name of signedArgs.flatMap(variablesOf)) names.add(name);
+  }
+  for (const literal of rule.body) {
+    if (literal.kind !== 'each' || !isSigned(literal.list, names)) continue;
+    for (const name of variablesOf(literal.pattern)) names.add(name);
+  }
+  return names;
+}
+
+function markSignedHeadColumns(scoped: ScopedRule, columns: Set<string>): void {
+  const { rule, columnKey } = scoped;
+  const names = signedVariables(scoped, columns);
+  // The first argument of a send is the address, which the receiver does not see.
+  const head = rule.operator === ':~' ? rule.args.slice(1) : rule.args;
+  for (const [column, { aggregate, of }] of head.entries()) {
+    if (aggregate === 'count' || aggregate === 'index') continue;
+    if (of.some((value) => isSigned(value, names))) columns.add(columnKey(rule.relation, column));
+  }
+}
+
+function hasSignedRemainder(rule: Rule, signedNames: ReadonlySet<string>): boolean {
+  const parts = expressionsOfRule(rule).flatMap(partsOf);
+  const remainders = parts.filter((part) => part.kind === 'binary' && part.operator === '%');
+  return remainders.some((remainder) => isSigned(remainder, signedNames));
 }
 
 /** Returns the rules with a `%` of a value that a subtraction in any role may have made negative. */
@@ -49,38 +125,18 @@ export function signedRemainders(
   roles: readonly Role[],
   channels: ReadonlySet<string>,
 ): ReadonlySet<Origin> {
-  const signed = new Set<string>();
+  const rules = roles.flatMap((role) => scopedRules(role, channels));
+  const signedColumns = new Set<string>();
   const found = new Set<Origin>();
-  const visit = (role: Role, rule: Rule): void => {
-    const key = (relation: string, column: number): string =>
-      [channels.has(relation) ? '' : role.name, relation, column].join();
-    const names = new Set<string>();
-    const isSigned = (value: Expression): boolean =>
-      variablesOf(value).some((name) => names.has(name)) ||
-      partsOf(value).some(
-        (part) =>
-          ('operator' in part && part.operator === '-') || (part.kind === 'int' && part.value < 0),
-      );
-    for (const { relation, args } of rule.body.filter(isPositive)) {
-      const signedArgs = args.filter((_, column) => signed.has(key(relation, column)));
-      for (const name of signedArgs.flatMap(variablesOf)) names.add(name);
+  let isFixpoint = false;
+  while (!isFixpoint) {
+    const sizeBefore = signedColumns.size;
+    for (const scoped of rules) {
+      const names = signedVariables(scoped, signedColumns);
+      if (hasSignedRemainder(scoped.rule, names)) found.add(scoped.rule.origin);
+      markSignedHeadColumns(scoped, signedColumns);
     }
-    for (const literal of rule.body) {
-      if (literal.kind !== 'each' || !isSigned(literal.list)) continue;
-      for (const name of variablesOf(literal.pattern)) names.add(name);
-    }
-    const columns = rule.args.slice(rule.operator === ':~' ? 1 : 0);
-    for (const [column, { aggregate, of }] of columns.entries()) {
-      if (aggregate !== 'count' && aggregate !== 'index' && of.some(isSigned))
-        signed.add(key(rule.relation, column));
-    }
-    const differs = (part: Expression): boolean =>
-      part.kind === 'binary' && part.operator === '%' && isSigned(part);
-    if (expressionsOfRule(rule).flatMap(partsOf).some(differs)) found.add(rule.origin);
-  };
-  for (let before = -1; before < signed.size; ) {
-    before = signed.size;
-    for (const role of roles) for (const rule of rulesOf(role.statements)) visit(role, rule);
+    isFixpoint = signedColumns.size === sizeBefore;
   }
   return found;
 }

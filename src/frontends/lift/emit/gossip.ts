@@ -29,10 +29,11 @@ function grouped(items: readonly string[]): string {
 const peer: Column = { name: 'r', type: 'replica' };
 
 function payload(tables: readonly Table[]): readonly Column[] {
-  return tables.map(({ name, columns, element }) => ({
-    name: `${name}Facts`,
-    type: `list<${grouped([...columns.slice(0, -1).map(({ type }) => type), element])}>`,
-  }));
+  return tables.map(({ name, columns, element }) => {
+    const keyTypes = columns.slice(0, -1).map(({ type }) => type);
+    const rowType = grouped([...keyTypes, element]);
+    return { name: `${name}Facts`, type: `list<${rowType}>` };
+  });
 }
 
 export function gossipChannels(tables: readonly Table[]): readonly string[] {
@@ -41,31 +42,41 @@ export function gossipChannels(tables: readonly Table[]): readonly string[] {
   );
 }
 
+/** `lists` are the arguments that bind this table's part of a message to `facts`. */
+function tableStatements({ name, columns }: Table, lists: readonly string[]): readonly string[] {
+  const row = namesOf(columns);
+  const ackedName = `${name}Acked`;
+  const fact = atom(name, ...row);
+  const acked = atom(ackedName, 'r', ...row);
+  const collected = `collect<${row.join(', ')}> default [] over gossipPeer(r)`;
+  return [
+    '',
+    `relation ${signature(ackedName, peer, ...columns)}`,
+    `${name}Delta(r, ${collected}) :- gossipPeer(r), ${fact}, !${acked}`,
+    `${fact} :- ${atom('gossip', '_', ...lists)}, ${grouped(row)} in facts`,
+    `${acked} :- ${atom('gossipAck', 'r', ...lists)}, ${grouped(row)} in facts`,
+    `persist ${name}`,
+    `persist ${ackedName}`,
+  ];
+}
+
 export function gossipStatements(tables: readonly Table[]): readonly string[] {
   const lists = namesOf(payload(tables));
   const deltas = tables.map(({ name }) => `${name}Delta(r, ${name}Facts)`);
   const isNeeded = lists.map((list) => `size(${list}) > 0`).join(' || ');
+  const stored = atom('gossipStored', 'r', ...lists);
+  const perTable = tables.flatMap((table, index) => {
+    const ownListOnly = lists.map((_, position) => (position === index ? 'facts' : '_'));
+    return tableStatements(table, ownListOnly);
+  });
   return [
     '// Gossip. One message holds all that a peer has not acknowledged, so updates arrive whole.',
     'timer gossipTimer every 100',
     `durable relation ${signature('gossipStored', peer, ...payload(tables))}`,
     'gossipPeer(r) :- gossipTimer(), replica(r), r != me',
     `${atom('gossip@r', 'me', ...lists)} :~ gossipPeer(r), ${deltas.join(', ')}, ${isNeeded}`,
-    `${atom('gossipStored', 'r', ...lists)} :+ ${atom('gossip', 'r', ...lists)}`,
-    `${atom('gossipAck@r', 'me', ...lists)} :~ stable ${atom('gossipStored', 'r', ...lists)}`,
-    ...tables.flatMap(({ name, columns }, at) => {
-      const row = namesOf(columns);
-      const [fact, acked] = [atom(name, ...row), atom(`${name}Acked`, 'r', ...row)];
-      const own = lists.map((_, other) => (other === at ? 'facts' : '_'));
-      return [
-        '',
-        `relation ${signature(`${name}Acked`, peer, ...columns)}`,
-        `${name}Delta(r, collect<${row.join(', ')}> default [] over gossipPeer(r)) :- gossipPeer(r), ${fact}, !${acked}`,
-        `${fact} :- ${atom('gossip', '_', ...own)}, ${grouped(row)} in facts`,
-        `${acked} :- ${atom('gossipAck', 'r', ...own)}, ${grouped(row)} in facts`,
-        `persist ${name}`,
-        `persist ${name}Acked`,
-      ];
-    }),
+    `${stored} :+ ${atom('gossip', 'r', ...lists)}`,
+    `${atom('gossipAck@r', 'me', ...lists)} :~ stable ${stored}`,
+    ...perTable,
   ];
 }
