@@ -3,6 +3,7 @@
  * condition decides whether a match is sound and explains its result.
  */
 
+import { repeatUntilStable } from '../../src/base/collections.ts';
 import { canonicalJson } from '../../src/base/digest.ts';
 import { memoized } from '../../src/base/memoized.ts';
 import { type Component, referencesOf } from '../../src/language/analysis/component.ts';
@@ -256,14 +257,13 @@ function internalSends({ component, program }: ComponentView): readonly string[]
 function downstreamClauses(component: Component, names: readonly string[]): readonly Clause[] {
   const reached = new Set(names);
   const found = new Set<Clause>();
-  for (let size = -1; size !== found.size; ) {
-    size = found.size;
+  repeatUntilStable(found, () => {
     for (const clause of component.clauses) {
       if (!referencesOf(component, clause).some((name) => reached.has(name))) continue;
       found.add(clause);
       if (clause.kind !== 'send') reached.add(clause.head.relation);
     }
-  }
+  });
   return component.clauses.filter((clause) => found.has(clause));
 }
 

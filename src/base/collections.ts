@@ -1,4 +1,4 @@
-/** General helpers for lists: sums, grouping and combinatorial enumeration. */
+/** General helpers for collections: sums, grouping, combinatorial enumeration and fixpoints. */
 
 /** Adds the values from left to right. The sum of no values is 0. */
 export function sum(values: readonly number[]): number {
@@ -43,4 +43,16 @@ export function groupByEach<T, K>(
     }
   }
   return groups;
+}
+
+/**
+ * Runs `step` until it leaves the size of a collection unchanged. That is a fixpoint if the step
+ * only adds items, or only removes them.
+ */
+export function repeatUntilStable(collection: { readonly size: number }, step: () => void): void {
+  let sizeBefore: number;
+  do {
+    sizeBefore = collection.size;
+    step();
+  } while (collection.size !== sizeBefore);
 }

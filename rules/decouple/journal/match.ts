@@ -1,7 +1,7 @@
 /** The matcher of `decouple/journal`: finds durable state that nothing else in the role reads. */
 
 import { defined } from '../../../src/base/assert.ts';
-import { groupBy } from '../../../src/base/collections.ts';
+import { groupBy, repeatUntilStable } from '../../../src/base/collections.ts';
 import { reachable } from '../../../src/base/graph.ts';
 import { hasLattice, persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
 import { channelsReadBy, referencesOf } from '../../../src/language/analysis/component.ts';
@@ -121,13 +121,12 @@ function idlesWithout(
     ({ head }) => head.relation,
   );
   const empty = new Set(triggers);
-  for (let before = -1; before < empty.size; ) {
-    before = empty.size;
+  repeatUntilStable(empty, () => {
     for (const [name, clauses] of local) {
       const isEmpty = clauses.every((each) => each.kind === 'now' && isEventClause(each, empty));
       if (isEmpty && !initial.includes(name)) empty.add(name);
     }
-  }
+  });
   const keepsAll = (clause: Clause): boolean => {
     const persistence = persistenceOf(clause);
     if (persistence?.kind !== 'guarded') return persistence !== null;

@@ -6,7 +6,7 @@
  */
 
 import { defined } from '../../../src/base/assert.ts';
-import { groupBy } from '../../../src/base/collections.ts';
+import { groupBy, repeatUntilStable } from '../../../src/base/collections.ts';
 import { memoized } from '../../../src/base/memoized.ts';
 import { hasLattice } from '../../../src/language/analysis/clause-shape.ts';
 import { namesOf, referencesOf } from '../../../src/language/analysis/component.ts';
@@ -56,15 +56,14 @@ export const replicableNames: (site: Site) => ReadonlySet<string> = memoized((si
     ...[...readers.keys()].filter((name) => declared.has(name) && isQuiet(name)),
     ...site.view.role.relations.map(({ name }) => name),
   ]);
-  for (let size = -1; size !== names.size; ) {
-    size = names.size;
+  repeatUntilStable(names, () => {
     for (const { clause } of site.clauses.filter((each) => !isSend(each))) {
       const isReplicable =
         referencesOf(component, clause).every((name) => names.has(name)) &&
         clause.body.every(({ kind }) => kind !== 'expired');
       if (!isReplicable) names.delete(clause.head.relation);
     }
-  }
+  });
   return names;
 });
 

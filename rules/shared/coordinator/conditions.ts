@@ -4,7 +4,7 @@
  */
 
 import { defined } from '../../../src/base/assert.ts';
-import { groupBy } from '../../../src/base/collections.ts';
+import { groupBy, repeatUntilStable } from '../../../src/base/collections.ts';
 import { hasLattice, persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
 import { readsOf } from '../../../src/language/analysis/component.ts';
 import { atomOf, type Clause } from '../../../src/language/ir/clause.ts';
@@ -244,15 +244,14 @@ function inputDrivenNames(
     partitioned.filter(({ kind, head }) => kind !== 'send' && !initial.has(head.relation)),
     ({ head }) => head.relation,
   );
-  for (let before = -1; before < inputDriven.size; ) {
-    before = inputDriven.size;
+  repeatUntilStable(inputDriven, () => {
     for (const [name, clauses] of derived) {
       const isInputDriven = clauses.every(
         (clause) => clause.kind === 'now' && requiresInput(clause, inputDriven),
       );
       if (isInputDriven) inputDriven.add(name);
     }
-  }
+  });
   return inputDriven;
 }
 

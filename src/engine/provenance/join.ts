@@ -115,8 +115,8 @@ export function* extensions(
 export function propagate({ unifier }: ReplayedNode, start: Valuation): Valuation {
   const bindings = new Map(start.bindings);
   let { rest, deferred } = start;
-  for (let known = -1; known < bindings.size - rest.length + start.rest.length; ) {
-    known = bindings.size - rest.length + start.rest.length;
+  for (let changed = true; changed; ) {
+    const before = { bound: bindings.size, open: rest.length };
     for (const literal of rest) {
       if ('atom' in literal) continue;
       const sides = sidesOf(literal);
@@ -131,6 +131,7 @@ export function propagate({ unifier }: ReplayedNode, start: Valuation): Valuatio
     );
     if (broken !== undefined) return { ...start, bindings, rest, failed: asCondition(broken) };
     deferred = still;
+    changed = bindings.size > before.bound || rest.length < before.open;
   }
   return { ...start, bindings, deferred, rest };
 }

@@ -37,22 +37,18 @@ export function ephemeralRelations(component: Component): ReadonlySet<string> {
     quiet.has(clause) &&
     !readsOf(component, clause).some((read) => isPositive(read) && transient.has(read.relation));
   const carried = carriedNames(component, silent);
-  let transient = derivedInSameTick(
-    component,
-    silent,
-    given.map(([name]) => name).filter((n) => !carried.has(n)),
-  );
-  for (let size = -1; size !== transient.size; ) {
-    size = transient.size;
+  const transientFrom = (relations: typeof given): ReadonlySet<string> => {
+    const names = relations.map(([name]) => name).filter((name) => !carried.has(name));
+    return derivedInSameTick(component, silent, names);
+  };
+  let transient = transientFrom(given);
+  for (let changed = true; changed; ) {
     const current = transient;
     const kept = given.filter(
       ([name, clauses]) => current.has(name) && !clauses.some((clause) => feeds(clause, current)),
     );
-    transient = derivedInSameTick(
-      component,
-      silent,
-      kept.map(([name]) => name).filter((n) => !carried.has(n)),
-    );
+    transient = transientFrom(kept);
+    changed = transient.size !== current.size;
   }
   return transient;
 }

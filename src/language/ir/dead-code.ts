@@ -1,5 +1,6 @@
 /** Finds the clauses of a role that can never fire, and those whose results nothing observes. */
 
+import { repeatUntilStable } from '../../base/collections.ts';
 import { reachable } from '../../base/graph.ts';
 import { type Clause, type Literal, readsOf } from './clause.ts';
 import { isAlwaysFalse } from './constant.ts';
@@ -48,12 +49,11 @@ export function withoutDeadCode(program: Program, role: Role, silent: readonly s
 function emptyRelations(program: Program, role: Role, silent: readonly string[]) {
   const empty = new Set([...silent, ...role.relations.map(({ name }) => name)]);
   for (const { relation } of role.initial) empty.delete(relation);
-  for (let size = -1; size !== empty.size; ) {
-    size = empty.size;
+  repeatUntilStable(empty, () => {
     for (const clause of role.clauses) {
       if (canFire(program, clause, empty)) empty.delete(clause.head.relation);
     }
-  }
+  });
   return empty;
 }
 

@@ -6,7 +6,7 @@
  * the share that remains after partitioning.
  */
 
-import { groupBy, sum } from '../../base/collections.ts';
+import { groupBy, repeatUntilStable, sum } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
 import type { Clause } from '../../language/ir/clause.ts';
 import { atomsOf } from '../../language/ir/clause.ts';
@@ -176,13 +176,12 @@ function sentBy(view: ComponentView, load: RoleLoad): readonly SendTraffic[] {
  */
 function flushDependentRelations(clauses: readonly Clause[]): ReadonlySet<string> {
   const waiting = new Set<string>();
-  for (let before = -1; before < waiting.size; ) {
-    before = waiting.size;
+  repeatUntilStable(waiting, () => {
     for (const clause of clauses) {
       if (clause.kind === 'now' && dependsOnFlush(clause, waiting))
         waiting.add(clause.head.relation);
     }
-  }
+  });
   return waiting;
 }
 

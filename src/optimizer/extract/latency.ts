@@ -7,6 +7,7 @@
  * complete.
  */
 
+import { repeatUntilStable } from '../../base/collections.ts';
 import { compareNumbers, inOrder, sorted } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
 import type { ClassId } from '../../egraph/ids.ts';
@@ -134,8 +135,7 @@ function feasibleClasses(
   leaves: ReadonlyMap<ClassId, PlanTree | null>,
 ): ReadonlySet<ClassId> {
   const feasible = new Set<ClassId>();
-  for (let before = -1; before < feasible.size; ) {
-    before = feasible.size;
+  repeatUntilStable(feasible, () => {
     for (const { id, nodes } of role.classes) {
       const isFeasible = nodes.some((node) =>
         node.kind === 'leaf'
@@ -144,7 +144,7 @@ function feasibleClasses(
       );
       if (isFeasible) feasible.add(id);
     }
-  }
+  });
   return feasible;
 }
 

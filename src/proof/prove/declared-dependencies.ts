@@ -78,8 +78,7 @@ export async function checkDeclaredDependencies(
   const open = all.filter((each) => !standing.has(each));
   let kept = open;
   // As in Houdini, drop the dependencies that fail and prove the rest again without assuming them.
-  for (let before = -1; before !== kept.length && kept.length > 0; ) {
-    before = kept.length;
+  while (kept.length > 0) {
     const dropped = open.filter((each) => !kept.includes(each));
     const assumed = withoutDeclarations(program, dropped);
     const attempts = kept.map((each) => ({ each, obligations: obligationsOf(assumed, each) }));
@@ -96,6 +95,7 @@ export async function checkDeclaredDependencies(
         standing.set(each, { ...checkedDependency(each, 'proved'), obligations });
       } else standing.set(each, unproved(each, failed, failed && verdicts.get(failed)));
     }
+    if (kept.length === attempts.length) break;
   }
   return all.flatMap((each) => standing.get(each) ?? []);
 }

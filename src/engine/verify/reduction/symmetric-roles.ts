@@ -6,6 +6,7 @@
  * as a literal, ordered (`max<s, a>`, `index`), used in arithmetic, passed to a function, sent to a
  * client, or used to choose a partition.
  */
+import { repeatUntilStable } from '../../../base/collections.ts';
 import type { Atom, Clause, HeadArgument, Literal } from '../../../language/ir/clause.ts';
 import type { Expression } from '../../../language/ir/expression.ts';
 import type { Channel, Program, Role } from '../../../language/ir/program.ts';
@@ -119,15 +120,14 @@ function headKinds(context: ClauseContext, arg: HeadArgument, scope: Scope): rea
 function idVariables(context: ClauseContext, body: readonly Literal[]): ReadonlySet<string> | null {
   const ids = new Set<string>();
   const scope: Scope = { ids, isOwn: context.isOwn };
-  for (let known = -1; known < ids.size; ) {
-    known = ids.size;
+  repeatUntilStable(ids, () => {
     for (const literal of body) {
       if ('atom' in literal) bindIds(context, literal.atom, ids);
       else if (literal.kind === 'bind' && kindOf(literal.value, scope) === 'id') {
         ids.add(literal.variable);
       }
     }
-  }
+  });
   return body.every((literal) => isPlainLiteral(context, literal, scope)) ? ids : null;
 }
 

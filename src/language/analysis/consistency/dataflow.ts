@@ -1,6 +1,7 @@
 /** The dataflow of a whole program: its streams, and the clauses that connect them across roles. */
 
 import { defined } from '../../../base/assert.ts';
+import { repeatUntilStable } from '../../../base/collections.ts';
 import { memoized } from '../../../base/memoized.ts';
 import { type Atom, type Clause, namesReadBy, widthOf } from '../../ir/clause.ts';
 import { eventRelations } from '../../ir/events.ts';
@@ -175,12 +176,11 @@ export function clausesReachedBy(flow: Dataflow, channels: readonly string[]): R
       : kind !== 'relation' ||
         initial.length > 0 ||
         producers.some(({ clause }) => reached.has(clause.id));
-  for (let size = -1; size !== reached.size; ) {
-    size = reached.size;
+  repeatUntilStable(reached, () => {
     for (const { role, clause } of flow.streams.flatMap(({ producers }) => producers)) {
       if (requiredAtoms(clause).every(({ relation }) => mayHold(flow.at(role, relation))))
         reached.add(clause.id);
     }
-  }
+  });
   return reached;
 }

@@ -12,6 +12,7 @@
  */
 
 import { at } from '../../../base/assert.ts';
+import { repeatUntilStable } from '../../../base/collections.ts';
 import { atom, binary, call } from '../../ir/build.ts';
 import { type Atom, type Clause, widthOf } from '../../ir/clause.ts';
 import { type Expression, int, variablesOf, WILDCARD } from '../../ir/expression.ts';
@@ -223,15 +224,14 @@ export class Seals {
       const later = known.ever.slice(index + 1);
       return later.filter(({ relation }) => relation === a.relation).map((b) => ({ a, b }));
     });
-    for (let size = -1; size !== known.values.size; ) {
-      size = known.values.size;
+    repeatUntilStable(known.values, () => {
       for (const { a, b } of pairs) {
         const equal = [...a.args.keys()].filter((c) => known.same(at(a.args, c), at(b.args, c)));
         for (const column of this.#flow.determined(this.#stream(a), equal)) {
           known.equate(at(a.args, column), at(b.args, column));
         }
       }
-    }
+    });
   }
 
   #isFinal(outer: Knowledge, pattern: Atom, depth: number): boolean {

@@ -121,10 +121,11 @@ class Evaluator {
           ),
         );
     }
-    for (let round = 0, size = -1; round < roundsMax && size !== this.#facts.size; round++) {
-      size = this.#facts.size;
+    for (let round = 0; round < roundsMax; round++) {
+      const factsBefore = this.#facts.size;
       this.#undecided = [];
       for (const { fact } of derive('now')) add(fact);
+      if (this.#facts.size === factsBefore) break;
     }
     const [next, sent] = [derive('next').map(({ fact }) => fact), derive('send')];
     return { facts: [...this.#facts.values()], next, sent, undecided: this.#undecided };

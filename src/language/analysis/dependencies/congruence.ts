@@ -4,6 +4,7 @@
  * passes, because a clause has at most a few dozen terms.
  */
 
+import { repeatUntilStable } from '../../../base/collections.ts';
 import { compareNumbers } from '../../../base/order.ts';
 
 /**
@@ -144,12 +145,11 @@ export class Congruence {
    */
   determinedBy(terms: readonly Term[]): (term: Term) => boolean {
     const known = new Set(terms.map((term) => this.find(this.add(term))));
-    for (let size = -1; size !== known.size; ) {
-      size = known.size;
+    repeatUntilStable(known, () => {
       for (const { args, result } of this.applications()) {
         if (args.every((arg) => known.has(arg))) known.add(result);
       }
-    }
+    });
     return (term) => known.has(this.find(this.add(term)));
   }
 

@@ -17,7 +17,7 @@
  * reaches it, and loses those that another clause does not confirm.
  */
 
-import { groupBy } from '../../../base/collections.ts';
+import { groupBy, repeatUntilStable } from '../../../base/collections.ts';
 import { memoized } from '../../../base/memoized.ts';
 import { sortedStrings } from '../../../base/order.ts';
 import type { Clause } from '../../ir/clause.ts';
@@ -126,12 +126,11 @@ export function closure(
   from: readonly number[],
 ): ReadonlySet<number> {
   const reached = new Set(from);
-  for (let size = -1; size !== reached.size; ) {
-    size = reached.size;
+  repeatUntilStable(reached, () => {
     for (const { column: target, term } of equations) {
       if (columnsOf(term).every((index) => reached.has(index))) reached.add(target);
     }
-  }
+  });
   return reached;
 }
 

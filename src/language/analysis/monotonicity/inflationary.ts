@@ -6,6 +6,7 @@
  * The garbage collection lemma uses this to show that the condition for a deletion stays true.
  */
 
+import { repeatUntilStable } from '../../../base/collections.ts';
 import { memoized } from '../../../base/memoized.ts';
 import { columnTypes, persistenceOf } from '../clause-shape.ts';
 import { type Component, componentOfRole, derivations, referencesOf } from '../component.ts';
@@ -27,8 +28,7 @@ function findInflationary(component: Component): ReadonlyMap<string, readonly Di
       found.set(name, columnTypes(component, name).map(latticeDirection));
     }
   }
-  for (let size = -1; size !== found.size; ) {
-    size = found.size;
+  repeatUntilStable(found, () => {
     for (const [name, clauses] of derived) {
       if (found.has(name)) continue;
       const readsOnlyInflationary = clauses.every(
@@ -46,6 +46,6 @@ function findInflationary(component: Component): ReadonlyMap<string, readonly Di
         );
       }
     }
-  }
+  });
   return found;
 }

@@ -14,6 +14,7 @@
  *   deleted (docs/correctness.md#garbage-collection).
  */
 
+import { repeatUntilStable } from '../../../base/collections.ts';
 import type { Clause } from '../../ir/clause.ts';
 import { columnTypes, persistenceOf } from '../clause-shape.ts';
 import {
@@ -139,8 +140,7 @@ function derivedFromPersisted(
   for (const [name, clauses] of derived) {
     if (clauses.some((clause) => persistenceOf(clause)?.kind === 'exact')) found.add(name);
   }
-  for (let size = -1; size !== found.size; ) {
-    size = found.size;
+  repeatUntilStable(found, () => {
     for (const [name, clauses] of derived) {
       const readsOnlyPersisted = clauses.every(
         (clause) =>
@@ -148,6 +148,6 @@ function derivedFromPersisted(
       );
       if (readsOnlyPersisted && accepts(name)) found.add(name);
     }
-  }
+  });
   return found;
 }

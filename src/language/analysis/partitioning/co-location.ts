@@ -4,6 +4,7 @@
  * (docs/correctness.md#partitioning).
  */
 
+import { repeatUntilStable } from '../../../base/collections.ts';
 import type { Atom, Clause } from '../../ir/clause.ts';
 import { columnTypes } from '../clause-shape.ts';
 import { type Component, interfaceOf, readsOf } from '../component.ts';
@@ -143,12 +144,11 @@ function groupOf(clause: Clause, terms: ClauseTerms): ReadonlySet<number> | null
   if (clause.head.args.every((arg) => arg.kind === 'plain')) return null;
   const plain = terms.head.filter((each) => each.kind === 'plain');
   const group = new Set(plain.map(({ term }) => classOf(terms.congruence, term)));
-  for (let size = -1; size !== group.size; ) {
-    size = group.size;
+  repeatUntilStable(group, () => {
     for (const { symbol, args, result } of terms.congruence.applications()) {
       const isKnown = args.length > 0 && args.every((arg) => group.has(arg));
       if (symbol.scope === 'ever' && isKnown) group.add(result);
     }
-  }
+  });
   return group;
 }

@@ -343,10 +343,11 @@ class Search {
   }
 
   async run(): Promise<void> {
-    for (let known = -1; known !== this.proved.size && this.#signal?.aborted !== true; ) {
-      known = this.proved.size;
+    while (this.#signal?.aborted !== true) {
+      const provedBefore = this.proved.size;
       await this.#proveTogether();
       await this.#proveIndividually();
+      if (this.proved.size === provedBefore) return;
     }
   }
 

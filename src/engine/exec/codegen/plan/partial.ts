@@ -2,6 +2,7 @@
  * Finds the expressions and variables of a clause that may be undefined (ADR 20).
  */
 
+import { repeatUntilStable } from '../../../../base/collections.ts';
 import { type Expression, variable, variablesOf } from '../../../../language/ir/expression.ts';
 import { boundBy } from '../../../../language/ir/pattern.ts';
 import type { Goal } from '../../goal.ts';
@@ -65,8 +66,7 @@ export function threeValued(goals: readonly Goal[], isTotal: IsTotal): ThreeValu
   const undefinable = new Set<string>();
   const isDefined = (expression: Expression): boolean =>
     isTotal(expression) && !variablesOf(expression).some((name) => undefinable.has(name));
-  for (let count = -1; count !== bound.size; ) {
-    count = bound.size;
+  repeatUntilStable(bound, () => {
     for (const goal of goals) {
       if (goal.kind !== 'bind' || bound.has(goal.variable)) continue;
       if (!variablesOf(goal.value).every((name) => bound.has(name))) continue;
@@ -74,7 +74,7 @@ export function threeValued(goals: readonly Goal[], isTotal: IsTotal): ThreeValu
       definitions.add(goal);
       if (!isDefined(goal.value)) undefinable.add(goal.variable);
     }
-  }
+  });
   const rewritten = goals.map((goal) => {
     if (goal.kind === 'test' && !isDefined(goal.expression)) return filter(goal.expression);
     const isEquation = goal.kind === 'bind' && !definitions.has(goal) && !isDefined(goal.value);
