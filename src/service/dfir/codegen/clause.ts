@@ -62,31 +62,19 @@ export function emitClause(context: RoleContext, plan: ClausePlan, name: string)
   const evaluate = isIncremental(context, plan) ? incremental : fromScratch;
   const main = { context, plan, found: head.found, join };
   const domains = plan.defaultDomains.map((over, number): Emission => {
-    const its = { ...plan, goals: evaluable([{ kind: 'match', ...over }]) };
-    return { context, plan: its, found: at(head.domains ?? [], number), join };
+    const domainPlan = { ...plan, goals: evaluable([{ kind: 'match', ...over }]) };
+    return { context, plan: domainPlan, found: at(head.domains ?? [], number), join };
   });
-  const { idle, joins: own } = isRecursive ? semiNaive(main) : evaluate(main);
-  const joins = [...own, ...domains.flatMap((each) => evaluate(each).joins)];
+  const { idle, joins } = isRecursive ? semiNaive(main) : evaluate(main);
+  const domainJoins = domains.flatMap((each) => evaluate(each).joins);
   const { before, after } = head.around();
-  let body: Lines = [...before, ...joins, ...after];
-  let isIdle = idle.join(' || ');
+  const direct = {
+    body: [...before, ...joins, ...domainJoins, ...after],
+    isIdle: idle.join(' || '),
+  };
+  const isRecomputed = plan.strategy === 'recompute' && evaluate === fromScratch && !isRecursive;
+  const { body, isIdle } = isRecomputed ? recomputed(main, name, direct) : direct;
   const tables = slotsReadBy(context, plan).map((slot) => tableOf(context, slot));
-  if (plan.strategy === 'recompute' && evaluate === fromScratch && !isRecursive) {
-    const result = context.names.take(`${name} result`);
-    context.fields.push(
-      `${result}: Recomputed<${headType(context, plan)}> = Recomputed::default();`,
-    );
-    body = [
-      ...(isIdle === '' ? body : block(`if !(${isIdle})`, body)),
-      `db.${result}.replace(join);`,
-    ];
-    const changes = [
-      'db.context.is_first()',
-      ...tables.map((each) => `${each.name}.has_changed()`),
-    ];
-    const staysEmpty = isIdle === '' ? [] : [`(${isIdle}) && db.${result}.is_empty()`];
-    isIdle = [`!(${changes.join(' || ')})`, ...staysEmpty].join(' || ');
-  }
   const target = targetOf(context, plan, name);
   const when = plan.clause.kind === 'next' && !context.plan.isLattice[plan.slot] ? 'Next' : 'Now';
   const support = `Support::${when}${plan.strategy === 'event' ? 'Once' : ''}`;
@@ -112,6 +100,27 @@ export function emitClause(context: RoleContext, plan: ClausePlan, name: string)
   const canFail = body.some((line) => line.includes('join.attempt('));
   const faultSearch = canFail ? () => emitFaultSearch(context, plan, typing, name) : null;
   return { plan, name, target, lines, faultSearch };
+}
+
+/** Statements, and the Rust condition under which they can be skipped, or `''` for none. */
+interface Guarded {
+  readonly body: Lines;
+  readonly isIdle: string;
+}
+
+/** Makes a body run only after a change, and replace the result of its previous run. */
+function recomputed({ context, plan }: Emission, name: string, { body, isIdle }: Guarded): Guarded {
+  const result = context.names.take(`${name} result`);
+  context.fields.push(`${result}: Recomputed<${headType(context, plan)}> = Recomputed::default();`);
+  const tables = slotsReadBy(context, plan).map((slot) => tableOf(context, slot));
+  const changes = ['db.context.is_first()', ...tables.map((each) => `${each.name}.has_changed()`)];
+  const isUnchanged = `!(${changes.join(' || ')})`;
+  const replace = `db.${result}.replace(join);`;
+  if (isIdle === '') return { body: [...body, replace], isIdle: isUnchanged };
+  return {
+    body: [...block(`if !(${isIdle})`, body), replace],
+    isIdle: `${isUnchanged} || (${isIdle}) && db.${result}.is_empty()`,
+  };
 }
 
 function targetOf(context: RoleContext, plan: ClausePlan, name: string): string {

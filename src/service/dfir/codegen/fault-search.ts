@@ -99,12 +99,14 @@ class FaultSearch extends JoinWriter {
   /** A negation is false only if its operands are defined and a fact matches them. */
   protected override absent(goal: AbsentGoal, view: View): void {
     const outer = new Map(this.variables);
-    const patterns = [...new Set(namesIn(goal))].flatMap((name) => {
-      const [outcome, code] = [this.#undefinable.get(name), outer.get(name)];
-      if (outcome === undefined || code === undefined) return [];
+    const patterns: string[] = [];
+    for (const name of new Set(namesIn(goal))) {
+      const outcome = this.#undefinable.get(name);
+      const code = outer.get(name);
+      if (outcome === undefined || code === undefined) continue;
       this.variables.set(name, { ...code, text: outcome, form: 'reference', canFail: false });
-      return [`let Ok(${outcome}) = &${outcome}`];
-    });
+      patterns.push(`let Ok(${outcome}) = &${outcome}`);
+    }
     const found = this.names.take('found');
     const condition = [...patterns, this.exists(goal, view)].join(' && ');
     for (const [name, code] of outer) this.variables.set(name, code);

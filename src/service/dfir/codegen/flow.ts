@@ -18,7 +18,7 @@ import {
   type Table,
   tableOf,
 } from './role-context.ts';
-import { block, indent, type Lines, paragraphs } from './rust-source.ts';
+import { block, indent, type Lines, paragraphs, slice } from './rust-source.ts';
 
 const eachTick = 'iter_ref(#tick)';
 
@@ -67,7 +67,8 @@ function seal({ isLattice }: Table): string {
 /** Emits the operator of a clause. */
 function operatorOf(context: RoleContext, { name, plan }: ClauseCode): string {
   const reads = slotsReadBy(context, plan).map((slot) => `#${tableOf(context, slot).name}`);
-  return `${eachTick} -> map(|_| clauses::${name}(${['&db', ...reads].join(', ')}))`;
+  const args = ['&db', ...reads].join(', ');
+  return `${eachTick} -> map(|_| clauses::${name}(${args}))`;
 }
 
 function emitSink(context: RoleContext, clause: ClauseCode, sink: string): Lines {
@@ -90,12 +91,15 @@ function emitInputs<T>(
 ): Lines {
   if (inputs.length <= unionInputsMax) return inputs.flatMap((input) => emit(input, name));
   const size = Math.max(unionInputsMax, Math.ceil(inputs.length / unionInputsMax));
-  return Array.from({ length: Math.ceil(inputs.length / size) }, (_, number) => {
+  const lines: string[] = [];
+  for (let start = 0; start < inputs.length; start += size) {
     const part = context.names.take(`${name} part`);
-    const its = inputs.slice(number * size, (number + 1) * size);
-    const merge = its.length > 1 ? 'union()' : 'identity()';
-    return [...emitInputs(context, part, its, emit), `${part} = ${merge} -> handoff() -> ${name};`];
-  }).flat();
+    const chunk = inputs.slice(start, start + size);
+    const merge = chunk.length > 1 ? 'union()' : 'identity()';
+    lines.push(...emitInputs(context, part, chunk, emit));
+    lines.push(`${part} = ${merge} -> handoff() -> ${name};`);
+  }
+  return lines;
 }
 
 /** Emits the node that applies the changes of some clauses to their common target. */
@@ -120,71 +124,96 @@ function emitRelation(context: RoleContext, clauses: readonly ClauseCode[]): Lin
   ];
 }
 
+/** The Rust names of the parts of one recursion. */
+interface RecursionNames {
+  /** The field of `Tables` that holds the `Recursion`. All others are operators. */
+  readonly recursion: string;
+  /** Starts the first round, once the clauses without recursion have been applied. */
+  readonly base: string;
+  readonly entry: string;
+  /** The current round, in the inner loop, and all rounds, in the outer loop. */
+  readonly round: string;
+  readonly rounds: string;
+  readonly fixpoint: string;
+}
+
 /** Emits a loop in which a `Round` circulates until the relations stop growing. */
 function emitRecursion(
   context: RoleContext,
   { slots }: Stratum,
   clauses: readonly ClauseCode[],
 ): Lines {
-  const own = slots.map((slot) => tableOf(context, slot));
-  const named = (part: string): string => context.names.take(`${at(own, 0).name} ${part}`);
-  const [state, base, entry, rounds, all, fixpoint] = 'recursion base entry round rounds fixpoint'
-    .split(' ')
-    .map(named);
-  const isPersisted = slots.every((slot) => context.plan.persisted.has(slot));
-  context.fields.push(`${state}: Recursion = Recursion::new(${isPersisted});`);
-  const recursive = clauses.filter(({ plan }) => context.recursive.has(plan));
-  const others = clauses.filter((each) => !recursive.includes(each));
-  const inputs = (kind: 'match' | 'absent'): string => {
-    const goals = recursive.flatMap(({ plan }) => plan.goals);
-    const read = goals.flatMap((goal) =>
-      goal.kind === kind && !slots.includes(goal.slot) ? [goal.slot] : [],
-    );
-    return `&[${[...new Set(read)].map((slot) => `*#${tableOf(context, slot).name}`).join(', ')}]`;
+  const tables = slots.map((slot) => tableOf(context, slot));
+  const take = (part: string): string => context.names.take(`${at(tables, 0).name} ${part}`);
+  const names: RecursionNames = {
+    recursion: take('recursion'),
+    base: take('base'),
+    entry: take('entry'),
+    round: take('round'),
+    rounds: take('rounds'),
+    fixpoint: take('fixpoint'),
   };
-  const relations = `&[${own.map(({ name }) => `&db.${name}`).join(', ')}]`;
-  const steps = recursive.flatMap(({ name, plan, target }) => {
-    const reads = plan.reads.map((slot) => `&${relationOf(tableOf(context, slot))}`);
-    const call = `clauses::${name}(${['&db', 'round', ...reads].join(', ')})`;
-    return [sourceComment(context, plan, '//'), `db.${target}.extend(&db.context, ${call});`];
-  });
-  const advance = `db.${state}.advance(&db.context, ${at(recursive, 0).plan.index}, ${relations})`;
-  const start = `filter_map(|_| db.${state}.start(&db.context, ${relations}, ${inputs('match')}, ${inputs('absent')}))`;
-  const merged = others.length > 1 ? 'union() -> fold(|| (), |_, ()| ())' : 'identity()';
+  const { recursion, base, fixpoint } = names;
+  const isPersisted = slots.every((slot) => context.plan.persisted.has(slot));
+  context.fields.push(`${recursion}: Recursion = Recursion::new(${isPersisted});`);
+
+  const recursive = clauses.filter(({ plan }) => context.recursive.has(plan));
+  const baseClauses = clauses.filter((each) => !recursive.includes(each));
+  const relations = slice(tables.map(({ name }) => `&db.${name}`));
+  const outerGoals = (kind: 'match' | 'absent'): string => {
+    const goals = recursive.flatMap(({ plan }) => plan.goals);
+    const read = goals.flatMap((goal) => (goal.kind === kind ? [goal.slot] : []));
+    const outer = [...new Set(read)].filter((slot) => !slots.includes(slot));
+    return slice(outer.map((slot) => `*#${tableOf(context, slot).name}`));
+  };
+  const startArgs = ['&db.context', relations, outerGoals('match'), outerGoals('absent')];
+  const roundBody = [
+    ...recursive.flatMap((each) => emitRecursiveStep(context, each)),
+    `db.${recursion}.advance(&db.context, ${at(recursive, 0).plan.index}, ${relations})`,
+  ];
+  const merge = baseClauses.length > 1 ? 'union() -> fold(|| (), |_, ()| ())' : 'identity()';
   return [
-    ...emitInputs(context, `${base}`, others, (each, to) => [
+    ...emitInputs(context, base, baseClauses, (each, to) => [
       sourceComment(context, each.plan, '//'),
       operatorOf(context, each),
       `    -> map(|changes| _ = db.${each.target}.apply(changes)) -> ${to};`,
     ]),
-    `${base} = ${others.length === 0 ? eachTick : merged}`,
-    `    -> ${start};`,
-    ...block(
-      'loop',
-      [
-        `${entry} = ${base} -> batch();`,
-        ...block(
-          'loop',
-          [
-            `${entry} -> batch() -> ${rounds};`,
-            `${rounds} = union() -> tee();`,
-            ...block(
-              `${rounds} -> filter_map(|round|`,
-              [...steps, advance],
-              `) -> defer_tick() -> ${rounds};`,
-            ),
-          ],
-          ';',
-        ),
-        `${all} = ${rounds} -> all_iterations();`,
-      ],
-      ';',
-    ),
-    `${fixpoint} = ${all} -> all_iterations() -> fold(|| (), |_, _| ()) -> handoff();`,
-    ...own.map(
+    `${base} = ${baseClauses.length === 0 ? eachTick : merge}`,
+    `    -> filter_map(|_| db.${recursion}.start(${startArgs.join(', ')}));`,
+    ...emitLoops(names, roundBody),
+    ...tables.map(
       ({ name }) =>
         `${name} = iter_ref(#${fixpoint}) -> map(|_| db.${name}.seal_fixpoint()) -> singleton();`,
     ),
+  ];
+}
+
+/** Emits the statement that adds what a recursive clause derives in one round. */
+function emitRecursiveStep(context: RoleContext, { name, plan, target }: ClauseCode): Lines {
+  const reads = plan.reads.map((slot) => `&${relationOf(tableOf(context, slot))}`);
+  const args = ['&db', 'round', ...reads].join(', ');
+  return [
+    sourceComment(context, plan, '//'),
+    `db.${target}.extend(&db.context, clauses::${name}(${args}));`,
+  ];
+}
+
+/** Emits the operators from `base` to `fixpoint`. `roundBody` returns the next round, if any. */
+function emitLoops(names: RecursionNames, roundBody: Lines): Lines {
+  const { base, entry, round, rounds, fixpoint } = names;
+  const inner = [
+    `${entry} -> batch() -> ${round};`,
+    `${round} = union() -> tee();`,
+    ...block(`${round} -> filter_map(|round|`, roundBody, `) -> defer_tick() -> ${round};`),
+  ];
+  const outer = [
+    `${entry} = ${base} -> batch();`,
+    ...block('loop', inner, ';'),
+    `${rounds} = ${round} -> all_iterations();`,
+  ];
+  return [
+    ...block('loop', outer, ';'),
+    `${fixpoint} = ${rounds} -> all_iterations() -> fold(|| (), |_, _| ()) -> handoff();`,
   ];
 }
 

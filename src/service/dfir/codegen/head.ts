@@ -83,7 +83,7 @@ export function headConstraints(context: RoleContext, plan: ClausePlan): readonl
 
 /** `name` is that of the clause's function. */
 export function headWriter(context: RoleContext, plan: ClausePlan, name: string): HeadWriter {
-  if (plan.head.shape === 'aggregate') return aggregateHead(context, plan, name);
+  if (plan.head.shape === 'aggregate') return new AggregateHead(context, plan, name);
   return plan.head.shape === 'index' ? rankedHead(plan) : plainHead(context, plan);
 }
 
@@ -126,95 +126,124 @@ function rankedHead(plan: ClausePlan): HeadWriter {
   };
 }
 
-function aggregateHead(context: RoleContext, plan: ClausePlan, name: string): HeadWriter {
-  const { parts, fallbacks } = plan.head;
-  const plain = parts.filter(({ kind }) => kind === 'plain');
-  const aggregates = parts.filter((part) => part.kind === 'aggregate');
-  // A group has one bag per aggregate, followed by one with the values of each default.
-  const bagTypes: RustType[] = [];
-  const bag = (number: number): string =>
-    `bags${itemPath(number, aggregates.length + fallbacks.length)}`;
-  // Distinct solutions have distinct values then, so none needs to be stored.
-  const isCounter = countsSolutions(plan);
-  let keyTypes: readonly RustType[] = [];
-  const read = (number: number, method: string): Code => {
-    const isValue = method === 'min' || method === 'max';
+/** A group has one bag per aggregate, followed by one with the values of each default. */
+class AggregateHead implements HeadWriter {
+  readonly #context: RoleContext;
+  readonly #plan: ClausePlan;
+  readonly #name: string;
+  readonly #keyParts: readonly HeadPart[];
+  readonly #aggregates: readonly Aggregate[];
+  /** Distinct solutions have distinct values then, so none needs to be stored. */
+  readonly #isCounter: boolean;
+  /** The types are known once the joins have been emitted. */
+  readonly #bagTypes: RustType[] = [];
+  #keyTypes: readonly RustType[] = [];
+
+  constructor(context: RoleContext, plan: ClausePlan, name: string) {
+    this.#context = context;
+    this.#plan = plan;
+    this.#name = name;
+    this.#keyParts = plan.head.parts.filter(({ kind }) => kind === 'plain');
+    this.#aggregates = plan.head.parts.filter((part) => part.kind === 'aggregate');
+    this.#isCounter = countsSolutions(plan);
+  }
+
+  readonly found: Found = (writer, weight) => {
+    const key = this.#keyParts.map((part) => expressionOf(this.#plan, part));
+    const lines = [this.#openGroup(writer, weight, key)];
+    for (const [number, part] of this.#aggregates.entries()) {
+      const value = writer.value(expressionOf(this.#plan, part));
+      this.#bagTypes[number] = value.type;
+      lines.push(this.#add(this.#bag(number), part, value, weight));
+    }
+    return writer.text(lines);
+  };
+
+  get domains(): readonly Found[] {
+    return this.#plan.head.fallbacks.map(({ row }, number) => (writer, weight) => {
+      const group = this.#openGroup(writer, weight, row.slice(0, -1));
+      const value = writer.value(at(row, row.length - 1));
+      const bagNumber = this.#aggregates.length + number;
+      this.#bagTypes[bagNumber] = value.type;
+      return writer.text([group, `${this.#bag(bagNumber)}.add(${owned(value)}, ${weight});`]);
+    });
+  }
+
+  around(): { readonly before: Lines; readonly after: Lines } {
+    const context = this.#context;
+    const field = context.names.take(`${this.#name} groups`);
+    const bags = this.#bagTypes.map((type) =>
+      this.#isCounter ? 'i32' : `Bag<${printRustType(type)}>`,
+    );
+    const types = [rowType(this.#keyTypes), tuple(bags, true), headType(context, this.#plan)];
+    context.fields.push(`${field}: Groups<${types.join(', ')}> = Groups::default();`);
+    const method = isIncremental(context, this.#plan) ? 'flush' : 'drain';
+    const head = [...this.#defaults(), this.#fact((part) => this.#result(part))];
+    return {
+      before: [`let mut groups = db.${field}.open();`],
+      after: block(`groups.${method}(join, |key, bags|`, head, ');'),
+    };
+  }
+
+  #bag(number: number): string {
+    return `bags${itemPath(number, this.#aggregates.length + this.#plan.head.fallbacks.length)}`;
+  }
+
+  #openGroup(writer: JoinWriter, weight: string, key: readonly Expression[]): string {
+    const codes = key.map((each) => writer.value(each));
+    this.#keyTypes = codes.map(({ type }) => type);
+    return `let bags = groups.update(${tuple(codes.map(owned))}, ${weight});`;
+  }
+
+  #add(bag: string, part: Aggregate, value: Code, weight: string): string {
+    if (this.#isCounter) return `${bag} += ${weight};`;
+    if (part.aggregate !== 'sum') return `${bag}.add(${owned(value)}, ${weight});`;
+    const addend = part.width === 1 ? value : itemOf(value, 0);
+    return `${bag}.add_to_sum(${owned(addend)}, ${owned(value)}, ${weight});`;
+  }
+
+  #read(number: number, method: string): Code {
+    const canFail = method === 'sum';
     // Only the form matters of a result that is not one of the values.
     return {
-      text: `${bag(number)}.${method}()${method === 'sum' ? '?' : ''}`,
-      type: at(bagTypes, number),
-      form: isValue ? 'reference' : 'value',
-      canFail: method === 'sum',
+      text: `${this.#bag(number)}.${method}()${canFail ? '?' : ''}`,
+      type: at(this.#bagTypes, number),
+      form: method === 'min' || method === 'max' ? 'reference' : 'value',
+      canFail,
     };
-  };
-  // Any value is correct for `choose`. The Node engine takes the least too.
-  const computed = (part: Aggregate): Code =>
-    isCounter
-      ? { ...read(0, 'count'), text: `i64::from(${bag(0)})` }
-      : read(aggregates.indexOf(part), part.aggregate === 'choose' ? 'min' : part.aggregate);
-  const fallback = (part: Aggregate): Code =>
-    read(aggregates.length + fallbacks.findIndex((each) => parts[each.part] === part), 'min');
+  }
+
+  #result(part: Aggregate): Code {
+    if (this.#isCounter) return { ...this.#read(0, 'count'), text: `i64::from(${this.#bag(0)})` };
+    // Any value is correct for `choose`. The Node engine takes the least too.
+    const method = part.aggregate === 'choose' ? 'min' : part.aggregate;
+    return this.#read(this.#aggregates.indexOf(part), method);
+  }
+
+  /** Emits the early returns for a group outside the `over` atoms, and for one without solutions. */
+  #defaults(): Lines {
+    const { parts, fallbacks } = this.#plan.head;
+    if (fallbacks.length === 0) return [];
+    const first = this.#aggregates.length;
+    const isEmpty = (number: number): string => `${this.#bag(number)}.count() == 0`;
+    const isOutside = fallbacks.map((_, number) => isEmpty(first + number));
+    const defaultOf = (part: Aggregate): Code =>
+      this.#read(first + fallbacks.findIndex((each) => parts[each.part] === part), 'min');
+    return [
+      `if ${isOutside.join(' || ')} { return Ok(None); }`,
+      `if ${isEmpty(0)} { return ${this.#fact(defaultOf)}; }`,
+    ];
+  }
+
   /** Emits the head fact of a group. `resultOf` gives the result of each aggregate. */
-  const fact = (resultOf: (part: Aggregate) => Code): string => {
-    const columns = parts.flatMap((part): readonly Code[] => {
-      if (part.kind !== 'aggregate') {
-        return [itemOf(rowCode('key', { types: keyTypes }), plain.indexOf(part))];
-      }
+  #fact(resultOf: (part: Aggregate) => Code): string {
+    const key = rowCode('key', { types: this.#keyTypes });
+    const columns = this.#plan.head.parts.flatMap((part): readonly Code[] => {
+      if (part.kind !== 'aggregate') return [itemOf(key, this.#keyParts.indexOf(part))];
       const result = resultOf(part);
       if (!isExtremum(part) || part.width === 1) return [result];
       return Array.from({ length: part.width }, (_, item) => itemOf(result, item));
     });
-    return `Ok(Some(${factOf(plan, columns.map(owned))}))`;
-  };
-  const update = (writer: JoinWriter, weight: string, key: readonly Expression[]): string => {
-    const codes = key.map((each) => writer.value(each));
-    keyTypes = codes.map(({ type }) => type);
-    return `let bags = groups.update(${tuple(codes.map(owned))}, ${weight});`;
-  };
-  return {
-    found: (writer, weight) => {
-      const group = update(
-        writer,
-        weight,
-        plain.map((part) => expressionOf(plan, part)),
-      );
-      const adds = aggregates.map((part, number) => {
-        const value = writer.value(expressionOf(plan, part));
-        bagTypes[number] = value.type;
-        if (isCounter) return `${bag(number)} += ${weight};`;
-        if (part.aggregate !== 'sum') return `${bag(number)}.add(${owned(value)}, ${weight});`;
-        const addend = part.width === 1 ? value : itemOf(value, 0);
-        return `${bag(number)}.add_to_sum(${owned(addend)}, ${owned(value)}, ${weight});`;
-      });
-      return writer.text([group, ...adds]);
-    },
-    domains: fallbacks.map(({ row }, number) => (writer, weight) => {
-      const group = update(writer, weight, row.slice(0, -1));
-      const value = writer.value(at(row, row.length - 1));
-      bagTypes[aggregates.length + number] = value.type;
-      const add = `${bag(aggregates.length + number)}.add(${owned(value)}, ${weight});`;
-      return writer.text([group, add]);
-    }),
-    around: () => {
-      const field = context.names.take(`${name} groups`);
-      const bags = tuple(
-        bagTypes.map((type) => (isCounter ? 'i32' : `Bag<${printRustType(type)}>`)),
-        true,
-      );
-      const type = `Groups<${rowType(keyTypes)}, ${bags}, ${headType(context, plan)}>`;
-      context.fields.push(`${field}: ${type} = Groups::default();`);
-      const isEmpty = (number: number): string => `${bag(number)}.count() == 0`;
-      const isOutside = fallbacks.map((_, number) => isEmpty(aggregates.length + number));
-      const defaults = () => [
-        `if ${isOutside.join(' || ')} { return Ok(None); }`,
-        `if ${isEmpty(0)} { return ${fact(fallback)}; }`,
-      ];
-      const method = isIncremental(context, plan) ? 'flush' : 'drain';
-      const head = [...(fallbacks.length > 0 ? defaults() : []), fact(computed)];
-      return {
-        before: [`let mut groups = db.${field}.open();`],
-        after: block(`groups.${method}(join, |key, bags|`, head, ');'),
-      };
-    },
-  };
+    return `Ok(Some(${factOf(this.#plan, columns.map(owned))}))`;
+  }
 }

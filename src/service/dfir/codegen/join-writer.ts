@@ -102,13 +102,14 @@ export class JoinWriter {
   step({ goal, isOld }: JoinStep): void {
     const view = isOld ? 'OLD' : 'NEW';
     const binding = goal.kind === 'test' ? bindingOf(goal, new Set(this.variables.keys())) : null;
-    const its: Goal = binding ?? goal;
-    if (its.kind === 'match') this.#match(its, view);
-    else if (its.kind === 'absent') this.absent(its, view);
-    else if (its.kind === 'test') this.test(this.emit(its.expression));
+    const next: Goal = binding ?? goal;
+    if (next.kind === 'match') this.#match(next, view);
+    else if (next.kind === 'absent') this.absent(next, view);
+    else if (next.kind === 'test') this.test(this.emit(next.expression));
     else {
-      const [known, value] = [this.variables.get(its.variable), this.emit(its.value)];
-      if (known === undefined) this.define(its.variable, value);
+      const known = this.variables.get(next.variable);
+      const value = this.emit(next.value);
+      if (known === undefined) this.define(next.variable, value);
       else this.test(comparison(known, '==', value));
     }
   }
@@ -186,20 +187,18 @@ export class JoinWriter {
   /** Looks up a count without a table. The planner has checked that its group is bound by now. */
   #countVotes({ args }: MatchGoal, { clause: { head }, votes }: Tally): void {
     const counted = head.parts.findIndex(({ kind }) => kind !== 'plain');
-    const given = new Map(
-      head.row.flatMap((each, column) =>
-        variablesOf(each).map(
-          (name) => [name, column === counted ? variable('#voter') : at(args, column)] as const,
-        ),
-      ),
-    );
+    const given = new Map<string, Expression>();
+    for (const [column, term] of head.row.entries()) {
+      for (const name of variablesOf(term)) {
+        given.set(name, column === counted ? variable('#voter') : at(args, column));
+      }
+    }
     const table = tableOf(this.context, votes.slot);
-    const its = votes.args.map((arg) => substitute(arg, given));
-    const { row, condition } = this.matches(table, its, []);
+    const voteArgs = votes.args.map((arg) => substitute(arg, given));
+    const { row, condition } = this.matches(table, voteArgs, []);
     const count = this.names.take('count');
-    this.line(
-      `let ${count} = ${this.#candidates(table, its, 'NEW')}.filter(|${row}| ${condition}).count() as i64;`,
-    );
+    const candidates = this.#candidates(table, voteArgs, 'NEW');
+    this.line(`let ${count} = ${candidates}.filter(|${row}| ${condition}).count() as i64;`);
     this.require(`${count} > 0`, `${count} == 0`);
     this.#bindOrTest(local(count, typeNamed('i64')), at(args, counted));
   }

@@ -27,6 +27,7 @@ import {
   type Lines,
   Names,
   paragraphs,
+  slice,
   stringLiteral,
   tuple,
 } from './rust-source.ts';
@@ -50,9 +51,9 @@ export function emitRole(
   );
   const flow = emitFlow(context, clauses);
   const link = emitHostLink(context, clauses);
-  const title = (text: string): Lines => [comment('//!', text.replace('ROLE', `\`${role.name}\``))];
+  const theRole = `the role \`${role.name}\``;
   const main = [
-    title('The dataflow of the role ROLE.'),
+    [comment('//!', `The dataflow of ${theRole}.`)],
     ['mod clauses;', 'mod faults;', 'mod state;'],
     ['use crate::functions;', 'use compart_flow::*;', 'use state::Tables;', 'use std::rc::Rc;'],
     block('pub fn engine(start: &Start) -> Engine', [
@@ -66,34 +67,16 @@ export function emitRole(
     ...Array.from(context.tables.values(), (each) => emitTable(context, each)).flat(),
     ...context.fields,
   ];
-  const uses = ['use super::*;'];
+  const submodule = (title: string, items: readonly Lines[]): Lines =>
+    paragraphs([[comment('//!', title)], ['use super::*;'], ...items]);
+  const joins = clauses.map(({ lines }) => lines);
+  const state = [block('tables!', fields), link];
+  const faultsTitle = `Decides whether a failed operation of ${theRole} is a fault.`;
   return new Map([
     ['mod.rs', paragraphs(main)],
-    [
-      'clauses.rs',
-      paragraphs([
-        title('The joins of the role ROLE.'),
-        uses,
-        ...clauses.map(({ lines }) => lines),
-      ]),
-    ],
-    [
-      'faults.rs',
-      paragraphs([
-        title('Decides whether a failed operation of the role ROLE is a fault.'),
-        uses,
-        ...searches,
-      ]),
-    ],
-    [
-      'state.rs',
-      paragraphs([
-        title('The tables of the role ROLE, and their link to the host.'),
-        uses,
-        block('tables!', fields),
-        link,
-      ]),
-    ],
+    ['clauses.rs', submodule(`The joins of ${theRole}.`, joins)],
+    ['faults.rs', submodule(faultsTitle, searches)],
+    ['state.rs', submodule(`The tables of ${theRole}, and their link to the host.`, state)],
   ]);
 }
 
@@ -108,23 +91,24 @@ function emitTable(context: RoleContext, table: Table): Lines {
   const { name, columns, types, kind, indexes, lead } = table;
   const source = at(context.plan.layout.names, table.slot);
   const cell = (row: string, column: number): Code => itemOf(rowCode(row, table), column);
-  const hashers = (keys: readonly (readonly number[])[]): string =>
-    `&[${keys.map((key) => `|row| ${emitHash(key.map((column) => cell('row', column)))}`).join(', ')}]`;
-  const doc = comment(
-    '///',
-    `\`${source}(${columns.map((each) => `${each.name}: ${printType(each.type)}`).join(', ')})\``,
-  );
+  const hasher = (key: readonly number[]): string => {
+    const cells = key.map((column) => cell('row', column));
+    return `|row| ${emitHash(cells)}`;
+  };
+  const hashers = (keys: readonly (readonly number[])[]): string => slice(keys.map(hasher));
+  const signature = columns.map((each) => `${each.name}: ${printType(each.type)}`).join(', ');
+  const doc = comment('///', `\`${source}(${signature})\``);
   const start = `${stringLiteral(source)}, Kind::${kind}`;
   if (!table.isLattice) {
     const shared = indexes.filter((index) => lead !== null && index.includes(lead)).length;
-    const its =
+    const leadOption =
       lead === null
         ? 'None'
         : `Some(Lead { column: ${columnReader(table, lead)}, indexes: ${shared} })`;
     return [
       doc,
       `${name}: Relation<${rowType(types)}> =`,
-      `    Relation::new(${start}, ${hashers(indexes)}, ${its});`,
+      `    Relation::new(${start}, ${hashers(indexes)}, ${leadOption});`,
     ];
   }
   const key = at(indexes, 0);
@@ -154,29 +138,37 @@ function emitTable(context: RoleContext, table: Table): Lines {
   ];
 }
 
-/** Emits the implementation of the trait `Role`. */
-function emitHostLink(context: RoleContext, clauses: readonly ClauseCode[]): Lines {
-  const { program, plan, tables, names, fields } = context;
-  const { layout } = plan;
-  const channelNumber = (name: string): number =>
-    program.channels.findIndex((each) => each.name === name);
-  const deliver = (pattern: string, slot: number, fact = 'decode(fact)'): Lines =>
+function channelNumber({ channels }: Program, name: string): number {
+  return channels.findIndex((each) => each.name === name);
+}
+
+/** Emits the `match` that inserts an input into its table. */
+function emitDelivery(context: RoleContext): Lines {
+  const { program, tables } = context;
+  const { layout } = context.plan;
+  const arm = (pattern: string, slot: number, fact = 'decode(fact)'): Lines =>
     tables.has(slot)
       ? [`Input::${pattern} => db.${tableOf(context, slot).name}.insert(${fact}),`]
       : [];
-  const inputs = [
-    ...Array.from(layout.channels, ([name, slot]) =>
-      deliver(`Message { channel: ${channelNumber(name)}, fact }`, slot),
-    ),
-    ...Array.from(layout.timers.values(), ({ slot }, timer) =>
-      deliver(`Timer { timer: ${timer} }`, slot, '()'),
-    ),
-    ...layout.sites.map(({ slot }, site) => deliver(`Expiry { site: ${site}, fact }`, slot)),
-  ];
+  const messages = [...layout.channels].flatMap(([name, slot]) =>
+    arm(`Message { channel: ${channelNumber(program, name)}, fact }`, slot),
+  );
+  const timers = [...layout.timers.values()].flatMap(({ slot }, timer) =>
+    arm(`Timer { timer: ${timer} }`, slot, '()'),
+  );
+  const expiries = layout.sites.flatMap(({ slot }, site) =>
+    arm(`Expiry { site: ${site}, fact }`, slot),
+  );
+  return block('match *input', [...messages, ...timers, ...expiries, '_ => {}']);
+}
+
+/** Emits the implementation of the trait `Role`. */
+function emitHostLink(context: RoleContext, clauses: readonly ClauseCode[]): Lines {
+  const { program, plan, names, fields } = context;
   const requests = program.channels.flatMap(({ from }, number) =>
     roleNamed(program, from)?.external ? [number] : [],
   );
-  const delays = layout.sites.map(({ source, slot }, site) => {
+  const delays = plan.layout.sites.map(({ source, slot }, site) => {
     const expired = tableOf(context, slot);
     const name = names.take(`${expired.name} delay`);
     fields.push(`${name}: Delay<${rowType(expired.types)}> = Delay::new(${site});`);
@@ -187,7 +179,7 @@ function emitHostLink(context: RoleContext, clauses: readonly ClauseCode[]): Lin
   });
   const sends = Array.from(context.outboxes.values(), (outbox) => {
     const { name, channel, types } = outbox;
-    const value = `Outbox::new(${channelNumber(channel.name)}, ${channel.flags.ordered})`;
+    const value = `Outbox::new(${channelNumber(program, channel.name)}, ${channel.flags.ordered})`;
     fields.push(`${name}: Outbox<${rowType(types)}> = ${value};`);
     return `db.${name}.flush(outcome, |row| ${emitRoute(context, outbox)});`;
   });
@@ -204,7 +196,7 @@ function emitHostLink(context: RoleContext, clauses: readonly ClauseCode[]): Lin
       block('fn context(&self) -> &Context', ['&self.context']),
       method('load_statics(&self, clients: u32)', emitStatics(context)),
       method('load_initial(&self, is_restart: bool)', emitInitialFacts(context)),
-      method('deliver(&self, input: &Input)', block('match *input', [...inputs.flat(), '_ => {}'])),
+      method('deliver(&self, input: &Input)', emitDelivery(context)),
       block('fn is_request(&self, channel: u16) -> bool', [
         `[${requests.join(', ')}].contains(&channel)`,
       ]),
@@ -238,7 +230,8 @@ function emitDurables(context: RoleContext): Lines {
     fields.push(`${disk}: Disk<${rowType(table.types)}> = Disk::default();`);
     const view = tables.get(stable);
     if (!plan.carried.has(slot)) return `visit(&(&db.${disk}, &db.${view?.name}, None));`;
-    return `visit(&(&db.${disk}, &${unmergedOf(table)}, ${view ? `Some(&db.${view.name})` : 'None'}));`;
+    const viewOption = view ? `Some(&db.${view.name})` : 'None';
+    return `visit(&(&db.${disk}, &${unmergedOf(table)}, ${viewOption}));`;
   });
 }
 
@@ -310,7 +303,8 @@ function emitRoute(context: RoleContext, outbox: Outbox): string {
   const { columns, route, to } = outbox.channel;
   const { parts } = defined(roleNamed(program, to), 'a role');
   const count = parts === null ? 1 : constantIn(program, parts);
-  if (count === 1 || route.length === 0) return count === 1 ? 'Some(0)' : 'None';
+  if (count === 1) return 'Some(0)';
+  if (route.length === 0) return 'None';
   const variables = new Map(
     columns.map(({ name }, column) => [name, itemOf(rowCode('row', outbox), column)]),
   );

@@ -87,3 +87,7 @@ export class Names {
     return new Names(this.#taken);
   }
 }
+
+export function slice(items: readonly string[]): string {
+  return `&[${items.join(', ')}]`;
+}
