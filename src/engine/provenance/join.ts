@@ -79,29 +79,15 @@ export function* extensions(
 ): Generator<Valuation> {
   const current = propagate(node, start);
   if (current.failed !== undefined) return yield current;
-  // The atom about which most is known goes first, so a dead end concerns the fact in question.
-  const [next] = current.rest
-    .flatMap((literal) => {
-      if (!('atom' in literal) || literal.kind === 'negated') return [];
-      const slot = node.slotOf(literal);
-      const row = node.unifier.rowOf(literal.atom.args, current.bindings);
-      const given = literal.atom.args.map((arg, column) =>
-        'value' in arg ? null : (row[column] ?? null),
-      );
-      const data = specificity(given, at(node.layout.columns, slot));
-      const selectivity = 2 * row.filter(isValue).length + Number(node.code.isEvent[slot]);
-      return [{ literal, slot, row, data, selectivity }];
-    })
-    .sort((a, b) => b.data - a.data || b.selectivity - a.selectivity);
+  const next = nextAtom(node, current);
   if (next === undefined) return yield finish(node, current);
-  const { literal, slot } = next;
+  const { literal, slot, row } = next;
   const rest = current.rest.filter((each) => each !== literal);
+  const timeline = overlay?.(literal, slot) ?? at(node.timelines, slot);
   let isDeadEnd = true;
-  for (const entry of (overlay?.(literal, slot) ?? at(node.timelines, slot)).find(
-    next.row,
-    current.ticks,
-  )) {
-    const [bindings, deferred] = [new Map(current.bindings), [...current.deferred]];
+  for (const entry of timeline.find(row, current.ticks)) {
+    const bindings = new Map(current.bindings);
+    const deferred = [...current.deferred];
     if (!node.unifier.unify(literal.atom.args, entry.fact, bindings, deferred)) continue;
     isDeadEnd = false;
     const matched = [...current.matched, { literal, slot, fact: entry.fact }];
@@ -109,6 +95,22 @@ export function* extensions(
     yield* extensions(node, { bindings, deferred, matched, ticks, rest }, overlay);
   }
   if (isDeadEnd) yield { ...current, failed: literal };
+}
+
+/** Picks the atom about which most is known, so that a dead end concerns the fact in question. */
+function nextAtom(node: ReplayedNode, { rest, bindings }: Valuation) {
+  const candidates = rest.flatMap((literal) => {
+    if (!('atom' in literal) || literal.kind === 'negated') return [];
+    const slot = node.slotOf(literal);
+    const row = node.unifier.rowOf(literal.atom.args, bindings);
+    const withoutConstants = literal.atom.args.map((arg, column) =>
+      'value' in arg ? null : (row[column] ?? null),
+    );
+    const data = specificity(withoutConstants, at(node.layout.columns, slot));
+    const selectivity = 2 * row.filter(isValue).length + Number(node.code.isEvent[slot]);
+    return [{ literal, slot, row, data, selectivity }];
+  });
+  return candidates.sort((a, b) => b.data - a.data || b.selectivity - a.selectivity)[0];
 }
 
 /** Passes what is known through the equations, and tests the conditions that can be evaluated. */
@@ -166,7 +168,8 @@ function finish(node: ReplayedNode, valuation: Valuation): Valuation {
     const blockers = at(node.timelines, node.slotOf(literal)).find(row, ticks);
     const left = blockers.reduce((free, each) => difference(free, each.ticks), ticks);
     if (left.length === 0) return { ...valuation, ticks, rest, failed: literal };
-    [ticks, rest] = [left, rest.slice(1)];
+    ticks = left;
+    rest = rest.slice(1);
   }
   return { ...valuation, ticks, rest };
 }
@@ -224,12 +227,15 @@ export function firings(
   const defaults = plan.fallbacks.map(({ over, row }) =>
     solve([{ kind: 'atom', atom: over }], row),
   );
-  return (plan.shape === 'index' ? ranked(plan, rows) : aggregated(clause.head, rows, defaults))
-    .filter(([fact]) => matches(head, fact))
-    .map(([fact, used]) => ({ clause, fact, solutions: used.map(({ solution }) => solution) }));
+  const folded =
+    plan.shape === 'index' ? ranked(plan, rows) : aggregated(clause.head, rows, defaults);
+  return folded
+    .filter(({ fact }) => matches(head, fact))
+    .map(({ fact, used }) => ({ clause, fact, solutions: used.map(({ solution }) => solution) }));
 }
 
-type Folded = readonly (readonly [Fact, readonly Solved[]])[];
+/** Head facts, each with the rows that it rests on. */
+type Folded = readonly { readonly fact: Fact; readonly used: readonly Solved[] }[];
 
 /** A rank rests on its own row and on the smaller ones. */
 function ranked({ parts }: HeadPlan, rows: readonly Solved[]): Folded {
@@ -237,10 +243,8 @@ function ranked({ parts }: HeadPlan, rows: readonly Solved[]): Folded {
   const rankedBy = ({ row }: Solved): Fact => row.slice(from, from + width);
   return rows.map((own) => {
     const smaller = rows.filter((other) => compareFacts(rankedBy(other), rankedBy(own)) < 0);
-    return [
-      own.row.toSpliced(from, width, distinctSorted(smaller.map(rankedBy)).length),
-      [own, ...smaller],
-    ];
+    const rank = distinctSorted(smaller.map(rankedBy)).length;
+    return { fact: own.row.toSpliced(from, width, rank), used: [own, ...smaller] };
   });
 }
 
@@ -264,6 +268,7 @@ function aggregated(
       (one) => selects && equalValues(headFacts(plan, setOf([one]), [], asUndefined), [fact]),
     );
     const over = defaults.flat().filter(({ row }) => matches(key, row));
-    return [fact, [...(witness === undefined ? group : [witness]), ...over]];
+    const deciding = witness === undefined ? group : [witness];
+    return { fact, used: [...deciding, ...over] };
   });
 }

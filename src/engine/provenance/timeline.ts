@@ -40,14 +40,13 @@ export function intersection(a: Ticks, b: Ticks): Ticks {
 }
 
 export function difference(a: Ticks, b: Ticks): Ticks {
-  const gaps = [{ to: -1 }, ...b].map(({ to }, index) => ({
-    from: to + 1,
-    to: (b[index]?.from ?? Infinity) - 1,
-  }));
-  return intersection(
-    a,
-    gaps.filter(({ from, to }) => from <= to),
-  );
+  const gaps: Interval[] = [];
+  let start = 0;
+  for (const { from, to } of b) {
+    if (start < from) gaps.push({ from: start, to: from - 1 });
+    start = to + 1;
+  }
+  return intersection(a, [...gaps, { from: start, to: Infinity }]);
 }
 
 export interface Entry {

@@ -190,17 +190,12 @@ class Search {
     needed: Ticks | null,
   ): readonly Obstacle[] {
     const fact = node.print(slot, row);
+    const attempts = (clauses: readonly Clause[], when: Ticks): readonly Obstacle[] =>
+      clauses.flatMap((clause) => this.#attempt({ node, clause, row, fact }, when));
     const before = ticks !== needed ? ticks : only(lastOf(ticks) - 1);
-    const next =
-      lastOf(before) < 0
-        ? []
-        : node.clausesOf(slot, 'next').filter(({ written }) => written === 'clause');
-    const causes = [
-      ...node
-        .clausesOf(slot, 'now')
-        .flatMap((clause) => this.#attempt({ node, clause, row, fact }, ticks)),
-      ...next.flatMap((clause) => this.#attempt({ node, clause, row, fact }, before)),
-    ];
+    const next = node.clausesOf(slot, 'next').filter(({ written }) => written === 'clause');
+    const causes = [...attempts(node.clausesOf(slot, 'now'), ticks)];
+    if (lastOf(before) >= 0) causes.push(...attempts(next, before));
     const key = node.keyOf(slot, row);
     const timeline = at(node.timelines, slot);
     const other = timeline.find(key, needed === null ? ticks : only(lastOf(needed))).at(-1);
@@ -262,22 +257,20 @@ class Search {
       return clause.kind === 'next' ? interruption(node, tick, this.#deadline) : null;
     }
     const group = node.unifier.rowOf(headRow(clause.head), solution.bindings);
-    const others = firings(node, clause, group, tick).map(({ fact }) =>
+    const results = firings(node, clause, group, tick).flatMap(({ fact }) =>
       fact.filter((_, column) => group[column] === null),
     );
+    const printed = results.map((each) => printPattern(each)).join(', ');
     return {
       kind: 'differs',
       ...node.at(tick),
-      note: `the aggregate was ${others
-        .flat()
-        .map((each) => printPattern(each))
-        .join(', ')}`,
+      note: `the aggregate was ${printed}`,
       causes: () => this.#missingRows(node, clause, group, tick),
     };
   }
 
   #failure(node: ReplayedNode, valuation: Valuation, failed: Literal): Finding {
-    const { bindings, matched, ticks } = valuation;
+    const { bindings, ticks } = valuation;
     if (!('atom' in failed)) return this.#falseCondition(node, valuation, failed);
     const slot = node.slotOf(failed);
     const row = node.unifier.rowOf(failed.atom.args, bindings);
@@ -332,14 +325,7 @@ class Search {
       };
     }
     const { fact, from, to } = nearest(entries, tick);
-    const others = matched.filter((each) => !['member', 'static'].includes(node.kindOf(each.slot)));
-    const during = printTicks(at(ticks, ticks.length - 1).from, tick);
-    const never =
-      this.#deadline === Infinity ? 'never' : `up to ${printTime(this.#deadline)} never`;
-    const needed =
-      others.length === 0
-        ? `not in ${during}`
-        : `${never} together with ${others.map((each) => node.print(each.slot, each.fact)).join(' and ')} (${during})`;
+    const needed = this.#printNeed(node, valuation);
     return {
       kind: 'timing',
       ...node.at(tick),
@@ -347,6 +333,17 @@ class Search {
       causes: () => (isChannel ? lost() : search.#notThen(node, slot, row, tick)),
       evidence: () => [this.#why.held(node, slot, fact, from)],
     };
+  }
+
+  /** Says when, and together with which facts, a valuation needed its missing premise. */
+  #printNeed(node: ReplayedNode, { matched, ticks }: Valuation): string {
+    const { from, to } = at(ticks, ticks.length - 1);
+    const during = printTicks(from, to);
+    const others = matched.filter(({ slot }) => !['member', 'static'].includes(node.kindOf(slot)));
+    if (others.length === 0) return `not in ${during}`;
+    const facts = others.map(({ slot, fact }) => node.print(slot, fact)).join(' and ');
+    const limit = this.#deadline === Infinity ? '' : `up to ${printTime(this.#deadline)} `;
+    return `${limit}never together with ${facts} (${during})`;
   }
 
   #falseCondition(
@@ -513,14 +510,12 @@ class Search {
 function closest(node: ReplayedNode, start: Valuation): Valuation {
   const distance = ({ rest, failed }: Valuation): number =>
     failed === undefined ? -1 : rest.length;
+  const isCloser = (a: Valuation, b: Valuation): boolean =>
+    distance(a) === distance(b) ? lastOf(a.ticks) > lastOf(b.ticks) : distance(a) < distance(b);
   let best: Valuation | undefined;
   let tried = 0;
   for (const each of extensions(node, start)) {
-    if (
-      best === undefined ||
-      (distance(best) - distance(each) || lastOf(each.ticks) - lastOf(best.ticks)) > 0
-    )
-      best = each;
+    if (best === undefined || isCloser(each, best)) best = each;
     if (++tried === valuationsMax) break;
   }
   return defined(best, 'a join has a solution or a dead end');
@@ -572,28 +567,21 @@ function nearest(
 /** Returns what kept the next tick from following this one, or null. */
 function interruption(node: ReplayedNode, tick: number, deadline: number): Finding | null {
   const crash = node.log.crashes.find(({ before }) => before === tick + 1);
+  const finding = (kind: Finding['kind'], note: string): Finding => ({
+    kind,
+    ...node.at(tick),
+    note,
+  });
   if (crash !== undefined && crash.at > deadline)
-    return {
-      kind: 'timing',
-      ...node.at(tick),
-      note: `the process took no further tick by ${printTime(deadline)}`,
-    };
-  if (crash !== undefined)
-    return {
-      kind: 'crashed',
-      ...node.at(tick),
-      note: `it was not on disk when ${node.name} crashed at ${printTime(crash.at)}`,
-    };
+    return finding('timing', `the process took no further tick by ${printTime(deadline)}`);
+  if (crash !== undefined) {
+    const time = printTime(crash.at);
+    return finding('crashed', `it was not on disk when ${node.name} crashed at ${time}`);
+  }
+  if (tick !== lastOf(node.always)) return null;
   const { fault } = node.log;
-  if (fault !== undefined && tick === lastOf(node.always))
-    return {
-      kind: 'failed',
-      ...node.at(tick),
-      note: `${node.name} failed after this tick: ${fault}`,
-    };
-  return tick === lastOf(node.always)
-    ? { kind: 'no-input', ...node.at(tick), note: 'the process took no further tick' }
-    : null;
+  if (fault === undefined) return finding('no-input', 'the process took no further tick');
+  return finding('failed', `${node.name} failed after this tick: ${fault}`);
 }
 
 function fateOf({ loss, to }: LoggedMessage): string {

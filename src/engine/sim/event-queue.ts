@@ -3,6 +3,7 @@
  * with equal times by the order in which they were scheduled.
  */
 import TinyQueue from 'tinyqueue';
+import { defined } from '../../base/assert.ts';
 import type { Channel } from '../../language/ir/program.ts';
 import type { Fact } from '../exec/value.ts';
 import type { Address } from './deployment.ts';
@@ -91,8 +92,10 @@ export class EventQueue {
   /** Drops all present and future events of these kinds. */
   cancel(kinds: readonly SimulationEvent['kind'][]): void {
     this.#cancelled = kinds;
-    const scheduled = Array.from({ length: this.#queue.length }, () => this.#queue.pop() ?? []);
-    for (const { at, event } of scheduled.flat()) this.at(at, event);
+    // The heap cannot delete, so it is emptied and filled again. `at` skips the cancelled kinds.
+    const scheduled: ScheduledEvent[] = [];
+    while (this.#queue.length > 0) scheduled.push(defined(this.#queue.pop(), 'an event'));
+    for (const { at, event } of scheduled) this.at(at, event);
   }
 
   /** Returns the next event without advancing the clock, or null if the queue is empty. */

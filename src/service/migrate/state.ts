@@ -243,8 +243,10 @@ function distribute(target: Side, state: OriginalState): Result<Images, string> 
     }
     defined(images.get(node.name), 'a node with a store has a disk')[store.index] = facts;
   }
-  const [lost] = [...unplaced].find(([, { facts }]) => facts.size > 0) ?? [];
-  return lost === undefined ? ok(images) : err(`the target has no place for the facts of ${lost}`);
+  for (const [name, { facts }] of unplaced) {
+    if (facts.size > 0) return err(`the target has no place for the facts of ${name}`);
+  }
+  return ok(images);
 }
 
 /** Compiles the function from a fact to its partition, which is null if the key is undefined. */

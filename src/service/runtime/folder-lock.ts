@@ -39,20 +39,30 @@ export function lockHolder(folder: string): number | null {
 }
 
 function locksIn(folder: string): readonly Lock[] {
-  return (existsSync(folder) ? readdirSync(folder) : []).flatMap((name) => {
-    const [, digits, start = ''] = /^lock-(\d+)-(\d*)$/.exec(name) ?? [];
-    if (digits === undefined) return [];
-    const pid = Number(digits);
-    // A restarted container or machine uses the same process ids again.
-    const isHeld = isRunning(pid) && [start, ''].includes(startOf(pid));
+  if (!existsSync(folder)) return [];
+  return readdirSync(folder).flatMap((name) => {
+    const owner = /^lock-(?<id>\d+)-(?<start>\d*)$/.exec(name)?.groups;
+    if (owner === undefined) return [];
+    const { id, start } = owner;
+    const pid = Number(id);
+    const isHeld = isRunning(pid) && mayHaveStartedAt(pid, start);
     return [{ file: join(folder, name), pid, isHeld }];
   });
+}
+
+/** A restarted container or machine uses the same process ids again, but not the start times. */
+function mayHaveStartedAt(pid: number, recorded: string | undefined): boolean {
+  const actual = startOf(pid);
+  const isUnknown = actual === '';
+  return isUnknown || actual === recorded;
 }
 
 /** Returns the time at which a process started, in clock ticks, or `''` if the system has no /proc. */
 function startOf(pid: number): string {
   const stat = readOrEmpty(`/proc/${pid}/stat`);
-  return stat.slice(stat.lastIndexOf(')')).split(' ')[20] ?? '';
+  // Field 2 is the command in parentheses, which may contain spaces. Field 22 is the start time.
+  const fieldsFromSecond = stat.slice(stat.lastIndexOf(')')).split(' ');
+  return fieldsFromSecond[22 - 2] ?? '';
 }
 
 function readOrEmpty(file: string): string {

@@ -106,15 +106,10 @@ function sampleExplanations(
   const awaited = history
     .filter(({ kind, command }) => kind === 'send' && unanswered.includes(command ?? -1))
     .flatMap(({ channel, client, command }) => {
-      const { until } =
-        program.workload?.commands.find(({ send }) => send.relation === channel) ?? {};
-      return until
-        ? print(
-            until.relation,
-            client,
-            until.args.map((arg) => (printExpression(arg) === 'id' ? command : null)),
-          )
-        : [];
+      const sent = program.workload?.commands.find(({ send }) => send.relation === channel);
+      if (!sent?.until) return [];
+      const reply = sent.until.args.map((arg) => (printExpression(arg) === 'id' ? command : null));
+      return [print(sent.until.relation, client, reply)];
     });
   const messages = (test: (message: LoggedMessage) => boolean): readonly string[] =>
     log.messages.filter(test).map(({ channel, to, fact }) => print(channel, to, fact));
@@ -127,17 +122,9 @@ function sampleExplanations(
       .slice(0, questionsMax)
       .map(parse)
       .flatMap((query) => (query.kind === 'ok' ? explain(question, query.value, stepsMax) : []));
-  return [
-    ...ask('why-not', awaited),
-    ...ask(
-      'why',
-      messages(({ to, reads }) => reads.length > 0 && !log.processes.has(to)),
-    ),
-    ...ask(
-      'why-not',
-      messages(({ loss }) => loss !== null).filter((each) => !arrived.has(each)),
-    ),
-  ];
+  const replies = messages(({ to, reads }) => reads.length > 0 && !log.processes.has(to));
+  const lost = messages(({ loss }) => loss !== null).filter((each) => !arrived.has(each));
+  return [...ask('why-not', awaited), ...ask('why', replies), ...ask('why-not', lost)];
 }
 
 const texts = z.array(z.string());

@@ -48,12 +48,10 @@ const requestsOf = memoized((flow: Dataflow): ReadonlyMap<Stream, Request | null
     changed = false;
     for (const producer of producers) {
       if (flow.readBy(producer).some((each) => each.isEvent && !found.has(each))) continue;
-      const [before, own] = [found.get(producer.target), derive(flow, producer, found)];
-      const after = checked(
-        flow,
-        producer.target,
-        before === undefined ? own : common(before, own),
-      );
+      const before = found.get(producer.target);
+      const own = derive(flow, producer, found);
+      const combined = before === undefined ? own : common(before, own);
+      const after = checked(flow, producer.target, combined);
       changed ||= text(before) !== text(after);
       found.set(producer.target, after);
     }
@@ -78,10 +76,8 @@ function identifies(
   { channel, uses }: Request,
   columns: readonly number[],
 ): boolean {
-  const determined = flow.determined(
-    channel,
-    columns.filter((column) => column >= 0),
-  );
+  const copied = columns.filter((column) => column >= 0);
+  const determined = flow.determined(channel, copied);
   return uses.every((column) => determined.has(column));
 }
 
@@ -112,13 +108,11 @@ function derive(
   for (const main of reads.filter(({ event }) => required.includes(event))) {
     const copyOf = (term: Expression | undefined): number =>
       main.copies.find((copy, at) => copy >= 0 && sameTerm(main.event.args[at], term)) ?? -1;
-    const isSameMessage = (other: typeof main): boolean =>
-      other.channel === main.channel &&
-      identifies(
-        flow,
-        other,
-        other.copies.filter((copy, at) => copyOf(other.event.args[at]) === copy),
-      );
+    const isSameMessage = (other: typeof main): boolean => {
+      if (other.channel !== main.channel) return false;
+      const shared = other.copies.filter((copy, at) => copyOf(other.event.args[at]) === copy);
+      return identifies(flow, other, shared);
+    };
     if (!reads.every((other) => other === main || isSameMessage(other))) continue;
     const uses = [...new Set(reads.flatMap((each) => each.uses))];
     const copies = groupColumns(producer)

@@ -14,13 +14,11 @@ export function inequalitiesOf(condition: Expression): readonly Inequality[] {
   const { test, holds } = signed(condition);
   if (test.kind !== 'binary') return [];
   const { operator, left, right } = test;
-  if (operator === '<') return [holds ? [binary(left, '+', int(1)), right] : [right, left]];
-  return operator === '==' && holds
-    ? [
-        [left, right],
-        [right, left],
-      ]
-    : [];
+  const atMost: Inequality = [left, right];
+  const atLeast: Inequality = [right, left];
+  const below: Inequality = [binary(left, '+', int(1)), right];
+  if (operator === '<') return holds ? [below] : [atLeast];
+  return operator === '==' && holds ? [atMost, atLeast] : [];
 }
 
 /** Maps each non-linear subterm of `high - low` to its factor, and `''` to the constant. */

@@ -75,6 +75,20 @@ interface Origin {
   readonly goal: readonly Expression[];
 }
 
+/** A search backwards from a clause, through the clauses that derive its premises. */
+interface OriginSearch {
+  /** Expresses the goal in the columns of a clause's head. Returns null if that is impossible. */
+  readonly goalOf: (head: readonly Expression[]) => readonly Expression[] | null;
+  readonly test: (origin: Origin) => boolean;
+  readonly depth: number;
+  /** The member that runs the clause. By default, it may be any. */
+  readonly member?: Expression | undefined;
+}
+
+function mentions(terms: readonly Expression[], test: (sub: Expression) => boolean): boolean {
+  return terms.some((each) => hasSubterm(each, test));
+}
+
 class Spread {
   readonly #flow: Dataflow;
   readonly #state: Stream;
@@ -89,80 +103,65 @@ class Spread {
   }
 
   isCopy(producer: Producer): boolean {
-    return this.#allOrigins(
-      producer,
-      (head) => head,
-      (origin) => this.#isHeld(origin),
-      0,
-    );
+    const test = (origin: Origin): boolean => this.#isHeld(origin);
+    return this.#allOrigins(producer, { goalOf: (head) => head, test, depth: 0 });
   }
 
   isShared(producer: Producer): boolean {
     const test = (origin: Origin): boolean => this.#isHeld(origin) || this.#reachesAll(origin);
-    return this.#allOrigins(producer, (head) => head, test, 0);
+    return this.#allOrigins(producer, { goalOf: (head) => head, test, depth: 0 });
   }
 
   /** Checks that the tick of a clause passes the test, or else every tick that can lead to it. */
-  #allOrigins(
-    { role, clause: { id } }: Producer,
-    goalOf: (head: readonly Expression[]) => readonly Expression[] | null,
-    test: (origin: Origin) => boolean,
-    depth: number,
-    member?: Expression,
-  ): boolean {
+  #allOrigins({ role, clause: { id } }: Producer, search: OriginSearch): boolean {
+    const { goalOf, test, depth, member } = search;
     const clause = elementwiseClauses(role).get(id);
     if (clause === undefined) return true;
+    if (depth > depthMax || this.#origins++ > originsMax) return false;
     const element = collectedBy(clause);
-    if (
-      depth > depthMax ||
-      this.#origins++ > originsMax ||
-      (isAggregating(clause) && element === null)
-    )
-      return false;
+    if (isAggregating(clause) && element === null) return false;
     const columns = headColumns(clause).map((each) =>
       element && each.kind === 'wildcard' ? call(COLLECTED, element) : each,
     );
     const members = member ? [member] : memberTerms(this.#flow, role.name, this.#isGeneric);
-    return members.slice(0, this.#isGeneric ? 1 : undefined).every((me) => {
+    const representatives = this.#isGeneric ? members.slice(0, 1) : members;
+    return representatives.every((me) => {
       const instance = this.#unknowns.instance(clause.body, me);
       const goal = goalOf(columns.map(instance.term));
-      const mentions = (is: (sub: Expression) => boolean) =>
-        goal?.some((each) => hasSubterm(each, is));
       // A default has no valuation, so only an element of a list says anything about the body.
-      if (goal === null || mentions((sub) => isCallOf(COLLECTED, sub))) return false;
-      if (
-        element !== null &&
-        !goalOf(headColumns(clause))
-          ?.flatMap(listsIn)
-          .some(({ kind }) => kind === 'wildcard')
-      )
-        return false;
-      const lists = goal.flatMap(listsIn);
-      const conditions = [...instance.conditions, ...lists.map(nonEmpty)];
-      if (test({ tick: this.#tick(role, me, { ...instance, conditions }), goal })) return true;
-      return [...instance.present, ...instance.stored].some((fact) => {
-        const source = this.#flow.at(role, fact.relation);
-        const isRemote = source.channel !== null;
-        // One generic sender stands for all only as long as the fact does not name the receiver.
-        if (isRemote && this.#isGeneric && mentions((sub) => sameTerm(sub, me))) return false;
-        const before = (head: readonly Expression[]): readonly Expression[] | null => {
-          // Two enumerations need not take the same element.
-          if (lists.length > 0 && head.flatMap(listsIn).length > 0) return null;
-          const inHead = (sub: Expression) =>
-            sub.kind === 'variable'
-              ? head[fact.args.findIndex((arg) => sameTerm(arg, sub))]
-              : undefined;
-          return goal.map((each) => replaced(each, inHead));
-        };
-        return (
-          new Set(lists.map(termKey)).size <= 1 &&
-          this.#passesOn(source, fact, goal) &&
-          source.producers.every((each) =>
-            this.#allOrigins(each, before, test, depth + 1, isRemote ? undefined : me),
-          )
-        );
-      });
+      if (goal === null || mentions(goal, (sub) => isCallOf(COLLECTED, sub))) return false;
+      if (element !== null) {
+        const enumerated = goalOf(headColumns(clause))?.flatMap(listsIn) ?? [];
+        if (!enumerated.some(({ kind }) => kind === 'wildcard')) return false;
+      }
+      const conditions = [...instance.conditions, ...goal.flatMap(listsIn).map(nonEmpty)];
+      const origin = { tick: this.#tick(role, me, { ...instance, conditions }), goal };
+      if (test(origin)) return true;
+      const premises = [...instance.present, ...instance.stored];
+      return premises.some((fact) => this.#allOriginsOfPremise(origin, fact, search));
     });
+  }
+
+  /** Continues a search in the clauses that derive one premise of a tick. */
+  #allOriginsOfPremise({ tick, goal }: Origin, fact: Atom, { test, depth }: OriginSearch): boolean {
+    const source = this.#flow.at(tick.role, fact.relation);
+    const isRemote = source.channel !== null;
+    // One generic sender stands for all only as long as the fact does not name the receiver.
+    if (isRemote && this.#isGeneric && mentions(goal, (sub) => sameTerm(sub, tick.me)))
+      return false;
+    const lists = goal.flatMap(listsIn);
+    if (new Set(lists.map(termKey)).size > 1 || !this.#passesOn(source, fact, goal)) return false;
+    const goalOf: OriginSearch['goalOf'] = (head) => {
+      // Two enumerations need not take the same element.
+      if (lists.length > 0 && head.flatMap(listsIn).length > 0) return null;
+      const inHead = (sub: Expression) =>
+        sub.kind === 'variable'
+          ? head[fact.args.findIndex((arg) => sameTerm(arg, sub))]
+          : undefined;
+      return goal.map((each) => replaced(each, inHead));
+    };
+    const deeper = { goalOf, test, depth: depth + 1, member: isRemote ? undefined : tick.me };
+    return source.producers.every((each) => this.#allOrigins(each, deeper));
   }
 
   /** Checks that the goal is the merge of what each derivation of `fact` contributes to it. */
@@ -200,7 +199,8 @@ class Spread {
     const missing = new Set(
       memberTerms(this.#flow, this.#state.role.name, this.#isGeneric).map(termKey),
     );
-    const [ticks, seen] = [[first], new Set<string>()];
+    const ticks = [first];
+    const seen = new Set<string>();
     for (let index = 0; index < Math.min(ticks.length, ticksMax); index++) {
       const tick = at(ticks, index);
       const result = evaluateTick(this.#flow, tick);
@@ -287,7 +287,7 @@ class Spread {
       kind === 'relation' &&
       mergesAlike &&
       initial.length === 0 &&
-      producers.every((each) => this.#allOrigins(each, reordered, test, 0))
+      producers.every((each) => this.#allOrigins(each, { goalOf: reordered, test, depth: 0 }))
     );
   }
 

@@ -81,6 +81,20 @@ class Knowledge {
     return pattern.relation === fact.relation && covers(resolved(pattern), resolved(fact));
   }
 
+  /**
+   * Returns a copy in which `pattern` takes the values of `target`. Only unknowns younger than
+   * `oldest` get a value, so that nothing new is assumed about the others.
+   */
+  matching(pattern: Atom, target: Atom, oldest: string): Knowledge {
+    const after = this.copy();
+    for (const [column, arg] of pattern.args.entries()) {
+      const own = after.resolve(arg);
+      if (own.kind === 'variable' && own.name > oldest)
+        after.equate(own, target.args[column] ?? WILDCARD);
+    }
+    return after;
+  }
+
   /** Records an equality by defining the younger unknown. Other equalities are forgotten. */
   equate(one: Expression, other: Expression): void {
     const [a, b] = [this.resolve(one), this.resolve(other)];
@@ -291,18 +305,8 @@ export class Seals {
       const { present, absent: lacking, conditions, term } = this.#unknowns.instance(clause.body);
       const [lacked] = lacking;
       if (lacking.length !== 1 || lacked?.relation !== fact.relation) return [];
-      // Chooses values for the variables of the clause only, so that nothing new is assumed.
-      const matched = (before: Knowledge, pattern: Atom, target: Atom): Knowledge => {
-        const after = before.copy();
-        for (const [column, arg] of pattern.args.entries()) {
-          const own = after.resolve(arg);
-          if (own.kind === 'variable' && own.name > oldest)
-            after.equate(own, target.args[column] ?? WILDCARD);
-        }
-        return after;
-      };
       const head = atom(absent.relation, groupColumns(producer).map(term));
-      let choices = [matched(matched(known, head, absent), lacked, fact)];
+      let choices = [known.matching(head, absent, oldest).matching(lacked, fact, oldest)];
       for (const each of present) {
         const { kind } = this.#stream(each);
         if (kind === 'members' && roleNamed(this.#flow.program, each.relation)?.external === false)
@@ -311,7 +315,7 @@ export class Seals {
         const candidates = held.filter(({ relation }) => relation === each.relation);
         choices = choices.flatMap((choice) =>
           candidates.flatMap((candidate) => {
-            const next = matched(choice, each, candidate);
+            const next = choice.matching(each, candidate, oldest);
             return next.covers(each, candidate) ? [next] : [];
           }),
         );

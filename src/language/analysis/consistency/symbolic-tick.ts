@@ -113,13 +113,9 @@ class Evaluator {
       );
     for (const fact of present) this.#facts.set(printAtom(fact), fact);
     for (const { relation, args } of role.initial) {
-      if (this.#flow.at(role, relation).isPersisted)
-        add(
-          atom(
-            relation,
-            args.map((arg) => this.#term(arg)),
-          ),
-        );
+      if (!this.#flow.at(role, relation).isPersisted) continue;
+      const terms = args.map((arg) => this.#term(arg));
+      add(atom(relation, terms));
     }
     for (let round = 0; round < roundsMax; round++) {
       const factsBefore = this.#facts.size;
@@ -127,7 +123,8 @@ class Evaluator {
       for (const { fact } of derive('now')) add(fact);
       if (this.#facts.size === factsBefore) break;
     }
-    const [next, sent] = [derive('next').map(({ fact }) => fact), derive('send')];
+    const next = derive('next').map(({ fact }) => fact);
+    const sent = derive('send');
     return { facts: [...this.#facts.values()], next, sent, undecided: this.#undecided };
   }
 
@@ -209,13 +206,13 @@ class Evaluator {
 
   #match(args: readonly Expression[], fact: Atom, before: Valuation): readonly Valuation[] {
     const values = new Map(before);
-    const matches = fact.args.every((value, column) => {
+    for (const [column, value] of fact.args.entries()) {
       const arg = args[column];
-      if (arg === undefined || arg.kind === 'wildcard') return true;
+      if (arg === undefined || arg.kind === 'wildcard') continue;
       if (arg.kind === 'variable' && !values.has(arg.name)) values.set(arg.name, value);
-      return sameTerm(this.#folded(this.#term(arg, values)), this.#folded(value));
-    });
-    return matches ? [values] : [];
+      if (!sameTerm(this.#folded(this.#term(arg, values)), this.#folded(value))) return [];
+    }
+    return [values];
   }
 
   /** Evaluates a term if it is a known integer. */

@@ -59,15 +59,14 @@ export async function loadLayoutEngine(): Promise<void> {
 
 const margin = 14;
 
-export function layOut(
+/** Prints a graph in the DOT language. Nodes, edges and groups are named by their positions. */
+function printDot(
   nodes: readonly LayoutNode[],
   edges: readonly LayoutEdge[],
+  groups: readonly { readonly members: readonly LayoutNode[] }[],
   direction: 'TB' | 'LR',
-): Layout {
+): string {
   const numbers = new Map(nodes.map(({ id }, at) => [id, at]));
-  const groups = [...groupBy(nodes, ({ group }) => group)].flatMap(([name, members]) =>
-    name === undefined ? [] : [{ name, members }],
-  );
   const source = nodes.findIndex(({ isSource }) => isSource);
   // A back edge is laid out in reverse, so it enters the node that it comes from.
   const withoutLoops = edges.filter(({ from, to }) => from !== to);
@@ -103,7 +102,19 @@ export function layOut(
     }),
     '}',
   ];
-  const text = defined(engine, 'the engine is loaded').layout(lines.join('\n'), 'json');
+  return lines.join('\n');
+}
+
+export function layOut(
+  nodes: readonly LayoutNode[],
+  edges: readonly LayoutEdge[],
+  direction: 'TB' | 'LR',
+): Layout {
+  const groups = [...groupBy(nodes, ({ group }) => group)].flatMap(([name, members]) =>
+    name === undefined ? [] : [{ name, members }],
+  );
+  const dot = printDot(nodes, edges, groups, direction);
+  const text = defined(engine, 'the engine is loaded').layout(dot, 'json');
   const output: Output = JSON.parse(text);
   const [, , width = 0, height = 0] = output.bb.split(',').map(Number);
   const pointOf = (pair = ''): Point => {
