@@ -1,5 +1,7 @@
 /** Finds the rules that may behave differently here than in the macro, by looking across rules. */
 
+import { repeatUntilStable } from '../../../base/collections.ts';
+import { reachable } from '../../../base/graph.ts';
 import { type Expression, variablesOf } from '../../../language/ir/expression.ts';
 import type { Origin } from '../importer.ts';
 import { partsOf } from './normalize.ts';
@@ -23,12 +25,10 @@ function readsPositively(rule: Rule, relation: string): boolean {
 
 /** Returns the head of `start` and the relations that `rules` derive from it, transitively. */
 function derivedFrom(start: Rule, rules: readonly Rule[], dependsOn: Reads): readonly string[] {
-  const reached = new Set([start.relation]);
-  // The loop also visits the relations that it adds.
-  for (const relation of reached) {
+  const reached = reachable([start.relation], (relation) => {
     const readers = rules.filter((rule) => dependsOn(rule, relation));
-    for (const reader of readers) reached.add(reader.relation);
-  }
+    return readers.map((reader) => reader.relation);
+  });
   return [...reached];
 }
 
@@ -128,15 +128,12 @@ export function signedRemainders(
   const rules = roles.flatMap((role) => scopedRules(role, channels));
   const signedColumns = new Set<string>();
   const found = new Set<Origin>();
-  let isFixpoint = false;
-  while (!isFixpoint) {
-    const sizeBefore = signedColumns.size;
+  repeatUntilStable(signedColumns, () => {
     for (const scoped of rules) {
       const names = signedVariables(scoped, signedColumns);
       if (hasSignedRemainder(scoped.rule, names)) found.add(scoped.rule.origin);
       markSignedHeadColumns(scoped, signedColumns);
     }
-    isFixpoint = signedColumns.size === sizeBefore;
-  }
+  });
   return found;
 }

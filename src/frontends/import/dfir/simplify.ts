@@ -1,5 +1,6 @@
 /** Removes from the translated clauses what a person would not have written. */
 
+import { repeatUntilStable } from '../../../base/collections.ts';
 import {
   type Clause,
   type Literal,
@@ -37,10 +38,9 @@ export function pruned(clauses: readonly Clause[]): readonly Clause[] {
 }
 
 function grow<T>(set: Set<T>, more: () => readonly T[]): void {
-  for (let size = -1; size < set.size; ) {
-    size = set.size;
+  repeatUntilStable(set, () => {
     for (const item of more()) set.add(item);
-  }
+  });
 }
 
 /** Turns `p(x), q(y), x == y` into `p(x), q(x)`, and `p(x), x == 1` into `p(1)`. */

@@ -1,6 +1,7 @@
 /** Parses a TypeScript file, and turns its class into a model. The class is never run. */
 
 import ts from 'typescript';
+import { repeatUntilStable } from '../../../base/collections.ts';
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { type Source, span } from '../../../base/source.ts';
@@ -198,10 +199,9 @@ function withFiniteOperands(
     ...cells.map(({ name, initial }) => ({ cell: name, value: initial })),
     ...methods.flatMap(({ writes }) => writes),
   ];
-  for (let size = -1; size < infinite.size; ) {
-    size = infinite.size;
+  repeatUntilStable(infinite, () => {
     for (const { cell, value } of flows) if (mayBeInfinite(value)) infinite.add(cell);
-  }
+  });
   return methods.map(({ operands, ...method }) => {
     const hazards = [...method.hazards];
     for (const { term, when, span } of operands) {
