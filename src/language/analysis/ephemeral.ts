@@ -1,5 +1,6 @@
 /** Finds the relations whose facts hold for one tick only, as in `l(x) :+ put(x)`. */
 
+import { groupBy, groupByEach } from '../../base/collections.ts';
 import { reachable, stronglyConnected } from '../../base/graph.ts';
 import type { Clause } from '../ir/clause.ts';
 import { isPositive, requiredReads } from './clause-shape.ts';
@@ -18,6 +19,11 @@ function hasEvent(component: Component, clause: Clause, events: ReadonlySet<stri
   );
 }
 
+function positiveReads(component: Component, clause: Clause): readonly string[] {
+  const reads = readsOf(component, clause).filter(isPositive);
+  return reads.map(({ relation }) => relation);
+}
+
 /**
  * Returns the relations that come from a next-tick clause but are not persisted, as a greatest
  * fixpoint. Every next-tick clause of such a relation reads an event or another ephemeral relation.
@@ -25,43 +31,32 @@ function hasEvent(component: Component, clause: Clause, events: ReadonlySet<stri
  */
 export function ephemeralRelations(component: Component): ReadonlySet<string> {
   const silent = silentClauses(component);
-  const quiet = new Set(silent);
+  const silentNext = new Set(silent.filter(({ kind }) => kind === 'next'));
   const derived = derivations(component);
-  const given = [...derived].filter(
-    ([name, clauses]) =>
-      clauses.some((clause) => clause.kind === 'next') &&
-      relationOf(component, name)?.durable !== true,
-  );
-  const feeds = (clause: Clause, transient: ReadonlySet<string>): boolean =>
-    clause.kind === 'next' &&
-    quiet.has(clause) &&
-    !readsOf(component, clause).some((read) => isPositive(read) && transient.has(read.relation));
   const carried = carriedNames(component, silent);
-  const transientFrom = (relations: typeof given): ReadonlySet<string> => {
-    const names = relations.map(([name]) => name).filter((name) => !carried.has(name));
-    return derivedInSameTick(component, silent, names);
-  };
-  let transient = transientFrom(given);
-  for (let changed = true; changed; ) {
-    const current = transient;
-    const kept = given.filter(
-      ([name, clauses]) => current.has(name) && !clauses.some((clause) => feeds(clause, current)),
-    );
-    transient = transientFrom(kept);
-    changed = transient.size !== current.size;
-  }
-  return transient;
+  const clausesOf = (name: string): readonly Clause[] => derived.get(name) ?? [];
+  const candidates = [...derived.keys()]
+    .filter((name) => clausesOf(name).some(({ kind }) => kind === 'next'))
+    .filter((name) => !carried.has(name) && relationOf(component, name)?.durable !== true);
+  let ephemeral = derivedInSameTick(component, silent, candidates);
+  // Such a clause needs neither an input nor an ephemeral fact, so it can fire in every tick.
+  const refills = (clause: Clause): boolean =>
+    silentNext.has(clause) && !positiveReads(component, clause).some((name) => ephemeral.has(name));
+  let sizeBefore: number;
+  do {
+    sizeBefore = ephemeral.size;
+    const kept = candidates.filter((name) => ephemeral.has(name) && !clausesOf(name).some(refills));
+    ephemeral = derivedInSameTick(component, silent, kept);
+  } while (ephemeral.size !== sizeBefore);
+  return ephemeral;
 }
 
 /** Returns the relations on a positive cycle that needs no input. Their facts can persist. */
 function carriedNames(component: Component, silent: readonly Clause[]): ReadonlySet<string> {
-  const reads = new Map<string, Set<string>>();
-  for (const clause of silent) {
-    const targets = reads.get(clause.head.relation) ?? new Set();
-    for (const read of readsOf(component, clause)) if (isPositive(read)) targets.add(read.relation);
-    reads.set(clause.head.relation, targets);
-  }
-  const sccs = stronglyConnected([...reads.keys()], (name) => reads.get(name) ?? []);
+  const byHead = groupBy(silent, ({ head }) => head.relation);
+  const sourcesOf = (name: string): readonly string[] =>
+    (byHead.get(name) ?? []).flatMap((clause) => positiveReads(component, clause));
+  const sccs = stronglyConnected([...byHead.keys()], sourcesOf);
   return new Set(sccs.filter((scc) => scc.cyclic).flatMap((scc) => scc.nodes));
 }
 
@@ -70,13 +65,7 @@ function derivedInSameTick(
   silent: readonly Clause[],
   names: readonly string[],
 ): ReadonlySet<string> {
-  const heads = new Map<string, string[]>();
-  for (const clause of silent) {
-    if (clause.kind !== 'now') continue;
-    for (const read of readsOf(component, clause)) {
-      if (!isPositive(read)) continue;
-      heads.set(read.relation, [...(heads.get(read.relation) ?? []), clause.head.relation]);
-    }
-  }
-  return reachable(names, (name) => heads.get(name) ?? []);
+  const sameTick = silent.filter(({ kind }) => kind === 'now');
+  const readers = groupByEach(sameTick, (clause) => positiveReads(component, clause));
+  return reachable(names, (name) => (readers.get(name) ?? []).map(({ head }) => head.relation));
 }

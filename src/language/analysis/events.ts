@@ -12,7 +12,7 @@
  * the clause `r(x) :+ r(x), !g(x)` deletes a fact one tick after `g` starts to hold.
  */
 
-import { groupBy } from '../../base/collections.ts';
+import { groupBy, groupByEach } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
 import type { Clause } from '../ir/clause.ts';
 import { isPositive, persistenceOf, requiredReads } from './clause-shape.ts';
@@ -25,7 +25,7 @@ import {
   readsOf,
   sentBy,
 } from './component.ts';
-import { conjunction, type Finding, fails, HOLDS, reason } from './finding.ts';
+import { conjunction, type Finding, fails, HOLDS, type Reason, reason } from './finding.ts';
 
 /**
  * For each reference and head, checks that it is empty in every tick in which all inputs are empty.
@@ -80,6 +80,20 @@ function isEvent(read: Read, events: ReadonlySet<string>): boolean {
   return read.mode === 'expired' || events.has(read.relation);
 }
 
+/** Checks that a read finds nothing in a tick without input, given the results of `existence`. */
+function isEmptyWithoutInput(read: Read, exists: ReadonlyMap<string, Finding>): boolean {
+  return read.mode === 'expired' || exists.get(read.relation)?.kind === 'holds';
+}
+
+/** Checks that a clause derives nothing in a tick without input. */
+function needsInput(
+  component: Component,
+  clause: Clause,
+  exists: ReadonlyMap<string, Finding>,
+): boolean {
+  return requiredReads(component, clause).some((read) => isEmptyWithoutInput(read, exists));
+}
+
 /**
  * Returns a failure if the relation has a next-tick clause or an initial fact, and null otherwise.
  */
@@ -109,15 +123,10 @@ function refuteWithoutEvent(
   candidates: ReadonlySet<string>,
   found: Map<string, Finding>,
 ): void {
-  const readers = new Map<string, Clause[]>();
   const now = component.clauses.filter((clause) => clause.kind === 'now');
-  for (const clause of now) {
-    for (const read of requiredReads(component, clause)) {
-      const list = readers.get(read.relation);
-      if (list === undefined) readers.set(read.relation, [clause]);
-      else list.push(clause);
-    }
-  }
+  const readers = groupByEach(now, (clause) =>
+    requiredReads(component, clause).map((read) => read.relation),
+  );
   const isRefuted = (name: string): boolean => {
     const finding = found.get(name);
     return finding !== undefined && finding.kind !== 'holds';
@@ -135,7 +144,7 @@ function refuteWithoutEvent(
   }
 }
 
-function noEventReason(component: Component, clause: Clause): ReturnType<typeof reason> {
+function noEventReason(component: Component, clause: Clause): Reason {
   const relations = readsOf(component, clause).map((read) => read.relation);
   const text = `\`${clause.head.relation}\` can be derived without an input in the same tick`;
   return reason('no-event', clause.id, [clause.head.relation, ...relations], text);
@@ -147,12 +156,7 @@ function sendsOnEvents(
   sends: readonly Clause[],
   found: ReadonlyMap<string, Finding>,
 ): Finding {
-  const without = sends.filter(
-    (clause) =>
-      !requiredReads(component, clause).some(
-        (read) => read.mode === 'expired' || found.get(read.relation)?.kind === 'holds',
-      ),
-  );
+  const without = sends.filter((clause) => !needsInput(component, clause, found));
   return conjunction(without.map((clause) => fails(noEventReason(component, clause))));
 }
 
@@ -189,16 +193,13 @@ function checkPersisted(name: string, clauses: readonly Clause[]): Finding {
   return fails(reason('ephemeral', next.id, [name], `\`${name}\` is not persisted`));
 }
 
-/** Checks that one clause, taken alone, does not change its head in a tick without input. */
+/** Checks that one clause by itself does not change its head in a tick without input. */
 function unchanged(
   component: Component,
   clause: Clause,
   exists: ReadonlyMap<string, Finding>,
 ): Finding {
-  const isEmpty = (read: Read): boolean =>
-    read.mode === 'expired' || exists.get(read.relation)?.kind === 'holds';
-  if (requiredReads(component, clause).some(isEmpty)) return HOLDS;
-  if (clause.kind !== 'next') return HOLDS;
+  if (clause.kind !== 'next' || needsInput(component, clause, exists)) return HOLDS;
   const keeping = persistenceOf(clause);
   const name = clause.head.relation;
   if (keeping?.kind === 'exact') return HOLDS;
@@ -207,8 +208,7 @@ function unchanged(
     return fails(reason('next-tick', clause.id, [name], text));
   }
   const guards = readsOf(component, clause).filter((read) => read.relation !== name);
-  const moving = guards.filter((read) => isPositive(read) || !isEmpty(read));
-  if (moving.length === 0) return HOLDS;
+  if (guards.every((read) => !isPositive(read) && isEmptyWithoutInput(read, exists))) return HOLDS;
   const text = `\`${name}\` may lose facts in a tick without input`;
   return fails(reason('forgets', clause.id, [name], text));
 }
@@ -220,28 +220,20 @@ function propagateChange(
   exists: ReadonlyMap<string, Finding>,
   found: Map<string, Finding>,
 ): void {
-  const readers = new Map<string, Set<string>>();
-  for (const clauses of derived.values()) {
-    for (const clause of clauses) {
-      if (clause.kind !== 'now') continue;
-      const eventful = requiredReads(component, clause).some(
-        (read) => read.mode === 'expired' || exists.get(read.relation)?.kind === 'holds',
-      );
-      if (eventful) continue;
-      for (const read of readsOf(component, clause)) {
-        const heads = readers.get(read.relation) ?? new Set();
-        readers.set(read.relation, heads.add(clause.head.relation));
-      }
-    }
-  }
+  const withoutEvent = [...derived.values()]
+    .flat()
+    .filter((clause) => clause.kind === 'now' && !needsInput(component, clause, exists));
+  const readers = groupByEach(withoutEvent, (clause) =>
+    readsOf(component, clause).map((read) => read.relation),
+  );
   const work = [...found.keys()];
   for (let name = work.pop(); name !== undefined; name = work.pop()) {
     const finding = found.get(name);
     if (finding === undefined || finding.kind === 'holds') continue;
-    for (const head of readers.get(name) ?? []) {
-      if (found.get(head)?.kind !== 'holds') continue;
-      found.set(head, finding);
-      work.push(head);
+    for (const { head } of readers.get(name) ?? []) {
+      if (found.get(head.relation)?.kind !== 'holds') continue;
+      found.set(head.relation, finding);
+      work.push(head.relation);
     }
   }
 }

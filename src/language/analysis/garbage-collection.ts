@@ -162,11 +162,7 @@ function preservesKeys(
   return guard.args.every((arg, column) => {
     if (arg.kind === 'wildcard') return true;
     const kept = clause.head.args.findIndex(
-      (head) =>
-        head.kind === 'plain' &&
-        head.value.kind === 'variable' &&
-        arg.kind === 'variable' &&
-        head.value.name === arg.name,
+      (head) => head.kind === 'plain' && isSameVariable(head.value, arg),
     );
     return policies.some(
       (policy) =>
@@ -246,19 +242,18 @@ function deletesComparedValue(
   forget: Clause,
   compared: Expression | undefined,
 ): boolean {
-  const kept = clause.body.find((literal) => atomOf(literal)?.relation === clause.head.relation);
-  const facts = forget.body.find((literal) => atomOf(literal)?.relation === clause.head.relation);
-  const column =
-    atomOf(facts ?? NO_ATOM)?.args.findIndex((arg) => isSameVariable(arg, compared)) ?? -1;
+  /** Returns the arguments with which a clause reads the persisted relation. */
+  const argumentsIn = ({ body }: Clause): readonly Expression[] =>
+    body.map(atomOf).find((atom) => atom?.relation === clause.head.relation)?.args ?? [];
+  const column = argumentsIn(forget).findIndex((arg) => isSameVariable(arg, compared));
+  const kept = argumentsIn(clause)[column];
   return forget.head.args.some(
     (arg, position) =>
       arg.kind === 'plain' &&
       isSameVariable(arg.value, compared) &&
-      isSameVariable(guard.args[position], atomOf(kept ?? NO_ATOM)?.args[column]),
+      isSameVariable(guard.args[position], kept),
   );
 }
-
-const NO_ATOM: Literal = { kind: 'condition', expression: { kind: 'bool', value: true } };
 
 function isSameVariable(left: Expression | undefined, right: Expression | undefined): boolean {
   return left?.kind === 'variable' && right?.kind === 'variable' && left.name === right.name;
@@ -274,12 +269,8 @@ function comparedColumn(
   { expression }: Extract<Literal, { readonly kind: 'condition' }>,
 ): number | null {
   if (expression.kind !== 'binary' || !['<', '>'].includes(expression.operator)) return null;
-  const { left, right } = expression;
-  const [limit] = bound.args;
-  if (left.kind !== 'variable' || right.kind !== 'variable') return null;
-  if (bound.args.length !== 1 || limit?.kind !== 'variable' || limit.name !== right.name)
-    return null;
-  const column = facts.args.findIndex((arg) => arg.kind === 'variable' && arg.name === left.name);
+  if (bound.args.length !== 1 || !isSameVariable(bound.args[0], expression.right)) return null;
+  const column = facts.args.findIndex((arg) => isSameVariable(arg, expression.left));
   return column < 0 ? null : column;
 }
 
@@ -298,13 +289,7 @@ function isMaximum(
   if (arg?.kind !== 'aggregate' || arg.aggregate !== wanted || arg.fallback !== null) return false;
   if (literal?.kind !== 'atom' || literal.atom.relation !== kept || arg.of.length !== 1)
     return false;
-  const [folded] = arg.of;
-  const read = literal.atom.args[column];
-  const others = literal.atom.args.filter((_, index) => index !== column);
-  return (
-    folded?.kind === 'variable' &&
-    read?.kind === 'variable' &&
-    folded.name === read.name &&
-    others.every((each) => each.kind === 'wildcard')
-  );
+  const { args } = literal.atom;
+  const others = args.toSpliced(column, 1);
+  return isSameVariable(arg.of[0], args[column]) && others.every(({ kind }) => kind === 'wildcard');
 }

@@ -3,6 +3,7 @@
  * field names and values are part of the public interface.
  */
 
+import { at } from '../../base/assert.ts';
 import type { Program, Relation } from '../ir/program.ts';
 import { persistenceOf } from './clause-shape.ts';
 import {
@@ -13,7 +14,7 @@ import {
 } from './component.ts';
 import { reportStreams, type StreamReport } from './consistency/verdicts.ts';
 import { type Delivery, deliveries } from './delivery.ts';
-import { columnsOf } from './dependencies/congruence.ts';
+import { columnsOf, type Equation } from './dependencies/congruence.ts';
 import { closure, equationsOf, inferDependencies } from './dependencies/inference.ts';
 import { ephemeralRelations } from './ephemeral.ts';
 import { existence, noChange, stateMachine } from './events.ts';
@@ -99,13 +100,11 @@ export function analyzeProgram(program: Program): ProgramReport {
 
 /** Reports the delivery guarantees, keys and dependencies of each channel. */
 export function reportChannels(program: Program): readonly ChannelReport[] {
-  const delivered = new Map(deliveries(program).map((each) => [each.channel, each]));
-  return program.channels.flatMap((channel) => {
-    const delivery = delivered.get(channel.name);
-    const names = channel.columns.map((each) => each.name);
-    const columns = reportColumns(program, channel.to, channel.name, names);
-    return delivery === undefined ? [] : [{ ...columns, delivery }];
-  });
+  const delivered = deliveries(program);
+  return program.channels.map((channel, index) => ({
+    ...reportColumns(program, channel.to, channel),
+    delivery: at(delivered, index),
+  }));
 }
 
 function reportRole(component: Component): RoleReport {
@@ -133,14 +132,8 @@ export function reportRelations(component: Component): readonly RelationReport[]
   const lasts = lifetimeOf(component);
   return role.relations.map((relation) => {
     const { name, columns, durable } = relation;
-    const reported = reportColumns(
-      program,
-      role.name,
-      name,
-      columns.map((each) => each.name),
-    );
     return {
-      ...reported,
+      ...reportColumns(program, role.name, relation),
       monotone: grows.get(name)?.finding ?? HOLDS,
       moving: columns.flatMap((column, index) => {
         const direction = grows.get(name)?.columns[index] ?? 'fixed';
@@ -177,15 +170,14 @@ function lifetimeOf(component: Component): (relation: Relation) => RelationRepor
 function reportColumns(
   program: Program,
   role: string,
-  name: string,
-  columns: readonly string[],
+  { name, columns }: Pick<Relation, 'name' | 'columns'>,
 ): ColumnsReport {
   const declared = inferDependencies(program);
   const unconditional = inferDependencies(program, 'environment');
   const all = equationsOf(declared, role, name, 'tick');
-  const ever = new Set(dependencyKeys(equationsOf(declared, role, name, 'ever')));
-  const inferred = new Set(dependencyKeys(equationsOf(unconditional, role, name, 'tick')));
-  const named = (index: number): string => columns[index] ?? String(index);
+  const ever = new Set(equationsOf(declared, role, name, 'ever').map(dependencyKey));
+  const inferred = new Set(equationsOf(unconditional, role, name, 'tick').map(dependencyKey));
+  const named = (index: number): string => columns[index]?.name ?? String(index);
   const byKey = new Map(all.map((equation) => [dependencyKey(equation), equation]));
   const dependencies = [...byKey].map(
     ([key, { column, term }]): DependencyReport => ({
@@ -199,14 +191,8 @@ function reportColumns(
   return { name, keys: keys.map((key) => key.map(named)), dependencies };
 }
 
-type Equations = ReturnType<typeof equationsOf>;
-
-function dependencyKey({ column, term }: Equations[number]): string {
+function dependencyKey({ column, term }: Equation): string {
   return `${columnsOf(term).join(',')}>${column}`;
-}
-
-function dependencyKeys(equations: Equations): readonly string[] {
-  return equations.map(dependencyKey);
 }
 
 /** Keys are not enumerated for wider relations. All columns together are reported as the key. */

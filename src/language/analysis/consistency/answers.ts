@@ -25,13 +25,12 @@ export function isAlwaysAnswered(
     const isPassedOn = sent.some(({ to, fact }) => {
       const channel = flow.at(tick.role, fact.relation);
       const arrival = { ...tick, role: channel.role, me: to, id: unknowns.fresh() };
-      return (
-        outputs.includes(channel) ||
-        (relevant.has(channel) &&
-          answers({ ...arrival, present: [merged(channel, fact.args, arrival.id)], absent: [] }))
-      );
+      if (outputs.includes(channel)) return true;
+      if (!relevant.has(channel)) return false;
+      return answers({ ...arrival, present: [merged(channel, fact.args, arrival.id)], absent: [] });
     });
     if (isPassedOn) return true;
+    // Split on the first undecided test that matters. Both cases must lead to an answer.
     const question = undecided.find((each) =>
       relevant.has(flow.at(tick.role, each.clause.head.relation)),
     )?.question;

@@ -162,10 +162,8 @@ class ClauseFlow {
       new Seals(this.#flow, role, body, this.#keepsFacts);
     const seals = sealsOf(clause.body);
     const hasDefault = this.#groups().length > 0;
-    if (
-      isAggregating(clause) &&
-      (hasDefault ? sealsOf(this.#groups()) : seals).isGroupFinal(this.#producer)
-    ) {
+    const groupSeals = hasDefault ? sealsOf(this.#groups()) : seals;
+    if (isAggregating(clause) && groupSeals.isGroupFinal(this.#producer)) {
       return { ...this.#result('growing'), sealed: reads.map(({ stream }) => stream) };
     }
     const mayRetract = ({ mode, stream }: Read): boolean =>
@@ -301,10 +299,8 @@ class ClauseFlow {
       const names = listed(state.flatMap(({ stream }) => asWritten(this.#flow, stream)));
       const ifKept = this.#monotone(state);
       const fixes = [...keep, ...ifKept.causes.flatMap((each) => each.remedies)];
-      const cause = this.#cause(
-        `\`${name}\` is not kept, so it misses later changes of ${names}`,
-        fixes,
-      );
+      const text = `\`${name}\` is not kept, so it misses later changes of ${names}`;
+      const cause = this.#cause(text, fixes);
       const kind = request !== null && isExact ? 'reads' : 'racing';
       return {
         ...this.#result(kind, [cause, ...earlier]),
@@ -349,13 +345,8 @@ class ClauseFlow {
     if (mode !== 'atom' || this.#groups().length > 0 || !isGround) return false;
     const unknowns = new Unknowns();
     const instance = unknowns.instance(given);
-    const { facts } = evaluateTick(this.#flow, {
-      ...instance,
-      role,
-      me: ME,
-      id: unknowns.fresh(),
-      isGeneric: true,
-    });
+    const tick = { ...instance, role, me: ME, id: unknowns.fresh(), isGeneric: true };
+    const { facts } = evaluateTick(this.#flow, tick);
     return facts.some((fact) => covers({ ...atom, args: atom.args.map(instance.term) }, fact));
   }
 }

@@ -109,7 +109,12 @@ export class Dataflow {
       (kind === 'channel' && (role.external || this.determined({ role, name }, key).has(at)));
     const stream: Stream = {
       merged: [...columns.keys()].filter((at) => !isSingle(at)),
-      ...{ kind, name, columns, role, isEvent, isPersisted },
+      kind,
+      name,
+      columns,
+      role,
+      isEvent,
+      isPersisted,
       channel: channel ?? null,
       isInput: channel !== undefined && roleNamed(program, channel.from)?.external === true,
       retainers: isPersisted ? [] : keeping,
@@ -170,12 +175,11 @@ export function listed(streams: readonly Stream[]): string {
 /** Returns the ids of the clauses that can derive a fact if only these channels carry messages. */
 export function clausesReachedBy(flow: Dataflow, channels: readonly string[]): ReadonlySet<string> {
   const reached = new Set<string>();
-  const mayHold = ({ kind, name, initial, producers }: Stream): boolean =>
-    kind === 'channel'
-      ? channels.includes(name)
-      : kind !== 'relation' ||
-        initial.length > 0 ||
-        producers.some(({ clause }) => reached.has(clause.id));
+  const mayHold = ({ kind, name, initial, producers }: Stream): boolean => {
+    if (kind === 'channel') return channels.includes(name);
+    if (kind !== 'relation' || initial.length > 0) return true;
+    return producers.some(({ clause }) => reached.has(clause.id));
+  };
   repeatUntilStable(reached, () => {
     for (const { role, clause } of flow.streams.flatMap(({ producers }) => producers)) {
       if (requiredAtoms(clause).every(({ relation }) => mayHold(flow.at(role, relation))))

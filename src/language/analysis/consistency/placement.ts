@@ -48,7 +48,7 @@ function follows(
   const isEverywhere =
     stream.kind !== 'relation' || (assumed.length > 0 && stream.initial.length > 0);
   if (isEverywhere || assumed.length > depthMax) return false;
-  const readsFromPartition = ({ head, read }: ReturnType<typeof linksOf>[number]): boolean => {
+  const readsFromPartition = ({ head, read }: Link): boolean => {
     const routes = translated(route, head, read);
     return routes.some((own) => follows(flow, read.stream, own, [...assumed, claim]));
   };
@@ -60,10 +60,10 @@ interface Occurrence {
   readonly args: readonly Expression[];
 }
 
-function linksOf(
-  flow: Dataflow,
-  producer: Producer,
-): readonly Record<'head' | 'read', Occurrence>[] {
+/** The head of a clause and one atom of its body, over the same unknowns. */
+type Link = Record<'head' | 'read', Occurrence>;
+
+function linksOf(flow: Dataflow, producer: Producer): readonly Link[] {
   const { present, term } = new Unknowns().instance(producer.clause.body);
   const head = { stream: producer.target, args: groupColumns(producer).map(term) };
   return present.map(({ relation, args }) => ({
@@ -75,16 +75,13 @@ function linksOf(
 /** Rewrites a term over the columns of one atom to the columns of another, if that is possible. */
 function translated(term: Expression, from: Occurrence, to: Occurrence): readonly Expression[] {
   const names = ({ stream }: Occurrence) => stream.columns.map(({ name }) => variable(name));
-  const value = replaced(
-    term,
-    (sub) => from.args[names(from).findIndex((each) => sameTerm(each, sub))],
-  );
-  const result = replaced(value, (sub) =>
-    variablesOf(sub).length === 0
-      ? sub
-      : names(to)[to.args.findIndex((each) => sameTerm(each, sub))],
-  );
-  return variablesOf(result).some((name) => name.startsWith('#')) ? [] : [result];
+  const argumentOf = (name: Expression) =>
+    from.args[names(from).findIndex((each) => sameTerm(each, name))];
+  const nameOf = (arg: Expression) => names(to)[to.args.findIndex((each) => sameTerm(each, arg))];
+  const value = replaced(term, argumentOf);
+  const result = replaced(value, (sub) => (variablesOf(sub).length === 0 ? sub : nameOf(sub)));
+  const hasUnknowns = variablesOf(result).some((name) => name.startsWith('#'));
+  return hasUnknowns ? [] : [result];
 }
 
 /** Simplifies `x % n % n` to `x % n`. */

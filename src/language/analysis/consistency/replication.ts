@@ -63,9 +63,8 @@ export function gossipGaps(flow: Dataflow, state: Stream): readonly Producer[] {
   const { program } = flow;
   const isSmall = program.roles.every(({ name }) => membersOf(program, name) <= concreteMembersMax);
   const spreads = (each: Producer): boolean =>
-    (isSmall ? [true, false] : [true]).some((isGeneric) =>
-      new Spread(flow, state, isGeneric).isShared(each),
-    );
+    new Spread(flow, state, true).isShared(each) ||
+    (isSmall && new Spread(flow, state, false).isShared(each));
   return state.producers.filter((each) => !isCopy(flow, each) && !spreads(each));
 }
 
@@ -169,18 +168,17 @@ class Spread {
     if (source === this.#state || source.producers.length === 0 || source.initial.length > 0)
       return false;
     const own = fact.args.flatMap(variablesOf);
-    return goal.every(
-      (term, to) =>
-        variablesOf(term).every((name) => own.includes(name)) &&
-        fact.args.every((arg, from) => {
-          if (!isLatticeColumn(source, from) || !hasSubterm(term, (sub) => sameTerm(sub, arg)))
-            return true;
-          return (
-            sameTerm(term, arg) &&
-            mergeGrowth(source.columns[from]?.type) === mergeGrowth(this.#state.columns[to]?.type)
-          );
-        }),
-    );
+    const isPassedOn = (term: Expression, to: number): boolean => {
+      const growth = mergeGrowth(this.#state.columns[to]?.type);
+      // A term that uses a lattice value must be that value, and must be merged in the same way.
+      return fact.args.every((arg, from) => {
+        const isUsed =
+          isLatticeColumn(source, from) && hasSubterm(term, (sub) => sameTerm(sub, arg));
+        if (!isUsed) return true;
+        return sameTerm(term, arg) && mergeGrowth(source.columns[from]?.type) === growth;
+      });
+    };
+    return goal.flatMap(variablesOf).every((name) => own.includes(name)) && goal.every(isPassedOn);
   }
 
   #tick(role: Role, me: Expression, premises: Premises): Tick {
@@ -325,19 +323,14 @@ class Spread {
         ? []
         : later([fact, flush, ...(next.includes(fact) ? state : kept(facts))]);
     });
-    const once = [
-      ...sent,
-      ...flushed,
-      ...(next.length > 0 ? later([...kept(facts), ...next]) : []),
-    ];
+    const inNextTick = next.length > 0 ? later([...kept(facts), ...next]) : [];
+    const once = [...sent, ...flushed, ...inNextTick];
     const pulls = this.#pulls(role).flatMap(({ to, fact }) => (sameTerm(to, tick.me) ? fact : []));
     const repeated = [...role.timers.map(({ name }) => atom(name, [])), ...pulls]
       .flatMap((event) => later([event, ...state]))
       .filter((message) => this.#isRepeated(role, message));
-    return [
-      ...once.filter(({ fact }) => streamOf(fact).channel?.flags.lossy === false),
-      ...repeated,
-    ];
+    const reliable = once.filter(({ fact }) => streamOf(fact).channel?.flags.lossy === false);
+    return [...reliable, ...repeated];
   }
 }
 

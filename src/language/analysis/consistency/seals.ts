@@ -12,11 +12,11 @@
  */
 
 import { at } from '../../../base/assert.ts';
-import { repeatUntilStable } from '../../../base/collections.ts';
+import { repeatUntilStable, sum } from '../../../base/collections.ts';
 import { atom, binary, call } from '../../ir/build.ts';
-import { type Atom, type Clause, widthOf } from '../../ir/clause.ts';
+import { type Atom, type Clause, type Literal, widthOf } from '../../ir/clause.ts';
 import { type Expression, int, variablesOf, WILDCARD } from '../../ir/expression.ts';
-import type { Role } from '../../ir/program.ts';
+import type { Program, Role } from '../../ir/program.ts';
 import { isStatic, roleNamed } from '../../ir/schema.ts';
 import { membersOf } from '../../ir/size.ts';
 import { variableTypes } from '../../ir/typing.ts';
@@ -107,13 +107,26 @@ class Knowledge {
   }
 }
 
+/** A finite set that contains every counted value of a group. */
+interface Domain {
+  readonly size: Expression;
+  readonly includes: (known: Knowledge, value: Expression) => boolean;
+}
+
 /** A count that has reached the size of its domain, so its body holds for each value in it. */
-interface FullCount {
+interface FullCount extends Domain {
   readonly producer: Producer;
   readonly fact: Atom;
   readonly column: number;
   readonly counted: Expression;
-  readonly includes: (known: Knowledge, value: Expression) => boolean;
+}
+
+/** An arbitrary counted value of a group, and the conditions that it meets. */
+interface CountedValue {
+  readonly value: Expression;
+  readonly conditions: readonly Expression[];
+  /** Checks that a term is the same for all valuations of the group, as a bound must be. */
+  readonly isShared: (term: Expression) => boolean;
 }
 
 /** Answers questions about the ticks after one in which the body of a clause holds. */
@@ -262,9 +275,9 @@ export class Seals {
 
   #derivesNothingNew(outer: Knowledge, producer: Producer, pattern: Atom, depth: number): boolean {
     const { head, body } = producer.clause;
-    // A rank depends on other groups, and these literals depend on time.
-    if (head.args.some(({ kind }) => kind === 'index')) return false;
-    if (body.some(({ kind }) => kind === 'stable' || kind === 'expired')) return false;
+    // A rank depends on other groups.
+    const hasRank = head.args.some(({ kind }) => kind === 'index');
+    if (hasRank || body.some(dependsOnTime)) return false;
     const matched = outer.copy();
     const instance = this.#derivation(matched, producer, pattern);
     return [instance, this.#groups(producer, instance)].every((premises) => {
@@ -299,7 +312,7 @@ export class Seals {
   #notMissing(known: Knowledge, absent: Atom, fact: Atom): readonly Atom[] {
     return this.#stream(absent).producers.flatMap((producer) => {
       const { clause } = producer;
-      const isTimed = clause.body.some(({ kind }) => kind === 'stable' || kind === 'expired');
+      const isTimed = clause.body.some(dependsOnTime);
       if (clause.kind !== 'now' || isAggregating(clause) || isTimed) return [];
       const oldest = termKey(this.#unknowns.fresh());
       const { present, absent: lacking, conditions, term } = this.#unknowns.instance(clause.body);
@@ -336,76 +349,95 @@ export class Seals {
     return args.flatMap((arg, index) => {
       if (arg.kind !== 'aggregate' || arg.aggregate !== 'count' || arg.of.length !== 1) return [];
       if (arg.fallback !== null && !sameTerm(arg.fallback.value, int(0))) return [];
-      const column = args.slice(0, index).reduce((total, each) => total + widthOf(each), 0);
+      const column = sum(args.slice(0, index).map(widthOf));
       const counted = at(arg.of, 0);
       const result = this.#known.resolve(at(fact.args, column));
       return this.#domains(producer, fact, counted)
         .filter(({ size }) => entails(this.#flow.program, this.#known.conditions, [size, result]))
-        .map(({ includes }) => ({ producer, fact, column, counted, includes }));
+        .map((domain) => ({ ...domain, producer, fact, column, counted }));
     });
   }
 
-  /** Returns the finite sets that contain every counted value of a group. */
-  #domains(
-    producer: Producer,
-    fact: Atom,
-    counted: Expression,
-  ): readonly (Pick<FullCount, 'includes'> & { readonly size: Expression })[] {
+  #domains(producer: Producer, fact: Atom, counted: Expression): readonly Domain[] {
     const { program } = this.#flow;
     const types = variableTypes(program, this.#role, producer.clause.body);
     const type = counted.kind === 'variable' ? types.get(counted.name) : undefined;
+    const value = this.#countedValue(producer, fact, counted);
+    const collections = collectionDomains(value);
+    if (type?.kind === 'int') return [...rangeDomains(program, value), ...collections];
+    if (type?.kind !== 'id' || roleNamed(program, type.role)?.external) return collections;
+    return [...collections, this.#memberDomain(type.role)];
+  }
+
+  #countedValue(producer: Producer, fact: Atom, counted: Expression): CountedValue {
     const group = this.#known.copy();
     const oldest = termKey(this.#unknowns.fresh());
     const instance = this.#derivation(group, producer, fact);
     this.#assume(group, instance, false);
-    const value = group.resolve(instance.term(counted));
-    // A bound must be the same for all valuations, so it may only mention what was known before.
-    const isShared = (term: Expression): boolean =>
-      variablesOf(term).every((name) => name < oldest);
-    const valueKey = termKey(value);
-    const inequalities = type?.kind === 'int' ? group.conditions.flatMap(inequalitiesOf) : [];
-    /** Solves for the value where it occurs once: 1 gives its lower bounds, and -1 its upper. */
-    const bounds = (sign: 1 | -1): readonly Expression[] => {
-      const found: Expression[] = [];
-      for (const inequality of inequalities) {
-        const slack = slackOf(program, inequality);
-        const occurrences = [...slack.keys()].filter((key) => key.includes(valueKey));
-        if (slack.get(valueKey) !== sign || occurrences.length !== 1) continue;
-        const [low, high] = inequality;
-        const difference = sign === 1 ? binary(low, '-', high) : binary(high, '-', low);
-        found.push(replaced(difference, (sub) => (sameTerm(sub, value) ? int(0) : undefined)));
-      }
-      return found.filter(isShared);
+    return {
+      value: group.resolve(instance.term(counted)),
+      conditions: group.conditions,
+      // Only the unknowns from before the derivation are common to all valuations.
+      isShared: (term) => variablesOf(term).every((name) => name < oldest),
     };
-    const ranges = bounds(1).flatMap((low) =>
-      bounds(-1).map((high) => ({
-        size: binary(binary(high, '-', low), '+', int(1)),
-        includes: (known: Knowledge, each: Expression) =>
-          entails(program, known.conditions, [known.resolve(low), each]) &&
-          entails(program, known.conditions, [each, known.resolve(high)]),
-      })),
-    );
-    const containers = group.conditions
-      .filter((test) => test.kind === 'call')
-      .filter((test) => test.function === 'contains' && sameTerm(test.args[1], value))
-      .map((test) => at(test.args, 0));
-    const collections = containers.filter(isShared).map((items) => ({
-      size: call('size', items),
-      includes: (known: Knowledge, each: Expression) =>
-        known.tests.some((test) => known.same(test, call('contains', items, each))),
-    }));
-    if (type?.kind !== 'id' || roleNamed(program, type.role)?.external)
-      return [...ranges, ...collections];
-    // A value is a member of the role if some fact has it in a column of that role's ids.
-    const idsIn = (held: Atom): readonly Expression[] => {
-      const { columns } = this.#stream(held);
-      return held.args.filter((_, column) => {
-        const columnType = columns[column]?.type;
-        return columnType?.kind === 'id' && columnType.role === type.role;
-      });
-    };
-    const includes = (known: Knowledge, each: Expression): boolean =>
-      known.ever.flatMap(idsIn).some((id) => known.same(id, each));
-    return [...collections, { size: int(membersOf(program, type.role)), includes }];
   }
+
+  /** A value is a member of the role if some fact has it in a column of that role's ids. */
+  #memberDomain(role: string): Domain {
+    const idsIn = (fact: Atom): readonly Expression[] =>
+      fact.args.filter((_, column) => {
+        const type = this.#stream(fact).columns[column]?.type;
+        return type?.kind === 'id' && type.role === role;
+      });
+    return {
+      size: int(membersOf(this.#flow.program, role)),
+      includes: (known, value) => known.ever.flatMap(idsIn).some((id) => known.same(id, value)),
+    };
+  }
+}
+
+function dependsOnTime({ kind }: Literal): boolean {
+  return kind === 'stable' || kind === 'expired';
+}
+
+/** Returns the collection of each condition `contains(collection, value)`. */
+function collectionDomains({ value, conditions, isShared }: CountedValue): readonly Domain[] {
+  const collections = conditions
+    .filter((test) => test.kind === 'call')
+    .filter((test) => test.function === 'contains' && sameTerm(test.args[1], value))
+    .map((test) => at(test.args, 0));
+  return collections.filter(isShared).map((items) => ({
+    size: call('size', items),
+    includes: (known, each) =>
+      known.tests.some((test) => known.same(test, call('contains', items, each))),
+  }));
+}
+
+/** Returns the range between each lower bound and each upper bound of an integer. */
+function rangeDomains(program: Program, counted: CountedValue): readonly Domain[] {
+  const range = (low: Expression, high: Expression): Domain => ({
+    size: binary(binary(high, '-', low), '+', int(1)),
+    includes: (known, each) =>
+      entails(program, known.conditions, [known.resolve(low), each]) &&
+      entails(program, known.conditions, [each, known.resolve(high)]),
+  });
+  const { lower, upper } = boundsOf(program, counted);
+  return lower.flatMap((low) => upper.map((high) => range(low, high)));
+}
+
+/** Solves each inequality for the value, if that occurs once and with a factor of 1 or -1. */
+function boundsOf(program: Program, { value, conditions, isShared }: CountedValue) {
+  const valueKey = termKey(value);
+  const withoutValue = (term: Expression): Expression =>
+    replaced(term, (sub) => (sameTerm(sub, value) ? int(0) : undefined));
+  const lower: Expression[] = [];
+  const upper: Expression[] = [];
+  for (const [low, high] of conditions.flatMap(inequalitiesOf)) {
+    const slack = slackOf(program, [low, high]);
+    const occurrences = [...slack.keys()].filter((key) => key.includes(valueKey));
+    if (occurrences.length !== 1) continue;
+    if (slack.get(valueKey) === 1) lower.push(withoutValue(binary(low, '-', high)));
+    if (slack.get(valueKey) === -1) upper.push(withoutValue(binary(high, '-', low)));
+  }
+  return { lower: lower.filter(isShared), upper: upper.filter(isShared) };
 }

@@ -4,6 +4,8 @@
  * growth of columns follows Bloom^L (Conway et al., SoCC 2012).
  */
 
+import { at } from '../../../base/assert.ts';
+import { groupBy } from '../../../base/collections.ts';
 import { stronglyConnected } from '../../../base/graph.ts';
 import { memoized } from '../../../base/memoized.ts';
 import { variablesOf } from '../../ir/expression.ts';
@@ -32,15 +34,17 @@ class Streams {
   constructor(flow: Dataflow) {
     this.#flow = flow;
     for (const { nodes, cyclic } of stronglyConnected(flow.streams, flow.sourcesOf)) {
-      for (let changed = true; changed; changed &&= cyclic) {
-        changed = nodes.map((stream) => this.#update(stream)).includes(true);
-      }
+      let changed: boolean;
+      do {
+        changed = false;
+        for (const stream of nodes) if (this.#update(stream)) changed = true;
+      } while (changed && cyclic);
     }
   }
 
   readonly of = (stream: Stream): Properties => {
-    const isFleeting = !stream.isPersisted && stream.initial.length + stream.retainers.length > 0;
-    const kind = stream.isEvent || isFleeting ? 'events' : 'constant';
+    const isTransient = !stream.isPersisted && stream.initial.length + stream.retainers.length > 0;
+    const kind = stream.isEvent || isTransient ? 'events' : 'constant';
     return (
       this.#streams.get(stream) ?? { kind, columns: stream.columns.map(() => 'fixed'), causes: [] }
     );
@@ -51,16 +55,14 @@ class Streams {
     return this.#clauses.get(producer);
   }
 
+  /** Recomputes the properties of a stream. Returns true if they changed. */
   #update(stream: Stream): boolean {
     const before = this.of(stream);
     // Later causes would only be echoes of the first ones around a cycle.
     if (before.kind === 'racing') return false;
     const parts = this.#contributors(stream).map((producer) => {
-      const derived = clauseProperties(
-        this.#flow,
-        withoutFlush(this.#flow, withElements(producer)),
-        this.of,
-      );
+      const simplified = withoutFlush(this.#flow, withElements(producer));
+      const derived = clauseProperties(this.#flow, simplified, this.of);
       this.#clauses.set(producer, derived);
       return this.#blamed(producer, this.#stored(producer, derived));
     });
@@ -98,8 +100,8 @@ class Streams {
     const { clause, target } = producer;
     const { kind, columns } = derived;
     const isCarried = target.isPersisted || target.retainers.length > 0 || clause.kind === 'next';
-    if (kind === 'racing' || (!isCarried && clause.kind === 'now' && kind !== 'events'))
-      return derived;
+    const isRevocable = !isCarried && clause.kind === 'now' && kind !== 'events';
+    if (kind === 'racing' || isRevocable) return derived;
     if (kind === 'settling' || (kind === 'reads' && isCarried))
       return { ...derived, kind: 'racing' };
     const routed = target.channel?.route.flatMap(variablesOf) ?? [];
@@ -135,12 +137,10 @@ class Streams {
   #merged(stream: Stream, parts: readonly Properties[]): Properties {
     const has = (kind: StreamKind): boolean => parts.some((each) => each.kind === kind);
     const worst = (Object.keys(streamKinds) as StreamKind[]).findLast(has) ?? 'constant';
-    const all = [...parts.filter(({ kind }) => kind === worst), ...parts].flatMap(
-      ({ causes }) => causes,
-    );
-    const causes = all.filter(
-      (each, at) => all.findIndex(({ clause }) => clause === each.clause) === at,
-    );
+    const worstFirst = [...parts.filter(({ kind }) => kind === worst), ...parts];
+    const allCauses = worstFirst.flatMap(({ causes }) => causes);
+    const byClause = groupBy(allCauses, ({ clause }) => clause);
+    const causes = Array.from(byClause.values(), (group) => at(group, 0));
     const joined = stream.columns.map((_, column) =>
       parts.map(({ columns }) => columns[column] ?? 'fixed').reduce(joinGrowth),
     );

@@ -9,13 +9,14 @@ import type { Program } from '../../ir/program.ts';
 import { membersOf } from '../../ir/size.ts';
 import { isAggregating } from '../clause-shape.ts';
 import { isAlwaysAnswered } from './answers.ts';
-import { requestOf } from './batching.ts';
+import { type Request, requestOf } from './batching.ts';
 import {
   type Dataflow,
   dataflowOf,
   isView,
   listed,
   type Producer,
+  positiveAtoms,
   type Stream,
 } from './dataflow.ts';
 import { gossipCause } from './gossip-cause.ts';
@@ -87,18 +88,17 @@ function readersBehind(flow: Dataflow, output: Stream): readonly Producer[] {
 
 /** A `bag` counts repeats, so each fact must answer its own message, which must arrive once. */
 function repetitions(flow: Dataflow, { channel, producers }: Stream): readonly Cause[] {
+  if (!channel?.flags.bag) return [];
+  const determinesMessage = ({ channel: input, copies }: Request): boolean => {
+    const copied = copies.filter((column) => column >= 0);
+    return flow.determined(input, copied).size === input.columns.length;
+  };
   const isOnce = (producer: Producer): boolean => {
     const request = requestOf(flow, producer);
     if (!request?.channel.isInput || request.channel.channel?.flags.duplicating) return false;
-    return (
-      producers.length === 1 &&
-      flow.determined(
-        request.channel,
-        request.copies.filter((each) => each >= 0),
-      ).size === request.channel.columns.length
-    );
+    return producers.length === 1 && determinesMessage(request);
   };
-  return (channel?.flags.bag ? producers : [])
+  return producers
     .filter((each) => !isOnce(each))
     .map(({ clause }) => ({
       clause: clause.id,
@@ -110,18 +110,16 @@ function repetitions(flow: Dataflow, { channel, producers }: Stream): readonly C
 
 function unanswered(flow: Dataflow, output: Stream): readonly Cause[] {
   const streams = streamsOf(flow);
+  const isRead = (stream: Stream): boolean => streams.of(stream).kind === 'reads';
   // A clause that continues a read is covered by the one that starts it.
-  const starts = readersBehind(flow, output).filter(({ role, clause }) =>
-    clause.body.every(
-      (each) =>
-        each.kind !== 'atom' || streams.of(flow.at(role, each.atom.relation)).kind !== 'reads',
-    ),
-  );
+  const continuesRead = ({ role, clause }: Producer): boolean =>
+    positiveAtoms(clause).some(({ relation }) => isRead(flow.at(role, relation)));
+  const starts = readersBehind(flow, output).filter((each) => !continuesRead(each));
   return starts.flatMap((reader) => {
     // Outputs such as `found` and `notFound` answer a request together.
-    const partial = flow.outputs.filter(
-      (each) => streams.of(each).kind === 'reads' && !isAlwaysAnswered(flow, reader, [each]),
-    );
+    const partial = flow.outputs
+      .filter(isRead)
+      .filter((each) => !isAlwaysAnswered(flow, reader, [each]));
     if (!partial.includes(output) || isAlwaysAnswered(flow, reader, partial)) return [];
     const answer = remedies.answer(requestOf(flow, reader)?.channel.name ?? '');
     return (streams.ofClause(reader)?.causes ?? []).map((cause) => ({
@@ -136,17 +134,16 @@ function divergences(flow: Dataflow, state: readonly Stream[]): readonly Cause[]
   const isLocal = (stream: Stream): boolean =>
     isView(stream) ||
     flow.sourcesOf(stream).every((each) => streamsOf(flow).of(each).kind !== 'events');
-  const isOwn = ({ clause }: Producer): boolean =>
+  const dependsOnMember = ({ clause }: Producer): boolean =>
     [...headExpressions(clause.head), ...clause.body.flatMap(expressionsIn)].some(mentionsMe);
   const gapsOf = (stream: Stream): readonly Producer[] => {
     if (!isLocal(stream) && !hasHomePartition(flow, stream)) return stream.producers;
     if (membersOf(flow.program, stream.role.name) === 1) return [];
     if (stream.initial.flat().some(mentionsMe)) return stream.producers;
-    return isLocal(stream) ? stream.producers.filter(isOwn) : gossipGaps(flow, stream);
+    return isLocal(stream) ? stream.producers.filter(dependsOnMember) : gossipGaps(flow, stream);
   };
-  return [...reachable(state, (each) => (isLocal(each) ? flow.sourcesOf(each) : []))]
-    .flatMap(gapsOf)
-    .map((gap) => gossipCause(flow, gap));
+  const upstream = reachable(state, (each) => (isLocal(each) ? flow.sourcesOf(each) : []));
+  return [...upstream].flatMap(gapsOf).map((gap) => gossipCause(flow, gap));
 }
 
 /** Returns the clauses that compute new values in a cycle through time, as a clock does. */
@@ -209,9 +206,7 @@ export const reportStreams: (program: Program) => readonly StreamReport[] = memo
       const moving = stream.columns
         .filter((_, at) => kind !== 'racing' && columns[at] !== 'fixed')
         .map(({ name }) => name);
-      const sensitivities = new Set<StreamReport['sensitiveTo'][number]>(
-        causes.map((each) => each.sensitiveTo),
-      );
+      const sensitivities = new Set(causes.map((each) => each.sensitiveTo));
       // A duplicate is a late message, so it matters wherever an event races with other facts.
       if (kind !== 'settling' && racesWithDuplicates(flow, stream, causes)) {
         sensitivities.add('duplication');

@@ -3,6 +3,7 @@
  * from its own clauses, so a program with a thousand services is never analyzed as a whole.
  */
 
+import { groupByEach } from '../../../base/collections.ts';
 import { memoized } from '../../../base/memoized.ts';
 import { compareNumbers, sorted } from '../../../base/order.ts';
 import type { Channel, Program, Role } from '../../ir/program.ts';
@@ -30,15 +31,11 @@ export function connectedComponentOf(program: Program, start: Role | string): Co
   // The set grows during the iteration.
   for (const role of found) for (const name of namesUsed(role)) join(name);
   // Sort by position, because filtering the whole program once per component would be quadratic.
+  const rolePositions = [...found].map((role) => roles.get(role));
+  const channelPositions = [...joined].map((name) => channels.get(name));
   return {
-    roles: inProgramOrder(
-      program.roles,
-      [...found].map((role) => roles.get(role)),
-    ),
-    channels: inProgramOrder(
-      program.channels,
-      [...joined].map((name) => channels.get(name)),
-    ),
+    roles: inProgramOrder(program.roles, rolePositions),
+    channels: inProgramOrder(program.channels, channelPositions),
   };
 }
 
@@ -61,15 +58,9 @@ interface Index {
 const indexed = memoized((program: Program): Index => {
   const roles = new Map(program.roles.map((role, at) => [role, at]));
   const channels = new Map(program.channels.map(({ name }, at) => [name, at]));
-  const users = new Map<string, Role[]>();
-  for (const role of program.roles) {
-    for (const name of namesUsed(role)) {
-      if (!channels.has(name)) continue;
-      const known = users.get(name);
-      if (known === undefined) users.set(name, [role]);
-      else known.push(role);
-    }
-  }
+  const users = groupByEach(program.roles, (role) =>
+    [...namesUsed(role)].filter((name) => channels.has(name)),
+  );
   return { roles, channels, users };
 });
 

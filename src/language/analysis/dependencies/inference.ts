@@ -17,12 +17,12 @@
  * reaches it, and loses those that another clause does not confirm.
  */
 
-import { groupBy, repeatUntilStable } from '../../../base/collections.ts';
+import { groupBy, groupByEach, repeatUntilStable } from '../../../base/collections.ts';
 import { memoized } from '../../../base/memoized.ts';
 import { sortedStrings } from '../../../base/order.ts';
 import type { Clause } from '../../ir/clause.ts';
 import type { Channel, Dependency, Program, Role } from '../../ir/program.ts';
-import type { Column } from '../../ir/type.ts';
+import { type Column, plainColumns } from '../../ir/type.ts';
 import { type Component, componentOfRole, namesOf } from '../component.ts';
 import { type ClauseTerms, clauseTerms, equationKey } from './clause-terms.ts';
 import {
@@ -216,13 +216,12 @@ function infer(
   for (const [key, equations] of assumed)
     if (!targets.has(key)) inference.state.set(key, equations);
   const byTarget = groupBy(sources, (source) => source.target);
-  const reads = sources.flatMap((source) => source.reads.map((read) => ({ read, source })));
-  const readers = groupBy(reads, ({ read }) => read);
+  const readers = groupByEach(sources, (source) => source.reads);
   const work = new Set(sources);
   for (const source of work) {
     work.delete(source);
     if (!applySource(inference, source)) continue;
-    for (const reader of readers.get(source.target) ?? []) work.add(reader.source);
+    for (const reader of readers.get(source.target) ?? []) work.add(reader);
     for (const other of byTarget.get(source.target) ?? []) work.add(other);
   }
   return inference.state;
@@ -286,7 +285,7 @@ function confirms(source: Source, terms: ClauseTerms | null, equation: Equation)
     const other = withColumns(equation.term, (index) => source.constants[index] ?? column(index));
     return value !== undefined && termKey(value) === termKey(other);
   }
-  const { kind } = source.clause ?? { kind: 'now' };
+  const kind = source.clause?.kind;
   if (kind === 'send' && scopeOf(equation.term) !== 'ever') return false;
   const inner = kind === 'next' ? delayed(equation.term, -1) : equation.term;
   const target = terms.head[equation.column];
@@ -381,21 +380,11 @@ function keyEquations(declared: Declared, scope: 'ever' | 'tick'): readonly Equa
 }
 
 function latticeEquations(relation: Declared): readonly Equation[] {
-  const plain = plainColumns(relation.columns);
-  return relation.columns.flatMap(({ type }, target) =>
-    type.kind === 'lattice'
-      ? [
-          {
-            column: target,
-            term: apply(`merged:${relation.name}:${target}`, plain.map(column), 'tick'),
-          },
-        ]
-      : [],
-  );
-}
-
-function plainColumns(columns: readonly Column[]): readonly number[] {
-  return columns.flatMap(({ type }, index) => (type.kind === 'lattice' ? [] : [index]));
+  const key = plainColumns(relation.columns).map(column);
+  return relation.columns.flatMap(({ type }, target) => {
+    if (type.kind !== 'lattice') return [];
+    return [{ column: target, term: apply(`merged:${relation.name}:${target}`, key, 'tick') }];
+  });
 }
 
 function latticeColumns({

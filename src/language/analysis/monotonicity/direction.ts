@@ -42,6 +42,17 @@ export function latticeDirection(type: Type): Direction {
   return type.lattice.kind === 'min' ? 'down' : 'up';
 }
 
+/** Returns the first column that moves other than by merges of its own type, or -1. */
+export function firstMovingColumn(
+  directions: readonly Direction[],
+  types: readonly Type[],
+): number {
+  return directions.findIndex((direction, column) => {
+    const allowed = latticeDirection(types[column] ?? { kind: 'int' });
+    return direction !== 'fixed' && direction !== allowed;
+  });
+}
+
 /** Returns the direction of an expression. Variables that are not in the map are `fixed`. */
 export function directionOf(
   program: Program,

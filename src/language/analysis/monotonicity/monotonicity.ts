@@ -30,7 +30,7 @@ import {
 import { conjunction, type Finding, finding, type Reason, reason } from '../finding.ts';
 import { functionalClause } from '../functional.ts';
 import { garbageCollections } from '../garbage-collection.ts';
-import { joinDirections, latticeDirection } from './direction.ts';
+import { firstMovingColumn } from './direction.ts';
 import { monotoneRelations } from './relations.ts';
 
 export function monotone(component: Component): Finding {
@@ -52,10 +52,7 @@ function movingOutputs(component: Component): readonly Reason[] {
   return outputs.flatMap((name) => {
     if (!derivations(component).has(name)) return [];
     const types = columnTypes(component, name);
-    const moving = (relations.get(name)?.columns ?? []).findIndex((direction, column) => {
-      const allowed = latticeDirection(types[column] ?? { kind: 'int' });
-      return joinDirections([direction, allowed]) !== allowed;
-    });
+    const moving = firstMovingColumn(relations.get(name)?.columns ?? [], types);
     if (moving < 0) return [];
     const column = namesOf(component).get(name)?.columns[moving]?.name ?? String(moving);
     const text = `column \`${column}\` of \`${name}\` changes when more facts arrive`;

@@ -23,7 +23,13 @@ import { type Expression, variablesOf } from '../../ir/expression.ts';
 import { columnTypes, persistenceOf } from '../clause-shape.ts';
 import { type Component, derivations, namesOf, readersOf } from '../component.ts';
 import { type Finding, finding, type Reason, type ReasonKind, reason } from '../finding.ts';
-import { type Direction, directionOf, joinDirections, latticeDirection } from './direction.ts';
+import {
+  type Direction,
+  directionOf,
+  firstMovingColumn,
+  joinDirections,
+  latticeDirection,
+} from './direction.ts';
 
 export interface RelationMonotonicity {
   readonly finding: Finding;
@@ -163,10 +169,10 @@ function aggregateDirection(
 ): Direction {
   const { aggregate, fallback } = arg;
   if (fallback !== null && !isBottom(arg.aggregate, fallback.value)) return 'mixed';
-  const { grows, values, needsNonNegative: natural } = folds[aggregate];
+  const { grows, values, needsNonNegative } = folds[aggregate];
   // Several columns are ordered lexicographically, so only the first is monotonic.
   if (grows === 'mixed' || column > 0) return 'mixed';
-  if (natural && !isNotNegative(arg.of[0])) return 'mixed';
+  if (needsNonNegative && !isNotNegative(arg.of[0])) return 'mixed';
   return of === 'fixed' || (values === 'move' && of === grows) ? grows : 'mixed';
 }
 
@@ -331,17 +337,9 @@ function headReasons(
   if (destination !== null && directionOf(component.program, destination, variables) !== 'fixed') {
     add('aggregate', 'it addresses a node by a value that more facts change');
   }
-  if (clause.kind === 'send') {
-    const types = columnTypes(component, name);
-    const sent = moving.findIndex(
-      (direction, column) =>
-        joinDirections([direction, latticeDirection(types[column] ?? { kind: 'int' })]) !==
-        latticeDirection(types[column] ?? { kind: 'int' }),
-    );
+  if (clause.kind === 'send' && firstMovingColumn(moving, columnTypes(component, name)) >= 0) {
     const isIndex = clause.head.args.some((arg) => arg.kind === 'index');
-    if (sent >= 0) {
-      add(isIndex ? 'index' : 'aggregate', `\`${name}\` carries a value that more facts change`);
-    }
+    add(isIndex ? 'index' : 'aggregate', `\`${name}\` carries a value that more facts change`);
   }
   return reasons;
 }

@@ -13,7 +13,7 @@
  * proves them.
  */
 
-import { groupBy } from '../../../base/collections.ts';
+import { groupBy, groupByEach } from '../../../base/collections.ts';
 import { canonicalJson } from '../../../base/digest.ts';
 import { reachable } from '../../../base/graph.ts';
 import { sortedBy, sortedStrings } from '../../../base/order.ts';
@@ -56,12 +56,8 @@ export function partitioningPolicies(
 ): KeySearch {
   const blocked = keylessReasons(component);
   if (blocked.length > 0) return { policies: [], reasons: blocked };
-  return searchPolicies(
-    component,
-    coLocationsOf(component, dependencies),
-    limits,
-    (_, index) => index,
-  );
+  const constraints = coLocationsOf(component, dependencies);
+  return searchPolicies(component, constraints, limits, (_, index) => index);
 }
 
 /** Translates an index into `AtomClasses.values` of a relation to a column or a function. */
@@ -91,7 +87,7 @@ export function searchPolicies<P extends KeyTerm>(
  * Relations for which the search reaches its limit are left out.
  */
 export function keyColumns(constraints: readonly CoLocation[]): ReadonlyMap<string, number> | null {
-  const names = constraints.flatMap(({ atoms }) => atoms.map(({ relation }) => relation));
+  const names = constraints.flatMap(relationsIn);
   const results = connectedGroups(names, constraints).map((connected) =>
     assignColumns(connected, { ...defaultKeySearchLimits, policiesMax: 1 }),
   );
@@ -155,27 +151,26 @@ interface RelationGroup {
   readonly constraints: readonly CoLocation[];
 }
 
+function relationsIn({ atoms }: CoLocation): readonly string[] {
+  return atoms.map(({ relation }) => relation);
+}
+
 function connectedGroups(
   names: readonly string[],
   constraints: readonly CoLocation[],
 ): readonly RelationGroup[] {
-  const entries = constraints.flatMap((constraint, at) =>
-    constraint.atoms.map((atom) => ({ relation: atom.relation, constraint, at })),
-  );
-  const byRelation = groupBy(entries, (entry) => entry.relation);
-  const neighbors = (name: string): readonly string[] =>
-    (byRelation.get(name) ?? []).flatMap(({ constraint }) =>
-      constraint.atoms.map((p) => p.relation),
-    );
+  const positions = new Map(constraints.map((constraint, position) => [constraint, position]));
+  const byRelation = groupByEach(constraints, relationsIn);
+  const constraintsOn = (name: string): readonly CoLocation[] => byRelation.get(name) ?? [];
+  const neighbors = (name: string): readonly string[] => constraintsOn(name).flatMap(relationsIn);
   const groups: RelationGroup[] = [];
   const done = new Set<string>();
   for (const name of names) {
     if (done.has(name)) continue;
     const relations = [...reachable([name], neighbors)];
     for (const each of relations) done.add(each);
-    const inside = relations.flatMap((each) => byRelation.get(each) ?? []);
-    const ordered = sortedBy(new Set(inside.map(({ at }) => at)), (at) => at);
-    groups.push({ relations, constraints: ordered.flatMap((at) => constraints[at] ?? []) });
+    const inside = new Set(relations.flatMap(constraintsOn));
+    groups.push({ relations, constraints: sortedBy(inside, (each) => positions.get(each) ?? 0) });
   }
   return groups;
 }
@@ -368,13 +363,14 @@ function explain(connected: RelationGroup): readonly Reason[] {
       const columns = allowedColumns(constraint, name);
       return columns === null ? [] : [{ clause: constraint.clause.id, columns }];
     });
-    const conflictWith = (at: number): (typeof needs)[number] | undefined =>
-      needs.slice(at).find((need) => !need.columns.some((c) => needs[at]?.columns.includes(c)));
-    const at = needs.findIndex((_, index) => conflictWith(index) !== undefined);
-    const [first, other] = [needs[at], conflictWith(at)];
-    if (at < 0 || first === undefined || other === undefined) continue;
-    const text = `\`${name}\` would need one key in \`${first.clause}\` and another in \`${other.clause}\``;
-    reasons.push(reason('no-common-key', other.clause, [name], text));
+    for (const [index, first] of needs.entries()) {
+      const isAllowed = (column: number): boolean => first.columns.includes(column);
+      const other = needs.slice(index).find(({ columns }) => !columns.some(isAllowed));
+      if (other === undefined) continue;
+      const text = `\`${name}\` would need one key in \`${first.clause}\` and another in \`${other.clause}\``;
+      reasons.push(reason('no-common-key', other.clause, [name], text));
+      break;
+    }
   }
   if (reasons.length > 0) return reasons;
   const text = 'every clause has a common key, but no choice fits all of them';
