@@ -5,6 +5,7 @@
 
 import { groupByEach } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
+import { sortedBy } from '../../base/order.ts';
 import type { LazyStep, Step } from './explanation.ts';
 
 export interface Obstacle extends Omit<Step, 'premises'> {
@@ -36,42 +37,26 @@ const endCosts: Partial<Record<Step['kind'], number>> = {
 };
 /** The cost of a step that drops all data, after which the trail may concern other commands. */
 const vagueCost = 2500;
+/** The cost of a step through a clause, for each clause of the same head that precedes it. */
+const positionCost = 5;
 const truncatedCost = 10_000;
 const circularCost = 1_000_000;
 
-/** Explores the obstacles breadth first, and returns them as an ordered graph without cycles. */
+interface ObstacleGraph {
+  readonly found: ReadonlySet<Obstacle>;
+  /** The obstacles whose patterns have only wildcards and ids. */
+  readonly vague: ReadonlySet<Obstacle>;
+  /** An obstacle at which the search was cut off has no entry. */
+  readonly causes: ReadonlyMap<Obstacle, readonly Obstacle[]>;
+}
+
+/** Returns the obstacles as a graph without cycles, with the cheapest cause of each first. */
 export function rankCauses(root: Obstacle): LazyStep {
-  const found = new Set([root]);
-  const vague = new Set([root]);
-  const causes = new Map<Obstacle, readonly Obstacle[]>();
-  for (const obstacle of found) {
-    if (found.size >= obstaclesMax && obstacle.causes !== undefined) continue;
-    causes.set(obstacle, obstacle.causes?.() ?? []);
-    for (const cause of causes.get(obstacle) ?? []) {
-      found.add(cause);
-      if (cause.isVague ?? vague.has(obstacle)) vague.add(cause);
-    }
-  }
-  const endCost = (each: Obstacle): number =>
-    endCosts[each.kind] ?? (causes.has(each) ? circularCost : truncatedCost);
-  const costs = new Map([...found].map((each) => [each, endCost(each)]));
-  const via = (effect: Obstacle, cause: Obstacle): number =>
-    (costs.get(cause) ?? 0) +
-    1 +
-    5 * (cause.position ?? 0) +
-    (vague.has(cause) && !vague.has(effect) ? vagueCost : 0);
-  const effects = groupByEach(found, (each) => causes.get(each) ?? []);
-  const changed = new Set([...found].reverse());
-  for (const cause of changed) {
-    changed.delete(cause);
-    for (const effect of effects.get(cause) ?? []) {
-      if (via(effect, cause) >= (costs.get(effect) ?? 0)) continue;
-      costs.set(effect, via(effect, cause));
-      changed.add(effect);
-    }
-  }
-  const acyclic = withoutCycles(root, (each) =>
-    (causes.get(each) ?? []).toSorted((a, b) => via(each, a) - via(each, b)),
+  const graph = exploreBreadthFirst(root);
+  const { causes } = graph;
+  const { costs, costVia } = shortestPaths(graph);
+  const acyclic = withoutCycles(root, (effect) =>
+    sortedBy(causes.get(effect) ?? [], (cause) => costVia(effect, cause)),
   );
   const stepOf: (obstacle: Obstacle) => LazyStep = memoized((obstacle: Obstacle): LazyStep => {
     const { causes: _causes, isVague: _isVague, position: _position, evidence, ...step } = obstacle;
@@ -81,12 +66,53 @@ export function rankCauses(root: Obstacle): LazyStep {
       return { ...step, kind: 'circular', note: 'it would have to follow from itself' };
     const isRootCause = costs.get(obstacle) === endCosts[obstacle.kind];
     const premises = (): readonly LazyStep[] => {
-      const [facts, deeper] = [evidence?.() ?? [], own.map(stepOf)];
+      const facts = evidence?.() ?? [];
+      const deeper = own.map(stepOf);
       return isRootCause ? [...facts, ...deeper] : [...deeper, ...facts];
     };
     return { ...step, premises };
   });
   return stepOf(root);
+}
+
+function exploreBreadthFirst(root: Obstacle): ObstacleGraph {
+  const found = new Set([root]);
+  const vague = new Set([root]);
+  const causes = new Map<Obstacle, readonly Obstacle[]>();
+  for (const obstacle of found) {
+    if (found.size >= obstaclesMax && obstacle.causes !== undefined) continue;
+    const own = obstacle.causes?.() ?? [];
+    causes.set(obstacle, own);
+    for (const cause of own) {
+      found.add(cause);
+      if (cause.isVague ?? vague.has(obstacle)) vague.add(cause);
+    }
+  }
+  return { found, vague, causes };
+}
+
+/** Finds the cost of the cheapest path from each obstacle to an end (Bellman-Ford with a queue). */
+function shortestPaths({ found, vague, causes }: ObstacleGraph) {
+  const endCost = (each: Obstacle): number =>
+    endCosts[each.kind] ?? (causes.has(each) ? circularCost : truncatedCost);
+  const costs = new Map([...found].map((each) => [each, endCost(each)]));
+  const costVia = (effect: Obstacle, cause: Obstacle): number => {
+    const dropsData = vague.has(cause) && !vague.has(effect);
+    const stepCost = 1 + positionCost * (cause.position ?? 0) + (dropsData ? vagueCost : 0);
+    return stepCost + (costs.get(cause) ?? 0);
+  };
+  const effects = groupByEach(found, (each) => causes.get(each) ?? []);
+  const queue = new Set([...found].reverse());
+  for (const cause of queue) {
+    queue.delete(cause);
+    for (const effect of effects.get(cause) ?? []) {
+      const cost = costVia(effect, cause);
+      if (cost >= (costs.get(effect) ?? 0)) continue;
+      costs.set(effect, cost);
+      queue.add(effect);
+    }
+  }
+  return { costs, costVia };
 }
 
 /** Drops the back edges of a depth-first search. It is iterative, because paths can be long. */
