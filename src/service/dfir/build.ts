@@ -48,10 +48,8 @@ export type Built = Result<{ readonly binary: string }, BuildFailure>;
 /** Returns the path of a binary that runs any node of the program under a supervisor. */
 export function buildEngine(program: Program, options: BuildOptions): Promise<Built> {
   const manifest = manifestOf(program);
-  return buildSources(
-    generateSources(program, { manifest, externs: options.externs?.text }),
-    options,
-  );
+  const sources = generateSources(program, { manifest, externs: options.externs?.text });
+  return buildSources(sources, options);
 }
 
 /** Builds a project with these generated files. */
@@ -72,16 +70,15 @@ export async function buildSources(sources: Files, options: BuildOptions): Promi
   if ((await cargo(['--version'], '.')) !== null) {
     return failure(dfirMessages.report('CF0070', undefined, { version: rustVersionMin }));
   }
-  const [project, target] = [join(cache, name), join(cache, 'target')];
+  const project = join(cache, name);
+  const target = join(cache, 'target');
   try {
     makeFolder(dirname(binary));
     writeOnce(join(cache, cratesName), crates);
     writeOnce(project, files.set('Cargo.toml', manifestOfCargo(name)));
     options.onBuild?.(readdirSync(dirname(binary)).length === 0);
-    const output = await cargo(
-      ['build', '--release', '--locked', '--quiet', '--target-dir', target],
-      project,
-    );
+    const args = ['build', '--release', '--locked', '--quiet', '--target-dir', target];
+    const output = await cargo(args, project);
     // Another process may have built the same binary, and removed the project, in the meantime.
     if (existsSync(binary)) return ok({ binary });
     if (output !== null) return buildFailure(output, project, options.externs);
@@ -144,10 +141,8 @@ function cargo(args: readonly string[], cwd: string): Promise<string | null> {
 
 function buildFailure(text: string, project: string, externs: Source | undefined): Built {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
-  const first = Math.max(
-    0,
-    lines.findIndex((line) => line.startsWith('error')),
-  );
+  const firstError = lines.findIndex((line) => line.startsWith('error'));
+  const first = Math.max(0, firstError);
   const output = lines.slice(first, first + 12);
   if (externs === undefined || !output.some((line) => line.includes(`--> ${externsPath}`))) {
     return failure(dfirMessages.report('CF0071', undefined, { project, output }));

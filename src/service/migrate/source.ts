@@ -197,11 +197,8 @@ function readImage(source: Source, topology: Topology, node: TopologyNode): Resu
   if (volume.retired !== null) {
     return refuse('environment', `${disk.name} must not be used: ${volume.retired}`);
   }
-  const recovered = recover(
-    disk,
-    { plan: volume.plan, node: node.name },
-    diskCodecs(topology, node),
-  );
+  const owner = { plan: volume.plan, node: node.name };
+  const recovered = recover(disk, owner, diskCodecs(topology, node));
   if (recovered.kind === 'err') return refuse('environment', recovered.error);
   if (recovered.value.image !== null) return ok(recovered.value.image);
   return refuse(

@@ -115,16 +115,14 @@ function successors({ roles }: Witness, role: string): readonly string[] {
 
 function follow({ content, name, roles, keys }: Tracked, witness: Witness): Tracked {
   const { argument, subject } = witness;
-  const keysAfter = roles.flatMap((role) => {
+  const keysAfter = new Map<string, Keys>();
+  for (const role of roles) {
     const own = role === subject && 'keys' in argument ? argument.keys : keys.get(role);
-    return own === undefined ? [] : successors(witness, role).map((each) => [each, own] as const);
-  });
-  return {
-    content,
-    name,
-    roles: roles.flatMap((role) => successors(witness, role)),
-    keys: new Map(keysAfter),
-  };
+    if (own === undefined) continue;
+    for (const successor of successors(witness, role)) keysAfter.set(successor, own);
+  }
+  const rolesAfter = roles.flatMap((role) => successors(witness, role));
+  return { content, name, roles: rolesAfter, keys: keysAfter };
 }
 
 function added(witness: Witness): readonly Tracked[] {

@@ -55,15 +55,12 @@ export function targetFiles(
     const { name } = node;
     const add = (file: string, bytes: Buffer) =>
       files.set(join(dataFolderOf(topology, node), file), bytes);
+    const others = [...images.keys()].filter((peer) => peer !== name);
     const peers = Object.fromEntries(
-      [...images.keys()].flatMap((peer) =>
-        peer === name ? [] : [[peer, { volume: idOf(peer), life: -1 }]],
-      ),
+      others.map((peer) => [peer, { volume: idOf(peer), life: -1 }]),
     );
-    add(
-      VOLUME_FILE,
-      recordBytes({ ...newVolume(name, plan), id: idOf(name), hasJoined: true, peers }),
-    );
+    const volume = { ...newVolume(name, plan), id: idOf(name), hasJoined: true, peers };
+    add(VOLUME_FILE, recordBytes(volume));
     add(PROGRAM_FILE, program);
     const image = images.get(name);
     if (image === undefined) continue;
@@ -79,8 +76,10 @@ export function targetFiles(
 /** Resolves the target's links, and refuses a place where writing would change the source. */
 export function locateTarget(folder: string, source: Source): Result<string, Refusal> {
   const path = realPath(resolve(folder));
-  const kept = [source.folder, ...[...source.nodes.values()].map(({ disk }) => disk.name)];
-  if (kept.some((each) => relative(realpathSync(each), path).split(sep)[0] !== '..')) {
+  const nodeFolders = Array.from(source.nodes.values(), ({ disk }) => disk.name);
+  const containsTarget = (each: string): boolean =>
+    relative(realpathSync(each), path).split(sep)[0] !== '..';
+  if ([source.folder, ...nodeFolders].some(containsTarget)) {
     return refuse(
       'input',
       `${folder} is inside the source, which must not change; choose another --to`,
@@ -116,27 +115,29 @@ export function writeTarget(
   veto: () => Refusal | null,
 ): Refusal | null {
   const parent = dirname(path);
-  const workshop = `.${basename(path)}.migrating`;
-  const staged = join(parent, workshop, 'new');
-  const existing = ancestorsOf(path).findIndex((each) => existsSync(each));
-  const holder = lockHolder(join(parent, workshop));
+  const scratch = join(parent, `.${basename(path)}.migrating`);
+  const staged = join(scratch, 'new');
+  // These folders gain an entry: those that must be created, and the nearest one that exists.
+  const ancestors = ancestorsOf(path);
+  const changed = ancestors.slice(0, ancestors.findIndex((each) => existsSync(each)) + 1);
+  const holder = lockHolder(scratch);
   if (holder !== null) {
     return { kind: 'environment', message: `process ${holder} is already migrating to ${path}` };
   }
-  makeFolder(join(parent, workshop), 0o700);
-  lockFolder(join(parent, workshop));
+  makeFolder(scratch, 0o700);
+  lockFolder(scratch);
   try {
     rmSync(staged, { recursive: true, force: true });
     if (files !== null) {
       stage(staged, files);
       const refusal = veto();
       if (refusal !== null) return refusal;
-      folderDisk(parent).rename(join(workshop, 'new'), basename(path));
+      folderDisk(parent).rename(relative(parent, staged), basename(path));
     }
-    for (const each of ancestorsOf(path).slice(0, existing + 1)) folderDisk(each).syncFolder();
+    for (const folder of changed) folderDisk(folder).syncFolder();
     return null;
   } finally {
-    rmSync(join(parent, workshop), { recursive: true, force: true });
+    rmSync(scratch, { recursive: true, force: true });
   }
 }
 

@@ -95,9 +95,10 @@ export function comparison(left: Code, operator: keyof typeof opposites, right: 
 
 /** Emits the conjunction of conditions. */
 export function allOf(conditions: readonly Code[]): string {
-  const isLoose = ({ form, negated }: Code): boolean =>
+  // Only a comparison has `negated`, and it binds more tightly than `&&`.
+  const needsParentheses = ({ form, negated }: Code): boolean =>
     form === 'compound' && negated === undefined;
-  const texts = conditions.map((each) => (isLoose(each) ? operand(each) : owned(each)));
+  const texts = conditions.map((each) => (needsParentheses(each) ? operand(each) : owned(each)));
   return texts.join(' && ') || 'true';
 }
 
@@ -108,6 +109,7 @@ export function emitExpression(expression: Expression, scope: Scope): Code {
   }
   const types = new Map(Array.from(scope.variables, ([name, { type }]) => [name, type]));
   const type = scope.typing.typeOf(expression, types);
+  // `of` records whether an operand can fail, so `value` must be called after it.
   let canFail = false;
   const of = (sub: Expression): Code => {
     const code = emitExpression(sub, scope);
@@ -138,19 +140,15 @@ export function emitExpression(expression: Expression, scope: Scope): Code {
       return value('db.context.me');
     case 'unary': {
       const inner = of(expression.operand);
-      return value(
-        expression.operator === '!' ? negation(inner) : `-${operand(inner)}`,
-        'compound',
-      );
+      const text = expression.operator === '!' ? negation(inner) : `-${operand(inner)}`;
+      return value(text, 'compound');
     }
     case 'binary':
       return emitBinary(of(expression.left), expression.operator, of(expression.right), type);
     case 'if': {
-      const [condition, then, otherwise] = values([
-        expression.condition,
-        expression.then,
-        expression.otherwise,
-      ]);
+      const condition = owned(of(expression.condition));
+      const then = owned(of(expression.then));
+      const otherwise = owned(of(expression.otherwise));
       return value(`if ${condition} { ${then} } else { ${otherwise} }`, 'compound');
     }
     case 'tuple':
@@ -160,7 +158,7 @@ export function emitExpression(expression: Expression, scope: Scope): Code {
     case 'set':
       return value(`Set::of([${values(expression.items).join(', ')}])`);
     case 'map': {
-      const entries = expression.entries.map(({ key, value: its }) => tuple(values([key, its])));
+      const entries = expression.entries.map((entry) => tuple(values([entry.key, entry.value])));
       return value(`Map::of([${entries.join(', ')}])`);
     }
     case 'call': {

@@ -24,6 +24,14 @@ import {
 } from './rust-source.ts';
 import { isScalar, printRustType, rustTypeOf, Typing } from './types.ts';
 
+/** The parts of a Rust function, as text. */
+interface Definition {
+  readonly parameters: string;
+  readonly returned: string;
+  readonly value: string;
+  readonly canFail: boolean;
+}
+
 /** Generates `functions.rs` as far as the roles call into it. */
 export class Functions {
   readonly #program: Program;
@@ -44,10 +52,11 @@ export class Functions {
 
   /** See `Scope.callee`. */
   readonly callee = (name: string): Callee | null => {
+    const known = this.#callees.get(name);
+    if (known !== undefined) return known;
     const declared = this.#program.functions.find((each) => each.name === name);
-    if (declared?.body == null) return this.#callees.get(name) ?? null;
-    const { parameters, result, body } = declared;
-    return this.#callees.get(name) ?? this.#define(name, parameters, result, body);
+    if (!declared?.body) return null;
+    return this.#define(name, declared.parameters, declared.result, declared.body);
   };
 
   /** Emits the merge of the values that the references `a` and `b` point to. It may contain `?`. */
@@ -123,13 +132,15 @@ export class Functions {
     const typing = new Typing(program, [[body, this.#typeOf(result)]], types);
     const code = emitExpression(body, { program, typing, variables, callee: this.callee });
     const returned = printRustType(this.#typeOf(result));
-    const its = this.#names.take(name);
-    this.#definitions.push(
-      code.canFail
-        ? block(`pub fn ${its}(${text}) -> Result<${returned}, Undefined>`, [`Ok(${owned(code)})`])
-        : block(`pub fn ${its}(${text}) -> ${returned}`, [owned(code)]),
-    );
-    const callee = { path: `functions::${its}`, canFail: code.canFail };
+    const value = code.canFail ? `Ok(${owned(code)})` : owned(code);
+    return this.#add(name, { parameters: text, returned, value, canFail: code.canFail });
+  }
+
+  #add(name: string, { parameters, returned, value, canFail }: Definition): Callee {
+    const identifier = this.#names.take(name);
+    const result = canFail ? `Result<${returned}, Undefined>` : returned;
+    this.#definitions.push(block(`pub fn ${identifier}(${parameters}) -> ${result}`, [value]));
+    const callee = { path: `functions::${identifier}`, canFail };
     this.#callees.set(name, callee);
     return callee;
   }
@@ -145,13 +156,8 @@ export class Functions {
     const args = Array.from(variables.values(), passed).join(', ');
     const call = `|| <Implementation as Externs>::${method}(${args})`;
     const isValid = `|value| ${this.#isValid(result, '(*value)') ?? 'true'}`;
-    const its = this.#names.take(name);
-    this.#definitions.push(
-      block(`pub fn ${its}(${text}) -> Result<${returned}, Undefined>`, [
-        `builtin::call_extern(${stringLiteral(name)}, ${call}, ${isValid})`,
-      ]),
-    );
-    this.#callees.set(name, { path: `functions::${its}`, canFail: true });
+    const value = `builtin::call_extern(${stringLiteral(name)}, ${call}, ${isValid})`;
+    this.#add(name, { parameters: text, returned, value, canFail: true });
   }
 
   /** Emits the condition that a place holds a value of the type, or null if its Rust type says so. */
