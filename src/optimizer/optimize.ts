@@ -304,11 +304,8 @@ function candidateFinder(
   const searches = new Map<string, Result<Extractor, readonly Diagnostic[]>>();
   const best = async (exclusions: Exclusions, routeClients: boolean) => {
     const bestWith = async (rules: readonly Rule[], replicas: number) => {
-      const key = [
-        routeClients,
-        rules.some(replicates) && replicas,
-        ...rules.map(({ name }) => name),
-      ].join();
+      const usedReplicas = rules.some(replicates) ? replicas : null;
+      const key = JSON.stringify([routeClients, usedReplicas, rules.map(({ name }) => name)]);
       // The searches for further numbers of replicas share one line of progress.
       const quiet = replicas > 2 ? { onProgress: () => undefined } : {};
       const searched =
@@ -320,25 +317,19 @@ function candidateFinder(
     const withBestPasses = async (rules: readonly Rule[], replicas: number) => {
       const found = await bestWith(rules, replicas);
       if (found.kind === 'err') return found;
-      return ok(
-        await onlyIfCheaper(found.value, { ...request, rules }, (fewer) =>
-          bestWith(fewer, replicas),
-        ),
-      );
+      const searchWith = (fewer: readonly Rule[]) => bestWith(fewer, replicas);
+      return ok(await onlyIfCheaper(found.value, { ...request, rules }, searchWith));
     };
     const rules = exclusions.rulesLeft(request.rules);
     // A search with two replicas shows whether the pass applies, and so whether to try other numbers.
     const twice = staleStores(input.program).length > 0 ? await bestWith(rules, 2) : null;
     const steps = twice?.kind === 'ok' ? twice.value.saturated.normalized.steps : [];
     if (!steps.some(({ rule }) => replicates(rule))) return withBestPasses(rules, 2);
-    const single = await withBestPasses(
-      rules.filter((rule) => !replicates(rule)),
-      1,
-    );
+    const withoutReplication = rules.filter((rule) => !replicates(rule));
+    const single = await withBestPasses(withoutReplication, 1);
     if (single.kind === 'err') return single;
-    return ok(
-      await bestReplicaCount(single.value, (count) => withBestPasses(rules, count), request.signal),
-    );
+    const withReplicas = (count: number) => withBestPasses(rules, count);
+    return ok(await bestReplicaCount(single.value, withReplicas, request.signal));
   };
   return async (exclusions) => {
     if (request.routeClients !== true) return best(exclusions, false);
@@ -426,10 +417,8 @@ async function search(
   const isAsWritten = cuts === 0 && steps.length === 0;
   const profile = isAsWritten ? ok(original) : await measureWorkload(observed, request);
   if (profile.kind === 'err') return profile;
-  const intermediate = await measureEach(
-    steps.slice(0, -1).map(({ match }) => match.after),
-    request,
-  );
+  const betweenPasses = steps.slice(0, -1).map(({ match }) => match.after);
+  const intermediate = await measureEach(betweenPasses, request);
   if (intermediate.kind === 'err') return intermediate;
 
   const roots = [...saturated.roots].map(([role, plan]) => ({ role, plan }));

@@ -69,7 +69,8 @@ export async function advise(input: AdviceInput): Promise<Advice> {
   ].filter(({ basis, role }) => basis !== 'bound' || role !== unblocked?.role);
   if (unblocked !== null) {
     const { role, cause, ...remedy } = unblocked;
-    blocked.push({ ...(await entryOf(input, { role, cause }, 'prediction', remedy)), ...remedy });
+    const entry = await entryOf(input, { role, cause }, 'prediction', remedy);
+    blocked.push({ ...entry, ...remedy });
   }
   if (signal?.aborted === true) return none;
   return {

@@ -152,6 +152,7 @@ function conflictIn(
     return [{ kind, clause, cause }];
   };
 
+  // In a chain, the head has no key in common with an atom that depends on the head's earlier facts.
   const fed = clause.kind === 'next' && pairs.length > 0 ? downstream(subject, clause) : null;
   const chain = pairs.find(
     ([left, right]) => right.node === clause.head && fed?.has(left.relation),
@@ -234,16 +235,12 @@ function exampleOf(
   pair: readonly Side[],
 ): Pick<Cause, 'example'> {
   const { component } = subject;
-  const columns = new Map(
-    pair.map(({ relation, values }) => {
-      const usable = [...values.keys()].filter((index) => values[index] !== null);
-      const types = columnsOf(subject, relation);
-      return [
-        relation,
-        usable.findLast((i) => types[i]?.type.kind === 'int') ?? usable[0],
-      ] as const;
-    }),
-  );
+  const plausibleKey = ({ relation, values }: Side): number | undefined => {
+    const usable = [...values.keys()].filter((index) => values[index] !== null);
+    const declared = columnsOf(subject, relation);
+    return usable.findLast((index) => declared[index]?.type.kind === 'int') ?? usable[0];
+  };
+  const columns = new Map(pair.map((side) => [side.relation, plausibleKey(side)]));
   const isShown = ({ node }: Side): boolean =>
     node === clause.head || clause.body.some((each) => each.kind === 'atom' && each.atom === node);
   if (pair.length === 0 || !pair.every(isShown)) return {};

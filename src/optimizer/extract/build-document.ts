@@ -224,12 +224,8 @@ function lowerForest(
   const { base } = table.searched;
   const placed = placeForest(table, forest);
   const { program, roles } = lowerPlacement(base, placed.placement);
-  const by = new Map(
-    roles.map((role, at) => [
-      role,
-      defined(placed.placement.components[at], 'every role comes from a component').by,
-    ]),
-  );
+  const { components } = placed.placement;
+  const by = new Map(roles.map((role, index) => [role, at(components, index).by]));
   const forecast = predictPlacement(base, placed, path, table.model);
   const inOrder = forest.trees.flatMap(leavesOfTree);
   const leaves = new Map(roles.map((role, index) => [role, at(inOrder, index).leaf]));

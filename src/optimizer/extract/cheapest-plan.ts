@@ -14,7 +14,8 @@
  */
 
 import { at } from '../../base/assert.ts';
-import { compareNumbers, compareStrings, sorted } from '../../base/order.ts';
+import { sum } from '../../base/collections.ts';
+import { compareArrays, compareNumbers, compareStrings, sorted } from '../../base/order.ts';
 import { bestTrees, bestTreesByClass, type TreeCosts } from '../../egraph/extract/best-trees.ts';
 import type { ClassId } from '../../egraph/ids.ts';
 import { type Cut, type Leaf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
@@ -142,7 +143,7 @@ export function forestOf(trees: readonly PlanTree[]): PlanForest {
   const leaves = trees.flatMap(leavesOfTree);
   return {
     trees,
-    machines: leaves.reduce((sum, each) => sum + each.leaf.machines * each.processes, 0),
+    machines: sum(leaves.map(({ leaf, processes }) => leaf.machines * processes)),
     period: leaves.reduce((longest, each) => Math.max(longest, each.period), 0),
   };
 }
@@ -203,14 +204,7 @@ function compareCosts(a: TreeCost, b: TreeCost): number {
   );
 }
 
-/** Compares two lists of equal length lexicographically. */
-function compareKeys(a: readonly string[], b: readonly string[]): number {
-  for (const [at, key] of a.entries()) {
-    const order = compareStrings(key, b[at] ?? '');
-    if (order !== 0) return order;
-  }
-  return 0;
-}
+const compareKeys = compareArrays(compareStrings);
 
 interface Substitution {
   readonly at: number;

@@ -4,8 +4,8 @@
  * a plan adds the hops between its components.
  */
 
-import { groupBy } from '../../base/collections.ts';
-import { compareNumbers, sorted } from '../../base/order.ts';
+import { groupBy, groupByEach, sum } from '../../base/collections.ts';
+import { compareNumbers, sorted, sortedBy } from '../../base/order.ts';
 import { type Awaited, awaitedCounts } from '../../language/ir/awaited-counts.ts';
 import type { Clause } from '../../language/ir/clause.ts';
 import { parameterValues } from '../../language/ir/constant.ts';
@@ -38,7 +38,8 @@ export function commandPath({ program, profile }: Measured): CommandPath | null 
   const senders = path.channels.slice(1).map((channel) => {
     const clauses = byChannel.get(channel) ?? [];
     const messages = (clause: Clause): number => sent.get(clause.id)?.messages ?? 0;
-    return sorted(clauses, (a, b) => compareNumbers(messages(b), messages(a)))[0]?.id ?? '';
+    const [busiest] = sortedBy(clauses, (clause) => -messages(clause));
+    return busiest?.id ?? '';
   });
   return { ...path, senders };
 }
@@ -71,14 +72,14 @@ export function pathCost(
     const channel = channels.get(name);
     const receiver = channel?.to ?? '';
     const visited = shortestPath(siblings, receiver, lookups.senderOf(index + 1) ?? receiver);
-    return { passed: visited, waitMs: channel === undefined ? 0 : jitterMs * quorumDelay(channel) };
+    return { visited, waitMs: channel === undefined ? 0 : jitterMs * quorumDelay(channel) };
   });
   // A role's work per command is counted once, even if the path visits the role twice.
-  const roles = new Set(legs.flatMap((leg) => leg.passed));
-  const workMs = [...roles].reduce((sum, role) => sum + lookups.timeOf(role) / 1000, 0);
-  const extra = legs.reduce((sum, leg) => sum + leg.passed.length - 1, 0);
-  const hops = path.channels.length + extra;
-  const waitMs = legs.reduce((sum, leg) => sum + leg.waitMs, 0);
+  const roles = new Set(legs.flatMap((leg) => leg.visited));
+  const workMs = sum([...roles].map((role) => lookups.timeOf(role) / 1000));
+  const hopsWithinMembers = sum(legs.map((leg) => leg.visited.length - 1));
+  const hops = path.channels.length + hopsWithinMembers;
+  const waitMs = sum(legs.map((leg) => leg.waitMs));
   return { hops, latencyMs: hops * hopMs + path.flushes * syncMs + waitMs + workMs };
 }
 
@@ -88,16 +89,9 @@ type Siblings = ReadonlyMap<string, ReadonlySet<string>>;
 function siblingsOf({ roles, channels }: Program): Siblings {
   const bases = new Map(roles.map((role) => [role.name, role.of ?? role.name]));
   const siblings = new Map(roles.map((role) => [role.name, new Set<string>()]));
-  const senders = new Map<string, Set<string>>();
-  for (const { name, clauses } of roles) {
-    for (const { head } of clauses) {
-      const known = senders.get(head.relation);
-      if (known === undefined) senders.set(head.relation, new Set([name]));
-      else known.add(name);
-    }
-  }
+  const senders = groupByEach(roles, ({ clauses }) => clauses.map(({ head }) => head.relation));
   for (const { name, to } of channels) {
-    for (const sender of senders.get(name) ?? []) {
+    for (const { name: sender } of senders.get(name) ?? []) {
       if (bases.get(sender) === bases.get(to)) siblings.get(sender)?.add(to);
     }
   }
@@ -120,10 +114,8 @@ function shortestPath(siblings: Siblings, from: string, to: string): readonly st
 }
 
 function pathTo(name: string, before: ReadonlyMap<string, string | null>): readonly string[] {
-  const path: string[] = [];
-  for (let index: string | null = name; index !== null; index = before.get(index) ?? null)
-    path.push(index);
-  return path.reverse();
+  const previous = before.get(name) ?? null;
+  return previous === null ? [name] : [...pathTo(previous, before), name];
 }
 
 /**

@@ -73,13 +73,19 @@ export class Exclusions {
 
   /** Returns the searched space without the excluded refinements. */
   spaceLeft({ space, applications }: Saturated): PlanSpace {
-    const isExcluded = (application: Application | undefined): boolean =>
-      application !== undefined &&
-      (this.#applications.has(application) ||
-        (application.doubt !== null &&
-          !(this.#doubts.get(rejectionKey(application.doubt)) ?? this.#offersDoubted)) ||
-        this.rejected.filter(({ rule }) => rule === application.rule.name).length >= refusalsMax);
-    return spaceWithout(space, (node) => isExcluded(applications.get(node)));
+    return spaceWithout(space, (node) => {
+      const application = applications.get(node);
+      return application !== undefined && this.#isExcluded(application);
+    });
+  }
+
+  #isExcluded(application: Application): boolean {
+    const { rule, doubt } = application;
+    const refusals = this.rejected.filter((each) => each.rule === rule.name);
+    if (this.#applications.has(application) || refusals.length >= refusalsMax) return true;
+    if (doubt === null) return false;
+    const isCertified = this.#doubts.get(rejectionKey(doubt));
+    return !(isCertified ?? this.#offersDoubted);
   }
 }
 

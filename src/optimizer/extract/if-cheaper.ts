@@ -33,7 +33,8 @@ export async function onlyIfCheaper<Outcome extends SearchOutcome>(
   request: ExtractRequest & { readonly rules: readonly Rule[]; readonly signal?: AbortSignal },
   search: (rules: readonly Rule[]) => Promise<Result<Outcome, unknown>>,
 ): Promise<Outcome> {
-  let [best, rules] = [found, request.rules];
+  let best = found;
+  let { rules } = request;
   const rejected: RejectedRewrite[] = [];
   for (const rule of request.rules) {
     if (rule.kind !== 'program' || rule.taken === 'on-request') continue;
@@ -42,13 +43,15 @@ export async function onlyIfCheaper<Outcome extends SearchOutcome>(
     const others = rules.filter((each) => each !== rule);
     const without = await search(others);
     if (without.kind === 'err') continue;
-    const isKept =
-      rule.taken === 'if-needed' || changesNothing(best)
-        ? isBetter(best, without.value, request)
-        : !isBetter(without.value, best, request);
+    // In a tie, a pass stays, unless it must prove its use or has changed nothing.
+    const mustWin = rule.taken === 'if-needed' || changesNothing(best);
+    const isKept = mustWin
+      ? isBetter(best, without.value, request)
+      : !isBetter(without.value, best, request);
     if (isKept) continue;
     rejected.push(...rejectionsOf(best, steps));
-    [best, rules] = [without.value, others];
+    best = without.value;
+    rules = others;
   }
   const declined = [...best.document.declined, ...rejected];
   return { ...best, document: { ...best.document, declined } };

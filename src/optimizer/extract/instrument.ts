@@ -8,8 +8,8 @@
 
 import { defined } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/digest.ts';
-import { volatile } from '../../language/ir/build.ts';
-import { atomOf, type Clause, type HeadArgument } from '../../language/ir/clause.ts';
+import { holds, now, plain, volatile } from '../../language/ir/build.ts';
+import { atomOf, type Clause, type HeadArgument, type Literal } from '../../language/ir/clause.ts';
 import { type Expression, int, variable } from '../../language/ir/expression.ts';
 import { keyColumn } from '../../language/ir/partition-key.ts';
 import type { Channel, Program, Relation, Role } from '../../language/ir/program.ts';
@@ -113,16 +113,11 @@ function observeForward(info: ForwardInfo, introduced: Introduced, client: strin
   const { name } = forward;
   const forwarded = defined(introduced.channels.get(name), 'every forward is a channel');
   const { columns, dependencies } = forwarded;
-  const args = forward.columns.map((column): HeadArgument => {
-    return { kind: 'plain', value: variable(column) };
-  });
-  const atom = { relation: name, args: forward.columns.map(variable), at: null };
-  const body = [{ kind: 'atom', atom }] as const;
+  const values = forward.columns.map(variable);
   const kept = introduced.relations.get(`${name}Kept`);
   const read = clause.body
     .flatMap(relationsReadBy)
     .flatMap((each) => introduced.relations.get(each) ?? []);
-  const written = 'clause';
   return {
     role,
     relations: [
@@ -131,21 +126,9 @@ function observeForward(info: ForwardInfo, introduced: Introduced, client: strin
       ...(kept === undefined ? [] : [kept]),
     ],
     clauses: [
-      {
-        id: `${name}Holds`,
-        kind: 'now',
-        head: { relation: name, args, destination: null },
-        body: clause.body,
-        written,
-      },
-      {
-        id: name,
-        kind: 'send',
-        head: { relation: observedChannel(name), args, destination: int(0) },
-        body,
-        written,
-      },
-      ...(kept === undefined ? [] : persistClauses(kept.name, args, body)),
+      now(name, values.map(plain), clause.body, `${name}Holds`),
+      observer(name, observedChannel(name), values, holds(name, values)),
+      ...(kept === undefined ? [] : persistClauses(kept.name, name, values)),
     ],
     channels: [toObservedChannel(forwarded, client)],
   };
@@ -165,30 +148,25 @@ function observeKey(
     introduced.channels.get(channel) ?? base.channels.find((each) => each.name === channel);
   const received = defined(declared, 'every key belongs to a declared channel');
   const name = observedKey(channel, of);
-  const type = defined(
-    typeOf(of, {
-      program: base,
-      role: defined(roleNamed(base, role), 'every component belongs to a role'),
-      types: new Map(received.columns.map((column, index) => [`#${index}`, column.type])),
-    }),
-    'functions in keys are typed',
-  );
-  const values = [...received.columns.map((_, index) => keyColumn(index)), of];
+  const owner = defined(roleNamed(base, role), 'every component belongs to a role');
+  const types = new Map(received.columns.map((column, index) => [`#${index}`, column.type]));
+  const type = defined(typeOf(of, { program: base, role: owner, types }), 'keys are typed');
   const args = received.columns.map((_, index) => keyColumn(index));
-  const clause: Clause = {
-    id: name,
-    kind: 'send',
-    head: {
-      relation: name,
-      args: values.map((value): HeadArgument => ({ kind: 'plain', value })),
-      destination: int(0),
-    },
-    body: [{ kind: 'atom', atom: { relation: channel, args, at: null } }],
-    written: 'clause',
-  };
+  const clause = observer(name, name, [...args, of], holds(channel, args));
   const columns = [...received.columns, { name: 'key', type }];
   const sent = { ...received, name, columns, from: role, to: client, dependencies: [], route: [] };
   return { role, relations: [], clauses: [clause], channels: [sent] };
+}
+
+/** Returns the clause `channel@0(values) :~ source`, which reports to the first client. */
+function observer(
+  id: string,
+  channel: string,
+  values: readonly Expression[],
+  source: Literal,
+): Clause {
+  const head = { relation: channel, args: values.map(plain), destination: int(0) };
+  return { id, kind: 'send', head, body: [source], written: 'clause' };
 }
 
 function toObservedChannel(channel: Channel, client: string): Channel {
@@ -256,7 +234,7 @@ function observeConstruction(
   };
 }
 
-function relationsReadBy(element: Clause['body'][number] | HeadArgument): readonly string[] {
+function relationsReadBy(element: Literal | HeadArgument): readonly string[] {
   if (element.kind === 'aggregate')
     return element.fallback === null ? [] : [element.fallback.over.relation];
   if (element.kind === 'plain' || element.kind === 'index') return [];
@@ -273,15 +251,11 @@ function readsOwnHead({ head, body }: Clause): boolean {
  * moved component.
  */
 function persistClauses(
-  name: string,
-  args: readonly HeadArgument[],
-  arriving: Clause['body'],
+  kept: string,
+  forward: string,
+  values: readonly Expression[],
 ): readonly Clause[] {
-  const head = { relation: name, args, destination: null };
-  const values = args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : []));
-  const atom = { relation: name, args: values, at: null };
-  return [
-    { id: `${name}Arrives`, kind: 'now', head, body: arriving, written: 'clause' },
-    { id: `${name}Stays`, kind: 'next', head, body: [{ kind: 'atom', atom }], written: 'persist' },
-  ];
+  const arrives = now(kept, values.map(plain), [holds(forward, values)], `${kept}Arrives`);
+  const body = [holds(kept, values)];
+  return [arrives, { ...arrives, id: `${kept}Stays`, kind: 'next', body, written: 'persist' }];
 }

@@ -8,7 +8,7 @@
  */
 
 import { repeatUntilStable } from '../../base/collections.ts';
-import { compareNumbers, inOrder, sorted } from '../../base/order.ts';
+import { by, inOrder, sorted, sortedBy } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
 import type { ClassId } from '../../egraph/ids.ts';
 import {
@@ -69,14 +69,7 @@ export function* searchByLatencyTimeSliced(
     if (isInterrupted && index < forests.length) complete = false;
     else rated.push({ forest, index, latency: latencyOf(forest) });
   }
-  const ranked = sorted(
-    rated,
-    inOrder(
-      (a, b) => compareNumbers(a.latency, b.latency),
-      (a, b) => compareNumbers(a.forest.machines, b.forest.machines),
-      (a, b) => compareNumbers(a.index, b.index),
-    ),
-  );
+  const ranked = sorted(rated, fastestFirst);
   const first = fewestMachinesNear(ranked, tolerance);
   return { ranked: distinct([...first, ...ranked].map(({ forest }) => forest)), complete };
 }
@@ -87,11 +80,17 @@ interface RatedPlan {
   readonly latency: number;
 }
 
+const fastestFirst = inOrder<RatedPlan>(
+  by(({ latency }) => latency),
+  by(({ forest }) => forest.machines),
+  by(({ index }) => index),
+);
+
 /** Returns the smallest plan within `tolerance` of the first, as a list of at most one element. */
 function fewestMachinesNear(ranked: readonly RatedPlan[], tolerance: number): readonly RatedPlan[] {
   const latencyMax = (ranked[0]?.latency ?? 0) * (1 + tolerance);
   const near = ranked.filter(({ latency }) => latency <= latencyMax);
-  return sorted(near, (a, b) => compareNumbers(a.forest.machines, b.forest.machines)).slice(0, 1);
+  return sortedBy(near, ({ forest }) => forest.machines).slice(0, 1);
 }
 
 interface Trees {
@@ -149,11 +148,9 @@ function feasibleClasses(
 }
 
 function cheapestLeaf(nodes: readonly (Leaf | Cut)[], period: number): PlanTree | null {
-  const placed = nodes.flatMap((node) => {
-    const choice = node.kind === 'leaf' ? placeLeaf(node, period) : null;
-    return choice === null ? [] : [choice];
-  });
-  const [best] = sorted(placed, (a, b) => compareNumbers(a.cost.machines, b.cost.machines));
+  const leaves = nodes.filter((node) => node.kind === 'leaf');
+  const placed = leaves.flatMap((leaf) => placeLeaf(leaf, period) ?? []);
+  const [best] = sortedBy(placed, ({ cost }) => cost.machines);
   return best?.tree ?? null;
 }
 

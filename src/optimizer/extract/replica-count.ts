@@ -33,15 +33,15 @@ export async function bestReplicaCount<Found extends Outcome>(
   const spare = isCapped ? Math.floor((machinesMax - machines) / members) : replicasMax;
   const most = Math.min(spare + 1, replicasMax);
   // One process fewer leaves room for a relay, or for the rest of the role.
-  const counts = [2, 4, 8, 16, most >> 1, most - 1, most].filter((n) => n >= 2 && n <= most);
+  const counts = [2, 4, 8, 16, Math.floor(most / 2), most - 1, most];
+  const possible = counts.filter((count) => count >= 2 && count <= most);
   const found = [single];
-  let pending = [...sorted(new Set(counts), compareNumbers)];
-  let [tooFew, enough] = [1, Number.POSITIVE_INFINITY];
-  for (
-    let count = pending.shift();
-    count !== undefined && !signal?.aborted;
-    count = pending.shift()
-  ) {
+  let pending = [...sorted(new Set(possible), compareNumbers)];
+  let tooFew = 1;
+  let enough = Number.POSITIVE_INFINITY;
+  while (!signal?.aborted) {
+    const count = pending.shift();
+    if (count === undefined) break;
     const next = await search(count);
     if (next.kind === 'err') continue;
     found.push(next.value);
@@ -59,8 +59,7 @@ export async function bestReplicaCount<Found extends Outcome>(
   );
   // These plans have the same clauses, so we assume that the model errs alike for all of them.
   const exact = { ...request, model: { ...request.model, tolerance: 0.05 } };
-  return gains.reduce(
-    (best, each) => (isBetter(each, best, exact) ? each : best),
-    gains[0] ?? single,
-  );
+  let best = gains[0] ?? single;
+  for (const each of gains) if (isBetter(each, best, exact)) best = each;
+  return best;
 }

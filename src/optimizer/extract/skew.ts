@@ -3,6 +3,7 @@
  * partitions. A key with few values or one very frequent value leaves most work on one partition.
  */
 
+import { sum } from '../../base/collections.ts';
 import type { KeyDistribution } from '../../language/plan/load-profile.ts';
 import type { Policy } from '../rewrite/language.ts';
 import type { ComponentLoad } from './component-load.ts';
@@ -13,14 +14,7 @@ import type { ComponentLoad } from './component-load.ts';
  */
 export function busiestShare(load: ComponentLoad, policy: Policy): (processes: number) => number {
   const channels = keyedChannels(load, policy);
-  return (processes) => {
-    if (channels.length === 0) return 1;
-    let share = 0;
-    for (const { weight, columns } of channels) {
-      share += weight * smallest(columns, (column) => columnShare(column, processes));
-    }
-    return share;
-  };
+  return (processes) => weightedShare(channels, (column) => columnShare(column, processes));
 }
 
 /**
@@ -28,12 +22,7 @@ export function busiestShare(load: ComponentLoad, policy: Policy): (processes: n
  * that balance equally well at one process count.
  */
 export function heaviestShare(load: ComponentLoad, policy: Policy): number {
-  const channels = keyedChannels(load, policy);
-  if (channels.length === 0) return 1;
-  return channels.reduce(
-    (sum, { weight, columns }) => sum + weight * smallest(columns, (column) => column.heaviest),
-    0,
-  );
+  return weightedShare(keyedChannels(load, policy), (column) => column.heaviest);
 }
 
 interface KeyedChannel {
@@ -44,7 +33,7 @@ interface KeyedChannel {
 }
 
 function keyedChannels(load: ComponentLoad, policy: Policy): readonly KeyedChannel[] {
-  const total = load.arrivals.reduce((sum, each) => sum + each.messages, 0);
+  const total = sum(load.arrivals.map(({ messages }) => messages));
   return load.arrivals
     .filter((arrival) => arrival.messages > 0)
     .map(({ channel, messages, keys, functions = () => undefined }) => ({
@@ -57,16 +46,16 @@ function keyedChannels(load: ComponentLoad, policy: Policy): readonly KeyedChann
 }
 
 /**
- * Returns the smallest share of any key column, or 1 for an empty key. This is an upper bound: a
- * compound key has at least as many values as each column, and none of them is more frequent.
+ * Averages a share over the channels. A channel has the smallest share of any key column, or 1 for
+ * an empty key. This is an upper bound: a compound key has at least as many values as each column,
+ * and none of them is more frequent.
  */
-function smallest(
-  columns: readonly KeyDistribution[],
+function weightedShare(
+  channels: readonly KeyedChannel[],
   shareOf: (column: KeyDistribution) => number,
 ): number {
-  let share = 1;
-  for (const column of columns) share = Math.min(share, shareOf(column));
-  return share;
+  if (channels.length === 0) return 1;
+  return sum(channels.map(({ weight, columns }) => weight * Math.min(1, ...columns.map(shareOf))));
 }
 
 /** A value is hot if it is this many times as frequent as the average one, which chance rarely is. */

@@ -89,12 +89,13 @@ export function* paretoFrontTimeSliced(
   const front: PlanForest[] = [fastest];
   let complete = true;
   for (let last = most; ; ) {
-    const fine = isFine ? last - 1 : Math.max(Math.floor(last * factor), fewest);
+    const sampled = isFine ? last - 1 : Math.max(Math.floor(last * factor), fewest);
+    const planned = Math.min(sampled, last - 1);
+    const shortcut = Math.min(last > cap ? cap : fewest, last - 1);
     const isInterrupted = yield;
-    const shortcut = last > cap ? cap : fewest;
-    const next = isInterrupted ? shortcut : fine;
-    if (next < Math.min(fine, last - 1)) complete = false;
-    const forest = fastestWithin(sweep, Math.min(next, last - 1));
+    const next = isInterrupted ? shortcut : planned;
+    if (next < planned) complete = false;
+    const forest = fastestWithin(sweep, next);
     if (forest === null) return { points: front.reverse(), complete };
     front.push(forest);
     last = forest.machines;

@@ -25,13 +25,13 @@ export interface Law {
 
 /** In the order of `lawsOf`. */
 export const laws: readonly Law[] = [
-  { name: 'commutative', arity: 2, sides: (m, x) => [m(x(0), x(1)), m(x(1), x(0))] },
+  { name: 'commutative', arity: 2, sides: (merge, x) => [merge(x(0), x(1)), merge(x(1), x(0))] },
   {
     name: 'associative',
     arity: 3,
-    sides: (m, x) => [m(m(x(0), x(1)), x(2)), m(x(0), m(x(1), x(2)))],
+    sides: (merge, x) => [merge(merge(x(0), x(1)), x(2)), merge(x(0), merge(x(1), x(2)))],
   },
-  { name: 'idempotent', arity: 1, sides: (m, x) => [m(x(0), x(0)), x(0)] },
+  { name: 'idempotent', arity: 1, sides: (merge, x) => [merge(x(0), x(0)), x(0)] },
 ];
 
 const sizes = [2, 3, 4, 6, 10, 16, Number.POSITIVE_INFINITY];

@@ -100,7 +100,7 @@ export type Payload =
 
 export type BodyTerm = Term<Payload>;
 
-export const UNIT: BodyTerm = term<Payload>('unit');
+const UNIT: BodyTerm = term<Payload>('unit');
 
 /**
  * Converts a clause to a term. A computed argument becomes a fresh variable with a condition on it.

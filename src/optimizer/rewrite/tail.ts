@@ -6,8 +6,8 @@
  */
 
 import { canonicalJson } from '../../base/digest.ts';
-import { by, compareNumbers, compareStrings, inOrder, sorted } from '../../base/order.ts';
-import type { ClassId } from '../../egraph/ids.ts';
+import { by, inOrder, sorted } from '../../base/order.ts';
+import type { ClassId, NodeId } from '../../egraph/ids.ts';
 import { type Term, term } from '../../egraph/term.ts';
 import { componentOfRole } from '../../language/analysis/component.ts';
 import { roleEvents } from '../../language/analysis/events.ts';
@@ -26,13 +26,22 @@ import {
   type Payload,
   type ScanPayload,
   scanOf,
-  UNIT,
 } from './language.ts';
 import type { Tail } from './rule.ts';
 import type { SearchSpace } from './space.ts';
 
 /** The maximum number of cuts considered per clause. */
 const TAILS_MAX = 6;
+/** The search for the cuts of one clause stops after this many positions in the e-graph. */
+const VISITS_MAX = 64;
+
+const bestFirst = inOrder<Tail>(
+  // A condition that stays below the cut reduces the number of forwarded facts.
+  by(({ moved }) => moved.filter((kind) => kind === 'filter').length),
+  by(({ moved }) => -moved.length),
+  by(({ columns }) => columns.length),
+  by(({ below }) => canonicalJson(below)),
+);
 
 type Operator =
   | { readonly kind: 'join'; readonly scan: Term<Payload> }
@@ -63,39 +72,36 @@ export function functionalTails(
     keepsLookups(space.base, below, above, isEvent);
   const visit = (id: ClassId, above: readonly Operator[]): void => {
     const key = `${space.egraph.find(id)}:${canonicalJson(above)}`;
-    if (seen.has(key) || seen.size > 64) return;
+    if (seen.has(key) || seen.size > VISITS_MAX) return;
     seen.add(key);
-    const tail = makeTail(payload, space.termOf(id), above);
-    if (
-      tail !== null &&
-      isUseful(tail.below, above) &&
-      keepsGuards(space.base, tail.below, above)
-    ) {
+    const below = space.termOf(id);
+    if (isUseful(below, above) && keepsGuards(space.base, below, above)) {
+      const tail = makeTail(payload, below, above);
       tails.set(canonicalJson([tail.columns, tail.below, tail.moved]), tail);
     }
     for (const node of space.egraph.nodesOf(id)) {
-      const { op, payload: own, children } = space.egraph.node(node);
-      const [first, second] = children;
-      if (first === undefined || own === undefined) {
-        if (op !== 'join' || first === undefined || second === undefined) continue;
-        const scan = space.termOf(second);
-        if (isStaticScan(scan)) visit(first, [...above, { kind: 'join', scan }]);
-        continue;
-      }
-      if (op === 'filter' || op === 'bind') visit(first, [...above, { kind: op, payload: own }]);
+      const movable = movableOperator(space, node);
+      if (movable !== null) visit(movable.input, [...above, movable.operator]);
     }
   };
   visit(body, []);
-  return sorted(
-    tails.values(),
-    inOrder(
-      // A condition that stays below the cut reduces the number of forwarded facts.
-      by((tail: Tail) => tail.moved.filter((each) => each === 'filter').length),
-      (a, b) => compareNumbers(b.moved.length, a.moved.length),
-      by((tail: Tail) => tail.columns.length),
-      (a, b) => compareStrings(canonicalJson(a.below), canonicalJson(b.below)),
-    ),
-  ).slice(0, TAILS_MAX);
+  return sorted(tails.values(), bestFirst).slice(0, TAILS_MAX);
+}
+
+/** Matches a filter, a bind, or a join with static data. Only these can move above a cut. */
+function movableOperator(
+  space: SearchSpace,
+  node: NodeId,
+): { readonly operator: Operator; readonly input: ClassId } | null {
+  const { op, payload, children } = space.egraph.node(node);
+  const [input, joined] = children;
+  if (input === undefined) return null;
+  if (payload !== undefined) {
+    return op === 'filter' || op === 'bind' ? { operator: { kind: op, payload }, input } : null;
+  }
+  if (op !== 'join' || joined === undefined) return null;
+  const scan = space.termOf(joined);
+  return isStaticScan(scan) ? { operator: { kind: 'join', scan }, input } : null;
 }
 
 /**
@@ -201,11 +207,7 @@ function readsOnlyStatic(body: Term<Payload>): boolean {
   return body.children.every(readsOnlyStatic);
 }
 
-function makeTail(
-  payload: ClausePayload,
-  below: Term<Payload>,
-  above: readonly Operator[],
-): Tail | null {
+function makeTail(payload: ClausePayload, below: Term<Payload>, above: readonly Operator[]): Tail {
   const needed = new Set([
     ...payload.head.args.flatMap((arg) => (arg.kind === 'plain' ? variablesOf(arg.value) : [])),
     ...(payload.head.destination === null ? [] : variablesOf(payload.head.destination)),
@@ -218,7 +220,7 @@ function makeTail(
     rest: (forward: Forward) => {
       let body = scanOf(forward.name, forward.columns);
       for (const operator of [...above].reverse()) body = apply(operator, body);
-      return term<Payload>('clause', [body.op === 'unit' ? UNIT : body], payload);
+      return term<Payload>('clause', [body], payload);
     },
     moved: above.map((operator) => operator.kind),
   };
