@@ -49,13 +49,8 @@ export async function sampleRuns(
     faults: 'none' | 'all',
   ): Promise<readonly TitledRun[]> => {
     const explainer = createExplainer({ ...texts, running }, { clients, functions });
-    const runs = await sampleRun(
-      title,
-      running.program,
-      functions,
-      faults === 'all' ? faultNames : [],
-      explainer,
-    );
+    const injected = faults === 'all' ? faultNames : [];
+    const runs = await sampleRun(title, running.program, functions, injected, explainer);
     const isPlan = running === texts.running;
     const set = isPlan ? [] : Object.entries(parameters).map((each) => each.join('='));
     const flags = { clients, commands: commands[faults], faults, set };

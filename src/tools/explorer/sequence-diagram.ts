@@ -70,7 +70,8 @@ export function drawLifelines({ positions }: Lifelines, height: number): readonl
 /** Draws step `number`, counted from 1, in a row. */
 export function drawStep(lifelines: Lifelines, step: RunStep, number: number, row: number): VNode {
   const { kind, node, from = node, isDuplicate = false } = step;
-  const [start = 0, end = 0] = [from, node].map((each) => lifelines.positions.get(each));
+  const start = lifelines.positions.get(from) ?? 0;
+  const end = lifelines.positions.get(node) ?? 0;
   const y = (row + 1) * rowHeight - 6;
   const isFault = kind in faultLabels || kind === 'lost' || isDuplicate;
   const colour = isFault ? faultColour : 'currentColor';
@@ -133,13 +134,12 @@ export function describeStep(step: RunStep): string {
 /** Draws a whole run as the root element of an SVG file. `violation` is what the run ends in. */
 export function drawSequence(run: RunRecord, title: string, violation: string | null): VNode {
   const { nodes, steps, omitted } = run;
-  const ending = violation === null ? '' : `✕ ${shortened(violation, 180)}`;
+  const footer = violation === null ? '' : `✕ ${shortened(violation, 180)}`;
   const lifelines = lifelinesOf(nodes, Math.min(1400, 200 + 200 * nodes.length));
-  const width = Math.max(
-    lifelines.width,
-    24 + Math.max(title.length, ending.length) * characterWidth,
-  );
-  const [titleHeight, bodyHeight] = [36, (steps.length + 1) * rowHeight];
+  const captionWidth = 24 + Math.max(title.length, footer.length) * characterWidth;
+  const width = Math.max(lifelines.width, captionWidth);
+  const titleHeight = 36;
+  const bodyHeight = (steps.length + 1) * rowHeight;
   const height = titleHeight + lifelines.headerHeight + bodyHeight + 2 * rowHeight;
   const below = (y: number, children: readonly VNode[]): VNode =>
     element('g', { transform: `translate(0 ${y})` }, children);
@@ -154,7 +154,7 @@ export function drawSequence(run: RunRecord, title: string, violation: string | 
       ...drawLifelines(lifelines, bodyHeight),
       ...steps.map((step, at) => drawStep(lifelines, step, omitted + at + 1, at)),
     ]),
-    element('text', { x: 12, y: height - rowHeight }, ending),
+    element('text', { x: 12, y: height - rowHeight }, footer),
   ]);
 }
 

@@ -9,6 +9,7 @@ import {
 import { roleTimes } from '../../../service/measure/comparison.ts';
 import { latencyChart, roleChart, sidesOf } from '../bench-charts.ts';
 import { Chart } from './chart.tsx';
+import { TableHead } from './controls.tsx';
 import { Notice } from './text.tsx';
 
 export function BenchView({ bench }: { bench: BenchDocument | null }) {
@@ -21,13 +22,7 @@ export function BenchView({ bench }: { bench: BenchDocument | null }) {
   const tone = { faster: 'good', slower: 'bad', same: '', inconclusive: '' }[verdict];
   const table = (heads: readonly string[], rows: readonly (readonly string[])[]) => (
     <table class="figures">
-      <thead>
-        <tr>
-          {heads.map((head) => (
-            <th>{head}</th>
-          ))}
-        </tr>
-      </thead>
+      <TableHead titles={heads} />
       <tbody>
         {rows.map((cells) => (
           <tr>

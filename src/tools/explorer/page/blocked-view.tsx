@@ -3,6 +3,7 @@
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { groupBy } from '../../../base/collections.ts';
 import { filesOf, locationOf } from '../../../base/linked-source.ts';
+import { sortedBy } from '../../../base/order.ts';
 import { lineIndex, lineSpan, positionAt, type Span } from '../../../base/source.ts';
 import { applyReplacements } from '../../../language/plan/changes.ts';
 import type { BlockedRewrite, Obstacle, PlanDocument } from '../../../language/plan/document.ts';
@@ -14,17 +15,8 @@ import { Code, Prose } from './text.tsx';
 
 /** `argument` is an offset into the text. */
 export function BlockedView({ plan, argument }: ViewProps) {
-  const { blocked, diagnoses, program } = plan;
-  const others = useMemo(() => {
-    const key = ({ span, reason }: Obstacle): string => `${span.start} ${reason}`;
-    const all = new Map(
-      diagnoses.flatMap(({ role, obstacles }) =>
-        obstacles.map((each) => [key(each), { ...each, role }] as const),
-      ),
-    );
-    for (const each of blocked) all.delete(key(each));
-    return [...all.values()].sort((a, b) => a.span.start - b.span.start);
-  }, [plan]);
+  const { blocked, program } = plan;
+  const others = useMemo(() => otherObstacles(plan), [plan]);
   const first = (blocked[0] ?? others[0])?.span.start ?? 0;
   const offset = positionIn(argument, program.text.length, first);
   const link = (each: Obstacle, text: string) => (
@@ -41,18 +33,28 @@ export function BlockedView({ plan, argument }: ViewProps) {
         {blocked.length === 0 && <p>No blocked rewrite would relieve the bottleneck.</p>}
         <ul>{blocked.map((each) => link(each, blockedHeading(plan, each)))}</ul>
         {others.length > 0 && <h2>Why the roles are not divided further</h2>}
-        <ul>
-          {others.map((each) =>
-            link(
-              each,
-              `${each.rule.startsWith('partition/') ? 'Partitioning' : 'Splitting'} ${each.role}: ${each.reason}.`,
-            ),
-          )}
-        </ul>
+        <ul>{others.map((each) => link(each, obstacleHeading(each)))}</ul>
       </section>
       <Source plan={plan} others={others} offset={offset} />
     </div>
   );
+}
+
+type RoleObstacle = Obstacle & { readonly role: string };
+
+/** Returns the distinct obstacles that no blocked rewrite mentions, in the order of the source. */
+function otherObstacles({ blocked, diagnoses }: PlanDocument): readonly RoleObstacle[] {
+  const key = ({ span, reason }: Obstacle): string => `${span.start} ${reason}`;
+  const byKey = new Map<string, RoleObstacle>();
+  for (const { role, obstacles } of diagnoses) {
+    for (const each of obstacles) byKey.set(key(each), { ...each, role });
+  }
+  for (const each of blocked) byKey.delete(key(each));
+  return sortedBy(byKey.values(), ({ span }) => span.start);
+}
+
+function obstacleHeading({ rule, role, reason }: RoleObstacle): string {
+  return `${rule.startsWith('partition/') ? 'Partitioning' : 'Splitting'} ${role}: ${reason}.`;
 }
 
 /** Shows the file that contains `offset`, and scrolls to its line. */

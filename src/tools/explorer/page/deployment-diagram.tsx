@@ -3,6 +3,7 @@
 import { groupBy, sum } from '../../../base/collections.ts';
 import { counted } from '../../../base/counted.ts';
 import { microseconds, rate } from '../../../base/figures.ts';
+import { reachable } from '../../../base/graph.ts';
 import { changeMarks } from '../../../language/plan/changes.ts';
 import type { DeploymentSummary, RoleTraffic } from '../../../language/plan/document.ts';
 import { Graph, type GraphEdge, type GraphNode } from './graph.tsx';
@@ -22,10 +23,11 @@ interface DiagramProps {
   readonly onSelect?: (role: string) => void;
 }
 
-/** Returns the CPU time per command of a role's busiest process, in microseconds. */
+/** Returns the CPU time per command of a role's busiest process, or the bottleneck's, in µs. */
 export function timeOf({ predicted }: DeploymentSummary, role?: Role): number {
   if (predicted.throughput === 0) return 0;
-  return (1e6 * (role === undefined ? 1 : (role.utilization ?? 0))) / predicted.throughput;
+  const utilization = role === undefined ? 1 : (role.utilization ?? 0);
+  return (1e6 * utilization) / predicted.throughput;
 }
 
 function sizeText({ instances, of, partitionKey }: Role): string {
@@ -43,36 +45,32 @@ export function marksAgainst(
   const known = new Map(before.roles.map((role) => [role.name, sizeText(role)]));
   const split = after.roles.filter(({ name }) => !known.has(name)).map(({ origin }) => origin);
   const touched = changed.length > 0 ? changed : split;
-  return new Map(
-    after.roles.flatMap((role) => {
-      const isSame = known.get(role.name) === sizeText(role) && !touched.includes(role.name);
-      return isSame ? [] : [[role.name, known.has(role.name) ? 'changed' : 'new'] as const];
-    }),
-  );
+  const marks = new Map<string, 'new' | 'changed'>();
+  for (const role of after.roles) {
+    const isSame = known.get(role.name) === sizeText(role) && !touched.includes(role.name);
+    if (!isSame) marks.set(role.name, known.has(role.name) ? 'changed' : 'new');
+  }
+  return marks;
 }
 
 export function DeploymentDiagram(props: DiagramProps) {
   const { title, deployment, showsIdleChannels = false } = props;
   const { roles, machines, predicted, traffic = [] } = deployment;
   const names = new Set(roles.map(({ name }) => name));
-  const clients = new Set(traffic.flatMap(({ from, to }) => [from, to]));
-  const clientNodes = [...clients]
-    .filter((name) => !names.has(name))
-    .map((id) => {
-      const content = <div class="client">{id}</div>;
-      return { id, width: textWidth(id, '14px') + 44, height: 30, isSource: true, content };
-    });
+  const endpoints = new Set(traffic.flatMap(({ from, to }) => [from, to]));
+  const clients = [...endpoints].filter((name) => !names.has(name));
+  const clientNodes = clients.map((id) => {
+    const content = <div class="client">{id}</div>;
+    return { id, width: textWidth(id, '14px') + 44, height: 30, isSource: true, content };
+  });
   const nodes = [...clientNodes, ...roles.map((role) => roleNode(role, props))];
   const busy = traffic.filter((each) => messagesOf(each) > 0);
   const linked = new Set(busy.flatMap(({ from, to }) => [from, to]));
   // A role without traffic keeps one channel that reaches it, so that it does not look detached.
-  const attaching = roles.flatMap(({ name }) =>
-    linked.has(name) ? [] : (traffic.find(({ from, to }) => to === name && from !== name) ?? []),
-  );
-  const rank = ranksOf(
-    deployment,
-    clientNodes.map(({ id }) => id),
-  );
+  const attaching = roles
+    .filter(({ name }) => !linked.has(name))
+    .flatMap(({ name }) => traffic.find(({ from, to }) => to === name && from !== name) ?? []);
+  const rank = ranksOf(deployment, clients);
   const edges = (showsIdleChannels ? traffic : [...busy, ...attaching]).map((each) => ({
     ...edgeOf(each),
     isBack: (rank.get(each.from) ?? 0) > (rank.get(each.to) ?? 0),
@@ -99,12 +97,10 @@ function ranksOf(
 ): ReadonlyMap<string, number> {
   const origins = new Map(roles.map(({ name, origin }) => [name, origin]));
   const busiestFirst = traffic.toSorted((a, b) => messagesOf(b) - messagesOf(a));
-  const reached = new Set(clients);
-  for (const origin of reached) {
-    for (const { from, to } of busiestFirst) {
-      if ((origins.get(from) ?? from) === origin) reached.add(origins.get(to) ?? to);
-    }
-  }
+  const originOf = (name: string): string => origins.get(name) ?? name;
+  const reached = reachable(clients, (origin) =>
+    busiestFirst.filter(({ from }) => originOf(from) === origin).map(({ to }) => originOf(to)),
+  );
   const byOrigin = groupBy(roles, ({ origin }) => origin);
   const ordered = [...new Set([...reached, ...byOrigin.keys()])].flatMap(
     (origin) => byOrigin.get(origin)?.map(({ name }) => name) ?? origin,

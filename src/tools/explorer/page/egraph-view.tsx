@@ -4,6 +4,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { groupBy } from '../../../base/collections.ts';
 import { counted, grouped } from '../../../base/counted.ts';
 import { microseconds, rate } from '../../../base/figures.ts';
+import { sortedBy } from '../../../base/order.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
 import type { EGraphDocument, ENodeDocument } from '../document.ts';
 import { Graph, type GraphEdge, type GraphNode } from './graph.tsx';
@@ -25,23 +26,27 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
   const classes = useMemo(() => {
     const rank = ({ chosen, machines }: ENode): number => (chosen ? -1 : (machines ?? 1e9));
     const all = Object.entries(nodes).map(([id, node]) => ({ ...node, id }));
-    return groupBy(
-      all.sort((a, b) => rank(a) - rank(b)),
-      ({ eclass }) => eclass,
-    );
+    return groupBy(sortedBy(all, rank), ({ eclass }) => eclass);
   }, [egraph]);
   // The first e-node of a plan class runs a component alone, and the component names its role.
-  const roleOf = (root: string): string =>
-    nodes[nodes[`${root}.0`]?.children[0] ?? '']?.op.split(',')[0] ?? root;
+  const roleOf = (root: string): string => {
+    const component = nodes[`${root}.0`]?.children[0] ?? '';
+    return nodes[component]?.op.split(',')[0] ?? root;
+  };
   const busiest = roots.find((root) => roleOf(root) === plan.original.predicted.bottleneck);
   const [start, setStart] = useState(busiest ?? roots[0] ?? '');
   /** The e-nodes that the user has opened or closed, and the e-classes that show all their rows. */
   const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
   const [inspected, setInspected] = useState<ENode | null>(null);
-  const toggle = (id: string): void =>
-    setToggled(new Set(toggled.has(id) ? [...toggled].filter((x) => x !== id) : [...toggled, id]));
-  const isOpen = ({ id, chosen, machines }: ENode): boolean =>
-    toggled.has(id) !== (chosen === true && machines !== undefined);
+  const toggle = (id: string): void => {
+    const next = new Set(toggled);
+    if (!next.delete(id)) next.add(id);
+    setToggled(next);
+  };
+  const isOpen = ({ id, chosen, machines }: ENode): boolean => {
+    const startsOpen = chosen === true && machines !== undefined;
+    return toggled.has(id) ? !startsOpen : startsOpen;
+  };
 
   const boxes: GraphNode[] = [];
   const edges: GraphEdge[] = [];

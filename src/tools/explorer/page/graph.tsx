@@ -29,6 +29,7 @@ interface GraphProps {
 const fittedScaleMin = 0.7;
 
 export function Graph({ label, nodes, edges, direction }: GraphProps) {
+  // Only what affects the layout is kept, because every change of `key` runs Graphviz again.
   const sizes = nodes.map(({ content: _, ...node }) => node);
   const links = edges.map(({ label: text, title: _, thickness: __, style: ___, ...link }) =>
     text === undefined ? link : { ...link, labelWidth: textWidth(text, '12px') + 14 },
@@ -91,16 +92,17 @@ export function Graph({ label, nodes, edges, direction }: GraphProps) {
 function Edge({ edge, route }: { edge: GraphEdge; route: Layout['edges'][number] }) {
   const { label, title, thickness = 1.2, style = '' } = edge;
   const [start, ...rest] = route.curve.map(({ x, y }) => `${x} ${y}`);
+  // The arrowhead is a triangle. Its base crosses the end of the curve at a right angle.
   const { x, y } = route.curve.at(-1) ?? route.tip;
   const [dx, dy] = [route.tip.x - x, route.tip.y - y];
   const spread = (3 + 0.7 * thickness) / (Math.hypot(dx, dy) || 1);
-  const side = (sign: number): string => `${x + sign * spread * dy} ${y - sign * spread * dx}`;
+  const corner = (sign: number): string => `${x + sign * spread * dy} ${y - sign * spread * dx}`;
   if (start === undefined) return null;
   return (
     <g class={`edge ${style}`}>
       {title !== undefined && <title>{title}</title>}
       <path class="line" d={`M${start}C${rest.join(' ')}`} stroke-width={thickness} />
-      <path d={`M${route.tip.x} ${route.tip.y}L${side(1)} ${side(-1)}z`} />
+      <path d={`M${route.tip.x} ${route.tip.y}L${corner(1)} ${corner(-1)}z`} />
       {route.label !== null && (
         <text class="halo" x={route.label.x} y={route.label.y + 4}>
           {label}

@@ -14,7 +14,7 @@ import { loadLayoutEngine } from './layout.ts';
 import { headline, PlanView } from './plan-view.tsx';
 import { Playground } from './playground.tsx';
 import { useRoute } from './route.ts';
-import { RunsView } from './runs-view.tsx';
+import { RunsView, type RunViewProps } from './runs-view.tsx';
 import { Notice, Prose } from './text.tsx';
 import { TraceView } from './trace-view.tsx';
 import { TradeOffsView } from './trade-offs-view.tsx';
@@ -90,12 +90,7 @@ function Page({ document: initial, playground }: PageData) {
   );
 }
 
-function View(props: {
-  name: ViewName;
-  shown: ExplorerDocument;
-  argument: string;
-  isServed: boolean;
-}) {
+function View(props: RunViewProps & { name: ViewName }) {
   const { name, shown, argument } = props;
   const { plan, egraph, bench } = shown;
   if (name === 'playground') return null;

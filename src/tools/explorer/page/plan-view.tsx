@@ -12,6 +12,7 @@ import {
   meetsRequest,
   whyUnchanged,
 } from '../../../language/plan/wording.ts';
+import { Toggle } from './controls.tsx';
 import { DeploymentDiagram, DiagramLegend, marksAgainst, timeOf } from './deployment-diagram.tsx';
 import { originalOf, programOf } from './programs.ts';
 import { RolePanel } from './role-panel.tsx';
@@ -25,8 +26,10 @@ export function PlanView({ plan, argument }: ViewProps) {
   const [showsIdleChannels, setShowsIdle] = useState(false);
   const [side, role] = argument.split('/');
   const after = summarize(plan.plan, plan.plan.channels);
+  const hasSteps = plan.trace.length > 0;
+  const fitsBeside = hasSteps && after.roles.length <= rolesBesideMax;
   const changed = roleChanges(plan).flatMap((each) =>
-    each.kind === 'changed' && plan.trace.length > 0 ? [each.role.name] : [],
+    each.kind === 'changed' ? [each.role.name] : [],
   );
   const shared = (name: string) => ({
     scaleUs: timeOf(plan.original),
@@ -43,11 +46,9 @@ export function PlanView({ plan, argument }: ViewProps) {
       {plan.plan.traffic === undefined && (
         <Notice text="This plan is from an earlier version. Optimize again to see its channels." />
       )}
-      <div
-        class={plan.trace.length === 0 || after.roles.length > rolesBesideMax ? 'column' : 'pair'}
-      >
+      <div class={fitsBeside ? 'pair' : 'column'}>
         <DeploymentDiagram title="Original" deployment={plan.original} {...shared('original')} />
-        {plan.trace.length > 0 && (
+        {hasSteps && (
           <DeploymentDiagram
             title="Plan"
             deployment={after}
@@ -58,10 +59,9 @@ export function PlanView({ plan, argument }: ViewProps) {
       </div>
       <div class="toolbar">
         <DiagramLegend />
-        <label>
-          <input type="checkbox" onChange={() => setShowsIdle(!showsIdleChannels)} /> Show all
-          channels
-        </label>
+        <Toggle isOn={showsIdleChannels} onChange={setShowsIdle}>
+          Show all channels
+        </Toggle>
       </div>
       {role === undefined ? (
         <p class="faint">Select a role to see its clauses and their dataflow.</p>

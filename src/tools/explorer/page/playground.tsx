@@ -12,7 +12,7 @@ import type { ExplorerDocument, JobRequest, PlaygroundFiles } from '../document.
 import { createEditor } from './editor.ts';
 import { type JobResult, runJob } from './jobs.ts';
 import { headline } from './plan-view.tsx';
-import { RunVerdict } from './runs-view.tsx';
+import { RunVerdict, recordOf } from './runs-view.tsx';
 import { Prose } from './text.tsx';
 
 interface PlaygroundProps extends PlaygroundFiles {
@@ -39,7 +39,8 @@ export function Playground({ files, programs, isVisible, shown, onShow }: Playgr
   const [file, setFile] = useState(programs[0] ?? '');
   const [checked, setChecked] = useState<CheckResult | null>(null);
   const [job, setJob] = useState<Job>({ log: '', controller: null, result: null });
-  const [frame, form] = [useRef<HTMLDivElement>(null), useRef<HTMLFormElement>(null)];
+  const frame = useRef<HTMLDivElement>(null);
+  const form = useRef<HTMLFormElement>(null);
   const editor = useRef<EditorView | null>(null);
   /** The edited texts, so that choosing another program loses none. */
   const drafts = useRef(new Map(Object.entries(files)));
@@ -84,22 +85,7 @@ export function Playground({ files, programs, isVisible, shown, onShow }: Playgr
     const { linked } = check(editor.current?.state.doc.toString() ?? '');
     if (linked === null || form.current === null || !form.current.reportValidity()) return;
     const values = new FormData(form.current);
-    const number = (name: string) =>
-      values.get(name) === '' ? undefined : Number(values.get(name));
     const plan = command !== 'optimize' && values.get('subject') === 'plan' ? shown.plan : null;
-    const flags = {
-      optimize: {
-        machines: number('machines'),
-        'route-clients': values.has('routes'),
-        model: values.get('model') === 'published' ? ('published' as const) : undefined,
-      },
-      sim: {
-        seed: number('seed'),
-        commands: number('commands'),
-        faults: values.has('faults') ? ('all' as const) : undefined,
-      },
-      verify: { seed: number('seed') },
-    }[command];
     const set = plan === null ? (`${values.get('set')}`.match(/\w+=-?\d+/g) ?? []) : [];
     const controller = new AbortController();
     setJob({ log: '', controller, result: null });
@@ -107,30 +93,21 @@ export function Playground({ files, programs, isVisible, shown, onShow }: Playgr
       command,
       name: file.replace(/\.ir$/, ''),
       input: plan ?? linked.text,
-      flags: { ...flags, set },
+      flags: { ...flagsOf(command, values), set },
     };
     const result = await runJob(request, controller.signal, (log) =>
       setJob({ log, controller, result: null }),
     );
     setJob(({ log }) => ({ log, controller: null, result }));
     if (result === null) return;
-    const title = `${command} of ${plan === null ? '' : 'the plan of '}${file}`;
-    onShow((before) =>
-      'runs' in result
-        ? result
-        : {
-            ...before,
-            runs: [
-              {
-                title,
-                document: result,
-                isForeign: !hasPlan,
-                ...(command === 'sim' && { job: request }),
-              },
-              ...before.runs,
-            ],
-          },
-    );
+    if ('runs' in result) return onShow(() => result);
+    const run = {
+      title: `${command} of ${plan === null ? '' : 'the plan of '}${file}`,
+      document: result,
+      isForeign: !hasPlan,
+      ...(command === 'sim' && { job: request }),
+    };
+    onShow((before) => ({ ...before, runs: [run, ...before.runs] }));
   };
 
   const action = (command: JobRequest['command'], label: string) => (
@@ -216,6 +193,18 @@ export function Playground({ files, programs, isVisible, shown, onShow }: Playgr
   );
 }
 
+/** Reads the flags of one command from the form. An empty field leaves the command's default. */
+function flagsOf(command: JobRequest['command'], values: FormData): JobRequest['flags'] {
+  const number = (name: string) => (values.get(name) === '' ? undefined : Number(values.get(name)));
+  if (command === 'verify') return { seed: number('seed') };
+  if (command === 'sim') {
+    const faults = values.has('faults') ? 'all' : undefined;
+    return { seed: number('seed'), commands: number('commands'), faults };
+  }
+  const model = values.get('model') === 'published' ? 'published' : undefined;
+  return { machines: number('machines'), 'route-clients': values.has('routes'), model };
+}
+
 /** Returns the parameters of a plan that differ from their definitions, as in `f=2`. */
 function overridesOf(plan: PlanDocument | null): string {
   const { text = '', parameters = {} } = plan?.program ?? {};
@@ -279,10 +268,7 @@ function Output({ job: { log, controller, result } }: { job: Job }) {
         {result !== null && !('runs' in result) && (
           <>
             <RunVerdict document={result} />
-            {('run' in result ||
-              ('counterexample' in result && result.counterexample !== null)) && (
-              <a href="#runs/0">See the run.</a>
-            )}
+            {recordOf(result) !== undefined && <a href="#runs/0">See the run.</a>}
           </>
         )}
       </div>

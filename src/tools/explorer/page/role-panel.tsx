@@ -2,6 +2,7 @@
 
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { counted } from '../../../base/counted.ts';
+import { sortedBy, sortedStrings } from '../../../base/order.ts';
 import { streamKinds } from '../../../language/analysis/consistency/properties.ts';
 import { reportStreams } from '../../../language/analysis/consistency/verdicts.ts';
 import { atomOf, type Clause, readsOf } from '../../../language/ir/clause.ts';
@@ -9,6 +10,7 @@ import { printClause } from '../../../language/ir/print/clause.ts';
 import type { Program, Role } from '../../../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../../../language/ir/schema.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
+import { Toggle } from './controls.tsx';
 import { Graph, type GraphEdge } from './graph.tsx';
 import { originOf } from './programs.ts';
 import { Code, Notice, textWidth } from './text.tsx';
@@ -43,12 +45,10 @@ export function RolePanel(props: { plan: PlanDocument; program: Program; name: s
     clause.head.relation,
     ...readsOf(clause),
   ];
-  const relations = [...new Set(shown.flatMap(({ clause }) => mentions(clause)))].sort();
+  const relations = sortedStrings(shown.flatMap(({ clause }) => mentions(clause)));
   const focus = focused !== null && relations.includes(focused) ? focused : null;
   const isRelated = (clause: Clause): boolean => mentions(clause).includes(focus ?? '');
-  const listed = shown.toSorted(
-    (a, b) => Number(isRelated(b.clause)) - Number(isRelated(a.clause)),
-  );
+  const listed = sortedBy(shown, ({ clause }) => (isRelated(clause) ? 0 : 1));
   return (
     <section class="panel" ref={panel} aria-label="Role">
       <div class="toolbar">
@@ -68,10 +68,9 @@ export function RolePanel(props: { plan: PlanDocument; program: Program; name: s
           </select>
         </label>
         {generated > 0 && generated < all.length && (
-          <label>
-            <input type="checkbox" onChange={() => setShowsGenerated(!showsGenerated)} /> Show{' '}
-            {counted(generated, 'generated clause')}
-          </label>
+          <Toggle isOn={showsGenerated} onChange={setShowsGenerated}>
+            Show {counted(generated, 'generated clause')}
+          </Toggle>
         )}
         <span class="faint">
           Rounded boxes are channels, and heavy ones are on disk. A dashed arrow is a negation.
@@ -164,10 +163,14 @@ function Dataflow({ program, role, clauses, focused, onFocus }: DataflowProps) {
 
 /** Returns the ids one hop from `start`, and those further away if they are few. */
 function neighbours(edges: readonly GraphEdge[], start: readonly string[]): ReadonlySet<string> {
-  for (let near = new Set(start), isFirst = true; ; isFirst = false) {
-    const touching = edges.filter(({ from, to }) => near.has(from) || near.has(to));
-    const wider = new Set([...near, ...touching.flatMap(({ from, to }) => [from, to])]);
-    if (wider.size === near.size || (!isFirst && wider.size > neighboursMax)) return near;
+  const widened = (ids: ReadonlySet<string>): ReadonlySet<string> => {
+    const touching = edges.filter(({ from, to }) => ids.has(from) || ids.has(to));
+    return new Set([...ids, ...touching.flatMap(({ from, to }) => [from, to])]);
+  };
+  let near = widened(new Set(start));
+  for (;;) {
+    const wider = widened(near);
+    if (wider.size === near.size || wider.size > neighboursMax) return near;
     near = wider;
   }
 }

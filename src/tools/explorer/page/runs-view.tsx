@@ -2,6 +2,7 @@
 
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { counted, grouped } from '../../../base/counted.ts';
+import { reachable } from '../../../base/graph.ts';
 import type { RunRecord, RunStep } from '../../../engine/sim/run-record.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
 import type { ExplorerDocument, TitledRun } from '../document.ts';
@@ -13,19 +14,19 @@ import {
   lifelinesOf,
   rowHeight,
 } from '../sequence-diagram.ts';
+import { Toggle } from './controls.tsx';
 import { useWidth } from './graph.tsx';
 import { positionIn, select, useArrowKeys } from './route.ts';
 import { Code, Notice, Prose } from './text.tsx';
 
-export function RunsView({
-  shown,
-  argument,
-  isServed,
-}: {
-  shown: ExplorerDocument;
-  argument: string;
-  isServed: boolean;
-}) {
+export interface RunViewProps {
+  readonly shown: ExplorerDocument;
+  /** The position of a run, and after a slash the selection within it: a step or a fact. */
+  readonly argument: string;
+  readonly isServed: boolean;
+}
+
+export function RunsView({ shown, argument, isServed }: RunViewProps) {
   const { runs, plan } = shown;
   const [which = '', where = ''] = argument.split('/');
   const index = positionIn(which, runs.length, 0);
@@ -34,7 +35,7 @@ export function RunsView({
     const how = '`optimize explore` simulates a plan if it has the `--functions` that it needs.';
     return <Notice text={`There is no run. ${how}`} />;
   }
-  const run = 'counterexample' in document ? document.counterexample?.run : document.run;
+  const run = recordOf(document);
   return (
     <>
       <RunChoice view="runs" {...{ runs, plan, index }} />
@@ -77,6 +78,10 @@ export function RunChoice({
       )}
     </div>
   );
+}
+
+export function recordOf(document: TitledRun['document']): RunRecord | undefined {
+  return 'counterexample' in document ? document.counterexample?.run : document.run;
 }
 
 function isViolation({ verdict }: TitledRun['document']): boolean {
@@ -138,11 +143,13 @@ function mainSteps(
   plumbing: ReadonlySet<string>,
 ): readonly number[] {
   const causes = new Set(steps.map(({ cause }) => cause));
-  const isMinor = ({ kind, name, added, removed }: RunStep, at: number): boolean =>
-    kind === 'timer'
-      ? initial !== null && !added && !removed && !causes.has(at)
-      : kind === 'receive' && plumbing.has(name);
-  return steps.flatMap((step, at) => (isMinor(step, at) && at < steps.length - 1 ? [] : [at]));
+  const isMinor = ({ kind, name, added, removed }: RunStep, at: number): boolean => {
+    if (at === steps.length - 1) return false;
+    if (kind === 'receive') return plumbing.has(name);
+    const mayChangeState = initial === null || added !== undefined || removed !== undefined;
+    return kind === 'timer' && !mayChangeState && !causes.has(at);
+  };
+  return steps.flatMap((step, at) => (isMinor(step, at) ? [] : [at]));
 }
 
 interface RunProps {
@@ -165,25 +172,21 @@ function Run({ run, plan, index, start, startsAtEnd, canAsk }: RunProps) {
   const reply = steps.findIndex(
     ({ kind, node }) => kind === 'receive' && run.initial?.[node] === undefined,
   );
-  const [wanted, setWanted] = useState(
-    positionIn(start, steps.length, startsAtEnd ? steps.length - 1 : reply),
-  );
-  const row = Math.max(
-    0,
-    rows.findLastIndex((at) => at <= wanted),
-  );
+  const defaultPosition = startsAtEnd ? steps.length - 1 : reply;
+  const [wanted, setWanted] = useState(positionIn(start, steps.length, defaultPosition));
+  const nearestRow = rows.findLastIndex((at) => at <= wanted);
+  const row = Math.max(0, nearestRow);
   const position = rows[row] ?? 0;
   const step = steps[position];
   const goTo = (next: number): void =>
     setWanted(rows[Math.max(0, Math.min(rows.length - 1, next))] ?? 0);
   useArrowKeys((by) => goTo(row + by));
   if (step === undefined) return null;
-  const causes = new Set<number | undefined>([step.cause]);
-  for (const cause of causes) {
-    // The chain ends at a client's request.
+  const causes = reachable([step.cause], (cause) => {
     const { from = '', cause: earlier } = steps[cause ?? -1] ?? {};
-    if (run.initial?.[from] !== undefined) causes.add(earlier);
-  }
+    // The chain ends at a client's request.
+    return run.initial?.[from] === undefined ? [] : [earlier];
+  });
   return (
     <div class="pair run">
       <Sequence {...{ run, rows, row, causes, goTo }} />
@@ -204,10 +207,9 @@ function Run({ run, plan, index, start, startsAtEnd, canAsk }: RunProps) {
           />
         </div>
         {main.length < steps.length && (
-          <label>
-            <input type="checkbox" checked={showsAll} onChange={() => setShowsAll(!showsAll)} />{' '}
+          <Toggle isOn={showsAll} onChange={setShowsAll}>
             Show {counted(steps.length - main.length, 'step')} of idle timers and generated plumbing
-          </label>
+          </Toggle>
         )}
         <div aria-live="polite">
           <h2>
@@ -251,10 +253,8 @@ function Sequence({ run, rows, row, causes, goTo }: SequenceProps) {
   const room = useWidth(frame);
   const lifelines = useMemo(() => {
     const active = new Set(run.steps.flatMap(({ node, from }) => [node, from]));
-    return lifelinesOf(
-      run.nodes.filter((node) => active.has(node)),
-      room - 4,
-    );
+    const nodes = run.nodes.filter((node) => active.has(node));
+    return lifelinesOf(nodes, room - 4);
   }, [run, room]);
   const { width, headerHeight } = lifelines;
   const [top, setTop] = useState(0);
@@ -267,6 +267,9 @@ function Sequence({ run, rows, row, causes, goTo }: SequenceProps) {
   const first = Math.max(0, Math.floor(top / rowHeight) - 10);
   const visible = rows.slice(first, first + Math.ceil(innerHeight / rowHeight) + 20);
   const height = (rows.length + 1) * rowHeight;
+  const shadeRow = (at: number, style: string) => (
+    <rect class={style} y={at * rowHeight} width={width} height={rowHeight} />
+  );
   const onKeyDown = (event: KeyboardEvent): void => {
     const next = { ArrowUp: row - 1, ArrowDown: row + 1, Home: 0, End: rows.length }[event.key];
     if (next === undefined) return;
@@ -290,18 +293,8 @@ function Sequence({ run, rows, row, causes, goTo }: SequenceProps) {
         {drawNames(lifelines)}
       </svg>
       <svg width={width} height={height} onClick={onClick} aria-hidden="true">
-        {visible.map(
-          (at, offset) =>
-            causes.has(at) && (
-              <rect
-                class="cause"
-                y={(first + offset) * rowHeight}
-                width={width}
-                height={rowHeight}
-              />
-            ),
-        )}
-        <rect class="current" y={row * rowHeight} width={width} height={rowHeight} />
+        {visible.map((at, offset) => causes.has(at) && shadeRow(first + offset, 'cause'))}
+        {shadeRow(row, 'current')}
         {drawLifelines(lifelines, height)}
         {visible.map((at, offset) => {
           const step = run.steps[at];

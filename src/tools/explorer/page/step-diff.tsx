@@ -10,6 +10,7 @@ import { printProgram } from '../../../language/ir/print/program.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { roleNamed } from '../../../language/ir/schema.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
+import { TableHead, Toggle } from './controls.tsx';
 import { originalOf, originOf, programOf } from './programs.ts';
 import { Code } from './text.tsx';
 
@@ -21,6 +22,8 @@ interface Line {
   /** The relation that a clause derives. */
   readonly head?: string;
 }
+
+const keyOf = ({ key, text }: Line): string => key ?? text;
 
 interface Section {
   readonly titles: readonly [string, string];
@@ -42,14 +45,9 @@ export function StepDiff({ plan, index }: { plan: PlanDocument; index: number })
       <div class="toolbar">
         <h2>Changes</h2>
         {generated.length > 0 && (
-          <label>
-            <input
-              type="checkbox"
-              checked={showsGenerated}
-              onChange={() => setShowsGenerated(!showsGenerated)}
-            />{' '}
+          <Toggle isOn={showsGenerated} onChange={setShowsGenerated}>
             Show {counted(generated.length, 'generated line')}
-          </label>
+          </Toggle>
         )}
       </div>
       {sections.map(({ titles, before, after }) => (
@@ -63,20 +61,22 @@ export function StepDiff({ plan, index }: { plan: PlanDocument; index: number })
 function sectionsOf(plan: PlanDocument, index: number): readonly Section[] {
   const step = at(plan.trace, index);
   const original = originalOf(plan).program;
-  const programs = [index === 0 ? original : programOf(at(plan.trace, index - 1)), programOf(step)];
-  const before = roleLines(plan, at(programs, 0));
-  const after = roleLines(plan, at(programs, 1));
-  const moves = [...after].flatMap(([name, lines]): Section[] => {
-    if (before.has(name)) return [];
-    const [from, stay] = [before, after].map((side) => side.get(step.at) ?? []);
-    const has = (all: readonly Line[] = [], { key, text }: Line): boolean =>
-      all.some((each) => (each.key ?? each.text) === (key ?? text));
-    const moved = from?.filter((line) => has(lines, line) && !has(stay, line)) ?? [];
-    before.set(step.at, from?.filter((line) => !moved.includes(line)) ?? []);
-    return [
-      { titles: [`from ${step.at}`, `to the new role ${name}`], before: moved, after: lines },
-    ];
-  });
+  const programBefore = index === 0 ? original : programOf(at(plan.trace, index - 1));
+  const before = roleLines(plan, programBefore);
+  const after = roleLines(plan, programOf(step));
+  const staying = new Set(after.get(step.at)?.map(keyOf));
+  const moves: Section[] = [];
+  for (const [name, lines] of after) {
+    if (before.has(name)) continue;
+    const arriving = new Set(lines.map(keyOf));
+    const hasMoved = (line: Line) => arriving.has(keyOf(line)) && !staying.has(keyOf(line));
+    const source = before.get(step.at) ?? [];
+    const titles = [`from ${step.at}`, `to the new role ${name}`] as const;
+    moves.push({ titles, before: source.filter(hasMoved), after: lines });
+    // A moved clause is not shown again as a deletion from its old role.
+    const remaining = source.filter((line) => !hasMoved(line));
+    before.set(step.at, remaining);
+  }
   const changes = [...before].map(([name, lines]): Section => {
     const now = after.get(name) ?? [];
     // What replaces a clause of the source stays visible, or the clause would seem to be deleted.
@@ -89,13 +89,16 @@ function sectionsOf(plan: PlanDocument, index: number): readonly Section[] {
     return { titles: [`${name}, before`, 'after'], before: lines, after: unfolded };
   });
   const own = new Set(original.channels.map(({ name }) => name));
-  const [channels = [], channelsAfter = []] = programs.map((program) =>
+  const channelLines = (program: Program): readonly Line[] =>
     declarations(program, /^channel (\w+).*/gm).map(([text, key = '']) => {
       return { text, key, isGenerated: !own.has(key) };
-    }),
-  );
-  const titles = ['Channels, before', 'after'] as const;
-  return [...moves, ...changes, { titles, before: channels, after: channelsAfter }];
+    });
+  const channels: Section = {
+    titles: ['Channels, before', 'after'],
+    before: channelLines(programBefore),
+    after: channelLines(programOf(step)),
+  };
+  return [...moves, ...changes, channels];
 }
 
 /** Returns the header and the clauses of each role. The clauses are in the order of the source. */
@@ -120,36 +123,38 @@ function declarations(program: Program, pattern: RegExp): readonly RegExpExecArr
   return [...printProgram(program).replace(/\n +/g, ' ').matchAll(pattern)];
 }
 
+/** Pairs the texts with equal keys. An addition right after a removal shares its rows. */
+function alignRows(before: readonly Line[], after: readonly Line[]) {
+  const left = before.map(({ text }) => text);
+  const right = after.map(({ text }) => text);
+  const rows: { old: string | undefined; now: string | undefined }[] = [];
+  const takeRows = (leftCount: number, rightCount: number): void => {
+    for (let row = 0; row < Math.max(leftCount, rightCount); row++) {
+      const old = row < leftCount ? left.shift() : undefined;
+      const now = row < rightCount ? right.shift() : undefined;
+      rows.push({ old, now });
+    }
+  };
+  const changes = diffArrays(before.map(keyOf), after.map(keyOf));
+  for (const [at, { added, removed, count }] of changes.entries()) {
+    const next = changes[at + 1];
+    if (removed) takeRows(count, next?.added ? next.count : 0);
+    else if (!added) takeRows(count, count);
+    else if (!changes[at - 1]?.removed) takeRows(0, count);
+  }
+  return rows;
+}
+
 /** Shows two lists of lines beside each other, or nothing if they are equal. */
 export function SideBySide({ titles, before, after }: Section) {
-  const [left, right] = [before, after].map((lines) => lines.map(({ text }) => text));
-  const keys = (lines: readonly Line[]) => lines.map(({ key, text }) => key ?? text);
-  const pairs = diffArrays(keys(before), keys(after)).flatMap(
-    ({ added, removed, count }, at, all) => {
-      // An addition right after a removal shares its rows.
-      if (added && all[at - 1]?.removed) return [];
-      const replacing = removed && all[at + 1]?.added ? (all[at + 1]?.count ?? 0) : 0;
-      const old = left?.splice(0, added ? 0 : count) ?? [];
-      const now = right?.splice(0, removed ? replacing : count) ?? [];
-      return Array.from({ length: Math.max(old.length, now.length) }, (_, row) => [
-        old[row],
-        now[row],
-      ]);
-    },
-  );
   const isMove = titles[1] !== 'after';
-  const shown = pairs.filter(([old, now]) => isMove || old !== now);
+  const shown = alignRows(before, after).filter(({ old, now }) => isMove || old !== now);
   if (shown.length === 0) return null;
   return (
     <table class="diff">
-      <thead>
-        <tr>
-          <th>{titles[0]}</th>
-          <th>{titles[1]}</th>
-        </tr>
-      </thead>
+      <TableHead titles={titles} />
       <tbody>
-        {shown.map(([old, now]) => (
+        {shown.map(({ old, now }) => (
           <tr>
             <Cell kind="removed" text={old} other={now} />
             <Cell kind="added" text={now} other={old} />

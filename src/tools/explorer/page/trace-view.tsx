@@ -26,10 +26,14 @@ function Timeline({ plan, argument, edit }: ViewProps) {
   const [before, after] = [deployments[number - 1], deployments[number]];
   const step = trace[number - 1];
   const points = [
-    { rule: 'as written', after: { ...original, ...original.predicted } },
-    ...trace,
-  ] as const;
-  const fastest = Math.max(...points.map((each) => each.after.throughput));
+    { rule: 'as written', machines: original.machines, throughput: original.predicted.throughput },
+    ...trace.map((each) => ({ ...each.after, rule: each.rule })),
+  ];
+  const fastest = Math.max(...points.map(({ throughput }) => throughput));
+  const lead =
+    step === undefined
+      ? `The program as written is limited by \`${original.predicted.bottleneck}\`.`
+      : `${actionOf(plan, step, before)} ${effectOf(step, before)}`;
   useArrowKeys((by) => points[number + by] && select('trace', number + by));
   const timeline = useRef<HTMLOListElement>(null);
   useEffect(() => {
@@ -40,7 +44,7 @@ function Timeline({ plan, argument, edit }: ViewProps) {
   return (
     <>
       <ol class="timeline" ref={timeline} aria-label="Steps">
-        {points.map(({ rule, after: { throughput, machines } }, at) => (
+        {points.map(({ rule, throughput, machines }, at) => (
           <li>
             <button type="button" aria-pressed={at === number} onClick={() => select('trace', at)}>
               <b>{at === 0 ? 'Original' : `Step ${at}`}</b> <span class="faint">{rule}</span>
@@ -51,13 +55,7 @@ function Timeline({ plan, argument, edit }: ViewProps) {
         ))}
       </ol>
       <p class="lead" aria-live="polite">
-        <Prose
-          text={
-            step === undefined
-              ? `The program as written is limited by \`${original.predicted.bottleneck}\`.`
-              : `${actionOf(plan, step, before)} ${effectOf(step, before)}`
-          }
-        />
+        <Prose text={lead} />
       </p>
       <div class="pair uneven">
         {after !== undefined && (
@@ -85,7 +83,8 @@ function actionOf(plan: PlanDocument, step: TraceStep, before?: DeploymentSummar
   const known = new Map(before?.roles.map(({ name, instances }) => [name, instances]));
   const role = deployment?.roles.find(({ name, instances }) => known.get(name) !== instances);
   if (role === undefined || before === undefined) {
-    return /^[a-z]+s /.test(summary) ? `\`${at}\` now ${summary}.` : asSentence(summary);
+    const startsWithVerb = /^[a-z]+s /.test(summary);
+    return startsWithVerb ? `\`${at}\` now ${summary}.` : asSentence(summary);
   }
   const { name, instances, of, partitionKey } = role;
   const processes = `${instances} processes${of > 1 ? ' per member' : ''}`;

@@ -3,8 +3,9 @@
 import * as Plot from '@observablehq/plot';
 import { counted } from '../../../base/counted.ts';
 import { dollars, milliseconds, rate, ratio } from '../../../base/figures.ts';
-import type { FrontierPoint } from '../../../language/plan/document.ts';
+import type { FrontierPoint, PlanDocument } from '../../../language/plan/document.ts';
 import { Chart } from './chart.tsx';
+import { TableHead } from './controls.tsx';
 import { DeploymentDiagram, marksAgainst, timeOf } from './deployment-diagram.tsx';
 import { positionIn, select, type ViewProps } from './route.ts';
 import { Notice, Prose } from './text.tsx';
@@ -17,11 +18,8 @@ export function TradeOffsView({ plan, argument }: ViewProps) {
     if (matches(plan.plan)(point)) return 'plan';
     return matches(original)(point) ? 'original' : '';
   };
-  const index = positionIn(
-    argument,
-    frontier.length,
-    Math.max(0, frontier.findIndex(matches(plan.plan))),
-  );
+  const planIndex = Math.max(0, frontier.findIndex(matches(plan.plan)));
+  const index = positionIn(argument, frontier.length, planIndex);
   const selected = frontier[index];
   if (selected === undefined) return <Notice text="The search recorded no Pareto front." />;
   const place = { x: 'machines', y: ({ throughput }: FrontierPoint) => throughput / 1000 };
@@ -55,30 +53,14 @@ export function TradeOffsView({ plan, argument }: ViewProps) {
       }),
     ],
   };
-  const isFaster = selected.throughput > plan.plan.predicted.throughput;
-  const isTolerated = isFaster && cost.objective === 'throughput' && cost.target === undefined;
-  const caveat = [
-    'This plan is not certified.',
-    selected.machines > (cost.machinesMax ?? selected.machines)
-      ? 'It is over the machine limit.'
-      : isTolerated && "It was passed over, because its gain is within the cost model's error.",
-    `To get it, optimize with \`--target ${Math.floor(selected.throughput)}\` in place of \`--machines\`.`,
-  ]
-    .filter(Boolean)
-    .join(' ');
+  const title = { plan: 'The chosen plan', original: 'Original' }[nameOf(selected)];
   return (
     <div class="pair">
       <section class="panel" aria-label="Pareto front">
         <h2>The fastest plan for each number of machines</h2>
         <Chart label="Predicted throughput against machines" options={options} />
         <table class="figures">
-          <thead>
-            <tr>
-              {['Plan', 'Throughput', 'Gain', 'Latency', 'Cost'].map((head) => (
-                <th>{head}</th>
-              ))}
-            </tr>
-          </thead>
+          <TableHead titles={['Plan', 'Throughput', 'Gain', 'Latency', 'Cost']} />
           <tbody>
             {frontier.map((point, at) => (
               <tr>
@@ -104,16 +86,27 @@ export function TradeOffsView({ plan, argument }: ViewProps) {
       <div class="column">
         {selected.deployment !== undefined && (
           <DeploymentDiagram
-            title={
-              { plan: 'The chosen plan', original: 'Original' }[nameOf(selected)] ?? 'Alternative'
-            }
+            title={title ?? 'Alternative'}
             deployment={selected.deployment}
             scaleUs={timeOf(original)}
             marks={marksAgainst(original, selected.deployment)}
           />
         )}
-        <p class="faint">{nameOf(selected) === '' && <Prose text={caveat} />}</p>
+        <p class="faint">{nameOf(selected) === '' && <Prose text={caveatOf(plan, selected)} />}</p>
       </div>
     </div>
   );
+}
+
+/** Says why a point of the front was not chosen, and how to get its plan. */
+function caveatOf({ plan, cost }: PlanDocument, { machines, throughput }: FrontierPoint): string {
+  const isFaster = throughput > plan.predicted.throughput;
+  const maximizesThroughput = cost.objective === 'throughput' && cost.target === undefined;
+  let reason = '';
+  if (machines > (cost.machinesMax ?? Infinity)) reason = ' It is over the machine limit.';
+  else if (isFaster && maximizesThroughput) {
+    reason = " It was passed over, because its gain is within the cost model's error.";
+  }
+  const how = `optimize with \`--target ${Math.floor(throughput)}\` in place of \`--machines\``;
+  return `This plan is not certified.${reason} To get it, ${how}.`;
 }

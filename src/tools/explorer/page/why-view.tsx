@@ -3,18 +3,12 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { type Explanation, isObstacle } from '../../../engine/provenance/explanation.ts';
 import { outline } from '../../../engine/provenance/outline.ts';
-import type { ExplorerDocument, JobRequest, TitledRun } from '../document.ts';
+import type { JobRequest, TitledRun } from '../document.ts';
+import { TableHead, Toggle } from './controls.tsx';
 import { type JobResult, runJob } from './jobs.ts';
 import { positionIn } from './route.ts';
-import { RunChoice } from './runs-view.tsx';
+import { RunChoice, type RunViewProps } from './runs-view.tsx';
 import { Code, Notice, Prose } from './text.tsx';
-
-interface WhyProps {
-  readonly shown: ExplorerDocument;
-  /** The position of a run, and after a slash a fact to put into the form. */
-  readonly argument: string;
-  readonly isServed: boolean;
-}
 
 const titles = { why: 'Why', 'why-not': 'Why not' } as const;
 const rowsMax = 40;
@@ -22,7 +16,7 @@ const rowsMax = 40;
 /** The explanations of each run that has been asked about, so that changing views loses none. */
 const answered = new WeakMap<TitledRun, readonly Explanation[]>();
 
-export function WhyView({ shown: { runs, plan }, argument, isServed }: WhyProps) {
+export function WhyView({ shown: { runs, plan }, argument, isServed }: RunViewProps) {
   const [which = '', fact = ''] = argument.split('/');
   const index = positionIn(which, runs.length, 0);
   const run = runs[index];
@@ -54,13 +48,10 @@ function Questions({ run, job, fact }: { run: TitledRun; job: JobRequest | null;
     const own = new AbortController();
     setController(own);
     let log = '';
-    const result = await runJob(
-      { ...job, flags: { ...job.flags, [question]: text } },
-      own.signal,
-      (soFar) => {
-        log = soFar;
-      },
-    );
+    const request = { ...job, flags: { ...job.flags, [question]: text } };
+    const result = await runJob(request, own.signal, (soFar) => {
+      log = soFar;
+    });
     const [answer] = provenanceOf(result);
     setController(null);
     setError(answer === undefined ? log : '');
@@ -119,7 +110,8 @@ function Questions({ run, job, fact }: { run: TitledRun; job: JobRequest | null;
 }
 
 function provenanceOf(document: JobResult | null): readonly Explanation[] {
-  return (document !== null && 'provenance' in document && document.provenance) || [];
+  if (document === null || !('provenance' in document)) return [];
+  return document.provenance ?? [];
 }
 
 function Answer({ explanation }: { explanation: Explanation }) {
@@ -146,25 +138,18 @@ function Answer({ explanation }: { explanation: Explanation }) {
             Back
           </button>
         )}
-        <label>
-          <input type="checkbox" onChange={() => setShowsClauses(!showsClauses)} /> Show clauses
-        </label>
-        <label>
-          <input type="checkbox" checked={showsAll} onChange={() => setShowsAll(!showsAll)} /> Show
-          all steps
-        </label>
+        <Toggle isOn={showsClauses} onChange={setShowsClauses}>
+          Show clauses
+        </Toggle>
+        <Toggle isOn={showsAll} onChange={setShowsAll}>
+          Show all steps
+        </Toggle>
         <span class="faint">
           Each row is explained by the next in its column and by its branches.
         </span>
       </div>
       <table>
-        <thead>
-          <tr>
-            {['Node', 'Tick', 'Clause', 'Fact'].map((title) => (
-              <th>{title}</th>
-            ))}
-          </tr>
-        </thead>
+        <TableHead titles={['Node', 'Tick', 'Clause', 'Fact']} />
         <tbody>
           {rows.map(({ depth, startsBranch, step: position, text, note, isFolded }, row) => {
             const step = steps[position ?? -1];
