@@ -1,5 +1,6 @@
 /** The `analyze` job: static analysis, its open questions put to the solver, and legal rewrites. */
 
+import { at } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
 import type { RejectedRewrite, SearchReport } from '../../base/search-record.ts';
 import { analyzeProgram, type ProgramReport } from '../../language/analysis/report.ts';
@@ -93,9 +94,8 @@ function legalRewrites({ normalized, applications }: Saturated): readonly LegalR
       at: match.site.role.name,
     })),
   ];
-  return [...groupBy(places, ({ rule, at }) => JSON.stringify([rule, at])).values()].flatMap(
-    (same) => same.slice(0, 1).map((place) => ({ ...place, ways: same.length })),
-  );
+  const groups = groupBy(places, ({ rule, at }) => JSON.stringify([rule, at]));
+  return [...groups.values()].map((same) => ({ ...at(same, 0), ways: same.length }));
 }
 
 function withoutObligations({ obligations: _, ...each }: CheckedDependency): DeclaredDependency {

@@ -67,14 +67,10 @@ export async function modelCheckInvariants(
       report.invariants.flatMap(({ name, verdict }) => (verdict === 'violated' ? [name] : [])),
     );
     const searched = runsOf(program, report);
+    const claim = result?.counterexample?.claim;
     for (const each of remaining) {
-      if (violatedNames.size > 0 && !violatedNames.has(each.name)) continue;
-      found.set(
-        each,
-        violatedNames.has(each.name)
-          ? violated(result?.counterexample?.claim, searched)
-          : held(searched),
-      );
+      if (violatedNames.size === 0) found.set(each, held(searched));
+      else if (violatedNames.has(each.name)) found.set(each, violated(claim, searched));
     }
     remaining = remaining.filter((each) => !found.has(each));
   }
@@ -115,9 +111,10 @@ function held(searched: SearchedRuns): BoundedResult {
   }
   const sizes = Object.entries(parameters).map(([name, value]) => `${name} = ${value}`);
   const bound = [...sizes, counted(commands, 'command'), counted(faults, 'fault')].join(', ');
-  const within =
-    complete || delays === null ? bound : `${bound} and at most ${counted(delays, 'delay')}`;
-  const which = complete || delays !== null ? '' : ' that were searched';
-  const text = `not violated in the runs with ${within}${which}; ${counted(states, 'state')} searched`;
+  let limit = '';
+  if (!complete) {
+    limit = delays === null ? ' that were searched' : ` and at most ${counted(delays, 'delay')}`;
+  }
+  const text = `not violated in the runs with ${bound}${limit}; ${counted(states, 'state')} searched`;
   return { verdict: 'unknown', text, searched };
 }

@@ -73,7 +73,7 @@ export async function observe(
           weight: isSaturated ? 1 : sweepWeight,
         };
       });
-    const saturated = pooled(windows.map((window) => [window, samplesOf(window, true)]));
+    const saturated = pooled(windows, (window) => samplesOf(window, true));
     const bottleneck = saturated.reduce((a, b) => (b.microseconds > a.microseconds ? b : a));
     observed.push({
       program: program.name,
@@ -93,10 +93,11 @@ export async function observe(
  * snapshot of the log falls into few windows, but every command has a part in it.
  */
 function pooled(
-  windows: readonly (readonly [WindowMetrics, readonly RoleSample[]])[],
+  windows: readonly WindowMetrics[],
+  samplesOf: (window: WindowMetrics) => readonly RoleSample[],
 ): readonly RoleSample[] {
-  const all = windows.flatMap(([{ commands }, samples]) =>
-    samples.map((sample) => ({ commands, sample })),
+  const all = windows.flatMap((window) =>
+    samplesOf(window).map((sample) => ({ commands: window.commands, sample })),
   );
   return Array.from(groupBy(all, ({ sample }) => sample.role).values(), (group) => {
     const mean = (of: 'ticks' | 'flushes' | 'microseconds'): number =>

@@ -2,6 +2,7 @@
 
 import { at } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
+import { sortedBy } from '../../base/order.ts';
 import { type Divergence, findDivergence } from '../../engine/verify/divergence.ts';
 import { clausesReachedBy, dataflowOf } from '../../language/analysis/consistency/dataflow.ts';
 import {
@@ -39,9 +40,7 @@ export const consistency: (program: Program) => readonly OutputVerdict[] = memoi
     const witness =
       machinesOf(program) > processesMax ? null : findDivergence(program, verdict.channel);
     const reached = clausesReachedBy(dataflowOf(program), witness?.channels ?? []);
-    const causes = found.toSorted(
-      (a, b) => Number(reached.has(b.clause)) - Number(reached.has(a.clause)),
-    );
+    const causes = sortedBy(found, ({ clause }) => (reached.has(clause) ? 0 : 1));
     const first = at(causes, 0);
     const all = [...first.remedies, remedies.coordinate()];
     return {

@@ -37,7 +37,8 @@ export function completionsAt(model: Model, offset: number): readonly Completion
   const line = text.slice(text.slice(0, word.start).lastIndexOf('\n') + 1, word.start);
   // A name that is appended to a comment or an open string does not become a token.
   const probe = lex(`${line} x`, 0);
-  if (probe.starts.at(-2) !== line.length + 1 || /\d/.test(text.charAt(word.start))) return [];
+  const isInCommentOrString = probe.starts.at(-2) !== line.length + 1;
+  if (isInCommentOrString || /\d/.test(text.charAt(word.start))) return [];
   if (line.endsWith('.')) return proposed(model, membersAfter(model, word.start - 1));
 
   // Without a word at the cursor, the parser would take the next clause for the rest of this one.
@@ -45,11 +46,11 @@ export function completionsAt(model: Model, offset: number): readonly Completion
   const role = roleAt(filled, word.start);
   const { before, after } = statementAround(filled, word.start, role);
   // After an operator or a comma, a new line continues the statement.
-  const startsLine = line.trim() === '' && !/^[^\w)\]}"]/.test(before.at(-1) ?? '');
-  if (role === undefined && (before.length === 0 || (startsLine && line === ''))) {
-    return keywords(itemWords);
-  }
-  return proposalsBetween(filled, role, role !== undefined && startsLine ? [] : before, after);
+  const followsOperator = /^[^\w)\]}"]/.test(before.at(-1) ?? '');
+  const startsLine = line.trim() === '' && !followsOperator;
+  if (role !== undefined) return proposalsBetween(filled, role, startsLine ? [] : before, after);
+  const startsItem = before.length === 0 || (startsLine && line === '');
+  return startsItem ? keywords(itemWords) : proposalsBetween(filled, role, before, after);
 }
 
 /** Returns the proposals for a word between the other tokens of its statement. */
@@ -59,13 +60,13 @@ function proposalsBetween(
   before: readonly string[],
   after: readonly string[],
 ): readonly Completion[] {
-  const [first = '', previous = ''] = [before[0], before.at(-1)];
+  const first = before[0] ?? '';
+  const previous = before.at(-1) ?? '';
   const visible = visibleIn(model, role);
-  const named = (...kinds: Kind[]): readonly Completion[] =>
-    proposed(
-      model,
-      visible.flatMap(({ kind, name }) => (kinds.includes(kind) ? [name] : [])),
-    );
+  const named = (...kinds: Kind[]): readonly Completion[] => {
+    const names = visible.filter(({ kind }) => kinds.includes(kind)).map(({ name }) => name);
+    return proposed(model, names);
+  };
   if (before.length === 0) return [...named('relation', 'channel'), ...keywords(statementWords)];
   if (previous === 'persist' || previous === 'init') return named('relation');
   if (before.length === 1 && reservedWords.has(first)) {
@@ -144,10 +145,7 @@ function statementAround(
     const { starts, ends } = lex(text.slice(0, to), from);
     return starts.slice(0, -1).map((offset, index) => text.slice(offset, ends[index]));
   };
-  return {
-    before: words(from, start),
-    after: words(end, next),
-  };
+  return { before: words(from, start), after: words(end, next) };
 }
 
 /** Returns true if the tokens are the start of a declaration, and a type comes next. */

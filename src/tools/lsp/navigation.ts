@@ -1,7 +1,7 @@
 /** Finds the name at the cursor, its definition and its references. */
 
 import { pathBeside } from '../../base/linked-source.ts';
-import type { Span } from '../../base/source.ts';
+import { type Span, textAt } from '../../base/source.ts';
 import type { Name, RoleItem } from '../../language/syntax/ast.ts';
 import { type Model, type Place, placeOf, touches } from './model.ts';
 import { callees, namesOf, type Occurrence } from './names.ts';
@@ -14,7 +14,7 @@ export function occurrenceAt(model: Model, offset: number): Occurrence | undefin
   if (ast.comments.some(({ span }) => touches(span, offset))) return undefined;
   // The clause may have failed to parse, so its names are looked up without their context.
   const span = wordAt(source.text, offset);
-  const word = source.text.slice(span.start, span.end);
+  const word = textAt(source, span);
   const global = scope.parameters.get(word) ?? scope.types.get(word);
   const role = roleAt(model, offset)?.name.text ?? null;
   return { span, targets: global === undefined ? callees(model, role, word) : [global.name] };
@@ -45,10 +45,12 @@ export function definitionsAt(model: Model, offset: number): readonly Place[] {
     return files.map((file) => ({ file, span: { start: 0, end: 0 } }));
   }
   const found = occurrenceAt(model, offset);
-  const { occurrences } = namesOf(model);
-  const both = found?.pun && occurrences.filter(({ span }) => span.start === found.span.start);
-  const targets = (both ?? (found ? [found] : [])).flatMap((each) => each.targets);
-  return targets.map(({ span }) => placeOf(model, span));
+  if (found === undefined) return [];
+  // A punned field and its value are two occurrences at one place.
+  const here = found.pun
+    ? namesOf(model).occurrences.filter(({ span }) => span.start === found.span.start)
+    : [found];
+  return here.flatMap(({ targets }) => targets).map(({ span }) => placeOf(model, span));
 }
 
 /** Identifies a place in a file across all programs that include the file. */

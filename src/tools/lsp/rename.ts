@@ -7,9 +7,10 @@ import { basename } from 'node:path';
 import { at } from '../../base/assert.ts';
 import { groupBy, groupByEach } from '../../base/collections.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
+import { reachable } from '../../base/graph.ts';
 import { sortedBy } from '../../base/order.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { lineIndex, positionAt, type Span } from '../../base/source.ts';
+import { lineIndex, positionAt, type Span, textAt } from '../../base/source.ts';
 import { expressionWords, reservedWords } from '../../language/syntax/parse/keywords.ts';
 import { type Model, modelOf, type Place, placeOf } from './model.ts';
 import { type Definition, namesOf, type Occurrence } from './names.ts';
@@ -91,10 +92,7 @@ function connected(
     }),
   );
   const byKey = groupByEach(all, ({ keys }) => keys);
-  const reached = new Set(seeds);
-  for (const key of reached) {
-    for (const next of (byKey.get(key) ?? []).flatMap(({ keys }) => keys)) reached.add(next);
-  }
+  const reached = reachable(seeds, (key) => byKey.get(key)?.flatMap(({ keys }) => keys) ?? []);
   const found = all.filter(({ keys }) => reached.has(at(keys, 0)));
   return new Map(
     [...groupBy(found, ({ model }) => model)].map(([model, group]) => [
@@ -123,7 +121,8 @@ function conflict(
     text = text.slice(0, change.span.start) + change.text + text.slice(change.span.end);
   }
   const renamed = modelOf({ ...model.source, text });
-  const [before, after] = [bindingsOf(model), bindingsOf(renamed)];
+  const before = bindingsOf(model);
+  const after = bindingsOf(renamed);
   const known = errorsOf(model);
   const error = errorsOf(renamed).find(({ code }, index) => known[index]?.code !== code);
   const duplicate = errorsOf(renamed).find(({ code }) => code === 'IR0205');
@@ -133,8 +132,7 @@ function conflict(
   }
   if (changed < 0) return null;
   const { span } = at(namesOf(model).occurrences, changed);
-  const word = model.source.text.slice(span.start, span.end);
-  return `\`${word}\` at ${lineOf(model, span)} would change its meaning`;
+  return `\`${textAt(model.source, span)}\` at ${lineOf(model, span)} would change its meaning`;
 }
 
 /** Describes the targets of each occurrence by their first occurrences, so without names. */

@@ -213,7 +213,7 @@ function answerRequests(connection: lsp.Connection, session: Session): void {
   });
   connection.onCompletion((request) => {
     const { model, offset } = session.locate(request);
-    return completionsAt(model, offset).map((each) => ({ ...each, kind: icons[each.kind][0] }));
+    return completionsAt(model, offset).map((each) => ({ ...each, kind: icons[each.kind].item }));
   });
   connection.onDocumentSymbol((request) => {
     const { name, model } = session.locate(request);
@@ -224,9 +224,8 @@ function answerRequests(connection: lsp.Connection, session: Session): void {
     const file = { name, text: workspace.buffers.get(name) ?? '' };
     const text = formatted(file);
     if (text === null || text === file.text) return [];
-    return [
-      lsp.TextEdit.replace(rangeOf({ file, span: { start: 0, end: file.text.length } }), text),
-    ];
+    const whole = rangeOf({ file, span: { start: 0, end: file.text.length } });
+    return [lsp.TextEdit.replace(whole, text)];
   });
   connection.onCodeAction(({ textDocument, range }) => {
     const { name, model } = session.locate({ textDocument });
@@ -236,7 +235,8 @@ function answerRequests(connection: lsp.Connection, session: Session): void {
       const diagnostic = session.diagnostic(model, found);
       const { start, end } = diagnostic.range;
       if (end.line < range.start.line || range.end.line < start.line) return [];
-      const [kind, edit] = [lsp.CodeActionKind.QuickFix, session.workspaceEdit([fix])];
+      const kind = lsp.CodeActionKind.QuickFix;
+      const edit = session.workspaceEdit([fix]);
       return [{ title: `Change to ${fix.text}`, kind, edit, diagnostics: [diagnostic] }];
     });
   });
@@ -254,7 +254,7 @@ function outline(model: Model, file: string): lsp.DocumentSymbol[] {
     (members.get(parent) ?? []).map(({ kind, name, span }) => ({
       name: name.text,
       detail: kind,
-      kind: icons[kind][1],
+      kind: icons[kind].symbol,
       range: range(span),
       selectionRange: range(name.span),
       children: under(name),
@@ -313,22 +313,23 @@ const severities = {
 const { CompletionItemKind: Item, SymbolKind: Outline } = lsp;
 
 /** The icon of each kind of name, in completions and in the outline. */
-const icons: Record<Completion['kind'], readonly [lsp.CompletionItemKind, lsp.SymbolKind]> = {
-  role: [Item.Class, Outline.Class],
-  channel: [Item.Event, Outline.Event],
-  timer: [Item.Event, Outline.Event],
-  relation: [Item.Struct, Outline.Struct],
-  static: [Item.Struct, Outline.Struct],
-  parameter: [Item.Constant, Outline.Constant],
-  type: [Item.Interface, Outline.Interface],
-  lattice: [Item.Interface, Outline.Interface],
-  function: [Item.Function, Outline.Function],
-  invariant: [Item.Property, Outline.Property],
-  lemma: [Item.Property, Outline.Property],
-  history: [Item.Property, Outline.Property],
-  field: [Item.Field, Outline.Field],
-  column: [Item.Field, Outline.Field],
-  variant: [Item.EnumMember, Outline.EnumMember],
-  variable: [Item.Variable, Outline.Variable],
-  keyword: [Item.Keyword, Outline.Key],
-};
+const icons: Record<Completion['kind'], { item: lsp.CompletionItemKind; symbol: lsp.SymbolKind }> =
+  {
+    role: { item: Item.Class, symbol: Outline.Class },
+    channel: { item: Item.Event, symbol: Outline.Event },
+    timer: { item: Item.Event, symbol: Outline.Event },
+    relation: { item: Item.Struct, symbol: Outline.Struct },
+    static: { item: Item.Struct, symbol: Outline.Struct },
+    parameter: { item: Item.Constant, symbol: Outline.Constant },
+    type: { item: Item.Interface, symbol: Outline.Interface },
+    lattice: { item: Item.Interface, symbol: Outline.Interface },
+    function: { item: Item.Function, symbol: Outline.Function },
+    invariant: { item: Item.Property, symbol: Outline.Property },
+    lemma: { item: Item.Property, symbol: Outline.Property },
+    history: { item: Item.Property, symbol: Outline.Property },
+    field: { item: Item.Field, symbol: Outline.Field },
+    column: { item: Item.Field, symbol: Outline.Field },
+    variant: { item: Item.EnumMember, symbol: Outline.EnumMember },
+    variable: { item: Item.Variable, symbol: Outline.Variable },
+    keyword: { item: Item.Keyword, symbol: Outline.Key },
+  };

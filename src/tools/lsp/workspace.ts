@@ -6,6 +6,7 @@
 import { readdirSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { groupByEach } from '../../base/collections.ts';
+import { reachable } from '../../base/graph.ts';
 import { sortedStrings } from '../../base/order.ts';
 import { err, ok } from '../../base/result.ts';
 import { parse } from '../../language/syntax/parse/parser.ts';
@@ -56,18 +57,18 @@ export class Workspace {
   modelFor(name: string): Model {
     const roots = this.#rootsOf(name);
     const open = roots.find((root) => this.buffers.has(root));
-    return this.#load(open ?? (this.#load(name).program === null ? roots[0] : name) ?? name);
+    if (open !== undefined) return this.#load(open);
+    const own = this.#load(name);
+    return own.program === null ? this.#load(roots[0] ?? name) : own;
   }
 
   /** Returns all programs that share files, directly or not, with those of a file. */
   relatedModels(name: string): readonly Model[] {
     this.scan();
-    const models = new Set([this.modelFor(name)]);
-    for (const model of models) {
-      const own = model.files.filter(({ isShipped }) => !isShipped);
-      for (const root of own.flatMap((file) => this.#rootsOf(file.name)))
-        models.add(this.#load(root));
-    }
+    const models = reachable([this.modelFor(name)], ({ files }) => {
+      const own = files.filter(({ isShipped }) => !isShipped);
+      return own.flatMap((file) => this.#rootsOf(file.name)).map((root) => this.#load(root));
+    });
     return [...models];
   }
 
@@ -75,8 +76,7 @@ export class Workspace {
   #rootsOf(name: string): readonly string[] {
     for (const open of this.buffers.keys()) this.#imports.set(open, this.#importsOf(open));
     const importers = groupByEach([...this.#imports], ([, { value }]) => value);
-    const reached = new Set([name]);
-    for (const file of reached) for (const [from] of importers.get(file) ?? []) reached.add(from);
+    const reached = reachable([name], (file) => importers.get(file)?.map(([from]) => from) ?? []);
     const roots = sortedStrings([...reached].filter((file) => !importers.has(file)));
     // The disk may have changed since the last scan.
     return roots.filter((root) => this.#load(root).files.some((file) => file.name === name));
@@ -115,6 +115,10 @@ export class Workspace {
     const current = (name: string): string | undefined => this.buffers.get(name) ?? readText(name);
     if (cached && [...cached.inputs].every(([name, text]) => current(name) === text)) return cached;
     const inputs = new Map<string, string | undefined>();
-    return { inputs, value: compute((name) => inputs.set(name, current(name)).get(name)) };
+    const value = compute((name) => {
+      inputs.set(name, current(name));
+      return inputs.get(name);
+    });
+    return { inputs, value };
   }
 }
