@@ -12,6 +12,11 @@ export function parseJson(text: string): Result<unknown, string> {
   }
 }
 
+/** Formats a document with two spaces of indentation and a final newline. */
+export function jsonText(document: unknown): string {
+  return `${JSON.stringify(document, null, 2)}\n`;
+}
+
 /** Returns the value at `path`, or undefined if there is none. */
 export function valueAt(data: unknown, path: readonly PropertyKey[]): unknown {
   let value: unknown = data;

@@ -7,6 +7,7 @@ import {
   renderDiagnostic,
   renderDiagnostics,
 } from '../../base/diagnostic-text.ts';
+import { jsonText } from '../../base/json-document.ts';
 import type { Source } from '../../base/source.ts';
 import type { LoadError } from '../api/load.ts';
 import { EXIT, type ExitStatus } from './exit-status.ts';
@@ -48,7 +49,7 @@ export function errorDocument(diagnostics: readonly DiagnosticJson[], message?: 
     ...(message === undefined ? {} : { message }),
     diagnostics,
   };
-  return `${JSON.stringify(document, null, 2)}\n`;
+  return jsonText(document);
 }
 
 export function showDiagnostics(

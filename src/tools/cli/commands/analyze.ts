@@ -1,5 +1,6 @@
 /** `optimize analyze PROGRAM`: reports the consistency of each output, and the legal rewrites. */
 
+import { jsonText } from '../../../base/json-document.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { consistency } from '../../api/consistency.ts';
 import { loadLawful } from '../../api/load.ts';
@@ -67,7 +68,7 @@ export async function analyzeCommand(
     ...each,
     causes: each.causes.map((cause) => ({ ...cause, place: names.locate(cause.clause) })),
   }));
-  if (flags.json) out.write(`${JSON.stringify({ ...analysis, outputs }, null, 2)}\n`);
+  if (flags.json) out.write(jsonText({ ...analysis, outputs }));
   else if (role !== undefined) out.write(roleDetails(role, analysis, names, out));
   else out.write(analyzeReport(analysis, view, verdicts.length, out));
   return interrupt.status() ?? EXIT.yes;

@@ -3,6 +3,7 @@
 import { counted } from '../../../base/counted.ts';
 import { type Diagnostic, hasErrors, inSourceOrder } from '../../../base/diagnostic.ts';
 import { type DiagnosticJson, diagnosticsJson } from '../../../base/diagnostic-json.ts';
+import { jsonText } from '../../../base/json-document.ts';
 import type { Source } from '../../../base/source.ts';
 import { loadProgram } from '../../../language/syntax/load.ts';
 import { checkLattices } from '../../api/load.ts';
@@ -54,8 +55,7 @@ export async function checkCommand(
     if (loaded.kind === 'err' || hasErrors(laws) || flags.json) continue;
     const { roles, channels } = loaded.value.program;
     const clauses = roles.reduce((sum, role) => sum + role.clauses.length, 0);
-    const warnings = found.length;
-    const end = warnings === 0 ? 'no problems' : counted(warnings, 'warning');
+    const end = found.length === 0 ? 'no problems' : counted(found.length, 'warning');
     const sizes = [
       counted(roles.length, 'role'),
       counted(channels.length, 'channel'),
@@ -66,9 +66,7 @@ export async function checkCommand(
     out.write(`${wrap(line, out.columns, 2).join('\n')}\n`);
   }
   if (flags.json) {
-    terminal.out.write(
-      `${JSON.stringify({ schema: 'compart/check@1', files: checked }, null, 2)}\n`,
-    );
+    terminal.out.write(jsonText({ schema: 'compart/check@1', files: checked }));
   }
   return checked.every((each) => each.ok) ? EXIT.yes : EXIT.input;
 }

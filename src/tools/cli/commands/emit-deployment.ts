@@ -221,25 +221,15 @@ function report(deployment: Deployment, { out, plan, sizedFor }: Summary, stream
       ? [`docker compose --project-directory ${out} up --wait`]
       : [`push or load the image into the cluster, then kubectl apply -k ${out}`]),
   ];
-  return textOf([
-    ...verdictLines(
-      'ok',
-      'good',
-      `${verdict} on ${sizedFor === null ? 'Docker Compose' : 'Kubernetes'}.`,
-      stream,
-    ),
-    ...field(
-      'Requests',
-      sizedFor === null ? [] : [`predicted CPU time at ${rateText(sizedFor)}; see --rate`],
-      columns,
-    ),
-    ...field(
-      'No spare',
-      essential.length === 0
-        ? []
-        : [`${nameList(essential, 5)}: commands may wait while any member restarts`],
-      columns,
-    ),
-    ...field('Next', next, Number.POSITIVE_INFINITY),
-  ]);
+  const platform = sizedFor === null ? 'Docker Compose' : 'Kubernetes';
+  const lines = [...verdictLines('ok', 'good', `${verdict} on ${platform}.`, stream)];
+  if (sizedFor !== null) {
+    const text = `predicted CPU time at ${rateText(sizedFor)}; see --rate`;
+    lines.push(...field('Requests', [text], columns));
+  }
+  if (essential.length > 0) {
+    const text = `${nameList(essential, 5)}: commands may wait while any member restarts`;
+    lines.push(...field('No spare', [text], columns));
+  }
+  return textOf([...lines, ...field('Next', next, Number.POSITIVE_INFINITY)]);
 }

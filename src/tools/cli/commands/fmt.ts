@@ -1,6 +1,7 @@
 /** `optimize fmt PROGRAM... [--check]`: formats files in place, or stdin to stdout. */
 
 import { type DiagnosticJson, diagnosticsJson } from '../../../base/diagnostic-json.ts';
+import { jsonText } from '../../../base/json-document.ts';
 import { format } from '../../../language/syntax/format.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
@@ -32,7 +33,7 @@ export async function fmtCommand(
   for (const file of files) results.push(await formatOne(context, file, flags));
   if (flags.json) {
     const outcomes = results.map(({ status: _, ...each }) => each);
-    out.write(`${JSON.stringify({ schema: 'compart/fmt@1', files: outcomes }, null, 2)}\n`);
+    out.write(jsonText({ schema: 'compart/fmt@1', files: outcomes }));
   } else {
     for (const { file, outcome } of results) {
       if (outcome === 'changed') out.write(`${file}\n`);

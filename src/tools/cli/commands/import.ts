@@ -5,6 +5,7 @@ import { dirname, join, parse } from 'node:path';
 import { counted } from '../../../base/counted.ts';
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { diagnosticsJson } from '../../../base/diagnostic-json.ts';
+import { jsonText } from '../../../base/json-document.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import type { Source } from '../../../base/source.ts';
 import { finish, type Imported } from '../../../frontends/import/finish.ts';
@@ -162,7 +163,7 @@ function report(
   show(terminal, warnings);
   if (json) {
     const document = { schema: 'compart/import@1', ir: text, diagnostics: asJson(warnings) };
-    out.write(`${JSON.stringify(document, null, 2)}\n`);
+    out.write(jsonText(document));
   } else if (file === undefined) out.write(text);
   else {
     const sizes = [

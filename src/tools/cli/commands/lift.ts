@@ -2,6 +2,7 @@
 
 import { parse } from 'node:path';
 import { counted } from '../../../base/counted.ts';
+import { jsonText } from '../../../base/json-document.ts';
 import { type LiftOptions, lift, type Outcome } from '../../../frontends/lift/lift.ts';
 import { withSolver } from '../../api/with-solver.ts';
 import type { Context } from '../context.ts';
@@ -43,7 +44,7 @@ export async function liftCommand(
   }
   const [status, verdict] = verdicts[outcome.verdict];
   if (flags.json) {
-    terminal.out.write(`${JSON.stringify({ schema: 'compart/lift@1', ...outcome }, null, 2)}\n`);
+    terminal.out.write(jsonText({ schema: 'compart/lift@1', ...outcome }));
     return status;
   }
   // As in `import`, the program goes to stdout unless it has a file.

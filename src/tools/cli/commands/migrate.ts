@@ -2,6 +2,7 @@
 
 import { sum } from '../../../base/collections.ts';
 import { counted, grouped } from '../../../base/counted.ts';
+import { jsonText } from '../../../base/json-document.ts';
 import { findEdit } from '../../../proof/certify/chain.ts';
 import { type Migration, migrate } from '../../../service/migrate/migrate.ts';
 import type { Refusal } from '../../../service/migrate/source.ts';
@@ -72,11 +73,7 @@ export async function migrateCommand(
   }
   if (result.kind === 'err') return refused(result.error);
   const document = { schema: MIGRATION_SCHEMA, from, to, ...result.value };
-  terminal.out.write(
-    json
-      ? `${JSON.stringify(document, null, 2)}\n`
-      : report(result.value, file, flags, terminal.out),
-  );
+  terminal.out.write(json ? jsonText(document) : report(result.value, file, flags, terminal.out));
   return EXIT.yes;
 }
 

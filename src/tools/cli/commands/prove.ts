@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { counted } from '../../../base/counted.ts';
+import { jsonText } from '../../../base/json-document.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { makeFolder } from '../../../service/runtime/make-folder.ts';
 import { invariantProofs } from '../../api/invariant-proofs.ts';
@@ -58,7 +59,7 @@ export async function proveCommand(
   if (written?.kind === 'err') return fail(written.error);
   if (flags.json) {
     const document = { schema: PROOFS_SCHEMA, verdict, ...details, obligations };
-    terminal.out.write(`${JSON.stringify(document, null, 2)}\n`);
+    terminal.out.write(jsonText(document));
   } else {
     const stream = reportStream(terminal.out);
     const saved =

@@ -1,5 +1,6 @@
 /** `optimize sim PLAN|PROGRAM`: simulates one deterministic run and checks it. */
 
+import { jsonText } from '../../../base/json-document.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { describeFault } from '../../../engine/exec/fault.ts';
 import { printValue } from '../../../engine/exec/value.ts';
@@ -17,6 +18,7 @@ import type { ClientEvent } from '../../../engine/sim/history.ts';
 import { printTraceEvent, type TraceEvent } from '../../../engine/sim/trace.ts';
 import { invariantClaim } from '../../../engine/verify/counterexample.ts';
 import type { Program } from '../../../language/ir/program.ts';
+import { channelNamed } from '../../../language/ir/schema.ts';
 import type { Explainer } from '../../api/explain.ts';
 import {
   type Simulation,
@@ -103,10 +105,7 @@ export async function simCommand(
   const { program, texts } = read.value;
   const isAsked = flags.why.length + flags.whyNot.length > 0;
   const explaining = isAsked ? await import('../../api/explain.ts') : null;
-  const explainer = explaining?.createExplainer(texts, {
-    clients,
-    functions,
-  });
+  const explainer = explaining?.createExplainer(texts, { clients, functions });
   const questions = explainer ? readQuestions(flags, explainer) : ok<readonly Question[]>([]);
   if (questions.kind === 'err') {
     interrupt.dispose();
@@ -137,8 +136,8 @@ export async function simCommand(
     const failed = writeSequenceSvg(terminal, flags.svg, result.run, title, violation);
     if (failed !== null) return failed;
   }
-  const isMistaken = provenance.some(
-    ({ question, matches }) => (question === 'why') === (matches === 0),
+  const isMistaken = provenance.some(({ question, matches }) =>
+    question === 'why' ? matches === 0 : matches > 0,
   );
   return interrupt.status() ?? (isMistaken ? EXIT.no : statuses[result.verdict]);
 }
@@ -177,10 +176,10 @@ function printRun(
     const { run, ...summary } = simulationDocument(result, faults);
     const asked = provenance.length > 0 && { provenance };
     const document = flags.events ? { ...summary, events: result.lastEvents, run } : summary;
-    terminal.out.write(`${JSON.stringify({ ...document, ...asked }, null, 2)}\n`);
+    terminal.out.write(jsonText({ ...document, ...asked }));
   } else {
     const columns = (name: string): Program['channels'][number]['columns'] =>
-      program.channels.find((each) => each.name === name)?.columns ?? [];
+      channelNamed(program, name)?.columns ?? [];
     const print = (event: TraceEvent): string => printTraceEvent(event, columns);
     const leading = result.trace ?? (verdict === 'stalls' ? result.lastEvents : []);
     const trace = leading.slice(-eventsShown).map(print);
@@ -210,7 +209,7 @@ const statuses: Readonly<Record<SimulationVerdict, ExitStatus>> = {
 };
 
 function historyLine(program: Program, event: ClientEvent): string {
-  const columns = program.channels.find((each) => each.name === event.channel)?.columns ?? [];
+  const columns = channelNamed(program, event.channel)?.columns ?? [];
   const fact = event.fact.map((value, at) => printValue(value, columns[at]?.type)).join(', ');
   const action = event.kind === 'send' ? `sends to ${event.to}` : 'receives';
   return `${(event.at / 1000).toFixed(3).padStart(10)} ms  client:${event.client} ${action} ${event.channel}(${fact})`;

@@ -1,5 +1,6 @@
 /** `optimize trace PROGRAM|PLAN`: shows the rewrites that led to a plan, and the rejected ones. */
 
+import { jsonText } from '../../../base/json-document.ts';
 import { printProgram } from '../../../language/ir/print/program.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
 import { codecMessages } from '../../../language/plan/messages.ts';
@@ -40,19 +41,12 @@ export async function traceCommand(
   const document = edit === null ? plan.document : withoutCertificate(plan.document);
   const errors = checkFlags(document, flags);
   if (errors !== null) return reportFailure(terminal, inputError(...errors), flags.json);
-  if (flags.json)
-    terminal.out.write(`${JSON.stringify(traceDocument(document, flags), null, 2)}\n`);
-  else
-    terminal.out.write(
-      traceText(
-        {
-          document: withClauseLocations(document),
-          original: printProgram({ ...plan.original, lemmas: [] }),
-        },
-        flags,
-        context,
-      ),
-    );
+  if (flags.json) terminal.out.write(jsonText(traceDocument(document, flags)));
+  else {
+    const original = printProgram({ ...plan.original, lemmas: [] });
+    const view = { document: withClauseLocations(document), original };
+    terminal.out.write(traceText(view, flags, context));
+  }
   if (edit === null) return interrupted ?? EXIT.yes;
   const mismatch = codecMessages.report('PL0108', undefined, { file, problem: edit });
   reportFailure(terminal, inputError(mismatch), false);
@@ -119,14 +113,11 @@ function checkFlags(document: PlanDocument, flags: TraceFlags): Problems {
       return [commandMessages.report('CF0012', undefined, { steps, step: flags.step })];
     }
   }
-  if (flags.why !== undefined)
-    return unknownRole(
-      flags.why,
-      document.plan.roles.map((each) => each.name),
-    );
+  const planRoles = document.plan.roles.map(({ name }) => name);
+  if (flags.why !== undefined) return unknownRole(flags.why, planRoles);
   if (flags.whyNot === undefined) return null;
   const { role } = parseWhyNot(flags.whyNot);
-  const roles = [...document.original.roles, ...document.plan.roles].map((each) => each.name);
+  const roles = [...document.original.roles.map(({ name }) => name), ...planRoles];
   return role === null ? null : unknownRole(role, [...new Set(roles)]);
 }
 

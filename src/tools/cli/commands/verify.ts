@@ -5,6 +5,7 @@
  */
 
 import { availableParallelism } from 'node:os';
+import { jsonText } from '../../../base/json-document.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
 import type { Scope } from '../../../engine/verify/model/scope.ts';
@@ -59,16 +60,12 @@ export async function verifyCommand(
   flags: VerifyFlags,
 ): Promise<ExitStatus> {
   const defaultStates = flags.exhaustive ? exhaustiveStates : quickStates;
+  const defaultWorkers = Math.min(availableParallelism(), workersMax);
   const parsed = allParsed({
     seeds: readInteger('--seeds', flags.seeds, 0, 1_000_000),
     seed: readInteger('--seed', flags.seed, 0),
     states: readInteger('--states', flags.states ?? String(defaultStates), 1, 1_000_000_000),
-    workers: readInteger(
-      '--workers',
-      flags.workers ?? String(Math.min(availableParallelism(), workersMax)),
-      1,
-      workersMax,
-    ),
+    workers: readInteger('--workers', flags.workers ?? String(defaultWorkers), 1, workersMax),
     bounds: readScope(flags),
     functions: await readFunctionsFlag(flags.functions),
   });
@@ -86,30 +83,14 @@ export async function verifyCommand(
   if (named.kind === 'err') return reportFailure(terminal, inputError(...named.error), flags.json);
   const scope = withStates(named.value, states);
   const { functions: _, ...defaults } = defaultVerifyOptions;
-  const compared = Math.ceil(seeds / seedsPerRound);
+  const comparedSeeds = Math.ceil(seeds / seedsPerRound);
+  const options = { ...defaults, scope, seeds, comparedSeeds, seed };
   const interrupt = watchInterrupts(terminal, null, 'reporting the verdict so far');
   const view = verifyProgressView(terminal);
   terminal.err.write(`verifying ${name}${original === plan ? '' : ` against ${original.name}`}\n`);
   const outcome = await verifyInWorkers(
-    {
-      original,
-      plan,
-      options: {
-        ...defaults,
-        scope,
-        seeds,
-        comparedSeeds: compared,
-        seed,
-      },
-      modelCheck: true,
-      functionsFile: flags.functions ?? null,
-    },
-    {
-      workers,
-      functions,
-      signal: interrupt.signal,
-      onProgress: view.show,
-    },
+    { original, plan, options, modelCheck: true, functionsFile: flags.functions ?? null },
+    { workers, functions, signal: interrupt.signal, onProgress: view.show },
   );
   interrupt.dispose();
   view.end();
@@ -120,7 +101,7 @@ export async function verifyCommand(
     return EXIT.environment;
   }
   const { result } = outcome;
-  if (flags.json) terminal.out.write(`${JSON.stringify(result, null, 2)}\n`);
+  if (flags.json) terminal.out.write(jsonText(result));
   else {
     const subject = {
       input: [file, ...flags.set.map((each) => `--set ${each}`)].join(' '),

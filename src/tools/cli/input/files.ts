@@ -168,10 +168,9 @@ export function writeAtomically(path: string, text: string): Result<void, Failur
 export function checkWritable(path: string, ...inputs: readonly string[]): Result<void, Failure> {
   try {
     const old = statOrNull(path);
-    if (
-      old?.isFile() &&
-      inputs.some((each) => exists(each) && realpathSync(each) === realpathSync(path))
-    ) {
+    const isSameFile = (input: string) =>
+      exists(input) && realpathSync(input) === realpathSync(path);
+    if (old?.isFile() && inputs.some(isSameFile)) {
       const problem = 'it is an input of this command; choose another name';
       return err(inputError(commandMessages.report('CF0007', undefined, { file: path, problem })));
     }

@@ -5,6 +5,7 @@
 
 import { readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { jsonText } from '../../../base/json-document.ts';
 import { compareNumbers, compareStrings, inOrder, sorted } from '../../../base/order.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { writePlan } from '../../../language/plan/codec.ts';
@@ -142,5 +143,5 @@ function runText({ document, argv, exitStatus }: RunRecord, started: Date): stri
     stop: document.search.stop,
     versions: { compart: document.version, node: process.versions.node, solver: engineName() },
   };
-  return `${JSON.stringify(run, null, 2)}\n`;
+  return jsonText(run);
 }

@@ -69,8 +69,7 @@ export function readNumbers(
   if (text === 'none') return ok([]);
   const words = text.split(',').map((word) => word.trim());
   if (words.every((word) => /^\d{1,9}$/.test(word))) return ok(words.map(Number));
-  const expected = 'comma-separated numbers, or none';
-  return err([commandMessages.report('CF0005', undefined, { flag, text, expected })]);
+  return badValue(flag, text, 'comma-separated numbers, or none');
 }
 
 /** Imports the module named by `--functions`, which runs its code. */

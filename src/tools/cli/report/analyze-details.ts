@@ -12,7 +12,7 @@ import type {
   RoleReport,
 } from '../../../language/analysis/report.ts';
 import type { Analysis } from '../../api/analyze.ts';
-import { foldTable, labelled, wrap } from '../terminal/layout.ts';
+import { foldTable, indented, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import type { ClauseLocator } from './clause-locations.ts';
 import { textOf } from './common.ts';
@@ -184,7 +184,7 @@ function relationLines(relations: readonly RelationReport[], columns: number): r
   ]);
   const head = ['relation', 'lifetime', 'monotone', 'between inputs', 'key'];
   return [
-    ...foldTable(rows, columns - 4, head).map((line) => `    ${line}`),
+    ...indented(foldTable(rows, columns - 4, head), 4),
     ...relations.flatMap((each) => dependencyLines(each.name, each.dependencies, columns)),
   ];
 }
@@ -199,10 +199,11 @@ function dependencyLines(
   dependencies: readonly DependencyReport[],
   columns: number,
 ): readonly string[] {
-  const texts = dependencies.map(
-    ({ from, to, scope, origin }) =>
-      `(${from.join(', ')})  ->  ${to.join(', ')}${scope === 'ever' ? ' across ticks' : ''}${origin === 'declared' ? ' (declared)' : ''}`,
-  );
+  const texts = dependencies.map(({ from, to, scope, origin }) => {
+    const when = scope === 'ever' ? ' across ticks' : '';
+    const source = origin === 'declared' ? ' (declared)' : '';
+    return `(${from.join(', ')})  ->  ${to.join(', ')}${when}${source}`;
+  });
   return texts.length === 0 ? [] : labelled(`      ${name}:`, texts.join('; '), columns, 26);
 }
 
@@ -220,7 +221,7 @@ function channelLines({ channels }: Analysis, { style, columns }: Stream): reado
     duplicatesText(delivery),
     keys.length === 0 ? '' : `key ${keysText(keys)}`,
   ]);
-  return [style.strong('channels'), ...foldTable(rows, columns - 2).map((line) => `  ${line}`)];
+  return [style.strong('channels'), ...indented(foldTable(rows, columns - 2))];
 }
 
 function streamLines({ streams }: Analysis, { style, columns }: Stream): readonly string[] {
@@ -243,19 +244,12 @@ function declaredLines(
 ): readonly string[] {
   const own = dependencies.filter((each) => each.standing !== 'given');
   if (own.length === 0) return [];
-  return [
-    '',
-    style.strong('declared dependencies'),
-    ...own.flatMap(({ role, relation, text, standing, reason, counterexample }) => [
-      ...labelled(
-        '',
-        `${role}, ${relation} ${text}: ${standing}${reason === '' ? '' : `: ${locate(reason)}`}`,
-        columns,
-        2,
-      ),
-      ...factLines(counterexample.map(locate), columns),
-    ]),
-  ];
+  const lines = own.flatMap(({ role, relation, text, standing, reason, counterexample }) => {
+    const why = reason === '' ? '' : `: ${locate(reason)}`;
+    const claim = `${role}, ${relation} ${text}: ${standing}${why}`;
+    return claimLines(claim, counterexample.map(locate), columns);
+  });
+  return ['', style.strong('declared dependencies'), ...lines];
 }
 
 function answerLines(
@@ -264,26 +258,18 @@ function answerLines(
   { style, columns }: Stream,
 ): readonly string[] {
   if (answers.length === 0) return [];
-  return [
-    '',
-    style.strong('solver checks'),
-    ...answers.flatMap(({ question, verdict, claims, counterexample }) => [
-      ...labelled(
-        '',
-        `${question.role}: ${question.text}: ${verdict}${verdict === 'refuted' ? `: ${locate(claims.join('; '))}` : ''}`,
-        columns,
-        2,
-      ),
-      ...factLines(counterexample.map(locate), columns),
-    ]),
-  ];
+  const lines = answers.flatMap(({ question, verdict, claims, counterexample }) => {
+    const why = verdict === 'refuted' ? `: ${locate(claims.join('; '))}` : '';
+    const claim = `${question.role}: ${question.text}: ${verdict}${why}`;
+    return claimLines(claim, counterexample.map(locate), columns);
+  });
+  return ['', style.strong('solver checks'), ...lines];
 }
 
-/** Indents the facts of a counterexample below the claim that they refute. */
-function factLines(facts: readonly string[], columns: number): readonly string[] {
-  return [...new Set(facts)].flatMap((fact) =>
-    wrap(fact, columns - 6, 2).map((line) => `      ${line}`),
-  );
+/** Formats a claim, and below it the facts of the counterexample that refutes it. */
+function claimLines(claim: string, facts: readonly string[], columns: number): readonly string[] {
+  const factLines = [...new Set(facts)].flatMap((fact) => wrap(fact, columns - 6, 2));
+  return [...labelled('', claim, columns, 2), ...indented(factLines, 6)];
 }
 
 function legalityLines(
@@ -301,14 +287,9 @@ function legalityLines(
       const where = places.map(({ at, ways }) => `${at} (${counted(ways, 'way')})`).join(', ');
       return labelled('', `legal: ${rule} on ${where}`, columns, 2);
     }),
-    ...declined.flatMap(({ rule, at, condition, reason, verdict, counterexample }) => [
-      ...labelled(
-        '',
-        `rejected: ${rule} on ${at} (${verdict}): ${condition}: ${locate(reason)}`,
-        columns,
-        2,
-      ),
-      ...factLines(counterexample.map(locate), columns),
-    ]),
+    ...declined.flatMap(({ rule, at, condition, reason, verdict, counterexample }) => {
+      const claim = `rejected: ${rule} on ${at} (${verdict}): ${condition}: ${locate(reason)}`;
+      return claimLines(claim, counterexample.map(locate), columns);
+    }),
   ];
 }

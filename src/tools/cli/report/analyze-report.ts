@@ -94,13 +94,10 @@ function roleTable({ roles }: Analysis, columns: number): readonly string[] {
 /** Lists the rules that apply to each role or to one of its components. */
 function legalTexts({ legal }: Analysis): readonly string[] {
   if (legal.length === 0) return ['no rewrite'];
-  return [...groupBy(legal, ({ at }) => at)].map(
-    ([role, rewrites]) =>
-      `${role}: ${nameList(
-        rewrites.map(({ rule }) => rule),
-        8,
-      )}`,
-  );
+  return [...groupBy(legal, ({ at }) => at)].map(([role, rewrites]) => {
+    const rules = rewrites.map(({ rule }) => rule);
+    return `${role}: ${nameList(rules, 8)}`;
+  });
 }
 
 function channelsText({ channels }: Analysis): string {

@@ -72,13 +72,13 @@ function cpuTexts({ nodes, throughput }: DeployedMeasurement): readonly string[]
     .sort((a, b) => b.ms - a.ms);
   if (known.length === 0) return [];
   const total = microseconds(1000 * sum(known.map(({ ms }) => ms)));
-  const count = `${known.length < nodes.length ? `${known.length} of ` : ''}${counted(nodes.length, 'node')}`;
-  const busiest = known
-    .slice(0, nodesMax)
-    .map(
-      ({ name, ms }) =>
-        `${microseconds(1000 * ms)} at ${name} (${((ms * throughput) / 10).toFixed(0)} % of a core)`,
-    );
+  const share = known.length < nodes.length ? `${known.length} of ` : '';
+  const count = `${share}${counted(nodes.length, 'node')}`;
+  const busiest = known.slice(0, nodesMax).map(({ name, ms }) => {
+    // One percent of a core is 10 ms of CPU time per second.
+    const percent = ((ms * throughput) / 10).toFixed(0);
+    return `${microseconds(1000 * ms)} at ${name} (${percent} % of a core)`;
+  });
   const rest = known.length > nodesMax ? [`${known.length - nodesMax} more in --json`] : [];
   return [`${total} per command in total, over ${count}`, ...busiest, ...rest];
 }

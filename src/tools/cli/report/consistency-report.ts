@@ -3,7 +3,7 @@
 import { counted } from '../../../base/counted.ts';
 import type { WitnessRun } from '../../../engine/verify/divergence.ts';
 import type { OutputVerdict } from '../../api/consistency.ts';
-import { labelled, wrap } from '../terminal/layout.ts';
+import { indented, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import type { AnalyzeView } from './analyze-report.ts';
 import { field, limitLines, reportStream, tally } from './common.ts';
@@ -40,14 +40,10 @@ export function consistencyLines(
   const rows = sorted.flatMap(({ channel, consistency, reason, causes: [cause] }) => {
     const place = cause === undefined ? '' : `${names.locate(cause.clause)}: `;
     const open = consistency === 'unknown' ? '; no two runs were found to differ' : '';
-    return labelled(
-      `  ${channel.padEnd(width)}  ${consistency}`,
-      `${place}${reason}${open}`,
-      columns,
-      width + 21,
-    ).map((line, at) =>
-      at === 0 ? line.replace(`  ${consistency}`, `  ${paints[consistency](consistency)}`) : line,
-    );
+    const label = `  ${channel.padEnd(width)}  ${consistency}`;
+    const [first = '', ...rest] = labelled(label, `${place}${reason}${open}`, columns, width + 21);
+    // The colour is added last, because its escape codes would count in the padding.
+    return [first.replace(`  ${consistency}`, `  ${paints[consistency](consistency)}`), ...rest];
   });
   const lines = [...wrap(`${file}: ${style.strong(headline)}`, columns, 2), '', ...rows];
   const witnesses = sorted
@@ -71,33 +67,30 @@ function witnessLines(
   columns: number,
 ): readonly string[] {
   if (witness === null) return [];
-  const [first, second] = witness.runs.map(
-    ({ steps }) => `${steps.filter(({ isInput }) => isInput).map(({ takes }) => takes.join('+'))}`,
-  );
+  const inputsOf = ({ steps }: WitnessRun): string => {
+    const inputs = steps.filter(({ isInput }) => isInput);
+    return inputs.map(({ takes }) => takes.join('+')).join();
+  };
+  const [first, second] = witness.runs.map(inputsOf);
   const needsAllSteps = first === second || witness.runs.every(({ steps }) => steps.length <= 4);
   const others = verbose
     ? causes.slice(1).map(({ clause, text }) => `${names.locate(clause)}: ${text}`)
     : [];
+  const runLines = witness.runs.flatMap((run, index) => {
+    const steps = stepTexts(run, verbose || needsAllSteps, verbose);
+    const lines = field(`Run ${index + 1}`, steps, columns).map((line) =>
+      line.replaceAll(glue, ' '),
+    );
+    const outputs = run.outputs.join(', ') || `no ${channel}`;
+    return [...(verbose ? lines : limitLines(lines, 5)), ...field('', [`=> ${outputs}`], columns)];
+  });
+  const advice = remedies.map(({ text }) => text);
   return [
     '',
-    ...wrap(`Two runs with the same inputs differ in \`${channel}\`:`, columns - 2).map(
-      (line) => `  ${line}`,
-    ),
-    ...witness.runs.flatMap((run, index) => {
-      const lines = field(
-        `Run ${index + 1}`,
-        stepTexts(run, verbose || needsAllSteps, verbose),
-        columns,
-      ).map((line) => line.replaceAll(glue, ' '));
-      const result = field('', [`=> ${run.outputs.join(', ') || `no ${channel}`}`], columns);
-      return [...(verbose ? lines : limitLines(lines, 5)), ...result];
-    }),
+    ...indented(wrap(`Two runs with the same inputs differ in \`${channel}\`:`, columns - 2)),
+    ...runLines,
     ...field('Also', others, columns),
-    ...field(
-      'Remedies',
-      remedies.map(({ text }) => text),
-      columns,
-    ),
+    ...field('Remedies', advice, columns),
   ];
 }
 
@@ -105,11 +98,12 @@ function witnessLines(
 function stepTexts({ steps }: WitnessRun, isWhole: boolean, verbose: boolean): readonly string[] {
   const shown = steps.filter(({ isInput, outputs }) => isWhole || isInput || outputs.length > 0);
   const texts = shown.map(({ node, takes }, at) => {
-    const batch = `${takes.map((fact) => fact.replaceAll(' ', glue)).join(' and ')}${takes.length > 1 ? ' in one tick' : ''}`;
+    const facts = takes.map((fact) => fact.replaceAll(' ', glue)).join(' and ');
+    const batch = takes.length > 1 ? `${facts} in one tick` : facts;
     return shown[at - 1]?.node === node && !verbose ? batch : `${node} takes ${batch}`;
   });
+  if (verbose) return texts;
   const hidden = steps.length - shown.length;
-  return verbose
-    ? texts
-    : [`${texts.join(', then ')}${hidden > 0 ? ` (and ${counted(hidden, 'internal step')})` : ''}`];
+  const note = hidden > 0 ? ` (and ${counted(hidden, 'internal step')})` : '';
+  return [`${texts.join(', then ')}${note}`];
 }

@@ -249,11 +249,8 @@ function searchLines(document: PlanDocument, columns: number): readonly string[]
 function runnerUpTexts({ runnerUp }: PlanDocument): readonly string[] {
   if (runnerUp === undefined) return [];
   const { machines, predicted, roles, lost } = runnerUp;
-  const sizes = nameList(
-    roles.map((role) => `${role.name} ${sizeOf(role)}`),
-    12,
-  );
-  return [`${rate(predicted.throughput)} on ${machines}: ${lost} (${sizes})`];
+  const sizes = roles.map((role) => `${role.name} ${sizeOf(role)}`);
+  return [`${rate(predicted.throughput)} on ${machines}: ${lost} (${nameList(sizes, 12)})`];
 }
 
 /** Shows the machine limit if it is the default, and the Pareto front on either side of it. */
@@ -268,22 +265,14 @@ function machineLines(
     return `${rate(throughput)} on ${machines}${isPlan ? ' (plan)' : ''}`;
   };
   const pointsMax = verbose ? 12 : 4;
-  const points = (isIncluded: (point: FrontierPoint) => boolean, max: number): readonly string[] =>
-    frontText(frontier.filter(isIncluded).map(pointText), max);
+  const within = frontier.filter(({ machines }) => machines <= limit).map(pointText);
+  const over = frontier.filter(({ machines }) => machines > limit).map(pointText);
   const isLimitShown = isDefaultLimit && cost.machinesMax !== undefined;
   const limitText = `limit ${limit}, three times the original ${original.machines}; set another with --machines N`;
   return [
     ...field('Machines', isLimitShown ? [limitText] : [], columns),
-    ...field(
-      'Pareto front',
-      points(({ machines }) => machines <= limit, pointsMax),
-      columns,
-    ),
-    ...field(
-      'Over limit',
-      points(({ machines }) => machines > limit, pointsMax),
-      columns,
-    ),
+    ...field('Pareto front', frontText(within, pointsMax), columns),
+    ...field('Over limit', frontText(over, pointsMax), columns),
   ].map((line) => line.replaceAll(joiner, ' '));
 }
 

@@ -11,7 +11,7 @@ import {
   roleChanges,
 } from '../../../language/plan/changes.ts';
 import type { PlanDocument, PlanRole, TraceStep } from '../../../language/plan/document.ts';
-import { fitTable, truncate, wrap } from '../terminal/layout.ts';
+import { fitTable, indented, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
 
 /** The maximum number of clauses shown per list. `trace` shows all of them. */
@@ -26,12 +26,9 @@ export function planDiff(document: PlanDocument, stream: Stream): readonly strin
     // The columns that did not fit into the row go below it.
     const overflow = (heads[at] ?? []).slice(shown).filter((text) => text !== '');
     const below = [...overflow, ...detailsOf(change, document, stream)];
-    return [
-      `  ${markOf(change, style)} ${rows[at] ?? ''}`,
-      ...below.map((line) => `      ${line}`),
-    ];
+    return [`  ${markOf(change, style)} ${rows[at] ?? ''}`, ...indented(below, 6)];
   });
-  return [...lines, '', ...wrap(totals(document, changes), columns - 2).map((line) => `  ${line}`)];
+  return [...lines, '', ...indented(wrap(totals(document, changes), columns - 2))];
 }
 
 /** Formats a process count: `3`, or `3 x 4` for 3 members with 4 partitions each. */
@@ -94,15 +91,12 @@ function detailsOf(
       : [];
   if (change.kind === 'new') return [...key, ...list('runs', role.clauses, unstyled)];
   const { moved, rewritten, gone } = destinations(change, document);
+  const added = change.addedClauses.filter((clause) => !rewritten.has(clause));
   return [
     ...key,
     ...list('moves', moved, style.removed),
     ...list('drops', gone, style.removed),
-    ...list(
-      'adds',
-      change.addedClauses.filter((clause) => !rewritten.has(clause)),
-      style.added,
-    ),
+    ...list('adds', added, style.added),
     ...list('reads', [...rewritten], style.changed),
   ];
 }
@@ -124,24 +118,21 @@ interface Destinations {
  * clause with the same head.
  */
 function destinations(
-  {
-    role,
-    before,
-    removedClauses: given,
-    addedClauses: taken,
-  }: Extract<RoleChange, { readonly kind: 'changed' }>,
+  { role, before, removedClauses, addedClauses }: Extract<RoleChange, { readonly kind: 'changed' }>,
   { plan, original }: PlanDocument,
 ): Destinations {
   const old = new Set(original.roles.flatMap((each) => each.clauses));
   const others = plan.roles.filter((each) => each !== role && each.origin === before.origin);
-  const ownerOf = (clause: string): string | undefined =>
-    others.find((each) => each.clauses.includes(clause))?.name ??
-    others.find((each) =>
-      each.clauses.some((now) => !old.has(now) && headOfClause(now) === headOfClause(clause)),
-    )?.name;
-  const owned = groupBy(given, ownerOf);
+  const ownerOf = (clause: string): string | undefined => {
+    const replaces = (now: string) => !old.has(now) && headOfClause(now) === headOfClause(clause);
+    const owner =
+      others.find(({ clauses }) => clauses.includes(clause)) ??
+      others.find(({ clauses }) => clauses.some(replaces));
+    return owner?.name;
+  };
+  const owned = groupBy(removedClauses, ownerOf);
   const unmoved = owned.get(undefined) ?? [];
-  const rewritten = taken.filter((clause) =>
+  const rewritten = addedClauses.filter((clause) =>
     unmoved.some((each) => headOfClause(each) === headOfClause(clause)),
   );
   const heads = new Set(rewritten.map(headOfClause));

@@ -5,7 +5,7 @@ import { counted, grouped } from '../../../base/counted.ts';
 import { type Explanation, isObstacle } from '../../../engine/provenance/explanation.ts';
 import { type OutlineRow, outline } from '../../../engine/provenance/outline.ts';
 import type { Simulation } from '../../api/simulate.ts';
-import { truncate, wrap } from '../terminal/layout.ts';
+import { indented, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { reportStream, screenLines, textOf, verdictLines } from './common.ts';
 
@@ -25,15 +25,15 @@ export function provenanceReport(
   const { columns } = stream;
   const holds = explanation.matches > 0;
   const summary = isVerbose ? explanation.summary : truncate(explanation.summary, 5 * columns);
-  const paragraph = (text: string): readonly string[] =>
-    wrap(text, columns - 2).map((line) => `  ${line}`);
+  const paragraph = (text: string): readonly string[] => indented(wrap(text, columns - 2));
+  const answered = `${grouped(figures.answered)} of ${counted(figures.commands, 'command')} answered`;
+  const run = `Run with seed ${seed}: ${verdict}, ${answered}, ${counted(figures.faults, 'fault')}.`;
   const head = [
     ...verdictLines(holds ? 'derived' : 'missing', holds ? 'good' : 'undecided', summary, stream),
-    ...paragraph(
-      `Run with seed ${seed}: ${verdict}, ${grouped(figures.answered)} of ${counted(figures.commands, 'command')} answered, ${counted(figures.faults, 'fault')}.`,
-    ),
+    ...paragraph(run),
     '',
   ];
+  // The outline is folded further until the report fits the screen.
   for (let rowsMax = isVerbose ? Infinity : screenLines; ; rowsMax--) {
     const rows = outline(explanation, rowsMax);
     const isCut = rows.some(({ isFolded, step }) => isFolded || step === null);
@@ -62,23 +62,24 @@ function rowLines(
   const widths = titles.map((title, at) =>
     cells.reduce((most, row) => Math.max(most, row[at]?.length ?? 0), title.length),
   );
-  const placeOf = (row: readonly string[]): string =>
-    `  ${row.map((cell, at) => (at === 1 ? cell.padStart(widths[at] ?? 0) : cell.padEnd(widths[at] ?? 0))).join(' ')}  `;
+  const padded = (cell: string, column: number): string => {
+    const width = widths[column] ?? 0;
+    return titles[column] === 'tick' ? cell.padStart(width) : cell.padEnd(width);
+  };
+  const placeOf = (row: readonly string[]): string => `  ${row.map(padded).join(' ')}  `;
   const isStacked = !isVerbose && columns - placeOf(titles).length < factColumnsMin;
   const margin = ' '.repeat(isStacked ? 2 : placeOf(titles).length);
   const [bar, fork] = unicode ? ['│ ', '├ '] : ['| ', '+ '];
   const lines = rows.flatMap(({ depth, startsBranch, text, note, isFolded, step }, at) => {
     const bars = bar.repeat(Math.min(depth, depthMax));
     const place = cells[at] ?? [];
-    const start = style.faint(
-      (isStacked ? margin : placeOf(place)) + (startsBranch ? bars.slice(2) + fork : bars),
-    );
+    const tree = startsBranch ? bars.slice(2) + fork : bars;
+    const start = style.faint((isStacked ? margin : placeOf(place)) + tree);
     const mark = isFolded ? ' [+]' : '';
     const room = isVerbose ? Infinity : columns - margin.length - bars.length;
     const fact = truncate(text, room - mark.length) + mark;
-    const remark = [note, isStacked ? place.filter(Boolean).join(' ') : '']
-      .filter(Boolean)
-      .join('; ');
+    const stackedPlace = isStacked ? place.filter(Boolean).join(' ') : '';
+    const remark = [note, stackedPlace].filter(Boolean).join('; ');
     const shown = steps[step ?? -1];
     const paint = shown !== undefined && isObstacle(shown) ? style.changed : style.faint;
     if (remark === '') return [start + fact];

@@ -114,8 +114,10 @@ function conclusion({ file, result }: SimulationView): [tone: Tone, sentence: st
 
 function whatWasViolated({ violations, brokenDependencies }: Simulation): string {
   const [violation] = violations;
-  if (violation !== undefined)
-    return `violated the ${violation.atQuiescence === undefined ? 'invariant' : 'eventual property'} ${violation.invariant}`;
+  if (violation !== undefined) {
+    const kind = violation.atQuiescence === undefined ? 'invariant' : 'eventual property';
+    return `violated the ${kind} ${violation.invariant}`;
+  }
   return brokenDependencies.length > 0
     ? 'violated a declared key or dependency'
     : 'produced a history that is not linearizable';

@@ -10,9 +10,10 @@ import type { RejectedRewrite } from '../../../base/search-record.ts';
 import { CERTIFICATE_CONDITION } from '../../../base/search-record.ts';
 import type { PlanDocument, TraceStep } from '../../../language/plan/document.ts';
 import { usesSourceNames } from '../../../optimizer/advice/cause.ts';
-import { foldTable, labelled, wrap } from '../terminal/layout.ts';
+import { foldTable, indented, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
 import { certificateLines, unsafeLines } from './certificate.ts';
+import { textOf } from './common.ts';
 import { stepsOf } from './plan-diff.ts';
 
 export interface TraceView {
@@ -42,17 +43,17 @@ export function traceReport({ document, original }: TraceView, stream: Stream): 
   const summary = `${document.program.name}: ${counted(trace.length, 'rewrite')}, from a predicted ${before} to ${after}.`;
   const lines = [
     ...wrap(summary, stream.columns, 2),
-    ...foldTable(rows, stream.columns - 2, head).map((line) => `  ${line}`),
+    ...indented(foldTable(rows, stream.columns - 2, head)),
     ...unsafeLines(document, stream),
     ...certificateLines(document, stream.columns, true),
-    ...wrap(rejectedCount(document), stream.columns - 2).map((line) => `  ${line}`),
+    ...indented(wrap(rejectedCount(document), stream.columns - 2)),
     ...trace.flatMap((_, at) => [
       '',
       ...stepHead(document, at, stream),
       ...diffLines({ document, original }, at, stream.style),
     ]),
   ];
-  return `${lines.join('\n')}\n`;
+  return textOf(lines);
 }
 
 /** Formats one step with all its obligations. `at` is 0-based. */
@@ -65,14 +66,14 @@ export function stepReport(view: TraceView, at: number, stream: Stream): string 
     '',
     ...labelled(
       '  cost',
-      `${throughput(step)} · machines ${step.before.machines} -> ${step.after.machines} (predicted)`,
+      `${throughput(step)} · ${machinesText(step)} (predicted)`,
       stream.columns,
     ),
     ...proofTexts(step).flatMap((text, index) =>
       labelled(index === 0 ? '  proof' : '', text, stream.columns),
     ),
   ];
-  return `${lines.join('\n')}\n`;
+  return textOf(lines);
 }
 
 /**
@@ -88,14 +89,10 @@ export function rejectedLines(
     ({ condition, reason }) =>
       [CERTIFICATE_CONDITION, 'if-cheaper'].includes(condition) || usesSourceNames(reason, program),
   );
-  const lines = own.flatMap((each) => {
-    const { rule, at, condition, reason, verdict, counterexample } = each;
+  const lines = own.flatMap(({ rule, at, condition, reason, verdict, counterexample }) => {
+    const tag = verdictStyle(style, verdict)(verdict);
     return [
-      ...wrap(
-        `${verdictStyle(style, verdict)(verdict)}: ${style.strong(rule)} on ${style.strong(at)}`,
-        columns,
-        2,
-      ),
+      ...wrap(`${tag}: ${style.strong(rule)} on ${style.strong(at)}`, columns, 2),
       ...labelled('  fails', condition, columns),
       ...labelled('  why', reason, columns),
       ...counterexample.flatMap((fact, index) =>
@@ -122,20 +119,14 @@ export function whyReport(document: PlanDocument, roleName: string, stream: Stre
   if (steps.length === 0) history = 'is unchanged';
   else if (roleName === role.origin) history = 'is what remains of the original role';
   const head = `${roleName} ${history}: ${size}`;
-  const lines = [
-    ...wrap(head, stream.columns, 2),
-    ...steps.flatMap((number) => {
-      const step = document.trace[number - 1];
-      return step === undefined
-        ? []
-        : labelled(
-            `  step ${number}`,
-            `${step.rule} on ${step.at}: ${step.summary}; ${throughput(step)}, machines ${step.before.machines} -> ${step.after.machines}, ${step.status}`,
-            stream.columns,
-          );
-    }),
-  ];
-  return `${lines.join('\n')}\n`;
+  const stepLines = steps.flatMap((number) => {
+    const step = document.trace[number - 1];
+    if (step === undefined) return [];
+    const effect = `${throughput(step)}, ${machinesText(step)}, ${step.status}`;
+    const text = `${step.rule} on ${step.at}: ${step.summary}; ${effect}`;
+    return labelled(`  step ${number}`, text, stream.columns);
+  });
+  return textOf([...wrap(head, stream.columns, 2), ...stepLines]);
 }
 
 function stepHead(
@@ -147,8 +138,12 @@ function stepHead(
   if (step === undefined) return [];
   return [
     style.strong(`step ${at + 1}  ${step.rule}  on ${step.at}   ${throughput(step)}`),
-    ...wrap(step.summary, columns - 2).map((line) => `  ${line}`),
+    ...indented(wrap(step.summary, columns - 2)),
   ];
+}
+
+function machinesText({ before, after }: TraceStep): string {
+  return `machines ${before.machines} -> ${after.machines}`;
 }
 
 function throughput({ before, after }: TraceStep): string {
@@ -172,16 +167,11 @@ function proofTexts({ status, open, obligations }: TraceStep): readonly string[]
 function diffLines({ document, original }: TraceView, at: number, style: Style): readonly string[] {
   const { trace } = document;
   const before = at === 0 ? original : (trace[at - 1]?.ir ?? '');
+  const after = trace[at]?.ir ?? '';
   const name = (step: number): string => (step === 0 ? 'original' : `after step ${step}`);
-  const patch = structuredPatch(
-    name(at),
-    name(at + 1),
-    before,
-    trace[at]?.ir ?? '',
-    undefined,
-    undefined,
-    { context: 2 },
-  );
+  const patch = structuredPatch(name(at), name(at + 1), before, after, undefined, undefined, {
+    context: 2,
+  });
   if (patch.hunks.length === 0) return ['  the program is unchanged'];
   const paint = (line: string): string => {
     if (line.startsWith('+')) return style.added(line);

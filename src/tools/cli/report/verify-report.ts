@@ -190,30 +190,27 @@ type RandomTesting = NonNullable<VerificationResult['random']>;
 function simulationTexts(report: RandomTesting, isClean: boolean): readonly string[] {
   const { simulated, commands, answered, linearizable } = report;
   if (simulated === 0) return [];
-  return [
-    `${isClean ? 'no violation in ' : ''}${counted(simulated, 'run')} with faults; ${grouped(answered)} of ${counted(commands, 'command')} answered`,
-    ...(linearizable === 0
-      ? []
-      : [`${counted(linearizable, 'history', 'histories')} linearizable`]),
-  ];
+  const runs = `${isClean ? 'no violation in ' : ''}${counted(simulated, 'run')} with faults`;
+  const texts = [`${runs}; ${grouped(answered)} of ${counted(commands, 'command')} answered`];
+  if (linearizable > 0) texts.push(`${counted(linearizable, 'history', 'histories')} linearizable`);
+  return texts;
 }
 
 function scheduleTexts(report: RandomTesting, { original }: VerifyView): readonly string[] {
   const { scheduled, compared, comparedUnknown, comparedCommandsMax, originalFails } = report;
   if (scheduled === 0) return [];
-  return [
-    `${counted(scheduled, 'run')} with random priorities and generated commands`,
-    compared === 0
-      ? null
-      : `${counted(compared, 'history', 'histories')} of up to ${counted(comparedCommandsMax, 'command')} matched against the original`,
-    comparedUnknown === 0
-      ? null
-      : `${counted(comparedUnknown, 'history', 'histories')} neither matched nor refuted`,
-    originalFails === 0
-      ? null
-      : `${counted(originalFails, 'run')} in which such commands stop ${original} itself with a runtime error`,
-    ...report.originalFaults,
-  ].filter((text) => text !== null);
+  const histories = (count: number): string => counted(count, 'history', 'histories');
+  const texts = [`${counted(scheduled, 'run')} with random priorities and generated commands`];
+  if (compared > 0) {
+    const length = counted(comparedCommandsMax, 'command');
+    texts.push(`${histories(compared)} of up to ${length} matched against the original`);
+  }
+  if (comparedUnknown > 0) texts.push(`${histories(comparedUnknown)} neither matched nor refuted`);
+  if (originalFails > 0) {
+    const runs = counted(originalFails, 'run');
+    texts.push(`${runs} in which such commands stop ${original} itself with a runtime error`);
+  }
+  return [...texts, ...report.originalFaults];
 }
 
 /** The widest space-time diagram that `--verbose` writes to a file or pipe. */
@@ -273,10 +270,10 @@ function replayLines(
   columns: number,
 ): readonly string[] {
   const lines = wrap([command, ...flags].join(' '), columns - labelWidth - 2, 0);
-  return lines.map(
-    (line, at) =>
-      `${(at === 0 ? '  Replay' : '').padEnd(labelWidth)}${line}${at < lines.length - 1 ? ' \\' : ''}`,
-  );
+  return lines.map((line, at) => {
+    const label = (at === 0 ? '  Replay' : '').padEnd(labelWidth);
+    return at < lines.length - 1 ? `${label}${line} \\` : `${label}${line}`;
+  });
 }
 
 function lastLines(lines: readonly string[], max: number): readonly string[] {

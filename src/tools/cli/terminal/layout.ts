@@ -82,17 +82,15 @@ export function foldTable(
   const { lines, shown } = fitTable(titled, columns);
   const columnCount = Math.max(0, ...titled.map((row) => row.length));
   if (shown === columnCount) return lines;
-  const [first, ...rest] = head.length === 0 ? ['', ...lines] : lines;
-  return [
-    ...(head.length === 0 ? [] : [first ?? '']),
-    ...rows.flatMap((row, at) => {
-      const cells = row
-        .slice(shown)
-        .map((cell, index) => `${head[shown + index] ?? ''} ${cell}`.trim());
-      const below = cells.filter((_, index) => row[shown + index] !== '').join(', ');
-      return [rest[at] ?? '', ...wrap(below, columns - 4).map((line) => `    ${line}`)];
-    }),
-  ];
+  const headLines = lines.slice(0, head.length === 0 ? 0 : 1);
+  const rowLines = rows.flatMap((row, at) => {
+    const folded = row.flatMap((cell, column) =>
+      column < shown || cell === '' ? [] : [`${head[column] ?? ''} ${cell}`.trim()],
+    );
+    const below = indented(wrap(folded.join(', '), columns - 4), 4);
+    return [lines[headLines.length + at] ?? '', ...below];
+  });
+  return [...headLines, ...rowLines];
 }
 
 /** Wraps text at word boundaries. Lines after the first are indented by `hanging` columns. */
@@ -112,6 +110,10 @@ export function wrap(text: string, columns: number, hanging: number = 0): readon
   return all.map((each, at) => (at === 0 ? each : ' '.repeat(hanging) + each));
 }
 
+export function indented(lines: readonly string[], columns: number = 2): readonly string[] {
+  return lines.map((line) => ' '.repeat(columns) + line);
+}
+
 /** Wraps text beside a label that is padded to `width` columns. */
 export function labelled(
   label: string,
@@ -120,7 +122,7 @@ export function labelled(
   width: number = 10,
 ): readonly string[] {
   const [first = '', ...rest] = wrap(text, columns - width);
-  return [label.padEnd(width) + first, ...rest.map((line) => ' '.repeat(width) + line)];
+  return [label.padEnd(width) + first, ...indented(rest, width)];
 }
 
 /** Truncates text to a width, ending it with an ellipsis. */

@@ -2,6 +2,7 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { jsonText } from '../../../../base/json-document.ts';
 import { type BenchDocument, benchDocument } from '../../../../service/measure/bench-document.ts';
 import { type CapacitySettings, measureCapacity } from '../../../../service/measure/capacity.ts';
 import { compare } from '../../../../service/measure/comparison.ts';
@@ -137,7 +138,7 @@ function report(
   { json }: BenchFlags,
 ): ExitStatus | null {
   const plot = join(folder, 'plot.svg');
-  const text = `${JSON.stringify(document, null, 2)}\n`;
+  const text = jsonText(document);
   terminal.out.write(json ? text : textOf(benchReport(document, plot, reportStream(terminal.out))));
   for (const [file, content] of [
     [join(folder, 'bench.json'), text],

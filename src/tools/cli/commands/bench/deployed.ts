@@ -1,6 +1,7 @@
 /** `optimize bench PLAN --peers FILE`: measures a deployment that is already running. */
 
 import { join } from 'node:path';
+import { jsonText } from '../../../../base/json-document.ts';
 import { err, ok, type Result } from '../../../../base/result.ts';
 import { type Topology, wireTopology } from '../../../../engine/exec/topology.ts';
 import { channelNamed } from '../../../../language/ir/schema.ts';
@@ -69,7 +70,7 @@ export async function benchDeployed(context: Context, run: DeployedRun): Promise
     const document = { schema: 'compart/bench-deployed@1', program: name, verdict, ...measured };
     terminal.out.write(
       flags.json
-        ? `${JSON.stringify(document, null, 2)}\n`
+        ? jsonText(document)
         : textOf(deployedReport(name, measured, settings.historyFile, reportStream(terminal.out))),
     );
     return statuses[verdict];

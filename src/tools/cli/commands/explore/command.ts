@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
-import { parseJson, valueAt } from '../../../../base/json-document.ts';
+import { jsonText, parseJson, valueAt } from '../../../../base/json-document.ts';
 import { filesOf } from '../../../../base/linked-source.ts';
 import { err, ok, type Result } from '../../../../base/result.ts';
 import { readSerialized } from '../../../../egraph/serialize.ts';
@@ -58,7 +58,7 @@ export async function exploreCommand(
     if (written.kind === 'err') return fail(written.error);
     if (!flags.json) terminal.out.write(`Wrote ${flags.out}. It opens in a browser, offline.\n`);
   }
-  if (flags.json) terminal.out.write(`${JSON.stringify(document, null, 2)}\n`);
+  if (flags.json) terminal.out.write(jsonText(document));
   if (!isServed || interrupted !== null) return interrupted ?? EXIT.yes;
 
   const page = pageText(document, playgroundFiles(document.plan));

@@ -149,14 +149,12 @@ async function runJob(
   response: ServerResponse,
 ): Promise<void> {
   const { command, input } = job;
-  const flags = Object.entries({ ...job.flags, functions: functionsFile }).flatMap(
-    ([name, value]) => {
-      if (value === true) return [`--${name}`];
-      return value === false || value === null
-        ? []
-        : [value].flat().map((each) => `--${name}=${each}`);
-    },
-  );
+  const flags: string[] = [];
+  for (const [name, value] of Object.entries({ ...job.flags, functions: functionsFile })) {
+    if (value === false || value === null) continue;
+    if (value === true) flags.push(`--${name}`);
+    else for (const each of [value].flat()) flags.push(`--${name}=${each}`);
+  }
   const folder = mkdtempSync(join(tmpdir(), 'compart-playground-'));
   try {
     const file = fileNameOf(job);

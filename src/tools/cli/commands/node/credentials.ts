@@ -82,8 +82,9 @@ function readIdentities(
   for (const text of texts) {
     const [, name, role, from, to] =
       /^(\w[\w-]*)=(?:(\w+):)?(\d{1,10})-(\d{1,10})$/.exec(text) ?? [];
-    const [first, count] = [Number(from), Number(to) - Number(from) + 1];
-    const named = roles.filter((each) => each === (role ?? each));
+    const first = Number(from);
+    const count = Number(to) - first + 1;
+    const named = roles.filter((each) => role === undefined || each === role);
     if (name === undefined || count < 1 || named.length === 0 || given.has(name)) {
       return badValue(
         '--client',
@@ -101,18 +102,16 @@ function readIdentities(
     );
   }
   const all = [...identities].flatMap(([name, ranges]) => ranges.map((ids) => ({ name, ...ids })));
-  for (const a of all.filter(({ name }) => given.has(name))) {
-    const b = all.find(
-      (each) =>
-        each !== a &&
-        each.role === a.role &&
-        each.first < a.first + a.count &&
-        a.first < each.first + each.count,
-    );
-    if (b === undefined) continue;
-    const taken = `${b.first}-${b.first + b.count - 1}`;
-    const text = texts.find((each) => each.startsWith(`${a.name}=`)) ?? a.name;
-    return badValue('--client', text, `ids of its own, but ${b.name} has ${taken}`);
+  for (const own of all.filter(({ name }) => given.has(name))) {
+    const other = all.find((each) => each !== own && overlaps(own, each));
+    if (other === undefined) continue;
+    const taken = `${other.first}-${other.first + other.count - 1}`;
+    const text = texts.find((each) => each.startsWith(`${own.name}=`)) ?? own.name;
+    return badValue('--client', text, `ids of its own, but ${other.name} has ${taken}`);
   }
   return ok(identities);
+}
+
+function overlaps(a: ClientRange, b: ClientRange): boolean {
+  return a.role === b.role && a.first < b.first + b.count && b.first < a.first + a.count;
 }

@@ -190,23 +190,9 @@ function finish(
   if (flags.json) {
     const { durability, batching } = options.deployment;
     const counts = { clients: options.load, answered, retried: load?.retried() ?? 0 };
-    out.write(
-      runDocument(
-        {
-          program: program.name,
-          engine: flags.engine,
-          durability,
-          batching,
-          folder,
-          events,
-          failures,
-          killed,
-          seconds,
-          load: load === null ? null : counts,
-        },
-        supervisor.nodes,
-      ),
-    );
+    const settings = { program: program.name, engine: flags.engine, durability, batching };
+    const outcome = { folder, events, failures, killed, seconds, load: load && counts };
+    out.write(runDocument({ ...settings, ...outcome }, supervisor.nodes));
   } else {
     const answers = load === null ? '' : `, ${answered} commands answered`;
     out.write(`stopped after ${seconds.toFixed(1)} s${answers}\n`);

@@ -4,6 +4,7 @@ import { defined } from '../../../../base/assert.ts';
 import { sum } from '../../../../base/collections.ts';
 import { counted } from '../../../../base/counted.ts';
 import { rate } from '../../../../base/figures.ts';
+import { jsonText } from '../../../../base/json-document.ts';
 import type { DeploymentEvent } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import type { NodeView } from '../../../../service/runtime/supervisor/state.ts';
 import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
@@ -163,7 +164,7 @@ export function runDocument(report: RunReport, nodes: readonly NodeView[]): stri
       })),
     },
   };
-  return `${JSON.stringify(document, null, 2)}\n`;
+  return jsonText(document);
 }
 
 function identityCells({ identity, pid, address }: NodeView): readonly string[] {
