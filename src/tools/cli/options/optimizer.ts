@@ -123,12 +123,13 @@ export function readRules(text: string): Parsed<readonly Rule[]> {
     .split(',')
     .map((name) => name.trim())
     .filter((name) => name !== '');
-  const matches = (rule: Rule, name: string): boolean =>
-    rule.name === name ||
-    (defaultRules.includes(rule) &&
-      (name === 'all' ||
-        (name === 'published' && rule.cites.length > 0) ||
-        rule.name.startsWith(`${name}/`)));
+  const matches = (rule: Rule, name: string): boolean => {
+    if (rule.name === name) return true;
+    if (!defaultRules.includes(rule)) return false;
+    const isPublished = rule.cites.length > 0;
+    const isInFamily = rule.name.startsWith(`${name}/`);
+    return name === 'all' || (name === 'published' && isPublished) || isInFamily;
+  };
   const unknown = names.filter((name) => !allRules.some((rule) => matches(rule, name)));
   if (unknown.length > 0 || names.length === 0) {
     const candidates = ['published', 'all', ...allRules.map((rule) => rule.name)];
@@ -139,11 +140,8 @@ export function readRules(text: string): Parsed<readonly Rule[]> {
       ),
     );
   }
-  return ok(
-    allRules.filter(
-      (rule) => rule.kind === 'equation' || names.some((name) => matches(rule, name)),
-    ),
-  );
+  const isNamed = (rule: Rule): boolean => names.some((name) => matches(rule, name));
+  return ok(allRules.filter((rule) => rule.kind === 'equation' || isNamed(rule)));
 }
 
 /** Lists the names of all rules, sorted. */
