@@ -44,9 +44,7 @@ type Run = Outcome<readonly Term[]>;
 export function updatesOf(before: readonly Term[], runs: readonly Run[]): readonly Update[] | null {
   const groups: { guard: readonly Literal[]; runs: Run[] }[] = [];
   for (const run of runs) {
-    const guard = run.literals.filter((literal) =>
-      termsOf(literal).every((t) => isFree(t, before)),
-    );
+    const guard = run.literals.filter((literal) => isFreeLiteral(literal, before));
     const group = groups.find((each) => sameTests(each.guard, guard));
     if (group === undefined) groups.push({ guard, runs: [run] });
     else group.runs.push(run);
@@ -60,6 +58,11 @@ export function updatesOf(before: readonly Term[], runs: readonly Run[]): readon
   return updates;
 }
 
+function isFreeLiteral(literal: Literal, before: readonly Term[]): boolean {
+  return termsOf(literal).every((term) => isFree(term, before));
+}
+
+/** True if a term does not mention the accumulator, whose variables are `before`. */
 function isFree(term: Term, before: readonly Term[]): boolean {
   return !variablesOf(term).some((each) => before.includes(each));
 }
@@ -119,8 +122,8 @@ function combination(
   const [left = term, right = term] = term.args;
   const op = term.op === '+' || term.op === '-' ? 'sum' : lattices[term.op];
   const [inner, other] = isFree(right, before) ? [left, right] : [right, left];
-  if (op === undefined || !isFree(other, before) || (term.op === '-' && inner === right))
-    return null;
+  const subtractsAccumulator = term.op === '-' && inner === right;
+  if (op === undefined || !isFree(other, before) || subtractsAccumulator) return null;
   if (inner === old) return { op, term: term.op === '-' ? binary('-', constant(0), other) : other };
   const rest = inner.kind === 'apply' ? combination(inner, old, before) : null;
   return rest?.op === op ? { op, term: apply(term.op, rest.term, other) } : null;
@@ -150,23 +153,22 @@ function selections(
   if (selected.length === 0 || selected.length > selectedMax) return null;
   const table: { signs: Signs; run: Run }[] = [];
   for (const signs of allSigns(selected)) {
-    const taken = runs.filter(({ literals }) =>
-      literals.every((literal) => {
-        if (termsOf(literal).every((term) => isFree(term, before))) return true;
-        return literal.kind === 'test' && decide(literal.term, signs) === true;
-      }),
-    );
-    if (taken[0] === undefined || taken.length > 1) return null;
-    table.push({ signs, run: taken[0] });
+    const holds = (literal: Literal): boolean =>
+      isFreeLiteral(literal, before) ||
+      (literal.kind === 'test' && decide(literal.term, signs) === true);
+    const [run, another] = runs.filter(({ literals }) => literals.every(holds));
+    if (run === undefined || another !== undefined) return null;
+    table.push({ signs, run });
   }
+  /** True if every run keeps the `op` of the old values and the candidates, compared in `order`. */
+  const computes = (op: 'max' | 'min', order: readonly Selected[]): boolean =>
+    table.every(({ signs, run }) => {
+      const firstDifference = order.map((column) => signs.get(column)).find((sign) => sign !== 0);
+      const replaces = firstDifference === (op === 'max' ? 1 : -1);
+      return order.every((column) => fits(column, run, signs, replaces));
+    });
   const explain = (order: readonly Selected[]): Contribution | undefined => {
-    const op = (['max', 'min'] as const).find((each) =>
-      table.every(({ signs, run }) => {
-        const sign = order.map((column) => signs.get(column)).find((s) => s !== 0) ?? 0;
-        const replaces = each === 'max' ? sign > 0 : sign < 0;
-        return order.every((column) => fits(column, run, signs, replaces));
-      }),
-    );
+    const op = (['max', 'min'] as const).find((each) => computes(each, order));
     const term = packed(order.map(({ candidate }) => candidate));
     return op && { op, columns: order.map(({ column }) => column), term };
   };
@@ -179,11 +181,13 @@ function selections(
 /** True if a run leaves the candidate in a column if `replaces`, and else the old value. */
 function fits(selected: Selected, run: Run, signs: Signs, replaces: boolean): boolean {
   const { column, old, candidate } = selected;
-  const [result = old, sign = 0] = [run.result[column], signs.get(selected)];
+  const result = run.result[column] ?? old;
+  const sign = signs.get(selected) ?? 0;
   const op = ['max', 'min'].find((each) => sameTerm(result, apply(each, old, candidate)));
   if (op === undefined && result !== old && !sameTerm(result, candidate)) return false;
-  const takes = op === undefined ? result !== old : sign > 0 === (op === 'max');
-  return sign === 0 || takes === replaces;
+  const extremum = sign > 0 ? 'max' : 'min';
+  const takesCandidate = op === undefined ? result !== old : op === extremum;
+  return sign === 0 || takesCandidate === replaces;
 }
 
 function allSigns([first, ...rest]: readonly Selected[]): readonly Signs[] {

@@ -38,7 +38,8 @@ export function declarationOf(role: Role, name: string, use: Node): Node | undef
 export function captured(around: Surroundings, node: Node): Value | undefined {
   const { system, round, role } = around;
   const names = node.text.split(/\s*\.\s*/);
-  const [root = '', last = root] = [names[0], names.at(-1)];
+  const root = names[0] ?? '';
+  const last = names.at(-1) ?? root;
   if (!names.every((name) => /^\w+$/.test(name))) return undefined;
   const wired = Object.entries(system.wiring.values).find(([key]) => key === last);
   if (wired !== undefined) {
@@ -57,9 +58,7 @@ export function captured(around: Surroundings, node: Node): Value | undefined {
     const owner = /^([A-Z]\w*)::/.exec(initializer.text)?.[1];
     if (type === ANY && owner !== undefined) type = system.crate.typeAtPath([owner], [], node);
   }
-  for (const field of names.slice(1)) {
-    type = (type.kind === 'product' && type.fields.get(field)) || ANY;
-  }
+  type = names.slice(1).reduce(fieldType, type);
   const isBound = /\bbind_\w+\(/.test(declaration?.text ?? '');
   const setting = isBound ? { own: 'address' as const } : guess(around, last, type, node);
   if (typeof setting === 'number' && initializer && evaluated(around, initializer)) {
@@ -74,6 +73,10 @@ export function captured(around: Surroundings, node: Node): Value | undefined {
   const help = `to change that, give \`values: {${last}: ..}\` in a wiring file`;
   round.warnings.push(assumption(node, message, help));
   return valueFor(around, last, setting);
+}
+
+function fieldType(owner: Type, field: string): Type {
+  return (owner.kind === 'product' && owner.fields.get(field)) || ANY;
 }
 
 /** True if a name is a definition or an import, and so is not a variable. */
@@ -99,6 +102,7 @@ function evaluated({ evaluate, round }: Surroundings, initializer: Node): Value 
   }
 }
 
+/** Guesses the value of a captured variable from its declared type, or else from its name. */
 function guess(around: Surroundings, name: string, declared: Type, at: Node): Setting {
   const { system, role } = around;
   const others = system.roles.filter((each) => each !== role);
@@ -149,19 +153,8 @@ function isStreamed(role: Role, expression: Node | undefined, use: Node): boolea
 
 function kindByName({ system, role, iterated }: Surroundings, name: string, at: Node): string {
   const roles = system.roles.map((each) => each.name);
-  const nouns = [
-    'addr',
-    'address',
-    'peer',
-    'server',
-    'replica',
-    'member',
-    'node',
-    'neighbou?r',
-    'leader',
-    'seed',
-    ...roles,
-  ].join('|');
+  const commonNouns = 'addr|address|peer|server|replica|member|node|neighbou?r|leader|seed';
+  const nouns = [commonNouns, ...roles].join('|');
   if (/^(num|n)_|_count$/.test(name)) return 'int';
   if (new RegExp(`(${nouns})(e?s|_list)$`).test(name) && !name.endsWith('address'))
     return 'addresses';
@@ -205,9 +198,11 @@ function valueFor(around: Surroundings, name: string, setting: Setting): Value {
   return selected(around, selection, target);
 }
 
+/** Returns the members of the role `target` that a selection of the wiring file stands for. */
 function selected({ round, role, path }: Surroundings, selection: string, target: string): Value {
   const isOwn = target === role.name;
   const size = sizeOf(target);
+  // A selection is of interest only if the role has this many members.
   const needed = { next: 2, all: 3, others: 3, seed: isOwn ? 3 : 1 }[selection] ?? 1;
   if (needed > (round.sizes.get(target) ?? 1)) round.sizes.set(target, needed);
   const member = (conditions: (address: Term) => readonly Term[]): Value => {
@@ -222,8 +217,10 @@ function selected({ round, role, path }: Surroundings, selection: string, target
   const [zero, one] = [constant(0), constant(1)];
   if (selection === 'first') return nth(zero);
   if (selection === 'next') return nth(binary('%', binary('+', ORDINAL, one), size));
-  if (selection === 'seed')
-    return !isOwn || path.holds(binary('!=', ORDINAL, zero)) ? some(nth(zero)) : NONE;
+  if (selection === 'seed') {
+    const isSeedItself = isOwn && !path.holds(binary('!=', ORDINAL, zero));
+    return isSeedItself ? NONE : some(nth(zero));
+  }
   if (selection === 'all' || !isOwn)
     return { kind: 'iterator', next: () => member(() => []), size, nth };
   return {

@@ -1,11 +1,12 @@
 /** Finds the flows in Rust files, and parses DFIR's surface syntax into a graph of operators. */
 
 import { parse as parsePath } from 'node:path';
+import { reachable } from '../../../base/graph.ts';
 import { cover, type Source } from '../../../base/source.ts';
 import { nearestName } from '../../../base/suggest.ts';
 import type { Origin } from '../importer.ts';
 import { malformed, refuse } from './messages.ts';
-import type { Crate } from './rust/crate.ts';
+import { type Crate, isDeclaration } from './rust/crate.ts';
 import {
   checked,
   child,
@@ -89,10 +90,10 @@ export function readFile(source: Source, parse: Parse, crate: Crate): readonly B
     }
   };
   visit(root, stem, []);
-  const isBare =
-    !/_syntax\w*!/.test(source.text.replace(/\/\/.*/g, '')) &&
-    root.children.some(({ type }) => !/_item$|^use_declaration$/.test(type)) &&
-    source.text.includes('->');
+  // A bare file has the statements of a flow at its top level, without a macro around them.
+  const code = source.text.replace(/\/\/.*/g, '');
+  const hasStatements = !root.children.every(isDeclaration) && source.text.includes('->');
+  const isBare = hasStatements && !/_syntax\w*!/.test(code);
   if (!isBare) {
     crate.add(/_syntax\w*!/.test(source.text) ? checked(root) : root);
     return blocks;
@@ -282,9 +283,6 @@ export function upstreamOf(
   start: Operator,
   stops: (operator: Operator) => boolean = () => false,
 ): ReadonlySet<Operator> {
-  const found = new Set(start.inputs.map(({ from }) => from));
-  for (const operator of found) {
-    if (!stops(operator)) for (const { from } of operator.inputs) found.add(from);
-  }
-  return found;
+  const feeders = ({ inputs }: Operator): Operator[] => inputs.map(({ from }) => from);
+  return reachable(feeders(start), (operator) => (stops(operator) ? [] : feeders(operator)));
 }

@@ -3,6 +3,7 @@
  * fold keeps only its accumulators, never its items.
  */
 
+import { at as itemAt } from '../../../base/assert.ts';
 import { type Contribution, type Update, updatesOf } from './accumulators.ts';
 import { refuse, unsupported } from './messages.ts';
 import { type Node, operands, optional } from './rust/syntax.ts';
@@ -70,6 +71,7 @@ interface Item {
 /** An update, with the items that it applies to. */
 interface Case extends Update {
   readonly item: Item;
+  /** The index of the item, which tells the arms of a union apart. */
   readonly source: number;
 }
 
@@ -94,6 +96,7 @@ interface Group {
 export function fold(site: Site, kind: FoldKind): Stream {
   const { at } = site;
   const initial = kind.reduces ? undefined : initialValue(site, kind);
+  // A fold without keys has a group even if it has no items.
   const groups = new Map<string, Item[]>(kind.keyed || kind.reduces ? [] : [['', []]]);
   for (const branch of site.input()) {
     const [key, value] = kind.keyed
@@ -145,10 +148,8 @@ function foldGroup(
   const initials = initial && termsIn(initial, at);
   const names = columnsOf(start, at).map(({ name }) => name);
   const parts = partsOf(cases, columnTypes(type), names, initials) ?? dependsOnOrder(site, kind);
-  const keyType = commonType(
-    [...items.map(({ key }) => typeOf(key, at)), ...(kind.keyed ? [] : [tupleType([])])],
-    at,
-  );
+  const keyTypes = items.map(({ key }) => typeOf(key, at));
+  const keyType = commonType(kind.keyed ? keyTypes : [...keyTypes, tupleType([])], at);
   const keys = columnsOf(items[0]?.key ?? UNIT, at).map(({ name }, i) => ({
     name,
     type: columnTypes(keyType)[i] ?? keyType,
@@ -165,23 +166,23 @@ function foldGroup(
       columns: [...keys, ...columns],
     }),
   };
-  const sums = parts.filter(({ op }) => op === 'sum');
-  const merged = parts.filter(({ op }) => op !== 'sum');
-  const holders: (readonly [Relation, readonly Part[]])[] = [];
-  if (sums.length > 0) holders.push([summed(group, sums), sums]);
-  if (sums.length === 0 || merged.length > 0) holders.push([joined(group, merged), merged]);
-
   const key = variablesFor(group.relation('', []));
+  // A column that no item changes keeps its initial value.
   const terms = [...(initials ?? [])];
-  const body = holders.map(([relation, held]) => {
+  const body: Literal[] = [];
+  const read = (relation: Relation, held: readonly Part[]): void => {
     const args = variablesFor(relation).slice(key.length);
-    for (const [index, arg] of args.entries()) {
-      const columns = held[index]?.columns ?? [];
+    for (const [index, { columns }] of held.entries()) {
+      const arg = itemAt(args, index);
       for (const [i, column] of columns.entries())
         terms[column] = columns.length > 1 ? component(arg, i) : arg;
     }
-    return atom(relation, [...key, ...args]);
-  });
+    body.push(atom(relation, [...key, ...args]));
+  };
+  const sums = parts.filter(({ op }) => op === 'sum');
+  const merged = parts.filter(({ op }) => op !== 'sum');
+  if (sums.length > 0) read(emitSums(group, sums), sums);
+  if (sums.length === 0 || merged.length > 0) read(emitMerges(group, merged), merged);
   const accumulator = assemble(type, terms);
   const value = kind.keyed ? tuple([assemble(keyType, key), accumulator]) : accumulator;
   const replays = site.isStatic() || group.isTotal || items.some(({ branch }) => branch.replays);
@@ -242,12 +243,8 @@ function dependsOnOrder(site: Site, kind: FoldKind): never {
 
 function changesShape(at: Node): never {
   const why = 'each variant, and the addresses of each role, are a relation of their own';
-  refuse(
-    at,
-    'an accumulator that changes its variant',
-    why,
-    'use `reduce` in place of an `Option`',
-  );
+  const help = 'use `reduce` in place of an `Option`';
+  refuse(at, 'an accumulator that changes its variant', why, help);
 }
 
 /** Returns null if two cases combine one column in different ways. */
@@ -264,11 +261,12 @@ function partsOf(
       if (other.op !== op || other.columns.join() !== columns.join()) return null;
       continue;
     }
-    const own = columns.flatMap((column) => types[column] ?? []);
-    const type = own.length === 1 && own[0] !== undefined ? own[0] : tupleType(own);
-    const given =
-      own.length === 1 ? names[columns[0] ?? 0] || (term.kind === 'variable' && term.name) : '';
-    const name = given || (op === 'sum' ? 'total' : 'value');
+    const ownTypes = columns.flatMap((column) => types[column] ?? []);
+    const isSingle = ownTypes.length === 1;
+    const type = isSingle ? itemAt(ownTypes, 0) : tupleType(ownTypes);
+    const variableName = term.kind === 'variable' ? term.name : '';
+    const sourceName = isSingle ? names[itemAt(columns, 0)] || variableName : '';
+    const name = sourceName || (op === 'sum' ? 'total' : 'value');
     const lattice = op === 'merge' ? printLattice(type) : `${op}<${printType(type)}>`;
     const column = op === 'sum' || lattice === null ? { name, type } : { name, type, lattice };
     const initial = initials && packed(columns.flatMap((each) => initials[each] ?? []));
@@ -286,19 +284,14 @@ function bodyOf({ item, guard }: Case): readonly Literal[] {
 }
 
 /** Emits the relation whose lattice columns hold the parts. */
-function joined({ site, cases, isTotal, relation }: Group, parts: readonly Part[]): Relation {
-  const state = relation(
-    '',
-    parts.map(({ column }) => column),
-    'merged',
-  );
+function emitMerges({ site, cases, isTotal, relation }: Group, parts: readonly Part[]): Relation {
+  const columns = parts.map(({ column }) => column);
+  const state = relation('', columns, 'merged');
   const initials = parts.flatMap(({ initial }) => initial ?? []);
-  if (isTotal)
-    site.emit(
-      site.isStatic() && initials.every(({ kind }) => kind === 'constant') ? 'init' : ':-',
-      atom(state, initials),
-      [],
-    );
+  if (isTotal) {
+    const isInitialFact = site.isStatic() && initials.every(({ kind }) => kind === 'constant');
+    site.emit(isInitialFact ? 'init' : ':-', atom(state, initials), []);
+  }
   for (const each of cases) {
     const { key, branch } = each.item;
     const derive = (terms: readonly Term[]): void =>
@@ -329,7 +322,8 @@ function isLeast(value: Value): boolean {
 }
 
 /** Emits the relation that holds the sums: those of this tick, added to those before it. */
-function summed({ site, keys, cases, isTotal, relation }: Group, parts: readonly Part[]): Relation {
+function emitSums(group: Group, parts: readonly Part[]): Relation {
+  const { site, keys, cases, isTotal, relation } = group;
   site.requireIdentities(cases.map(({ item }) => item.branch));
   const columns = parts.map(({ column }) => column);
   const items = relation('items', [...columns, { name: 'item', type: STRING }]);
@@ -343,35 +337,32 @@ function summed({ site, keys, cases, isTotal, relation }: Group, parts: readonly
     if (identity === undefined || (branch.replays && site.isStatic())) uncountable(site, branch);
     const amounts = parts.map((part) => contributionTo(part, each) ?? constant(0));
     const item = identityTerm(identity, isUnion ? [each.source] : []);
-    site.emit(
-      ':-',
-      atom(items, [...termsIn(key, site.at), ...amounts, item]),
-      bodyOf(each),
-      branch.at,
-    );
+    const head = atom(items, [...termsIn(key, site.at), ...amounts, item]);
+    site.emit(':-', head, bodyOf(each), branch.at);
   }
   const row = variablesFor(items);
   const key = row.slice(0, keys.length);
   const amounts = row.slice(keys.length, -1);
   const item = row.slice(-1);
-  const at = (target: Relation, terms: readonly Term[]) => atom(target, [...key, ...terms]);
+  const fact = (target: Relation, terms: readonly Term[]) => atom(target, [...key, ...terms]);
   const lacks = (target: Relation): Literal =>
     absent(target, [...key, ...variablesFor(target).slice(key.length)]);
-  const plus = (terms: readonly Term[]): readonly Term[] =>
-    amounts.map((n, i) => binary('+', terms[i] ?? constant(0), n));
+  const plusAmounts = (terms: readonly Term[]): readonly Term[] =>
+    amounts.map((amount, i) => binary('+', itemAt(terms, i), amount));
   const initials = parts.map(({ initial }) => initial ?? constant(0));
   const sums = amounts.map((amount) => apply('sum<>', amount, ...item));
+  // With nothing to add them to, the sums of this tick are the result.
   const isPlain = !site.isStatic() && !isTotal && initials.every((term) => constantOf(term) === 0);
-  site.emit(':-', at(isPlain ? total : added, sums), [atom(items, row)]);
+  site.emit(':-', fact(isPlain ? total : added, sums), [atom(items, row)]);
   if (isPlain) return total;
-  const isFirst = site.isStatic() ? [lacks(before)] : [];
-  site.emit(':-', at(total, plus(initials)), [at(added, amounts), ...isFirst]);
-  if (isTotal) site.emit(':-', at(total, initials), [lacks(added), ...isFirst]);
+  const noEarlierTotal = site.isStatic() ? [lacks(before)] : [];
+  site.emit(':-', fact(total, plusAmounts(initials)), [fact(added, amounts), ...noEarlierTotal]);
+  if (isTotal) site.emit(':-', fact(total, initials), [lacks(added), ...noEarlierTotal]);
   if (site.isStatic()) {
     const old = columns.map(({ type }): Term => ({ kind: 'variable', name: 'old', type }));
-    site.emit(':-', at(total, plus(old)), [at(added, amounts), at(before, old)]);
-    site.emit(':-', at(total, old), [at(before, old), lacks(added)]);
-    site.emit(':+', at(before, amounts), [at(total, amounts)]);
+    site.emit(':-', fact(total, plusAmounts(old)), [fact(added, amounts), fact(before, old)]);
+    site.emit(':-', fact(total, old), [fact(before, old), lacks(added)]);
+    site.emit(':+', fact(before, amounts), [fact(total, amounts)]);
   }
   return total;
 }

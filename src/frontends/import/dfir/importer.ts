@@ -55,8 +55,14 @@ function translateFiles(
   }
   const warnings: Diagnostic[] = [];
   const system: System = {
-    ...{ crate, parse, wiring, roles: rolesOf(blocks, wiring, warnings), inferred: new Map() },
-    ...{ givesIdentity: new Set(), takesIdentity: new Set(), countedMessages: new Set() },
+    crate,
+    parse,
+    wiring,
+    roles: rolesOf(blocks, wiring, warnings),
+    inferred: new Map(),
+    givesIdentity: new Set(),
+    takesIdentity: new Set(),
+    countedMessages: new Set(),
   };
   const translated = translate(system);
   const { round } = translated;
@@ -64,11 +70,8 @@ function translateFiles(
     return { kind: 'translation', fragments: [], warnings, errors: round.errors };
   const unused = Object.keys(wiring.values).find((name) => !round.valuesUsed.has(name));
   if (unused !== undefined) {
-    invalidWiring(
-      wiring.originOf(['values', unused]),
-      `no flow reads \`${unused}\``,
-      'remove or rename the entry',
-    );
+    const entry = wiring.originOf(['values', unused]);
+    invalidWiring(entry, `no flow reads \`${unused}\``, 'remove or rename the entry');
   }
   for (const { name, members, flow } of system.roles) {
     if (members !== undefined || !round.sizes.has(name)) continue;
@@ -90,10 +93,12 @@ function translateFiles(
 function modulesOf({ files, readBeside }: ImportInput): readonly Source[] {
   const found = new Map(files.map((file) => [file.name, file]));
   for (const file of found.values()) {
-    const names = [...file.text.matchAll(/\b(?:mod\s+|(?:crate|super)::\{?\s*)(\w+)/g)].map(
-      ([, name = '']) => name,
+    const references = file.text.matchAll(/\b(?:mod\s+|(?:crate|super)::\{?\s*)(\w+)/g);
+    // A capitalized name is not a module, but an item at the root of the crate.
+    const names = [...references].flatMap(([, name = '']) =>
+      /^[A-Z]/.test(name) ? ['main', 'lib'] : [name],
     );
-    for (const name of names.flatMap((each) => (/^[A-Z]/.test(each) ? ['main', 'lib'] : [each]))) {
+    for (const name of names) {
       const module = readBeside?.(file, `${name}.rs`);
       if (module !== undefined && !found.has(module.name)) found.set(module.name, module);
     }
@@ -110,41 +115,26 @@ function rolesOf(
   const keys = new Set<string>();
   const named = blocks.map((block) => {
     const hint = block.name.replace(/^(run|make|build|create|start)_|_(flow|main)$/g, '');
-    return {
-      block,
-      key: claimGlobal(/^(main|lib|flow|<stdin>|-)$/.test(hint) ? 'node' : hint, keys),
-    };
+    const isGeneric = /^(main|lib|flow|<stdin>|-)$/.test(hint);
+    return { block, key: claimGlobal(isGeneric ? 'node' : hint, keys) };
   });
   for (const key of Object.keys(wiring.roles).filter((each) => !keys.has(each))) {
     const [help = `the flows are ${[...keys].join(', ')}`] = didYouMean(key, keys);
     invalidWiring(wiring.originOf(['roles', key]), `there is no flow \`${key}\``, help);
   }
   const taken = new Set([CLIENT]);
+  const hasServer = named.some(({ key }) => !key.includes(CLIENT));
   const roles = named.flatMap(({ block, key }) => {
     const { name = key, members, external } = wiring.roles[key] ?? {};
     if (external === true) return [];
-    if (
-      external === undefined &&
-      key.includes(CLIENT) &&
-      !named.every((each) => each.key.includes(CLIENT))
-    ) {
+    if (external === undefined && key.includes(CLIENT) && hasServer) {
       const help = `to import it as a role, give \`roles: {${key}: {external: false}}\` in a wiring file`;
-      warnings.push(
-        assumption(
-          block.at,
-          'this flow is taken to be the client, and the workload replaces it',
-          help,
-        ),
-      );
+      const message = 'this flow is taken to be the client, and the workload replaces it';
+      warnings.push(assumption(block.at, message, help));
       return [];
     }
-    return [
-      {
-        name: claimGlobal(name, taken),
-        members,
-        flow: modernized(block.parse(), wiring, warnings),
-      },
-    ];
+    const flow = modernized(block.parse(), wiring, warnings);
+    return [{ name: claimGlobal(name, taken), members, flow }];
   });
   if (roles.length === 0)
     invalidWiring(wiring.originOf(['roles']), 'every flow is external', 'keep at least one');

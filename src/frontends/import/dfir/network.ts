@@ -1,8 +1,10 @@
 /** The operators through which a flow meets the world: sockets, streams, timers and printing. */
 
 import { at as itemAt } from '../../../base/assert.ts';
+import { camelCase } from '../../../base/unused-name.ts';
 import { declarationOf } from './captures.ts';
-import { assumption, difference, PANICS, refuse, unsupported } from './messages.ts';
+import type { Operator } from './flow.ts';
+import { PANICS, refuse, unsupported } from './messages.ts';
 import { isScalar } from './rust/context.ts';
 import { PRINTED } from './rust/interpreter.ts';
 import { itemOf, primitive } from './rust/operations.ts';
@@ -38,6 +40,7 @@ import {
   STRING,
   shapeOf,
   type Type,
+  typeName,
   unify,
 } from './types.ts';
 import { fresh, pairOf, scalar, termsIn, tuple, typeOf, type Value } from './values.ts';
@@ -47,11 +50,6 @@ const CLIENT_ADDRESS: Type = { kind: 'address', role: CLIENT };
 /** The name by which the wiring file's `requests` refers to a message. */
 function messageName(type: Type): string {
   return (type.kind === 'product' && (type.variant || type.name)) || 'message';
-}
-
-function typeName(type: Type): string {
-  if (type.kind === 'enum') return type.variants[0]?.name ?? '';
-  return type.kind === 'product' ? type.name : '';
 }
 
 function lowerFirst(name: string): string {
@@ -65,12 +63,16 @@ function fromClient(type: Type): Type {
   return 'item' in type ? { ...type, item: fromClient(type.item) } : type;
 }
 
-/** Returns a branch for each kind of message of `type` that clients send. Each has its sender. */
+/**
+ * Returns a branch for each kind of message of `type` that clients send. `stream` names a channel
+ * within the process. `toItem` makes the item of the branch.
+ */
 function requests(
   site: Site,
   type: Type,
   stream: string | undefined,
-): readonly (readonly [Branch, Value])[] {
+  toItem: (message: Value, sender: Value) => Value,
+): Stream {
   const { system, tables, round, role } = site.state;
   const kinds = alternatives(type).map(fromClient);
   if (kinds.length > alternativesMax) {
@@ -79,9 +81,7 @@ function requests(
   }
   if (holesOf(type).length > 0) {
     const help = 'to change that, annotate the parameter of the next closure';
-    round.warnings.push(
-      assumption(site.at, 'values whose type no use reveals are taken to be integers', help),
-    );
+    site.warnOfAssumption('values whose type no use reveals are taken to be integers', help);
   }
   return kinds.flatMap((message) => {
     const name = messageName(message);
@@ -94,29 +94,22 @@ function requests(
     // The variables are the columns, so a pattern that names one later also names its column.
     const fields = termsIn(value, site.at).flatMap(variablesOf);
     const columns = [...fields.map(asSent), sender, id];
+    const direction = system.roles.length > 1 ? [camelCase('To', role.name)] : [];
+    const isLocal = stream !== undefined;
     const relation: Relation = {
       kind: 'channel',
-      name: stream !== undefined && !isVariant ? stream : lowerFirst(name),
-      qualifiers: [
-        ...qualifiersOf(message),
-        ...(system.roles.length > 1 ? [`To${upperFirst(role.name)}`] : []),
-      ],
+      name: isLocal && !isVariant ? stream : lowerFirst(name),
+      qualifiers: [...qualifiersOf(message), ...direction],
       columns,
     };
-    tables.channels.set(relation, {
-      from: CLIENT,
-      to: role.name,
-      isLocal: stream !== undefined,
-      message,
-      at: site.at,
-    });
+    tables.channels.set(relation, { from: CLIENT, to: role.name, isLocal, message, at: site.at });
     const identity = { terms: [sender, id], lasting: true };
     const request = atom(relation, columns);
     const sets = fields.flatMap((field, index) =>
       field.type.kind === 'set' ? [gathered(site, request, index, field)] : [],
     );
-    const branch = { ...site.always, body: [request, ...sets], value, identity, replays: false };
-    return [[branch, scalar(sender, CLIENT_ADDRESS)] as const];
+    const item = toItem(value, scalar(sender, CLIENT_ADDRESS));
+    return [{ ...site.always, body: [request, ...sets], value: item, identity, replays: false }];
   });
 }
 
@@ -139,61 +132,53 @@ function gathered(site: Site, request: Atom, index: number, set: Variable): Atom
   return atom(relation, [...key, set]);
 }
 
-function upperFirst(name: string): string {
-  return `${name.charAt(0).toUpperCase()}${name.slice(1)}`;
-}
-
 function succeeded(value: Value): Value {
   return tuple([value], 'Result', 'Ok');
 }
 
 /** `source_stream_serde`: the requests of clients, and the messages that any role sends here. */
 export function receive(site: Site): Stream {
-  const { system, tables, role } = site.state;
+  const { system, role } = site.state;
   const type = filled(site.inferred(() => system.crate.typeAt(site.operator.types[0])));
   system.crate.checkSerialized(type);
-  const twin = role.flow.operators.find((other) => {
-    const theirs =
-      other.kind === site.operator.kind && other !== site.operator && system.inferred.get(other);
-    return theirs && typeName(type) !== '' && typeName(filled(theirs)) === typeName(type);
-  });
-  if (twin !== undefined) {
+  const otherSockets = role.flow.operators.filter(
+    (other) => other.kind === site.operator.kind && other !== site.operator,
+  );
+  const takesSameType = (socket: Operator): boolean =>
+    typeName(filled(system.inferred.get(socket) ?? ANY)) === typeName(type);
+  if (typeName(type) !== '' && otherSockets.some(takesSameType)) {
     const why = 'a member has one address, and the type of a message selects its socket';
-    refuse(
-      site.at,
-      'a second socket for one type of message',
-      why,
-      'give each socket its own enum',
-    );
+    const help = 'give each socket its own enum';
+    refuse(site.at, 'a second socket for one type of message', why, help);
   }
-  const links = [...tables.links.values()].filter(({ to }) => to === role.name);
-  const delivered = links
-    .flatMap(({ table }) => [...table.entries.values()])
-    .flatMap((entry) => {
-      const [message] = halves(entry.type);
-      if (
-        type.kind === 'hole' &&
-        role.flow.operators.filter(({ kind }) => kind === site.operator.kind).length === 1
-      ) {
-        unify(type, typeName(message) === '' ? message : system.crate.typeNamed(typeName(message)));
-      }
-      if (typeName(message) !== typeName(type)) return [];
-      const branch = readEntry(entry, site.operator.statement);
-      const sender = termsIn(branch.value, site.at).slice(-1);
-      const identity = branch.identity && {
-        ...branch.identity,
-        terms: [...sender, ...branch.identity.terms],
-      };
-      return [{ ...branch, identity, replays: false, messages: [shapeOf(message)] }];
-    });
-  const asked = requests(site, type, undefined).map(([branch, sender]) => ({
-    ...branch,
-    value: tuple([branch.value, sender]),
-  }));
-  const messages = [...asked, ...delivered];
+  const delivered = fromRoles(site, type, otherSockets.length === 0);
+  const requested = requests(site, type, undefined, (message, sender) => tuple([message, sender]));
+  const messages = [...requested, ...delivered];
   return expectsPairs(site)
     ? messages
     : messages.map((branch) => ({ ...branch, value: succeeded(branch.value) }));
+}
+
+/** Returns the messages of `type` that roles send here. They reveal the type of a sole socket. */
+function fromRoles(site: Site, type: Type, isSoleSocket: boolean): Stream {
+  const { system, tables, role } = site.state;
+  const links = [...tables.links.values()].filter(({ to }) => to === role.name);
+  const entries = links.flatMap(({ table }) => [...table.entries.values()]);
+  return entries.flatMap((entry) => {
+    const [message] = halves(entry.type);
+    const name = typeName(message);
+    if (type.kind === 'hole' && isSoleSocket) {
+      unify(type, name === '' ? message : system.crate.typeNamed(name));
+    }
+    if (name !== typeName(type)) return [];
+    const branch = readEntry(entry, site.operator.statement);
+    const sender = termsIn(branch.value, site.at).slice(-1);
+    const identity = branch.identity && {
+      ...branch.identity,
+      terms: [...sender, ...branch.identity.terms],
+    };
+    return [{ ...branch, identity, replays: false, messages: [shapeOf(message)] }];
+  });
 }
 
 /** In early versions of Hydroflow a socket yields pairs, not `Result`s. The next closure tells. */
@@ -217,42 +202,27 @@ export function receiveLocally(site: Site): Stream {
     return system.crate.typeAt(item?.type === 'type_binding' ? optional(item, 'type') : item);
   });
   const help = 'to connect two flows, use `dest_sink_serde` and `source_stream_serde`';
-  site.state.round.warnings.push(
-    assumption(argument, `clients are taken to feed \`${name}\``, help),
-  );
-  return requests(site, filled(type), name).map(([branch]) => branch);
+  site.warnOfAssumption(`clients are taken to feed \`${name}\``, help, argument);
+  return requests(site, filled(type), name, (message) => message);
 }
 
 /** `source_stdin`: each line is a request. */
 export function readLines(site: Site): Stream {
-  return requests(site, STRING, 'stdin').map(([branch]) => ({
-    ...branch,
-    value: succeeded(branch.value),
-  }));
+  return requests(site, STRING, 'stdin', succeeded);
 }
 
 export function interval(site: Site): Stream {
   const argument = site.argument(0);
-  return site
-    .explore(
-      site.always,
-      ({ interpreter }) => primitive(interpreter.evaluate(argument), INT, argument).term,
-    )
-    .map(({ literals, result }) => {
-      if (literals.length > 0) unsupported(argument, 'a period that is not a constant');
-      const timer: Relation = {
-        kind: 'timer',
-        name: site.operator.label === undefined ? 'interval' : site.name('timer'),
-        columns: [],
-        period: result,
-      };
-      return {
-        ...site.always,
-        body: [atom(timer, [])],
-        identity: { terms: [], lasting: false },
-        replays: false,
-      };
-    });
+  const periods = site.explore(site.always, ({ interpreter }) =>
+    primitive(interpreter.evaluate(argument), INT, argument),
+  );
+  return periods.map(({ literals, result }) => {
+    if (literals.length > 0) unsupported(argument, 'a period that is not a constant');
+    const name = site.operator.label === undefined ? 'interval' : site.name('timer');
+    const timer: Relation = { kind: 'timer', name, columns: [], period: result.term };
+    const identity = { terms: [], lasting: false };
+    return { ...site.always, body: [atom(timer, [])], identity, replays: false };
+  });
 }
 
 /** `source_iter` and `initialize`: items of the first tick. */
@@ -291,7 +261,7 @@ function sendTo(
   source: readonly number[],
   stream?: string,
 ): void {
-  const { system, tables, round, role, clauses } = site.state;
+  const { system, tables, role, clauses } = site.state;
   const message = typeOf(branch.value, site.at);
   const key = [role.name, to, stream].join();
   const describe = (): Omit<Relation, 'columns'> => ({ kind: 'channel', name: '' });
@@ -304,32 +274,22 @@ function sendTo(
   const value = to === CLIENT ? branch.value : tuple([branch.value, sender]);
   const head = link.table.headFor({ ...branch, value }, source);
   const { relation } = head;
-  const unnamed = `${role.name}To${upperFirst(to)}`;
+  const unnamed = camelCase(role.name, 'to', to);
   relation.name = stream ?? (typeName(message) === '' ? unnamed : lowerFirst(messageName(message)));
-  const ends = [`From${upperFirst(role.name)}`, `To${upperFirst(to)}`];
+  const ends = [camelCase('From', role.name), camelCase('To', to)];
   const direction = system.roles.length > 1 ? ends : [to === CLIENT ? 'Reply' : 'FromPeer'];
   relation.qualifiers = [...qualifiersOf(message), ...direction];
   const senderColumn =
     to === CLIENT ? undefined : relation.columns[columnsOf(branch.value, site.at).length];
   if (senderColumn !== undefined) senderColumn.name = 'sender';
-  tables.channels.set(relation, {
-    from: role.name,
-    to,
-    isLocal: stream !== undefined,
-    message,
-    at: site.at,
-  });
+  const isLocal = stream !== undefined;
+  tables.channels.set(relation, { from: role.name, to, isLocal, message, at: site.at });
   clauses.push({ kind: ':~', head, destination, body: branch.body, at: branch.at });
   if (branch.replays) {
     const help =
       'an item that stays true is not sent again; to send it again, `cross_join` it with a request or a `source_interval`';
-    round.warnings.push(
-      difference(
-        branch.at,
-        'DFIR repeats this output in every tick, and the import sends it once',
-        help,
-      ),
-    );
+    const warning = 'DFIR repeats this output in every tick, and the import sends it once';
+    site.warnOfDifference(warning, help, branch.at);
   }
 }
 

@@ -3,7 +3,7 @@
 import { didYouMean } from '../../../base/suggest.ts';
 import { type Operator, upstreamOf } from './flow.ts';
 import { type FoldKind, fold } from './folds.ts';
-import { difference, malformed, refuse, unsupported } from './messages.ts';
+import { malformed, refuse, unsupported } from './messages.ts';
 import {
   effects,
   firstTick,
@@ -77,7 +77,7 @@ export const operators: ReadonlyMap<string, Translate> = new Map<string, Transla
   ['dest_sink', sendLocally],
   ['for_each', effects],
   ['inspect', effects],
-  ['null', (site) => (site.operator.inputs.length === 0 ? [] : site.input().slice(0, 0))],
+  ['null', discard],
   ['identity', identity],
   ['union', passes],
   ['tee', passes],
@@ -92,18 +92,8 @@ export const operators: ReadonlyMap<string, Translate> = new Map<string, Transla
   ['assert', filter],
   ['filter_map', flatMap],
   ['flat_map', flatMap],
-  [
-    'flatten',
-    (site) => site.transform(site.input(), (item, { context }) => itemOf(context, item, site.at)),
-  ],
-  [
-    'unzip',
-    (site, port) =>
-      site.transform(
-        site.input(),
-        (item) => pairOf(item, 'the input of `unzip`', site.at)[port === '0' ? 0 : 1],
-      ),
-  ],
+  ['flatten', flatten],
+  ['unzip', unzip],
   ['demux_enum', demuxEnum],
   ['demux', demux],
   ['partition', partition],
@@ -113,10 +103,7 @@ export const operators: ReadonlyMap<string, Translate> = new Map<string, Transla
   ['cross_join_multiset', (site) => join(site, false)],
   ['cross_singleton', crossSingleton],
   ['difference', (site) => subtract(site, (item) => item)],
-  [
-    'anti_join',
-    (site) => subtract(site, (item) => pairOf(item, 'the input of `anti_join`', site.at)[0]),
-  ],
+  ['anti_join', antiJoin],
   ['persist', (site) => site.remember('', site.input())],
   ['unique', unique],
   ['multiset_delta', delta],
@@ -136,8 +123,9 @@ export const operators: ReadonlyMap<string, Translate> = new Map<string, Transla
 
 const ORDER = 'its result depends on the order of the items, and the items of a tick are a set';
 
-/** The operators that are refused, with the reason and an alternative. */
-export const refusedOperators: readonly (readonly [readonly string[], string, string])[] = [
+type RefusedOperators = readonly [kinds: readonly string[], why: string, instead: string];
+
+export const refusedOperators: readonly RefusedOperators[] = [
   [
     ['enumerate'],
     ORDER,
@@ -216,19 +204,22 @@ export function hasPorts({ kind }: Operator): boolean {
 export function isSingleton(operator: Operator): boolean {
   const folds = ({ kind }: Operator): boolean =>
     /^(state|(lattice_)?(fold|reduce)(_no_replay)?)$/.test(kind);
-  const keeps = ({ kind }: Operator): boolean =>
+  const addsNoItems = ({ kind }: Operator): boolean =>
     /^(map|filter|filter_map|inspect|tee|identity|defer_tick\w*)$/.test(kind);
-  return (
-    folds(operator) ||
-    (keeps(operator) &&
-      [...upstreamOf(operator, folds)].every((each) => folds(each) || keeps(each)))
-  );
+  if (folds(operator)) return true;
+  const upToFolds = [operator, ...upstreamOf(operator, folds)];
+  return upToFolds.every((each) => folds(each) || addsNoItems(each));
+}
+
+/** `null` emits nothing. Its input is still translated, because that may have effects. */
+function discard(site: Site): Stream {
+  if (site.operator.inputs.length > 0) site.input();
+  return [];
 }
 
 function reorders(site: Site): Stream {
   const help = 'the items of a tick are a set; send a rank with each item to order them';
-  const message = `the order that \`${site.operator.kind}\` gives is not kept`;
-  site.state.round.warnings.push(difference(site.at, message, help));
+  site.warnOfDifference(`the order that \`${site.operator.kind}\` gives is not kept`, help);
   return site.input();
 }
 
@@ -251,6 +242,17 @@ function flatMap(site: Site): Stream {
   );
 }
 
+function flatten(site: Site): Stream {
+  return site.transform(site.input(), (item, { context }) => itemOf(context, item, site.at));
+}
+
+function unzip(site: Site, port: string): Stream {
+  return site.transform(site.input(), (item) => {
+    const [first, second] = pairOf(item, 'the input of `unzip`', site.at);
+    return port === '0' ? first : second;
+  });
+}
+
 function requirePort(site: Site, port: string, ports: readonly string[]): void {
   if (ports.includes(port)) return;
   const [help = `its ports are ${ports.join(', ')}`] = didYouMean(port, ports);
@@ -261,25 +263,16 @@ function demuxEnum(site: Site, port: string): Stream {
   const [name] = site.operator.types;
   const type = site.state.system.crate.typeAt(name);
   if (type.kind !== 'enum') {
-    malformed(
-      name ?? site.at,
-      'no enum of this name is defined',
-      'import the folder, or name the file that defines it too',
-    );
+    const help = 'import the folder, or name the file that defines it too';
+    malformed(name ?? site.at, 'no enum of this name is defined', help);
   }
-  requirePort(
-    site,
-    port,
-    type.variants.map(({ variant }) => variant),
-  );
+  const ports = type.variants.map(({ variant }) => variant);
+  requirePort(site, port, ports);
   return site.input().flatMap((branch) => {
     const value = conform(branch.value, type, site.at);
     if (value.kind !== 'product' || value.name !== type.variants[0]?.name) {
-      malformed(
-        site.at,
-        `the input is not a \`${name?.text}\``,
-        'map the items to that enum first',
-      );
+      const help = 'map the items to that enum first';
+      malformed(site.at, `the input is not a \`${name?.text}\``, help);
     }
     return value.variant === port ? [{ ...branch, value: tuple([...value.fields.values()]) }] : [];
   });
@@ -324,9 +317,8 @@ function partition(site: Site, port: string): Stream {
     for (const [index, name] of ports.entries()) scope.names.set(name, placeFor(literal(index)));
     const args = isNamed ? [item] : [item, literal(ports.length)];
     const chosen = invoke(interpreter.evaluate(closure, scope), args, closure);
-    return context.path.holds(equal(chosen, literal(ports.indexOf(port)), closure))
-      ? item
-      : context.path.discard();
+    const isThisPort = equal(chosen, literal(ports.indexOf(port)), closure);
+    return context.path.holds(isThisPort) ? item : context.path.discard();
   });
 }
 
@@ -347,47 +339,40 @@ function join(site: Site, keyed: boolean): Stream {
 }
 
 function product(site: Site, lefts: Stream, rights: Stream, keyed: boolean): Stream {
-  const { at } = site;
   return lefts.flatMap((left) =>
-    rights.map(renamed).flatMap((right): Stream => {
-      let value: Value = tuple([left.value, right.value]);
-      let conditions: readonly Term[] = [];
-      if (keyed) {
-        const [key, a] = pairOf(left.value, 'the input `[0]` of a join', at);
-        const [other, b] = pairOf(right.value, 'the input `[1]` of a join', at);
-        conditions = conjuncts(equal(key, other, at)).filter((term) => constantOf(term) !== true);
-        value = tuple([key, tuple([a, b])]);
-      }
-      if (conditions.some((term) => constantOf(term) === false)) return [];
-      const identity = left.identity &&
-        right.identity && {
-          terms: [...left.identity.terms, ...right.identity.terms],
-          lasting: left.identity.lasting && right.identity.lasting,
-        };
-      return [
-        {
-          body: [...left.body, ...right.body, ...conditions.map(test)],
-          value,
-          identity,
-          replays: left.replays && right.replays,
-          messages: [...left.messages, ...right.messages],
-          at: site.operator.statement,
-        },
-      ];
-    }),
+    rights.flatMap((right) => joinBranches(site, left, renamed(right), keyed)),
   );
+}
+
+/** Returns the branch that pairs the items of two branches, or none if their keys never match. */
+function joinBranches(site: Site, left: Branch, right: Branch, keyed: boolean): Stream {
+  const { at } = site;
+  let value: Value = tuple([left.value, right.value]);
+  let conditions: readonly Term[] = [];
+  if (keyed) {
+    const [key, leftValue] = pairOf(left.value, 'the input `[0]` of a join', at);
+    const [rightKey, rightValue] = pairOf(right.value, 'the input `[1]` of a join', at);
+    conditions = conjuncts(equal(key, rightKey, at)).filter((term) => constantOf(term) !== true);
+    value = tuple([key, tuple([leftValue, rightValue])]);
+  }
+  if (conditions.some((term) => constantOf(term) === false)) return [];
+  const body = [...left.body, ...right.body, ...conditions.map(test)];
+  const identity = left.identity &&
+    right.identity && {
+      terms: [...left.identity.terms, ...right.identity.terms],
+      lasting: left.identity.lasting && right.identity.lasting,
+    };
+  const replays = left.replays && right.replays;
+  const messages = [...left.messages, ...right.messages];
+  return [{ body, value, identity, replays, messages, at: site.operator.statement }];
 }
 
 function crossSingleton(site: Site): Stream {
   const single = site.input('single');
   if (!site.operator.inputs.every(({ input, from }) => input !== 'single' || isSingleton(from))) {
     const why = 'it takes the first item of `[single]`, and the items of a tick are a set';
-    refuse(
-      site.at,
-      '`cross_singleton` of a stream',
-      why,
-      'feed `[single]` from a `fold` or a `reduce`, or use `cross_join`',
-    );
+    const help = 'feed `[single]` from a `fold` or a `reduce`, or use `cross_join`';
+    refuse(site.at, '`cross_singleton` of a stream', why, help);
   }
   return product(site, site.input('input'), single, false);
 }
@@ -413,17 +398,25 @@ function subtract(site: Site, key: (item: Value) => Value): Stream {
   if (site.isStatic(1)) site.remember('neg', negative);
   else site.store(site.table('neg'), negative);
   const positive = side(site, 0, 'pos', 'pos');
-  if (
-    !site.isStatic(1) &&
-    positive.some(({ replays }) => replays) &&
-    negative.some(({ replays }) => !replays)
-  ) {
+  const positiveStays = positive.some(({ replays }) => replays);
+  const negativeVanishes = !site.isStatic(1) && negative.some(({ replays }) => !replays);
+  if (positiveStays && negativeVanishes) {
     const message = 'a remembered item passes in the empty tick that follows its match in `[neg]`';
     const help =
       "DFIR waits for the next input; make `[neg]` `'static` to hold the item back for good";
-    site.state.round.warnings.push(difference(site.at, message, help));
+    site.warnOfDifference(message, help);
   }
   return without(site, positive, 'neg', key);
+}
+
+function antiJoin(site: Site): Stream {
+  return subtract(site, (item) => pairOf(item, 'the input of `anti_join`', site.at)[0]);
+}
+
+/** Keeps the items that are not in a table of earlier items. No later tick replays them. */
+function newItems(site: Site, items: Stream, earlier: string): Stream {
+  const unseen = without(site, items, earlier, (item) => item);
+  return unseen.map((branch) => ({ ...branch, replays: false }));
 }
 
 function unique(site: Site): Stream {
@@ -432,11 +425,7 @@ function unique(site: Site): Stream {
   const items = input.length > 1 ? site.store(site.table('items'), input) : input;
   if (!site.isStatic()) return site.asSet(items);
   site.remember('seen', items, ':+');
-  const unseen = without(site, items, 'seen', (item) => item);
-  return site.asSet(
-    unseen.map((branch) => ({ ...branch, replays: false })),
-    true,
-  );
+  return site.asSet(newItems(site, items, 'seen'), true);
 }
 
 function delta(site: Site): Stream {
@@ -447,24 +436,18 @@ function delta(site: Site): Stream {
   }
   if (!site.operator.inputs.every(({ from }) => isSingleton(from) || /_keyed$/.test(from.kind))) {
     const help = 'put `unique()` before it to make DFIR do the same';
-    site.state.round.warnings.push(
-      difference(site.at, 'a further copy of an item does not count as a change', help),
-    );
+    site.warnOfDifference('a further copy of an item does not count as a change', help);
   }
   const items = site.store(site.table('items'), input);
   site.store(site.table('before'), items, ':+');
-  return site.asSet(
-    without(site, items, 'before', (item) => item).map((branch) => ({ ...branch, replays: false })),
-  );
+  return site.asSet(newItems(site, items, 'before'));
 }
 
 function defer(site: Site): Stream {
-  const { operator, state } = site;
+  const { operator } = site;
   if (operator.kind === 'defer_tick_lazy') {
     const help = 'DFIR waits for the next input; use `defer_signal` to wait for a message';
-    state.round.warnings.push(
-      difference(site.at, 'the next tick starts at once, as for `defer_tick`', help),
-    );
+    site.warnOfDifference('the next tick starts at once, as for `defer_tick`', help);
   }
   // Items that circle are state.
   const circles = upstreamOf(operator).has(operator);
@@ -486,19 +469,17 @@ function deferSignal(site: Site): Stream {
     .input('input')
     .map((branch) => (branch.identity?.lasting ? branch : plain(branch)));
   const held = site.store(site.table('held'), input);
-  const waits = signal?.body.map((each) => ({ ...each, negated: true })) ?? [];
-  for (const {
-    body: [fact],
-  } of held) {
-    if (fact?.kind === 'atom') site.emit(':+', fact, [fact, ...waits]);
+  const noSignal = signal?.body.map((each) => ({ ...each, negated: true })) ?? [];
+  for (const { body } of held) {
+    const [fact] = body;
+    if (fact?.kind === 'atom') site.emit(':+', fact, [fact, ...noSignal]);
   }
-  return signal === undefined
-    ? []
-    : held.map((branch) => ({
-        ...branch,
-        body: [...branch.body, ...signal.body],
-        replays: branch.replays && signal.replays,
-      }));
+  if (signal === undefined) return [];
+  return held.map((branch) => ({
+    ...branch,
+    body: [...branch.body, ...signal.body],
+    replays: branch.replays && signal.replays,
+  }));
 }
 
 /** Restricts a stream to the first tick, and those in which the operator has input. */
@@ -518,10 +499,6 @@ function state(site: Site, port: string): Stream {
   );
   if (readers.every(({ kind }) => kind === 'null')) return [];
   const why = 'which items change the state depends on their order';
-  refuse(
-    site.at,
-    'the items that pass through `state`',
-    why,
-    "read its port `[state]`, or use `unique::<'static>`",
-  );
+  const help = "read its port `[state]`, or use `unique::<'static>`";
+  refuse(site.at, 'the items that pass through `state`', why, help);
 }

@@ -81,7 +81,7 @@ export class Path {
       if (literal.kind !== 'test' || literal.term.kind !== 'apply') return false;
       const { op, args } = literal.term;
       const [greater, smaller] = op.startsWith('<') ? args.toReversed() : args;
-      const gap = op.length === 1 ? 1 : 0;
+      const gap = op === '<' || op === '>' ? 1 : 0;
       return /^([<>]=?|==)$/.test(op) && sameTerm(a, greater) && exceeds(smaller, gap);
     };
     return exceeds(a, 0) || this.body.some(shows);
@@ -99,7 +99,10 @@ export class Path {
     this.#decisions = [];
     try {
       for (let runs = 1; ; runs++) {
-        [this.body, this.positions, this.effects, this.#next] = [[...body], [], [], 0];
+        this.body = [...body];
+        this.positions = [];
+        this.effects = [];
+        this.#next = 0;
         this.trace = `${trace}(`;
         try {
           const result = run();
@@ -112,8 +115,9 @@ export class Path {
         if (runs === runsMax) this.#tooMany();
       }
     } finally {
-      [this.body, this.positions, this.effects, this.trace] = [body, positions, effects, trace];
-      [this.#decisions, this.#next] = [outerDecisions, outerNext];
+      Object.assign(this, { body, positions, effects, trace });
+      this.#decisions = outerDecisions;
+      this.#next = outerNext;
     }
   }
 

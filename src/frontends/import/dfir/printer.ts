@@ -1,6 +1,7 @@
 /** Prints declarations and clauses. The formatter lays them out and drops needless parentheses. */
 
 import { defined } from '../../../base/assert.ts';
+import { camelCase } from '../../../base/unused-name.ts';
 import { refuse } from './messages.ts';
 import { claimLocal } from './names.ts';
 import { MERGE } from './rust/operations.ts';
@@ -67,10 +68,7 @@ export class Printer {
 
   #wrapper(type: Type): string {
     const text = printType(type);
-    const name = text.replace(
-      /\W*(\w)(\w*)\W*/g,
-      (_, first, rest) => `${first.toUpperCase()}${rest}`,
-    );
+    const name = camelCase('', ...text.split(/\W+/));
     this.declarations.add(`type ${name} = { items: ${text} }`);
     return name;
   }
@@ -78,18 +76,18 @@ export class Printer {
   clause(clause: Clause): string {
     const { kind, head, destination, body } = clause;
     if (kind === 'persist') return `persist ${this.nameOf(head.relation)}`;
-    const uses = [
+    const allTerms = [
       ...body.flatMap(termsOf),
       ...head.args,
       ...(destination ? [destination] : []),
-    ].flatMap(variablesOf);
+    ];
+    const uses = allTerms.flatMap(variablesOf);
     const taken = new Set(this.#parameters.values());
-    const names = new Map(
-      [...new Set(uses)].map((each) => [
-        each,
-        uses.indexOf(each) === uses.lastIndexOf(each) ? '_' : claimLocal(each.name, taken),
-      ]),
-    );
+    const names = new Map<Variable, string>();
+    for (const each of new Set(uses)) {
+      const isUsedOnce = uses.indexOf(each) === uses.lastIndexOf(each);
+      names.set(each, isUsedOnce ? '_' : claimLocal(each.name, taken));
+    }
     const wrapped = (each: Variable): boolean => {
       const home = body.find((literal) => termsOf(literal).flatMap(variablesOf).includes(each));
       const column =
@@ -128,12 +126,8 @@ export class Printer {
     const [a, b, c] = args;
     if (op === MERGE) {
       const why = 'maps and `DomPair` are merged only by the columns of a relation';
-      refuse(
-        within.at,
-        'a merge outside a fold',
-        why,
-        'feed both values to `lattice_fold` or `fold_keyed`',
-      );
+      const help = 'feed both values to `lattice_fold` or `fold_keyed`';
+      refuse(within.at, 'a merge outside a fold', why, help);
     }
     if (Object.hasOwn(functions, op)) {
       this.declarations.add(`function ${op}(a: int, b: int): int = ${functions[op]}`);

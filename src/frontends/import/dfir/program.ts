@@ -22,6 +22,11 @@ function comment(lines: readonly string[]): string {
   return lines.map((line) => `// ${line}\n`).join('');
 }
 
+/** Returns the relations that the clauses read or derive, in order of appearance. */
+function relationsIn(clauses: readonly Clause[]): ReadonlySet<Relation> {
+  return new Set(clauses.flatMap((clause) => [...relationsRead(clause), clause.head.relation]));
+}
+
 class ProgramWriter {
   readonly #system: System;
   readonly #translated: Translated;
@@ -30,8 +35,8 @@ class ProgramWriter {
   readonly #parameters: ReadonlyMap<string, number>;
   readonly #taken: Set<string>;
   readonly #printer: Printer;
-  /** The clauses that acknowledge requests, by the name of the role. */
-  readonly #receipts: (readonly [string, Clause])[] = [];
+  /** The clauses that acknowledge requests, each with the name of its role. */
+  readonly #receipts: { readonly role: string; readonly clause: Clause }[] = [];
   readonly #head: Fragment[];
 
   constructor(system: System, translated: Translated) {
@@ -41,8 +46,7 @@ class ProgramWriter {
     this.#clauses = new Map(
       system.roles.map((role) => [role, pruned(round.clauses.get(role.name) ?? []).map(unified)]),
     );
-    const all = [...this.#clauses.values()].flat();
-    const used = new Set(all.flatMap((clause) => [...relationsRead(clause), clause.head.relation]));
+    const used = relationsIn([...this.#clauses.values()].flat());
     const channels = [...tables.channels].filter(([relation]) => used.has(relation));
     // Requests come first, then internal channels, then replies.
     const rank = ({ from, to }: Channel): number => {
@@ -108,20 +112,15 @@ class ProgramWriter {
     const printer = this.#printer;
     const { name, flow } = role;
     const clauses = this.#clauses.get(role) ?? [];
-    const receipts = this.#receipts.flatMap(([owner, clause]) => (owner === name ? [clause] : []));
+    const receipts = this.#receipts.filter((receipt) => receipt.role === name);
     if (!clauses.some(({ kind }) => kind === ':~')) {
       const why = 'no input leads to an output, so nothing of it can be observed';
-      refuse(
-        flow.at,
-        'this flow',
-        why,
-        'end a pipeline in `dest_sink_serde` or `for_each`, and check who sends its inputs',
-      );
+      const help =
+        'end a pipeline in `dest_sink_serde` or `for_each`, and check who sends its inputs';
+      refuse(flow.at, 'this flow', why, help);
     }
-    const mentioned = clauses.flatMap((clause) => [...relationsRead(clause), clause.head.relation]);
-    const own = [...new Set(mentioned)].filter(
-      ({ kind }) => kind === 'relation' || kind === 'timer',
-    );
+    const mentioned = [...relationsIn(clauses)];
+    const own = mentioned.filter(({ kind }) => kind === 'relation' || kind === 'timer');
     this.#name(own, new Set(this.#taken));
     const size = this.#parameters.has(sizeOf(name).name) ? `[${sizeOf(name).name}]` : '';
     const fragments: Fragment[] = [{ text: `role ${name}${size} {`, origin: flow.at }];
@@ -146,7 +145,7 @@ class ProgramWriter {
     }
     if (receipts.length > 0) {
       fragments.push({ text: '\n// Receipts for the workload. They are not in the source.' });
-      for (const receipt of receipts) printOnce(receipt);
+      for (const { clause } of receipts) printOnce(clause);
     }
     return [...fragments, { text: '}' }];
   }
@@ -171,7 +170,7 @@ class ProgramWriter {
       return [];
     }
     const receipts = this.#receipts.map(
-      ([, { head }]) => `\`${this.#printer.nameOf(head.relation)}\``,
+      ({ clause }) => `\`${this.#printer.nameOf(clause.head.relation)}\``,
     );
     const added =
       receipts.length > 0 ? `, and its clients wait for the added ${receipts.join(', ')}` : '';
@@ -222,7 +221,8 @@ class ProgramWriter {
     const args = variablesFor(request);
     const head = atom(receipt, args.slice(-1));
     const destination = itemAt(args, args.length - 2);
-    this.#receipts.push([to, { kind: ':~', head, destination, body: [atom(request, args)], at }]);
+    const clause: Clause = { kind: ':~', head, destination, body: [atom(request, args)], at };
+    this.#receipts.push({ role: to, clause });
     return receipt;
   }
 }

@@ -2,6 +2,7 @@
 
 import { repeatUntilStable } from '../../../base/collections.ts';
 import {
+  argumentsOf,
   type Clause,
   type Literal,
   mapLiteral,
@@ -46,18 +47,11 @@ function grow<T>(set: Set<T>, more: () => readonly T[]): void {
 /** Turns `p(x), q(y), x == y` into `p(x), q(x)`, and `p(x), x == 1` into `p(1)`. */
 export function unified(clause: Clause): Clause {
   for (const literal of clause.body) {
-    if (literal.kind !== 'test' || literal.term.kind !== 'apply' || literal.term.op !== '==')
-      continue;
-    const [left, right] = literal.term.args;
-    const pairs = [
-      [right, left],
-      [left, right],
-    ] as const;
-    const [old, term] =
-      pairs.find(
-        ([a, b]) => isPlain(a, clause) && (b?.kind === 'constant' || isPlain(b, clause)),
-      ) ?? [];
-    if (old?.kind !== 'variable' || term === undefined) continue;
+    const sides = literal.kind === 'test' ? argumentsOf(literal.term, '==') : undefined;
+    const [left, right] = sides ?? [];
+    if (left === undefined || right === undefined) continue;
+    const [old, term] = isPlain(right, clause) ? [right, left] : [left, right];
+    if (!isPlain(old, clause) || !(term.kind === 'constant' || isPlain(term, clause))) continue;
     if (term.kind === 'variable') term.name ||= old.name;
     const replace = (each: Term): Term =>
       substituted(each, (found) => (found === old ? term : found));
@@ -75,8 +69,8 @@ export function unified(clause: Clause): Clause {
 }
 
 /** True for a variable that an atom binds in a column that is neither a lattice nor wrapped. */
-function isPlain(term: Term | undefined, { body }: Clause): term is Variable {
-  if (term?.kind !== 'variable' || term.type.kind === 'set' || term.type.kind === 'map')
+function isPlain(term: Term, { body }: Clause): term is Variable {
+  if (term.kind !== 'variable' || term.type.kind === 'set' || term.type.kind === 'map')
     return false;
   const binds = (literal: Literal): boolean =>
     literal.kind === 'atom' &&

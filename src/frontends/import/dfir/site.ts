@@ -1,10 +1,10 @@
 /** The tools with which one operator is translated: its inputs, its closures and its relations. */
 
-import { defined } from '../../../base/assert.ts';
+import { at as itemAt } from '../../../base/assert.ts';
 import type { Origin } from '../importer.ts';
 import { captured, declarationOf } from './captures.ts';
 import { type Operator, upstreamOf } from './flow.ts';
-import { difference, malformed, NO_PRINTING, refuse } from './messages.ts';
+import { assumption, difference, malformed, NO_PRINTING, refuse } from './messages.ts';
 import { type Effect, type Outcome, Path } from './paths.ts';
 import type { Context } from './rust/context.ts';
 import { Interpreter, PRINTED } from './rust/interpreter.ts';
@@ -131,6 +131,15 @@ export class Site {
     return type;
   }
 
+  /** Warns that the import behaves differently from DFIR. */
+  warnOfDifference(message: string, help: string, at: Origin = this.at): void {
+    this.state.round.warnings.push(difference(at, message, help));
+  }
+
+  warnOfAssumption(message: string, help: string, at: Origin = this.at): void {
+    this.state.round.warnings.push(assumption(at, message, help));
+  }
+
   /** Suggests a name for a relation of this operator. */
   name(purpose = ''): string {
     const { label, kind } = this.operator;
@@ -240,7 +249,7 @@ export class Site {
         refuse(at, 'a send in this operator', 'only sinks have effects', help);
       }
       const help = 'a program has no terminal; `optimize sim --events` shows its messages';
-      round.warnings.push(difference(at, NO_PRINTING, help));
+      this.warnOfDifference(NO_PRINTING, help, at);
       return false;
     };
     return round.attempt(() =>
@@ -283,7 +292,7 @@ export class Site {
       declares: (name, use) => declarationOf(role, name, use) !== undefined,
       singleton: (name, at) => {
         const stream = this.state.singleton(name, at);
-        const { body, value } = renamed(defined(stream[path.choose(stream.length)], 'in range'));
+        const { body, value } = renamed(itemAt(stream, path.choose(stream.length)));
         path.body.push(...body);
         return value;
       },
@@ -315,10 +324,8 @@ export class Site {
       pack(result, at),
     ]);
     const keys = [...new Set(used.flatMap(variablesOf))].filter((each) => bound.has(each));
-    const type = commonType(
-      outcomes.map(({ result }) => typeOf(result, at)),
-      at,
-    );
+    const resultTypes = outcomes.map(({ result }) => typeOf(result, at));
+    const type = commonType(resultTypes, at);
     const columns = [...keys.map(({ name, type }) => ({ name, type })), { name: 'n', type }];
     let total = totals.get(path.trace);
     if (total === undefined) {

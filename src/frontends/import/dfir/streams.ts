@@ -129,7 +129,8 @@ export class Table {
   /** Returns the head of the clause that stores a branch. `source` is as for `identityTerm`. */
   headFor(branch: Branch, source: readonly number[]): Atom {
     const { value, identity, at } = branch;
-    const [type, hasIdentity] = [typeOf(value, at), identity !== undefined];
+    const type = typeOf(value, at);
+    const hasIdentity = identity !== undefined;
     const key = `${shapeOf(type)} ${hasIdentity}`;
     const before = summary(this.entries.get(key));
     const columns = columnsOf(value, at);
@@ -138,7 +139,11 @@ export class Table {
         ...this.#describe(type),
         columns: hasIdentity ? [...columns, { name: ITEM, type: STRING }] : columns,
       },
-      ...{ type, hasIdentity, lasting: true, replays: false, messages: [] },
+      type,
+      hasIdentity,
+      lasting: true,
+      replays: false,
+      messages: [],
     };
     entry.type =
       widened(entry.type, type) ??
@@ -166,14 +171,8 @@ export function readEntry(entry: Entry, at: Origin): Branch {
   const { relation, type, hasIdentity, lasting, replays, messages } = entry;
   const args = variablesFor(relation);
   const identity = hasIdentity ? { terms: args.slice(-1), lasting } : undefined;
-  return {
-    body: [atom(relation, args)],
-    value: assemble(type, args),
-    identity,
-    replays,
-    messages,
-    at,
-  };
+  const body = [atom(relation, args)];
+  return { body, value: assemble(type, args), identity, replays, messages, at };
 }
 
 function summary(entry: Entry | undefined): string {

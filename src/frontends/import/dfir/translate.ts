@@ -11,7 +11,7 @@ import { hasPorts, isSingleton, operators, refusedOperators } from './operators.
 import { isDistinct, type RoleState, Site } from './site.ts';
 import { type Branch, plain, type Stream } from './streams.ts';
 import { type Role, Round, type System, type Tables } from './system.ts';
-import { sameTerm } from './terms.ts';
+import { type Relation, sameTerm } from './terms.ts';
 import { Restart } from './types.ts';
 import { termsIn } from './values.ts';
 import { invalidWiring } from './wiring.ts';
@@ -82,11 +82,16 @@ function fixpoint(system: System, isRequest: Tables['isRequest']): Translated {
 
 function translateRole(system: System, tables: Tables, round: Round, role: Role): void {
   const streams = new Map<string, Stream | 'pending'>();
+  const portOf = (operator: Operator, written: string): string =>
+    hasPorts(operator) ? written : '';
+  const keyOf = (operator: Operator, port: string): string =>
+    `${role.flow.operators.indexOf(operator)} ${port}`;
   const output = (operator: Operator, written: string): Stream => {
-    const port = hasPorts(operator) ? written : '';
-    const key = `${role.flow.operators.indexOf(operator)} ${port}`;
+    const port = portOf(operator, written);
+    const key = keyOf(operator, port);
     const site = new Site(state, operator);
     const known = streams.get(key);
+    // A cycle reads what the round before stored under the name.
     if (known === 'pending' && operator.isNamed)
       return site.table(port, `[${port}]`).read(operator.statement);
     if (known !== undefined && known !== 'pending') return known;
@@ -95,35 +100,20 @@ function translateRole(system: System, tables: Tables, round: Round, role: Role)
     streams.set(key, stream);
     return stream;
   };
-  const state: RoleState = {
-    ...{ system, tables, round, role, output },
-    clauses: [],
-    start: { kind: 'relation', name: 'start', columns: [] },
-    singleton: (name, at) => {
-      const operator = role.flow.outputs.get(name);
-      if (operator === undefined || !isSingleton(operator)) {
-        refuse(
-          at,
-          `\`#${name}\``,
-          'it does not name a `fold`, a `reduce` or a `state`',
-          'join with the stream instead',
-        );
-      }
-      if (
-        streams.get(
-          `${role.flow.operators.indexOf(operator)} ${hasPorts(operator) ? 'state' : ''}`,
-        ) === 'pending'
-      ) {
-        refuse(
-          at,
-          `\`#${name}\``,
-          'the state is read while it is computed',
-          'put `defer_tick()` after it, and join with that',
-        );
-      }
-      return output(operator, 'state');
-    },
+  const singleton: RoleState['singleton'] = (name, at) => {
+    const operator = role.flow.outputs.get(name);
+    if (operator === undefined || !isSingleton(operator)) {
+      const why = 'it does not name a `fold`, a `reduce` or a `state`';
+      refuse(at, `\`#${name}\``, why, 'join with the stream instead');
+    }
+    if (streams.get(keyOf(operator, portOf(operator, 'state'))) === 'pending') {
+      const why = 'the state is read while it is computed';
+      refuse(at, `\`#${name}\``, why, 'put `defer_tick()` after it, and join with that');
+    }
+    return output(operator, 'state');
   };
+  const start: Relation = { kind: 'relation', name: 'start', columns: [] };
+  const state: RoleState = { system, tables, round, role, clauses: [], start, output, singleton };
   round.clauses.set(role.name, state.clauses);
   const sources = new Set(
     role.flow.operators.flatMap(({ inputs }) => inputs.map(({ from }) => from)),
@@ -157,9 +147,8 @@ function deservesRelation(operator: Operator, stream: Stream): boolean {
     /^(source_stream\w*|map|inspect|tee)$/.test(kind),
   );
   const isWrapped = stream.some(({ value }) => value.kind === 'sequence');
-  return (
-    !hasPorts(operator) && !isWrapped && !stream.every(isCopy) && !(isSocket && stream.length > 1)
-  );
+  const isSeveralChannels = isSocket && stream.length > 1;
+  return !hasPorts(operator) && !isWrapped && !stream.every(isCopy) && !isSeveralChannels;
 }
 
 function unknown({ kind, at }: Operator): never {

@@ -59,6 +59,12 @@ export function tupleType(items: readonly Type[], name = '', variant = ''): Prod
   return { kind: 'product', name, variant, fields: numbered(items) };
 }
 
+/** Returns the name of a struct or an enum. It is empty for all other types. */
+export function typeName(type: Type): string {
+  if (type.kind === 'enum') return type.variants[0]?.name ?? '';
+  return type.kind === 'product' ? type.name : '';
+}
+
 /** Returns the key and value types of a map, or the version and value types of a `DomPair`. */
 export function halves(pair: Type): readonly [Type, Type] {
   const fields = pair.kind === 'product' ? pair.fields : undefined;

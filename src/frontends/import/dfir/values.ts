@@ -235,20 +235,15 @@ export function collection(
   items: readonly Value[],
   at: Origin,
 ): Scalar {
-  const type = {
-    kind,
-    item: commonType(
-      items.map((item) => typeOf(item, at)),
-      at,
-    ),
-  };
+  const itemTypes = items.map((item) => typeOf(item, at));
+  const type = { kind, item: commonType(itemTypes, at) };
   const parts = kind === 'map' ? items.flatMap((item) => pairOf(item, 'this entry', at)) : items;
   const op = { list: '[]', set: '{}', map: '{:}' }[kind];
   if (kind === 'map' && items.length > 1) {
     // Rust keeps the last value of a key, and we would merge them.
     const keys = items.map((item) => constantOf(pack(pairOf(item, 'this entry', at)[0], at)));
-    if (new Set([...keys, undefined]).size <= keys.length)
-      unsupported(at, 'a map whose keys may repeat');
+    const mayRepeat = keys.includes(undefined) || new Set(keys).size < keys.length;
+    if (mayRepeat) unsupported(at, 'a map whose keys may repeat');
   }
   return scalar(apply(op, ...parts.map((part) => pack(part, at))), type);
 }
@@ -274,8 +269,7 @@ export function equal(a: Value, b: Value, at: Origin): Term {
   unify(left, right);
   if (shapeOf(left) !== shapeOf(right)) {
     // Both sides have one Rust type, so only variants and roles can differ.
-    const kinds = [left, right].map(({ kind }) => kind);
-    if (kinds[0] !== kinds[1]) unsupported(at, 'a comparison of values of different types');
+    if (left.kind !== right.kind) unsupported(at, 'a comparison of values of different types');
     return constant(false);
   }
   const others = termsIn(b, at);

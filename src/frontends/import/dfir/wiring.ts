@@ -73,11 +73,8 @@ export function readWiring(source: Source | undefined): Wiring {
   const document = parseDocument(source.text, { prettyErrors: false });
   const [error] = document.errors;
   if (error !== undefined) {
-    invalidWiring(
-      { source, span: { start: error.pos[0], end: error.pos[1] } },
-      error.message,
-      help,
-    );
+    const [start, end] = error.pos;
+    invalidWiring({ source, span: { start, end } }, error.message, help);
   }
   const originOf = (path: readonly PropertyKey[]): Origin => {
     const node = document.getIn(path, true);

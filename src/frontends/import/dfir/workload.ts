@@ -3,9 +3,28 @@
  * does not always answer gets a receipt.
  */
 
+import { reachable } from '../../../base/graph.ts';
+import { relationsRead } from './simplify.ts';
 import type { Channel } from './system.ts';
 import type { Clause, Column, Relation } from './terms.ts';
 import { CLIENT, columnTypes, halves, type Type } from './types.ts';
+
+/** Returns the relations that a request leads to through the clauses, starting with itself. */
+function derivedFrom(request: Relation, clauses: readonly Clause[]): readonly Relation[] {
+  const derivedDirectly = (relation: Relation): Relation[] => {
+    const readers = clauses.filter((clause) => relationsRead(clause).includes(relation));
+    return readers.map(({ head }) => head.relation);
+  };
+  return [...reachable([request], derivedDirectly)];
+}
+
+/** True if the body is one atom over distinct variables, so that every fact matches it. */
+function isUnconditional({ body }: Clause): boolean {
+  const [only] = body;
+  if (body.length !== 1 || only?.kind !== 'atom' || only.negated) return false;
+  const variables = new Set(only.args.filter(({ kind }) => kind === 'variable'));
+  return variables.size === only.args.length;
+}
 
 /** Returns the channel that answers every request, if a chain of unconditional clauses does. */
 export function answerTo(
@@ -13,23 +32,8 @@ export function answerTo(
   clauses: readonly Clause[],
   channels: ReadonlyMap<Relation, Channel>,
 ): Relation | undefined {
-  const reached = new Set([request]);
-  for (const relation of reached) {
-    for (const {
-      head,
-      body: [only, another],
-    } of clauses) {
-      const reads =
-        only?.kind === 'atom' && only.relation === relation && !only.negated && !another;
-      if (
-        reads &&
-        new Set(only.args.filter(({ kind }) => kind === 'variable')).size === only.args.length
-      ) {
-        reached.add(head.relation);
-      }
-    }
-  }
-  return [...reached].find((relation) => channels.get(relation)?.to === CLIENT);
+  const reached = derivedFrom(request, clauses.filter(isUnconditional));
+  return reached.find((relation) => channels.get(relation)?.to === CLIENT);
 }
 
 /** Returns the channels to the clients that a request can lead to, other than through state. */
@@ -38,15 +42,13 @@ export function responsesTo(
   clauses: readonly Clause[],
   channels: ReadonlyMap<Relation, Channel>,
 ): readonly Relation[] {
-  const kept = clauses.flatMap(({ kind, head }) => (kind === 'persist' ? [head.relation] : []));
-  const reached = new Set([request]);
-  for (const relation of reached) {
-    for (const { head, body } of clauses) {
-      const reads = body.some((each) => each.kind === 'atom' && each.relation === relation);
-      if (reads && !kept.includes(head.relation)) reached.add(head.relation);
-    }
-  }
-  return [...reached].filter((relation) => channels.get(relation)?.to === CLIENT);
+  const persisted = clauses.flatMap(({ kind, head }) =>
+    kind === 'persist' ? [head.relation] : [],
+  );
+  const stateless = clauses.filter(({ head }) => !persisted.includes(head.relation));
+  return derivedFrom(request, stateless).filter(
+    (relation) => channels.get(relation)?.to === CLIENT,
+  );
 }
 
 const keyName = /key|^k$|account|topic|user/;
@@ -86,8 +88,10 @@ function sample(type: Type): string | null {
       return all(halves(type.item));
     case 'product':
       return all(columnTypes(type));
-    case 'list':
-      return sample(type.item)?.replace(/.+/, '[$&]') ?? null;
+    case 'list': {
+      const item = sample(type.item);
+      return item === null ? null : `[${item}]`;
+    }
     case 'set':
     case 'map':
     case 'enum':

@@ -59,7 +59,7 @@ export class Crate {
       this.#scopes.define(node);
       if (isTypeItem(node)) this.#addType(node, name);
     }
-    this.#members = isDeclaration(node) ? undefined : this.#members;
+    if (isDeclaration(node)) this.#members = undefined;
     // The members of an `impl` or a `trait` are not in scope by their names.
     const children = /^(impl|trait)_item$/.test(node.type)
       ? operands(optional(node, 'body')).flatMap((member) => member.children)
@@ -107,10 +107,8 @@ export class Crate {
       (member) => member.owner === owner && optional(member.node, 'name')?.text === name,
     );
     if (name === 'from') return found;
-    unambiguous(
-      found.map(({ node }) => node),
-      at,
-    );
+    const definitions = found.map(({ node }) => node);
+    unambiguous(definitions, at);
     return found.slice(0, 1);
   }
 
@@ -132,7 +130,8 @@ export class Crate {
   /** Returns the comments of a struct, or of a variant of an enum. */
   commentsOf({ name, variant }: ProductType): readonly string[] {
     const item = this.#types.get(name);
-    return (item && variant !== '' ? partOf(item, variant) : item)?.comments ?? [];
+    const commented = item && variant !== '' ? partOf(item, variant) : item;
+    return commented?.comments ?? [];
   }
 
   /** Refuses the type of a message if a value of it may not arrive as it was sent. */
@@ -268,6 +267,7 @@ function libraryType(name: string, [first = ANY, second = ANY]: readonly Type[])
     variants: Object.entries(cases).map(([variant, fields]) => tupleType(fields, name, variant)),
   });
   const pair = tupleType([first, second]);
+  const pairFields = new Map(Object.entries({ a: first, b: second }));
   const known: readonly (readonly [RegExp, Type])[] = [
     [/^[ui](8|16|32)$/, { kind: 'int', natural: name.startsWith('u'), isNarrow: true }],
     [/^(u\d+|usize|Duration)$/, NATURAL],
@@ -287,17 +287,7 @@ function libraryType(name: string, [first = ANY, second = ANY]: readonly Type[])
     [/^Max$/, { kind: 'max', item: first }],
     [/^Min$/, { kind: 'min', item: first }],
     [/^DomPair$/, { kind: 'lex', item: pair }],
-    [
-      /^Pair$/,
-      {
-        ...pair,
-        name,
-        fields: new Map([
-          ['a', first],
-          ['b', second],
-        ]),
-      },
-    ],
+    [/^Pair$/, { ...pair, name, fields: pairFields }],
   ];
   return known.find(([pattern]) => pattern.test(name))?.[1];
 }

@@ -2,7 +2,16 @@
 
 import { assumption, difference, Refusal, refuse, unsupported } from '../messages.ts';
 import { binary, conjuncts, connected, constant, not, type Term, test } from '../terms.ts';
-import { ANY, BOOL, INT, mapFields, type ProductType, type Type, unify } from '../types.ts';
+import {
+  ANY,
+  BOOL,
+  INT,
+  mapFields,
+  type ProductType,
+  type Type,
+  typeName,
+  unify,
+} from '../types.ts';
 import {
   collection,
   conform,
@@ -181,7 +190,8 @@ export class Interpreter {
   }
 
   #block(node: Node, outer: Scope): Value {
-    let [result, scope] = [UNIT, outer];
+    let result = UNIT;
+    let scope = outer;
     if (node.children.some(isDeclaration)) this.#context.crate.add(node);
     for (const statement of operands(node)) {
       result = UNIT;
@@ -191,10 +201,9 @@ export class Interpreter {
         const place = value ? this.#argument(value, scope) : placeFor({ kind: 'default' });
         // A new scope keeps a name that is shadowed visible to the closures that captured it.
         scope = scopeIn(scope);
-        const matches = this.#context.path.holds(
-          matchTyped(this.#matcher(scope), statement, place),
-        );
-        if (!matches) this.evaluate(child(statement, 'alternative'), scope);
+        const matches = matchTyped(this.#matcher(scope), statement, place);
+        if (!this.#context.path.holds(matches))
+          this.evaluate(child(statement, 'alternative'), scope);
       } else if (statement.type === 'expression_statement') {
         const value = this.evaluate(operand(statement), scope);
         if (!statement.text.endsWith(';')) result = value;
@@ -229,7 +238,8 @@ export class Interpreter {
   #match(node: Node, scope: Scope): Value {
     const place = this.#argument(child(node, 'value'), scope);
     for (const arm of operands(child(node, 'body'))) {
-      const [pattern, inner] = [child(arm, 'pattern'), scopeIn(scope)];
+      const pattern = child(arm, 'pattern');
+      const inner = scopeIn(scope);
       this.#assumeEnabled(arm);
       const guard = optional(pattern, 'condition');
       const matches = matchPattern(this.#matcher(inner), operand(pattern), place);
@@ -249,7 +259,8 @@ export class Interpreter {
   }
 
   #binary(node: Node, scope: Scope): Value {
-    const [op, right] = [child(node, 'operator').text, child(node, 'right')];
+    const op = child(node, 'operator').text;
+    const right = child(node, 'right');
     const left = this.evaluate(child(node, 'left'), scope);
     if (op !== '&&' && op !== '||') {
       return operate(this.#context, op, left, this.evaluate(right, scope), node);
@@ -269,8 +280,9 @@ export class Interpreter {
         return scalar(connected(op, [first, only.result]), BOOL);
       }
     }
-    const decides = this.#context.path.holds(first) === (op === '||');
-    return decides ? literal(op === '||') : scalar(second(), BOOL);
+    const shortCircuitsOn = op === '||';
+    if (this.#context.path.holds(first) === shortCircuitsOn) return literal(shortCircuitsOn);
+    return scalar(second(), BOOL);
   }
 
   #struct(node: Node, scope: Scope): Value {
@@ -285,11 +297,8 @@ export class Interpreter {
       else given.set(operand(part).text, value);
     }
     const inherited = placeFor(base);
-    return construct(
-      type,
-      (name) => given.get(name) ?? fieldPlace(inherited, name, node).get(),
-      node,
-    );
+    const field = (name: string) => given.get(name) ?? fieldPlace(inherited, name, node).get();
+    return construct(type, field, node);
   }
 
   /** Evaluates an expression that a name is bound to, which is a reference if it is a `&mut`. */
@@ -302,10 +311,8 @@ export class Interpreter {
   }
 
   #place(node: Node, scope: Scope): Place {
-    if (
-      node.type === 'parenthesized_expression' ||
-      (node.type === 'unary_expression' && node.text.startsWith('*'))
-    ) {
+    const isDereference = node.type === 'unary_expression' && node.text.startsWith('*');
+    if (isDereference || node.type === 'parenthesized_expression') {
       return this.#place(operand(node), scope);
     }
     if (!/^(identifier|self|field_expression)$/.test(node.type)) {
@@ -359,7 +366,7 @@ export class Interpreter {
     const ownerNode = optional(optional(node, 'function') ?? node, 'path');
     const isType = ownerNode !== undefined && /^[A-Z]|^[ui]\d|^.size/.test(ownerName ?? '');
     const owner = isType && ownerName !== 'Default' ? crate.typeAt(ownerNode, scope.generics) : ANY;
-    const members = crate.membersNamed(nameOf(owner), name, node);
+    const members = crate.membersNamed(typeName(owner), name, node);
     const item = members[0]?.node ?? (isType ? undefined : crate.item(path, node));
     if (item !== undefined && item.type !== 'function_item') return this.#constant(item);
     const call = (args: readonly Place[]): Value => {
@@ -447,12 +454,8 @@ export class Interpreter {
       if (fits[0] !== undefined) return this.#member(fits[0], [place]);
     }
     const [a = UNIT, b = UNIT] = args.map((arg) => arg.get());
-    if (
-      name === 'merge' &&
-      self.kind === 'product' &&
-      a.kind === 'product' &&
-      self.variant === ''
-    ) {
+    const isStruct = self.kind === 'product' && self.variant === '';
+    if (name === 'merge' && isStruct && a.kind === 'product') {
       // A derived lattice merges field by field, and a field may have a hand-written `Merge`.
       for (const [key, field] of a.fields) this.merge(fieldPlace(place, key, at), field, at);
       return UNIT;
@@ -467,7 +470,7 @@ export class Interpreter {
 
   /** Returns the `Default` of a type, which may be written by hand. */
   defaultFor(type: Type, at: Node): Value {
-    const [member] = this.#context.crate.membersNamed(nameOf(type), 'default', at);
+    const [member] = this.#context.crate.membersNamed(typeName(type), 'default', at);
     return member === undefined ? defaultOf(type, at) : this.#member(member, []);
   }
 
@@ -482,12 +485,10 @@ export class Interpreter {
       const place = args[index];
       // The ports of `demux` are known by their names.
       if (place === undefined) continue;
-      if (parameter.type !== 'self_parameter') matchPattern(this.#matcher(scope), parameter, place);
-      else
-        scope.names.set(
-          'self',
-          /&.*mut/.test(parameter.text) ? { ...place, borrowed: true } : placeFor(place.get()),
-        );
+      if (parameter.type === 'self_parameter') {
+        const isBorrowed = /&.*mut/.test(parameter.text);
+        scope.names.set('self', isBorrowed ? { ...place, borrowed: true } : placeFor(place.get()));
+      } else matchPattern(this.#matcher(scope), parameter, place);
     }
     const result = this.#nested(node, () => {
       try {
@@ -543,16 +544,13 @@ export class Interpreter {
 
   #macro(node: Node, scope: Scope): Value {
     const context = this.#context;
-    const [name, tokens] = [lastName(child(node, 'macro')), operand(node, 1)];
+    const name = lastName(child(node, 'macro'));
+    const tokens = operand(node, 1);
+    // The grammar leaves the arguments of a macro as tokens, so they are parsed again as a constant.
     const parsed = (start: number, prefix: string, suffix: string): Node => {
       const span = { start, end: tokens.span.end - 1 };
-      const root = parseRange(
-        context.parse,
-        node.source,
-        span,
-        `const C:T=${prefix}`,
-        `\n${suffix};`,
-      );
+      const opening = `const C:T=${prefix}`;
+      const root = parseRange(context.parse, node.source, span, opening, `\n${suffix};`);
       return child(operand(root), 'value');
     };
     const list = (): Node => parsed(tokens.span.start + 1, '[', ']');
@@ -582,10 +580,8 @@ export class Interpreter {
     const comma = tokens.children.find(({ type }) => type === ',');
     if (name !== 'matches' || comma === undefined) unsupported(node, `the macro \`${name}!\``);
     const subject = node.source.text.slice(tokens.span.start + 1, comma.span.start);
-    return this.evaluate(
-      parsed(comma.span.end, `match (${subject}) {`, '=> true, _ => false }'),
-      scope,
-    );
+    const asMatch = parsed(comma.span.end, `match (${subject}) {`, '=> true, _ => false }');
+    return this.evaluate(asMatch, scope);
   }
 }
 
@@ -605,11 +601,6 @@ function construct(type: ProductType, field: (name: string) => Value, at: Node):
     ...type,
     fields: mapFields(type.fields, (each, name) => conform(field(name), each, at)),
   };
-}
-
-function nameOf(type: Type): string {
-  if (type.kind === 'enum') return type.variants[0]?.name ?? '';
-  return type.kind === 'product' ? type.name : '';
 }
 
 /** True if the trait is `From<T>` for the struct, enum or tuple type of the value. */

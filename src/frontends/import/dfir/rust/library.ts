@@ -74,13 +74,7 @@ export function callLibrary(
   if (second === undefined) return wraps ? conform(first, owner, at) : undefined;
   if (owner.kind === 'lex') return lattice('lex', conform(tuple(args), owner.item, at), at);
   if (owner.kind !== 'product' || owner.name !== 'Pair') return undefined;
-  return {
-    ...owner,
-    fields: new Map([
-      ['a', first],
-      ['b', second],
-    ]),
-  };
+  return { ...owner, fields: new Map(Object.entries({ a: first, b: second })) };
 }
 
 /** Returns `u32::MAX` and its like. Limits beyond our integers are clamped. */
@@ -128,8 +122,6 @@ export function formatted(template: Node, argument: (name: string) => Value): Va
       return displayed(argument(part.slice(1, -1) || String(position++)), template).term;
     });
   if (parts.length === 0) return literal('');
-  return scalar(
-    parts.reduce((a, b) => apply('concat', a, b)),
-    STRING,
-  );
+  const text = parts.reduce((a, b) => apply('concat', a, b));
+  return scalar(text, STRING);
 }

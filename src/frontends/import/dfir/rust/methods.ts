@@ -348,6 +348,7 @@ function iteratorMethods({ context, a, type, at }: MethodCall, self: Value): Met
     const found = context.aggregate(op, item, at);
     return found === undefined ? NONE : some(found);
   };
+  // The methods of a sequence run at import time.
   const known = self.kind === 'sequence' ? self.items : undefined;
   const iteratorSize = self.kind === 'iterator' ? self.size : undefined;
   const size = known ? constant(known.length) : iteratorSize;
@@ -377,14 +378,10 @@ function iteratorMethods({ context, a, type, at }: MethodCall, self: Value): Met
     max: extremum('max'),
     any: () => condition(exists(accepts)),
     all: () => condition(not(exists((value) => !accepts(value)))),
-    contains: () =>
-      condition(
-        known
-          ? connected(
-              '||',
-              known.map((each) => equal(each, a, at)),
-            )
-          : exists((value) => path.holds(equal(value, a, at))),
-      ),
+    contains: () => {
+      const isWanted = (value: Value): Term => equal(value, a, at);
+      if (known) return condition(connected('||', known.map(isWanted)));
+      return condition(exists((value) => path.holds(isWanted(value))));
+    },
   };
 }

@@ -159,16 +159,18 @@ export function cast(context: Context, value: Value, target: Node): Value {
   if (isScalar(value, 'bool'))
     return scalar(apply('if', value.term, constant(1), constant(0)), type);
   const { term, type: from } = primitive(value, INT, target);
-  if (!(Number(width) < 64)) {
+  if (width === 'size' || Number(width) >= 64) {
     const isNatural =
       (from.kind === 'int' && from.natural) || context.path.showsAtLeast(term, constant(0));
-    if (sign === 'u' ? !isNatural : constantOf(term) === LARGEST) {
+    const mayNotFit = sign === 'u' ? !isNatural : constantOf(term) === LARGEST;
+    if (mayNotFit) {
       const message = `a cast to \`${target.text}\` keeps the value and its sign`;
       const help = 'Rust wraps a value that does not fit around; check its range first';
       context.warn(difference(target, message, help));
     }
     return scalar(term, type);
   }
+  // A narrow integer wraps around. The offset shifts a signed range to start at 0.
   const offset = constant(sign === 'u' ? 0 : 2 ** (Number(width) - 1));
   const wrapped = binary('%', binary('+', term, offset), constant(2 ** Number(width)));
   return scalar(sign === 'u' ? wrapped : binary('-', wrapped, offset), type);

@@ -41,15 +41,10 @@ export function matchPattern(matcher: Matcher, pattern: Node, place: Place): Ter
     case 'or_pattern':
       return matchAlternatives(matcher, pattern, place);
     case 'range_pattern': {
+      const upper = /\.\.[=.]/.test(pattern.text) ? '<=' : '<';
       const ends = operands(pattern).map((end) => {
-        const upper = /\.\.[=.]/.test(pattern.text) ? '<=' : '<';
-        return compare(
-          context,
-          end.field === 'left' ? '>=' : upper,
-          place.get(),
-          evaluate(end),
-          end,
-        );
+        const op = end.field === 'left' ? '>=' : upper;
+        return compare(context, op, place.get(), evaluate(end), end);
       });
       return connected('&&', ends);
     }
@@ -94,9 +89,9 @@ function matchStructure(matcher: Matcher, pattern: Node, place: Place): Term {
   const isPath = pattern.type.endsWith('identifier');
   const path = isPath ? pattern : optional(pattern, 'type');
   const parts = isPath ? [] : operands(pattern).filter(({ field }) => field !== 'type');
-  if (path === undefined && parts.length === 1 && !pattern.children.some((c) => c.type === ',')) {
-    return matchPattern(matcher, operand(pattern), place);
-  }
+  const hasComma = pattern.children.some(({ type }) => type === ',');
+  const isParenthesized = path === undefined && parts.length === 1 && !hasComma;
+  if (isParenthesized) return matchPattern(matcher, operand(pattern), place);
   if (pattern.type === 'identifier' && !/^[A-Z]/.test(pattern.text)) {
     return bind(matcher, pattern.text, place);
   }
@@ -115,7 +110,8 @@ function matchStructure(matcher: Matcher, pattern: Node, place: Place): Term {
       const position = rest >= 0 && index > rest ? value.fields.size - parts.length + index : index;
       return matchPattern(matcher, part, fieldPlace(place, String(position), part));
     }
-    const [{ text }, inner] = [child(part, 'name'), optional(part, 'pattern')];
+    const { text } = child(part, 'name');
+    const inner = optional(part, 'pattern');
     const field = fieldPlace(place, text, part);
     if (inner !== undefined) return matchPattern(matcher, inner, field);
     return bind(matcher, text, { ...field, borrowed: field.borrowed || /^ref\s/.test(part.text) });

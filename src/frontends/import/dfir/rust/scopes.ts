@@ -32,7 +32,7 @@ const libraries = /^(std|core|alloc|dfir_rs|hydroflow|lattices)$/;
 export class Scopes {
   readonly #scopes: Scope[] = [];
   /** The lookups in progress. Imports may be cyclic. */
-  readonly #pending: (readonly [Scope, string])[] = [];
+  readonly #pending: { readonly scope: Scope; readonly name: string }[] = [];
 
   /** Opens the scope of a block or an inline module. Returns false if it is known already. */
   open(node: Node, name?: string): boolean {
@@ -92,11 +92,7 @@ export class Scopes {
     const [first = '', ...rest] = path;
     const wantsPrefix = isPrefix || rest.length > 0;
     const isRelative = /^(crate|super|self)$/.test(first) && wantsPrefix;
-    let found = isRelative ? this.#relative(first, from) : undefined;
-    for (let scope: Scope | undefined = from; scope && !found && !isRelative; ) {
-      found = this.#lookUp(scope, first, wantsPrefix);
-      scope = scope.name === undefined ? scope.parent : undefined;
-    }
+    let found = isRelative ? this.#relative(first, from) : this.#inScope(from, first, wantsPrefix);
     if (libraries.test(first) && found === undefined) return { items: [], rest: path };
     // The file that declares a module, or imports a name, may be missing from the given ones.
     if (!isRelative) found ??= this.#anywhere(first, from, wantsPrefix);
@@ -107,6 +103,13 @@ export class Scopes {
       if (guessed !== undefined) return this.#descend(guessed, others, isPrefix);
     }
     return this.#inPackage(path, from, isPrefix);
+  }
+
+  /** Looks a name up in a scope and in those around it, up to the nearest module. */
+  #inScope(scope: Scope, name: string, isPrefix: boolean): Target | undefined {
+    const found = this.#lookUp(scope, name, isPrefix);
+    const outer = scope.name === undefined ? scope.parent : undefined;
+    return found ?? (outer && this.#inScope(outer, name, isPrefix));
   }
 
   /** A binary refers to the library of its package by the name of the package. */
@@ -161,14 +164,21 @@ export class Scopes {
     if (items.length > 0) return { items, rest: [] };
     const module = this.#scopes.find((each) => each.parent === scope && each.name === name);
     if (module !== undefined && isPrefix) return { items: [], module, rest: [] };
-    if (this.#pending.some(([s, n]) => s === scope && n === name)) return undefined;
-    this.#pending.push([scope, name]);
-    try {
+    return this.#unlessPending(scope, name, () => {
       const named = scope.uses.filter((each) => each.name === name);
       const imported = named.map(({ path }) => this.#resolve(path, scope, isPrefix));
       const [first] = imported;
       if (first) return { ...first, items: [...new Set(imported.flatMap((each) => each.items))] };
       return this.#throughGlobs(scope, name, isPrefix);
+    });
+  }
+
+  /** Runs the lookup of a name in a scope. Returns undefined if that is already in progress. */
+  #unlessPending(scope: Scope, name: string, lookUp: () => Target | undefined): Target | undefined {
+    if (this.#pending.some((each) => each.scope === scope && each.name === name)) return undefined;
+    this.#pending.push({ scope, name });
+    try {
+      return lookUp();
     } finally {
       this.#pending.pop();
     }
@@ -187,13 +197,8 @@ export class Scopes {
 
   /** Resolves the path of a glob import, but not through other globs of the same scope. */
   #globbed(path: readonly string[], scope: Scope): Target {
-    if (this.#pending.some(([s, n]) => s === scope && n === '*')) return { items: [], rest: path };
-    this.#pending.push([scope, '*']);
-    try {
-      return this.#resolve(path, scope, true);
-    } finally {
-      this.#pending.pop();
-    }
+    const found = this.#unlessPending(scope, '*', () => this.#resolve(path, scope, true));
+    return found ?? { items: [], rest: path };
   }
 
   /** Finds a name that is not in scope as a file, or at the top of any file. */

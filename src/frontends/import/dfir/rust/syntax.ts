@@ -63,7 +63,8 @@ function copy(node: TreeSitter.Node, field: string | null, source: Source, shift
     if (each === null) continue;
     if (each.type.endsWith('_comment')) {
       // A comment at the end of a line belongs to the code on that line.
-      const owner = each.startPosition.row === row ? children.findLast(isWord) : undefined;
+      const isTrailing = each.startPosition.row === row;
+      const owner = isTrailing ? children.findLast(({ named }) => named) : undefined;
       (owner?.comments ?? comments).push(...commentLines(each.text));
       continue;
     }
@@ -77,7 +78,10 @@ function copy(node: TreeSitter.Node, field: string | null, source: Source, shift
         children.push({ ...copied, comments, attributes });
       attributes = [];
     }
-    if (each.type !== 'attribute_item') [comments, row] = [[], each.endPosition.row];
+    if (each.type !== 'attribute_item') {
+      comments = [];
+      row = each.endPosition.row;
+    }
   }
   const span = { start: node.startIndex + shift, end: node.endIndex + shift };
   const type = node.isMissing ? 'ERROR' : node.type;
@@ -92,10 +96,6 @@ function copy(node: TreeSitter.Node, field: string | null, source: Source, shift
     source,
     span,
   };
-}
-
-function isWord(node: Node): boolean {
-  return node.named;
 }
 
 function commentLines(text: string): string[] {
