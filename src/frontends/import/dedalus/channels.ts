@@ -64,7 +64,8 @@ export function readChannels(
       const mapping = readMapping(written[pipeline], declaration, pipeline, scope);
       return { role, relation, declaration, mapping };
     };
-    const [from, to] = [endAt('from', 'send'), endAt('to', 'receive')];
+    const from = endAt('from', 'send');
+    const to = endAt('to', 'receive');
     if (from === undefined || to === undefined) continue;
     const origin = wiring.keyAt(path);
     const rival =
@@ -74,14 +75,8 @@ export function readChannels(
       const help = ['an `.async` sends to one role; declare a second one for another receiver'];
       diagnostics.push(report('DD0010', origin, { problem, help }));
     }
-    channels.push({
-      name,
-      from,
-      to,
-      columns: written.columns,
-      declare: written.declare ?? '',
-      origin,
-    });
+    const { columns, declare = '' } = written;
+    channels.push({ name, from, to, columns, declare, origin });
   }
   return channels;
 }
@@ -136,12 +131,7 @@ function readMapping(
   const to = readExpression(`[${right}]`, scope, variablesOf(from));
   if (impurity !== undefined)
     diagnostics.push(report('DD0022', pipeline?.origin, { name, impurity }));
-  return (
-    to && {
-      from: subexpressions(from),
-      to: subexpressions(to),
-      test: test === undefined ? undefined : readExpression(test, scope, variablesOf(from)),
-      origin,
-    }
-  );
+  if (to === undefined) return undefined;
+  const guard = test === undefined ? undefined : readExpression(test, scope, variablesOf(from));
+  return { from: subexpressions(from), to: subexpressions(to), test: guard, origin };
 }

@@ -107,12 +107,8 @@ function checkEntries(
   };
   const inputs = declarationsOf(items, 'input', 'static').map(nameOf);
   check('inputs', Object.keys(wiring.inputs), 'input', inputs);
-  check(
-    'outputs',
-    Object.keys(wiring.outputs),
-    'output',
-    declarationsOf(items, 'output').map(nameOf),
-  );
+  const outputs = declarationsOf(items, 'output').map(nameOf);
+  check('outputs', Object.keys(wiring.outputs), 'output', outputs);
   check('declare', Object.keys(wiring.declare), 'relation', relations);
   // `stable` reads only the facts of the previous tick, so it would miss any others.
   const immediate = [

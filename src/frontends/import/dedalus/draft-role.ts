@@ -47,21 +47,17 @@ export function draftRole(
   const outputLines = [...outputs].flatMap(([relation, sink]) => {
     if (sink !== undefined && /print(ln)?!/.test(sink.code) && !isLog(sink))
       return [`${relation}: ${onlyPrints ? 'keep' : 'drop'} # it prints`];
-    return [
-      ...quote(sink),
-      `${relation}: ${isLog(sink) ? 'durable # it writes a file' : `${UNKNOWN} # drop, keep or durable`}`,
-    ];
+    const fate = isLog(sink) ? 'durable # it writes a file' : `${UNKNOWN} # drop, keep or durable`;
+    return [...quote(sink), `${relation}: ${fate}`];
   });
+  const inputLines = inputs.flatMap((input) => draftInput(role, input, names));
   const logged = rules.filter(({ relation }) => isLog(outputs.get(relation)));
   const stable = afterLogging(rules, logged);
   return [
     `file: ${scalar(file)}`,
     ...(block === undefined ? [] : [`block: ${block}`]),
     `size: ${name}Count`,
-    ...section(
-      'inputs',
-      inputs.flatMap((input) => draftInput(role, input, names)),
-    ),
+    ...section('inputs', inputLines),
     ...section('outputs', outputLines),
     ...(stable.length === 0
       ? []

@@ -37,6 +37,43 @@ export function draftWiring(programs: readonly Origin[]): Result<string, readonl
   return map(all(roles), (parsed) => new Draft(parsed).text());
 }
 
+/** Returns the declarations of a role through which its rules send, or receive. */
+function looseEnds(
+  { name: role, items, rules }: DraftRole,
+  direction: 'sink' | 'source',
+): readonly LooseEnd[] {
+  const arityOf = (relation: string): number | undefined => {
+    if (direction === 'source')
+      return rules.flatMap(atomsOf).find((each) => each.relation === relation)?.args.length;
+    const sending = rules.find((rule) => rule.operator === ':~' && rule.relation === relation);
+    // The first argument of a send is the address.
+    return sending && sending.args.length - 1;
+  };
+  const declarations = declarationsOf(items, 'async', direction === 'source' ? 'input' : 'async');
+  return declarations.flatMap((declaration) => {
+    const arity = arityOf(declaration.relation);
+    const pipeline = declaration[direction];
+    const setup = pipeline && new Setup(pipeline);
+    const isEnd = declaration.kind === 'async' || (setup?.isStream() && arity !== 0);
+    if (arity === undefined || !isEnd || isNull(pipeline)) return [];
+    return [{ role, declaration, arity, port: setup?.port() }];
+  });
+}
+
+function externalRole(name: string): readonly string[] {
+  const hint =
+    '# No file has this role. If it answers clients, give it a `size` and `rules` instead.';
+  const entry = section(name, ['external: true']);
+  return name === CLIENT ? entry : [hint, ...entry];
+}
+
+/** A column of a channel from outside. `issued` is what a client puts into it. */
+interface RequestColumn {
+  readonly name: string;
+  readonly type: string;
+  readonly issued: string;
+}
+
 class Draft {
   readonly #roles: readonly DraftRole[];
   readonly #senders: readonly LooseEnd[];
@@ -57,31 +94,10 @@ class Draft {
 
   constructor(roles: readonly DraftRole[]) {
     this.#roles = roles;
-    const ends = (direction: 'sink' | 'source'): readonly LooseEnd[] =>
-      roles.flatMap(({ name: role, items, rules }) =>
-        declarationsOf(items, 'async', direction === 'source' ? 'input' : 'async').flatMap(
-          (declaration) => {
-            const { relation, [direction]: pipeline } = declaration;
-            const sending = rules.find(
-              (rule) => rule.operator === ':~' && rule.relation === relation,
-            );
-            const reading = rules.flatMap(atomsOf).find((each) => each.relation === relation);
-            const arity =
-              direction === 'sink' ? sending && sending.args.length - 1 : reading?.args.length;
-            const setup = pipeline && new Setup(pipeline);
-            const isEnd = declaration.kind === 'async' || (setup?.isStream() && arity !== 0);
-            if (arity === undefined || !isEnd || isNull(pipeline)) return [];
-            return [{ role, declaration, arity, port: setup?.port() }];
-          },
-        ),
-      );
-    this.#senders = ends('sink');
-    this.#receivers = ends('source');
-    this.#pairs = pairEnds(
-      this.#senders,
-      this.#receivers,
-      roles.map(({ name }) => name),
-    );
+    this.#senders = roles.flatMap((role) => looseEnds(role, 'sink'));
+    this.#receivers = roles.flatMap((role) => looseEnds(role, 'source'));
+    const roleNames = roles.map(({ name }) => name);
+    this.#pairs = pairEnds(this.#senders, this.#receivers, roleNames);
   }
 
   text(): string {
@@ -92,26 +108,19 @@ class Draft {
       );
       this.#params.set(`${name}Count`, `${hasIndex ? 3 : 1} # a guess`);
     }
-    const requests = this.#receivers.filter((end) => this.#pairs.every(([, to]) => to !== end));
-    const replies = this.#senders.filter((end) => this.#pairs.every(([from]) => from !== end));
+    const requests = this.#receivers.filter((end) => this.#pairs.every(({ to }) => to !== end));
+    const replies = this.#senders.filter((end) => this.#pairs.every(({ from }) => from !== end));
     const outside = new Map([...requests, ...replies].map((end) => [end, this.#channelName(end)]));
     const channels = [
       ...requests.flatMap((end) => this.#request(end, outside.get(end) ?? '')),
-      ...this.#pairs.flatMap(([from, to]) => this.#channel(this.#channelName(to), from, to, [])),
+      ...this.#pairs.flatMap(({ from, to }) => this.#channel(this.#channelName(to), from, to, [])),
       ...replies.flatMap((end) => this.#channel(outside.get(end) ?? '', end, undefined, [])),
     ];
     const ends = this.#receivers.map(({ declaration }) => declaration);
     const roles = this.#roles.flatMap((role) =>
       section(role.name, draftRole(role, ends, this.#names)),
     );
-    const external = [...this.#external].flatMap((name) => [
-      ...(name === CLIENT
-        ? []
-        : [
-            '# No file has this role. If it answers clients, give it a `size` and `rules` instead.',
-          ]),
-      ...section(name, ['external: true']),
-    ]);
+    const external = [...this.#external].flatMap(externalRole);
     const reply = replies.find(({ port }) => this.#roleAt(port) === CLIENT);
     const until = reply
       ? `${outside.get(reply)}(${Array(reply.arity).fill('_').join(', ')})`
@@ -127,15 +136,13 @@ class Draft {
       'workload: |',
       ...indented([...commands, 'clients 64']),
     ];
+    const params = [...this.#params].map(([name, value]) => `${name}: ${value}`);
     const blocks = [
       [
         `# A draft of the wiring. Replace each ${UNKNOWN}, and review the rest, which is inferred.`,
         '# docs/importing.md#dedalus describes every key.',
       ],
-      section(
-        'params',
-        [...this.#params].map(([name, value]) => `${name}: ${value}`),
-      ),
+      section('params', params),
       [`# An input is ${inputForms}.`, ...section('roles', [...external, ...roles])],
       [
         '# `send` and `receive` say what a pipeline does: `same` if it only encodes or decodes, or a',
@@ -154,16 +161,10 @@ class Draft {
   /** Returns the role behind a port, or the clients. One that no file has is external. */
   #roleAt(port: Port | undefined): string {
     const group = stem(port?.group ?? CLIENT);
-    const ends = this.#pairs.flatMap(
-      ([from, to]) =>
-        [
-          [from, to],
-          [to, from],
-        ] as const,
-    );
-    const peer = ends.find(
-      ([near]) => near.port !== undefined && near.port.group === port?.group,
-    )?.[1].role;
+    const usesPort = (end: LooseEnd): boolean =>
+      port !== undefined && end.port?.group === port.group;
+    const pair = this.#pairs.find(({ from, to }) => usesPort(from) || usesPort(to));
+    const peer = pair && (usesPort(pair.from) ? pair.to.role : pair.from.role);
     const role = this.#roles.find(({ name }) => stem(name) === group)?.name ?? peer;
     if (role !== undefined) return role;
     const name = lowerCamel((port?.group ?? CLIENT).replace(/s$/, ''));
@@ -206,22 +207,17 @@ class Draft {
   #request(end: LooseEnd, name: string): readonly string[] {
     const columns = this.#requestColumns(end);
     const key = columns.filter(({ issued }) => issued === 'me' || issued === 'id');
-    return this.#channel(name, undefined, end, [
-      `columns: ${scalar(new Map(columns.map((column) => [column.name, column.type])))}`,
-      ...(key.length === 2 && this.#roleAt(end.port) === CLIENT
-        ? [
-            `declare: key (${key.map((column) => column.name).join(', ')}) # clients never reuse an id`,
-          ]
-        : []),
-    ]);
+    const types = new Map(columns.map((column) => [column.name, column.type]));
+    const entries = [`columns: ${scalar(types)}`];
+    if (key.length === 2 && this.#roleAt(end.port) === CLIENT) {
+      const keyNames = key.map((column) => column.name).join(', ');
+      entries.push(`declare: key (${keyNames}) # clients never reuse an id`);
+    }
+    return this.#channel(name, undefined, end, entries);
   }
 
   /** Guesses the columns of a channel from outside, and what a client puts into each. */
-  #requestColumns({
-    role,
-    declaration,
-    arity,
-  }: LooseEnd): readonly { name: string; type: string; issued: string }[] {
+  #requestColumns({ role, declaration, arity }: LooseEnd): readonly RequestColumn[] {
     const rules = this.#roles.find(({ name }) => name === role)?.rules ?? [];
     const uses = rules.flatMap(atomsOf).filter(({ relation }) => relation === declaration.relation);
     const rust = tupleTypesIn(declaration.sink, declaration.source).find(

@@ -58,7 +58,9 @@ export function normalize(written: Rule, surroundings: Surroundings): readonly R
   const clashing = variablesIn(written).filter((name) => surroundings.reserved.has(name));
   const renaming = new Map(clashing.map((name) => [name, fresh(name)]));
   let rule = mapRule(written, (each) => substitute(each, renaming));
-  rule = inlineConstants(closeNegations(expandFlatten(rule, fresh)), surroundings.constants);
+  rule = expandFlatten(rule, fresh);
+  rule = closeNegations(rule);
+  rule = inlineConstants(rule, surroundings.constants);
   if (countsTicks(rule)) {
     const refused = {
       what: 'a rule that counts ticks',
@@ -68,12 +70,8 @@ export function normalize(written: Rule, surroundings: Surroundings): readonly R
     surroundings.diagnostics.push(report('DD0004', rule.origin, refused));
   }
   const ranges = expandRanges(rule, fresh, surroundings.newRelation);
-  const aggregated = splitAggregates(
-    countRows(ranges.rule, fresh),
-    fresh,
-    surroundings.newRelation,
-  );
-  return [...ranges.helpers, ...aggregated];
+  rule = countRows(ranges.rule, fresh);
+  return [...ranges.helpers, ...splitAggregates(rule, fresh, surroundings.newRelation)];
 }
 
 type Fresh = (hint: string) => Expression;
@@ -105,11 +103,8 @@ function refusalOf(rule: Rule): { what: string; why: string; instead: string } |
     if (!('relation' in literal)) continue;
     if (literal.relation === LESS_THAN && (!isRange(literal) || literal.args.length !== 2)) {
       const why = '`less_than(x, n)` generates the integers from 0 to n - 1';
-      return {
-        what: 'this use of `less_than`',
-        why,
-        instead: 'write a comparison, as in `(x >= n)`',
-      };
+      const instead = 'write a comparison, as in `(x >= n)`';
+      return { what: 'this use of `less_than`', why, instead };
     }
     if (literal.kind !== 'negated') continue;
     const what = `the negation of \`${literal.relation}\``;
@@ -269,18 +264,19 @@ function splitAggregates(
 ): readonly Rule[] {
   const having = (aggregate: string | null) =>
     rule.args.filter((arg) => arg.aggregate === aggregate);
-  const [indexes, choices] = [having('index'), having('choose')];
+  const indexes = having('index');
+  const choices = having('choose');
   const hasGroups = indexes.length + having(null).length < rule.args.length;
   const hasComputedAddress = rule.operator === ':~' && rule.args[0]?.aggregate !== null;
-  if (!hasComputedAddress && choices.length < 2 && !(indexes.length > 0 && hasGroups))
-    return [rule];
+  const indexesGroups = indexes.length > 0 && hasGroups;
+  if (!hasComputedAddress && !indexesGroups && choices.length < 2) return [rule];
 
   const moved = rule.args.filter((arg) => !(hasGroups && indexes.includes(arg)));
   const results = new Map(moved.map((arg) => [arg, fresh(arg.aggregate ?? 'group')]));
   const resultOf = (arg: HeadArgument): Expression => results.get(arg) ?? WILDCARD;
   const together = choices.length > 1 ? choices : [];
-  const single = moved.filter((arg) => !together.includes(arg));
-  const [columns, patterns] = [[...single], single.map(resultOf)];
+  const columns = moved.filter((arg) => !together.includes(arg));
+  const patterns = columns.map(resultOf);
   if (together.length > 0) {
     columns.push({ aggregate: 'choose', of: together.flatMap(({ of }) => of) });
     patterns.push({ kind: 'tuple', items: together.map(resultOf) });

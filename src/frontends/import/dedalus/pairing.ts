@@ -1,6 +1,6 @@
 /** Guesses which sending `.async` belongs to which receiving one, for the draft of a wiring file. */
 
-import { by, sorted } from '../../../base/order.ts';
+import { sortedBy } from '../../../base/order.ts';
 import type { Port } from './setup.ts';
 import type { Declaration } from './syntax.ts';
 
@@ -12,7 +12,10 @@ export interface LooseEnd {
   readonly port: Port | undefined;
 }
 
-export type Pair = readonly [from: LooseEnd, to: LooseEnd];
+export interface Pair {
+  readonly from: LooseEnd;
+  readonly to: LooseEnd;
+}
 
 /** Drops what varies between the names of one thing: case, `_`, a plural `s` and a final `U`. */
 export function stem(name: string): string {
@@ -31,7 +34,7 @@ export function pairEnds(
     if (stem(port.group) === 'client') return Number.NEGATIVE_INFINITY;
     return roles.some((other) => stem(other) === stem(port.group)) ? -1 : 0;
   };
-  const score = ([from, to]: Pair): number => {
+  const score = ({ from, to }: Pair): number => {
     const [sent, received] = [from.declaration.relation, to.declaration.relation];
     const likeness = Number(sent === received) + 3 * Number(stem(sent) === stem(received));
     const sameIndex = from.port !== undefined && from.port.index === to.port?.index;
@@ -40,21 +43,14 @@ export function pairEnds(
     return likeness + points(from, to.role) + points(to, from.role) + Number(sameIndex) - toItself;
   };
   const candidates = senders
-    .flatMap((from) => receivers.map((to): Pair => [from, to]))
-    .filter((pair) => pair[0].arity === pair[1].arity && score(pair) > 2);
+    .flatMap((from) => receivers.map((to) => ({ from, to })))
+    .filter((pair) => pair.from.arity === pair.to.arity && score(pair) > 2);
   const pairs: Pair[] = [];
-  for (const [from, to] of sorted(
-    candidates,
-    by((pair) => -score(pair)),
-  )) {
+  for (const { from, to } of sortedBy(candidates, (pair) => -score(pair))) {
+    if (pairs.some((pair) => pair.from === from)) continue;
     // Several roles may send to one end, but then they must use its name.
-    const isFree =
-      pairs.every((pair) => pair[1] !== to) ||
-      from.declaration.relation === to.declaration.relation;
-    if (isFree && pairs.every((pair) => pair[0] !== from)) pairs.push([from, to]);
+    const hasSameName = from.declaration.relation === to.declaration.relation;
+    if (hasSameName || pairs.every((pair) => pair.to !== to)) pairs.push({ from, to });
   }
-  return sorted(
-    pairs,
-    by(([from]) => senders.indexOf(from)),
-  );
+  return sortedBy(pairs, ({ from }) => senders.indexOf(from));
 }

@@ -66,7 +66,8 @@ export function printRole(
   const printRow = (relation: string, row: Row): string => {
     const scope = schema.scopeOf(name, undefined);
     const columns = schema.tableOf(name, relation)?.columns;
-    return `(${row.map((value, index) => printExpression(convert(value, columns?.[index]?.type, scope))).join(', ')})`;
+    const values = row.map((value, index) => convert(value, columns?.[index]?.type, scope));
+    return `(${values.map(printExpression).join(', ')})`;
   };
   const print = (each: Statement): string => {
     switch (each.kind) {
@@ -206,7 +207,9 @@ function withIds(
     );
     return { ...literal, args };
   });
-  const offset = rule.operator === ':~' ? 1 : 0;
+  const isSend = rule.operator === ':~';
+  // The first argument of a send is the address, which has no column.
+  const offset = isSend ? 1 : 0;
   const args = rule.args.map((arg, index): HeadArgument => {
     // The other aggregates do not pass on their operands, or keep them inside a list.
     const isCopied = arg.aggregate !== 'count' && arg.aggregate !== 'index' && arg.of.length === 1;
@@ -215,15 +218,10 @@ function withIds(
     if (type !== undefined && arg.aggregate === 'collect') type = resolve(type).items[0];
     return { ...arg, of: arg.of.map((value) => convert(value, type, scope)) };
   });
-  const receiver = channels.find(({ name }) => offset === 1 && name === rule.relation)?.to.role;
+  const receiver = channels.find(({ name }) => isSend && name === rule.relation)?.to.role;
   const address = args[0]?.of[0];
-  if (
-    receiver === undefined ||
-    address === undefined ||
-    roleOf(typeOf(address, scope)) === receiver
-  ) {
-    return { ...rule, args, body };
-  }
+  if (receiver === undefined || address === undefined) return { ...rule, args, body };
+  if (roleOf(typeOf(address, scope)) === receiver) return { ...rule, args, body };
   const taken = new Set([...parameters, ...expressionsOfRule(rule).flatMap(variablesOf)]);
   const to = variable(unusedName('to', taken));
   const selects = binary(ordinal(to), '==', convert(address, numberFrom('int'), scope));
@@ -240,12 +238,8 @@ function markUnused(rule: Rule): Rule {
     .flatMap(partsOf)
     .flatMap((part) => (part.kind === 'variable' ? [part.name] : []));
   const inHead = rule.args.flatMap(({ of }) => of).flatMap(variablesOf);
-  const unused = uses.filter(
-    (name) =>
-      uses.indexOf(name) === uses.lastIndexOf(name) &&
-      !name.startsWith('_') &&
-      !inHead.includes(name),
-  );
+  const usedOnce = uses.filter((name) => uses.indexOf(name) === uses.lastIndexOf(name));
+  const unused = usedOnce.filter((name) => !name.startsWith('_') && !inHead.includes(name));
   const marked = new Map(
     unused.map((name) => [name, variable(unusedName(`_${name}`, new Set(uses)))]),
   );

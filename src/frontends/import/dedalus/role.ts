@@ -83,6 +83,8 @@ class RoleTranslation {
   readonly #rules: readonly Rule[];
   readonly #taken: Set<string>;
   readonly #names = new Map<string, string>();
+  /** For each channel with a mapping, the relation of the facts that it is about to send. */
+  readonly #outgoing = new Map<string | undefined, string>();
   readonly #constants = new Map<string, Expression>();
   /** The timer of each period. Their timers start together, so equal periods fire together. */
   readonly #timers = new Map<string, string>();
@@ -133,13 +135,15 @@ class RoleTranslation {
 
   /** True if rules, `.persist` or a log need a relation of its own beside the declared source. */
   #isLocal(relation: string): boolean {
-    return (
-      this.#rules.some((rule) => rule.operator !== ':~' && rule.relation === relation) ||
-      this.#source.wiring.outputs[relation] === 'durable' ||
-      (this.#source.inputs.has(relation) &&
-        declarationsOf(this.#source.items, 'async').some((each) => each.relation === relation)) ||
-      (this.#isPersisted(relation) && !isConstant(this.#source.inputs.get(relation)))
+    const { wiring, inputs, items } = this.#source;
+    const isDerived = this.#rules.some(
+      (rule) => rule.operator !== ':~' && rule.relation === relation,
     );
+    const isLogged = wiring.outputs[relation] === 'durable';
+    const isAsync = declarationsOf(items, 'async').some((each) => each.relation === relation);
+    const hasTwoSources = isAsync && inputs.has(relation);
+    const accumulates = this.#isPersisted(relation) && !isConstant(inputs.get(relation));
+    return isDerived || isLogged || hasTwoSources || accumulates;
   }
 
   #alwaysHolds(relation: string): boolean {
@@ -185,17 +189,13 @@ class RoleTranslation {
   #send({ name, from }: Channel): readonly Statement[] {
     if (from.mapping === undefined) return [];
     const outgoing = this.#newRelation(camelCase(name, 'unsent'));
-    this.#names.set(`${name}@`, outgoing);
+    this.#outgoing.set(name, outgoing);
     return this.#normalized(mappingRule(':~', outgoing, name, from.mapping));
   }
 
   #input({ relation }: Declaration, input: Input): readonly Statement[] {
-    const origin = this.#surroundings.wiring.keyAt([
-      'roles',
-      this.#source.name,
-      'inputs',
-      relation,
-    ]);
+    const path = ['roles', this.#source.name, 'inputs', relation];
+    const origin = this.#surroundings.wiring.keyAt(path);
     const define = (values: Row, ...body: readonly Literal[]): readonly Rule[] => {
       const head = { relation: this.#name(relation), args: values.map(plain) };
       return this.#normalized({ kind: 'rule', operator: ':-', ...head, body, origin });
@@ -223,7 +223,8 @@ class RoleTranslation {
         return [{ ...input, relation: timer, origin }, ...standsFor('timer', timer, [])];
       }
       case 'always': {
-        const [value, ...others] = input.rows.flat();
+        const values = input.rows.flat();
+        const [value, ...others] = values;
         const isSingle =
           value !== undefined && others.length === 0 && arityOf(this.#rules, relation) === 1;
         if (isSingle && !this.#isLocal(relation)) {
@@ -231,10 +232,7 @@ class RoleTranslation {
           const text = printExpression(value);
           return text === relation ? [] : [note(`\`${relation}\` is \`${text}\`.`)];
         }
-        const usesMe = input.rows
-          .flat()
-          .flatMap(partsOf)
-          .some(({ kind }) => kind === 'me');
+        const usesMe = values.flatMap(partsOf).some(({ kind }) => kind === 'me');
         if (usesMe || this.#isLocal(relation)) return input.rows.flatMap((row) => define(row));
         return [{ kind: 'static', relation: this.#name(relation), rows: input.rows, origin }];
       }
@@ -255,18 +253,15 @@ class RoleTranslation {
     const body = rule.body.map((literal): Literal => {
       if (!('relation' in literal) || literal.relation === LESS_THAN) return literal;
       const isFlushed = literal.kind === 'atom' && wiring.stable.includes(literal.relation);
-      return {
-        ...literal,
-        kind: isFlushed ? 'stable' : literal.kind,
-        relation: this.#name(literal.relation),
-      };
+      const kind = isFlushed ? 'stable' : literal.kind;
+      return { ...literal, kind, relation: this.#name(literal.relation) };
     });
     if (rule.operator !== ':~')
       return this.#normalized({ ...rule, relation: this.#name(rule.relation), body });
     const channel = this.#surroundings.channels.find(
       ({ from }) => from.role === role && from.relation === rule.relation,
     )?.name;
-    const outgoing = this.#names.get(`${channel}@`);
+    const outgoing = this.#outgoing.get(channel);
     if (outgoing !== undefined)
       return this.#normalized({ ...rule, operator: ':-', relation: outgoing, body });
     return this.#normalized({ ...rule, relation: channel ?? rule.relation, body });
@@ -318,15 +313,15 @@ class RoleTranslation {
     this.#checkTimers(rulesOf(statements), facts, timers);
     for (const { origin, relation } of alternatingRules(facts))
       diagnostics.push(report('DD0026', origin, { name: relation }));
-    const lasting = rulesOf(statements).filter(
+    const toRepeat = rulesOf(statements).filter(
       (rule) => rule.operator === ':~' && !isFalseWhenSettled(rule, facts),
     );
-    if (own.resend === 'never' || lasting.length === 0) return statements;
+    if (own.resend === 'never' || toRepeat.length === 0) return statements;
     const path = ['roles', role, 'resend'];
     const periodMs = own.resend && readExpression(own.resend, { wiring, path, diagnostics });
     const timer = this.#newRelation('resend');
     const repeated = statements.flatMap((rule): readonly Statement[] => {
-      if (rule.kind !== 'rule' || !lasting.includes(rule)) return [rule];
+      if (rule.kind !== 'rule' || !toRepeat.includes(rule)) return [rule];
       if (own.resend === undefined) {
         diagnostics.push(report('DD0020', rule.origin, { name: rule.relation, role, timer }));
       }

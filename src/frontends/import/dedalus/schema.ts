@@ -172,9 +172,8 @@ export class Schema {
       const columns =
         this.tableOf(name, sent?.name ?? renamed(declaration.relation))?.columns ?? [];
       const tuples = tupleTypesIn(declaration.sink, declaration.source);
-      for (const [index, rust] of tuples
-        .find(({ length }) => length === columns.length)
-        ?.entries() ?? []) {
+      const rustTypes = tuples.find(({ length }) => length === columns.length) ?? [];
+      for (const [index, rust] of rustTypes.entries()) {
         unify(at(columns, index).type, parseType(typeFromRust(rust), [], true));
       }
     }

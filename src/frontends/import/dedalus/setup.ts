@@ -73,26 +73,23 @@ export class Setup {
     const source = /^(?:repeat_iter\w*|source_iter)\(/.exec(this.#code)?.[0];
     const items = source === undefined ? this.#code : bracketed(this.#code, source.length - 1);
     const rest = source === undefined ? '' : this.#code.slice(source.length + items.length + 1);
+    // Only `persist`, and a `map` that wraps each item in a tuple, may follow the source.
     if (!/^(->(map\(\|(\w+)\|\(\3,\)\)|persist(::<[^>]*>)?\(\)))*$/.test(rest)) return UNKNOWN;
     const name = simplify(items);
     const list = simplify(this.#bindings.get(name) ?? name);
     const port = /^\w+\.keys$/.test(list) ? this.#portOf(list) : undefined;
     if (port !== undefined) return `members ${names.roleAt(port)}`;
-    const loop =
-      /^\w+$/.test(name) &&
-      new RegExp(String.raw`for (\w+) in 0\.\.([^{]+)\{${name}\.push\(([^;]*)\);\}`).exec(
-        this.#file,
-      );
+    const pushLoop = String.raw`for (\w+) in 0\.\.([^{]+)\{${name}\.push\(([^;]*)\);\}`;
+    const loop = /^\w+$/.test(name) && new RegExp(pushLoop).exec(this.#file);
     if (loop) {
       const [, index = '', limit = '', value = ''] = loop;
       return `${this.#value(value, names, [index])} for ${index} < ${this.#value(limit, names)}`;
     }
     if (!/^(vec!)?\[/.test(list)) return UNKNOWN;
-    const rows = splitList(bracketed(list, list.indexOf('['))).map((row) =>
-      (row.startsWith('(') ? splitList(bracketed(row, 0)) : [row]).map((cell) =>
-        this.#value(cell, names),
-      ),
-    );
+    const rows = splitList(bracketed(list, list.indexOf('['))).map((row) => {
+      const cells = row.startsWith('(') ? splitList(bracketed(row, 0)) : [row];
+      return cells.map((cell) => this.#value(cell, names));
+    });
     return rows.length === 1 && rows[0]?.length === 1 ? rows.flat().join('') : rows;
   }
 
@@ -100,8 +97,9 @@ export class Setup {
   #value(rust: string, names: Names, variables: readonly string[] = [], depth = 0): string {
     const code = simplify(rust);
     const term = /[a-z_]\w*(?:\.\w+)*(?:\(\))?/g;
-    if (depth > 8 || !/^[\d+\-*/%()]*$/.test(code.replace(term, '')) || /\w\([^)]/.test(code))
-      return UNKNOWN;
+    const isArithmetic = /^[\d+\-*/%()]*$/.test(code.replace(term, ''));
+    const callsWithArguments = /\w\([^)]/.test(code);
+    if (depth > 8 || !isArithmetic || callsWithArguments) return UNKNOWN;
     const text = code.replace(/[+\-*/%]/g, ' $& ').replace(term, (name) => {
       if (variables.includes(name)) return name;
       const port = name.endsWith('.len()') ? this.#portOf(name) : undefined;

@@ -80,24 +80,21 @@ export function translateProgram(
   const files = [...new Set(programs.map(({ source }) => fileName(source)))];
   const blank: Fragment = { text: '' };
   const workload = linesAt(wiring, ['workload'], wiring.workload);
+  const roleBlocks = Object.entries(wiring.roles).flatMap(([name, { size }]): Fragment[] => {
+    const header = `role ${name}${size === undefined ? '' : `[${size}]`}`;
+    const origin = wiring.keyAt(['roles', name]);
+    const role = roles.find((each) => each.name === name);
+    if (role === undefined) return [blank, { text: `${header} external`, origin }];
+    const body = printRole(role, schema, surroundings);
+    return [blank, { text: `${header} {`, origin }, ...body, { text: '}' }];
+  });
   const fragments = [
     { text: `// Imported from Dedalus: ${files.join(', ')}.` },
     blank,
     ...[...definitions].map(([name, each]) => ({ ...each, text: `param ${name} = ${each.text}` })),
     blank,
     ...linesAt(wiring, ['declare'], wiring.declare),
-    ...Object.entries(wiring.roles).flatMap(([name, { size }]): readonly Fragment[] => {
-      const header = `role ${name}${size === undefined ? '' : `[${size}]`}`;
-      const origin = wiring.keyAt(['roles', name]);
-      const role = roles.find((each) => each.name === name);
-      if (role === undefined) return [blank, { text: `${header} external`, origin }];
-      return [
-        blank,
-        { text: `${header} {`, origin },
-        ...printRole(role, schema, surroundings),
-        { text: '}' },
-      ];
-    }),
+    ...roleBlocks,
     blank,
     ...channels.map((channel) => printChannel(channel, schema)),
     blank,
@@ -120,7 +117,8 @@ function readRoles(
   for (const [name, { external, file, block, rules }] of Object.entries(wiring.roles)) {
     const path = ['roles', name];
     const texts: Origin[] = [];
-    if (external === (file !== undefined || rules !== undefined)) {
+    const hasProgram = file !== undefined || rules !== undefined;
+    if (external === hasProgram) {
       const problem = `the role \`${name}\` must either be external or have a program`;
       const help = ['write `external: true`, or else `file`, `rules` or both'];
       diagnostics.push(report('DD0010', wiring.keyAt(path), { problem, help }));
@@ -129,8 +127,8 @@ function readRoles(
       const blocks = programs.filter(
         ({ source }) => source.name === file || fileName(source) === file,
       );
-      const program =
-        block === undefined && blocks.length > 1 ? undefined : blocks[Number(block ?? 1) - 1];
+      const isAmbiguous = block === undefined && blocks.length > 1;
+      const program = isAmbiguous ? undefined : blocks[Number(block ?? 1) - 1];
       const origin = wiring.valueAt([...path, 'file']);
       if (program !== undefined) texts.push(program);
       else if (blocks.length === 0) {
@@ -153,11 +151,8 @@ function readRoles(
     }
     const parsed = texts.map(parseDedalus);
     diagnostics.push(...parsed.flatMap((each) => (each.kind === 'err' ? each.error : [])));
-    if (!external)
-      roles.set(
-        name,
-        parsed.flatMap((each) => (each.kind === 'ok' ? each.value : [])),
-      );
+    const items = parsed.flatMap((each) => (each.kind === 'ok' ? each.value : []));
+    if (!external) roles.set(name, items);
     for (const text of texts) unused.delete(text);
   }
   if (roles.size === 0) {
@@ -211,10 +206,8 @@ function nameConstants(
     // In a workload, `id` must keep its meaning.
     const taken = new Set([...declared, ...definitions.keys(), 'id']);
     const name = definitions.get(relation)?.text === text ? relation : unusedName(relation, taken);
-    definitions.set(name, {
-      text,
-      origin: wiring.valueAt(['roles', role.name, 'inputs', relation]),
-    });
+    const origin = wiring.valueAt(['roles', role.name, 'inputs', relation]);
+    definitions.set(name, { text, origin });
     inputs.set(relation, { kind: 'always', rows: [[{ kind: 'parameter', name }]] });
   }
   return { ...role, inputs };
