@@ -55,6 +55,10 @@ interface Site extends Write {
 /** One component of a lattice element, with an expression for each site. */
 type Column = readonly Typed[];
 
+function hasSameKeys(a: Pick<Cell, 'keys'>, b: Pick<Cell, 'keys'>): boolean {
+  return a.keys.join() === b.keys.join();
+}
+
 export function* candidates(spec: Specification, cell: Cell): Generator<Candidate> {
   yield* ungated(spec, cell, [0, 1, 2, 3]);
   // A write may count only if another update has set a flag, as when only members can be removed.
@@ -62,19 +66,13 @@ export function* candidates(spec: Specification, cell: Cell): Generator<Candidat
     writes.filter((write) => write.cell === cell.name).flatMap(({ guard }) => cellsRead(guard)),
   );
   for (const flag of spec.cells) {
-    const setters = sitesOf(spec, flag, withoutState).filter(
-      ({ value }) => constantOf(value) === true,
-    );
-    if (!tested.includes(flag.name) || `${flag.keys}` !== `${cell.keys}` || setters.length === 0)
-      continue;
+    if (!tested.includes(flag.name) || !hasSameKeys(flag, cell)) continue;
+    const sites = sitesOf(spec, flag, withoutState);
+    const setters = sites.filter(({ value }) => constantOf(value) === true);
+    if (setters.length === 0) continue;
     const deltas = setters.map((site) => deltaOf(site, TRUE));
-    const gate: Summary = {
-      name: `${cell.name}.allowed`,
-      keys: cell.keys,
-      merge: 'max',
-      type: BOOL,
-      deltas,
-    };
+    const name = `${cell.name}.allowed`;
+    const gate: Summary = { name, keys: cell.keys, merge: 'max', type: BOOL, deltas };
     const isOpen = nth(readings(flag, [gate]), 0);
     for (const inner of ungated(spec, cell, [0])) {
       yield {
@@ -92,7 +90,7 @@ function* ungated(
   depths: readonly number[],
 ): Generator<Candidate> {
   const keys = keyVariables(cell.keys);
-  const sizes = spec.cells.filter((each) => each.counts && `${each.keys}` === `${cell.keys}`);
+  const sizes = spec.cells.filter((each) => each.counts && hasSameKeys(each, cell));
   yield {
     summaries: [],
     readings: [cell.initial, ...sizes.map(({ name }) => call(name, ...keys))],
@@ -214,13 +212,10 @@ function* sumsSinceAssignment(
     return;
   const time = variable(sorted.clock);
   const position = ({ method }: Site) => [time, int(sorted.ranking.indexOf(method.name))];
+  // An assignment is kept as its time, its rank and its value.
+  const triple: Type = { kind: 'tuple', items: [INT, INT, INT] };
   const assigned = byKeyCount(
-    {
-      name: cell.name,
-      keys: cell.keys,
-      merge: 'max',
-      type: { kind: 'tuple', items: [INT, INT, INT] },
-    },
+    { name: cell.name, keys: cell.keys, merge: 'max', type: triple },
     absolute.map((site) => deltaOf(site, tuple([...position(site), site.value]))),
   );
   const added: Summary = {
@@ -278,7 +273,7 @@ function scores(spec: Specification, cell: Cell, sites: readonly Site[]): readon
     return initially(spec.cells, valueAfter(unconditional, name, keys));
   };
   const written = spec.cells
-    .filter((other) => other !== cell && !other.counts && `${other.keys}` === `${cell.keys}`)
+    .filter((other) => other !== cell && !other.counts && hasSameKeys(other, cell))
     .map(({ name, type }) => sites.map((site) => ({ term: valueWritten(site, name), type })));
   const ascending = informative([...shared, ...written]);
   const descending = ascending.filter((column) => column[0]?.type !== 'string').map(reversed);
@@ -320,14 +315,13 @@ function tieBreakers(
   return [[], [time], [time, rank], [time, rank, ...args], [time, reversed(rank), ...args]];
 }
 
+/** Returns all sequences of `length` distinct items. */
 function sequences<T>(items: readonly T[], length: number): readonly (readonly T[])[] {
   if (length === 0) return [[]];
-  return items.flatMap((item) =>
-    sequences(
-      items.filter((other) => other !== item),
-      length - 1,
-    ).map((rest) => [item, ...rest]),
-  );
+  return items.flatMap((item) => {
+    const others = items.filter((other) => other !== item);
+    return sequences(others, length - 1).map((rest) => [item, ...rest]);
+  });
 }
 
 /** Drops the columns that are constant or repeat an earlier one. */
@@ -388,7 +382,7 @@ export function readings(
   cell: Cell,
   [summary, ...others]: readonly Summary[],
 ): readonly Expression[] {
-  if (summary === undefined || `${summary.keys}` !== `${cell.keys}`) return [];
+  if (summary === undefined || !hasSameKeys(summary, cell)) return [];
   const list = ({ name, keys }: Summary): Expression => lookup(name, keyVariables(keys));
   if (summary.merge === 'sum') return [list(summary)];
   const { type, deltas } = summary;
@@ -402,14 +396,13 @@ export function readings(
   );
   const values = components(element(summary), type).flatMap((part, at) => {
     if (part.type === cell.type) {
-      return [part, ...(part.type === 'string' ? [] : reversed([part]))].map(({ term }) => term);
+      const variants = part.type === 'string' ? [part] : [part, ...reversed([part])];
+      return variants.map(({ term }) => term);
     }
-    const tags = deltas
-      .map(({ value }) => nth(components(value, type), at).term)
-      .filter(isConstant);
-    return cell.type === 'bool' && part.type === 'int'
-      ? tags.map((tag) => binary('==', part.term, tag))
-      : [];
+    if (cell.type !== 'bool' || part.type !== 'int') return [];
+    // A flag may say which update won, if each update writes its own constant into this part.
+    const written = deltas.map(({ value }) => nth(components(value, type), at).term);
+    return written.filter(isConstant).map((tag) => binary('==', part.term, tag));
   });
   return distinctExpressions([
     ...(cell.type === 'bool' ? [isCurrent] : []),

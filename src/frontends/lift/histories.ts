@@ -103,43 +103,38 @@ export function* samples(model: ClassModel, count: number): Generator<Sample> {
   const updates = updatesOf(model);
   const constants = constantsOf(model);
   const numbers = constants.filter((value) => typeof value === 'number');
-  const ints = [
-    ...new Set([-3, -2, -1, 0, 1, 2, 3, 7, ...numbers.flatMap((n) => [n - 1, n, n + 1])]),
-  ];
-  const strings = [
-    ...new Set(['', 'a', 'b', 'c', ...constants.filter((value) => typeof value === 'string')]),
-  ];
+  const nearConstants = numbers.flatMap((n) => [n - 1, n, n + 1]);
+  const ints = [...new Set([-3, -2, -1, 0, 1, 2, 3, 7, ...nearConstants])];
+  const texts = constants.filter((value) => typeof value === 'string');
+  const strings = [...new Set(['', 'a', 'b', 'c', ...texts])];
   const drawing =
     (int: readonly number[], string: readonly string[]): Sample['draw'] =>
     (methods) => {
       const domain: Record<ScalarType, readonly Scalar[]> = { int, string, bool: [false, true] };
       const method = prng.pick(methods);
-      return {
-        method,
-        args: new Map(method.parameters.map(({ name, type }) => [name, prng.pick(domain[type])])),
-      };
+      const args = new Map(
+        method.parameters.map(({ name, type }) => [name, prng.pick(domain[type])]),
+      );
+      return { method, args };
     };
+  const drawSimple = drawing([1, 2], ['a', 'b']);
+  const anyOf = <T>(values: readonly T[], size: number) => prng.shuffle(values).slice(0, size);
   for (let at = 0; at < count; at++) {
-    const stage = Math.floor((10 * at) / count);
-    const draw =
-      stage < 3
-        ? drawing([1, 2], ['a', 'b'])
-        : drawing(
-            prng.shuffle(ints).slice(0, 2 + (at % 3)),
-            prng.shuffle(strings).slice(0, 2 + (at % 2)),
-          );
-    yield {
-      draw,
-      history: Array.from({ length: stage < 3 ? stage : stage - 3 }, () => draw(updates)),
-    };
+    // The first three tenths have 0 to 2 simple calls. The other seven have 0 to 6 calls.
+    const tenth = Math.floor((10 * at) / count);
+    const isSimple = tenth < 3;
+    const length = isSimple ? tenth : tenth - 3;
+    const draw = isSimple
+      ? drawSimple
+      : drawing(anyOf(ints, 2 + (at % 3)), anyOf(strings, 2 + (at % 2)));
+    yield { draw, history: Array.from({ length }, () => draw(updates)) };
   }
   for (const length of ints.filter((n) => n > 1 && n <= longHistoryMax)) {
     for (const method of updates) {
       const distinct = Array.from({ length }, (_, at) => drawing([at + 3], [`x${at}`])([method]));
       const repeated = distinct.map(() => drawing([1], ['a'])([method]));
       for (let round = 0; round < 16; round++) {
-        const draw = drawing([1, 2], ['a', 'b']);
-        yield { history: round % 2 ? distinct : repeated, draw };
+        yield { history: round % 2 ? distinct : repeated, draw: drawSimple };
       }
     }
   }

@@ -170,11 +170,8 @@ async function explain(
   const rankings = a === b ? [] : [`${a} < ${b}`, `${b} < ${a}`];
   let timed: Refused['orders'] = [];
   for (const clock of possibleClocks(model)) {
-    timed = await workingOrders(
-      model,
-      a === b ? [clock] : rankings.map((each) => `${clock}, ${each}`),
-      solver,
-    );
+    const orders = a === b ? [clock] : rankings.map((each) => `${clock}, ${each}`);
+    timed = await workingOrders(model, orders, solver);
     if (timed.length > 0) break;
   }
   // A ranking alone is no remedy for a bound: it would let a withdrawal spend a later deposit.
@@ -189,12 +186,10 @@ async function explain(
   const orders = [...timed, ...(await workingOrders(model, rankings, solver))];
   const conflict = `${pairOf(pair)} do not commute`;
   if (hasOrder) return { ...refuse('not-found', failure), orders };
-  return orders.length === 0
-    ? refuse('not-found', `${conflict}, and no order that was tried helps. ${failure}`, pair)
-    : {
-        ...refuse('needs-order', `${conflict}, so replicas must agree on which comes last.`, pair),
-        orders,
-      };
+  if (orders.length === 0)
+    return refuse('not-found', `${conflict}, and no order that was tried helps. ${failure}`, pair);
+  const reason = `${conflict}, so replicas must agree on which comes last.`;
+  return { ...refuse('needs-order', reason, pair), orders };
 }
 
 function pairOf({ methods: [a, b] }: Conflict): string {

@@ -20,11 +20,11 @@ export interface Specification extends ClassModel {
 
 /** Parses `time`, `a < b` or `time, a < b`, and gives the timestamp to updates that lack it. */
 export function withOrder(model: ClassModel, text: string): Result<Specification, string> {
-  const match = /^(?:(\w+)(?:,|$))?(\w+(?:<\w+)+)?$/.exec(
-    text.trim().replace(/\s*([,<])\s*/g, '$1'),
-  );
+  const compact = text.trim().replace(/\s*([,<])\s*/g, '$1');
+  const match = /^(?:(\w+)(?:,|$))?(\w+(?:<\w+)+)?$/.exec(compact);
   if (!match?.[0]) return err(`\`${text}\` is not an order`);
-  const [clock, ranked] = [match[1] ?? null, match[2]?.split('<') ?? []];
+  const clock = match[1] ?? null;
+  const ranked = match[2]?.split('<') ?? [];
   const updates = updatesOf(model);
   const names = updates.map(({ name }) => name);
   const unknown = ranked.find((name) => !names.includes(name));
@@ -36,12 +36,11 @@ export function withOrder(model: ClassModel, text: string): Result<Specification
     return err(`no update has a parameter \`${clock}\``);
   }
   if (clocks.some(({ type }) => type !== 'int')) return err(`\`${clock}\` is not a number`);
-  const methods = model.methods.map(
-    (method): Method =>
-      clock === null || !updates.includes(method) || method.parameters.some(isClock)
-        ? method
-        : { ...method, parameters: [...method.parameters, { name: clock, type: 'int' }] },
-  );
+  const methods = model.methods.map((method): Method => {
+    if (clock === null || !updates.includes(method) || method.parameters.some(isClock))
+      return method;
+    return { ...method, parameters: [...method.parameters, { name: clock, type: 'int' }] };
+  });
   const ranking = [...names.filter((name) => !ranked.includes(name)), ...ranked];
   return ok({ ...model, methods, sorted: { clock, ranking } });
 }
@@ -62,8 +61,9 @@ export function aligned(lists: readonly (readonly Parameter[])[]): readonly (rea
   const rows = lists.map((list) => {
     const row: Expression[] = [];
     for (const { name, type } of list) {
-      const at = types.indexOf(type, row.length);
-      row[at < 0 ? types.push(type) - 1 : at] = variable(name);
+      // A parameter takes the next column of its type, which is added if there is none.
+      if (!types.includes(type, row.length)) types.push(type);
+      row[types.indexOf(type, row.length)] = variable(name);
     }
     return row;
   });

@@ -21,23 +21,22 @@ export function afterRepeating(
     ...termsOf(call.method).flatMap(subterms).flatMap(fixedInPhase),
     ...call.method.writes.flatMap(({ keys }) => keys),
   ];
-  const changes = (from: State) =>
-    from
-      .after(call)
-      .entries.slice(from.entries.length)
-      .map((entry) => {
-        const old = from.read(entry.cell, entry.keys);
-        return {
-          ...entry,
-          step: typeof old === 'number' ? Number(entry.value) - old : compareData(entry.value, old),
-        };
-      });
+  /** Returns the writes of the next call. `step` is the amount by which each changes its cell. */
+  const changes = (from: State) => {
+    const written = from.after(call).entries.slice(from.entries.length);
+    return written.map(({ cell, keys, value }) => {
+      const old = from.read(cell, keys);
+      const step = typeof old === 'number' ? Number(value) - old : compareData(value, old);
+      return { cell, keys, value, step };
+    });
+  };
   const behaviour = (from: State): string =>
     JSON.stringify([
       fixed.map((term) => from.evaluate(term, call.args)),
       changes(from).map(({ step }) => step),
     ]);
-  let [state, left] = [new State(model), times];
+  let state = new State(model);
+  let left = times;
   for (let phase = 0; phase < phasesMax && left > 0; phase++) {
     const { entries } = state;
     const first = changes(state);
@@ -51,13 +50,15 @@ export function afterRepeating(
         })),
       ]);
     const isLinear = first.every(({ value, step }) => typeof value === 'number' || step === 0);
-    let [low, high] = [1, isLinear ? left : 1];
+    let low = 1;
+    let high = isLinear ? left : 1;
     while (low < high) {
       const middle = low + Math.ceil((high - low) / 2);
       if (behaviour(after(middle - 1)) === expected) low = middle;
       else high = middle - 1;
     }
-    [state, left] = [after(low), left - low];
+    state = after(low);
+    left -= low;
   }
   const overflows = state.entries.some(
     ({ value }) => typeof value === 'number' && !Number.isSafeInteger(value),

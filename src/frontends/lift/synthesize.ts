@@ -171,13 +171,8 @@ function share(choices: Map<Cell, Choice>): void {
     for (const summaries of kept) {
       if (summaries === dropped) continue;
       const moved = users.flatMap(([cell, choice]) => {
-        const value = fitting(
-          {
-            summaries,
-            readings: summaries.flatMap((_, at) => readings(cell, summaries.slice(at))),
-          },
-          choice.examples,
-        );
+        const possible = summaries.flatMap((_, at) => readings(cell, summaries.slice(at)));
+        const value = fitting({ summaries, readings: possible }, choice.examples);
         return value === undefined ? [] : [{ cell, choice: { ...choice, summaries, value } }];
       });
       if (moved.length < users.length) continue;

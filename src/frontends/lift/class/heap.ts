@@ -271,7 +271,8 @@ export class Heap {
     if (!this.decide(binary('>', this.size(array), int(0)))) return undefined;
     const place = placeOf(array);
     const isLast = side === '.end';
-    const element = elementOf(array, binary('-', this.read(place, side), int(Number(isLast))));
+    // `.start` is the position of the first element, and `.end` is the one after the last.
+    const element = elementOf(array, binary('-', this.read(place, side), int(isLast ? 1 : 0)));
     const value = this.load(element);
     this.reset(element);
     this.#increase(place, side, int(isLast ? -1 : 1));

@@ -54,6 +54,15 @@ export function hasModifier(node: ts.Declaration, flags: ts.ModifierFlags): bool
   return (ts.getCombinedModifierFlags(node) & flags) !== 0;
 }
 
+export function isStatic(node: ts.Declaration): boolean {
+  return hasModifier(node, ts.ModifierFlags.Static);
+}
+
+function constantsIn({ statements }: ts.SourceFile): readonly ts.VariableDeclaration[] {
+  const lists = statements.filter(ts.isVariableStatement).map((each) => each.declarationList);
+  return lists.flatMap((list) => (list.flags & ts.NodeFlags.Const ? list.declarations : []));
+}
+
 export class Interpreter {
   /** The operands of arithmetic on this path, which must be finite. */
   readonly operands: { readonly term: Expression; readonly node: ts.Node }[] = [];
@@ -71,12 +80,8 @@ export class Interpreter {
   /** Calls a method, accessor, constructor or function. */
   invoke(callee: ts.FunctionLikeDeclaration, args: readonly Value[]): Value {
     const { body } = callee;
-    if (
-      !body ||
-      !ts.isBlock(body) ||
-      callee.asteriskToken ||
-      hasModifier(callee, ts.ModifierFlags.Async)
-    ) {
+    const canSuspend = callee.asteriskToken || hasModifier(callee, ts.ModifierFlags.Async);
+    if (!body || !ts.isBlock(body) || canSuspend) {
       throw outside(callee, 'write a synchronous method with a body');
     }
     const scope = [new Map<string, Value>()];
@@ -151,11 +156,8 @@ export class Interpreter {
         this.#declare(name, initializer && this.value(initializer, scope), scope);
       }
     } else if (ts.isIterationStatement(node, false)) {
-      throw new Unsupported(
-        'a loop cannot be lifted',
-        'keep its result in a field that each update maintains',
-        node,
-      );
+      const help = 'keep its result in a field that each update maintains';
+      throw new Unsupported('a loop cannot be lifted', help, node);
     } else if (!ts.isEmptyStatement(node)) {
       throw outside(node, 'use `const`, `let`, `if`, `switch`, `return`, `throw` and assignments');
     }
@@ -247,14 +249,8 @@ export class Interpreter {
   /** Evaluates a constant of the file, or a static field. */
   #constant(node: ts.Expression): Value {
     const declarations = ts.isIdentifier(node)
-      ? node
-          .getSourceFile()
-          .statements.filter(ts.isVariableStatement)
-          .filter(({ declarationList }) => declarationList.flags & ts.NodeFlags.Const)
-          .flatMap(({ declarationList }) => declarationList.declarations)
-      : this.#class.members
-          .filter(ts.isPropertyDeclaration)
-          .filter((each) => hasModifier(each, ts.ModifierFlags.Static));
+      ? constantsIn(node.getSourceFile())
+      : this.#class.members.filter(ts.isPropertyDeclaration).filter(isStatic);
     const name = node.getText().split('.').at(-1);
     const initializer = declarations.find((each) => each.name.getText() === name)?.initializer;
     if (initializer) return scalar(this.#once(initializer, () => this.value(initializer)));
@@ -270,12 +266,8 @@ export class Interpreter {
     is: (node: ts.Node) => node is T,
   ): T | undefined {
     if (owner !== this.#self) return undefined;
-    return this.#class.members
-      .filter(is)
-      .find(
-        (member) =>
-          !hasModifier(member, ts.ModifierFlags.Static) && member.name?.getText() === name,
-      );
+    const members = this.#class.members.filter(is);
+    return members.find((member) => !isStatic(member) && member.name?.getText() === name);
   }
 
   #property(owner: Value, name: string): Value {
@@ -330,8 +322,9 @@ export class Interpreter {
     let left: Value;
     if (operator !== '') left = target ? target.get() : this.value(node.left, scope);
     if (operator === '??' && left != null) return left;
-    if ((operator === '&&' || operator === '||') && this.#test(left) === (operator === '||')) {
-      return isScalar(left) && left.type === 'bool' ? boolean(literal(operator === '||')) : left;
+    const shortCircuitsOn = operator === '||';
+    if ((operator === '&&' || operator === '||') && this.#test(left) === shortCircuitsOn) {
+      return isScalar(left) && left.type === 'bool' ? boolean(literal(shortCircuitsOn)) : left;
     }
     const right = this.value(node.right, scope);
     const result = ['', '??', '&&', '||'].includes(operator)
@@ -399,12 +392,8 @@ export class Interpreter {
     const name = node.expression.getText();
     const of = (arg: ts.Expression): Typed => scalar(this.value(arg, scope), 'int');
     const [only] = node.arguments;
-    if (
-      name === 'Math.floor' &&
-      only &&
-      ts.isBinaryExpression(only) &&
-      only.operatorToken.getText() === '/'
-    ) {
+    const isQuotient = only && ts.isBinaryExpression(only) && only.operatorToken.getText() === '/';
+    if (name === 'Math.floor' && isQuotient) {
       return this.#arithmetic(only, '/', of(only.left), of(only.right));
     }
     const [first, ...rest] = node.arguments.map((arg) => of(arg).term);

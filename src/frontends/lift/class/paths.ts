@@ -55,6 +55,7 @@ export function execute(subject: Subject, body: Body): Behaviour {
       throw new Unsupported(`this method has more than ${pathsMax} paths`, 'split it');
     }
     const taken = path.heap.decisions.map(({ holds }) => holds);
+    // Depth-first search: the next path flips the last decision that was true.
     if (!taken.includes(true)) break;
     script = [...taken.slice(0, taken.lastIndexOf(true)), false];
   }
@@ -108,14 +109,10 @@ function mergeFrom(
 ): Expression | undefined {
   const condition = nth(paths, 0).heap.decisions[depth]?.condition;
   if (condition === undefined) return pick(nth(paths, 0));
-  const [then, otherwise] = [true, false].map((side) =>
-    mergeFrom(
-      depth + 1,
-      paths.filter(({ heap }) => heap.decisions[depth]?.holds === side),
-      pick,
-      cells,
-    ),
-  );
+  const [then, otherwise] = [true, false].map((side) => {
+    const onSide = paths.filter(({ heap }) => heap.decisions[depth]?.holds === side);
+    return mergeFrom(depth + 1, onSide, pick, cells);
+  });
   if (then === undefined || otherwise === undefined) return then ?? otherwise;
   // The cells of an absent entry are zero, so `m.get(k) ?? 0` need not read whether `m` has `k`.
   const ifAbsent = replaceCalls(then, (read) => {
@@ -138,12 +135,10 @@ function writesOf(paths: readonly Path[], merge: Merge): readonly Write[] {
     .map((group): Write => {
       const { cell, keys } = nth(group, 0).write;
       const writers = new Set(group.map(({ path }) => path));
-      const final = ({ heap }: Path): Expression =>
-        valueAfter(
-          heap.writes.filter((write) => write.keys.length <= keys.length),
-          cell,
-          keys,
-        );
+      const final = ({ heap }: Path): Expression => {
+        const covering = heap.writes.filter((write) => write.keys.length <= keys.length);
+        return valueAfter(covering, cell, keys);
+      };
       return {
         cell,
         keys,
@@ -166,6 +161,7 @@ function resultsOf(all: readonly Path[], merge: Merge): Method['results'] {
     if (values.some(([, value]) => value.type !== type)) {
       throw new Unsupported('this method returns values of several types', 'return one type');
     }
+    // A `defined` column says nothing if it holds whenever the method returns, or returns a value.
     const implied = name === 'defined' ? returning : columns.get('defined');
     if (name.startsWith('defined') && values.length === implied?.length) return [];
     const term = merge(({ failure, results }) =>

@@ -24,7 +24,7 @@ import {
 } from '../model.ts';
 import { and, binary, constantOf, infinity, or, subterms } from '../term.ts';
 import { create, Heap, isScalar, type Reference, reference, type Value } from './heap.ts';
-import { hasModifier, Interpreter, located, Thrown } from './interpreter.ts';
+import { hasModifier, Interpreter, isStatic, located, Thrown } from './interpreter.ts';
 import { type Behaviour, execute, type Subject } from './paths.ts';
 import {
   cellsOf,
@@ -52,11 +52,8 @@ export function readClass({ text }: Source): Result<ClassModel, Diagnostic> {
     const file = ts.createSourceFile('class.ts', text, ts.ScriptTarget.Latest, true);
     const [declaration, second] = file.statements.filter(ts.isClassDeclaration);
     if (declaration === undefined || second !== undefined) {
-      throw new Unsupported(
-        'the file must declare exactly one class',
-        'give each class its own file',
-        second,
-      );
+      const help = 'give each class its own file';
+      throw new Unsupported('the file must declare exactly one class', help, second);
     }
     return ok(located(declaration, () => modelOf(declaration)));
   } catch (thrown) {
@@ -67,13 +64,15 @@ export function readClass({ text }: Source): Result<ClassModel, Diagnostic> {
 }
 
 function modelOf(declaration: ts.ClassDeclaration): ClassModel {
-  const foreign =
-    declaration.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword) ??
-    [declaration, ...declaration.members].flatMap(
-      (each: ts.Node) => (ts.canHaveDecorators(each) && ts.getDecorators(each)) || [],
-    )[0];
+  const base = declaration.heritageClauses?.find(
+    ({ token }) => token === ts.SyntaxKind.ExtendsKeyword,
+  );
+  const [decorator] = [declaration, ...declaration.members].flatMap(
+    (each: ts.Node) => (ts.canHaveDecorators(each) && ts.getDecorators(each)) || [],
+  );
+  const foreign = base ?? decorator;
   if (foreign !== undefined) throw outside(foreign, 'write all behaviour in the class itself');
-  const members = declaration.members.filter((each) => !hasModifier(each, ts.ModifierFlags.Static));
+  const members = declaration.members.filter((each) => !isStatic(each));
   const subject = construct(declaration, members);
   const visible = members.filter(
     (each) =>
@@ -120,7 +119,8 @@ function construct(declaration: ts.ClassDeclaration, members: readonly ts.ClassE
     ),
     ...members.filter(ts.isPropertyDeclaration),
   ];
-  const [heap, self] = [new Heap([]), create('record')];
+  const heap = new Heap([]);
+  const self = create('record');
   const interpreter = new Interpreter(heap, declaration, self);
   try {
     for (const { name, initializer } of fields) {
@@ -135,7 +135,8 @@ function construct(declaration: ts.ClassDeclaration, members: readonly ts.ClassE
   const shapes = new Map<string, Shape>();
   const cells = fields.flatMap((field) =>
     located(field, () => {
-      const [name, shape] = [nameOf(field.name), fieldShape(field, self)];
+      const name = nameOf(field.name);
+      const shape = fieldShape(field, self);
       shapes.set(name, shape);
       heap.store({ shape, path: `this.${name}`, keys: [] }, self.fields.get(name), true);
       if (heap.writes.some(({ keys }) => keys.length > 0)) {

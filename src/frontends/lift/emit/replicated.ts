@@ -22,6 +22,7 @@ import {
   clientInterface,
   formatted,
   keyColumns,
+  lastColumn,
   Names,
   namesOf,
   requestChannels,
@@ -48,43 +49,21 @@ export function emitReplicated(spec: Specification, { summaries, couplings }: De
 
   const access = ({ function: name, args }: Call): Access | undefined => {
     const summary = summaryCalled(summaries, name);
-    if (summary !== undefined) {
-      const relation = tableOf(summary).name;
-      return summary.merge === 'sum'
-        ? {
-            kind: 'aggregate',
-            relation,
-            isTimed: summary.isTimed === true,
-            rest: ['from', 'n', 'x'],
-            aggregate: (rest) => `sum<${rest.toReversed().join(', ')}> default 0`,
-          }
-        : {
-            kind: 'aggregate',
-            relation,
-            rest: ['x'],
-            aggregate: ([x]) => `collect<${x}> default []`,
-          };
-    }
+    if (summary !== undefined) return summaryAccess(summary, tableOf(summary).name);
     const size = spec.cells.find((cell) => cell.name === name && cell.counts);
     const coupling = couplings.get(name);
     if (size === undefined) return coupling && atKeys(coupling.value, args);
     const relation = members.get(size) ?? names.fresh(shortName(name.replace(/size$/, 'member')));
     members.set(size, relation);
-    return {
-      kind: 'aggregate',
-      relation,
-      rest: ['x'],
-      aggregate: ([x]) => `count<${x}> default 0`,
-    };
+    return lastColumn(relation, 'count', '0');
   };
 
   const handle = ([method, channel]: [Method, string]): readonly string[] => {
     const clauses = new Clauses(callsIn(channel, method), names, access);
     for (const summary of summaries) {
       const request = summary.merge === 'sum' ? namesOf(requestId) : [];
-      for (const { keys, value, guard } of summary.deltas.filter(
-        (each) => each.method === method.name,
-      )) {
+      const deltas = summary.deltas.filter((each) => each.method === method.name);
+      for (const { keys, value, guard } of deltas) {
         clauses.add(tableOf(summary).name, [...keys, ...request, value], ':-', guard);
       }
     }
@@ -147,6 +126,13 @@ export function emitReplicated(spec: Specification, { summaries, couplings }: De
     }),
   ]);
   return { text, channels, tables, members };
+}
+
+function summaryAccess({ merge, isTimed = false }: Summary, relation: string): Access {
+  if (merge !== 'sum') return lastColumn(relation, 'collect', '[]');
+  // The request is part of what is summed, so that equal amounts all count.
+  const aggregate = (rest: readonly string[]) => `sum<${rest.toReversed().join(', ')}> default 0`;
+  return { kind: 'aggregate', relation, isTimed, rest: ['from', 'n', 'x'], aggregate };
 }
 
 function tableFor(summary: Summary, names: Names): Table {

@@ -1,6 +1,7 @@
 /** What both kinds of generated program share: names, client channels, the workload and lookups. */
 
 import { invariant } from '../../../base/assert.ts';
+import { reachable } from '../../../base/graph.ts';
 import { camelCase, unusedName } from '../../../base/unused-name.ts';
 import { type Expression, variable, variablesOf } from '../../../language/ir/expression.ts';
 import type { Call } from '../../../language/ir/notation.ts';
@@ -39,7 +40,8 @@ export function namesOf(columns: readonly Column[]): readonly string[] {
 }
 
 export function atom(name: string, ...args: readonly (string | Expression)[]): string {
-  return `${name}(${args.map((arg) => (typeof arg === 'string' ? arg : printExpression(arg))).join(', ')})`;
+  const texts = args.map((arg) => (typeof arg === 'string' ? arg : printExpression(arg)));
+  return `${name}(${texts.join(', ')})`;
 }
 
 export function signature(name: string, ...columns: readonly Column[]): string {
@@ -88,6 +90,12 @@ export type Access =
       readonly aggregate: (rest: readonly string[]) => string;
     };
 
+/** Aggregates the one column after the keys. `fallback` is the result if there is no fact. */
+export function lastColumn(relation: string, operation: string, fallback: string): Access {
+  const aggregate = ([column]: readonly string[]) => `${operation}<${column}> default ${fallback}`;
+  return { kind: 'aggregate', relation, rest: ['x'], aggregate };
+}
+
 /** Writes clauses that start from the facts of one relation, and look up the state that they read. */
 export class Clauses {
   readonly lines: string[] = [];
@@ -133,9 +141,7 @@ export class Clauses {
   }
 
   #body(variables: readonly string[]): readonly string[] {
-    const used = new Set(variables);
-    for (const name of used)
-      for (const need of this.#bindings.get(name)?.needs ?? []) used.add(need);
+    const used = reachable(variables, (name) => this.#bindings.get(name)?.needs ?? []);
     return [
       atom(this.#root, ...this.#columns.map((name) => (used.has(name) ? name : '_'))),
       ...[...this.#bindings].filter(([name]) => used.has(name)).map(([, { literal }]) => literal),
@@ -143,10 +149,8 @@ export class Clauses {
   }
 
   #variable(hint: string): string {
-    return unusedName(
-      hint,
-      new Set([...reservedWords, 'replicas', ...this.#columns, ...this.#bindings.keys()]),
-    );
+    const taken = [...reservedWords, 'replicas', ...this.#columns, ...this.#bindings.keys()];
+    return unusedName(hint, new Set(taken));
   }
 
   #resolve(term: Expression): Expression {
@@ -206,11 +210,13 @@ export function clientInterface(
   clock: string | null,
 ): readonly string[] {
   const largest = Math.max(0, ...constantsOf(model).filter((value) => typeof value === 'number'));
+  const bound = Math.min(10 + 2 * largest, 1_000_000);
+  const receiver = role === 'replica' ? 'any replica' : role;
   const commands = [...channels].flatMap(([method, channel]) => {
+    const reply = atom(`${channel}Reply`, 'id', ...method.results.map(() => '_'));
     const variants = [true, false].map((isFirst) => {
-      const args = workloadArguments(method, isFirst, clock, Math.min(10 + 2 * largest, 1_000_000));
-      const reply = atom(`${channel}Reply`, 'id', ...method.results.map(() => '_'));
-      return `issue ${atom(channel, 'me', 'id', ...args)} to ${role === 'replica' ? 'any ' : ''}${role} until ${reply}`;
+      const args = workloadArguments(method, isFirst, clock, bound);
+      return `issue ${atom(channel, 'me', 'id', ...args)} to ${receiver} until ${reply}`;
     });
     return [...new Set(variants)];
   });
@@ -252,16 +258,11 @@ function workloadArguments(
 
 /** A string literal with which a method compares a parameter. Random payloads never equal it. */
 function comparedString(method: Method, parameter: string): string | undefined {
-  const literals = termsOf(method)
-    .flatMap(subterms)
-    .flatMap((term) =>
-      term.kind === 'binary' &&
-      term.right.kind === 'string' &&
-      variablesOf(term.left).includes(parameter)
-        ? [term.right]
-        : [],
-    );
-  return literals.map(printExpression)[0];
+  for (const term of termsOf(method).flatMap(subterms)) {
+    if (term.kind !== 'binary' || term.right.kind !== 'string') continue;
+    if (variablesOf(term.left).includes(parameter)) return printExpression(term.right);
+  }
+  return undefined;
 }
 
 export function formatted(lines: readonly string[]): string {

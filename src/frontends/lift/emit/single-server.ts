@@ -13,6 +13,7 @@ import {
   clientInterface,
   formatted,
   keyColumns,
+  lastColumn,
   Names,
   namesOf,
   requestChannels,
@@ -34,13 +35,7 @@ export function emitSingleServer(model: ClassModel): Service {
 
   const access = ({ function: name }: Call): Access | undefined => {
     if (!relations.has(name)) return undefined;
-    const initial = printExpression(cellNamed(model, name).initial);
-    return {
-      kind: 'aggregate',
-      relation: relationOf(name),
-      rest: ['x'],
-      aggregate: ([x]) => `max<${x}> default ${initial}`,
-    };
+    return lastColumn(relationOf(name), 'max', printExpression(cellNamed(model, name).initial));
   };
 
   const query = (method: Method, channel: string): readonly string[] => {

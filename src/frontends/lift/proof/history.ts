@@ -78,15 +78,12 @@ export class SymbolicHistory extends Encoder {
       const [exact, position] = splitKeys(summary, written);
       return smt.and([equal(exact, wanted), summary.isTimed ? less(since, position) : smt.truth]);
     };
-    return summary.deltas
-      .filter((delta) => delta.method === method.name)
-      .map(
-        (delta): Element => [
-          smt.and([only(of(delta.guard)), matches(delta.keys.map(of))]),
-          of(delta.value),
-        ],
-      )
-      .reduce((a, b) => join(summary, a, b), this.#bottom(summary));
+    const own = summary.deltas.filter((delta) => delta.method === method.name);
+    const elements = own.map((delta): Element => {
+      const applies = smt.and([only(of(delta.guard)), matches(delta.keys.map(of))]);
+      return [applies, of(delta.value)];
+    });
+    return elements.reduce((a, b) => join(summary, a, b), this.#bottom(summary));
   }
 
   #bottom({ name, type }: Summary): Element {
@@ -156,27 +153,19 @@ export class SymbolicHistory extends Encoder {
     if (summary.merge === 'sum') {
       const total = only(this.unknown(`sum.${summary.name}`, INT, keys));
       const sign = (term: Term): Encoded => [less(zero, term), less(term, zero)];
-      this.facts.push(
-        smt.or([
-          equal(total, zero),
-          some((call) => equal(sign(total), sign(this.#amount(summary, keys, call)))),
-        ]),
+      const hasTermOfSameSign = some((call) =>
+        equal(sign(total), sign(this.#amount(summary, keys, call))),
       );
+      this.facts.push(smt.or([equal(total, zero), hasTermOfSameSign]));
       const falls = some((call) => less(this.#amount(summary, keys, call), zero));
       this.#sums.push({ summary, keys, total, falls });
       return total;
     }
-    const element: Element = [
-      only(this.unknown(`exists.${summary.name}`, BOOL, keys)),
-      this.unknown(`element.${summary.name}`, summary.type, keys),
-    ];
+    const exists = only(this.unknown(`exists.${summary.name}`, BOOL, keys));
+    const element: Element = [exists, this.unknown(`element.${summary.name}`, summary.type, keys)];
     this.#entries.push({ summary, keys, element });
-    this.facts.push(
-      smt.implies(
-        element[0],
-        some((call) => sameElement(element, this.delta(summary, keys, call))),
-      ),
-    );
+    const isSomeDelta = some((call) => sameElement(element, this.delta(summary, keys, call)));
+    this.facts.push(smt.implies(exists, isSomeDelta));
     return element;
   }
 

@@ -35,9 +35,8 @@ class Mismatch extends Error {}
 
 function check(holds: unknown, culprit: Clause | string): asserts holds {
   if (holds) return;
-  throw new Mismatch(
-    `${typeof culprit === 'string' ? culprit : `\`${printClause(culprit)}\``} has an unexpected form`,
-  );
+  const name = typeof culprit === 'string' ? culprit : `\`${printClause(culprit)}\``;
+  throw new Mismatch(`${name} has an unexpected form`);
 }
 
 /** The error names the part of the program that has an unexpected form. */
@@ -48,10 +47,8 @@ export function readBack(emitted: Replicated): Result<Implementation, string> {
     const role = loaded.value.program.roles.find(({ external }) => !external);
     const dense = (text: string): string => text.replace(/\s/g, '');
     const gossip = gossipStatements([...emitted.tables.values()]).join('');
-    check(
-      role && (emitted.tables.size === 0 || dense(emitted.text).includes(`${dense(gossip)}}`)),
-      'the gossip',
-    );
+    const endsInGossip = dense(emitted.text).includes(`${dense(gossip)}}`);
+    check(role && (emitted.tables.size === 0 || endsInGossip), 'the gossip');
     const reader = new Reader(role, emitted);
     return ok({
       summaries: [...emitted.tables].map(([name, table]) => reader.summary(name, table.name)),
@@ -127,7 +124,8 @@ class Reader {
         .filter((clause) => firstAtom(clause)?.relation === channel)
         .map((clause): Delta => {
           const { head, guard } = this.#plain(clause, requestRoot(method, channel));
-          const [keys, value] = [head.slice(0, width), nth(head, head.length - 1)];
+          const keys = head.slice(0, width);
+          const value = nth(head, head.length - 1);
           const isStateless = clause.body.slice(1).every(({ kind }) => kind === 'condition');
           const used = [...keys, value, guard].flatMap(variablesOf);
           check(isStateless && !used.includes('c') && !used.includes('req'), clause);
@@ -139,12 +137,9 @@ class Reader {
     check(clauses.length === deltas.length + 2, `a clause for ${relation}`);
     // The proof gives a call one position in a timed sum.
     const position = ({ keys }: Delta): readonly Expression[] => splitKeys(lattice, keys)[1];
-    check(
-      deltas.every((a) =>
-        deltas.every((b) => a.method !== b.method || same(position(a), position(b))),
-      ),
-      `a position in ${relation}`,
-    );
+    const agree = (a: Delta, b: Delta) => a.method !== b.method || same(position(a), position(b));
+    const hasOnePosition = deltas.every((a) => deltas.every((b) => agree(a, b)));
+    check(hasOnePosition, `a position in ${relation}`);
     return { name, ...lattice, deltas };
   }
 
@@ -152,10 +147,8 @@ class Reader {
     let clause = this.#only(`${channel}Reply`);
     const [stored, ...more] = clause.body;
     if (method.writes.length > 0) {
-      check(
-        stored?.kind === 'stable' && more.length === 0 && same(stored.atom.args, headOf(clause)),
-        clause,
-      );
+      check(stored?.kind === 'stable' && more.length === 0, clause);
+      check(same(stored.atom.args, headOf(clause)), clause);
       clause = this.#only(stored.atom.relation);
     }
     const { head, guard } = this.#plain(clause, requestRoot(method, channel));
@@ -187,10 +180,8 @@ class Reader {
     const { merge, type } = mergeOf(last.lattice);
     const isSum = types.at(-2)?.kind === 'id' && merge === 'max';
     const keys = (isSum ? types.slice(0, -2) : types).map(({ kind }) => kind as ScalarType);
-    check(
-      keys.every((kind) => ['int', 'bool', 'string'].includes(kind)),
-      `a key of ${relation}`,
-    );
+    const hasScalarKeys = keys.every((kind) => ['int', 'bool', 'string'].includes(kind));
+    check(hasScalarKeys, `a key of ${relation}`);
     const isTimed = isSum && declared.columns.at(-4)?.name === 'rank';
     return { keys, merge: isSum ? 'sum' : merge, type, isTimed };
   }
@@ -210,10 +201,8 @@ class Reader {
   }
 
   #plain(clause: Clause, root: Root): { head: readonly Expression[]; guard: Expression } {
-    check(
-      clause.head.args.every(({ kind }) => kind === 'plain'),
-      clause,
-    );
+    const isPlain = clause.head.args.every(({ kind }) => kind === 'plain');
+    check(isPlain, clause);
     const { bound, guard } = this.#unfold(clause, clause.body, root);
     return { head: headOf(clause).map((term) => substitute(term, bound)), guard };
   }
@@ -248,21 +237,15 @@ class Reader {
     const last = clause.body.at(-1);
     const filter = last?.kind === 'condition' ? last.expression : undefined;
     const body = filter ? clause.body.slice(0, -1) : clause.body;
-    const [result, source] = [clause.head.args.at(-1), body.at(-1)];
-    check(
-      clause.kind === 'now' &&
-        result?.kind === 'aggregate' &&
-        result.fallback &&
-        source?.kind === 'atom',
-      clause,
-    );
+    const result = clause.head.args.at(-1);
+    const source = body.at(-1);
+    check(clause.kind === 'now' && source?.kind === 'atom', clause);
+    check(result?.kind === 'aggregate' && result.fallback, clause);
     const { bound, guard } = this.#unfold(clause, body.slice(0, -1), root);
     const groups = this.#unfold(clause, [{ kind: 'atom', atom: result.fallback.over }], root);
-    check(
-      constantOf(guard) === true &&
-        [bound, groups.bound].every((each) => isIdentity(headOf(clause), each, root)),
-      clause,
-    );
+    check(constantOf(guard) === true, clause);
+    check(isIdentity(headOf(clause), bound, root), clause);
+    check(isIdentity(headOf(clause), groups.bound, root), clause);
 
     const { relation, args } = source.atom;
     const summary = this.#summaryIn(relation);
@@ -272,27 +255,18 @@ class Reader {
     const [exact, position] = splitKeys(lattice ?? {}, args.slice(0, -rest.length));
     const since =
       filter?.kind === 'binary' && filter.right.kind === 'tuple' ? filter.right.items : [];
-    check(
-      same(
-        filter ? [filter] : [],
-        lattice?.isTimed ? [binary('>', tuple(position), tuple(since))] : [],
-      ),
-      clause,
-    );
+    // Only a timed sum has a filter, which keeps the entries after a position.
+    const expectedFilters = lattice?.isTimed ? [binary('>', tuple(position), tuple(since))] : [];
+    check(same(filter ? [filter] : [], expectedFilters), clause);
+    // The keys are bound, and each other column is a free variable of its own.
     const keys = [...exact, ...since];
+    const isBound = (key: Expression): boolean =>
+      key.kind !== 'wildcard' && variablesOf(key).every((name) => bound.has(name));
     const free = [...position, ...rest].flatMap((arg) =>
       arg.kind === 'variable' && !bound.has(arg.name) ? [arg.name] : [],
     );
-    check(
-      new Set(free).size === position.length + rest.length && same(result.of, rest.toReversed()),
-      clause,
-    );
-    check(
-      keys.every(
-        (key) => key.kind !== 'wildcard' && variablesOf(key).every((name) => bound.has(name)),
-      ),
-      clause,
-    );
+    check(keys.every(isBound) && new Set(free).size === position.length + rest.length, clause);
+    check(same(result.of, rest.toReversed()), clause);
     let expected = summary === undefined ? 'count 0' : 'collect []';
     if (isSum) expected = 'sum 0';
     check(`${result.aggregate} ${printExpression(result.fallback.value)}` === expected, clause);
@@ -309,11 +283,7 @@ function isIdentity(
   bound: ReadonlyMap<string, Expression>,
   root: Root,
 ): boolean {
-  return (
-    terms.flatMap(variablesOf).every((name) => bound.has(name)) &&
-    same(
-      terms.map((term) => substitute(term, bound)),
-      root.identity,
-    )
-  );
+  if (!terms.flatMap(variablesOf).every((name) => bound.has(name))) return false;
+  const values = terms.map((term) => substitute(term, bound));
+  return same(values, root.identity);
 }
