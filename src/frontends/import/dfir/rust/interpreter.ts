@@ -546,7 +546,7 @@ export class Interpreter {
     const context = this.#context;
     const name = lastName(child(node, 'macro'));
     const tokens = operand(node, 1);
-    // The grammar leaves the arguments of a macro as tokens, so they are parsed again as a constant.
+    // The grammar leaves the arguments of a macro as tokens, so they are parsed as a constant.
     const parsed = (start: number, prefix: string, suffix: string): Node => {
       const span = { start, end: tokens.span.end - 1 };
       const opening = `const C:T=${prefix}`;
