@@ -93,11 +93,8 @@ export function wantedInputs(
         const next = extendedBy(node, known, each, candidate);
         return next !== null && wanted.helps(unifier.rowOf(headRow(clause.head), next.bindings));
       };
-      return wantedInputs(
-        node,
-        { slot: source, row: unifier.rowOf(each.atom.args, known.bindings), helps },
-        seen,
-      );
+      const premise = unifier.rowOf(each.atom.args, known.bindings);
+      return wantedInputs(node, { slot: source, row: premise, helps }, seen);
     });
   });
 }

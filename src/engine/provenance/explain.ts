@@ -74,17 +74,11 @@ function occurrences(derivations: Derivations, { targets }: Query): Occurrence[]
     return nodes.flatMap((each) => {
       const node = run.node(each);
       const slot = defined(node.layout.slotOf.get(name), 'a relation');
-      return at(node.timelines, slot)
-        .find(row, node.always)
-        .map(({ fact, ticks }) => {
-          const tick = at(ticks, 0).from;
-          return {
-            key: keyOfFact([each, fact]),
-            tick,
-            at: at(node.log.ticks, tick).at,
-            derive: () => derivations.held(node, slot, fact, tick),
-          };
-        });
+      return node.find(slot, row).map(({ fact, ticks }) => {
+        const tick = at(ticks, 0).from;
+        const derive = () => derivations.held(node, slot, fact, tick);
+        return { key: keyOfFact([each, fact]), tick, at: at(node.log.ticks, tick).at, derive };
+      });
     });
   });
 }

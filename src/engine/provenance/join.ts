@@ -122,6 +122,7 @@ export function propagate({ unifier }: ReplayedNode, start: Valuation): Valuatio
     for (const literal of rest) {
       if ('atom' in literal) continue;
       const sides = sidesOf(literal);
+      // Each side must match what is known of the other.
       const row = unifier.rowOf(sides, bindings).toReversed();
       if (!unifier.unify(sides, row, bindings))
         return { ...start, bindings, rest, failed: literal };
@@ -165,7 +166,7 @@ function finish(node: ReplayedNode, valuation: Valuation): Valuation {
   let { ticks, rest } = valuation;
   for (const literal of valuation.rest.filter((each) => each.kind === 'negated')) {
     const row = node.unifier.rowOf(literal.atom.args, valuation.bindings);
-    const blockers = at(node.timelines, node.slotOf(literal)).find(row, ticks);
+    const blockers = node.find(node.slotOf(literal), row, ticks);
     const left = blockers.reduce((free, each) => difference(free, each.ticks), ticks);
     if (left.length === 0) return { ...valuation, ticks, rest, failed: literal };
     ticks = left;

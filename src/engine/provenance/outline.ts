@@ -58,29 +58,43 @@ export function outline({ steps }: Explanation, rowsMax: number, root = 0): read
   // The trunk of a missing fact ends at its cause, so that evidence cannot displace the cause.
   const continues = ({ step }: Item): boolean =>
     isObstacle(at(steps, step)) === isObstacle(at(steps, top.step));
-  for (const item of trunk) trunk.push(...premisesOf(item).slice(0, 1).filter(continues));
-  const kept = Math.max(1, Math.floor(rowsMax / 3));
-  const skipped =
-    trunk.length > Math.max(3, rowsMax) ? trunk.splice(kept, trunk.length - 2 * kept).length : 0;
-  if (skipped > 0) at(trunk, kept - 1).skipped = skipped;
-  let room = rowsMax - trunk.length - Math.sign(skipped);
+  for (const item of trunk) {
+    const [first] = premisesOf(item);
+    if (first !== undefined && continues(first)) trunk.push(first);
+  }
+  let room = rowsMax - trunk.length;
+  if (trunk.length > Math.max(3, rowsMax)) {
+    // One row replaces the middle of a long trunk.
+    const kept = Math.max(1, Math.floor(rowsMax / 3));
+    at(trunk, kept - 1).skipped = trunk.splice(kept, trunk.length - 2 * kept).length;
+    room = rowsMax - trunk.length - 1;
+  }
+  return rowsOf(steps, top, addBranches(trunk, premisesOf, room));
+}
+
+/** Links the trunk, and adds up to `room` rows of branches. Returns the steps that it expanded. */
+function addBranches(
+  trunk: readonly Item[],
+  premisesOf: (item: Item) => readonly Item[],
+  room: number,
+): ReadonlySet<number> {
   const opened = new Set(trunk.map(({ step }) => step));
   const branches: Item[] = [];
-  // The trunk's steps take turns, so that one large aggregate cannot use up the room.
-  const sides = trunk.map((item, index) => {
+  // The trunk's steps get branches round-robin, so that one large aggregate cannot use up the room.
+  const queue = trunk.map((item, index) => {
     const premises = trunk.slice(index + 1, index + 2);
-    const waiting = premisesOf(item).slice(premises.length).reverse();
+    const waiting = premisesOf(item).slice(premises.length);
     Object.assign(item, { premises, endsColumn: premises.length === 0, omitted: waiting.length });
     return { item, premises, waiting };
   });
-  for (const turn of sides) {
-    const side = room > 0 ? turn.waiting.pop() : undefined;
-    if (side === undefined) continue;
+  for (const parent of queue) {
+    const branch = room > 0 ? parent.waiting.shift() : undefined;
+    if (branch === undefined) continue;
     room--;
-    turn.premises.push(side);
-    turn.item.omitted = turn.waiting.length;
-    branches.push(side);
-    sides.push(turn);
+    parent.premises.push(branch);
+    parent.item.omitted = parent.waiting.length;
+    branches.push(branch);
+    queue.push(parent);
   }
   for (const item of branches) {
     const premises = premisesOf(item);
@@ -90,7 +104,7 @@ export function outline({ steps }: Explanation, rowsMax: number, root = 0): read
     item.premises = premises;
     branches.push(...premises);
   }
-  return rowsOf(steps, top, opened);
+  return opened;
 }
 
 /** Drops the alternatives that were never possible, or that end at the cause of an earlier one. */
@@ -132,27 +146,21 @@ function rowsOf(
   for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     const { item, ...place } = next;
     if (typeof item === 'number') {
-      rows.push({
-        ...place,
-        step: null,
-        text: `... ${counted(item, 'step')}`,
-        note: '',
-        isFolded: false,
-      });
+      const text = `... ${counted(item, 'step')}`;
+      rows.push({ ...place, step: null, text, note: '', isFolded: false });
       continue;
     }
     const step = at(steps, item.step);
     const isClosed = item.premises === undefined && step.premises.length > 0;
     const isRepeated = isClosed && opened.has(item.step);
+    const notes = [...item.notes];
+    if (isRepeated) notes.push('shown elsewhere');
+    if (step.truncated) notes.push('not explored');
     rows.push({
       ...place,
       step: item.step,
       text: isObstacle(step) ? `no ${step.fact}` : step.fact,
-      note: [
-        ...item.notes,
-        ...(isRepeated ? ['shown elsewhere'] : []),
-        ...(step.truncated ? ['not explored'] : []),
-      ].join(', '),
+      note: notes.join(', '),
       isFolded: (isClosed && !isRepeated) || (item.omitted ?? 0) > 0,
     });
     const others = [...(item.premises ?? [])];

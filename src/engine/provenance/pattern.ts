@@ -49,12 +49,9 @@ export function specificity(row: Row, columns: readonly Pick<Column, 'type'>[]):
   return sum(
     columns.map(({ type }, at) => {
       const pattern = row[at] ?? null;
-      if (type.kind === 'tuple')
-        return specificity(
-          itemsOf(pattern),
-          type.items.map((item) => ({ type: item })),
-        );
-      return Number(pattern !== null && type.kind !== 'id');
+      if (type.kind !== 'tuple') return Number(pattern !== null && type.kind !== 'id');
+      const items = type.items.map((item) => ({ type: item }));
+      return specificity(itemsOf(pattern), items);
     }),
   );
 }
@@ -77,11 +74,15 @@ export function printPattern(pattern: Pattern, type?: Type): string {
   if (isValue(pattern)) return printValue(pattern, type);
   const types = type?.kind === 'tuple' ? type.items : [];
   const length = Math.max(2, types.length, pattern.known.length);
-  return `(${Array.from({ length }, (_, at) => printPattern(pattern.known[at] ?? null, types[at])).join(', ')})`;
+  const items = Array.from({ length }, (_, at) =>
+    printPattern(pattern.known[at] ?? null, types[at]),
+  );
+  return `(${items.join(', ')})`;
 }
 
 export function printRow(name: string, row: Row, columns: readonly Column[]): string {
-  return `${name}(${columns.map(({ type }, at) => printPattern(row[at] ?? null, type)).join(', ')})`;
+  const items = columns.map(({ type }, at) => printPattern(row[at] ?? null, type));
+  return `${name}(${items.join(', ')})`;
 }
 
 /** Evaluates the expressions of one member forwards and, where that is unambiguous, backwards. */
@@ -91,10 +92,8 @@ export class Unifier {
   constructor(program: Program, call: (name: string) => Apply, me: number) {
     this.#compiled = memoized((expression: Expression) => {
       const names = variablesOf(expression);
-      const evaluate = compileExpression(
-        expression,
-        scopeOf(program, (name) => names.indexOf(name), call),
-      );
+      const scope = scopeOf(program, (name) => names.indexOf(name), call);
+      const evaluate = compileExpression(expression, scope);
       return (bindings) => {
         const variables = names.map((name) => bindings.get(name) ?? null);
         if (!variables.every(isValue)) return null;

@@ -62,12 +62,8 @@ export function parseQuery(
   if (tokens.diagnostics.length > 0) return err(tokens.diagnostics);
   const span = { start: at(tokens.starts, 0), end: at(tokens.ends, 0) };
   if (tokens.kinds[0] !== 'name') {
-    return err([
-      queryMessages.report('PV0001', span, {
-        expected: 'the name of a channel or relation',
-        form: 'name@node(..)',
-      }),
-    ]);
+    const expected = 'the name of a channel or relation';
+    return err([queryMessages.report('PV0001', span, { expected, form: 'name@node(..)' })]);
   }
   const { channels, roles } = topology.program;
   const declared: readonly Declared[] = [
@@ -84,11 +80,9 @@ export function parseQuery(
   const name = text.slice(span.start, span.end);
   const targets: Target[] = [];
   const known = [...new Set(declared.map((each) => each.name))];
-  let furthest = queryMessages.report('PV0002', span, {
-    what: 'a channel or relation',
-    name,
-    known,
-  });
+  const what = 'a channel or relation';
+  // If no candidate fits, the error that lies furthest into the text is reported.
+  let furthest = queryMessages.report('PV0002', span, { what, name, known });
   for (const candidate of declared.filter((each) => each.name === name)) {
     try {
       targets.push(new FactParser(text, tokens, { topology, types, declared: candidate }).target());
@@ -130,10 +124,8 @@ class FactParser {
   }
 
   target(): Target {
-    const {
-      topology,
-      declared: { name, columns, role, isChannel },
-    } = this.#scope;
+    const { topology, declared } = this.#scope;
+    const { name, columns, role, isChannel } = declared;
     const all = roleNamed(topology.program, role)?.external
       ? Array.from({ length: topology.members(role) }, (_, member) => ({
           name: `${role}:${member}`,
@@ -158,21 +150,14 @@ class FactParser {
     for (const mark of [':', '/'] as const)
       if (this.#accept(mark)) name += mark + this.#take('int', 'a number');
     const roles = [declared.role, baseRole(topology.program, declared.role)];
-    const chosen = all.filter((node) =>
-      [
-        '_',
-        node.name,
-        `${node.member}`,
-        ...roles.flatMap((role) => [role, `${role}:${node.member}`]),
-      ].includes(name),
-    );
+    const isNamed = ({ name: own, member }: (typeof all)[number]): boolean =>
+      ['_', own, `${member}`].includes(name) ||
+      roles.some((role) => name === role || name === `${role}:${member}`);
+    const chosen = all.filter(isNamed);
     if (chosen.length > 0) return chosen.map((node) => node.name);
     const what = `a node that ${declared.isChannel ? 'receives' : 'has'} \`${declared.name}\``;
-    return this.#unknown(
-      first,
-      what,
-      all.map((node) => node.name),
-    );
+    const known = all.map((node) => node.name);
+    return this.#unknown(first, what, known);
   }
 
   #items(types: readonly Type[]): Row {
@@ -272,11 +257,8 @@ class FactParser {
       return count === 1 ? 0 : this.#fail(expected, first);
     const member = Number(this.#take('int', expected));
     if (member < count) return member;
-    return this.#unknown(
-      first,
-      `a member of \`${role}\` in this run`,
-      Array.from({ length: count }, (_, each) => `${role}:${each}`),
-    );
+    const known = Array.from({ length: count }, (_, each) => `${role}:${each}`);
+    return this.#unknown(first, `a member of \`${role}\` in this run`, known);
   }
 
   /** Reads `Name {field: value, ..}`. Fields that are left out are wildcards. */
@@ -344,12 +326,7 @@ class FactParser {
 
   #unknown(first: number, what: string, known: readonly string[]): never {
     const span = this.#spanFrom(first);
-    throw new Refusal(
-      queryMessages.report('PV0002', span, {
-        what,
-        name: this.#text.slice(span.start, span.end),
-        known,
-      }),
-    );
+    const name = this.#text.slice(span.start, span.end);
+    throw new Refusal(queryMessages.report('PV0002', span, { what, name, known }));
   }
 }

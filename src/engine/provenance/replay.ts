@@ -17,7 +17,7 @@ import type { Topology, TopologyNode } from '../exec/topology.ts';
 import { type Fact, keyOfFact } from '../exec/value.ts';
 import type { InputLog, LoggedMessage, ProcessLog } from '../sim/input-log.ts';
 import { matches, printRow, type Row, Unifier } from './pattern.ts';
-import { type Interval, type Ticks, Timeline } from './timeline.ts';
+import { type Entry, type Interval, type Ticks, Timeline } from './timeline.ts';
 
 export type AtomLiteral = Extract<Literal, { readonly atom: Atom }>;
 
@@ -51,12 +51,8 @@ export class ReplayedRun {
   }
 
   node(name: string): ReplayedNode {
-    return this.#replay(
-      defined(
-        this.topology.nodes.find((each) => each.name === name),
-        'a process',
-      ),
-    );
+    const node = this.topology.nodes.find((each) => each.name === name);
+    return this.#replay(defined(node, 'a process'));
   }
 
   /** Returns the matching messages of a channel, in the order in which they were sent. */
@@ -113,6 +109,15 @@ export class ReplayedNode {
     return slotOfLiteral(this.layout, literal, (each) => constantIn(this.program, each));
   }
 
+  nameOf(slot: number): string {
+    return at(this.layout.names, slot);
+  }
+
+  /** Returns the matching facts that a slot held in one of the ticks. */
+  find(slot: number, row: Row, ticks: Ticks = this.always): readonly Entry[] {
+    return at(this.timelines, slot).find(row, ticks);
+  }
+
   /** Returns the clauses of one kind that derive a slot. */
   clausesOf(slot: number, kind: ClauseKind): readonly Clause[] {
     const name = this.layout.names[slot];
@@ -145,7 +150,7 @@ export class ReplayedNode {
   }
 
   print(slot: number, row: Row): string {
-    return printRow(at(this.layout.names, slot), row, at(this.layout.columns, slot));
+    return printRow(this.nameOf(slot), row, at(this.layout.columns, slot));
   }
 
   /** Returns the fields that locate a step in a tick of this process. */

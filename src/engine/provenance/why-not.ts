@@ -16,17 +16,26 @@ import {
 } from '../../language/ir/clause.ts';
 import { variablesOf } from '../../language/ir/expression.ts';
 import { printLiteral } from '../../language/ir/print/clause.ts';
+import type { Program } from '../../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
 import { type Fact, keyOfFact } from '../exec/value.ts';
 import type { LoggedMessage } from '../sim/input-log.ts';
 import { type Obstacle, rankCauses } from './causes.ts';
 import { canReach, extendedBy, towards, type Wanted, wantedInputs } from './contributions.ts';
 import type { LazyStep } from './explanation.ts';
-import { extensions, firings, fromHead, headRow, printBound, type Valuation } from './join.ts';
+import {
+  extensions,
+  firings,
+  fromHead,
+  headRow,
+  type Match,
+  printBound,
+  type Valuation,
+} from './join.ts';
 import { printPattern, type Row, specificity } from './pattern.ts';
 import type { Query } from './query.ts';
 import type { AtomLiteral, ReplayedNode, ReplayedRun } from './replay.ts';
-import { type Entry, intersection, only, type Ticks } from './timeline.ts';
+import { type Entry, type Interval, intersection, only, type Ticks } from './timeline.ts';
 import type { Derivations } from './why.ts';
 
 /** The most valuations of a clause among which the closest is chosen. */
@@ -55,6 +64,15 @@ interface Attempt {
   readonly row: Row;
   /** The printed head pattern. */
   readonly fact: string;
+}
+
+/** A valuation that ended at an atom, with the slot and the pattern that the atom read. */
+interface DeadEnd {
+  readonly node: ReplayedNode;
+  readonly valuation: Valuation;
+  readonly failed: AtomLiteral;
+  readonly slot: number;
+  readonly row: Row;
 }
 
 type Finding = Omit<Obstacle, 'fact'>;
@@ -102,18 +120,7 @@ class Search {
         const note = `${late.from} sent it at ${printTime(late.at)}, too late for the tick at ${printTime(this.#deadline)}`;
         return [{ kind: 'timing', fact, note, evidence: () => [this.#why.sent(late)] }];
       }
-      const [other] = sent;
-      if (roleNamed(program, from)?.external) {
-        if (program.workload === null) {
-          const note =
-            'the program has no workload, so clients send nothing; add a `workload` block';
-          return [{ kind: 'no-input', fact, note }];
-        }
-        if (other === undefined) return [{ kind: 'no-input', fact, note: 'no client sent it' }];
-        return [
-          { kind: 'underivable', fact, note: `${other.from} sent it to ${other.to} instead` },
-        ];
-      }
+      if (roleNamed(program, from)?.external) return [unrequested(program, fact, sent[0])];
       const member = to === null ? null : Number(/:(\d+)/.exec(to)?.[1] ?? 0);
       const routed = sent.find(({ origin }) => origin?.destination === member);
       if (routed !== undefined)
@@ -131,7 +138,7 @@ class Search {
   /** Explains why a slot held no matching fact in any tick. A clause read it in the `needed` ticks. */
   never(node: ReplayedNode, slot: number, row: Row, needed: Ticks | null = null): Obstacle {
     const kind = node.kindOf(slot);
-    if (kind === 'channel') return this.unread(at(node.layout.names, slot), row, node.name);
+    if (kind === 'channel') return this.unread(node.nameOf(slot), row, node.name);
     const about = { fact: node.print(slot, row), node: node.name };
     const isVague = specificity(row, at(node.layout.columns, slot)) === 0;
     return this.#goal({ ...about, ...(needed && node.at(lastOf(needed))), isVague }, () => {
@@ -142,21 +149,15 @@ class Search {
         return [{ kind: 'underivable', ...about, note: 'the table has no such row' }];
       if (kind === 'relation') return this.#underived(node, slot, row, this.#inTime(node), needed);
       const source = node.sourceOf(slot);
-      const entry = at(node.timelines, source).find(row, node.always).at(-1);
+      const entry = node.find(source, row).at(-1);
       if (entry === undefined)
         return [{ kind: 'premise', ...about, causes: () => [this.never(node, source, row)] }];
       const event = kind === 'stable' ? 'a tick found it on disk' : 'its delay ended';
       const last = lastOf(entry.ticks);
       const end =
         last === lastOf(node.always) ? 'the process took its last tick' : 'the fact was gone';
-      return [
-        {
-          kind: 'timing',
-          ...about,
-          note: `${end} before ${event}`,
-          causes: () => this.#dropped(node, source, entry.fact, last),
-        },
-      ];
+      const causes = () => this.#dropped(node, source, entry.fact, last);
+      return [{ kind: 'timing', ...about, note: `${end} before ${event}`, causes }];
     });
   }
 
@@ -168,15 +169,10 @@ class Search {
     const key = `${this.#deadline} ${about.node} ${about.tick} ${about.fact}`;
     const causes = (): readonly Obstacle[] => {
       const found = find();
-      return found.length > 0
-        ? found
-        : [{ kind: 'underivable', ...about, note: 'no clause can derive it' }];
+      if (found.length > 0) return found;
+      return [{ kind: 'underivable', ...about, note: 'no clause can derive it' }];
     };
-    const goal = this.#goals.get(key) ?? {
-      kind: 'missing',
-      ...about,
-      causes,
-    };
+    const goal = this.#goals.get(key) ?? { kind: 'missing', ...about, causes };
     this.#goals.set(key, goal);
     return goal;
   }
@@ -192,21 +188,20 @@ class Search {
     const fact = node.print(slot, row);
     const attempts = (clauses: readonly Clause[], when: Ticks): readonly Obstacle[] =>
       clauses.flatMap((clause) => this.#attempt({ node, clause, row, fact }, when));
+    // A `:+` clause must fire one tick before the fact is needed.
     const before = ticks !== needed ? ticks : only(lastOf(ticks) - 1);
     const next = node.clausesOf(slot, 'next').filter(({ written }) => written === 'clause');
     const causes = [...attempts(node.clausesOf(slot, 'now'), ticks)];
     if (lastOf(before) >= 0) causes.push(...attempts(next, before));
     const key = node.keyOf(slot, row);
-    const timeline = at(node.timelines, slot);
-    const other = timeline.find(key, needed === null ? ticks : only(lastOf(needed))).at(-1);
+    // A fact with the same key means that a lattice had merged to another value.
+    const other = node.find(slot, key, needed === null ? ticks : only(lastOf(needed))).at(-1);
     if (other === undefined) return causes;
     const tick = lastOf(needed ?? intersection(other.ticks, ticks));
     const deeper = (): readonly Obstacle[] => {
       // No further input takes back what the lattice had merged before it was first read.
-      const held =
-        needed === null
-          ? []
-          : timeline.find(key, only(at(needed, 0).from)).map((each) => each.fact);
+      const entries = needed === null ? [] : node.find(slot, key, only(at(needed, 0).from));
+      const held = entries.map((each) => each.fact);
       const lost = this.#lostInputs(node, towards(node, slot, row, held));
       if (lost.length > 0) return [...lost, ...causes];
       const isPast = held.length > 0 && held.every((each) => !canReach(node, slot, row, [each]));
@@ -225,6 +220,7 @@ class Search {
     ];
   }
 
+  /** Explains why a clause did not derive the pattern, from the valuation that came closest. */
   #attempt(attempt: Attempt, ticks: Ticks = this.#inTime(attempt.node)): readonly Obstacle[] {
     const { node, clause, row, fact } = attempt;
     const start = fromHead(node, clause, row, ticks);
@@ -240,12 +236,10 @@ class Search {
       best.failed === undefined
         ? this.#ineffective(attempt, best)
         : this.#failure(node, best, best.failed);
-    const position = node.role.clauses
-      .filter(({ head }) => head.relation === clause.head.relation)
-      .indexOf(clause);
-    return finding === null
-      ? []
-      : [{ fact, node: node.name, clause: clause.id, position, ...finding }];
+    if (finding === null) return [];
+    const siblings = node.role.clauses.filter(({ head }) => head.relation === clause.head.relation);
+    const position = siblings.indexOf(clause);
+    return [{ fact, node: node.name, clause: clause.id, position, ...finding }];
   }
 
   /** Explains why a body that held did not yield the fact. Returns null if a merge absorbed it. */
@@ -269,68 +263,67 @@ class Search {
     };
   }
 
+  /** Explains why a valuation ended at the literal `failed`. */
   #failure(node: ReplayedNode, valuation: Valuation, failed: Literal): Finding {
-    const { bindings, ticks } = valuation;
     if (!('atom' in failed)) return this.#falseCondition(node, valuation, failed);
     const slot = node.slotOf(failed);
-    const row = node.unifier.rowOf(failed.atom.args, bindings);
-    const timeline = at(node.timelines, slot);
-    const tick = lastOf(ticks);
-    if (failed.kind === 'negated') {
-      const first = at(ticks, 0).from;
-      const { fact } = at(timeline.find(row, only(first)), 0);
-      return {
-        kind: 'blocked',
-        ...node.at(first),
-        note: `blocked by ${node.print(slot, fact)}`,
-        evidence: () => [this.#why.held(node, slot, fact, first)],
-      };
-    }
-    const similar = timeline.find(row, node.always);
-    const entries = similar.filter(({ fact }) =>
-      node.unifier.unify(failed.atom.args, fact, new Map(bindings)),
-    );
-    const read = neededIn(node, valuation, failed);
-    const search = this.#until(node, read);
+    const row = node.unifier.rowOf(failed.atom.args, valuation.bindings);
+    const deadEnd = { node, valuation, failed, slot, row };
+    return failed.kind === 'negated' ? this.#blocked(deadEnd) : this.#missingPremise(deadEnd);
+  }
+
+  /** Names a fact that made a negated atom false. */
+  #blocked({ node, valuation, slot, row }: DeadEnd): Finding {
+    const tick = at(valuation.ticks, 0).from;
+    const { fact } = at(node.find(slot, row, only(tick)), 0);
+    return {
+      kind: 'blocked',
+      ...node.at(tick),
+      note: `blocked by ${node.print(slot, fact)}`,
+      evidence: () => [this.#why.held(node, slot, fact, tick)],
+    };
+  }
+
+  /** Explains a positive atom whose fact never held, had another form, or held at another time. */
+  #missingPremise({ node, valuation, failed, slot, row }: DeadEnd): Finding {
+    const needed = neededIn(node, valuation, failed);
+    const search = this.#until(node, needed);
     const isChannel = node.kindOf(slot) === 'channel';
-    const helps = (candidate: Row): boolean =>
-      extendedBy(node, valuation, failed, candidate) !== null;
-    const lost = (): readonly Obstacle[] =>
-      search.#losses(at(node.layout.names, slot), row, node.name, helps);
-    if (isChannel && similar.length === 0) {
-      const sent = this.#run.messages(at(node.layout.names, slot), row);
-      if (sent.some(({ to, fact }) => to === node.name && !helps(fact)))
-        return {
-          kind: 'condition',
-          note: `no ${node.print(slot, row)} arrived that satisfies the clause`,
-          causes: lost,
-        };
+    const helps = (candidate: Row) => extendedBy(node, valuation, failed, candidate) !== null;
+    const lostMessages = () => search.#losses(node.nameOf(slot), row, node.name, helps);
+
+    const similar = node.find(slot, row);
+    if (similar.length === 0) {
+      const sent = isChannel ? this.#run.messages(node.nameOf(slot), row) : [];
+      if (sent.every(({ to, fact }) => to !== node.name || helps(fact)))
+        return { kind: 'premise', causes: () => [search.never(node, slot, row, needed)] };
+      const note = `no ${node.print(slot, row)} arrived that satisfies the clause`;
+      return { kind: 'condition', note, causes: lostMessages };
     }
-    if (similar.length === 0)
-      return { kind: 'premise', causes: () => [search.never(node, slot, row, read)] };
-    if (entries.length === 0) {
+
+    const { args } = failed.atom;
+    const fitting = similar.filter(({ fact }) =>
+      node.unifier.unify(args, fact, new Map(valuation.bindings)),
+    );
+    if (fitting.length === 0) {
       // A pattern cannot say that two columns are equal, so one instance stands for all.
-      const instance = new Map(bindings);
-      const { fact } = at(similar, 0);
-      node.unifier.unify(failed.atom.args, fact, instance);
-      const exact = node.unifier.rowOf(failed.atom.args, instance);
-      const causes =
-        timeline.find(exact, node.always).length === 0
-          ? [search.never(node, slot, exact, read)]
-          : [];
-      return {
-        kind: 'condition',
-        note: `no fact has the form ${printLiteral(failed)}`,
-        causes: () => causes,
-      };
+      const instance = new Map(valuation.bindings);
+      node.unifier.unify(args, at(similar, 0).fact, instance);
+      const exact = node.unifier.rowOf(args, instance);
+      const hasHeld = node.find(slot, exact).length > 0;
+      const causes = hasHeld ? [] : [search.never(node, slot, exact, needed)];
+      const note = `no fact has the form ${printLiteral(failed)}`;
+      return { kind: 'condition', note, causes: () => causes };
     }
-    const { fact, from, to } = nearest(entries, tick);
-    const needed = this.#printNeed(node, valuation);
+
+    const tick = lastOf(valuation.ticks);
+    const { fact, from, to } = nearest(fitting, tick);
+    const need = this.#printNeed(node, valuation);
     return {
       kind: 'timing',
       ...node.at(tick),
-      note: `${node.print(slot, fact)} held in ${printTicks(from, to)}, but ${needed}`,
-      causes: () => (isChannel ? lost() : search.#notThen(node, slot, row, tick)),
+      note: `${node.print(slot, fact)} held in ${printTicks(from, to)}, but ${need}`,
+      causes: () => (isChannel ? lostMessages() : search.#notThen(node, slot, row, tick)),
       evidence: () => [this.#why.held(node, slot, fact, from)],
     };
   }
@@ -359,31 +352,26 @@ class Search {
     const note = `${printLiteral(failed)} fails as ${instance}`;
     if (matched.length === 0) return { kind: 'underivable', note };
     const tick = lastOf(ticks);
-    const tested = variablesIn([failed]);
-    const blamed = matched.filter(({ literal }) =>
-      variablesIn([literal]).some((name) => tested.includes(name)),
-    );
-    const causes = (): readonly Obstacle[] =>
-      blamed.flatMap(({ literal, slot, fact }) => {
-        const row = literal.atom.args.map((arg, column) =>
-          arg.kind === 'wildcard' || variablesOf(arg).some((name) => tested.includes(name))
-            ? null
-            : at(fact, column),
-        );
-        const folds = node
-          .clausesOf(slot, 'now')
-          .filter(({ head }) => head.args.some(({ kind }) => kind === 'aggregate'));
-        const search = this.#until(node, neededIn(node, valuation, literal));
-        if (folds.length > 0)
-          return folds.flatMap((clause) => search.#missingRows(node, clause, fact, tick));
-        const own = variablesIn([literal]);
-        const helps = (candidate: Row): boolean => {
-          const others = new Map([...bindings].filter(([name]) => !own.includes(name)));
-          const retry = { ...valuation, bindings: others, rest: [failed] };
-          return extendedBy(node, retry, literal, candidate) !== null;
-        };
-        return search.#lostInputs(node, { slot, row, helps });
-      });
+    const isTested = (name: string): boolean => variablesIn([failed]).includes(name);
+    const blamed = matched.filter(({ literal }) => variablesIn([literal]).some(isTested));
+    const causesOf = ({ literal, slot, fact }: Match): readonly Obstacle[] => {
+      const search = this.#until(node, neededIn(node, valuation, literal));
+      const aggregates = node
+        .clausesOf(slot, 'now')
+        .filter(({ head }) => head.args.some(({ kind }) => kind === 'aggregate'));
+      if (aggregates.length > 0)
+        return aggregates.flatMap((clause) => search.#missingRows(node, clause, fact, tick));
+      // A lost message might have brought a fact that differs in the tested columns, and passes.
+      const row = literal.atom.args.map((arg, column) =>
+        arg.kind === 'wildcard' || variablesOf(arg).some(isTested) ? null : at(fact, column),
+      );
+      const own = variablesIn([literal]);
+      const others = new Map([...bindings].filter(([name]) => !own.includes(name)));
+      const retry = { ...valuation, bindings: others, rest: [failed] };
+      const helps = (candidate: Row) => extendedBy(node, retry, literal, candidate) !== null;
+      return search.#lostInputs(node, { slot, row, helps });
+    };
+    const causes = (): readonly Obstacle[] => blamed.flatMap(causesOf);
     const evidence = (): readonly LazyStep[] =>
       blamed.map(({ slot, fact }) => this.#why.held(node, slot, fact, tick));
     return { kind: 'condition', ...node.at(tick), note, causes, evidence };
@@ -391,7 +379,7 @@ class Search {
 
   /** Explains why a slot that held a matching fact in some tick held none in this one. */
   #notThen(node: ReplayedNode, slot: number, row: Row, tick: number): readonly Obstacle[] {
-    const { fact, to } = nearest(at(node.timelines, slot).find(row, node.always), tick);
+    const { fact, to } = nearest(node.find(slot, row), tick);
     if (to > tick || node.kindOf(slot) !== 'relation' || node.code.isEvent[slot]) return [];
     const about = { fact: node.print(slot, row), ...node.at(tick) };
     const dropped = this.#dropped(node, slot, fact, to);
@@ -424,20 +412,10 @@ class Search {
   #missingRows(node: ReplayedNode, clause: Clause, group: Row, tick: number): readonly Obstacle[] {
     const start = fromHead(node, clause, group, only(tick));
     if (start === null) return [];
-    const folded = clause.head.args.flatMap((arg) =>
-      arg.kind === 'aggregate' && !isMinOrMax(arg) ? arg.of.flatMap(variablesOf) : [],
-    );
     const atoms = clause.body.filter(
       (literal) => literal.kind === 'atom' || literal.kind === 'stable',
     );
-    const [voter] = atoms.flatMap((literal) =>
-      literal.atom.args.flatMap((arg, column) => {
-        const { type } = at(at(node.layout.columns, node.slotOf(literal)), column);
-        return arg.kind === 'variable' && folded.includes(arg.name) && type.kind === 'id'
-          ? [{ name: arg.name, role: type.role }]
-          : [];
-      }),
-    );
+    const voter = aggregatedMember(node, clause, atoms);
     if (voter === undefined) {
       return atoms.flatMap((each) =>
         this.#lostInputs(node, {
@@ -448,22 +426,19 @@ class Search {
       );
     }
     return Array.from({ length: this.#run.topology.members(voter.role) }).flatMap((_, member) => {
-      const best = closest(node, {
-        ...start,
-        bindings: new Map(start.bindings).set(voter.name, member),
-      });
+      const bindings = new Map(start.bindings).set(voter.name, member);
+      const best = closest(node, { ...start, bindings });
       if (best.failed === undefined) return [];
       const fact = `${voter.role}:${member} in ${clause.head.relation}`;
-      return [
-        { fact, node: node.name, clause: clause.id, ...this.#failure(node, best, best.failed) },
-      ];
+      const finding = this.#failure(node, best, best.failed);
+      return [{ fact, node: node.name, clause: clause.id, ...finding }];
     });
   }
 
   /** Lists the unread messages from which the node's clauses might have derived a matching fact. */
   #lostInputs(node: ReplayedNode, wanted: Wanted): readonly Obstacle[] {
     const losses = wantedInputs(node, wanted).flatMap(({ slot, row, helps }) =>
-      this.#losses(at(node.layout.names, slot), row, node.name, helps).map((each) => ({
+      this.#losses(node.nameOf(slot), row, node.name, helps).map((each) => ({
         ...each,
         isVague: specificity(row, at(node.layout.columns, slot)) === 0,
       })),
@@ -506,6 +481,32 @@ class Search {
   }
 }
 
+/** Explains why no client sent a request to a node. `other` is one that went to another node. */
+function unrequested(program: Program, fact: string, other: LoggedMessage | undefined): Obstacle {
+  if (program.workload === null) {
+    const note = 'the program has no workload, so clients send nothing; add a `workload` block';
+    return { kind: 'no-input', fact, note };
+  }
+  if (other === undefined) return { kind: 'no-input', fact, note: 'no client sent it' };
+  return { kind: 'underivable', fact, note: `${other.from} sent it to ${other.to} instead` };
+}
+
+/** Returns the first variable that a clause aggregates over and that is the id of a member. */
+function aggregatedMember(node: ReplayedNode, { head }: Clause, atoms: readonly AtomLiteral[]) {
+  const aggregated = head.args.flatMap((arg) =>
+    arg.kind === 'aggregate' && !isMinOrMax(arg) ? arg.of.flatMap(variablesOf) : [],
+  );
+  for (const literal of atoms) {
+    const columns = at(node.layout.columns, node.slotOf(literal));
+    for (const [column, arg] of literal.atom.args.entries()) {
+      const { type } = at(columns, column);
+      if (arg.kind === 'variable' && aggregated.includes(arg.name) && type.kind === 'id')
+        return { name: arg.name, role: type.role };
+    }
+  }
+  return undefined;
+}
+
 /** Returns the valuation that satisfies most literals, and among those the latest. */
 function closest(node: ReplayedNode, start: Valuation): Valuation {
   const distance = ({ rest, failed }: Valuation): number =>
@@ -544,20 +545,15 @@ function neededIn(
     const slot = node.slotOf(literal);
     const row = node.unifier.rowOf(literal.atom.args, bindings);
     if (!node.code.isEvent[slot] || specificity(row, at(node.layout.columns, slot)) === 0) continue;
-    const events = at(node.timelines, slot)
-      .find(row, ticks)
-      .flatMap((each) => intersection(each.ticks, ticks))
-      .sort((a, b) => a.to - b.to);
+    const events = node.find(slot, row, ticks).flatMap((each) => intersection(each.ticks, ticks));
+    events.sort((a, b) => a.to - b.to);
     if (events.length > 0) return [{ from: at(events, 0).from, to: lastOf(events) }];
   }
   return null;
 }
 
 /** Returns the last interval before a tick, or else the first after it. */
-function nearest(
-  entries: readonly Entry[],
-  tick: number,
-): { fact: Fact; from: number; to: number } {
+function nearest(entries: readonly Entry[], tick: number): Interval & { fact: Fact } {
   const all = entries.flatMap(({ fact, ticks }) => ticks.map((each) => ({ fact, ...each })));
   const earlier = all.filter(({ to }) => to < tick);
   if (earlier.length > 0) return earlier.reduce((last, each) => (last.to >= each.to ? last : each));

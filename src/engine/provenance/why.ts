@@ -16,7 +16,7 @@ import type { LazyStep } from './explanation.ts';
 import { type Firing, firings, type Match, type Overlay, printBound } from './join.ts';
 import { matches, type Row } from './pattern.ts';
 import type { ReplayedNode, ReplayedRun } from './replay.ts';
-import { overlapping, Timeline } from './timeline.ts';
+import { only, overlapping, Timeline } from './timeline.ts';
 
 type Derivation = LazyStep & { readonly values: Fact };
 
@@ -61,11 +61,9 @@ export class Derivations {
       if (origin === null)
         return { kind: 'request', ...common, node: from, atMs: message.at / 1000 };
       const node = this.run.node(from);
-      const clause = defined(
-        node.role.clauses.find(({ id }) => id === origin.clause),
-        'a clause',
-      );
-      const firing = at(firings(node, clause, [origin.destination, ...fact], origin.tick), 0);
+      const clause = node.role.clauses.find(({ id }) => id === origin.clause);
+      const head = [origin.destination, ...fact];
+      const firing = at(firings(node, defined(clause, 'a clause'), head, origin.tick), 0);
       return { ...this.#of(node).fired(firing, origin.tick), ...common };
     },
   );
@@ -142,7 +140,7 @@ class NodeDerivations {
     const node = this.#node;
     return {
       fact: node.print(slot, values),
-      relation: at(node.layout.names, slot),
+      relation: node.nameOf(slot),
       values,
       ...node.at(tick),
     };
@@ -166,10 +164,8 @@ class NodeDerivations {
         const component = this.#components.get(slot);
         if (component !== undefined) {
           this.#fixpoint(component, tick);
-          return defined(
-            this.#known.get(keyOfFact([slot, tick, fact])),
-            'the fixpoint has the fact',
-          );
+          const derived = this.#known.get(keyOfFact([slot, tick, fact]));
+          return defined(derived, 'the fixpoint has the fact');
         }
         const fired = node
           .clausesOf(slot, 'now')
@@ -180,41 +176,33 @@ class NodeDerivations {
         ]);
       }
       case 'channel': {
-        const copies = this.#all.run
+        const messages = this.#all.run
           .batch(node.name, tick)
-          .filter((each) => each.channel === about.relation && matches(key, each.fact))
-          .map((each) =>
-            this.#all.received(
-              each,
-              each.reads.findIndex((read) => read.tick === tick),
-            ),
-          );
-        return this.#merged(slot, fact, tick, copies);
+          .filter((each) => each.channel === about.relation && matches(key, each.fact));
+        const receipts = messages.map((message) => {
+          const copy = message.reads.findIndex((read) => read.tick === tick);
+          return this.#all.received(message, copy);
+        });
+        return this.#merged(slot, fact, tick, receipts);
       }
       case 'stable': {
         const since = this.#heldSince(slot, fact, tick);
-        return {
-          kind,
-          ...about,
-          premises: () => [this.#merged(source, fact, since, this.#inherited(source, key, since))],
-        };
+        const written = () =>
+          this.#merged(source, fact, since, this.#inherited(source, key, since));
+        return { kind, ...about, premises: () => [written()] };
       }
-      case 'expired':
-        return {
-          kind,
-          ...about,
-          premises: () => [this.held(source, fact, this.#heldSince(source, fact, tick - 1))],
-        };
+      case 'expired': {
+        const delayed = () => this.held(source, fact, this.#heldSince(source, fact, tick - 1));
+        return { kind, ...about, premises: () => [delayed()] };
+      }
       default:
         return { kind, ...about };
     }
   }
 
   #heldSince(slot: number, fact: Fact, tick: number): number {
-    return at(
-      overlapping(at(this.#node.timelines, slot).ticksOf(fact), { from: tick, to: tick }),
-      0,
-    ).from;
+    const ticks = at(this.#node.timelines, slot).ticksOf(fact);
+    return at(overlapping(ticks, { from: tick, to: tick }), 0).from;
   }
 
   /** Returns the first tick of the chain of `:+` clauses that has carried a fact into `tick`. */
@@ -244,23 +232,24 @@ class NodeDerivations {
   /** Derives the matching facts with which a relation starts a tick. */
   #given(slot: number, row: Row, tick: number): readonly Derivation[] {
     const { starts, code, member } = this.#node;
+    // After a restart, a durable relation has its initial facts only if nothing is on disk.
+    const isInitialized = (durable: boolean): boolean =>
+      durable ? starts.get(tick) === null : starts.has(tick);
     const initial = code.initial
-      .filter(
-        (each) =>
-          each.slot === slot && starts.has(tick) && (!each.durable || starts.get(tick) === null),
-      )
-      .map(
-        (each): Derivation => ({ kind: 'initial', ...this.#about(slot, each.fact(member), tick) }),
-      )
-      .filter(({ values }) => matches(row, values));
-    return [...initial, ...(code.carried.has(slot) ? this.#inherited(slot, row, tick) : [])];
+      .filter((each) => each.slot === slot && isInitialized(each.durable))
+      .map((each) => each.fact(member))
+      .filter((fact) => matches(row, fact))
+      .map((fact): Derivation => ({ kind: 'initial', ...this.#about(slot, fact, tick) }));
+    const inherited = code.carried.has(slot) ? this.#inherited(slot, row, tick) : [];
+    return [...initial, ...inherited];
   }
 
   /** Derives the matching facts that the previous tick, or the disk, hands to a tick. */
   #inherited(slot: number, row: Row, tick: number): readonly Derivation[] {
     const node = this.#node;
     const flushed = node.starts.get(tick);
-    if (flushed === null || (flushed !== undefined && !node.layout.stable.has(slot))) return [];
+    const isStart = flushed !== undefined;
+    if (flushed === null || (isStart && !node.layout.stable.has(slot))) return [];
     const before = flushed ?? tick - 1;
     const kept = (fact: Fact): Derivation => ({
       kind: 'kept',
@@ -275,10 +264,10 @@ class NodeDerivations {
         isCopy(slot, each) ? kept(each.fact) : this.#byClause(slot, each, before),
       );
     } else {
-      const held = at(node.timelines, slot).find(row, [{ from: before, to: before }]);
+      const held = node.find(slot, row, only(before));
       steps = held.map(({ fact }) => kept(fact));
     }
-    if (flushed === undefined) return steps;
+    if (!isStart) return steps;
     return steps.map((step) => ({
       kind: 'recovered',
       ...this.#about(slot, step.values, tick),
@@ -319,9 +308,10 @@ class NodeDerivations {
       node.clausesOf(slot, 'now').map((clause) => ({ slot, clause })),
     );
     const fire = (slot: number, clause: Clause, overlay: Overlay) =>
-      firings(node, clause, [], tick, overlay).map(
-        (each) => [slot, this.#byClause(slot, each, tick)] as const,
-      );
+      firings(node, clause, [], tick, overlay).map((each) => ({
+        slot,
+        step: this.#byClause(slot, each, tick),
+      }));
     /** Each recursive atom in turn reads only the new facts. */
     const fireOnDelta = (slot: number, clause: Clause, delta: ReadonlyMap<number, Timeline>) => {
       const recursive = clause.body.filter(
@@ -333,12 +323,12 @@ class NodeDerivations {
       });
     };
     let round = [
-      ...slots.flatMap((slot) => this.#given(slot, [], tick).map((step) => [slot, step] as const)),
+      ...slots.flatMap((slot) => this.#given(slot, [], tick).map((step) => ({ slot, step }))),
       ...clauses.flatMap(({ slot, clause }) => fire(slot, clause, (_, read) => all.get(read))),
     ];
     while (round.length > 0) {
       const delta = tables();
-      for (const [slot, step] of round) {
+      for (const { slot, step } of round) {
         const merging = node.code.merging[slot];
         const key = `${slot} ${(merging?.keyOf ?? keyOfFact)(step.values)}`;
         const old = current.get(key);
@@ -370,8 +360,8 @@ function contributionsOf(merged: Derivation): readonly Derivation[] {
   const seen = new Set([merged]);
   const leaves: Derivation[] = [];
   for (const step of seen) {
-    const [origin = step] = step.kind === 'kept' ? (step.premises?.() ?? []) : [];
-    const parts = mergedFrom.get(origin);
+    const keptFrom = step.kind === 'kept' ? step.premises?.()[0] : undefined;
+    const parts = mergedFrom.get(keptFrom ?? step);
     if (parts === undefined) leaves.push(step);
     for (const part of parts ?? []) seen.add(part);
   }
@@ -386,14 +376,18 @@ function irredundant(
 ): readonly Derivation[] {
   const join = (a: Fact | undefined, b: Fact | undefined): Fact | undefined =>
     a && b ? merge(a, b) : (a ?? b);
+  // A stack of the merges of all later steps, with the one for the first step on top.
   const suffixes: (Fact | undefined)[] = [undefined];
   for (const { values } of steps.slice(1).reverse()) suffixes.push(join(values, suffixes.at(-1)));
-  let chosen: Fact | undefined;
-  return steps.filter(({ values }) => {
-    if (equalValues(join(chosen, suffixes.pop()) ?? [], fact)) return false;
-    chosen = join(chosen, values);
-    return true;
-  });
+  const needed: Derivation[] = [];
+  let prefix: Fact | undefined;
+  for (const step of steps) {
+    const others = join(prefix, suffixes.pop());
+    if (equalValues(others ?? [], fact)) continue;
+    needed.push(step);
+    prefix = join(prefix, step.values);
+  }
+  return needed;
 }
 
 /** Puts first the premise from which the head has most of its data, and among equals a new one. */
