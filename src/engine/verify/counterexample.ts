@@ -113,16 +113,13 @@ function printEvent(system: System, event: HistoryEvent): string {
 function diagramEventsOf(
   system: System,
   start: GlobalState,
-  trail: Trail,
+  { transitions }: Trail,
 ): readonly DiagramEvent[] {
   const senders = new Map<number, string>();
-  let before = start;
-  const diagramEvents: DiagramEvent[] = [];
-  for (const transition of trail.transitions) {
-    diagramEvents.push(diagramEventOf(system, before, transition, senders));
-    before = transition.next;
-  }
-  return diagramEvents;
+  return transitions.map((transition, index) => {
+    const before = transitions[index - 1]?.next ?? start;
+    return diagramEventOf(system, before, transition, senders);
+  });
 }
 
 function diagramEventOf(

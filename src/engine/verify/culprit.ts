@@ -69,9 +69,8 @@ export function blameModelCheck(
 ): ModelCheckResult {
   const { counterexample: shown, report } = result;
   if (shown === null || shown.kind === 'unknown') return result;
-  const broken = [...report.invariants, ...(report.eventual?.outcomes ?? [])].find(
-    ({ verdict }) => verdict === 'violated',
-  );
+  const outcomes = [...report.invariants, ...(report.eventual?.outcomes ?? [])];
+  const broken = outcomes.find(({ verdict }) => verdict === 'violated');
   if (broken === undefined) return { ...result, counterexample: blameHistory(subject, shown) };
   const what = `invariant ${broken.name}`;
   const { original, functions, scope } = originalAlone(subject, what);
@@ -95,11 +94,11 @@ function originalAlone(subject: RandomSubject, what: string): RandomSubject {
 
 function violatesInRounds(alone: RandomSubject, what: string, seed: number): boolean {
   if (what !== 'fault' && alone.original.invariants.length === 0) return false;
-  const tasks = Array.from({ length: roundsMax }, (_, at) => [
-    roundTask('compared', seed + at, 300),
-    roundTask('raced', seed + at, 1),
-  ]);
-  return tasks.flat().some((task) => runRound(alone, task).found?.what === what);
+  for (let offset = 0; offset < roundsMax; offset++) {
+    const tasks = [roundTask('compared', seed + offset, 300), roundTask('raced', seed + offset, 1)];
+    if (tasks.some((task) => runRound(alone, task).found?.what === what)) return true;
+  }
+  return false;
 }
 
 function blameHistory(subject: RandomSubject, shown: Counterexample): Counterexample {

@@ -5,11 +5,14 @@
  */
 
 import { at } from '../../base/assert.ts';
+import { sum } from '../../base/collections.ts';
 import { compareNumbers } from '../../base/order.ts';
 import { Prng } from '../../base/prng.ts';
 import { namesReadBy } from '../../language/ir/clause.ts';
 import type { Channel, Program } from '../../language/ir/program.ts';
+import { channelNamed } from '../../language/ir/schema.ts';
 import { memberCount } from '../exec/topology.ts';
+import type { Fact } from '../exec/value.ts';
 import { ClientInterface } from './model/client-interface.ts';
 import {
   boundaryValuesOf,
@@ -74,7 +77,7 @@ interface Pair {
 
 /**
  * Returns two runs that differ on the channel `output`, or null if the search finds none. The result
- * is deterministic. Runs that fault, call an external function or never come to rest are discarded.
+ * is deterministic. Runs that fault, call an external function or never become quiescent are discarded.
  */
 export function findDivergence(program: Program, output: string): Divergence | null {
   return new Search(program, output).find();
@@ -131,7 +134,7 @@ class Search {
     const source = this.#drawSource(sign);
     const isOneClient = random.chance(0.6);
     const isOneMember = random.chance(0.6);
-    const isConstant = [0.75, 0.2, 0.6, 0.5].map((p) => random.chance(p));
+    const isConstantColumn = [0.75, 0.2, 0.6, 0.5].map((chance) => random.chance(chance));
     // A threshold on a count needs many distinct values.
     const isSpread = size > 5 && random.chance(0.3);
     const channels = this.#inputs;
@@ -141,27 +144,33 @@ class Search {
       const client = isOneClient ? 0 : random.below(memberCount(program, channel.from, clients));
       const sender = { client, clients, id: random.chance(0.7) ? id : 1 };
       const fresh = generatedFact(program, channel, sender, (column) => {
-        if (isConstant[column]) return { ...source, int: () => 1 };
+        if (isConstantColumn[column]) return { ...source, int: () => 1 };
         return isSpread && random.chance(0.7) ? { ...source, int: () => id } : source;
       });
       const member = isOneMember ? 0 : random.below(engine.receivers(channel.name));
       const earlier = sends
         .map((each) => table.send(each).command)
         .filter((each) => each.channel === channel.name);
-      // Messages that race usually agree in some columns, and differ slightly in others.
-      const model = base.length > 0 && earlier.length > 0 ? random.pick(earlier).fact : null;
-      const changed = random.below(Math.max(1, fresh.length));
-      const fact = fresh.map((value, column) => {
-        const old = model?.[column];
-        if (old === undefined || channel.columns[column]?.type.kind !== 'int') return value;
-        return column === changed
-          ? random.pick([value, Number(old) + 1, Number(old) - 1, 0 - Number(old)])
-          : old;
-      });
+      const model = base.length > 0 && earlier.length > 0 ? random.pick(earlier).fact : [];
+      const fact = this.#variantOf(channel, model, fresh);
       if (earlier.some((each) => conflicts(channel, each.fact, fact))) continue;
       sends.push(table.sendOf({ client, channel: channel.name, fact, member }, member));
     }
     return [...new Set(sends)];
+  }
+
+  /**
+   * Copies the integers of `model` into `fresh`, and changes one of them. Messages that race usually
+   * agree in some columns, and differ slightly in others.
+   */
+  #variantOf({ columns }: Channel, model: Fact, fresh: Fact): Fact {
+    const changed = this.#random.below(Math.max(1, fresh.length));
+    return fresh.map((value, column) => {
+      const old = model[column];
+      if (old === undefined || columns[column]?.type.kind !== 'int') return value;
+      if (column !== changed) return old;
+      return this.#random.pick([value, Number(old) + 1, Number(old) - 1, 0 - Number(old)]);
+    });
   }
 
   /** Chooses the few numbers and strings that one set of inputs uses. */
@@ -191,8 +200,7 @@ class Search {
     if (sends.length < inputsMax / 2 && runs.some(({ emitted }) => emitted.length > 0))
       this.#productive.push(sends);
     // A batch counts more than its messages, because a run without batches is easier to follow.
-    const length = ({ steps }: Run): number =>
-      steps.reduce((n, { batch }) => n + batch.length ** 2, 0);
+    const length = ({ steps }: Run): number => sum(steps.map(({ batch }) => batch.length ** 2));
     const [first, ...rest] = runs.sort((a, b) => length(a) - length(b));
     const second = rest.find(({ emitted }) => emitted.join() !== first?.emitted.join());
     return first && second ? { sends, freedom, runs: [first, second] } : null;
@@ -266,7 +274,7 @@ class Search {
   #describe({ sends, runs }: Pair): Divergence {
     const system = this.#system;
     const table = system.clients;
-    const role = table.program.channels.find(({ name }) => name === this.#output)?.to;
+    const role = channelNamed(table.program, this.#output)?.to;
     const output = (id: number): string => {
       const { channel, client, fact } = table.output(id);
       return table.printFact(channel, fact).replace('(', `@${role}:${client}(`);
@@ -286,13 +294,11 @@ class Search {
       }),
       outputs: emitted.map(output).sort(),
     });
-    const taken = runs.flatMap(({ steps }) =>
-      steps.flatMap(({ batch }) => batch.map((id) => system.input(id))),
-    );
+    const steps = runs.flatMap((run) => run.steps);
+    const taken = steps.flatMap(({ batch }) => batch).map((id) => system.input(id));
+    const channels = taken.flatMap((each) => (each.kind === 'message' ? each.channel.name : []));
     return {
-      channels: [
-        ...new Set(taken.flatMap((each) => (each.kind === 'message' ? each.channel.name : []))),
-      ],
+      channels: [...new Set(channels)],
       inputs: sends.map((send) => table.printSend(send)),
       runs: [describe(runs[0]), describe(runs[1])],
     };
@@ -349,7 +355,7 @@ class Execution {
 
   #deliverable(process?: number): readonly number[] {
     const { flight, queued } = this.state;
-    const all = [...flight, ...heads(this.#system, queued).map((index) => at(queued, index))];
+    const all = [...flight, ...heads(this.#system, queued)];
     return process === undefined
       ? all
       : all.filter((id) => this.#system.input(id).process === process);
@@ -380,9 +386,7 @@ class Execution {
       step.next === local && step.flight.length + step.queued.length + step.outputs.length === 0;
     if (isIdle && batch.every((id) => system.input(id).kind !== 'message')) return;
     const isNew = (id: number): boolean => system.clients.output(id).bag || !before.includes(id);
-    this.steps.push({
-      batch,
-      emitted: step.outputs.filter((id) => this.emitted.includes(id) && isNew(id)),
-    });
+    const emitted = step.outputs.filter((id) => this.emitted.includes(id) && isNew(id));
+    this.steps.push({ batch, emitted });
   }
 }

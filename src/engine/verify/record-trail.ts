@@ -3,6 +3,7 @@
 import { type RunRecord, RunRecorder, type RunStep } from '../sim/run-record.ts';
 import { printFact } from '../sim/trace.ts';
 import { type GlobalState, stopped } from './model/global-state.ts';
+import { without } from './model/sorted-lists.ts';
 import type { System } from './model/system.ts';
 import type { Trail } from './model/trail.ts';
 
@@ -87,20 +88,10 @@ function inputStep(system: System, input: number): RunStep {
 
 /** Returns the messages that are in flight after a step and were not before it. */
 export function newMessages(before: GlobalState, after: GlobalState): readonly number[] {
-  return gained([...before.flight, ...before.queued], [...after.flight, ...after.queued]);
+  return without([...after.flight, ...after.queued], [...before.flight, ...before.queued]);
 }
 
 /** Returns the outputs to clients that a step has sent. */
 export function newOutputs(before: GlobalState, after: GlobalState): readonly number[] {
-  return gained(before.emitted, after.emitted);
-}
-
-/** The difference of two multisets. */
-function gained(before: readonly number[], after: readonly number[]): readonly number[] {
-  const left = [...before];
-  return after.filter((each) => {
-    const known = left.indexOf(each);
-    if (known >= 0) left.splice(known, 1);
-    return known < 0;
-  });
+  return without(after.emitted, before.emitted);
 }

@@ -18,21 +18,15 @@ const gap = 2;
 /** Returns a header line followed by one line per event. */
 export function drawSpaceTime(diagramEvents: readonly DiagramEvent[]): readonly string[] {
   const names = columnsOf(diagramEvents);
-  const width = new Map(names.map((name) => [name, name.length + gap]));
   const centre = new Map<string, number>();
-  let left = 0;
+  let header = '';
   for (const name of names) {
-    centre.set(name, left + Math.floor(name.length / 2));
-    left += width.get(name) ?? gap;
+    centre.set(name, header.length + Math.floor(name.length / 2));
+    header += name + ' '.repeat(gap);
   }
-  const lines = [
-    names
-      .map((name) => name.padEnd(width.get(name) ?? 0))
-      .join('')
-      .trimEnd(),
-  ];
+  const lines = [header.trimEnd()];
   for (const event of diagramEvents) {
-    const row = Array.from({ length: left }, () => ' ');
+    const row = Array.from({ length: header.length }, () => ' ');
     for (const at of centre.values()) row[at] = '|';
     const to = centre.get(event.at) ?? 0;
     for (const source of event.from) drawArrow(row, centre.get(source) ?? to, to);

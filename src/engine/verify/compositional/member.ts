@@ -114,10 +114,8 @@ export class Member {
     const row = this.#states.at(state);
     const steps: MemberStep[] = [];
     for (let index = 1; index < row.length; index++) {
-      for (const { move, next, used, delivery, action } of this.#siteSteps(
-        at(row, index),
-        at(row, 0),
-      )) {
+      const siteSteps = this.#siteSteps(at(row, index), at(row, 0));
+      for (const { move, next, used, delivery, action } of siteSteps) {
         const after = row.slice();
         after[0] = used;
         after[index] = next;

@@ -168,6 +168,7 @@ class ProductSearch {
    */
   #visit({ sets, waits: waiting, view }: ProductState, first: number): number {
     const known = this.#productStates.size;
+    // The key of a product state has the complement of each waiting member's id.
     const marked = (id: number, index: number): number => (waiting[index] ? ~id : id);
     const id = this.#productStates.idOf([...sets, view.id].map(marked));
     if (id < known) return at(this.#futuresOf, id);
@@ -202,12 +203,8 @@ class ProductSearch {
     let count = 0;
     for (const [action, after] of at(this.#members, member).actions(set)) {
       const sent = { ...here, sets: here.sets.with(member, after) };
-      const then = this.#follow(
-        sent,
-        { member, action },
-        this.#clientStateAfter(here.view, action),
-        futures,
-      );
+      const clientState = this.#clientStateAfter(here.view, action);
+      const then = this.#follow(sent, { member, action }, clientState, futures);
       future = this.#futureInputs.either(future, this.#futureVectors.item(then, member));
       if (at(this.#dominance, member).holds(set, ++count, future)) return 'dominates';
     }
@@ -226,17 +223,10 @@ class ProductSearch {
       const bit = bitOf(sent, choice);
       const input = bit === 0 ? null : system.inputOfSend(choice.send);
       if (input === null) continue;
-      const productStep = {
-        member: here.sets.length,
-        action: this.#actionTable.actionOf([input], []),
-      };
+      const action = this.#actionTable.actionOf([input], []);
       const event = { kind: 'send', send: choice.send } as const;
-      this.#follow(
-        here,
-        productStep,
-        { sent: sent | bit, emitted, events: [...events, event] },
-        futures,
-      );
+      const clientState = { sent: sent | bit, emitted, events: [...events, event] };
+      this.#follow(here, { member: here.sets.length, action }, clientState, futures);
       how = 'waits';
     }
     return how;
@@ -267,10 +257,10 @@ class ProductSearch {
     const sets = this.#members.map((each, id) =>
       each.received(at(from.sets, id), at(deliveries, id)),
     );
-    const waits = from.waits.map(
-      (does, id) =>
-        does && (id === sets.length ? clientState === null : deliveries[id] === noDelivery),
-    );
+    const waits = from.waits.map((isWaiting, id) => {
+      const isWoken = id === sets.length ? clientState !== null : deliveries[id] !== noDelivery;
+      return isWaiting && !isWoken;
+    });
     this.#productSteps.push(productStep);
     const known = this.#views.size;
     const view = clientState === null ? from.view : this.#viewOf(clientState);
@@ -279,10 +269,8 @@ class ProductSearch {
     const then = this.#visit({ sets, waits, view }, productStep.member);
     this.#productSteps.pop();
     for (let id = 0; id < futures.length; id++) {
-      const future = this.#futureInputs.after(
-        at(deliveries, id),
-        this.#futureVectors.item(then, id),
-      );
+      const later = this.#futureVectors.item(then, id);
+      const future = this.#futureInputs.after(at(deliveries, id), later);
       futures[id] = this.#futureInputs.either(at(futures, id), future);
     }
     return then;
@@ -290,12 +278,10 @@ class ProductSearch {
 
   #viewOf(clientState: ClientState): ClientView {
     const { system } = this.#setting;
-    const ordered = clientState.events
-      .flatMap((event) => (event.kind === 'send' ? event.send : []))
-      .filter(
-        (send) =>
-          streamOf(system, defined(system.inputOfSend(send), 'a sent command has a receiver')) >= 0,
-      );
+    const isOrdered = (send: number): boolean =>
+      streamOf(system, defined(system.inputOfSend(send), 'a sent command has a receiver')) >= 0;
+    const sends = clientState.events.flatMap((event) => (event.kind === 'send' ? event.send : []));
+    const ordered = sends.filter(isOrdered);
     const key = `${clientState.sent} ${clientState.events.reduce(withEvent, '')} ${ordered}`;
     return this.#views.at(
       this.#views.idOf(key, () => ({ ...clientState, ordered, id: this.#views.size })),

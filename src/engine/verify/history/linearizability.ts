@@ -10,7 +10,7 @@
 
 import { at, defined } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/collections.ts';
-import { actionsOf, type ClientOperation } from './client-history.ts';
+import { type Action, actionsOf, type ClientOperation } from './client-history.ts';
 import { isObservable, type Model, Store, type Transition } from './model.ts';
 import { type ClientValue, printClientValue } from './value.ts';
 import { passesZoneTest } from './zones.ts';
@@ -94,6 +94,10 @@ function keysOf(operation: ClientOperation): readonly string[] {
   return actionsOf(operation).map(({ key }) => printClientValue(key));
 }
 
+function fieldsOf({ f, key, value, expected = null }: Action): ClientValue {
+  return [f, key, value, expected];
+}
+
 /** Partitions the operations so that no two groups share a key, by union-find on the keys. */
 function independentGroups(operations: readonly ClientOperation[]): readonly Group[] {
   const parents = new Map<string, string>();
@@ -170,14 +174,7 @@ class Search {
         const index = this.#answered.length;
         this.#answered.push({ operation, transitions, isReadOnly, index, bit: 0n, twin: 0n });
       } else if (transitions.some(isObservable)) {
-        const actions = printClientValue(
-          actionsOf(operation).map(({ f, key, value, expected = null }) => [
-            f,
-            key,
-            value,
-            expected,
-          ]),
-        );
+        const actions = printClientValue(actionsOf(operation).map(fieldsOf));
         const bit = 1n << BigInt(this.#unanswered.length);
         const twin = twins.get(actions) ?? 0n;
         this.#unanswered.push({ operation, transitions, isReadOnly, index: -1, bit, twin });

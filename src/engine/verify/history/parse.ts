@@ -144,11 +144,12 @@ function isPair(value: ClientValue): value is readonly [ClientValue, ClientValue
  */
 function detectKeyLayout(records: readonly ClientRecord[]): HistorySettings['keys'] {
   const calls = records.filter(({ type }) => type === 'invoke');
-  const isEvidence = ({ f, value }: ClientRecord): boolean =>
-    isPair(value) &&
-    (f === 'read'
-      ? value[1] === null
-      : (f === 'cas' || f === 'txn') && value[0] !== null && !isList(value[0]) && isList(value[1]));
+  const isEvidence = ({ f, value }: ClientRecord): boolean => {
+    if (!isPair(value)) return false;
+    const [key, argument] = value;
+    if (f === 'read') return argument === null;
+    return (f === 'cas' || f === 'txn') && key !== null && !isList(key) && isList(argument);
+  };
   const arePairs = calls.every(({ key, value }) => key === null && isPair(value));
   return arePairs && calls.some(isEvidence) ? 'tuple' : 'field';
 }
@@ -157,9 +158,8 @@ function eventOf(record: ClientRecord, isTuple: boolean): ClientEvent {
   const { line, process, type, f } = record;
   let { key, value } = record;
   // Other completions add nothing to their invocation, and their value may be an error message.
-  if (type !== 'invoke' && (type !== 'ok' || (f !== 'read' && f !== 'txn'))) {
-    return { process, type, f, key, value: null };
-  }
+  const hasResult = type === 'ok' && (f === 'read' || f === 'txn');
+  if (type !== 'invoke' && !hasResult) return { process, type, f, key, value: null };
   if (isTuple) {
     if (!isPair(value)) throw badField(line, '`value`', value, '[key value]; see --keys');
     [key, value] = value;
@@ -170,12 +170,8 @@ function eventOf(record: ClientRecord, isTuple: boolean): ClientEvent {
     const [name = null, own = null, argument = null] = isList(action) ? action : [];
     const kind = functions.get(nameOf(name));
     if (kind === undefined || own === null) {
-      throw badField(
-        line,
-        'an action',
-        action,
-        '[r key value], [w key value] or [append key value]',
-      );
+      const expected = '[r key value], [w key value] or [append key value]';
+      throw badField(line, 'an action', action, expected);
     }
     return actionOf(kind, key === null ? own : [key, own], argument, line);
   });

@@ -6,7 +6,7 @@
 
 import { at, defined } from '../../../base/assert.ts';
 import { multisets } from '../../../base/collections.ts';
-import { evaluateInteger } from '../../../language/ir/constant.ts';
+import { evaluateInteger, parameterValues } from '../../../language/ir/constant.ts';
 import type { Expression } from '../../../language/ir/expression.ts';
 import { LIST } from '../../../language/ir/notation.ts';
 import type { Channel, Program, WorkloadCommand } from '../../../language/ir/program.ts';
@@ -73,12 +73,10 @@ export function commandSetsOf(program: Program, options: CommandSetOptions): rea
       return declared !== null || !commands.some(clashes);
     });
   if (sends !== null) {
-    const templates = sends.map((send) =>
-      defined(
-        all.find(({ channel }) => channel.name === send.channel),
-        'a client channel',
-      ),
-    );
+    const templates = sends.map((send) => {
+      const template = all.find(({ channel }) => channel.name === send.channel);
+      return defined(template, 'a client channel');
+    });
     const setOn = (key: (id: number) => number): readonly ClientCommand[] =>
       templates.map((each, id) => ({ ...drawn(each, id, key(id)), member: at(sends, id).member }));
     const onOneKey = setOn(() => 0);
@@ -102,11 +100,10 @@ export function commandSetsOf(program: Program, options: CommandSetOptions): rea
 /** Returns the commands of the workload, and then one template for each other client channel. */
 function templatesOf(program: Program): readonly Template[] {
   const channels = clientChannels(program);
-  const issued = (program.workload?.commands ?? []).flatMap((declared) =>
-    channels.flatMap((channel) =>
-      channel.name === declared.send.relation ? [{ channel, declared }] : [],
-    ),
-  );
+  const issued = (program.workload?.commands ?? []).flatMap((declared) => {
+    const channel = channels.find(({ name }) => name === declared.send.relation);
+    return channel === undefined ? [] : [{ channel, declared }];
+  });
   const others = channels.filter((channel) => issued.every((each) => each.channel !== channel));
   return [...issued, ...others.map((channel) => ({ channel, declared: null }))];
 }
@@ -169,8 +166,7 @@ function ofType(type: Type, number: number, prefix: string): Value {
 }
 
 function constant(program: Program, expression: Expression): number {
-  const values = new Map(program.parameters.map((each) => [each.name, each.value]));
-  const value = evaluateInteger(expression, values);
+  const value = evaluateInteger(expression, parameterValues(program));
   return value.kind === 'ok' ? value.value : 0;
 }
 

@@ -69,6 +69,13 @@ export function faultAssignments(
   return found;
 }
 
+export function processesOfMember(
+  { engine: { places } }: System,
+  origin: string,
+): readonly number[] {
+  return [...places.keys()].filter((process) => places[process]?.origin === origin);
+}
+
 /**
  * Maps a crash of the plan to the original: the same member may crash in the same way, at any time
  * or not at all.
@@ -79,9 +86,7 @@ export function originalCrashTargets(
 ): readonly CrashTarget[] {
   if (assignment.crash === null) return [];
   const { origin, target } = assignment.crash;
-  const processes = [...system.engine.places.keys()].filter(
-    (process) => system.engine.places[process]?.origin === origin,
-  );
+  const processes = processesOfMember(system, origin);
   // A member that only the plan has corresponds to no crash of the original.
   return processes.length === 0 ? [] : [{ processes, how: target.how }];
 }

@@ -12,10 +12,10 @@ export function mergeSorted(a: readonly number[], b: readonly number[]): readonl
   return merged;
 }
 
-/** Computes the multiset difference `emitted` minus `others`. */
-export function without(emitted: readonly number[], others: readonly number[]): readonly number[] {
+/** Computes the multiset difference `all` minus `others`. */
+export function without(all: readonly number[], others: readonly number[]): readonly number[] {
   const left = [...others];
-  return emitted.filter((each) => {
+  return all.filter((each) => {
     const known = left.indexOf(each);
     if (known >= 0) left.splice(known, 1);
     return known < 0;

@@ -454,12 +454,10 @@ export function streamOf(system: System, id: number): number {
   return info.kind === 'message' ? info.stream : -1;
 }
 
-/** Returns the indices in `queued` of the messages that are first in their stream. */
+/** Returns the messages that are first in their stream. */
 export function heads(system: System, queued: readonly number[]): readonly number[] {
-  return [...queued.keys()].filter(
-    (at) =>
-      at === 0 ||
-      streamOf(system, queued[at - 1] as number) !== streamOf(system, queued[at] as number),
+  return queued.filter(
+    (id, at) => at === 0 || streamOf(system, queued[at - 1] as number) !== streamOf(system, id),
   );
 }
 

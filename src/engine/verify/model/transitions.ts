@@ -88,7 +88,7 @@ export function transitionsOf(
 ): Transitions {
   const eager = firstEager(system, state, environment.crashes);
   if (eager === null) return transitionsWithin(system, state, environment, state.nodes.keys());
-  const context: Context = { system, state, environment, list: [], bounded: false };
+  const context = contextOf(system, state, environment);
   take(context, eager.process, [{ input: eager.input, from: 'flight', choice: null }]);
   lose(context, eager.input, 'flight');
   return context;
@@ -101,7 +101,7 @@ export function transitionsWithin(
   environment: Environment,
   processes: Iterable<number>,
 ): Transitions {
-  const context: Context = { system, state, environment, list: [], bounded: false };
+  const context = contextOf(system, state, environment);
   const waiting = waitingInputs(context);
   for (const process of processes) {
     const local = defined(state.nodes[process], 'a process of the global state');
@@ -114,9 +114,7 @@ export function transitionsWithin(
     const isCutOff = system.hasLostFlush(state, process);
     takeBatches(context, process, isCutOff ? inputs.filter(isInternal) : inputs);
   }
-  for (const at of heads(system, state.queued)) {
-    lose(context, defined(state.queued[at], 'an index of the list'), 'queue');
-  }
+  for (const input of heads(system, state.queued)) lose(context, input, 'queue');
   if (environment.losesInFlight === true) {
     for (const input of new Set(state.flight)) lose(context, input, 'flight');
   }
@@ -134,17 +132,16 @@ export function transitionsAt(
   environment: Environment,
   { processes, isFree }: Chosen,
 ): Transitions {
-  const context: Context = { system, state, environment, list: [], bounded: false };
+  const context = contextOf(system, state, environment);
   const waiting = waitingInputs(context);
   for (const process of processes) {
     const here = waiting.get(process) ?? [];
     takeBatches(context, process, here);
     for (const each of here) {
-      if (each.from === 'flight') leave(context, each, isFree(each.input));
+      if (each.from === 'flight') drop(context, each, isFree(each.input));
     }
   }
-  for (const at of heads(system, state.queued)) {
-    const input = defined(state.queued[at], 'an index of the list');
+  for (const input of heads(system, state.queued)) {
     if (processes.includes(system.input(input).process)) lose(context, input, 'queue');
   }
   return context;
@@ -160,19 +157,23 @@ export function transitionsTaking(
   environment: Environment,
   message: { readonly input: number; readonly isFree: boolean },
 ): Transitions {
-  const context: Context = { system, state, environment, list: [], bounded: false };
+  const context = contextOf(system, state, environment);
   const { input, isFree } = message;
   const from = streamOf(system, input) < 0 ? 'flight' : 'queue';
   const waiting: Waiting = { input, from, choice: null };
   take(context, system.input(input).process, [waiting]);
   if (from === 'queue') lose(context, input, 'queue');
-  else leave(context, waiting, isFree);
+  else drop(context, waiting, isFree);
   return context;
 }
 
 /** No bound applies to the steps that a caller chooses itself, and nothing is duplicated. */
 function chosenContext(system: System, state: GlobalState, crash: CrashTarget | null): Context {
   const environment = { bounds: unbounded, crashes: crash === null ? [] : [crash], choices: [] };
+  return contextOf(system, state, environment);
+}
+
+function contextOf(system: System, state: GlobalState, environment: Environment): Context {
   return { system, state, environment, list: [], bounded: false };
 }
 
@@ -217,7 +218,8 @@ export function transitionsCrashing(
   return context.list;
 }
 
-function leave(context: Context, waiting: Waiting, isFree: boolean): void {
+/** Drops a message in flight. A free loss does not count against the loss bound. */
+function drop(context: Context, waiting: Waiting, isFree: boolean): void {
   if (!isFree) {
     lose(context, waiting.input, 'flight');
     return;
@@ -437,7 +439,7 @@ function lose(context: Context, input: number, from: 'flight' | 'queue'): void {
     from === 'queue' &&
     (isCut || (info.channel.flags.lossy && environment.free?.(info, state)))
   ) {
-    leave(context, { input, from, choice: null }, true);
+    drop(context, { input, from, choice: null }, true);
     return;
   }
   if (!info.channel.flags.lossy) return;
@@ -462,11 +464,8 @@ function crash(context: Context, target: CrashTarget): void {
   if (target.processes.every((process) => state.nodes[process] === stopped)) return;
   const after = applyCrash(system, state, target);
   const next = midCrash ? { ...after, used: state.used } : after;
-  context.list.push({
-    move: { kind: 'crash', target },
-    next: dropUndeliverable(system, next),
-    sends: [],
-  });
+  const move: Move = { kind: 'crash', target };
+  context.list.push({ move, next: dropUndeliverable(system, next), sends: [] });
 }
 
 /**

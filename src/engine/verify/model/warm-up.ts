@@ -13,7 +13,7 @@ import { defined } from '../../../base/assert.ts';
 import type { Place } from './engine.ts';
 import { type GlobalState, stopped, unused } from './global-state.ts';
 import type { LocalRun } from './local-steps.ts';
-import type { System } from './system.ts';
+import { type System, withoutMessage } from './system.ts';
 
 /** The maximum number of deliveries after one timer firing. */
 const deliveriesMax = 2_000;
@@ -108,15 +108,9 @@ function fire(system: System, path: WarmUpState[], process: number, timer: strin
   push(system, path, last(path).state, process, input);
   for (let delivered = 0; delivered < deliveriesMax; delivered++) {
     const { state } = last(path);
-    const [first] = state.flight;
-    const [queued] = state.queued;
-    const next = first ?? queued;
+    const next = state.flight[0] ?? state.queued[0];
     if (next === undefined) return;
-    const rest =
-      first === undefined
-        ? { ...state, queued: state.queued.slice(1) }
-        : { ...state, flight: state.flight.slice(1) };
-    push(system, path, rest, system.input(next).process, next);
+    push(system, path, withoutMessage(state, next), system.input(next).process, next);
   }
 }
 

@@ -18,7 +18,7 @@ import {
 } from '../refinement/history-search.ts';
 import { QuiescenceChecker } from '../refinement/quiescence.ts';
 import type { Systems } from '../search/configuration.ts';
-import type { ScheduledRun } from './scheduler.ts';
+import { lastState, type ScheduledRun } from './scheduler.ts';
 
 /** The work that a guided replay may spend per step of the plan's run. */
 const replayWorkPerStep = 60;
@@ -63,7 +63,7 @@ export class HistoryCheck {
     if (this.goal.quietRounds === null) return 'violated';
     if (this.#search({ ...this.goal, quietRounds: null }, hints, work) === 'no') return 'violated';
     const quiescence = new QuiescenceChecker(this.#systems.plan, this.#scope);
-    const end = this.#run.transitions.at(-1)?.next ?? this.#run.start;
+    const end = lastState(this.#run);
     const rest = quiescence.isComplete(end, { lossesMax: 0, free: () => false });
     return rest === 'yes' || (rest === 'quiet' && quiescence.isStalled(end)) ? 'stalls' : 'unknown';
   }
@@ -91,7 +91,7 @@ export class HistoryCheck {
  * output. With timers this is costly, so it is skipped if every command has been answered.
  */
 function isComplete(plan: System, run: ScheduledRun, { quietRounds }: Scope): boolean {
-  const end = run.transitions.at(-1)?.next ?? run.start;
+  const end = lastState(run);
   if (end.flight.length + end.queued.length + end.used.crashes > 0) return false;
   if (end.nodes.includes(stopped)) return false;
   if (end.nodes.every((local, process) => plan.ownInputs(process, local).length === 0)) return true;

@@ -90,7 +90,7 @@ class Shrinker {
     let kept: readonly number[] = Array.from({ length: this.best.faults }, (_, at) => at);
     for (let pieces = 2; kept.length > 0 && this.#left > 0; ) {
       const size = Math.ceil(kept.length / pieces);
-      const without = piecesOf(kept, size).find((rest) =>
+      const without = withoutEachChunk(kept, size).find((rest) =>
         this.try((run) => ({ ...run, keptFaults: rest })),
       );
       if (without !== undefined) {
@@ -103,11 +103,11 @@ class Shrinker {
 }
 
 /** Returns the complement of each chunk of `size` items, starting with the last chunk. */
-function piecesOf(list: readonly number[], size: number): readonly (readonly number[])[] {
+function withoutEachChunk(list: readonly number[], size: number): readonly (readonly number[])[] {
   const rests: (readonly number[])[] = [];
   for (let end = list.length; end > 0; end -= size) {
     const start = Math.max(0, end - size);
-    rests.push([...list.slice(0, start), ...list.slice(end)]);
+    rests.push(list.toSpliced(start, end - start));
   }
   return rests;
 }

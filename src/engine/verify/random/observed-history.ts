@@ -1,7 +1,6 @@
 /** Converts the history of a simulation into the input of the linearizability checker. */
-import { defined } from '../../../base/assert.ts';
 import type { Atom } from '../../../language/ir/clause.ts';
-import type { HistoryOperation, HistorySpecification } from '../../../language/ir/program.ts';
+import type { HistorySpecification } from '../../../language/ir/program.ts';
 import { keyOfValue, type Value } from '../../exec/value.ts';
 import type { ClientEvent, History } from '../../sim/history.ts';
 import type { ClientOperation } from '../history/client-history.ts';
@@ -24,40 +23,26 @@ export function observedOperations(
       (each) =>
         each.kind === 'recv' && each.client === event.client && each.command === event.command,
     );
-    const reply = answer < 0 ? null : defined(history[answer], 'an index of the list');
-    if (reply === null && kind.kind === 'read') continue;
-    operations.push(operationOf(kind, event, { at, reply, answer }));
+    const reply = history[answer];
+    if (reply === undefined && kind.kind === 'read') continue;
+    const written = valueAt(kind.call, event, kind.value);
+    const value = textOf(written ?? valueAt(kind.reply, reply, kind.value));
+    const isUnwritten = kind.kind === 'read' && (value === '' || value === '0' || value === 'f');
+    operations.push({
+      process: `${event.client} ${event.command}`,
+      f: kind.kind,
+      key: textOf(valueAt(kind.call, event, kind.key)) ?? '',
+      value: isUnwritten ? null : value,
+      invoked: at,
+      returned: reply === undefined ? null : answer,
+    });
   }
   return operations;
 }
 
-function operationOf(
-  kind: HistoryOperation,
-  call: ClientEvent,
-  seen: {
-    readonly at: number;
-    readonly reply: ClientEvent | null;
-    readonly answer: number;
-  },
-): ClientOperation {
-  const { reply } = seen;
-  const value = textOf(
-    valueAt(kind.call, call, kind.value) ??
-      (reply === null ? null : valueAt(kind.reply, reply, kind.value)),
-  );
-  return {
-    process: `${call.client} ${call.command}`,
-    f: kind.kind,
-    key: textOf(valueAt(kind.call, call, kind.key)) ?? '',
-    value: kind.kind === 'read' && (value === '' || value === '0' || value === 'f') ? null : value,
-    invoked: seen.at,
-    returned: reply === null ? null : seen.answer,
-  };
-}
-
-function valueAt(atom: Atom, event: ClientEvent, name: string): Value | null {
+function valueAt(atom: Atom, event: ClientEvent | undefined, name: string): Value | null {
   const at = atom.args.findIndex((arg) => arg.kind === 'variable' && arg.name === name);
-  return at < 0 ? null : (event.fact[at] ?? null);
+  return at < 0 ? null : (event?.fact[at] ?? null);
 }
 
 function textOf(value: Value | null): string | null {

@@ -3,8 +3,8 @@
  */
 import { defined } from '../../../base/assert.ts';
 import type { Program } from '../../../language/ir/program.ts';
+import { channelNamed } from '../../../language/ir/schema.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
-import type { SimulationResult } from '../../sim/simulate.ts';
 import { printTraceEvent, type TraceEvent } from '../../sim/trace.ts';
 import { type Counterexample, eventuallyHint } from '../counterexample.ts';
 import { ClientInterface } from '../model/client-interface.ts';
@@ -22,10 +22,10 @@ export function randomCounterexample(programs: Programs, finding: RandomFinding)
   const { run, kind: taskKind } = finding.task;
   const program = taskKind === 'assumed' ? programs.original : programs.plan;
   const result = simulateRun(program, run, programs.functions, null, true);
-  const columns = (name: string): Program['channels'][number]['columns'] =>
-    program.channels.find((each) => each.name === name)?.columns ?? [];
+  const columns = (name: string) => channelNamed(program, name)?.columns ?? [];
   const clients = new ClientInterface(program);
-  const trace = traceOf(result);
+  // If no single event caused the violation, the last events are shown.
+  const trace = result.trace ?? result.lastEvents;
   const events = trace.map((event) => printTraceEvent(event, columns));
   const late = result.metLate.find((name) => finding.what === `invariant ${name}`);
   return {
@@ -42,7 +42,7 @@ export function randomCounterexample(programs: Programs, finding: RandomFinding)
     run: defined(result.run, 'the run is recorded'),
     replay: {
       commands: [`${run.commands} commands of the workload`],
-      faults: run.faults.length === 0 ? 'none' : run.faults.join(','),
+      faults: run.faults.join(',') || 'none',
       seed: run.seed,
       flags: replayFlags(run),
       of: taskKind === 'assumed' ? 'original' : 'plan',
@@ -57,18 +57,9 @@ function replayFlags(run: RandomRun): readonly string[] {
     ...['--seed', String(seed), '--commands', String(commands)],
     ...(clients === null ? [] : ['--clients', String(clients)]),
     ...['--keys', String(hotKeys), '--rates', 'harsh'],
-    ...['--faults', faults.length === 0 ? 'none' : faults.join(',')],
-    ...(keptFaults === null
-      ? []
-      : ['--only', keptFaults.length === 0 ? 'none' : keptFaults.join(',')]),
+    ...['--faults', faults.join(',') || 'none'],
+    ...(keptFaults === null ? [] : ['--only', keptFaults.join(',') || 'none']),
   ];
-}
-
-/**
- * Returns the events that led to the violation, or the last events if no single event caused it.
- */
-function traceOf(result: SimulationResult): readonly TraceEvent[] {
-  return result.trace ?? result.lastEvents;
 }
 
 /** Converts a trace to diagram rows. A message is drawn at its arrival, so sends get no row. */

@@ -140,30 +140,26 @@ export function checkRandomRun(
   limits: RunLimits = thorough,
 ): RandomOutcome {
   const declared = task.kind === 'assumed' ? subject.original : subject.plan;
-  const heals =
-    task.kind === 'checked' && task.run.faults.every((each) => isInScope(each, subject.scope));
+  const runsPlan = task.kind === 'checked';
+  const heals = runsPlan && task.run.faults.every((each) => isInScope(each, subject.scope));
   const program = heals ? declared : withoutEventualProperties(declared);
   const result = simulateRun(program, task.run, subject.functions, limits.ticksMax);
   const { figures, shownAfter } = result;
-  const checkResult = checkSimulation(subject, task, result, limits);
-  const counts = task.kind === 'checked';
+  const { found, linearizable } = checkSimulation(subject, task, result, limits);
   const sends = result.history.filter(({ kind }) => kind === 'send');
-  const culprit = counts ? 'plan' : 'original';
+  const violated = result.invariants.filter(({ verdict }) => verdict === 'violated');
+  const culprit = runsPlan ? 'plan' : 'original';
   return {
     task,
-    commands: counts ? figures.issued : 0,
-    answered: counts ? figures.answered : 0,
-    linearizable: checkResult.linearizable === 'linearizable' ? 1 : 0,
-    linearizabilityUnknown: checkResult.linearizable === 'unknown' ? 1 : 0,
-    channels: counts ? [...new Set(sends.map(({ channel }) => channel))] : [],
-    broken:
-      task.kind !== 'checked'
-        ? []
-        : result.invariants.flatMap(({ name, verdict }) => (verdict === 'violated' ? [name] : [])),
+    commands: runsPlan ? figures.issued : 0,
+    answered: runsPlan ? figures.answered : 0,
+    linearizable: linearizable === 'linearizable' ? 1 : 0,
+    linearizabilityUnknown: linearizable === 'unknown' ? 1 : 0,
+    channels: runsPlan ? [...new Set(sends.map(({ channel }) => channel))] : [],
+    broken: runsPlan ? violated.map(({ name }) => name) : [],
     eventually: result.eventually,
     dependencies: result.brokenDependencies.map(describeBrokenDependency),
-    finding:
-      checkResult.found === null ? null : { ...checkResult.found, culprit, task, shown: null },
+    finding: found === null ? null : { ...found, culprit, task, shown: null },
     shownAfter,
     faults: figures.faults,
   };
@@ -206,10 +202,7 @@ function checkSimulation(
   const violated = (what: string, claim: string): CheckResult => {
     return { ...nothing, found: { kind: 'violated', what, claim } };
   };
-  if (kind === 'assumed') {
-    const dependency = brokenDependency('original', result);
-    return dependency === null ? nothing : violated(dependency.what, `${dependency.claim}.`);
-  }
+  if (kind === 'assumed') return { ...nothing, found: brokenDependency('original', result) };
   const [broken] = result.violations;
   if (broken !== undefined)
     return violated(`invariant ${broken.invariant}`, invariantClaim(broken));
@@ -219,16 +212,13 @@ function checkSimulation(
   }
   if (result.fault !== null) return violated('fault', `A process fails: ${result.fault.message}.`);
   const dependency = brokenDependency('plan', result);
-  if (dependency !== null) return violated(dependency.what, `${dependency.claim}.`);
+  if (dependency !== null) return { ...nothing, found: dependency };
   // A truncated run is incomplete, so neither linearizability nor liveness is checked.
   if (limits.ticksMax !== null && result.stop === 'ticks') return nothing;
   const linear = linearizability(subject.original, result);
   const counted: CheckResult = { ...nothing, linearizable: linear?.kind ?? null };
   if (linear?.kind === 'violated' && !originalAlsoLosesWrites(subject, run)) {
-    return {
-      ...counted,
-      found: { kind: 'violated', what: 'linearizability', claim: linear.claim },
-    };
+    return { ...violated('linearizability', linear.claim), linearizable: 'violated' };
   }
   if (result.unanswered.length === 0 && result.stop === 'done') return counted;
   const same = simulateRun(subject.original, run, subject.functions);
@@ -241,13 +231,14 @@ function checkSimulation(
 function brokenDependency(
   owner: 'original' | 'plan',
   result: SimulationResult,
-): { readonly what: string; readonly claim: string } | null {
+): CheckResult['found'] {
   const [first] = result.brokenDependencies.map(describeBrokenDependency);
   if (first === undefined) return null;
   const { relation, dependency } = first;
   return {
+    kind: 'violated',
     what: `${dependency} of ${relation}`,
-    claim: `The ${owner} breaks the declared ${dependency} of ${relation}: ${describeConflict(first)}`,
+    claim: `The ${owner} breaks the declared ${dependency} of ${relation}: ${describeConflict(first)}.`,
   };
 }
 

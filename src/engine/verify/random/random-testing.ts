@@ -144,11 +144,10 @@ export function randomTasks(
   const seeds = workload === null ? 0 : options.seeds;
   const { seed, commands, comparedSeeds, comparedCommands } = options;
   const all = { clients: null, keptFaults: null };
-  const assumed = [Math.min(4, commands), commands].flatMap((size) =>
-    mixes.slice(0, seeds).map((faults, index): RandomTask => {
+  const assumed = (size: number): readonly RandomTask[] =>
+    mixes.slice(0, seeds).map((faults, index) => {
       return { kind: 'assumed', run: { seed: seed + index, commands: size, ...all, faults } };
-    }),
-  );
+    });
   const checked = Array.from({ length: seeds }, (_, index): RandomTask => {
     const faults = mixes[(seed + index) % mixes.length] ?? [];
     return { kind: 'checked', run: { seed: seed + index, commands, ...all, faults } };
@@ -163,7 +162,8 @@ export function randomTasks(
     Array.from({ length }, (_, index) => roundTask(kind, seed + index, comparedCommands));
   const raced = invariants.length === 0 ? 0 : Math.floor(comparedSeeds / comparedPerRaced);
   return [
-    ...assumed,
+    ...assumed(Math.min(4, commands)),
+    ...assumed(commands),
     ...checked,
     ...narrowed,
     ...rounds('compared', comparedSeeds),

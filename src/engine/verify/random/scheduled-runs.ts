@@ -11,6 +11,7 @@ import type { Program } from '../../../language/ir/program.ts';
 import { eventualProperties, safetyProperties } from '../../../language/ir/schema.ts';
 import type { EventualOutcome } from '../../sim/eventual-monitor.ts';
 import type { FaultName } from '../../sim/faults.ts';
+import type { Violation } from '../../sim/invariant-monitor.ts';
 import { type Counterexample, counterexampleOf, invariantClaim } from '../counterexample.ts';
 import { EventualChecker, losing } from '../eventual/checker.ts';
 import { ClientInterface } from '../model/client-interface.ts';
@@ -27,7 +28,7 @@ import type { Systems } from '../search/configuration.ts';
 import { InvariantChecker } from '../search/invariant-checker.ts';
 import { HistoryCheck } from './history-check.ts';
 import { isInScope, type RandomSubject, type RandomTask } from './random-run.ts';
-import { type ScheduledRun, schedule } from './scheduler.ts';
+import { lastState, type ScheduledRun, schedule } from './scheduler.ts';
 import { drawScript, promptPolicy, type Script, type ScriptKind, scriptClients } from './script.ts';
 
 /** The counters of one round, or their sums over many. */
@@ -106,16 +107,7 @@ export function roundTask(kind: 'compared' | 'raced', seed: number, commands: nu
 /** Runs a `compared` or `raced` task. The long run has up to `run.commands` commands. */
 export function runRound(subject: RandomSubject, { kind, run }: RandomTask): RoundResult {
   const round = new Round(subject, run.seed);
-  const { original } = subject;
-  const hasDisk = original.roles.some(({ relations }) => relations.some(({ durable }) => durable));
-  const cycle = clientChannels(original).length;
-  const found =
-    kind === 'raced'
-      ? (round.runFor('race', () => 1) ??
-        round.runFor('faulty race', (prng) => prng.pick([1, 1, 1, 2, 3])))
-      : (round.runOne('long', run.commands) ??
-        round.runFor('mixed', (prng) => prng.between(1, prng.pick([4, 8, 12]))) ??
-        (hasDisk ? round.runFor('recovery', () => 2 * cycle + 1) : null));
+  const found = kind === 'raced' ? round.race() : round.compare(run.commands);
   const eventually = round.eventual?.outcomes ?? [];
   return { ...round.counts, channels: [...round.channels], eventually, found };
 }
@@ -178,19 +170,35 @@ class Round {
     return all - this.#eventualWork;
   }
 
+  race(): RoundFinding | null {
+    const found = this.#runFor('race', () => 1);
+    return found ?? this.#runFor('faulty race', (prng) => prng.pick([1, 1, 1, 2, 3]));
+  }
+
+  compare(longCommands: number): RoundFinding | null {
+    const found =
+      this.#runOne('long', longCommands) ??
+      this.#runFor('mixed', (prng) => prng.between(1, prng.pick([4, 8, 12])));
+    const { original } = this.#subject;
+    const hasDisk = original.roles.some((role) => role.relations.some(({ durable }) => durable));
+    if (found !== null || !hasDisk) return found;
+    const cycle = clientChannels(original).length;
+    return this.#runFor('recovery', () => 2 * cycle + 1);
+  }
+
   /** Runs scripts of one kind until its budget is spent, and returns the first finding. */
-  runFor(kind: ScriptKind, length: (prng: Prng) => number): RoundFinding | null {
+  #runFor(kind: ScriptKind, length: (prng: Prng) => number): RoundFinding | null {
     const start = this.#work;
     for (let runs = 0; this.#work < start + budgets[kind]; runs++) {
       if (kind.endsWith('race') && this.#work - start > raceWorkMax * (runs + 10)) break;
-      const found = this.runOne(kind, length(this.#prng));
+      const found = this.#runOne(kind, length(this.#prng));
       if (found !== null) return found;
     }
     return null;
   }
 
   /** Runs one script, which is cut short if it exceeds the budget of its kind. */
-  runOne(kind: ScriptKind, length: number): RoundFinding | null {
+  #runOne(kind: ScriptKind, length: number): RoundFinding | null {
     const { counts } = this;
     const allowsExtremes = kind === 'mixed' && counts.originalFails < originalFailsMax;
     const request = { kind, commands: Math.max(length, 1), allowsExtremes };
@@ -224,24 +232,15 @@ class Round {
     { compares, counts }: { readonly compares: boolean; readonly counts: Round['counts'] },
   ): Defect | null {
     const { original, plan } = this.#systems;
-    const { start, transitions } = run;
-    const broken = script.followsWorkload
-      ? this.#invariants?.firstViolation(start, transitions)
-      : null;
-    if (broken != null) {
-      const { violation, steps } = broken;
-      const prefix = { ...run, transitions: transitions.slice(0, steps) };
-      const what = `invariant ${violation.invariant}`;
-      return { what, claim: invariantClaim(violation), run: prefix };
+    if (script.followsWorkload) {
+      const defect = this.#invariantDefect(run) ?? this.#eventualDefect(run);
+      if (defect !== null) return defect;
     }
-    const unmet = script.followsWorkload ? this.#eventualDefect(run) : null;
-    if (unmet !== null) return unmet;
-    const { emitted } = transitions.at(-1)?.next ?? start;
-    const failure = emitted.find((output) => plan.clients.includesFailure([output]));
+    const failure = lastState(run).emitted.find((output) => plan.clients.includesFailure([output]));
     const fails = failure !== undefined;
     // Generated commands cannot be the cause of a fault at the start.
     const isOwnFault =
-      plan.clients.includesFailure(start.emitted) ||
+      plan.clients.includesFailure(run.start.emitted) ||
       (script.followsWorkload && this.#subject.original.workload !== null);
     if (fails && isOwnFault) {
       const claim = `A process stops with a ${plan.clients.printOutput(failure)}.`;
@@ -263,6 +262,14 @@ class Round {
     return null;
   }
 
+  /** Cuts a run off at the first step that violates an invariant. */
+  #invariantDefect(run: ScheduledRun): Defect | null {
+    const broken = this.#invariants?.firstViolation(run.start, run.transitions);
+    if (!broken) return null;
+    const transitions = run.transitions.slice(0, broken.steps);
+    return defectOfViolation(broken.violation, { ...run, transitions });
+  }
+
   /** Continues a run to quiescence. If the scope has losses, its undelivered messages are lost. */
   #eventualDefect(run: ScheduledRun): Defect | null {
     const { scope } = this.#subject;
@@ -272,20 +279,15 @@ class Round {
     const before = this.#work;
     const isShrinking = this.eventual.outcomes.some(({ verdict }) => verdict === 'violated');
     if (this.#eventualWork > before && !isShrinking) return null;
-    const end = run.transitions.at(-1)?.next ?? run.start;
+    const end = lastState(run);
     const lossy = end.flight.filter((input) => isLossy(this.#systems.plan.input(input)));
     const losses = losing(end, scope.losses > 0 ? lossy : []);
     const sends = run.transitions.flatMap((each) => each.sends);
     const found = this.eventual.check(losses.at(-1)?.next ?? end, sends);
     this.#eventualWork += this.#work - before;
     if (found === null) return null;
-    const { violation, steps } = found;
-    const whole = { ...run, transitions: [...run.transitions, ...losses, ...steps] };
-    return {
-      what: `invariant ${violation.invariant}`,
-      claim: invariantClaim(violation),
-      run: whole,
-    };
+    const transitions = [...run.transitions, ...losses, ...found.steps];
+    return defectOfViolation(found.violation, { ...run, transitions });
   }
 
   #countMatch(answer: 'yes' | 'fails', run: ScheduledRun, counts: Round['counts']): void {
@@ -322,25 +324,25 @@ class Round {
   }
 
   /** Removes faults, and then commands in chunks of decreasing size, while the defect remains. */
-  #shrink(first: Script, found: Defect): Defect {
-    let [script, defect] = [first, found];
+  #shrink(script: Script, found: Defect): Defect {
+    let defect = found;
     let left = shrinkRunsMax;
     const workMax = this.#work + 2 * budgets.search;
-    const keeps = (smaller: Script): boolean => {
-      if (left-- <= 0 || this.#work > workMax) return false;
+    const keepIfFailing = (smaller: Script): void => {
+      if (left-- <= 0 || this.#work > workMax) return;
       const compares = 'check' in found;
       const run = this.#schedule(smaller);
       const again = this.#defectOf(smaller, run, { compares, counts: { ...noRuns } });
-      if (again?.what !== found.what) return false;
-      [script, defect] = [smaller, again];
-      return true;
+      if (again?.what !== found.what) return;
+      script = smaller;
+      defect = again;
     };
-    keeps({ ...script, policy: promptPolicy });
+    keepIfFailing({ ...script, policy: promptPolicy });
     const commands = script.commands.map((each) => ({ ...each, restartAfter: null }));
-    keeps({ ...script, commands });
+    keepIfFailing({ ...script, commands });
     for (let size = Math.ceil(commands.length / 2); size >= 1; size = Math.floor(size / 2)) {
       for (let end = script.commands.length; end >= size; end -= size) {
-        keeps({ ...script, commands: script.commands.toSpliced(end - size, size) });
+        keepIfFailing({ ...script, commands: script.commands.toSpliced(end - size, size) });
       }
     }
     return defect;
@@ -361,6 +363,10 @@ class Round {
     };
     return { what, shown: counterexampleOf(kind, plan, run.start, trail, { replay, claim }) };
   }
+}
+
+function defectOfViolation(violation: Violation, run: ScheduledRun): Defect {
+  return { what: `invariant ${violation.invariant}`, claim: invariantClaim(violation), run };
 }
 
 function faultsOf({ transitions }: ScheduledRun): readonly FaultName[] {

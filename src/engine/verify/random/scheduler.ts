@@ -35,6 +35,10 @@ export interface ScheduledRun {
   readonly answered: number;
 }
 
+export function lastState({ start, transitions }: ScheduledRun): GlobalState {
+  return transitions.at(-1)?.next ?? start;
+}
+
 export interface SchedulerOptions {
   readonly restarts: readonly CrashTarget[];
   /** Once `System.work` exceeds this, only the first `commandsMin` commands are still sent. */
@@ -165,10 +169,7 @@ class Scheduler {
   #pending(): readonly number[] {
     const system = this.#system;
     const { flight, queued } = this.#state;
-    const pending =
-      queued.length === 0
-        ? flight
-        : [...flight, ...heads(system, queued).map((index) => at(queued, index))];
+    const pending = queued.length === 0 ? flight : [...flight, ...heads(system, queued)];
     const fresh = pending.filter((input) => !this.#due.has(input));
     const { loss, bareMajority, delaysInternal } = this.#script.policy;
     const slow = fresh.length > 2 && this.#happens(bareMajority) ? this.#minorities(fresh) : [];
@@ -290,11 +291,9 @@ class Scheduler {
       this.#round = isSequential ? timers.toReversed() : [...this.#prng.shuffle(timers)];
     }
     const timer = this.#round.pop();
-    if (timer !== undefined) {
-      this.#take(this.#system.input(timer).process, [timer], []);
-      return true;
-    }
-    return false;
+    if (timer === undefined) return false;
+    this.#take(this.#system.input(timer).process, [timer], []);
+    return true;
   }
 
   /** Consumes a batch, with a duplicate or a restart if one is due. */
@@ -303,18 +302,16 @@ class Scheduler {
     const before = this.#state;
     const target = this.#dueRestart(process, inputs);
     const within = this.#script.policy.restarts === 'between steps' ? null : target;
+    // The first transition completes the step. In the others, the restart interrupts it.
     const [whole, ...interrupted] = transitionsConsuming(system, before, process, inputs, within);
     if (whole === undefined) return;
     const isInterrupted = interrupted.length > 0 && this.#prng.chance(0.7);
     const { move, next } = isInterrupted ? this.#prng.pick(interrupted) : whole;
     for (const input of inputs) this.#due.delete(input);
     const first = at(inputs, 0);
-    if (
-      move.kind === 'take' &&
-      target === null &&
-      canDuplicate(system.input(first)) &&
-      this.#happens(this.#script.policy.duplicate)
-    ) {
+    const mayDuplicate =
+      move.kind === 'take' && target === null && canDuplicate(system.input(first));
+    if (mayDuplicate && this.#happens(this.#script.policy.duplicate)) {
       const doubled = { ...next, flight: mergeSorted(next.flight, [first]) };
       this.#due.set(first, this.#priority(true));
       this.#follow({ move: { ...move, duplicated: first }, next: doubled, sends });

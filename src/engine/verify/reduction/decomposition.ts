@@ -57,9 +57,8 @@ export function keyOf({
   const commands = commandSet.commands.map(
     ({ client, channel, fact, member }) => `${client} ${channel} ${keyOfFact(fact)} ${member}`,
   );
-  return [mode, assignment.name, firingMember ?? '', point, commandSet.retries, ...commands].join(
-    '\n',
-  );
+  const setting = [mode, assignment.name, firingMember ?? '', point, commandSet.retries];
+  return [...setting, ...commands].join('\n');
 }
 
 /**

@@ -65,7 +65,7 @@ function isPerFact(role: Role, channel: Channel, names: Names): boolean {
   const isOnlySent = (name: string): boolean =>
     role.clauses.every((each) => each.head.relation !== name || readsSome(each, read));
   return (
-    [...read].every((name) => name === channel.name || isOwn(role, name, read)) &&
+    [...read].every((name) => name === channel.name || isDerivedOnlyFrom(role, name, read)) &&
     [...sent.keys()].every(isOnlySent)
   );
 }
@@ -144,7 +144,7 @@ function keyInHead(clause: Clause, own: Atom, key: readonly number[]): readonly 
  * Returns whether a relation has no lattice column and no initial facts, and is derived only from
  * the traced relations.
  */
-function isOwn(role: Role, name: string, reached: ReadonlySet<string>): boolean {
+function isDerivedOnlyFrom(role: Role, name: string, reached: ReadonlySet<string>): boolean {
   const relation = role.relations.find((each) => each.name === name);
   if (relation === undefined || hasLattice(relation)) return false;
   if (role.initial.some((fact) => fact.relation === name)) return false;

@@ -12,10 +12,10 @@
  * key), and a `bag` output without the key (equal facts of two keys merge within a tick).
  */
 
-import type { Atom, Clause, HeadArgument } from '../../../language/ir/clause.ts';
+import { type Atom, type Clause, type HeadArgument, widthOf } from '../../../language/ir/clause.ts';
 import type { Expression } from '../../../language/ir/expression.ts';
-import type { Channel, Program, Role } from '../../../language/ir/program.ts';
-import { visibleIn } from '../../../language/ir/schema.ts';
+import type { Program, Role } from '../../../language/ir/program.ts';
+import { channelNamed, roleNamed, visibleIn } from '../../../language/ir/schema.ts';
 import { keyOfFact } from '../../exec/value.ts';
 import type { CommandSet } from '../model/command-set.ts';
 
@@ -82,7 +82,7 @@ interface ClauseSites {
    * The head arguments that must include the key, for a `bag` or aggregated output to clients. Null
    * for other clauses.
    */
-  readonly apart: readonly Expression[] | null;
+  readonly mustHoldKey: readonly Expression[] | null;
 }
 
 interface Site {
@@ -115,7 +115,7 @@ function sitesOf(program: Program, role: Role, clause: Clause): ClauseSites {
   }
   if (sites.length === 0) isMixed = true;
   const plain = args.flatMap(headColumns);
-  const channel = clause.kind === 'send' ? channelOf(program, relation) : null;
+  const channel = clause.kind === 'send' ? (channelNamed(program, relation) ?? null) : null;
   const columns =
     channel?.columns ?? role.relations.find((each) => each.name === relation)?.columns;
   const variables = plain.map((arg, at) =>
@@ -126,8 +126,8 @@ function sitesOf(program: Program, role: Role, clause: Clause): ClauseSites {
     sites.push({ table: channel === null ? `${role.name} ${relation}` : relation, variables });
   }
   const isMerged = channel?.flags.bag === true || args.some((arg) => arg.kind === 'aggregate');
-  const apart = toClients && isMerged ? plain.filter((arg) => arg !== null) : null;
-  return { isMixed, sites, apart };
+  const mustHoldKey = toClients && isMerged ? plain.filter((arg) => arg !== null) : null;
+  return { isMixed, sites, mustHoldKey };
 }
 
 /**
@@ -136,8 +136,7 @@ function sitesOf(program: Program, role: Role, clause: Clause): ClauseSites {
  */
 function headColumns(arg: HeadArgument): readonly (Expression | null)[] {
   if (arg.kind === 'plain') return [arg.value];
-  const fillsAll = arg.kind === 'aggregate' && (arg.aggregate === 'min' || arg.aggregate === 'max');
-  return fillsAll ? arg.of.map(() => null) : [null];
+  return Array.from({ length: widthOf(arg) }, () => null);
 }
 
 function variableOf(expression: Expression | null): string | null {
@@ -189,15 +188,10 @@ function keyVariableOf(clause: ClauseSites, known: KeyColumns): string | 'mixed'
     if (variable === null || (key !== null && key !== variable)) return 'mixed';
     key = variable;
   }
-  const { apart } = clause;
-  const isApart = apart === null || apart.some((arg) => variableOf(arg) === key);
-  return key === null || isApart ? key : 'mixed';
-}
-
-function channelOf(program: Program, name: string): Channel | null {
-  return program.channels.find((each) => each.name === name) ?? null;
+  const keepsKey = clause.mustHoldKey?.some((arg) => variableOf(arg) === key) ?? true;
+  return key === null || keepsKey ? key : 'mixed';
 }
 
 function isExternal(program: Program, role: string): boolean {
-  return program.roles.find((each) => each.name === role)?.external === true;
+  return roleNamed(program, role)?.external === true;
 }

@@ -7,11 +7,17 @@
  * client, or used to choose a partition.
  */
 import { repeatUntilStable } from '../../../base/collections.ts';
-import type { Atom, Clause, HeadArgument, Literal } from '../../../language/ir/clause.ts';
+import {
+  type Atom,
+  type Clause,
+  type HeadArgument,
+  isMinOrMax,
+  type Literal,
+} from '../../../language/ir/clause.ts';
 import type { Expression } from '../../../language/ir/expression.ts';
 import type { Channel, Program, Role } from '../../../language/ir/program.ts';
-import { baseRole, visibleIn } from '../../../language/ir/schema.ts';
-import type { Column, Type } from '../../../language/ir/type.ts';
+import { baseRole, channelNamed, roleNamed, visibleIn } from '../../../language/ir/schema.ts';
+import type { Column, Lattice, Type } from '../../../language/ir/type.ts';
 
 /**
  * Returns the names of the symmetric roles. Roles that were split off another role follow that role
@@ -32,8 +38,7 @@ function isSymmetric(program: Program, name: string): boolean {
  * and routing does not use them.
  */
 function isHidden(program: Program, name: string, channel: Channel): boolean {
-  const isExternal = (role: string): boolean =>
-    program.roles.some((each) => each.name === role && each.external);
+  const isExternal = (role: string): boolean => roleNamed(program, role)?.external === true;
   const holds = channel.columns.map((column) => holdsIds(program, name, column.type));
   if (channel.columns.some(({ type }) => isMerged(program, name, type))) return false;
   if (isExternal(channel.from) && baseRole(program, channel.to) === name) return false;
@@ -52,7 +57,7 @@ function treatsAlike(program: Program, name: string, role: Role): boolean {
   const fits = (relation: string, args: readonly Expression[]): boolean => {
     const columns = tables.find((each) => each.name === relation)?.columns ?? [];
     const kinds = args.map((arg) => kindOf(arg, { ids: new Set(), isOwn }));
-    return kinds.every((kind, at) => kind === wanted(program, name, columns[at]));
+    return kinds.every((kind, at) => kind === kindOfColumn(program, name, columns[at]));
   };
   return (
     role.initial.every((fact) => fits(fact.relation, fact.args)) &&
@@ -88,7 +93,7 @@ function isAlike(context: ClauseContext, clause: Clause): boolean {
   if (ids === null) return false;
   const scope: Scope = { ids, isOwn };
   const { args, destination, relation } = clause.head;
-  const channel = program.channels.find((each) => each.name === relation);
+  const channel = channelNamed(program, relation);
   const isSend = clause.kind === 'send';
   const columns = isSend ? channel?.columns : columnsOf(context, relation);
   if (columns === undefined) return false;
@@ -97,23 +102,19 @@ function isAlike(context: ClauseContext, clause: Clause): boolean {
     if (kindOf(destination, scope) !== (toOwn ? 'id' : 'other')) return false;
   }
   const kinds = args.flatMap((arg) => headKinds(context, arg, scope));
-  return kinds.every((kind, at) => kind === wanted(program, name, columns[at]));
+  return kinds.every((kind, at) => kind === kindOfColumn(program, name, columns[at]));
 }
 
 /** Classifies each column that a head argument fills. */
 function headKinds(context: ClauseContext, arg: HeadArgument, scope: Scope): readonly Kind[] {
   if (arg.kind === 'plain') return [kindOf(arg.value, scope)];
   const kinds = arg.of.map((each) => kindOf(each, scope));
-  if (arg.kind === 'aggregate' && arg.aggregate === 'count') {
-    const over = arg.fallback === null || matches(context, arg.fallback.over, scope);
-    return [over && !kinds.includes('asymmetric') ? 'other' : 'asymmetric'];
-  }
-  if (!kinds.every((kind) => kind === 'other')) return ['asymmetric'];
-  if (arg.kind === 'aggregate' && arg.fallback !== null) {
-    if (!matches(context, arg.fallback.over, scope)) return ['asymmetric'];
-  }
-  const fillsAll = arg.kind === 'aggregate' && (arg.aggregate === 'min' || arg.aggregate === 'max');
-  return fillsAll ? kinds : ['other'];
+  const fallback = arg.kind === 'aggregate' ? arg.fallback : null;
+  if (fallback !== null && !matches(context, fallback.over, scope)) return ['asymmetric'];
+  // Ids may be counted, but neither ordered nor added up.
+  const isCount = arg.kind === 'aggregate' && arg.aggregate === 'count';
+  if (kinds.includes('asymmetric') || (kinds.includes('id') && !isCount)) return ['asymmetric'];
+  return isMinOrMax(arg) ? kinds : ['other'];
 }
 
 /** Returns the variables of a body that hold ids, or null if the body distinguishes ids. */
@@ -182,7 +183,7 @@ function matches(context: ClauseContext, atom: Atom, scope: Scope): boolean {
   return atom.args.every(
     (arg, at) =>
       arg.kind === 'wildcard' ||
-      kindOf(arg, scope) === wanted(context.program, context.name, columns?.[at]),
+      kindOf(arg, scope) === kindOfColumn(context.program, context.name, columns?.[at]),
   );
 }
 
@@ -193,7 +194,7 @@ function columnsOf(
   return visibleIn(program, role).get(relation)?.columns;
 }
 
-function wanted(program: Program, name: string, column: Column | undefined): Kind {
+function kindOfColumn(program: Program, name: string, column: Column | undefined): Kind {
   return column !== undefined && holdsIds(program, name, column.type) ? 'id' : 'other';
 }
 
@@ -264,11 +265,7 @@ export function holdsIds(program: Program, name: string, type: Type): boolean {
   }
 }
 
-function latticeHolds(
-  program: Program,
-  name: string,
-  lattice: Extract<Type, { readonly kind: 'lattice' }>['lattice'],
-): boolean {
+function latticeHolds(program: Program, name: string, lattice: Lattice): boolean {
   switch (lattice.kind) {
     case 'max':
     case 'min':

@@ -13,7 +13,7 @@ import { at, defined, invariant } from '../../../base/assert.ts';
 import { permutations } from '../../../base/collections.ts';
 import { compareArrays, compareNumbers } from '../../../base/order.ts';
 import type { Type } from '../../../language/ir/type.ts';
-import { type Fact, isTuple, type Value } from '../../exec/value.ts';
+import { isTuple, type Value } from '../../exec/value.ts';
 import type { CrashTarget } from '../model/crash.ts';
 import { type GlobalState, stopped } from '../model/global-state.ts';
 import type { InputInfo, LocalRun } from '../model/local-steps.ts';
@@ -224,10 +224,8 @@ export class Symmetry {
       case 'message': {
         const { channel, sender } = info;
         const { places } = system.engine;
-        const fact = this.#permutedFact(
-          info.fact,
-          channel.columns.map((column) => column.type),
-          by,
+        const fact = info.fact.map((value, column) =>
+          this.#permutedValue(value, at(channel.columns, column).type, by),
         );
         const own = places.findIndex((place) => place.label === sender);
         const place = own < 0 ? null : at(places, this.process(own, by));
@@ -236,10 +234,6 @@ export class Symmetry {
         return system.messageFrom({ name, group }, { process, channel, fact });
       }
     }
-  }
-
-  #permutedFact(fact: Fact, types: readonly Type[], by: PermutationId): Fact {
-    return fact.map((value, column) => this.#permutedValue(value, at(types, column), by));
   }
 
   #permutedValue(value: Value, type: Type, by: PermutationId): Value {
@@ -306,8 +300,8 @@ function fixesSpecialMembers(
   const images = processesOf(system, permutation);
   return system.engine.places.every((place, process) => {
     const crashes = options.crashes.some((each) => each.processes.includes(process));
-    const isKnown = crashes || (firingMember !== null && place.origin === firingMember);
-    return !isKnown || images[process] === process;
+    const isSpecial = crashes || (firingMember !== null && place.origin === firingMember);
+    return !isSpecial || images[process] === process;
   });
 }
 

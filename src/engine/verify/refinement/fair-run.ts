@@ -50,7 +50,7 @@ function delivered(system: System, from: GlobalState): GlobalState | null {
   let state = from;
   for (let count = 0; count <= deliveriesMax; count++) {
     const { flight, queued } = state;
-    const [next = queued[0]] = flight;
+    const next = flight[0] ?? queued[0];
     if (next === undefined) return state;
     const rest =
       flight.length > 0

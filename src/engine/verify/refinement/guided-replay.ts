@@ -7,9 +7,11 @@
  */
 import { at } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/collections.ts';
+import { compareNumbers } from '../../../base/order.ts';
 import { channelNamed } from '../../../language/ir/schema.ts';
 import { keyOfFact } from '../../exec/value.ts';
 import type { CrashTarget } from '../model/crash.ts';
+import { processesOfMember } from '../model/faults.ts';
 import type { GlobalState } from '../model/global-state.ts';
 import { mergeSorted } from '../model/sorted-lists.ts';
 import type { System } from '../model/system.ts';
@@ -48,6 +50,7 @@ export function hintsOf(
   const { plan } = systems;
   const times = new Map<string, number[]>();
   const counts = new Map<number, number>();
+  // For each fact that a member has received: where its time is stored, so that it can be moved.
   const holders = new Map<string, { readonly list: number[]; readonly index: number }>();
   const consumed = new Set<string>();
   let repeats = 0;
@@ -82,9 +85,7 @@ function crashesOf(
   return transitions.flatMap(({ move }, time) => {
     if (move.kind !== 'crash') return [];
     const { origin } = plan.place(at(move.target.processes, 0));
-    const processes = [...original.engine.places.keys()].filter(
-      (process) => original.place(process).origin === origin,
-    );
+    const processes = processesOfMember(original, origin);
     return processes.length > 0 ? [{ time, target: { processes, how: move.target.how } }] : [];
   });
 }
@@ -124,7 +125,13 @@ interface Candidate {
   readonly isDuplicate: boolean;
 }
 
+/** The times of inputs without a hint. Those that the plan cannot have go first. */
+const first = -1;
 const last = Number.POSITIVE_INFINITY;
+
+function isHinted({ time }: Candidate): boolean {
+  return time > first && time < last;
+}
 
 class HintedStrategy implements Strategy {
   readonly unseenMax: number;
@@ -164,12 +171,9 @@ class HintedStrategy implements Strategy {
     for (const batch of batchesOf(candidates)) {
       const { process, time } = at(batch, 0);
       const copies = batch.flatMap(({ input, isDuplicate }) => (isDuplicate ? [input] : []));
-      const flight = mergeSorted(
-        state.flight,
-        copies.sort((a, b) => a - b),
-      );
+      const flight = mergeSorted(state.flight, copies.sort(compareNumbers));
       // `sent` is otherwise unused here. It tells apart equal states at different hints.
-      const sent = state.sent + batch.filter((each) => each.time >= 0 && each.time < last).length;
+      const sent = state.sent + batch.filter(isHinted).length;
       const inputs = batch.map(({ input }) => input);
       const target = crash?.target.processes.includes(process) === true ? crash.target : null;
       const from = { ...state, flight, sent };
@@ -206,7 +210,7 @@ class HintedStrategy implements Strategy {
       const hinted = this.#hints.times.get(key)?.[this.#used.get(key) ?? 0];
       if (hinted === undefined && !pending.has(input)) continue;
       const isDuplicate = info.kind === 'message' && !pending.has(input);
-      const time = hinted ?? (this.#hasCounterpart(input) ? last : -1);
+      const time = hinted ?? (this.#hasCounterpart(input) ? last : first);
       candidates.push({ input, process: info.process, time, isDuplicate });
     }
     return candidates.sort((a, b) => (a.time === b.time ? 0 : a.time - b.time));
@@ -224,8 +228,7 @@ class HintedStrategy implements Strategy {
 /** Yields the hinted batches, each followed by its single inputs, and then all inputs at once. */
 function* batchesOf(candidates: readonly Candidate[]): Iterable<readonly Candidate[]> {
   for (const batch of groupBy(candidates, ({ process, time }) => `${process} ${time}`).values()) {
-    const { time } = at(batch, 0);
-    if (batch.length > 1 && time >= 0 && time < last) yield batch;
+    if (batch.length > 1 && isHinted(at(batch, 0))) yield batch;
     for (const single of batch) yield [single];
   }
   for (const batch of groupBy(candidates, ({ process }) => process).values()) {

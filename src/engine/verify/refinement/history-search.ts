@@ -190,16 +190,12 @@ export function searchAllRuns(
     yield* list;
     isEager.pop();
   }
-  const answer = searchHistory(
-    system,
-    goal,
-    {
-      successors,
-      unseenMax: isComplete ? 0 : Number.POSITIVE_INFINITY,
-      undelivered: (state) => [...others(state, unlimited(state)), ...state.queued],
-    },
-    work,
-  );
+  const strategy: Strategy = {
+    successors,
+    unseenMax: isComplete ? 0 : Number.POSITIVE_INFINITY,
+    undelivered: (state) => [...others(state, unlimited(state)), ...state.queued],
+  };
+  const answer = searchHistory(system, goal, strategy, work);
   return answer.kind === 'no' && isTruncated ? { ...answer, kind: 'unknown' } : answer;
 }
 

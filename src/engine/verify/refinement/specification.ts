@@ -174,8 +174,7 @@ export class Specification {
     const key = `${set} ${keyOfEvent(event)}`;
     const known = this.#after.get(key);
     if (known !== undefined) return known;
-    const from = this.#sets.at(set);
-    const result = this.#afterOne(from, event);
+    const result = this.#afterOne(this.#sets.at(set), event);
     this.#after.set(key, result);
     return result;
   }
@@ -435,16 +434,16 @@ export class Specification {
     const seen = new Set<number>(from.states);
     let layer: readonly number[] = [...seen];
     while (layer.length > 0) {
-      const reached: number[] = [];
+      const open: number[] = [];
       const done: number[] = [];
       for (const id of layer) {
         if (this.#hasSent(id, event)) done.push(id);
-        else reached.push(id);
+        else open.push(id);
       }
       for (const id of done) omitSuccessors(id);
       for (const id of done) if (!later.has(id)) found.push(id);
       const following: number[] = [];
-      for (const id of reached) {
+      for (const id of open) {
         for (const next of this.#next(level, id)) {
           if (seen.has(next)) continue;
           seen.add(next);

@@ -51,15 +51,8 @@ function withReader(program: Program, store: Store): Program {
   const needed = upstreamOf(outputs);
   const toReader = (name: string, columns: readonly Column[]): Channel => {
     const flags = { lossy: false, duplicating: false, ordered: false, bag: false };
-    return {
-      name: `${reader}_${name}`,
-      columns,
-      dependencies: [],
-      from: member,
-      to: reader,
-      flags,
-      route: [],
-    };
+    const link = { from: member, to: reader, flags, route: [] };
+    return { name: `${reader}_${name}`, columns, dependencies: [], ...link };
   };
   const requests = store.inputs.filter(({ name }) => needed.has(name));
   const passed = requests.map(({ name, columns }) => toReader(name, columns));
@@ -127,19 +120,17 @@ function logOf(
     (_, index): Expression => ({ kind: 'component', of: write, index }),
   );
   const isIdle = passed.map((each) => lacks(each.name, wildcardsFor(each.columns)));
+  const offering = requests.map((request) => {
+    const isRequested = holds(request.name, wildcardsFor(request.columns));
+    return sendToSelf(offer.name, [write], [isRequested, holds(log.name, [write])]);
+  });
   return {
     log,
     offer,
     writer: [
       now(log.name, [{ kind: 'tuple', items: [...fact, int(0), int(0)] }], [holds(name, fact)]),
       persistClause('', log.name, log),
-      ...requests.map((each) =>
-        sendToSelf(
-          offer.name,
-          [write],
-          [holds(each.name, wildcardsFor(each.columns)), holds(log.name, [write])],
-        ),
-      ),
+      ...offering,
     ],
     reader: [
       now(name, unwrapped, [holds(offer.name, [write])]),

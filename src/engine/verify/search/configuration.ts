@@ -103,16 +103,16 @@ export function configurationsOf(
     (member) => scope.firing === null || scope.firing === member,
   );
   const firing = members.length === 0 || scope.firings === 0 ? [null] : members;
-  return commandSets.flatMap((commandSet) =>
-    assignments.flatMap((assignment) =>
-      firing.flatMap((firingMember) =>
-        points.map((start, point) => {
-          const chosen = { commandSet, assignment, firingMember, mode: 'plain', point } as const;
-          return { ...chosen, ...start };
-        }),
-      ),
-    ),
-  );
+  const configurations: Configuration[] = [];
+  for (const commandSet of commandSets) {
+    for (const assignment of assignments) {
+      for (const firingMember of firing) {
+        const chosen = { commandSet, assignment, firingMember, mode: 'plain' } as const;
+        configurations.push(...points.map((start, point) => ({ ...chosen, point, ...start })));
+      }
+    }
+  }
+  return configurations;
 }
 
 type Start = Pick<Configuration, 'from' | 'before' | 'starts'>;
@@ -172,21 +172,13 @@ export function runSearch(
   const isLarge = depth === 'deep' && scope.statesPerSearchMax >= compositionalFrom;
   const fits = configuration.mode !== 'marked';
   const isCompositional = fits && (reductions === 'all' ? isLarge : reductions === 'members');
-  const first = searchUntilValid(systems, configuration, scope, { enabled, isCompositional });
+  const search = (within: Scope, isCompositional: boolean): Exploration =>
+    searchUntilValid(systems, configuration, within, { enabled, isCompositional });
+  const first = search(scope, isCompositional);
   if (!isCompositional || isConclusive(first)) return first;
-  const fewer = { ...scope, statesMax: Math.min(scope.statesMax, secondTryMax) };
-  const second = searchUntilValid(systems, configuration, fewer, {
-    enabled,
-    isCompositional: false,
-  });
-  if (!isConclusive(second)) {
-    return {
-      ...first,
-      stall: first.stall ?? second.stall,
-      unknown: first.unknown ?? second.unknown,
-    };
-  }
-  return { ...second, stall: second.stall ?? first.stall };
+  const second = search({ ...scope, statesMax: Math.min(scope.statesMax, secondTryMax) }, false);
+  if (isConclusive(second)) return { ...second, stall: second.stall ?? first.stall };
+  return { ...first, stall: first.stall ?? second.stall, unknown: first.unknown ?? second.unknown };
 }
 
 function isConclusive({ complete, violation, broken }: Exploration): boolean {
@@ -248,6 +240,7 @@ function searchUntilValid(
       ? exploreCompositionally(options, plainRunsOf(original, specificationOptions))
       : explore(options);
     if (found !== null && (found.unknown === null || isLast)) return found;
+    // Null means that an ample set was invalid, and the search is repeated with the same limits.
     if (found !== null) width++;
     ampleSets.restart();
     for (const each of specificationOptions.ampleSets) each.restart();

@@ -51,12 +51,11 @@ export class Delays {
     switch (move.kind) {
       case 'lose':
         return { delays: 0, late: late.filter((message) => message !== move.input) };
-      case 'crash':
+      case 'crash': {
         // Completing a crash that began in mid-step is free.
-        return {
-          delays: expected.length === 0 || this.#system.hasPendingCrash(state) ? 0 : 1,
-          late,
-        };
+        const isFree = expected.length === 0 || this.#system.hasPendingCrash(state);
+        return { delays: isFree ? 0 : 1, late };
+      }
       case 'take': {
         const { inputs, crash } = move;
         const isEarly = expected.some((message) => !inputs.includes(message));

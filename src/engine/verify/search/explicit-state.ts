@@ -84,11 +84,8 @@ class ExplicitStateSearch {
     const { from, limits, invariantContext } = this.#options;
     const comparison = this.#comparison;
     const root = { parent: -1, step: { ample: null, index: 0 }, age: 0 };
-    this.#nodes.add(from, {
-      ...comparison.start(from),
-      exposed: invariantContext?.from ?? 0,
-      ...root,
-    });
+    const exposed = invariantContext?.from ?? 0;
+    this.#nodes.add(from, { ...comparison.start(from), exposed, ...root });
     for (const node of this.#nodesToExpand()) {
       if (this.#nodes.size > limits.statesMax || comparison.isOver) {
         return this.#end({ complete: false });
@@ -210,12 +207,8 @@ class ExplicitStateSearch {
     ) {
       return { exposed: unchecked, violation: null };
     }
-    return invariantContext.checker.afterStep(
-      { exposed, back: this.#nodes.backOf(node) },
-      state,
-      transition,
-      symmetry,
-    );
+    const back = this.#nodes.backOf(node);
+    return invariantContext.checker.afterStep({ exposed, back }, state, transition, symmetry);
   }
 
   #trail(node: number, last: Transition | null): Trail {

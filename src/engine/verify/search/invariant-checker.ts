@@ -76,10 +76,13 @@ export class InvariantChecker {
 
   after(exposed: ExposedFacts, { sends, runs }: StepActivity): CheckedStep {
     const text = runs.map(({ process, local, batch, ticks }) => [process, local, batch, ticks]);
-    return this.#after.of(`${exposed} ${sends.join(',')} ${text.join(';')}`, () => {
-      const sent = sends.map((send): Observation => ({ shown: this.#bySend(send), now: null }));
-      return this.#check(exposed, [...sent, ...runs.flatMap((run) => this.#observationsOf(run))]);
-    });
+    const key = `${exposed} ${sends.join(',')} ${text.join(';')}`;
+    return this.#after.of(key, () => this.#check(exposed, this.#observe({ sends, runs })));
+  }
+
+  #observe({ sends, runs }: StepActivity): readonly Observation[] {
+    const sent = sends.map((send): Observation => ({ shown: this.#bySend(send), now: null }));
+    return [...sent, ...runs.flatMap((run) => this.#observationsOf(run))];
   }
 
   /**
@@ -94,12 +97,10 @@ export class InvariantChecker {
     const boots = start.nodes.flatMap((_, process) =>
       this.#observationsOf({ process, local: system.fresh(process), batch: [], ticks: null }),
     );
-    const steps = transitions.map((step, at) => [
-      ...step.sends.map((send): Observation => ({ shown: this.#bySend(send), now: null })),
-      ...runsOf(system, transitions[at - 1]?.next ?? start, step).flatMap((run) =>
-        this.#observationsOf(run),
-      ),
-    ]);
+    const steps = transitions.map((step, index) => {
+      const before = transitions[index - 1]?.next ?? start;
+      return this.#observe({ sends: step.sends, runs: runsOf(system, before, step) });
+    });
     this.#monitor.reset([]);
     for (const [count, observations] of [boots, ...steps].entries()) {
       for (const { shown, now } of observations) {

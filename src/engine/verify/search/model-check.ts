@@ -203,19 +203,20 @@ function checkAll(
   const isOver = checkDelayBounded(systems, decompositions, scope, tally);
   report(tally);
   if (isOver) return tally;
-  const firstRound = scope.statesMax * shallowShare;
-  const fair = Math.ceil(firstRound / Math.max(decompositions.length, 1));
-  const left: Decomposition[] = [];
   const { original } = systems;
-  const fairSteps = (scope.originalStepsMax * shallowShare) / Math.max(decompositions.length, 1);
+  const count = Math.max(decompositions.length, 1);
+  const shallowBudget = scope.statesMax * shallowShare;
+  const fairStates = Math.max(Math.ceil(shallowBudget / count), shallowMin);
+  const statesEach = Math.min(fairStates, shallowMax, scope.statesPerSearchMax);
+  const stepsEach = Math.min((scope.originalStepsMax * shallowShare) / count, shallowStepsMax);
+  const left: Decomposition[] = [];
   for (const decomposition of decompositions) {
-    const statesMax = Math.min(Math.max(fair, shallowMin), shallowMax, scope.statesPerSearchMax);
-    if (tally.spent + statesMax > Math.max(firstRound, statesMax)) {
+    if (tally.spent + statesEach > Math.max(shallowBudget, statesEach)) {
       left.push(decomposition);
       continue;
     }
-    const originalStepsMax = original.stepsMet + Math.min(fairSteps, shallowStepsMax);
-    const limits = { ...scope, statesMax, originalStepsMax };
+    const originalStepsMax = original.stepsMet + stepsEach;
+    const limits = { ...scope, statesMax: statesEach, originalStepsMax };
     if (!tally.check(decomposition, limits, 'shallow')) left.push(decomposition);
     report(tally);
     if (tally.violation !== null) return tally;
@@ -246,9 +247,12 @@ const shallowMax = 3_000;
 /** The maximum number of transitions of the original in one shallow search. */
 const shallowStepsMax = 100_000;
 
-/**
- * Runs searches and accumulates their results. The states of a repeated search are counted once.
- */
+type Depth = 'shallow' | 'deep';
+
+/** `left` ran out of states. `failed` is a search of one key that failed its stricter check. */
+type SearchStatus = 'done' | 'left' | 'failed';
+
+/** Runs searches and accumulates their results. The states of a repeated search count once. */
 class SearchTally {
   states = 0;
   histories = 0;
@@ -271,14 +275,8 @@ class SearchTally {
   #unknown: Counterexample | null = null;
   readonly #systems: Systems;
   readonly #scope: Scope;
-  /**
-   * The keys of complete searches. `#failed` holds per-key searches that failed their stricter
-   * check.
-   */
-  readonly #done = new Set<string>();
-  readonly #failed = new Set<string>();
-  /** The keys of deep searches that ran out of states. */
-  readonly #truncated = new Set<string>();
+  /** The searches that need not be repeated, by key. */
+  readonly #statuses = new Map<string, SearchStatus>();
 
   constructor(systems: Systems, scope: Scope) {
     this.#systems = systems;
@@ -289,31 +287,34 @@ class SearchTally {
    * Checks one configuration, by independent keys if possible and as a whole otherwise. Returns
    * whether it is complete.
    */
-  check({ whole, parts }: Decomposition, limits: Scope, depth: 'shallow' | 'deep'): boolean {
-    const isComposed = parts.length > 0 && mayDecompose(this.#systems);
-    for (const part of isComposed ? parts : []) {
-      const answer = this.#search(part, limits, depth);
+  check({ whole, parts }: Decomposition, limits: Scope, depth: Depth): boolean {
+    if (parts.length > 0 && mayDecompose(this.#systems)) {
+      const answer = this.#searchAll(parts, limits, depth);
       if (answer === 'left') return false;
-      if (answer === 'failed') return this.check({ whole, parts: [] }, limits, depth);
+      // The searches of the parts may have met the first runtime error.
+      if (answer === 'done' && mayDecompose(this.#systems)) {
+        this.searches++;
+        this.composed++;
+        return true;
+      }
     }
-    if (isComposed && !mayDecompose(this.#systems)) {
-      return this.check({ whole, parts: [] }, limits, depth);
-    }
-    if (!isComposed && this.#search(whole, limits, depth) !== 'done') return false;
+    if (this.#search(whole, limits, depth) !== 'done') return false;
     this.searches++;
-    if (isComposed) this.composed++;
     return true;
   }
 
-  #search(
-    configuration: Configuration,
-    limits: Scope,
-    depth: 'shallow' | 'deep',
-  ): 'done' | 'left' | 'failed' {
+  #searchAll(parts: readonly Configuration[], limits: Scope, depth: Depth): SearchStatus {
+    for (const part of parts) {
+      const status = this.#search(part, limits, depth);
+      if (status !== 'done') return status;
+    }
+    return 'done';
+  }
+
+  #search(configuration: Configuration, limits: Scope, depth: Depth): SearchStatus {
     const key = keyOf(configuration);
-    if (this.#done.has(key)) return 'done';
-    if (this.#failed.has(key)) return 'failed';
-    if (this.#truncated.has(key)) return 'left';
+    const known = this.#statuses.get(key);
+    if (known !== undefined) return known;
     const found = runSearch(this.#systems, configuration, limits, depth);
     this.spent += found.states;
     for (const { channel } of configuration.commandSet.commands) this.channels.add(channel);
@@ -322,16 +323,15 @@ class SearchTally {
       (each) => each === null,
     );
     if (isStrict && !isClean) {
-      this.#failed.add(key);
+      this.#statuses.set(key, 'failed');
       return 'failed';
     }
     const isOver = found.violation !== null || found.broken !== null;
     if (found.complete || isOver || depth === 'deep') this.#count(found);
     this.#note(configuration, found);
-    if (!found.complete && depth === 'deep') this.#truncated.add(key);
-    if (!found.complete) return 'left';
-    this.#done.add(key);
-    return 'done';
+    const status = found.complete ? 'done' : 'left';
+    if (found.complete || depth === 'deep') this.#statuses.set(key, status);
+    return status;
   }
 
   #count(found: Exploration): void {
@@ -367,15 +367,9 @@ class SearchTally {
   #noteStall(configuration: Configuration, stall: Stall | null): void {
     if (stall === null || this.#stall !== null) return;
     const { stalledRounds, quietRounds } = this.#scope;
-    const claim = `The plan produces no output in ${stalledRounds} rounds in which every timer fires and every message arrives; after the same history the original always does within ${quietRounds}.`;
-    const { trail, isQuiet } = stall;
-    this.#stall = describe(
-      this.#systems,
-      configuration,
-      'stalls',
-      trail,
-      isQuiet ? claim : undefined,
-    );
+    const quietClaim = `The plan produces no output in ${stalledRounds} rounds in which every timer fires and every message arrives; after the same history the original always does within ${quietRounds}.`;
+    const claim = stall.isQuiet ? quietClaim : undefined;
+    this.#stall = describe(this.#systems, configuration, 'stalls', stall.trail, claim);
   }
 
   #noteBroken(configuration: Configuration, broken: Exploration['broken']): void {

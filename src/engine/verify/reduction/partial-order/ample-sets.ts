@@ -288,8 +288,7 @@ export class AmpleSets {
    */
   #likelyFirst({ nodes, flight, queued }: GlobalState): readonly number[] {
     const messages = flight.filter((message, index) => message !== flight[index - 1]);
-    const next = heads(this.#system, queued).map((index) => at(queued, index));
-    return sortedBy([...messages, ...next], (message) =>
+    return sortedBy([...messages, ...heads(this.#system, queued)], (message) =>
       this.#rejected.has(this.#keyAt({ nodes }, message)) ? 1 : 0,
     );
   }
@@ -318,11 +317,7 @@ export class AmpleSets {
   ): CommutativityQuery | null {
     if (!this.#eligibility.mayTake(state, message)) return null;
     const { process } = this.#system.input(message);
-    const query = this.#query(
-      state,
-      message,
-      defined(coarse[process], 'a process of the global state').inputs,
-    );
+    const query = this.#query(state, message, at(coarse, process).inputs);
     return this.#commutativity.commutes(query) ? query : null;
   }
 

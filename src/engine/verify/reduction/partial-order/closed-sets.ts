@@ -56,18 +56,17 @@ export class ClosedSets {
     for (const process of waiting.keys()) {
       const closedBy = (arrivalsOf: ArrivalsOf): readonly number[] | null => {
         const closed = this.#closedFrom(state, process, waiting, arrivalsOf);
-        return closed === null || active.every((each) => closed.has(each))
-          ? null
-          : sorted([...closed], compareNumbers);
+        if (closed === null || active.every((each) => closed.has(each))) return null;
+        return sorted(closed, compareNumbers);
       };
       const set = this.#smallest(process, coarse, state, closedBy);
       if (set !== null) sets.set(set.join(' '), set);
     }
-    const served = sorted([...sets.values()], (a, b) => a.length - b.length);
-    const sizeLeast = served[0]?.length ?? active.length;
-    if (sizeLeast <= smallMax) return served;
+    const bySize = sorted([...sets.values()], (a, b) => a.length - b.length);
+    const sizeLeast = bySize[0]?.length ?? active.length;
+    if (sizeLeast <= smallMax) return bySize;
     const silent = this.#silent(state, waiting);
-    return silent.length > 0 && silent.length < sizeLeast ? [silent, ...served] : served;
+    return silent.length > 0 && silent.length < sizeLeast ? [silent, ...bySize] : bySize;
   }
 
   /**
@@ -139,14 +138,14 @@ export class ClosedSets {
   isClosed(state: GlobalState, processes: readonly number[]): boolean {
     const waiting = this.#options.eligibility.waiting(state);
     if (!processes.every((process) => this.#mayTakeAll(state, process, waiting))) return false;
-    const isServed = (arriving: readonly Arriving[]): boolean =>
+    const hasNoOtherSender = (arriving: readonly Arriving[]): boolean =>
       processes.every((process) => {
         const { senders, hasUnsent } = at(arriving, process);
         return !hasUnsent && [...senders].every((sender) => processes.includes(sender));
       });
     return (
-      isServed(this.#options.mayArrive.coarse(state, new Set(processes))) ||
-      isServed(this.#arrivalsWithout(state, processes))
+      hasNoOtherSender(this.#options.mayArrive.coarse(state, new Set(processes))) ||
+      hasNoOtherSender(this.#arrivalsWithout(state, processes))
     );
   }
 

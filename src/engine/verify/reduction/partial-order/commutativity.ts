@@ -199,7 +199,7 @@ export class CommutativityChecker {
       batches.push({ local, inputs });
       if (rest.length < inputs.length) continue;
       const { next, flight, queued } = system.advance(process, local, rest);
-      const others = this.#lessOf(query.others, rest);
+      const others = this.#remaining(query.others, rest);
       const to = { ...query, local: next, others, firings, expiries };
       edges.push({ to, sends: this.#multisets.of([...flight, ...queued]) });
     }
@@ -222,20 +222,14 @@ export class CommutativityChecker {
       rest.length < inputs.length
         ? system.advance(process, local, inputs)
         : runInSequence(system, process, local, rest, [message]);
-    return (
-      first !== null &&
-      whole !== null &&
-      first.next !== stopped &&
-      haveSameEffect(system, whole, first)
-    );
+    if (first === null || whole === null || first.next === stopped) return false;
+    return haveSameEffect(system, whole, first);
   }
 
-  #lessOf(others: Multiset, taken: readonly number[]): Multiset {
+  #remaining(others: Multiset, taken: readonly number[]): Multiset {
     const messages = taken.filter((input) => this.#system.input(input).kind === 'message');
-    return defined(
-      this.#multisets.without(others, messages),
-      'a batch contains only available messages',
-    );
+    const left = this.#multisets.without(others, messages);
+    return defined(left, 'a batch contains only available messages');
   }
 
   /** Returns the inputs that may be pending besides the message. */

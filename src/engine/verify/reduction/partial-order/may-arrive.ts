@@ -175,14 +175,13 @@ export class MayArriveAnalysis {
   /** Adds `copies` copies of each message that can be duplicated. */
   #copied(set: Multiset, copies: number): Multiset {
     if (copies === 0 || set === emptySet) return set;
-    const known = this.#duplicable.get(set);
     const { multisets } = this.#options;
-    const again =
-      known ??
-      multisets.of(
-        multisets.distinct(set).filter((input) => canDuplicate(this.#system.input(input))),
-      );
-    if (known === undefined) this.#duplicable.set(set, again);
+    let again = this.#duplicable.get(set);
+    if (again === undefined) {
+      const inputs = multisets.distinct(set);
+      again = multisets.of(inputs.filter((input) => canDuplicate(this.#system.input(input))));
+      this.#duplicable.set(set, again);
+    }
     let all = set;
     for (let copy = 0; copy < Math.min(copies, saturatedCount); copy++)
       all = multisets.sum(all, again);
