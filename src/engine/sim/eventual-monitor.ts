@@ -120,7 +120,10 @@ export class EventualMonitor {
       }
       const next = run.key();
       if (next === key) return this.#check(cycle, run.messages());
-      if (Number.isInteger(Math.log2(round))) [key, cycle] = [next, [run.nodes()]];
+      if (Number.isInteger(Math.log2(round))) {
+        key = next;
+        cycle = [run.nodes()];
+      }
       if (yield) break;
     }
     return this.unchecked;
@@ -176,10 +179,8 @@ export class EventualMonitor {
     const held = new Map<string, readonly Fact[]>();
     for (const [slot, name] of code.names.entries()) {
       if (!this.reads.has(name)) continue;
-      held.set(
-        name,
-        machine.facts(slot).map((fact) => [member, ...fact]),
-      );
+      const located = machine.facts(slot).map((fact) => [member, ...fact]);
+      held.set(name, located);
     }
     this.#held.set(state, held);
     return held;

@@ -41,7 +41,6 @@ export class FaultInjector {
   readonly #injected = new Map<FaultName, number>();
   /** Faults drawn so far by kind, including those that the filter suppressed. */
   readonly #attempted = new Map<FaultName, number>();
-  readonly #crashed = new Set<number>();
   #isolated: ReadonlySet<number> = new Set();
   #healsAt = 0;
 
@@ -125,7 +124,6 @@ export class FaultInjector {
     this.#injected.set(fault, (this.#injected.get(fault) ?? 0) + 1);
     switch (fault) {
       case 'crash':
-        this.#crashed.add(target.index);
         return { ...nothing, ...deaths, domain: target.index, lastsUs: 0 };
       case 'part-restart':
         return { ...nothing, stop: [this.#prng.pick(target.nodes)], lastsUs };

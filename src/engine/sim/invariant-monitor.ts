@@ -165,9 +165,8 @@ export class InvariantMonitor {
     const statics = new Set(process.code.staticFacts(process.member).map(({ slot }) => slot));
     const slots = names.flatMap((name, slot) => {
       const index = this.#tracked.get(name);
-      return index === undefined || channels.has(name) || statics.has(slot)
-        ? []
-        : [{ slot, index }];
+      if (index === undefined || channels.has(name) || statics.has(slot)) return [];
+      return [{ slot, index }];
     });
     this.#trackedSlots.set(process.code, slots);
     return slots;
@@ -233,6 +232,11 @@ function violationOf({ invariant, variables }: Check, row: Fact): Violation {
   });
   const violation = { invariant: invariant.name, binding, facts };
   if (invariant.scope !== 'eventually') return violation;
+  return { ...violation, atQuiescence: printInstance(invariant, binding) };
+}
+
+/** Prints the atoms of the body and the false conclusion, with the values of their variables. */
+function printInstance(invariant: Invariant, binding: Violation['binding']): string {
   // A variable is printed as its name, so each one is renamed to the text of its value.
   const values = new Map(
     Object.entries(binding).map(([name, value]) => [name, variable(printValue(value))]),
@@ -242,19 +246,14 @@ function violationOf({ invariant, variables }: Check, row: Fact): Violation {
     if (literal.kind === 'bind') return printLiteral(literal);
     if (literal.kind === 'condition') return printExpression(filled(literal.expression));
     const { relation, at, args } = literal.atom;
-    return printLiteral({
-      ...literal,
-      atom: { relation, at: at && filled(at), args: args.map(filled) },
-    });
+    const atom = { relation, at: at && filled(at), args: args.map(filled) };
+    return printLiteral({ ...literal, atom });
   };
-  const body = invariant.body
-    .filter((each) => atomOf(each) !== null)
-    .map(print)
-    .join(', ');
-  const unmet = isDenial(invariant)
-    ? []
-    : [`\`${invariant.conclusion.map(print).join(', ')}\` is false`];
-  return { ...violation, atQuiescence: [...(body === '' ? [] : [body]), ...unmet].join(', but ') };
+  const atoms = invariant.body.filter((each) => atomOf(each) !== null);
+  const body = atoms.map(print).join(', ');
+  if (isDenial(invariant)) return body;
+  const unmet = `\`${invariant.conclusion.map(print).join(', ')}\` is false`;
+  return body === '' ? unmet : `${body}, but ${unmet}`;
 }
 
 /** Returns whether the conclusion is `false`. */
@@ -354,7 +353,6 @@ function compileInvariants(
   const { program, processes } = deployment;
   const call = functionTable(program, functions);
   const scope = (table: VariableTable): ExpressionScope => scopeOf(program, table.at, call);
-  const nameOf = (literal: Literal): string => slotName(program, literal);
   const tracked = new Map<string, number>();
   const track = tracker(program, tracked);
   const ever = program.invariants
@@ -363,18 +361,14 @@ function compileInvariants(
   const now = new Map<NodeCode, readonly NowCheck[]>();
   for (const { code } of processes) {
     if (now.has(code)) continue;
-    const applicable = program.invariants.filter(
-      (invariant) =>
-        invariant.scope === 'now' &&
-        [...invariant.body, ...invariant.conclusion].every(
-          (literal) => atomOf(literal) === null || code.names.includes(nameOf(literal)),
-        ),
-    );
-    const slotOf = (literal: Literal): number => code.names.indexOf(nameOf(literal));
-    now.set(
-      code,
-      applicable.map((invariant) => compileNow(invariant, slotOf, scope)),
-    );
+    const slotOf = (literal: Literal): number => code.names.indexOf(slotName(program, literal));
+    const isReadable = (literal: Literal) => atomOf(literal) === null || slotOf(literal) >= 0;
+    const checks = program.invariants
+      .filter(
+        (each) => each.scope === 'now' && [...each.body, ...each.conclusion].every(isReadable),
+      )
+      .map((each) => compileNow(each, slotOf, scope));
+    now.set(code, checks);
   }
   return { tracked, ever, now };
 }
@@ -396,6 +390,8 @@ function tracker(program: Program, tracked: Map<string, number>): (literal: Lite
   };
 }
 
+const unlimited = { isSmall: () => false, joinStepsMax: Number.POSITIVE_INFINITY };
+
 type MakeScope = (table: VariableTable) => ExpressionScope;
 
 function compileEver(
@@ -412,9 +408,9 @@ function compileEver(
   const written = invariant.body.map(locatedGoal);
   const variables = bodyVariables(written);
   const body = evaluable(written);
-  const context = { scope, isSmall: () => false, joinStepsMax: Number.POSITIVE_INFINITY };
   const row = variables.map(variable);
-  const join = (delta: number | null): RunClause => compileRows(row, body, delta, context);
+  const join = (delta: number | null): RunClause =>
+    compileRows(row, body, delta, { ...unlimited, scope });
   const variants = body.flatMap((goal, at) =>
     goal.kind === 'match' ? [{ slot: goal.slot, run: join(at) }] : [],
   );
@@ -440,11 +436,7 @@ function compileNow(
   const variables = bodyVariables(written);
   const body = evaluable(written);
   const conclusion = goals(invariant.conclusion);
-  const run = compileRows(variables.map(variable), body, null, {
-    scope,
-    isSmall: () => false,
-    joinStepsMax: Number.POSITIVE_INFINITY,
-  });
+  const run = compileRows(variables.map(variable), body, null, { ...unlimited, scope });
   const reads = [...body, ...conclusion].flatMap((goal) =>
     goal.kind === 'match' || goal.kind === 'absent' ? [goal.slot] : [],
   );
@@ -471,16 +463,8 @@ function compileConclusion(
   const found: Action = () => {
     holds = true;
   };
-  const join = compileJoin(
-    {
-      goals: conclusion,
-      bound: variables,
-      delta: null,
-      isSmall: () => false,
-      scope: makeScope(table),
-    },
-    found,
-  );
+  const query = { goals: conclusion, bound: variables, delta: null, isSmall: () => false };
+  const join = compileJoin({ ...query, scope: makeScope(table) }, found);
   return (row, slots, me) => {
     holds = false;
     join({

@@ -25,8 +25,7 @@ import {
 } from './invariant-monitor.ts';
 import { SimulationRecorder } from './record-simulation.ts';
 import type { RunRecord } from './run-record.ts';
-import type { SimulatorCounters } from './simulator.ts';
-import { Simulator } from './simulator.ts';
+import { Simulator, type SimulatorCounters, type SimulatorObserver } from './simulator.ts';
 import type { TraceEvent } from './trace.ts';
 
 export interface SimulationOptions {
@@ -219,47 +218,33 @@ export function* simulateTimeSliced(
     for (const violation of found) violations.push({ violation, at: simulator.now });
     if (found.length > 0) markFailure();
   };
-  const simulator = new Simulator(
-    deployment,
-    {
-      seed: options.seed,
-      clients,
-      commands: options.commands,
-      faults: options.faults,
-      keptFaults: options.keptFaults,
-      victim: options.victim,
-      rates: options.rates,
-      incarnations: options.incarnations,
-      batchUs: 500,
-      traceMax: Math.max(limits.traceMax, isEventual ? eventualTraceMax : 0),
+  const observer: SimulatorObserver = {
+    log: options.log,
+    onTick: (process, machine) => {
+      recordViolations(monitor.afterTick(process, machine));
+      dependencies.afterTick(process, machine);
+      if (brokenDependencies.length > 0) markFailure();
+      options.onTick?.(process, machine);
     },
-    {
-      log: options.log,
-      onTick: (process, machine) => {
-        recordViolations(monitor.afterTick(process, machine));
-        dependencies.afterTick(process, machine);
-        if (brokenDependencies.length > 0) markFailure();
-        options.onTick?.(process, machine);
-      },
-      onBatch: ({ member }, inputs) => {
-        for (const input of inputs) {
-          if (input.kind !== 'message' || !eventual.reads.has(input.channel)) continue;
-          clientFacts.push({ ...input, receiver: member });
-        }
-      },
-      onSend: (channel, destination, fact) => {
-        if (
-          eventual.reads.has(channel) &&
-          deployment.resolve(channel, destination, fact).kind === 'client'
-        ) {
-          clientFacts.push({ channel, receiver: destination, fact });
-        }
-        recordViolations(monitor.afterSend(channel, destination, fact));
-        dependencies.afterSend(channel, fact);
-        if (brokenDependencies.length > 0) markFailure();
-      },
+    onBatch: ({ member }, inputs) => {
+      for (const input of inputs) {
+        if (input.kind !== 'message' || !eventual.reads.has(input.channel)) continue;
+        clientFacts.push({ ...input, receiver: member });
+      }
     },
-  );
+    onSend: (channel, destination, fact) => {
+      const isRead = eventual.reads.has(channel);
+      if (isRead && deployment.resolve(channel, destination, fact).kind === 'client') {
+        clientFacts.push({ channel, receiver: destination, fact });
+      }
+      recordViolations(monitor.afterSend(channel, destination, fact));
+      dependencies.afterSend(channel, fact);
+      if (brokenDependencies.length > 0) markFailure();
+    },
+  };
+  const traceMax = Math.max(limits.traceMax, isEventual ? eventualTraceMax : 0);
+  const settings = { ...options, clients, batchUs: 500, traceMax };
+  const simulator = new Simulator(deployment, settings, observer);
   const hasStates = options.commands <= commandsWithStatesMax;
   const recorder = options.records
     ? new SimulationRecorder(simulator.cluster, recordedStepsMax, hasStates)

@@ -445,11 +445,8 @@ export class Simulator {
   }
 
   #injectFault(fault: FaultName): void {
-    const injected = this.#injector.inject(
-      fault,
-      this.#events.now,
-      (process) => this.#statusOf(process).up,
-    );
+    const isUp = (process: number): boolean => this.#statusOf(process).up;
+    const injected = this.#injector.inject(fault, this.now, isUp);
     if (injected === null) return;
     const isStaggered = injected.survivors.length > 0;
     const isAlone = isStaggered && this.#options.incarnations === 'separate';
@@ -458,11 +455,7 @@ export class Simulator {
     for (const { process, forUs } of followers)
       this.#events.after(forUs, { kind: 'follow', process });
     if (injected.isolated) {
-      this.trace.add({
-        kind: 'isolate',
-        at: this.#events.now,
-        node: this.#injector.isolatedName(),
-      });
+      this.trace.add({ kind: 'isolate', at: this.now, node: this.#injector.isolatedName() });
       this.#events.after(injected.lastsUs, { kind: 'heal' });
     } else if (injected.lastsUs > 0) {
       const processes = [...injected.stop, ...followers.map(({ process }) => process)];
@@ -487,10 +480,9 @@ export class Simulator {
     const lastFlush = isStaggered || this.#prng.chance(0.5) ? 'kept' : 'lost';
     const batch = status.inbox;
     this.#pending -= batch.length;
-    let at: NodeState = state;
-    if (batch.length > 0 && this.#prng.chance(0.5))
-      at = this.#runUntilCrash(index, batch, state) ?? state;
-    this.cluster.restartProcess(index, at, lastFlush);
+    const isInReaction = batch.length > 0 && this.#prng.chance(0.5);
+    const interrupted = isInReaction ? this.#runUntilCrash(index, batch, state) : null;
+    this.cluster.restartProcess(index, interrupted ?? state, lastFlush);
     this.#observer.log?.crash(process.name, this.now, lastFlush);
     stopProcess(status);
   }

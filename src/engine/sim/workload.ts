@@ -10,6 +10,7 @@ import { constantIn } from '../../language/ir/constant.ts';
 import type { Expression } from '../../language/ir/expression.ts';
 import { LIST } from '../../language/ir/notation.ts';
 import type { Program, WorkloadCommand } from '../../language/ir/program.ts';
+import { channelNamed } from '../../language/ir/schema.ts';
 import type { Type } from '../../language/ir/type.ts';
 import { equalValues, type Fact, type Value } from '../exec/value.ts';
 
@@ -121,10 +122,9 @@ function commandOf(
 }
 
 function columnTypes(program: Program, atom: Atom): readonly Type[] {
-  const channel = program.channels.find((each) => each.name === atom.relation);
-  return defined(channel, 'a checked workload names only declared channels').columns.map(
-    (column) => column.type,
-  );
+  const channel = channelNamed(program, atom.relation);
+  const { columns } = defined(channel, 'a checked workload names only declared channels');
+  return columns.map(({ type }) => type);
 }
 
 function evaluateArgument(
@@ -138,7 +138,7 @@ function evaluateArgument(
     case 'me':
       return draw.client;
     case 'variable':
-      return valueOfType(arg.name === 'key' ? key : draw.id, type, arg.name === 'key' ? 'k' : '');
+      return arg.name === 'key' ? valueOfType(key, type, 'k') : valueOfType(draw.id, type, '');
     case 'call': {
       if (arg.function === LIST && type?.kind === 'list') {
         return arg.args.map((item) => evaluateArgument(program, item, type.item, draw, key));

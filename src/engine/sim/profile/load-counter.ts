@@ -85,6 +85,9 @@ export class LoadCounter {
       const facts = code.clauseIds
         .map((clause, place) => [clause, derived[place] ?? 0] as const)
         .filter(([clause, count]) => count > 0 && !sends.has(clause));
+      const rates = sortedBy(facts, ([clause]) => clause).map(
+        ([clause, count]) => [clause, count / commands] as const,
+      );
       const grown = this.#sizesOf(process).flatMap((size, slot) => {
         const growth = size - at(at(this.#initialSizes, index), slot);
         return growth > 0 ? [[at(code.names, slot), growth / commands] as const] : [];
@@ -94,12 +97,7 @@ export class LoadCounter {
         process: name,
         received: trafficPerCommand(received, commands),
         sent: trafficPerCommand(sent, commands),
-        derived: Object.fromEntries(
-          sortedBy(facts, ([clause]) => clause).map(([clause, count]) => [
-            clause,
-            count / commands,
-          ]),
-        ),
+        derived: Object.fromEntries(rates),
         ...(grown.length === 0 ? {} : { grown: Object.fromEntries(grown) }),
         syncs: syncs / commands,
       };

@@ -7,7 +7,9 @@
  * leader has been elected) and a warm-up has run.
  */
 
-import { sum } from '../../../base/collections.ts';
+import { at } from '../../../base/assert.ts';
+import { groupBy, sum } from '../../../base/collections.ts';
+import { compareStrings } from '../../../base/order.ts';
 import { Prng } from '../../../base/prng.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { runToCompletion, type TimeSliced } from '../../../base/time-slice.ts';
@@ -266,14 +268,10 @@ class LoadRun {
     // A sentinel event advances the clock to `time`.
     const mark = { kind: 'heal' } as const;
     this.#events.at(time, mark);
-    for (;;) {
-      const event = this.#events.peek();
-      if (event === mark) {
-        this.#events.next();
-        return;
-      }
+    while (this.#events.peek() !== mark) {
       if (!(yield* this.#fireNext())) return;
     }
+    this.#events.next();
   }
 
   /** Processes the next event. Returns false if there is none, or after a runtime fault. */
@@ -408,23 +406,16 @@ function extendChain(
   };
 }
 
+/** Breaks a tie by the fewest hops, and then by the channels. */
 function mostFrequent(paths: readonly CriticalPath[]): CriticalPath | null {
-  const counts = new Map<string, { readonly path: CriticalPath; count: number }>();
-  for (const path of paths) {
-    const key = `${path.flushes} ${path.channels.join(' ')}`;
-    const entry = counts.get(key) ?? { path, count: 0 };
-    counts.set(key, entry);
-    entry.count += 1;
-  }
-  let best: { readonly key: string; readonly path: CriticalPath; readonly count: number } | null =
-    null;
-  for (const [key, { path, count }] of counts) {
-    const better =
-      best === null ||
-      count > best.count ||
-      (count === best.count &&
-        (path.hops < best.path.hops || (path.hops === best.path.hops && key < best.key)));
-    if (better) best = { key, path, count };
-  }
-  return best?.path ?? null;
+  const groups = groupBy(paths, ({ flushes, channels }) => `${flushes} ${channels.join(' ')}`);
+  const counted = [...groups].map(([key, same]) => ({
+    key,
+    path: at(same, 0),
+    count: same.length,
+  }));
+  counted.sort(
+    (a, b) => b.count - a.count || a.path.hops - b.path.hops || compareStrings(a.key, b.key),
+  );
+  return counted[0]?.path ?? null;
 }
