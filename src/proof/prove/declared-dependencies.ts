@@ -11,6 +11,7 @@
 
 import { componentOfRole } from '../../language/analysis/component.ts';
 import { determines, inferDependencies } from '../../language/analysis/dependencies/inference.ts';
+import { now } from '../../language/ir/build.ts';
 import type { Clause } from '../../language/ir/clause.ts';
 import { dependencyText } from '../../language/ir/print/program.ts';
 import type { Dependency, Program, Relation, Role } from '../../language/ir/program.ts';
@@ -102,17 +103,17 @@ export async function checkDeclaredDependencies(
 
 function declarationsOf(program: Program): readonly Declared[] {
   const isExternal = (name: string): boolean => roleNamed(program, name)?.external === true;
-  const each = (
+  const declaredOn = (
     role: Role,
     { name, columns, dependencies }: Pick<Relation, 'name' | 'columns' | 'dependencies'>,
     from: Declared['from'],
   ): readonly Declared[] =>
     dependencies.map((dependency) => ({ role, relation: name, columns, dependency, from }));
   return program.roles.flatMap((role) => [
-    ...role.relations.flatMap((relation) => each(role, relation, 'clauses')),
-    ...role.statics.flatMap((table) => each(role, table, 'outside')),
+    ...role.relations.flatMap((relation) => declaredOn(role, relation, 'clauses')),
+    ...role.statics.flatMap((table) => declaredOn(role, table, 'outside')),
     ...inboundChannels(program, role.name).flatMap((channel) =>
-      each(role, channel, isExternal(channel.from) ? 'outside' : 'clauses'),
+      declaredOn(role, channel, isExternal(channel.from) ? 'outside' : 'clauses'),
     ),
   ]);
 }
@@ -189,17 +190,7 @@ function anySender(clause: smt.Clause, role: Role): smt.Clause {
 function initialFacts(role: Role, relation: string): readonly Clause[] {
   return role.initial
     .filter((fact) => fact.relation === relation)
-    .map((fact, index) => ({
-      id: `init ${relation} ${index + 1}`,
-      kind: 'now',
-      head: {
-        relation,
-        args: fact.args.map((value) => ({ kind: 'plain', value }) as const),
-        destination: null,
-      },
-      body: [],
-      written: 'clause',
-    }));
+    .map(({ args }, index) => now(relation, args, [], `init ${relation} ${index + 1}`));
 }
 
 /** Removes the given declarations from the program. */

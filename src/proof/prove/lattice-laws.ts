@@ -131,18 +131,14 @@ export function lawsNeeded(
   program: Program,
   types: readonly Type[],
 ): { readonly obligations: readonly Obligation[]; readonly assumed: readonly string[] } {
-  const lattices = latticesIn(program, types).map((declaration) => ({
-    declaration,
-    external: externalFunctions(program, declaration),
-  }));
-  return {
-    obligations: lattices.flatMap(({ declaration, external }) =>
-      external.length === 0 ? lawsOf(program, declaration) : [],
-    ),
-    assumed: lattices.flatMap(({ declaration, external }) =>
-      external.length === 0 ? [] : [assumption(declaration, external)],
-    ),
-  };
+  const obligations: Obligation[] = [];
+  const assumed: string[] = [];
+  for (const declaration of latticesIn(program, types)) {
+    const external = externalFunctions(program, declaration);
+    if (external.length === 0) obligations.push(...lawsOf(program, declaration));
+    else assumed.push(assumption(declaration, external));
+  }
+  return { obligations, assumed };
 }
 
 function assumption({ name }: LatticeDeclaration, external: readonly string[]): string {

@@ -24,7 +24,11 @@ import { encodeClause } from './encode/clause.ts';
 import { dependenciesIn } from './encode/dependencies.ts';
 import { unfold } from './encode/inline.ts';
 import type * as smt from './encode/relational.ts';
-import { type Drift, deletedFactIsDead } from './lemmas/garbage-collection.ts';
+import {
+  type Drift,
+  deletedFactIsDead,
+  type GarbageCollectionLemma,
+} from './lemmas/garbage-collection.ts';
 
 /**
  * Converts a finding to the result of a side condition. An open finding becomes obligations. It
@@ -85,18 +89,20 @@ function deletionObligations(
     head.args.some((arg) => arg.kind === 'aggregate' && arg.fallback !== null);
   if (alternatives === null || [keeper, ...readers].some(isUnsupported)) return null;
   const inflationary = driftsOf(component, isDurable(component, relation));
-  return readers
-    .map(encode)
-    .flatMap((reader) =>
-      alternatives.flatMap((deletion) =>
-        readingsOf(reader, relation).map((at) =>
+  const obligations: Obligation[] = [];
+  for (const reader of readers.map(encode)) {
+    for (const deletion of alternatives) {
+      for (const at of readingsOf(reader, relation)) {
+        obligations.push(
           deletedFactIsDead({ rule: 'forgetting', deletion, reader, at, inflationary }),
-        ),
-      ),
-    );
+        );
+      }
+    }
+  }
+  return obligations;
 }
 
-type Reading = Parameters<typeof deletedFactIsDead>[0]['at'];
+type Reading = GarbageCollectionLemma['at'];
 
 function readingsOf({ body, negated }: smt.Clause, name: string): readonly Reading[] {
   const at = (kind: Reading['kind'], atoms: readonly smt.NegatedAtom[]): readonly Reading[] =>
@@ -161,17 +167,10 @@ function failing(guard: Literal): Literal | null {
 function privateGuards(component: Component, keeper: Clause): ReadonlySet<string> {
   const relation = keeper.head.relation;
   const guards = readsOf(component, keeper).map((read) => read.relation);
-  return new Set(
-    guards.filter(
-      (name) =>
-        name !== relation &&
-        component.clauses.every(
-          (clause) =>
-            persistenceOf(clause)?.relation === relation ||
-            readsOf(component, clause).every((read) => read.relation !== name),
-        ),
-    ),
-  );
+  const others = component.clauses.filter((clause) => persistenceOf(clause)?.relation !== relation);
+  const readByOthers = others.flatMap((clause) => readsOf(component, clause));
+  const isPrivate = (name: string) => readByOthers.every((read) => read.relation !== name);
+  return new Set(guards.filter((name) => name !== relation && isPrivate(name)));
 }
 
 function driftsOf(component: Component, durable: boolean): ReadonlyMap<string, readonly Drift[]> {

@@ -31,25 +31,15 @@ export function dependenciesIn(component: Component): DependenciesOf {
       to: to.map(index),
     }));
     const ever = new Set(shapesOf(inferred, role.name, relation, 'ever').map(keyOf));
-    const own = written.map(
-      (each): Dependency => ({
-        ...each,
-        ever: each.to.every(
-          (to) => each.from.includes(to) || ever.has(keyOf({ ...each, to: [to] })),
-        ),
-      }),
-    );
+    const holdsEver = ({ from, to }: Shape): boolean =>
+      to.every((column) => from.includes(column) || ever.has(keyOf({ from, to: [column] })));
+    const own = written.map((each) => ({ ...each, ever: holdsEver(each) }));
     const covered = new Set(
       own.flatMap(({ from, to }) => to.map((column) => keyOf({ from, to: [column] }))),
     );
     const others = shapesOf(inferred, role.name, relation, 'tick')
       .filter((each) => !covered.has(keyOf(each)))
-      .map(
-        (each): Dependency => ({
-          ...each,
-          ever: ever.has(keyOf(each)),
-        }),
-      );
+      .map((each) => ({ ...each, ever: ever.has(keyOf(each)) }));
     return [...own, ...others];
   }
 }

@@ -17,15 +17,11 @@ import {
 import { type Substitution, substitute } from '../../smt/substitute.ts';
 import type { Atom } from '../encode/relational.ts';
 import type { Claim } from './claim.ts';
-import type { Case } from './derivation-induction.ts';
+import { type Case, cartesianProduct } from './derivation-induction.ts';
 
 /** Returns the candidate claims for a case. Each replaces at least one premise by a body fact. */
 export function auxiliaryClaims(found: Case): readonly Claim[] {
-  const choices = found.derivations.reduce<readonly (readonly Atom[])[]>(
-    (all, { head, body }) =>
-      all.flatMap((before) => [head, ...body].map((atom) => [...before, atom])),
-    [[]],
-  );
+  const choices = cartesianProduct(found.derivations.map(({ head, body }) => [head, ...body]));
   const heads = found.derivations.map(({ head }) => head);
   return choices
     .filter((chosen) => chosen.some((atom, at) => atom !== heads[at]))
@@ -35,10 +31,10 @@ export function auxiliaryClaims(found: Case): readonly Claim[] {
 function claimAbout({ claim, given, conclusion }: Case, facts: readonly Atom[]): Claim | null {
   const columns = new Columns();
   const premises = facts.map((fact, at) => columns.read(fact, at));
-  const some = new Set(claim.existentials.map(termKey));
+  const existentials = new Set(claim.existentials.map(termKey));
   const isExpressible = (term: Term): boolean =>
     freeVariables(term).every(
-      (each) => columns.has(each) || some.has(termKey(each)) || isConstant(each),
+      (each) => columns.has(each) || existentials.has(termKey(each)) || isConstant(each),
     );
   const { atoms, formula } = conclusion;
   if (![formula, ...atoms.flatMap((atom) => atom.args)].every(isExpressible)) return null;

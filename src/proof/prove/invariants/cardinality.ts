@@ -63,17 +63,10 @@ export function subsetAxioms(element: Sort): readonly Formula[] {
   const any = variable('any', element);
   const isWithin = (inner: Term, outer: Term): Formula =>
     forall([any], implies(isIn(any, inner), isIn(any, outer)));
+  const isSmaller = less(sizeOf(one), sizeOf(other));
+  const isSame = and([equal(sizeOf(one), sizeOf(other)), isWithin(other, one)]);
   return [
-    forall(
-      [one, other],
-      implies(
-        isWithin(one, other),
-        or([
-          less(sizeOf(one), sizeOf(other)),
-          and([equal(sizeOf(one), sizeOf(other)), isWithin(other, one)]),
-        ]),
-      ),
-    ),
+    forall([one, other], implies(isWithin(one, other), or([isSmaller, isSame]))),
     forall([any, one], implies(isIn(any, one), less(integer(0), sizeOf(one)))),
     forall([one], or([equal(sizeOf(one), integer(0)), exists([any], isIn(any, one))])),
   ];

@@ -107,19 +107,15 @@ export function extremumSubstitution([only, ...others]: Encoded['aggregates']): 
 }
 
 /** Returns the declared keys of client channels. They hold across all times and destinations. */
-function keysOfClients({ scope, clientKeys: promised }: History): DependenciesOf {
-  const width = (name: string): number =>
-    scope.role.relations.find((each) => each.name === name)?.columns.length ?? 0;
-  return (name) =>
-    (promised.get(name) ?? []).map(
-      (key): Dependency => ({
-        from: key,
-        to: Array.from({ length: width(name) - 1 }, (_, at) => at + 1).filter(
-          (at) => !key.includes(at),
-        ),
-        ever: true,
-      }),
-    );
+function keysOfClients({ scope, clientKeys }: History): DependenciesOf {
+  return (name) => {
+    const columns = scope.role.relations.find((each) => each.name === name)?.columns ?? [];
+    // Column 0 is the destination, which a key does not determine.
+    const payload = [...columns.keys()].slice(1);
+    return (clientKeys.get(name) ?? []).map((key): Dependency => {
+      return { from: key, to: payload.filter((column) => !key.includes(column)), ever: true };
+    });
+  };
 }
 
 /**

@@ -44,16 +44,10 @@ export function casesOf(
   claim: Claim,
   derivationsOf: (relation: Relation, copy: string) => readonly Derivation[],
 ): readonly Case[] {
-  let all: readonly (readonly Derivation[])[] = [[]];
-  for (const [at, { relation }] of claim.premises.entries()) {
-    const derivations = derivationsOf(relation, `${at}`);
-    all = all.flatMap((before) => derivations.map((derivation) => [...before, derivation]));
-  }
-  return all.map((derivations) => {
-    const here = instantiate(
-      claim,
-      derivations.map((derivation) => derivation.head),
-    );
+  const options = claim.premises.map(({ relation }, at) => derivationsOf(relation, `${at}`));
+  return cartesianProduct(options).map((derivations) => {
+    const heads = derivations.map(({ head }) => head);
+    const here = instantiate(claim, heads);
     const given = [...here.given, ...derivations.flatMap((derivation) => derivation.given)];
     return { claim, derivations, given, conclusion: here.conclusion };
   });
@@ -95,10 +89,8 @@ export function obligationOf(found: Case, { proved, assumed }: Assumptions): Obl
   const known: NamedFormula[] = [];
   const use = (each: Claim, chosen: readonly Fact[]): void => {
     const copy = renameClaim(each, `by${known.length}`);
-    const used = instantiate(
-      copy,
-      chosen.map(({ atom }) => atom),
-    );
+    const chosenAtoms = chosen.map(({ atom }) => atom);
+    const used = instantiate(copy, chosenAtoms);
     const holds = and(used.given);
     const { atoms, formula } = used.conclusion;
     known.push({ name: each.name, formula: implies(holds, formula) });
@@ -147,14 +139,22 @@ function clientKeyInstances(possible: readonly ConditionalFact[]): readonly Name
   );
 }
 
-/** Returns all ways to choose one fact for each premise. */
-function choices(premises: readonly Atom[], facts: readonly Fact[]): readonly (readonly Fact[])[] {
-  let all: readonly (readonly Fact[])[] = [[]];
-  for (const { relation } of premises) {
-    const matching = facts.filter(({ atom }) => atom.relation.name === relation.name);
-    all = all.flatMap((before) => matching.map((fact) => [...before, fact]));
-  }
-  return all;
+/** Returns all ways to choose, for each atom, one fact of its relation. */
+function choices<F extends { readonly atom: Atom }>(
+  atoms: readonly Atom[],
+  facts: readonly F[],
+): readonly (readonly F[])[] {
+  const factsOf = ({ relation }: Atom) =>
+    facts.filter(({ atom }) => atom.relation.name === relation.name);
+  return cartesianProduct(atoms.map(factsOf));
+}
+
+/** Returns all ways to choose one item of each list. */
+export function cartesianProduct<T>(lists: readonly (readonly T[])[]): readonly (readonly T[])[] {
+  let tuples: readonly (readonly T[])[] = [[]];
+  for (const list of lists)
+    tuples = tuples.flatMap((tuple) => list.map((item) => [...tuple, item]));
+  return tuples;
 }
 
 /**
@@ -171,16 +171,11 @@ function areEarlier(chosen: readonly Fact[], width: number): boolean {
 /** Returns one formula for each way to match the conclusion against the possible facts. */
 function matches(
   { atoms, formula }: Conclusion,
-  { existentials: some }: Claim,
+  { existentials }: Claim,
   possible: readonly ConditionalFact[],
 ): readonly Formula[] {
-  let all: readonly { readonly facts: readonly ConditionalFact[] }[] = [{ facts: [] }];
-  for (const { relation } of atoms) {
-    const matching = possible.filter(({ atom }) => atom.relation.name === relation.name);
-    all = all.flatMap(({ facts }) => matching.map((fact) => ({ facts: [...facts, fact] })));
-  }
-  return all.map(({ facts }) => {
-    const match = new Matcher(some);
+  return choices(atoms, possible).map((facts) => {
+    const match = new Matcher(existentials);
     for (const [at, { args }] of atoms.entries()) match.add(args, facts[at]?.atom.args ?? []);
     return and([...facts.map((fact) => fact.if), ...match.equations, match.of(formula)]);
   });

@@ -8,6 +8,7 @@
  */
 
 import { assertNever } from '../../../base/assert.ts';
+import { plain } from '../../../language/ir/build.ts';
 import type { Atom, Clause, Head, HeadArgument, Literal } from '../../../language/ir/clause.ts';
 import {
   type Expression,
@@ -221,10 +222,6 @@ class HistoryTranslator {
 
 function stableLiteral(atom: Atom): Literal {
   return { kind: 'atom', atom: { ...atom, relation: stableName(atom.relation) } };
-}
-
-function plain(value: Expression): HeadArgument {
-  return { kind: 'plain', value };
 }
 
 function meAsVariable(expression: Expression): Expression {

@@ -9,11 +9,13 @@ import {
   atMost,
   equal,
   exists,
+  falsity,
   forall,
   implies,
   integer,
   not,
   or,
+  truth,
   variable,
 } from '../../smt/build.ts';
 import { type Formula, type Term, termKey } from '../../smt/formula.ts';
@@ -55,22 +57,13 @@ export interface View {
 /** Translates a statement to a closed formula. */
 export function statementFormula(statement: Statement, { tick, until, except }: View): Formula {
   const { premise, conclusion, counted } = statement;
-  const holds =
-    (at: (index: number) => Horizon) =>
-    (atom: Atom, index: number): Formula =>
-      everName(atom.relation.name) === null
-        ? (tick?.atom(atom) ?? and([]))
-        : pastFact(at(index), atom);
-  const given = conjunctionFormula(
-    premise,
-    holds((index) => except?.get(index) ?? until),
-    { tick, until },
-  );
-  const concluded = conjunctionFormula(
-    conclusion,
-    holds(() => until),
-    { tick, until },
-  );
+  const read = (atom: Atom, horizon: Horizon): Formula => {
+    const isOfHistory = everName(atom.relation.name) !== null;
+    return isOfHistory ? pastFact(horizon, atom) : (tick?.atom(atom) ?? truth);
+  };
+  const readPremise = (atom: Atom, index: number) => read(atom, except?.get(index) ?? until);
+  const given = conjunctionFormula(premise, readPremise, { tick, until });
+  const concluded = conjunctionFormula(conclusion, (atom) => read(atom, until), { tick, until });
   const sizes = substitution(
     counted === null ? [] : [[counted.number, sizeOf(countedSet(counted, until))] as const],
   );
@@ -247,26 +240,27 @@ export class InductionStep {
   #kept(relation: Relation, isDurable: boolean): readonly NamedFormula[] {
     const { now, before } = this;
     const { name } = relation;
-    const isLeft = this.role.next.has(name);
-    if (!isLeft && !isDurable) return [];
+    const isCarried = this.role.next.has(name);
+    if (!isCarried && !isDurable) return [];
     const args = columnVariables(relation);
-    const left = isLeft ? before.leaves(name, args) : before.holds(name, args);
-    const isNone = isDurable ? now.isFirst : or([now.isFirst, now.isRestart]);
-    const isOlder = isDurable ? and([now.isRestart, this.#isFlushLost]) : or([]);
+    const left = isCarried ? before.leaves(name, args) : before.holds(name, args);
+    const startsEmpty = isDurable ? now.isFirst : or([now.isFirst, now.isRestart]);
+    const isRolledBack = isDurable ? and([now.isRestart, this.#isFlushLost]) : falsity;
     const kept = now.kept(name, args);
-    const forAllFacts = (formula: Formula): Formula => forall(args, formula);
-    return [
-      forAllFacts(not(and([isNone, kept]))),
-      forAllFacts(not(and([before.isFirst, before.kept(name, args)]))),
-      forAllFacts(implies(and([kept, not(isOlder)]), left)),
-      forAllFacts(implies(and([kept, isOlder]), before.kept(name, args))),
-      ...(isLeft
-        ? [
-            forAllFacts(implies(and([left, not(isNone), not(isOlder)]), kept)),
-            forAllFacts(implies(and([before.kept(name, args), not(isNone), isOlder]), kept)),
-          ]
-        : []),
-    ].map((formula, at) => ({ name: `${name} from tick to tick, ${at}`, formula }));
+    const laws = [
+      not(and([startsEmpty, kept])),
+      not(and([before.isFirst, before.kept(name, args)])),
+      implies(and([kept, not(isRolledBack)]), left),
+      implies(and([kept, isRolledBack]), before.kept(name, args)),
+    ];
+    if (isCarried) {
+      laws.push(implies(and([left, not(startsEmpty), not(isRolledBack)]), kept));
+      laws.push(implies(and([before.kept(name, args), not(startsEmpty), isRolledBack]), kept));
+    }
+    return laws.map((law, at) => ({
+      name: `${name} from tick to tick, ${at}`,
+      formula: forall(args, law),
+    }));
   }
 
   /** States how the current tick extends the history of a relation. */
@@ -277,7 +271,7 @@ export class InductionStep {
     return this.#historyAxioms(relation, 'now', [
       implies(at('once'), at('by now')),
       this.#records(relation, this.now, 'by now'),
-      implies(at('by now'), or([at('once'), producer?.happens(this.now, args) ?? or([])])),
+      implies(at('by now'), or([at('once'), producer?.happens(this.now, args) ?? falsity])),
       this.#arrives(relation, this.now, 'once'),
     ]);
   }
@@ -286,12 +280,12 @@ export class InductionStep {
     const args = columnVariables(relation);
     const at = (until: Horizon): Formula => historyFact(until, { relation, args });
     const producer = this.#producerOf(relation.name);
-    const happened = producer?.happens(this.before, args) ?? or([]);
+    const happened = producer?.happens(this.before, args) ?? falsity;
     return this.#historyAxioms(relation, 'before', [
       implies(at('earlier'), at('once')),
       or([this.begins, this.#records(relation, this.before, 'once')]),
       implies(
-        and([at('once'), producer?.isExclusive(args) ?? or([])]),
+        and([at('once'), producer?.isExclusive(args) ?? falsity]),
         and([not(this.begins), or([at('earlier'), happened])]),
       ),
       this.#arrives(relation, this.before, 'earlier'),
@@ -313,7 +307,7 @@ export class InductionStep {
   /** States that the facts which a tick holds or sends are in the history from then on. */
   #records(relation: Relation, tick: Tick, until: Horizon): Formula {
     const producer = this.#producerOf(relation.name);
-    if (producer === null) return and([]);
+    if (producer === null) return truth;
     const [node = this.#me, ...args] = columnVariables(relation);
     // Use `me` directly, so that the solver need not find the instance.
     const all = producer.isHeld ? [this.#me, ...args] : [node, ...args];
@@ -322,7 +316,7 @@ export class InductionStep {
 
   #arrives(relation: Relation, tick: Tick, until: Horizon): Formula {
     const { name } = relation;
-    if (!this.role.channels.has(name)) return and([]);
+    if (!this.role.channels.has(name)) return truth;
     const [, ...args] = columnVariables(relation);
     return implies(
       tick.holds(name, args),

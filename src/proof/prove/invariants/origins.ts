@@ -3,6 +3,7 @@
  * clauses from facts and messages that are also in the history.
  */
 
+import { reachable } from '../../../base/graph.ts';
 import { atomOf } from '../../../language/ir/clause.ts';
 import { and, equal, forall, implies, or, variable } from '../../smt/build.ts';
 import { type Formula, termKey } from '../../smt/formula.ts';
@@ -52,12 +53,7 @@ export class Origins {
     const history = this.#history;
     const sources = (of: string): readonly string[] =>
       readBy(history, of).filter((each) => this.names.has(each) && !history.messages.has(each));
-    const seen = new Set(sources(name));
-    for (const each of seen) {
-      if (each === name) return true;
-      for (const next of sources(each)) seen.add(next);
-    }
-    return false;
+    return reachable(sources(name), sources).has(name);
   }
 
   #origin(relation: Relation, holds: (atom: Atom) => Formula): readonly NamedFormula[] {
@@ -91,15 +87,14 @@ export class Origins {
       const any = variable('any', element.sort);
       const group = clause.head.args.filter((_, index) => index !== at);
       const groupOfAny = args.filter((_, index) => index !== at);
-      laws.push(
-        forall(
-          [any, ...args],
-          implies(
-            and([holds({ relation, args }), isIn(any, counted)]),
-            derivationFormula(clause, body(clause), [...group, element], [...groupOfAny, any]),
-          ),
-        ),
+      const isCounted = and([holds({ relation, args }), isIn(any, counted)]);
+      const isDerived = derivationFormula(
+        clause,
+        body(clause),
+        [...group, element],
+        [...groupOfAny, any],
       );
+      laws.push(forall([any, ...args], implies(isCounted, isDerived)));
       const count = args[at];
       return count === undefined ? derived : and([derived, equal(count, sizeOf(counted))]);
     });

@@ -4,6 +4,8 @@
  */
 
 import { groupBy } from '../../../base/collections.ts';
+import { reachable } from '../../../base/graph.ts';
+import { now } from '../../../language/ir/build.ts';
 import { atomOf, type Clause } from '../../../language/ir/clause.ts';
 import type {
   InitialFact,
@@ -14,6 +16,7 @@ import type {
 } from '../../../language/ir/program.ts';
 import { inboundChannels, outboundChannels, visibleIn } from '../../../language/ir/schema.ts';
 import type { Column } from '../../../language/ir/type.ts';
+import type { Term } from '../../smt/formula.ts';
 import { encodeClauses, type Scope } from '../encode/clause.ts';
 import * as smt from '../encode/relational.ts';
 import { sortOf } from '../encode/sorts.ts';
@@ -56,9 +59,10 @@ export class RoleClauses {
     const scope = { program, role: { ...role, relations: [...role.relations, ...sent] } };
     const encode = (clauses: readonly Clause[]): readonly RoleClause[] =>
       clauses.flatMap((clause): readonly RoleClause[] => {
-        const [first, empty] = encodeClauses(scope, clause, () => []);
-        if (first === undefined || empty === undefined) return first === undefined ? [] : [first];
-        return [first, { ...empty, negated: [], unless: first }];
+        const encoded = encodeClauses(scope, clause, () => []);
+        const [withRows, withoutRows] = encoded;
+        if (withRows === undefined || withoutRows === undefined) return encoded;
+        return [withRows, { ...withoutRows, negated: [], unless: withRows }];
       });
     const byHead = (clauses: readonly Clause[]): ReadonlyMap<string, readonly RoleClause[]> =>
       groupBy(encode(clauses), ({ head }) => head.relation.name);
@@ -91,14 +95,10 @@ export class RoleClauses {
 
   /** Checks whether the body of a clause depends on its head within one tick. */
   isRecursive({ head, body }: smt.Clause): boolean {
-    const seen = new Set(body.map(({ relation }) => relation.name));
-    for (const each of seen) {
-      if (each === head.relation.name) return true;
-      for (const clause of this.now.get(each) ?? []) {
-        for (const { relation } of clause.body) seen.add(relation.name);
-      }
-    }
-    return false;
+    const namesIn = (atoms: readonly smt.Atom[]) => atoms.map(({ relation }) => relation.name);
+    const sources = (name: string) =>
+      (this.now.get(name) ?? []).flatMap((each) => namesIn(each.body));
+    return reachable(namesIn(body), sources).has(head.relation.name);
   }
 
   /** Returns the kind of a name in the role, such as `relation`, `static` or `members`. */
@@ -108,12 +108,11 @@ export class RoleClauses {
 
   /** Returns the columns of a channel that every sending clause fills with `me`. */
   senderColumns(channel: string): readonly number[] {
-    const [first, ...others] = (this.now.get(sentName(channel)) ?? []).map(({ head }) =>
-      head.args.map((arg) => arg.kind === 'variable' && arg.name === 'me'),
-    );
-    return (first ?? []).flatMap((isMe, at) =>
-      isMe && at > 0 && others.every((each) => each[at] === true) ? [at] : [],
-    );
+    const heads = (this.now.get(sentName(channel)) ?? []).map(({ head }) => head.args);
+    const isMe = (arg?: Term): boolean => arg?.kind === 'variable' && arg.name === 'me';
+    // Column 0 is the destination.
+    const columns = [...(heads[0] ?? []).keys()].slice(1);
+    return columns.filter((column) => heads.every((args) => isMe(args[column])));
   }
 }
 
@@ -125,12 +124,7 @@ export function encodedRelation({ name, columns }: Relation): smt.Relation {
 }
 
 function asClause({ relation, args }: InitialFact): Clause {
-  const head = {
-    relation,
-    args: args.map((value) => ({ kind: 'plain', value }) as const),
-    destination: null,
-  };
-  return { id: `init ${relation}`, kind: 'now', head, body: [], written: 'clause' };
+  return now(relation, args, [], `init ${relation}`);
 }
 
 /** Turns a send into a clause that derives the outgoing message in the same tick. */

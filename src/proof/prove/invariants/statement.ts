@@ -96,7 +96,7 @@ export function statementOf(
   const written = (literals: readonly Literal[]): Clause => {
     const head = { relation: headName, args: [], destination: null };
     const clause: Clause = { id: name, kind: 'now', head, body: literals, written: 'clause' };
-    return { ...clause, body: expandBody(clause, columns, parameters).map(named) };
+    return { ...clause, body: expandBody(clause, columns, parameters).map(neverAsPositive) };
   };
   const premise = located(body, invariant.scope);
   const whole = [...premise, ...located(conclusion, invariant.scope)];
@@ -107,7 +107,10 @@ export function statementOf(
   const typed = [...written(all).body, ...number];
   const encode = (literals: readonly Literal[]): Encoded =>
     encodeClause(scope, written(literals), () => [], typed);
-  const [given, stated, everything] = [encode(premise), encode(whole), encode(all)];
+  // Each of these clauses extends the previous one.
+  const given = encode(premise);
+  const stated = encode(whole);
+  const everything = encode(all);
   return {
     name,
     premise: conjunctionOf(given, null),
@@ -167,7 +170,7 @@ function countedFacts(
 /**
  * Encodes a negated history atom as a positive one. `conjunctionOf` recognizes it by its prefix.
  */
-function named(literal: Literal): Literal {
+function neverAsPositive(literal: Literal): Literal {
   return literal.kind === 'negated' && literal.atom.relation.startsWith(neverPrefix)
     ? { kind: 'atom', atom: literal.atom }
     : literal;

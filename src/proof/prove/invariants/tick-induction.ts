@@ -114,14 +114,10 @@ class Induction {
     this.#program = program;
     this.#history = history;
     this.#origins = new Origins(history, [...mentioned, ...kept]);
-    this.#steps = roles.map(
-      (role) =>
-        new InductionStep(
-          history,
-          role,
-          new Origins(history, [...mentioned, ...role.carriedNames(history)]),
-        ),
-    );
+    this.#steps = roles.map((role) => {
+      const origins = new Origins(history, [...mentioned, ...role.carriedNames(history)]);
+      return new InductionStep(history, role, origins);
+    });
     const candidates = statements
       .filter(({ statement }) => this.#isSound(statement))
       .map(({ invariant, role, statement }): Candidate => {
@@ -162,19 +158,13 @@ class Induction {
     if (!premises.some((name) => this.#isProduced(name))) return null;
     const mayBreak = dependsOnAbsence(statement) ? historyNames(statement) : premises;
     if (mayBreak.some((name) => this.#isSentByClients(name))) return null;
-    const obligations = this.#steps
+    const view: View = { tick: null, until: 'by now' };
+    return this.#steps
       .filter((each) => mayBreak.some((name) => each.produces(name)))
-      .map((each) =>
-        this.#obligations(
-          candidate,
-          [...this.#inTick(each, assumed, now), ...runInvariants(now, 'by now')],
-          {
-            tick: null,
-            until: 'by now',
-          },
-        ),
-      );
-    return obligations.flat();
+      .flatMap((each) => {
+        const hypotheses = [...this.#inTick(each, assumed, now), ...runInvariants(now, 'by now')];
+        return this.#obligations(candidate, hypotheses, view);
+      });
   }
 
   /** Builds the obligations that derive the candidate from invariants that are already proved. */

@@ -13,12 +13,14 @@ import {
   equal,
   equalAll,
   exists,
+  falsity,
   forall,
   implies,
   integer,
   less,
   not,
   or,
+  truth,
   variable,
 } from '../../smt/build.ts';
 import {
@@ -28,7 +30,7 @@ import {
   termKey,
   type Variable,
 } from '../../smt/formula.ts';
-import { boolSort, intSort, type Sort } from '../../smt/sort.ts';
+import { boolSort, intSort } from '../../smt/sort.ts';
 import { substitute, substitution } from '../../smt/substitute.ts';
 import type {
   Aggregate,
@@ -62,7 +64,7 @@ export function bodyFormula(
 ): Formula {
   return and([
     ...body.map(holds),
-    ...negated.map((atom) => tick?.absent(atom) ?? or([])),
+    ...negated.map((atom) => tick?.absent(atom) ?? falsity),
     ...conditions.map(({ formula }) => formula),
   ]);
 }
@@ -138,7 +140,7 @@ export class Tick {
     const { name } = relation;
     const kind = this.#role.kindOf(name);
     // Every value of a role's sort is a member.
-    if (kind === 'members') return and([]);
+    if (kind === 'members') return truth;
     if (kind === 'static') return predicate(name, args);
     if (relation.event === true) return predicate(`${this.#label} expired ${name}`, args);
     return relation.earlier === true ? this.kept(name, args) : this.holds(name, args);
@@ -269,8 +271,8 @@ export class Tick {
    */
   #joined(clause: RoleClause, derived: Formula): Formula {
     const { body, unless } = clause;
-    if (unless !== undefined) return and([]);
-    const rest = bodyFormula({ ...clause, body: [] }, () => and([]), this);
+    if (unless !== undefined) return truth;
+    const rest = bodyFormula({ ...clause, body: [] }, () => truth, this);
     return this.#join(body, new Set(), clause, implies(rest, derived));
   }
 
@@ -309,11 +311,11 @@ export class Tick {
         sort,
       ),
     );
-    const gives = (values: readonly Term[]): Formula =>
+    const hasResult = (values: readonly Term[]): Formula =>
       forAllOf(clause, implies(body, this.#result(clause, withResults(values))));
-    const isOne = (values: readonly Term[]): Formula =>
+    const isOnlyResult = (values: readonly Term[]): Formula =>
       forAllOf(clause, implies(this.#result(clause, head.args), equalAll(results, values)));
-    const isOfSome = (patterns: readonly Term[]): Formula =>
+    const hasDerivation = (patterns: readonly Term[]): Formula =>
       forall(args, implies(this.#result(clause, args), this.#derivation(clause, patterns, args)));
     switch (operator) {
       case 'min':
@@ -323,14 +325,25 @@ export class Tick {
           and([body, this.#result(clause, head.args)]),
           not(precedes(high, low)),
         );
-        return [gives(named), isOne(named), isOfSome(withResults(of)), forAllOf(clause, isExtreme)];
+        return [
+          hasResult(named),
+          isOnlyResult(named),
+          hasDerivation(withResults(of)),
+          forAllOf(clause, isExtreme),
+        ];
       }
       case 'count': {
         const { set, laws } = this.#setOf(clause, aggregate, (arg) => !isResult.has(termKey(arg)));
         const size = [sizeOf(set)];
         // An empty group has no count.
         const isSome = implies(this.#result(clause, head.args), atMost(integer(1), sizeOf(set)));
-        return [gives(size), isOne(size), isOfSome(head.args), forAllOf(clause, isSome), ...laws];
+        return [
+          hasResult(size),
+          isOnlyResult(size),
+          hasDerivation(head.args),
+          forAllOf(clause, isSome),
+          ...laws,
+        ];
       }
       case 'index': {
         // Each value has a distinct rank below the number of values.
@@ -344,14 +357,14 @@ export class Tick {
           less(rank, sizeOf(set)),
         ]);
         return [
-          gives([rank]),
-          isOfSome(withResults([rank])),
+          hasResult([rank]),
+          hasDerivation(withResults([rank])),
           forAllOf(clause, implies(body, isRank)),
           ...laws,
         ];
       }
       default:
-        return [gives(named), isOne(named), isOfSome(head.args)];
+        return [hasResult(named), isOnlyResult(named), hasDerivation(head.args)];
     }
   }
 
@@ -387,11 +400,7 @@ export class Tick {
 function precedes(left: readonly Term[], right: readonly Term[]): Formula {
   const [first, ...rest] = left;
   const [other, ...others] = right;
-  if (first === undefined || other === undefined) return or([]);
-  return or([lower(first, other), and([equal(first, other), precedes(rest, others)])]);
-}
-
-function lower(left: Term, right: Term): Formula {
-  const isInteger = (sort: Sort): boolean => sort.kind === 'int';
-  return isInteger(left.sort) ? less(left, right) : lessValue(left, right);
+  if (first === undefined || other === undefined) return falsity;
+  const isLess = first.sort.kind === 'int' ? less(first, other) : lessValue(first, other);
+  return or([isLess, and([equal(first, other), precedes(rest, others)])]);
 }

@@ -9,8 +9,8 @@
  * comparison with an arbitrary partition.
  */
 
-import { defined } from '../../../base/assert.ts';
-import { and, apply, equal, equalAll, implies, variable } from '../../smt/build.ts';
+import { at, defined } from '../../../base/assert.ts';
+import { and, equal, equalAll, implies, variable } from '../../smt/build.ts';
 import type { Formula, Term, Variable } from '../../smt/formula.ts';
 import {
   type Hypothesis,
@@ -18,7 +18,7 @@ import {
   obligation,
   type ShownTerm,
 } from '../../smt/obligation.ts';
-import { functionSymbol, namedSort } from '../../smt/sort.ts';
+import { namedSort } from '../../smt/sort.ts';
 import { substitute, substitution } from '../../smt/substitute.ts';
 import {
   type Atom,
@@ -32,6 +32,7 @@ import {
   type Relation,
   showAtoms,
 } from '../encode/relational.ts';
+import { uninterpreted } from '../encode/sorts.ts';
 import { factsOfOneState } from './functional-dependency.ts';
 
 /** A key as terms over `columnVariable`s, or null for a replicated relation. */
@@ -87,32 +88,34 @@ export function coPartition(lemma: CoPartitionLemma): Obligation {
   const first = copyClause(clause, '1');
   const second = copyClause(clause, '2');
   const partitions = partitionsOf(first, keys);
-  const grouped = clause.aggregates.length > 0;
+  // Only an aggregate relates two derivations: those of one group.
+  const isGrouped = clause.aggregates.length > 0;
+  const derivations = isGrouped ? [first, second] : [first];
+  const atoms = derivations.flatMap(({ body }) => body);
+  const stateFacts = isGrouped
+    ? factsOfOneState(first, second)
+    : [...fdInstances(first.body), ...absenceInstances(first.body, first.negated)];
+  const home = at(partitions, 0).term;
+  const factsMeet = partitions.slice(1).map(({ term }) => equal(home, term));
+  // `index` is treated like any other aggregate: its whole group must be on one partition.
+  const groupsMeet = first.aggregates.map(({ group }, index) => {
+    const isSameGroup = equalAll(group, at(second.aggregates, index).group);
+    const otherHome = at(partitionsOf(second, keys), 0).term;
+    return implies(isSameGroup, equal(home, otherHome));
+  });
   return obligation({
     rule,
     lemma: 'co-partition',
     title: `the facts of each derivation by ${clause.name} are on one partition`,
     hypotheses: conjoinByName([
-      ...equationInstances(grouped ? [...first.body, ...second.body] : first.body, equations),
-      ...conditionHypotheses(grouped ? [first, second] : [first]),
-      ...(grouped
-        ? factsOfOneState(first, second)
-        : [...fdInstances(first.body), ...absenceInstances(first.body, first.negated)]),
+      ...equationInstances(atoms, equations),
+      ...conditionHypotheses(derivations),
+      ...stateFacts,
     ]),
-    goal: and([
-      ...sameAsFirst(partitions.map(({ term }) => term)),
-      ...first.aggregates.map((aggregate, index) => {
-        const other = defined(second.aggregates[index], 'copies of one clause');
-        // `index` is treated like any other aggregate: its whole group must be on one partition.
-        return implies(
-          equalAll(aggregate.group, other.group),
-          samePartition(partitions, partitionsOf(second, keys)),
-        );
-      }),
-    ]),
+    goal: and([...factsMeet, ...groupsMeet]),
     show: [
       ...showAtoms([...first.body, first.head], ''),
-      ...(grouped ? showAtoms([...second.body, second.head], 'same group: ') : []),
+      ...(isGrouped ? showAtoms([...second.body, second.head], 'same group: ') : []),
       ...partitions.map(({ label, term }) => ({ label: `partition of ${label}`, term })),
     ],
   });
@@ -131,15 +134,20 @@ function partitionsOf(
   const isLocal = kind !== 'send' && keys.has(head.relation.name);
   const isReplicated = isLocal && keys.get(head.relation.name) === null;
   const positive = body.flatMap((atom) => partitionOf(atom, keys));
-  const rest = [...negated, ...(isLocal ? [head] : [])].flatMap((atom) => partitionOf(atom, keys));
-  // Without a partitioned positive atom, the derivation happens on any two partitions.
-  if (positive.length === 0) return [anywhere, ...rest, ...(isLocal ? [] : [elsewhere])];
-  return [...positive, ...rest, ...(isReplicated ? [anywhere] : [])];
+  const otherAtoms = isLocal ? [...negated, head] : negated;
+  const others = otherAtoms.flatMap((atom) => partitionOf(atom, keys));
+  if (positive.length === 0) {
+    // Every partition makes this derivation, so two of them would send the same output.
+    return isLocal ? [anywhere, ...others] : [anywhere, ...others, elsewhere];
+  }
+  // A replicated head must appear on every partition.
+  return isReplicated ? [...positive, ...others, anywhere] : [...positive, ...others];
 }
 
 const anywhere: ShownTerm = { label: 'any', term: variable('anywhere', partition) };
 const elsewhere: ShownTerm = { label: 'another', term: variable('elsewhere', partition) };
 
+/** Returns the partition of an atom, or nothing if its relation is not partitioned. */
 function partitionOf(
   { relation, args }: NegatedAtom,
   keys: ReadonlyMap<string, PartitionKey>,
@@ -154,22 +162,5 @@ function partitionOf(
     ]),
   );
   const values = key.map((term) => substitute(term, columns));
-  const part = functionSymbol(
-    'part',
-    values.map((value) => value.sort),
-    partition,
-  );
-  return [{ label: relation.name, term: apply(part, values) }];
-}
-
-function sameAsFirst(terms: readonly Term[]): readonly Formula[] {
-  const [first, ...rest] = terms;
-  return first === undefined ? [] : rest.map((term) => equal(first, term));
-}
-
-/** States that two derivations happen on the same partition. */
-function samePartition(partitions: readonly ShownTerm[], others: readonly ShownTerm[]): Formula {
-  return and(
-    sameAsFirst([...partitions.slice(0, 1), ...others.slice(0, 1)].map(({ term }) => term)),
-  );
+  return [{ label: relation.name, term: uninterpreted('part', values, partition) }];
 }

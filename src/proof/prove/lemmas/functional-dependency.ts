@@ -50,27 +50,22 @@ function dependencyOfPair(
 ): Obligation {
   const left = copyClause(first, '1');
   const right = copyClause(second, '2');
-  const together = first.kind === second.kind && first.kind !== 'send';
+  const inOneState = first.kind === second.kind && first.kind !== 'send';
   const agree = (columns: readonly number[]) =>
     equalAll(columnsOf(left.head, columns), columnsOf(right.head, columns));
+  const absences = inOneState
+    ? absencesOf(left, right)
+    : [...absencesOf(left), ...absencesOf(right)];
+  const bodies = [...conditionHypotheses([left, right]), ...absences].map(({ formula }) => formula);
   return obligation({
     rule,
     lemma: 'functional dependency',
     title: `${printDependency(first.head.relation, dependency)} in ${first.name} and ${second.name}`,
     hypotheses: conjoinByName(
-      together ? dependenciesOfOneState(left, right) : factsOfTwoStates(left, right),
+      inOneState ? dependenciesOfOneState(left, right) : factsOfTwoStates(left, right),
     ),
     // The bodies belong in the goal. As hypotheses, mutually exclusive bodies would give `vacuous`.
-    goal: implies(
-      and([
-        ...[
-          ...conditionHypotheses([left, right]),
-          ...(together ? absencesOf(left, right) : [...absencesOf(left), ...absencesOf(right)]),
-        ].map(({ formula }) => formula),
-        agree(dependency.from),
-      ]),
-      agree(dependency.to),
-    ),
+    goal: implies(and([...bodies, agree(dependency.from)]), agree(dependency.to)),
     show: [
       ...showAtoms([...left.body, left.head], `${first.name}, one derivation: `),
       ...showAtoms([...right.body, right.head], `${second.name}, another derivation: `),

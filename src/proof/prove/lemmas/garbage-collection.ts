@@ -14,7 +14,7 @@
 import { defined } from '../../../base/assert.ts';
 import { and, atLeast, atMost, equal, not, variable } from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
-import { type Hypothesis, type Obligation, obligation } from '../../smt/obligation.ts';
+import { type Obligation, obligation } from '../../smt/obligation.ts';
 import {
   type Atom,
   absenceInstances,
@@ -43,45 +43,36 @@ export interface GarbageCollectionLemma {
 
 export function deletedFactIsDead(lemma: GarbageCollectionLemma): Obligation {
   const { rule, at, inflationary } = lemma;
-  const deletion = withoutDependencies(
-    copyClause(lemma.deletion, '1'),
-    lemma.deletion.head.relation.name,
-  );
-  const reader = withoutDependencies(
-    copyClause(lemma.reader, '2'),
-    lemma.deletion.head.relation.name,
-  );
+  const { name } = lemma.deletion.head.relation;
+  const deletion = withoutDependencies(copyClause(lemma.deletion, '1'), name);
+  const reader = withoutDependencies(copyClause(lemma.reader, '2'), name);
   const read: NegatedAtom = defined(
     at.kind === 'atom' ? reader.body[at.index] : reader.negated[at.index],
     'an atom of the clause',
   );
   const later = deletion.body.flatMap((each, index) => laterFact(each, index, inflationary));
   const present = [...reader.body, ...later.map((each) => each.atom)];
-  const holds: readonly Formula[] = [
-    ...deletion.conditions.map(({ formula }) => formula),
-    ...absenceInstances(deletion.body, deletion.negated).map(({ formula }) => formula),
+  const isDeleted = [...deletion.conditions, ...absenceInstances(deletion.body, deletion.negated)];
+  const readsDeletedFact = read.args.flatMap((arg, index) => {
+    const deleted = deletion.head.args[index];
+    return arg === null || deleted === undefined ? [] : [equal(arg, deleted)];
+  });
+  const otherNegated = reader.negated.filter(
+    (_, index) => at.kind === 'atom' || index !== at.index,
+  );
+  const readerFires = [...reader.conditions, ...absenceInstances(present, otherNegated)];
+  const isUsedLater = and([
+    ...isDeleted.map(({ formula }) => formula),
     ...later.map((each) => each.drifts),
-    ...read.args.flatMap((arg, index) => {
-      const kept = deletion.head.args[index];
-      return arg === null || kept === undefined ? [] : [equal(arg, kept)];
-    }),
-    ...reader.conditions.map(({ formula }) => formula),
-    ...absenceInstances(
-      present,
-      reader.negated.filter((_, index) => at.kind === 'atom' || index !== at.index),
-    ).map(({ formula }) => formula),
-  ];
-  const hypotheses: readonly Hypothesis[] = [
-    ...fdInstances(deletion.body),
-    ...fdInstances(present),
-  ];
-  const { name } = deletion.head.relation;
+    ...readsDeletedFact,
+    ...readerFires.map(({ formula }) => formula),
+  ]);
   return obligation({
     rule,
     lemma: 'forgetting',
     title: `${reader.name} derives nothing from a ${name} that ${lemma.deletion.name} deleted`,
-    hypotheses: conjoinByName(hypotheses),
-    goal: not(and(holds)),
+    hypotheses: conjoinByName([...fdInstances(deletion.body), ...fdInstances(present)]),
+    goal: not(isUsedLater),
     show: [
       ...showAtoms(deletion.body, 'given up: '),
       ...showAtoms([deletion.head], 'given up: '),
@@ -100,22 +91,17 @@ function laterFact(
     ? relation.columns.map((): Drift => 'fixed')
     : inflationary.get(relation.name);
   if (drifts === undefined) return [];
-  const terms = args.map((arg, column): readonly [Term, Formula | null] => {
+  const bounds: Formula[] = [];
+  const laterArgs = args.map((arg, column): Term => {
     const drift = drifts[column] ?? 'free';
-    if (drift === 'fixed') return [arg, null];
+    if (drift === 'fixed') return arg;
     const moved = variable(`${relation.name} (${index}.${column}) later`, arg.sort);
-    if (drift === 'free' || arg.sort.kind !== 'int') return [moved, null];
-    return [moved, drift === 'up' ? atLeast(moved, arg) : atMost(moved, arg)];
+    if (drift !== 'free' && arg.sort.kind === 'int') {
+      bounds.push(drift === 'up' ? atLeast(moved, arg) : atMost(moved, arg));
+    }
+    return moved;
   });
-  return [
-    {
-      atom: atom(
-        relation,
-        terms.map(([term]) => term),
-      ),
-      drifts: and(terms.flatMap(([, formula]) => (formula === null ? [] : [formula]))),
-    },
-  ];
+  return [{ atom: atom(relation, laterArgs), drifts: and(bounds) }];
 }
 
 function withoutDependencies(clause: Clause, name: string): Clause {
