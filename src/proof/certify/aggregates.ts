@@ -12,7 +12,7 @@ import type { Formula } from '../smt/formula.ts';
 import { intSort, type Sort, sortKey } from '../smt/sort.ts';
 import { type AggregateInput, headSorts, isInRange } from './clause.ts';
 import { precedes } from './execution.ts';
-import { all, arbitrary, type Fact, type FactSet, some } from './logic.ts';
+import { all, arbitrary, type Fact, type FactSet, isSubset, some } from './logic.ts';
 import type { Proof } from './proof.ts';
 import { type Contents, type Derivation, pick, Tick, union } from './tick.ts';
 
@@ -97,12 +97,10 @@ function comparesTotals(
   return all(one.groupSorts, (first) =>
     all(other.groupSorts, (second) => {
       const [left, right] = [at(totalOfOne(first), 0), at(totalOfOther(second), 0)];
-      const within = all(one.sorts, (v) =>
-        smt.implies(one.holds(first, v), other.holds(second, v)),
-      );
-      const around = all(one.sorts, (v) =>
-        smt.implies(other.holds(second, v), one.holds(first, v)),
-      );
+      const inOne: FactSet = (value) => one.holds(first, value);
+      const inOther: FactSet = (value) => other.holds(second, value);
+      const within = isSubset(one.sorts, inOne, inOther);
+      const around = isSubset(one.sorts, inOther, inOne);
       if (one.operator === 'sum') {
         return smt.implies(smt.and([within, around]), smt.equal(left, right));
       }

@@ -17,15 +17,18 @@ import { and, iff, implies, or, truth, variable } from '../smt/build.ts';
 import { type Formula, sameTerm, type Term } from '../smt/formula.ts';
 import { intSort, type Sort } from '../smt/sort.ts';
 import { type Aggregation, messageSorts } from './clause.ts';
-import { all, type Fact, type FactSet, mentions, some } from './logic.ts';
+import { all, type Fact, type FactSet, mentions, someInteger } from './logic.ts';
 import { type Claim, covered, demand, type Premise, type Proof } from './proof.ts';
-import { type Derivation, relationNamed, type Tick, union } from './tick.ts';
+import { type Derivation, isCarried, relationNamed, type Tick, union } from './tick.ts';
 
 /** A value for each partition of a role. An unpartitioned role ignores the argument. */
 export type PerPartition<T> = (partition: Term) => T;
 
 /** An arbitrary partition. */
 export const PARTITION: Term = variable('the partition', intSort);
+
+/** A second arbitrary partition, which may be the same one. */
+export const OTHER_PARTITION: Term = variable('another partition', intSort);
 
 /** The facts that a partition holds, out of those of the original. */
 export type Share = PerPartition<FactSet>;
@@ -91,11 +94,9 @@ export function sameRelation(
     demand(sameTypes(copy.columns, declared.columns), `the columns of \`${name}\` changed`);
     demand(initial(tick, imageName) === initial(original, name), `\`init ${name}\` changed`);
     // The first write to disk and the restored facts depend on whether any clause keeps facts.
+    const isRestoredAlike = isCarried(tick.role, imageName) === isCarried(original.role, name);
     demand(
-      !declared.durable ||
-        (tick.derivations('next', imageName).length === 0) ===
-          (original.derivations('next', name).length === 0) ||
-        images.length > 1,
+      !declared.durable || isRestoredAlike || images.length > 1,
       `\`${name}\` is no longer restored from disk in the same way`,
     );
   }
@@ -189,7 +190,7 @@ function agree(sorts: readonly Sort[], expected: FactSet, actual: Share, share: 
     if (share !== null) return iff(own, and([expected(fact), share(PARTITION)(fact)]));
     if (!mentions(own, [PARTITION])) return iff(own, expected(fact));
     return iff(
-      some([intSort], (partition) => actual(at(partition, 0))(fact)),
+      someInteger((partition) => actual(partition)(fact)),
       expected(fact),
     );
   });

@@ -3,13 +3,12 @@
  * in the original and in the plan (docs/correctness.md#messages-in-flight).
  */
 
-import { at } from '../../base/assert.ts';
 import type { Channel, ChannelFlags, Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
 import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { boolSort, intSort } from '../smt/sort.ts';
-import { some } from './logic.ts';
+import { someInteger } from './logic.ts';
 import { demand, type Proof } from './proof.ts';
 
 /** How the plan delays a channel's messages inside a member. */
@@ -77,10 +76,9 @@ export function simulatesDetour(
     original: (next: Term) => Formula,
     sent: Formula = wasSent,
   ): void => {
-    const isMatched = some([intSort], (values) => {
-      const next = at(values, 0);
-      return and([original(next), related(next, add([firstNext, secondNext]), sent)]);
-    });
+    const isMatched = someInteger((next) =>
+      and([original(next), related(next, add([firstNext, secondNext]), sent)]),
+    );
     simulated.push(implies(plan, isMatched));
   };
   const unchanged = keeps(copies);

@@ -8,6 +8,7 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { reachable } from '../../base/graph.ts';
+import { now } from '../../language/ir/build.ts';
 import { type Clause, namesReadBy } from '../../language/ir/clause.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import { hasLattice } from '../../language/ir/type.ts';
@@ -18,7 +19,7 @@ import { intSort, type Sort } from '../smt/sort.ts';
 import { type Aggregation, headSorts, type Source } from './clause.ts';
 import { all, arbitrary, type Fact, type FactSet, hasSorts, some } from './logic.ts';
 import { demand, type Proof } from './proof.ts';
-import { clausesOf, type Derivation, relationNamed, Tick } from './tick.ts';
+import { clausesOf, type Derivation, isCarried, relationNamed, Tick } from './tick.ts';
 
 export const nothing: FactSet = () => smt.falsity;
 
@@ -85,7 +86,7 @@ export class Execution {
 
   /** Returns the facts that this tick keeps for the next one. */
   next(name: string): FactSet {
-    const isMerged = hasLattice(this.tick.columns(name)) && this.#isCarried(name);
+    const isMerged = hasLattice(this.tick.columns(name)) && isCarried(this.tick.role, name);
     if (isMerged) return arbitrary(`${this.#situation.label} next ${name}`);
     return this.union(this.tick.derivations('next', name));
   }
@@ -109,10 +110,6 @@ export class Execution {
     return defined(this.#counts.get(only.clause), 'a count has its sets');
   }
 
-  #isCarried(name: string): boolean {
-    return clausesOf(this.tick.role, 'next', name).length > 0;
-  }
-
   #contents(source: Source): FactSet {
     const { label, kept, input, override } = this.#situation;
     const { relation: name } = source;
@@ -120,7 +117,7 @@ export class Execution {
     if (given !== null) return given;
     if (source.kind === 'expired') return nothing;
     if (source.kind === 'stable') {
-      return this.#isCarried(name) ? kept(name) : arbitrary(`${label} stable ${name}`);
+      return isCarried(this.tick.role, name) ? kept(name) : arbitrary(`${label} stable ${name}`);
     }
     if (relationNamed(this.tick.role, name) === undefined) return input(name);
     const known = this.#relations.get(name) ?? this.#relation(name);
@@ -140,15 +137,11 @@ export class Execution {
     }
     const initial = tick.role.initial
       .filter(({ relation }) => relation === name)
-      .map(({ args }) => {
-        const values = args.map((value) => ({ kind: 'plain', value }) as const);
-        const head = { relation: name, args: values, destination: null };
-        return tick.derivation({ id: name, kind: 'now', head, body: [], written: 'clause' });
-      });
+      .map(({ args }) => tick.derivation(now(name, args, [])));
     const derived = this.union(tick.derivations('now', name));
     const facts: FactSet = (fact) =>
       smt.or([
-        this.#isCarried(name) ? kept(name)(fact) : smt.falsity,
+        isCarried(this.tick.role, name) ? kept(name)(fact) : smt.falsity,
         smt.and([initializes?.(name) ?? smt.falsity, this.union(initial)(fact)]),
         derived(fact),
       ]);

@@ -53,12 +53,11 @@ export function relay(step: Step): Accounted {
     proof.claim({
       lemma: 'relay',
       title: `the relay passes on exactly the \`${input.name}\` messages that it receives`,
-      goal: all(messageSorts(front, name), ([to, ...fact]) =>
-        iff(
-          union(derivations)([to ?? front.me, ...fact]),
-          and([equal(to ?? front.me, front.me), front.facts(input.name)(fact)]),
-        ),
-      ),
+      goal: all(messageSorts(front, name), (message) => {
+        const isToSelf = equal(at(message, 0), front.me);
+        const wasReceived = front.facts(input.name)(message.slice(1));
+        return iff(union(derivations)(message), and([isToSelf, wasReceived]));
+      }),
     });
     simulatesDetour(proof, before, input, { at: 'receiver', flags: forward.flags, repeats: false });
   }

@@ -12,7 +12,7 @@ import { membersOf, partitionsOf } from '../../language/ir/size.ts';
 import { sameTypes } from './compare.ts';
 import { equivalent } from './product.ts';
 import { covered, demand } from './proof.ts';
-import { type Accounted, imagesOf, type Step } from './rewrite.ts';
+import { type Accounted, imagesOf, onlyImageOf, type Step } from './rewrite.ts';
 import { sentBy } from './tick.ts';
 
 /** Checks the declarations and the roles that the argument has not accounted for. */
@@ -105,8 +105,7 @@ function checkMembers({ before, after }: Step, role: Role, image: Role, accounte
 }
 
 function checkUnchanged(step: Step, role: Role, accounted: Accounted): void {
-  const [image, ...others] = imagesOf(step, role);
-  demand(image !== undefined && others.length === 0, `\`${role.name}\` was split or removed`);
+  const image = onlyImageOf(step, role);
   const used = [role, image].flatMap((each) => [
     ...sentBy([each]),
     ...each.clauses.flatMap(namesReadBy).filter((name) => !isLocal(each, name)),

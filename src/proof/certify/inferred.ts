@@ -116,11 +116,11 @@ export class InferredPremises {
       text: dependencyText(tick, dependency),
       formula: determines(tick.facts(relation), tick.sorts(relation), from, [to]),
     };
-    const isCarried =
+    const isOnlyCarried =
       relationNamed(tick.role, relation) !== undefined &&
       !hasLattice(tick.columns(relation)) &&
       sourcesOf(tick.role, relation).every((each) => each.kind === 'next' && tick.isPlain(each));
-    if (!isCarried) return { ...premise, standing: 'open' };
+    if (!isOnlyCarried) return { ...premise, standing: 'open' };
     return { ...premise, standing: 'inductive', induction: this.#dependencyStep(dependency) };
   }
 

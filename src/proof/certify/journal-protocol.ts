@@ -11,11 +11,11 @@ import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { intSort, type Sort, sortKey } from '../smt/sort.ts';
 import { messageSorts } from './clause.ts';
-import { Execution, subsetLemma } from './execution.ts';
-import { all, arbitrary, type FactSet, hasSorts, some } from './logic.ts';
+import { type CountedSet, Execution, subsetLemma } from './execution.ts';
+import { all, arbitrary, type Fact, type FactSet, hasSorts, isSubset, some } from './logic.ts';
 import { covered, demand } from './proof.ts';
 import type { Step } from './rewrite.ts';
-import { clausesOf, relationNamed, sentBy } from './tick.ts';
+import { hasInitialFacts, isCarried, relationNamed, sentBy } from './tick.ts';
 import type { JournalNames } from './witness.ts';
 
 const { and, atMost, equal, iff, implies, integer, less, not, or } = smt;
@@ -56,11 +56,11 @@ class End {
         stateful.every((name) => generated.some((each) => each.name === name)),
       `the witness does not name the state of \`${role.name}\``,
     );
-    for (const { name, columns, durable: isDurable } of generated) {
+    for (const { name, columns, durable: isOnDisk } of generated) {
       demand(
-        isDurable === durable.includes(name) &&
-          clausesOf(role, 'next', name).length > 0 === stateful.includes(name) &&
-          role.initial.every(({ relation }) => relation !== name),
+        isOnDisk === durable.includes(name) &&
+          isCarried(role, name) === stateful.includes(name) &&
+          !hasInitialFacts(role, name),
         `\`${name}\` is not stored as the journal requires`,
       );
       covered(!hasLattice(columns), `the generated \`${name}\` has a lattice column`);
@@ -159,13 +159,8 @@ export function senderRecords(step: Step, names: JournalNames, role: Role, bare:
   const sizes = counted.map(({ size }) => size([]));
   const entry: readonly FactSet[] = [
     (fact) => {
-      demand(
-        hasSorts(
-          fact,
-          sizes.map(({ sort }) => sort),
-        ),
-        'the header does not hold the sizes',
-      );
+      const sizeSorts = sizes.map(({ sort }) => sort);
+      demand(hasSorts(fact, sizeSorts), 'the header does not hold the sizes');
       return smt.equalAll(fact, sizes);
     },
     ...names.crossings.map(({ of }) => run.facts(of)),
@@ -177,10 +172,11 @@ export function senderRecords(step: Step, names: JournalNames, role: Role, bare:
       const isApplied = some([intSort], (ack) =>
         and([run.facts(names.ack)(ack), less(number, at(ack, 0))]),
       );
-      const [was, is] = [kept(stored)(fact), run.next(stored)(fact)];
+      const wasStored = kept(stored)(fact);
+      const isStored = run.next(stored)(fact);
       return and([
-        implies(or([isNew, and([was, not(isApplied)])]), is),
-        implies(is, or([isNew, was])),
+        implies(or([isNew, and([wasStored, not(isApplied)])]), isStored),
+        implies(isStored, or([isNew, wasStored])),
       ]);
     });
     end.claim(`\`${stored}\` gains the new entry, and loses only acknowledged ones`, [isKept]);
@@ -215,16 +211,16 @@ export function receiverFollows(step: Step, names: JournalNames, role: Role, bar
     sends: [names.ack],
   });
   const { run, count } = end;
-  const pending = parts.map(
-    (each): FactSet =>
-      (fact) =>
-        or([kept(each.received)(fact), run.facts(each.sent)(fact)]),
-  );
-  const due = pending.map(
-    (facts): FactSet =>
-      (fact) =>
-        facts([count, ...fact]),
-  );
+  // Part 0 is the header, and part `index + 1` holds the facts of crossing `index`.
+  const hasArrived = (part: number, fact: Fact): Formula => {
+    const { received: buffer, sent } = at(parts, part);
+    return or([kept(buffer)(fact), run.facts(sent)(fact)]);
+  };
+  const dueHeader: FactSet = (fact) => hasArrived(0, [count, ...fact]);
+  const dueFacts =
+    (index: number): FactSet =>
+    (fact) =>
+      hasArrived(index + 1, [count, ...fact]);
   /** The entry that is due, as the sender wrote it. */
   const entry = crossings.map(({ taken }) => ({
     sorts: run.tick.sorts(taken),
@@ -232,33 +228,27 @@ export function receiverFollows(step: Step, names: JournalNames, role: Role, bar
     size: smt.variable(`the size of ${taken}`, intSort),
   }));
   const sizes = entry.map(({ size }) => size);
+  const sizeSorts = sizes.map(({ sort }) => sort);
   const given = [
-    all(
-      sizes.map(({ sort }) => sort),
-      (fact) => implies(at(due, 0)(fact), smt.equalAll(fact, sizes)),
-    ),
+    isSubset(sizeSorts, dueHeader, (fact) => smt.equalAll(fact, sizes)),
     ...entry.flatMap(({ sorts, facts, size }, index) => {
       const inner = run.counted(at(crossings, index).receivedCount);
       const holds = factsAsCounted(facts, sorts.length);
-      const outer = {
+      const outer: CountedSet = {
         sorts: inner.sorts,
-        holds: (_: unknown, value: readonly Term[]) => holds(value),
+        holds: (_, value) => holds(value),
+        size: () => size,
       };
       demand(
         sortsKey(inner.sorts) === sortsKey(sorts.length > 0 ? sorts : [intSort]),
         `\`${at(crossings, index).receivedCount}\` does not count the facts of an entry`,
       );
-      return [
-        all(sorts, (fact) => implies(at(due, index + 1)(fact), facts(fact))),
-        subsetLemma([], inner, { ...outer, size: () => size }),
-      ];
+      return [isSubset(sorts, dueFacts(index), facts), subsetLemma([], inner, outer)];
     }),
   ];
   const isComplete = and([
-    at(due, 0)(sizes),
-    ...entry.map(({ sorts, facts }, index) =>
-      all(sorts, (fact) => implies(facts(fact), at(due, index + 1)(fact))),
-    ),
+    dueHeader(sizes),
+    ...entry.map(({ sorts, facts }, index) => isSubset(sorts, facts, dueFacts(index))),
   ]);
   end.countsIf(isComplete, given);
   for (const [index, { sorts, facts }] of entry.entries()) {
@@ -270,8 +260,10 @@ export function receiverFollows(step: Step, names: JournalNames, role: Role, bar
   }
   for (const [index, { received: buffer }] of parts.entries()) {
     const isKept = all(run.tick.sorts(buffer), (fact) => {
-      const [was, is] = [at(pending, index)(fact), run.next(buffer)(fact)];
-      return and([implies(and([was, atMost(count, at(fact, 0))]), is), implies(is, was)]);
+      const isPending = hasArrived(index, fact);
+      const isBuffered = run.next(buffer)(fact);
+      const isUnapplied = and([isPending, atMost(count, at(fact, 0))]);
+      return and([implies(isUnapplied, isBuffered), implies(isBuffered, isPending)]);
     });
     end.claim(`\`${buffer}\` keeps what has arrived until it is applied`, [isKept]);
   }

@@ -19,14 +19,22 @@ import { derivationsOf, PARTITION, sameFacts, sameMessages, sameTypes } from './
 import { buffered, hidesRepeats, simulatesDetour } from './delivery.ts';
 import { Execution, nothing } from './execution.ts';
 import { receiverFollows, senderRecords } from './journal-protocol.ts';
-import { all, arbitrary, type FactSet, some } from './logic.ts';
+import { all, arbitrary, type FactSet, isSameSet, some } from './logic.ts';
 import { relatedTicks, sameState } from './product.ts';
 import { covered, demand, type Premise } from './proof.ts';
 import { type Accounted, addedChannels, cutOf, oldChannel, type Step } from './rewrite.ts';
-import { clausesOf, relationNamed, sentBy, type Tick, usesRelation } from './tick.ts';
+import {
+  clausesOf,
+  hasInitialFacts,
+  isCarried,
+  relationNamed,
+  sentBy,
+  type Tick,
+  usesRelation,
+} from './tick.ts';
 import type { JournalNames } from './witness.ts';
 
-const { and, iff, implies, not, or } = smt;
+const { and, implies, not, or } = smt;
 
 export function journal(step: Step, names: JournalNames): Accounted {
   const { before, after, proof } = step;
@@ -34,7 +42,7 @@ export function journal(step: Step, names: JournalNames): Accounted {
   const added = addedChannels(step, [cut.staying, cut.moved]).map(({ name }) => name);
   const taken = names.crossings.map((each) => each.taken);
   /** Returns a component without the generated protocol. `inputs` stay declared. */
-  const bare = (role: Role, inputs: readonly string[]): Role => {
+  const withoutJournal = (role: Role, inputs: readonly string[]): Role => {
     const isOld = (name: string): boolean => relationNamed(cut.role, name) !== undefined;
     return {
       ...role,
@@ -44,7 +52,8 @@ export function journal(step: Step, names: JournalNames): Accounted {
       ),
     };
   };
-  const [front, machine] = [bare(cut.staying, []), bare(cut.moved, taken)];
+  const front = withoutJournal(cut.staying, []);
+  const machine = withoutJournal(cut.moved, taken);
   demand(
     inboundChannels(after, machine.name).every(({ name }) => added.includes(name)) &&
       machine.timers.length === 0 &&
@@ -118,11 +127,15 @@ function isRow({ crossings }: JournalNames, channel: string): boolean {
  * the original without an entry, nor in the plan between two entries.
  */
 function idlesWithoutEntry(step: Step, names: JournalNames, machine: Role, sender: Execution) {
-  const isCarried = (name: string): boolean => clausesOf(machine, 'next', name).length > 0;
   for (const { name, durable } of machine.relations) {
-    const isInitial = machine.initial.some(({ relation }) => relation === name);
-    demand(durable || !isCarried(name), `a crash would lose \`${name}\`, but not the journal`);
-    covered(isCarried(name) || !isInitial, `\`${name}\` holds only in the first tick`);
+    demand(
+      durable || !isCarried(machine, name),
+      `a crash would lose \`${name}\`, but not the journal`,
+    );
+    covered(
+      isCarried(machine, name) || !hasInitialFacts(machine, name),
+      `\`${name}\` holds only in the first tick`,
+    );
   }
   covered(
     machine.clauses.every(({ body }) =>
@@ -145,17 +158,15 @@ function idlesWithoutEntry(step: Step, names: JournalNames, machine: Role, sende
     and([
       ...machine.relations.map(({ name, durable }) => {
         const sorts = of.tick.sorts(name);
-        if (isCarried(name)) return all(sorts, (x) => iff(of.next(name)(x), kept(name)(x)));
+        if (isCarried(machine, name)) return isSameSet(sorts, of.next(name), kept(name));
         return durable ? not(some(sorts, of.facts(name))) : smt.truth;
       }),
       ...sentBy([machine]).map((name) =>
         not(some(messageSorts(of.tick, name), of.union(of.tick.derivations('send', name)))),
       ),
     ]);
-  const [original, between] = [
-    run('original', (of) => sender.facts(of)),
-    run('idle', () => nothing),
-  ];
+  const original = run('original', (of) => sender.facts(of));
+  const between = run('idle', () => nothing);
   step.proof.claim({
     lemma: 'tick',
     title: `\`${machine.name}\` changes nothing and sends nothing in a tick without an entry`,
@@ -181,7 +192,7 @@ function settlesWithoutEntry(step: Step, names: JournalNames, staying: Role, fro
     clausesOf(staying, 'now', name).flatMap(namesReadBy),
   );
   const carried = front.relations.filter(
-    ({ name }) => upstream.has(name) && clausesOf(front, 'next', name).length > 0,
+    ({ name }) => upstream.has(name) && isCarried(front, name),
   );
   /** States that no derived value exceeds the maximum. */
   const bounds = (maximum: FactSet, derived: FactSet): Formula =>
@@ -206,7 +217,7 @@ function settlesWithoutEntry(step: Step, names: JournalNames, staying: Role, fro
     const isMaximum = columns.map(({ type }) => printType(type)).join() === 'max<int>';
     const formula = isMaximum
       ? bounds(run.facts(name), run.union(run.tick.derivations('next', name)))
-      : all(run.tick.sorts(name), (fact) => iff(run.next(name)(fact), kept(name)(fact)));
+      : isSameSet(run.tick.sorts(name), run.next(name), kept(name));
     return { text: `\`${name}\` has settled`, standing: 'known', formula };
   });
   step.proof.claim({

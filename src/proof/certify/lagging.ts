@@ -9,8 +9,8 @@
 
 import { reachable } from '../../base/graph.ts';
 import { plain } from '../../language/ir/build.ts';
-import { type Clause, isPersist, namesReadBy } from '../../language/ir/clause.ts';
-import { type Expression, substitute } from '../../language/ir/expression.ts';
+import { type Clause, isPersist, namesReadBy, plainArguments } from '../../language/ir/clause.ts';
+import { substitute } from '../../language/ir/expression.ts';
 import { printClause } from '../../language/ir/print/clause.ts';
 import type { Channel, Program, Role } from '../../language/ir/program.ts';
 import { inboundChannels } from '../../language/ir/schema.ts';
@@ -27,6 +27,7 @@ import { unwatched } from './thinning.ts';
 import {
   arbitraryTick,
   clausesOf,
+  hasInitialFacts,
   isRead,
   relationNamed,
   type Tick,
@@ -124,14 +125,14 @@ function arrivalsOf({ name, flags, columns }: Channel, clauses: readonly Clause[
     return clauses
       .filter(({ head }) => head.relation === name)
       .map((sender): Clause => {
-        const values = valuesOf(sender);
+        const values = plainArguments(sender.head);
         demand(sender.head.destination?.kind === 'me', `\`${name}\` leaves the member`);
         covered(
           !isAggregating(sender) && values.every(({ kind }) => kind === 'variable'),
           `\`${printClause(sender)}\` does more than forward its variables`,
         );
         const sent = new Map(values.map((value, index) => [pattern[index] ?? '', value]));
-        const args = valuesOf(receiver).map((value) => plain(substitute(value, sent)));
+        const args = plainArguments(receiver.head).map((value) => plain(substitute(value, sent)));
         return { ...receiver, head: { ...receiver.head, args }, body: sender.body };
       });
   });
@@ -169,7 +170,7 @@ function isMonotonic({ proof }: Step, joined: Joined): void {
     covered(!durable || !late.has(name), `a crash could leave \`${name}\` incomplete on disk`);
     if (!growing.has(name)) continue;
     covered(!hasLattice(columns), `late facts meet the lattice in \`${name}\``);
-    const startsEmpty = !durable && role.initial.every(({ relation }) => relation !== name);
+    const startsEmpty = !durable && !hasInitialFacts(role, name);
     covered(startsEmpty || persists(role, name), `\`${name}\` may lose its first facts`);
   }
   for (const clause of new Set([...observers, ...[...growing].flatMap(deriving)])) {
@@ -213,10 +214,6 @@ function maySendLate(step: Step, { program, role }: Joined, clause: Clause): voi
 
 function reads(clause: Clause, names: ReadonlySet<string>): boolean {
   return namesReadBy(clause).some((name) => names.has(name));
-}
-
-function valuesOf({ head }: Clause): readonly Expression[] {
-  return head.args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : []));
 }
 
 /** Returns the variables of the clause's only atom, or null unless it maps each fact to one. */

@@ -12,9 +12,9 @@ import { at } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
 import type { Column } from '../../language/ir/type.ts';
 import { sortOf, uninterpreted } from '../prove/encode/sorts.ts';
-import { and, exists, not, or, variable } from '../smt/build.ts';
+import { and, exists, iff, implies, not, or, variable } from '../smt/build.ts';
 import type { Compound, Formula, Operator, Term, Variable } from '../smt/formula.ts';
-import { boolSort, type Sort, sameSort, sortKey } from '../smt/sort.ts';
+import { boolSort, intSort, type Sort, sameSort, sortKey } from '../smt/sort.ts';
 import { rebuild } from '../smt/substitute.ts';
 
 /** The column values of a fact. For a message, the destination comes first. */
@@ -45,6 +45,22 @@ export function some(sorts: readonly Sort[], body: FactSet): Formula {
 /** States that `body` holds for all values of the sorts. */
 export function all(sorts: readonly Sort[], body: FactSet): Formula {
   return not(some(sorts, (values) => not(body(values))));
+}
+
+export function someInteger(body: (value: Term) => Formula): Formula {
+  return some([intSort], (values) => body(at(values, 0)));
+}
+
+export function allIntegers(body: (value: Term) => Formula): Formula {
+  return all([intSort], (values) => body(at(values, 0)));
+}
+
+export function isSubset(sorts: readonly Sort[], inner: FactSet, outer: FactSet): Formula {
+  return all(sorts, (fact) => implies(inner(fact), outer(fact)));
+}
+
+export function isSameSet(sorts: readonly Sort[], one: FactSet, other: FactSet): Formula {
+  return all(sorts, (fact) => iff(one(fact), other(fact)));
 }
 
 /** Returns an arbitrary set of facts. Equal names give equal sets. */

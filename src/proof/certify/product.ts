@@ -22,6 +22,7 @@ import {
   derivationsOf,
   everything,
   noNewFaults,
+  OTHER_PARTITION,
   PARTITION,
   type PerPartition,
   type Share,
@@ -167,7 +168,7 @@ export function relatedTicks(
     usesRelation(role, name) && processes.some((process) => holderOf(process, name) !== undefined);
   const original = arbitraryTick(before, role, isShared, label);
   const ticks = processes.map((process): PerPartition<Tick> => {
-    const named = new Map<string, ReturnType<Tick['read']>>();
+    const named = new Map<string, FactSet>();
     return (partition) => {
       const tick: Tick = new Tick(after, process.role, (source) => {
         const supplied = source.kind === 'atom' && process.supplies?.(source.relation, original);
@@ -304,13 +305,13 @@ export function senderExists(
   channel: string,
   images: readonly PerPartition<Derivation>[],
 ): void {
-  const holds = (message: Fact) => (image: PerPartition<Derivation>) =>
+  const isAlsoSent = (image: PerPartition<Derivation>, message: Fact): Formula =>
     implies(mayDerive(image(NO_PARTITION), message), mayDerive(image(PARTITION), message));
   step.proof.claim({
     lemma: 'messages',
     title: `no \`${channel}\` message needs a partition without facts`,
     goal: all(messageSorts({ program: step.before }, channel), (message) =>
-      and(images.map(holds(message))),
+      and(images.map((image) => isAlsoSent(image, message))),
     ),
   });
 }
@@ -354,17 +355,16 @@ function oneSender(step: Step, role: Role, processes: readonly Process[], channe
         .map((image) => ({ process, image }));
     }),
   );
-  const otherPartition = variable('another partition', intSort);
   const goal = all(sorts, (message) => {
     const cases: Formula[] = [];
     for (const first of earlier) {
       for (const second of later) {
         const bothDerive = and([
           mayDerive(first.image(PARTITION), message),
-          mayDerive(second.image(otherPartition), message),
+          mayDerive(second.image(OTHER_PARTITION), message),
         ]);
         const isPartitioned = at(processes, second.process).share !== undefined;
-        const samePartition = isPartitioned ? equal(PARTITION, otherPartition) : boolean(true);
+        const samePartition = isPartitioned ? equal(PARTITION, OTHER_PARTITION) : boolean(true);
         const sameProcess = and([boolean(first.process === second.process), samePartition]);
         cases.push(implies(bothDerive, sameProcess));
       }

@@ -150,7 +150,10 @@ export class Proof {
       const isDone = (each: Checked): boolean =>
         each.check.verdict === 'proved' || each.claim.parts === undefined;
       const done = wholes.filter(isDone);
-      for (const part of wholes.flatMap((each) => (isDone(each) ? [] : (each.claim.parts ?? [])))) {
+      const parts = wholes
+        .filter((each) => !isDone(each))
+        .flatMap(({ claim }) => claim.parts ?? []);
+      for (const part of parts) {
         // A false claim often exhausts the solver's budget, and one refutation is enough.
         if (done.some(refutes) || signal?.aborted === true)
           return [...new Set([...done, ...wholes])];

@@ -22,8 +22,8 @@ export function derivedOnce(step: Step, witness: DerivedOnce): Accounted {
   const role = internalRole(step, witness.role);
   const ticks = new Thinning(step, role, { image: onlyImageOf(step, role), orders, record });
   const derived = plainFacts(ticks.original.derivations('now', relation));
-  const told = ticks.checkRecord(ticks.original.columns(relation), derived);
-  ticks.compare(new Map([[relation, told]]));
+  const recorded = ticks.checkRecord(ticks.original.columns(relation), derived);
+  ticks.compare(new Map([[relation, recorded]]));
   return { roles: [role.name], channels: [] };
 }
 

@@ -33,7 +33,7 @@ import { intSort } from '../smt/sort.ts';
 import { messageSorts } from './clause.ts';
 import { everything, sameFacts, sameTypes } from './compare.ts';
 import { claimLatticeLaws } from './lattice-laws.ts';
-import { all, arbitrary, type Fact, type FactSet, some } from './logic.ts';
+import { all, arbitrary, type Fact, type FactSet, some, someInteger } from './logic.ts';
 import { type Claim, covered, demand } from './proof.ts';
 import { type Accounted, addedChannels, onlyImageOf, type Step } from './rewrite.ts';
 import { type Derivation, pick, relationNamed, Tick, union } from './tick.ts';
@@ -353,7 +353,7 @@ function sent(tick: Tick, channel: string): FactSet {
 function checkOutputs(replicas: Replicas, indexed: ReadonlySet<string>): void {
   const { step, store, plan, original, exists, given } = replicas;
   const atSome = (holds: (tick: Tick) => Formula): Formula =>
-    some([intSort], (replica) => and([exists(at(replica, 0)), holds(original(at(replica, 0)))]));
+    someInteger((replica) => and([exists(replica), holds(original(replica))]));
   for (const { name } of store.outputs) {
     const goal = all(messageSorts(plan, name), (message) =>
       iff(

@@ -17,7 +17,7 @@ import type { Formula } from '../smt/formula.ts';
 import { headSorts } from './clause.ts';
 import { sameTypes } from './compare.ts';
 import { Execution, nothing, type Situation } from './execution.ts';
-import { all, arbitrary, type FactSet, some } from './logic.ts';
+import { all, arbitrary, type FactSet, isSubset, some } from './logic.ts';
 import { covered, demand } from './proof.ts';
 import {
   type Accounted,
@@ -28,8 +28,13 @@ import {
   type Step,
 } from './rewrite.ts';
 import { dominatedBy } from './thinning.ts';
-import { clausesOf, relationNamed, Tick, union } from './tick.ts';
+import { clausesOf, isCarried, isDurable, relationNamed, Tick, union } from './tick.ts';
 import type { SlowPath } from './witness.ts';
+
+interface ClausePair {
+  readonly old: Clause;
+  readonly rewritten: Clause;
+}
 
 export function slowPath(step: Step, witness: SlowPath): Accounted {
   const { before, after, proof } = step;
@@ -50,22 +55,21 @@ export function slowPath(step: Step, witness: SlowPath): Accounted {
         kind === 'expired' ? arbitrary(`${label} ${delayMs} since ${relation}`) : null,
       ...situation,
     });
-  const any: Partial<Situation> = {
+  const anyTick: Partial<Situation> = {
     initializes: (name) => arbitrary(`initializes ${name}`)([]),
     override: ({ kind, relation, delayMs }) =>
       kind === 'expired' ? arbitrary(`${delayMs} since ${relation}`) : null,
   };
-  const plan = run(after, image, 'plan', { ...any, input: received });
+  const plan = run(after, image, 'plan', { ...anyTick, input: received });
   const original = run(before, role, 'original', {
-    ...any,
+    ...anyTick,
     input: (name) => (name === channel ? plan.facts(ready) : received(name)),
   });
   const earlier = run(after, image, 'earlier', {});
   const idle = run(after, image, 'idle', { kept: (name) => plan.next(name) });
-  const isDurable = (name: string): boolean => relationNamed(image, name)?.durable === true;
   const restart = run(after, image, 'restart', {
-    kept: (name) => (isDurable(name) ? plan.next(name) : nothing),
-    initializes: (name) => boolean(!isDurable(name)),
+    kept: (name) => (isDurable(image, name) ? plan.next(name) : nothing),
+    initializes: (name) => boolean(!isDurable(image, name)),
   });
 
   const [messageSorts, factSorts] = [plan.tick.sorts(channel), plan.tick.sorts(shared)];
@@ -89,7 +93,7 @@ export function slowPath(step: Step, witness: SlowPath): Accounted {
     { text: 'each request is justified', formula: isJustified(requested, kept(waiting), earlier) },
     {
       text: 'only requests that were sent arrive',
-      formula: all(factSorts, (fact) => implies(received(raise)(fact), requested(fact))),
+      formula: isSubset(factSorts, received(raise), requested),
     },
   ];
   const claim = (lemma: string, title: string, goal: Formula, lemmas: typeof given = []): void =>
@@ -139,24 +143,25 @@ export function slowPath(step: Step, witness: SlowPath): Accounted {
 
   // Only the shared relation may differ, so its readers are the only clauses to compare.
   const differing = order.ranked.length === 0 ? [] : [shared, ...garbageOf(before, role, shared)];
-  const observers = pairs.filter(([clause]) => differing.some((name) => readsNow(clause, name)));
+  const observers = pairs.filter(({ old }) => differing.some((name) => readsNow(old, name)));
   const results = (tick: Execution, clause: Clause): FactSet =>
     tick.union([tick.tick.derivation(clause)]);
-  const [ours, theirs] = [plan.facts(shared), original.facts(shared)];
-  const agree = ([old, image]: readonly [Clause, Clause]): Formula =>
+  const inPlan = plan.facts(shared);
+  const inOriginal = original.facts(shared);
+  const agree = ({ old, rewritten }: ClausePair): Formula =>
     all(headSorts(original.tick, old), (fact) =>
-      iff(results(original, old)(fact), results(plan, image)(fact)),
+      iff(results(original, old)(fact), results(plan, rewritten)(fact)),
     );
   const faults = (tick: Execution, clauses: readonly Clause[]) => or(tick.tick.faults(clauses));
   const isDominated = (facts: FactSet, by: FactSet): Formula =>
-    all(factSorts, (fact) => implies(facts(fact), dominatedBy(factSorts, order, by)(fact)));
-  const haveSameBest = [isDominated(ours, theirs), isDominated(theirs, ours)];
+    isSubset(factSorts, facts, dominatedBy(factSorts, order, by));
+  const haveSameBest = [isDominated(inPlan, inOriginal), isDominated(inOriginal, inPlan)];
   for (const goal of haveSameBest) {
     claim('tick', `\`${shared}\` has the same best facts as in the original`, goal);
   }
   const lemmas = haveSameBest.map((formula) => ({ text: 'the best facts agree', formula }));
   for (const pair of observers) {
-    const [{ kind, head }] = pair;
+    const { kind, head } = pair.old;
     if (kind === 'now' && differing.includes(head.relation)) continue;
     const title = `\`${head.relation}\` gets the same facts from \`${shared}\``;
     claim('tick', title, agree(pair), lemmas);
@@ -165,8 +170,8 @@ export function slowPath(step: Step, witness: SlowPath): Accounted {
     'faults',
     `\`${image.name}\` divides by zero or overflows only where the original does`,
     implies(
-      faults(plan, [...generated, ...observers.map(([, clause]) => clause)]),
-      faults(original, [...stores, ...observers.map(([clause]) => clause)]),
+      faults(plan, [...generated, ...observers.map(({ rewritten }) => rewritten)]),
+      faults(original, [...stores, ...observers.map(({ old }) => old)]),
     ),
   );
   return { roles: [role.name], channels: [raise] };
@@ -226,8 +231,8 @@ function checkDeclarations(step: Step, witness: SlowPath, role: Role, image: Rol
   }
   demand(
     relationNamed(image, ready)?.durable === false &&
-      clausesOf(image, 'next', ready).length === 0 &&
-      clausesOf(image, 'next', waiting).length > 0,
+      !isCarried(image, ready) &&
+      isCarried(image, waiting),
     `\`${waiting}\` must be kept, and \`${ready}\` must not`,
   );
   const state = relationNamed(role, shared);
@@ -258,7 +263,7 @@ function checkDeclarations(step: Step, witness: SlowPath, role: Role, image: Rol
   // The two programs then differ in facts of the shared relation that are below its maximum.
   covered(
     state.dependencies.length === 0 &&
-      (!state.durable || clausesOf(role, 'next', shared).length > 0) &&
+      (!state.durable || isCarried(role, shared)) &&
       !isWatched(step.before, role, shared),
     `a key, a log, an invariant or a delay sees every fact of \`${shared}\``,
   );
@@ -295,7 +300,8 @@ function matchClauses(
     texts(olds.map((clause) => renameRelations(clause, renaming))) === texts(images),
     `the other clauses of \`${role.name}\` changed`,
   );
-  return { stores, generated, pairs: olds.map((old, index) => [old, at(images, index)] as const) };
+  const pairs = olds.map((old, index): ClausePair => ({ old, rewritten: at(images, index) }));
+  return { stores, generated, pairs };
 }
 
 function isAtomOf(name: string): (literal: Clause['body'][number]) => boolean {

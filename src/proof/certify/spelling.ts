@@ -15,7 +15,7 @@ import { all, arbitrary, type FactSet } from './logic.ts';
 import { equivalent, relatedTicks, sameOutputs, sameState } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, internalRole, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
-import { clausesOf, relationNamed, Tick, union } from './tick.ts';
+import { clausesOf, hasInitialFacts, isDurable, relationNamed, Tick, union } from './tick.ts';
 import type { DeadCode, Triggered } from './witness.ts';
 
 /** The argument for removing dead code. What is left must have the ticks of the plan's role. */
@@ -82,7 +82,7 @@ export function triggered(step: Step, { role: name, channel, record }: Triggered
       ...situation,
     });
   const restored = (relation: string): FactSet =>
-    relationNamed(role, relation)?.durable === true ? arbitrary(`kept ${relation}`) : nothing;
+    isDurable(role, relation) ? arbitrary(`kept ${relation}`) : nothing;
   compare('after a start', null, run('first', { kept: restored, input: () => nothing }));
   const earlier = run('earlier', {});
   const later = run('later', { kept: (each) => earlier.next(each), initializes: () => falsity });
@@ -96,7 +96,7 @@ function checkRecord(role: Role, image: Role, record: string): void {
     declared?.durable === false &&
       relationNamed(role, record) === undefined &&
       clausesOf(image, 'now', record).length === 0 &&
-      image.initial.every(({ relation }) => relation !== record),
+      !hasInitialFacts(image, record),
     `\`${record}\` is not a new volatile relation that records the previous tick`,
   );
   covered(!hasLattice(declared.columns), `\`${record}\` merges what it records`);

@@ -27,7 +27,7 @@ import {
   sameTypes,
 } from './compare.ts';
 import { nothing } from './execution.ts';
-import { all, arbitrary, type Fact, type FactSet, some } from './logic.ts';
+import { all, arbitrary, type Fact, type FactSet, isSubset, some } from './logic.ts';
 import { type Claim, covered, demand } from './proof.ts';
 import { demandedMessages, type Step } from './rewrite.ts';
 import { clausesOf, type Derivation, relationNamed, sentBy, Tick, union } from './tick.ts';
@@ -118,11 +118,8 @@ export class Thinning {
       if (stored !== undefined) this.#staysAbsorbed(name, stored);
     }
     for (const name of sentBy([original.role, plan.role])) {
-      sameMessages(
-        comparison,
-        name,
-        derivationsOf(() => plan, 'send', name),
-      );
+      const images = derivationsOf(() => plan, 'send', name);
+      sameMessages(comparison, name, images);
     }
     noNewFaults(comparison, plan.role.name, plan.faults());
   }
@@ -219,21 +216,17 @@ export class Thinning {
         implies(wanted(fact), or([absorbed(fact), this.#dominatedBy(name, found)(fact)])),
       ]),
     );
-    this.#claim(
-      lemma,
-      title,
-      goal,
-      originals.flatMap(({ clause }) => namesReadBy(clause)),
-    );
+    const namesRead = originals.flatMap(({ clause }) => namesReadBy(clause));
+    this.#claim(lemma, title, goal, namesRead);
   }
 
   /** The induction step for absorbed facts. There are none at the start or after a crash. */
   #staysAbsorbed(name: string, { now, next }: Absorbed): void {
     const { original, plan } = this;
     const derived = (kind: ClauseKind): FactSet => plainFacts(plan.derivations(kind, name));
-    const covers = (better: FactSet, facts: FactSet): Formula =>
-      all(plan.sorts(name), (fact) => implies(facts(fact), this.#dominatedBy(name, better)(fact)));
-    const holds = covers(plan.facts(name), (fact) => or([now(fact), derived('now')(fact)]));
+    const dominates = (better: FactSet, facts: FactSet): Formula =>
+      isSubset(plan.sorts(name), facts, this.#dominatedBy(name, better));
+    const holds = dominates(plan.facts(name), (fact) => or([now(fact), derived('now')(fact)]));
     // The solver needs the definitions of the guards, and is slow to give up without them.
     const definitions = original
       .premises(clausesOf(original.role, 'next', name).flatMap(namesReadBy))
@@ -241,7 +234,7 @@ export class Thinning {
     this.#claim(
       'absorbed',
       `\`${name}\` never loses a repeated fact, unless it keeps a better one`,
-      implies(and([holds, ...definitions]), covers(derived('next'), next)),
+      implies(and([holds, ...definitions]), dominates(derived('next'), next)),
       [],
     );
   }

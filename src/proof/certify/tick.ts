@@ -125,9 +125,9 @@ export class Tick {
     return (
       relation !== undefined &&
       !hasLattice(relation.columns) &&
-      clausesOf(role, 'next', name).length === 0 &&
+      !isCarried(role, name) &&
       clausesOf(role, 'now', name).every((clause) => this.isPlain(clause)) &&
-      !role.initial.some((fact) => fact.relation === name) &&
+      !hasInitialFacts(role, name) &&
       !reachable(defining(name), defining).has(name)
     );
   }
@@ -173,10 +173,8 @@ export class Tick {
       return relationNamed(this.role, name) ? [{ text, formula, standing: 'known' }] : [];
     }
     const [only, ...others] = derivations;
-    const isCarried =
-      clausesOf(this.role, 'next', name).length > 0 ||
-      this.role.initial.some((fact) => fact.relation === name);
-    if (only?.kind !== 'aggregate' || others.length > 0 || isCarried) return [];
+    const hasOtherFacts = isCarried(this.role, name) || hasInitialFacts(this.role, name);
+    if (only?.kind !== 'aggregate' || others.length > 0 || hasOtherFacts) return [];
     const { groupColumns, groups } = only.aggregation;
     if (only.clause.head.args.some((arg) => arg.kind === 'index')) return [];
     const formula = and([
@@ -248,6 +246,19 @@ export function relationNamed(role: Role, name: string): Relation | undefined {
   return role.relations.find((relation) => relation.name === name);
 }
 
+/** Checks whether some clause keeps facts of the relation for the next tick. */
+export function isCarried(role: Role, name: string): boolean {
+  return clausesOf(role, 'next', name).length > 0;
+}
+
+export function isDurable(role: Role, name: string): boolean {
+  return relationNamed(role, name)?.durable === true;
+}
+
+export function hasInitialFacts({ initial }: Role, name: string): boolean {
+  return initial.some(({ relation }) => relation === name);
+}
+
 export function hasDelays({ clauses }: Role): boolean {
   return clauses.some(({ body }) => body.some(({ kind }) => kind === 'expired'));
 }
@@ -268,7 +279,7 @@ export function usesRelation(role: Role, name: string): boolean {
     relationNamed(role, name) !== undefined &&
     (isRead(role, name) ||
       role.clauses.some(({ kind, head }) => kind !== 'send' && head.relation === name) ||
-      role.initial.some(({ relation }) => relation === name))
+      hasInitialFacts(role, name))
   );
 }
 

@@ -16,6 +16,7 @@ import { messageSorts } from '../clause.ts';
 import {
   derivationsOf,
   everything,
+  OTHER_PARTITION,
   PARTITION,
   sameMessages,
   sameRelation,
@@ -26,7 +27,15 @@ import { all } from '../logic.ts';
 import { mayDerive, senderExists } from '../product.ts';
 import { covered, demand } from '../proof.ts';
 import { type Accounted, addedChannels, oldChannel, type Step } from '../rewrite.ts';
-import { hasDelays, isRead, relationNamed, sentBy, usesRelation } from '../tick.ts';
+import {
+  type Derivation,
+  hasDelays,
+  hasInitialFacts,
+  isRead,
+  relationNamed,
+  sentBy,
+  usesRelation,
+} from '../tick.ts';
 import type { ProtocolWitness } from '../witness.ts';
 import { barrierSpecification } from './barrier.ts';
 import { barrierHints } from './barrier-invariants.ts';
@@ -53,12 +62,12 @@ export function protocol(step: Step, witness: ProtocolWitness): Accounted {
   const ticks = layout.ticks();
   relationsAgree(layout, ticks);
   if (stream !== null) deltasAgree(layout, stream, ticks);
-  const sealed = barrier === null ? [] : sumsAgree(layout, barrier, ticks);
+  const sumClauses = barrier === null ? [] : sumsAgree(layout, barrier, ticks);
   for (const name of sentBy([cut.role, cut.staying, cut.moved])) {
     if (!member.channels.some((each) => each.name === name))
-      messagesAgree(layout, ticks, name, sealed);
+      messagesAgree(layout, ticks, name, sumClauses);
   }
-  faultsAgree(layout, member, ticks, sealed);
+  faultsAgree(layout, member, ticks, sumClauses);
   if (barrier !== null) {
     replicasAgree(barrier, ticks);
     droppedInputsAreAbsorbed(layout, barrier, ticks);
@@ -106,8 +115,10 @@ function memberOf(layout: Layout): Member {
     }
     for (const { name, durable, columns } of role.relations) {
       if (own[side].includes(name) || !usesRelation(role, name)) continue;
-      const isInitial = role.initial.some(({ relation }) => relation === name);
-      covered(!durable && !isInitial, `the generated \`${name}\` is durable or has initial facts`);
+      covered(
+        !durable && !hasInitialFacts(role, name),
+        `the generated \`${name}\` is durable or has initial facts`,
+      );
       const isCopy = side === 'moved' && copies.some(({ copy }) => copy === name);
       covered(isCopy || !hasLattice(columns), `the generated \`${name}\` has a lattice column`);
     }
@@ -163,36 +174,32 @@ function messagesAgree(
   layout: Layout,
   ticks: Ticks,
   name: string,
-  sealed: readonly Clause[],
+  sumClauses: readonly Clause[],
 ): void {
   const { step, cut, barrier, stream } = layout;
   const channel = oldChannel(step, name);
-  const isSealed = ({ clause }: { readonly clause: Clause }): boolean => sealed.includes(clause);
+  const readsSum = ({ clause }: Derivation): boolean => sumClauses.includes(clause);
   const originals = ticks.original.derivations('send', name);
   const staying = derivationsOf(() => ticks.staying, 'send', name).filter(
-    (each) => !isSealed(each(PARTITION)),
+    (each) => !readsSum(each(PARTITION)),
   );
   const moved = derivationsOf(ticks.moved, 'send', name);
-  const direct = originals.filter((each) => !isSealed(each));
+  const direct = originals.filter((each) => !readsSum(each));
   if (stream?.acknowledgements == null) {
     sameMessages(ticks, name, [...staying, ...moved], direct);
     if (barrier !== null) senderExists(step, name, moved);
   } else {
-    const isLate = ({ clause }: { readonly clause: Clause }): boolean =>
-      namesReadBy(clause).some(
-        (each) => layout.isMoved(each) && !stream.crossings.some(({ of }) => of === each),
-      ) ||
-      (staying.length === 0 && moved.length > 0);
-    sameMessages(
-      ticks,
-      name,
-      staying,
-      direct.filter((each) => !isLate(each)),
-    );
+    const isOnlyAtMoved = (read: string): boolean =>
+      layout.isMoved(read) && !stream.crossings.some(({ of }) => of === read);
+    const onlyMovedSends = staying.length === 0 && moved.length > 0;
+    const isLate = ({ clause }: Derivation): boolean =>
+      namesReadBy(clause).some(isOnlyAtMoved) || onlyMovedSends;
+    const immediate = direct.filter((each) => !isLate(each));
+    sameMessages(ticks, name, staying, immediate);
     outputsAreHeldBack(layout, stream.acknowledgements, ticks, name, direct.filter(isLate));
   }
 
-  const hasSums = originals.some(isSealed);
+  const hasSums = originals.some(readsSum);
   if (moved.length === 0 && !hasSums) return;
   const isOnlySender = stream?.acknowledgements === null && staying.length === 0;
   const repeats = hidesRepeats(step.before, channel);
@@ -215,25 +222,21 @@ function messagesAgree(
     `two processes may send the same \`${name}\` message`,
   );
   if (barrier === null || hasSums || cut.moved.parts === null) return;
-  const [sorts, other] = [
-    messageSorts(ticks.original, name),
-    smt.variable('another partition', intSort),
-  ];
-  const sends = (
-    images: typeof moved,
-    partition: typeof PARTITION,
-    message: Parameters<typeof mayDerive>[1],
-  ) => smt.or(images.map((image) => mayDerive(image(partition), message)));
+  onePartitionSends(layout, ticks, name);
+}
+
+/** Shows that no two partitions derive the same message, in the same tick or in different ones. */
+function onePartitionSends(layout: Layout, ticks: Ticks, name: string): void {
+  const earlier = derivationsOf(ticks.moved, 'send', name);
   const later = derivationsOf(layout.ticks('later ').moved, 'send', name);
-  step.proof.claim({
+  layout.step.proof.claim({
     lemma: 'one-sender',
     title: `two partitions never send the same \`${name}\` message`,
-    goal: all(sorts, (message) =>
-      smt.implies(
-        smt.and([sends(moved, PARTITION, message), sends(later, other, message)]),
-        smt.equal(PARTITION, other),
-      ),
-    ),
+    goal: all(messageSorts(ticks.original, name), (message) => {
+      const oneSends = smt.or(earlier.map((image) => mayDerive(image(PARTITION), message)));
+      const otherSends = smt.or(later.map((image) => mayDerive(image(OTHER_PARTITION), message)));
+      return smt.implies(smt.and([oneSends, otherSends]), smt.equal(PARTITION, OTHER_PARTITION));
+    }),
     isSufficient: true,
   });
 }

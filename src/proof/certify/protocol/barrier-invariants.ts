@@ -13,7 +13,7 @@ import * as smt from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
 import { type CountedSet, subsetLemma } from '../execution.ts';
-import { all, type Fact, type FactSet, some } from '../logic.ts';
+import { all, allIntegers, type Fact, type FactSet, some, someInteger } from '../logic.ts';
 import type { BarrierNames } from '../witness.ts';
 import { barrierVariable } from './barrier.ts';
 import type { Bound, Hints } from './induction.ts';
@@ -74,21 +74,21 @@ function bounds(member: Member, names: BarrierNames, state: State): readonly Bou
   const sizes = payloads.map((_, index) => state.sizes(payload(index))([]));
   const shareSizes = (p: Term) => sums.map((_, index) => state.sizes(reported(index))([p]));
   /** The variable holds at most the fact `only(p)` of each partition, whose number is in `column`. */
-  const one = (variable: string, column: number, only: (p: Term) => Fact): Bound => ({
+  const oneFact = (variable: string, column: number, only: (p: Term) => Fact): Bound => ({
     variable,
     sorts: only(ONLY).map(() => intSort),
     holds: (fact) => and([isPartition(at(fact, column)), equalAll(fact, only(at(fact, column)))]),
   });
   return [
     ...[channel.lock, channel.locked, channel.turn].map((name) =>
-      one(inFlight(name), 0, (p) => [p]),
+      oneFact(inFlight(name), 0, (p) => [p]),
     ),
-    one(inFlight(channel.unlock), 0, (p) => [p, ...sizes]),
-    one(inFlight(channel.taken), 0, (p) => [p, ...shareSizes(p)]),
-    one(kept('moved', process.locking), 0, (p) => [p, p]),
-    one(kept('moved', process.unlocked), 0, (p) => [p, p, ...sizes]),
-    one(kept('staying', coordinator.lockedBy), 1, (p) => [ONLY, p]),
-    one(kept('staying', coordinator.takenBy), 1, (p) => [ONLY, p, ...shareSizes(p)]),
+    oneFact(inFlight(channel.unlock), 0, (p) => [p, ...sizes]),
+    oneFact(inFlight(channel.taken), 0, (p) => [p, ...shareSizes(p)]),
+    oneFact(kept('moved', process.locking), 0, (p) => [p, p]),
+    oneFact(kept('moved', process.unlocked), 0, (p) => [p, p, ...sizes]),
+    oneFact(kept('staying', coordinator.lockedBy), 1, (p) => [ONLY, p]),
+    oneFact(kept('staying', coordinator.takenBy), 1, (p) => [ONLY, p, ...shareSizes(p)]),
     {
       variable: inFlight(channel.settled),
       sorts: sizes.map(() => intSort),
@@ -120,6 +120,7 @@ function bounds(member: Member, names: BarrierNames, state: State): readonly Bou
   ];
 }
 
+/** `p` is the number of a partition. */
 function invariants(
   member: Member,
   names: BarrierNames,
@@ -132,9 +133,8 @@ function invariants(
     state.keeps('staying', ONLY, relation, ...fact);
   const keeps = (p: Term, relation: string, ...fact: Fact) =>
     state.keeps('moved', p, relation, ...fact);
-  const each = (body: (p: Term) => Formula) => all([intSort], (fact) => body(at(fact, 0)));
-  const exists = (body: (p: Term) => Formula) =>
-    some([intSort], (fact) => and([isPartition(at(fact, 0)), body(at(fact, 0))]));
+  const somePartition = (body: (p: Term) => Formula) =>
+    someInteger((p) => and([isPartition(p), body(p)]));
 
   const sizes = payloads.map((_, index) => state.sizes(variable.payload(index))([]));
   const shareSizes = (p: Term) => sums.map((_, index) => state.sizes(variable.shares(index))([p]));
@@ -151,25 +151,25 @@ function invariants(
     taken: state.inFlight(channel.taken, p, ...shareSizes(p)),
     takenBy: stays(coordinator.takenBy, p, ...shareSizes(p)),
   }));
-  const isIn = (p: Term, first: number, last: number): Formula =>
-    or(Object.values(phasesOf(p)).slice(first, last + 1));
-  const [LOCK, LOCKING, LOCKED, LOCKED_BY, SETTLED, UNLOCKED, TURN, TAKEN, TAKEN_BY] = [
-    0, 1, 2, 3, 4, 6, 7, 8, 9,
-  ];
-  const [begun, inRound, busy] = [
-    state.holds(variable.begun),
-    state.holds(variable.inRound),
-    stays(coordinator.busy),
-  ];
+  type Phase = keyof ReturnType<typeof phasesOf>;
+  /** States that a partition is in one of the phases from `first` to `last`. */
+  const isIn = (p: Term, first: Phase, last: Phase): Formula => {
+    const order = Object.keys(phasesOf(p));
+    return or(Object.values(phasesOf(p)).slice(order.indexOf(first), order.indexOf(last) + 1));
+  };
+  const begun = state.holds(variable.begun);
+  const inRound = state.holds(variable.inRound);
+  const busy = stays(coordinator.busy);
   const inFlightTo = (p: Term, sent: string, sorts: readonly Sort[]): Formula =>
     some(sorts, (fact) => state.inFlight(sent, p, ...fact));
   const shareSorts = (shares: string) => sortsIn(member, 'moved', shares);
 
-  const invariants: { text: string; formula: Formula }[] = [];
+  const invariants: Statement[] = [];
   const claim = (text: string, ...conjuncts: Formula[]): void => {
     invariants.push({ text, formula: and(conjuncts) });
   };
-  const claimOfEach = (text: string, body: (p: Term) => Formula): void => claim(text, each(body));
+  const claimOfEach = (text: string, body: (p: Term) => Formula): void =>
+    claim(text, allIntegers(body));
   const isLocking = and([busy, not(inRound)]);
 
   claim(
@@ -182,29 +182,29 @@ function invariants(
   );
   claimOfEach('a partition is in at most one phase', (p) => {
     const phases = Object.values(phasesOf(p));
-    return and(phases.map((phase, index) => implies(phase, not(isIn(p, index + 1, TAKEN_BY)))));
+    return and(phases.map((phase, index) => implies(phase, not(or(phases.slice(index + 1))))));
   });
   claimOfEach('every partition takes part in locking', (p) =>
-    iff(isIn(p, LOCK, LOCKED_BY), and([isPartition(p), busy, not(inRound)])),
+    iff(isIn(p, 'lock', 'lockedBy'), and([isPartition(p), busy, not(inRound)])),
   );
   claimOfEach('every partition takes part in a round', (p) =>
-    iff(isIn(p, SETTLED, TAKEN_BY), and([isPartition(p), inRound])),
+    iff(isIn(p, 'settled', 'takenBy'), and([isPartition(p), inRound])),
   );
   claimOfEach('the phase tells whether a partition is behind', (p) =>
     and([
-      iff(state.holds(variable.behind, p), isIn(p, SETTLED, UNLOCKED)),
-      iff(state.holds(variable.unreported, p), isIn(p, SETTLED, TURN)),
+      iff(state.holds(variable.behind, p), isIn(p, 'settled', 'unlocked')),
+      iff(state.holds(variable.unreported, p), isIn(p, 'settled', 'turn')),
       iff(state.holds(variable.started, p), keeps(p, process.started)),
     ]),
   );
   claimOfEach('a partition is free unless it is locked', (p) =>
     and([
-      iff(keeps(p, process.free), and([isPartition(p), begun, not(isIn(p, LOCKING, TURN))])),
+      iff(keeps(p, process.free), and([isPartition(p), begun, not(isIn(p, 'locking', 'turn'))])),
       implies(state.holds(settling('moved'), p), keeps(p, process.free)),
     ]),
   );
   claimOfEach('a locked partition has no batch in flight', (p) =>
-    implies(hasBatches(state, p), and([begun, not(isIn(p, LOCKED, TURN))])),
+    implies(hasBatches(state, p), and([begun, not(isIn(p, 'locked', 'turn'))])),
   );
   const sentInRound = [channel.settled, ...payloads.map(({ sent }) => sent)];
   claim(
@@ -212,21 +212,23 @@ function invariants(
     implies(state.remembers('staying', ONLY, channel.lock), isLocking),
     not(state.remembers('staying', ONLY, channel.unlock)),
     ...sentInRound.map((name) => implies(state.remembers('staying', ONLY, name), isUnlocking)),
-    each((p) => implies(state.remembers('moved', p, channel.locked), not(phasesOf(p).locking))),
+    allIntegers((p) =>
+      implies(state.remembers('moved', p, channel.locked), not(phasesOf(p).locking)),
+    ),
   );
   claim(
     'each message of a round that is still to come has a cause',
     implies(and([begun, not(busy)]), state.holds(credit(channel.lock), ONLY)),
     implies(isUnlocking, state.holds(credit(channel.unlock), ONLY)),
-    each((p) => implies(phasesOf(p).locking, state.holds(credit(channel.locked), p))),
+    allIntegers((p) => implies(phasesOf(p).locking, state.holds(credit(channel.locked), p))),
     implies(isLocking, hasHeldInput(member, names, state)),
   );
-  const someYetToLock = exists((p) => not(phasesOf(p).lockedBy));
+  const someYetToLock = somePartition((p) => not(phasesOf(p).lockedBy));
   claim(
     'the coordinator waits only for a partition that has yet to lock',
     implies(isLocking, someYetToLock),
   );
-  const someYetToReport = exists((p) => {
+  const someYetToReport = somePartition((p) => {
     const isUnreported = not(phasesOf(p).takenBy);
     const sharesInFlight = sums.map(({ sent, shares }) => inFlightTo(p, sent, shareSorts(shares)));
     return or([isUnreported, ...sharesInFlight]);
@@ -254,7 +256,7 @@ function invariants(
     claimOfEach(`each reported share is in flight on \`${sent}\` or has arrived`, (p) =>
       all(shareSorts(shares), (share) => {
         const isShare = state.holds(variable.shares(index), p, ...share);
-        const isDue = and([isIn(p, TAKEN, TAKEN_BY), isShare]);
+        const isDue = and([isIn(p, 'taken', 'takenBy'), isShare]);
         return isInOnePlace(isDue, state.inFlight(sent, p, ...share), stays(received, p, ...share));
       }),
     );

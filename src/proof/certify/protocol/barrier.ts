@@ -8,8 +8,8 @@ import { at } from '../../../base/assert.ts';
 import * as smt from '../../smt/build.ts';
 import type { Formula } from '../../smt/formula.ts';
 import { intSort } from '../../smt/sort.ts';
-import { nothing } from '../execution.ts';
-import { all, arbitrary, type FactSet } from '../logic.ts';
+import { type CountedSet, nothing } from '../execution.ts';
+import { all, allIntegers, arbitrary, type Fact, type FactSet, some } from '../logic.ts';
 import { Tick, union } from '../tick.ts';
 import type { BarrierNames } from '../witness.ts';
 import {
@@ -26,7 +26,7 @@ import {
   type Transition,
   together,
 } from './member.ts';
-import { ONLY, type State } from './state.ts';
+import { ONLY, type Side, type State } from './state.ts';
 
 const { and, iff, implies, not, or } = smt;
 
@@ -59,12 +59,9 @@ export function barrierSpecification(
 ): Specification {
   const { each } = names.coordinator;
   enumeratesPartitions(member, each);
-  const buffers = [
-    ...names.gates.map(({ of }) => ['moved', of] as const),
-    ...names.payloads.flatMap(({ kind, of }) =>
-      kind === 'input' ? [['staying', of] as const] : [],
-    ),
-  ];
+  const replicatedInputs = names.payloads.filter(({ kind }) => kind === 'input');
+  const hasNoPending = (state: State, side: Side, input: string): Formula =>
+    not(some([intSort, ...sortsIn(member, side, input)], state.set(pendingInputs(input))));
   return {
     name: 'the barrier',
     effect: (transition) =>
@@ -75,11 +72,8 @@ export function barrierSpecification(
       and([
         state.holds(barrierVariable.begun),
         not(state.holds(barrierVariable.inRound)),
-        ...buffers.map(([side, of]) =>
-          all([intSort, ...sortsIn(member, side, of)], (fact) =>
-            not(state.holds(pendingInputs(of), ...fact)),
-          ),
-        ),
+        ...names.gates.map(({ of }) => hasNoPending(state, 'moved', of)),
+        ...replicatedInputs.map(({ of }) => hasNoPending(state, 'staying', of)),
       ]),
     closedForm: (side, relation, run) => {
       if (side !== 'staying' || relation !== each) return null;
@@ -111,18 +105,14 @@ function enumeratesPartitions(member: Member, relation: string): void {
   proof.claim({
     lemma: 'protocol',
     title: `\`${relation}\` enumerates the partitions`,
-    goal: all([intSort], ([number = ONLY]) =>
-      and([
-        iff(
-          derivedFrom(tick, relation, own)([number]),
-          or([
-            and([smt.equal(number, ONLY), isSeeded(tick, relation)]),
-            and([own([smt.subtract(number, smt.integer(1))]), smt.less(number, member.partitions)]),
-          ]),
-        ),
-        not(union(tick.derivations('next', relation))([number])),
-      ]),
-    ),
+    goal: allIntegers((number) => {
+      const isDerived = derivedFrom(tick, relation, own)([number]);
+      const isFirst = and([smt.equal(number, ONLY), isSeeded(tick, relation)]);
+      const previous = smt.subtract(number, smt.integer(1));
+      const isSuccessor = and([own([previous]), smt.less(number, member.partitions)]);
+      const isKept = union(tick.derivations('next', relation))([number]);
+      return and([iff(isDerived, or([isFirst, isSuccessor])), not(isKept)]);
+    }),
   });
 }
 
@@ -131,63 +121,41 @@ function coordinatorEffect(
   { coordinator, channel, payloads, sums }: BarrierNames,
   isDrained: (state: State) => Formula,
 ): Effect {
-  const { before, hasInput, run } = transition;
+  const { before, hasInput } = transition;
   const { begun, inRound, behind, unreported } = barrierVariable;
   const isFirst = not(before.holds(begun));
-  const [round, ends] = [transition.holds(coordinator.round), transition.holds(coordinator.ends)];
-  const everyPartition = (name: string): readonly [string, FactSet] => [
-    name,
-    (fact) => or([before.set(name)(fact), and([round, isPartition(at(fact, 0))])]),
-  ];
-  const none = (name: string): Formula => all([intSort], (fact) => not(before.set(name)(fact)));
-  const broadcasts = payloads.map(({ kind, of, taken, size, fresh }, index): Effect => {
-    const sorts = transition.sorts(taken);
-    const counted = transition.counted(size, sorts);
-    const seed = run.tick.read({
-      kind: kind === 'disk' ? 'stable' : 'atom',
-      relation: of,
-      delayMs: 0,
-    });
-    const formula = all(sorts, (fact) => {
-      const isTaken = transition.holds(taken, ...fact);
-      return and([
-        iff(isTaken, and([round, counted.holds([], fact)])),
-        kind === 'input' ? not(and([isTaken, isFirst])) : iff(isTaken, and([isFirst, seed(fact)])),
-      ]);
-    });
-    return together([
-      transition.assign(barrierVariable.payload(index), [], () => round, counted),
-      kind === 'input' ? buffer(transition, of, taken, fresh) : {},
-      { requirements: [{ text: `\`${taken}\` holds exactly the facts of a round`, formula }] },
-    ]);
+  const begins = transition.holds(coordinator.round);
+  const ends = transition.holds(coordinator.ends);
+  const withAllPartitions =
+    (name: string): FactSet =>
+    (fact) =>
+      or([before.set(name)(fact), and([begins, isPartition(at(fact, 0))])]);
+  const wasEmpty = (name: string): Formula => not(some([intSort], before.set(name)));
+  const broadcasts = broadcastsPayloads(transition, payloads, begins, isFirst);
+  const inputs = payloads.filter(({ kind }) => kind === 'input');
+  const appliesInput = or(inputs.map(({ taken }) => transition.any(taken)));
+  const hasCause = or([isFirst, and([hasInput, appliesInput])]);
+  const hasCaughtUp = [not(before.holds(inRound)), wasEmpty(settling('moved')), isDrained(before)];
+  const collected = sums.map(({ received }, index) => {
+    const isReported: FactSet = (share) =>
+      and([isPartition(at(share, 0)), before.holds(barrierVariable.shares(index), ...share)]);
+    const formula = all(transition.sorts(received), (share) =>
+      implies(ends, iff(transition.holds(received, ...share), isReported(share))),
+    );
+    return { text: `a round ends with exactly the reported shares in \`${received}\``, formula };
   });
-  const appliesInput = or(
-    payloads.filter(({ kind }) => kind === 'input').map(({ taken }) => transition.any(taken)),
-  );
-  const collected = sums.map(({ received }, index) => ({
-    text: `a round ends with exactly the reported shares in \`${received}\``,
-    formula: all(transition.sorts(received), (share) =>
-      implies(
-        ends,
-        iff(
-          transition.holds(received, ...share),
-          and([isPartition(at(share, 0)), before.holds(barrierVariable.shares(index), ...share)]),
-        ),
-      ),
-    ),
-  }));
   return together([
     ...broadcasts,
     oncePer(transition, channel.lock, ends),
-    oncePer(transition, channel.unlock, round),
-    settles(transition, () => round),
+    oncePer(transition, channel.unlock, begins),
+    settles(transition, () => begins),
     {
-      permits: [channel.settled, ...payloads.map(({ sent }) => sent)].map((name) => [name, round]),
+      permits: [channel.settled, ...payloads.map(({ sent }) => sent)].map((name) => [name, begins]),
       sets: [
         [begun, () => smt.truth],
-        [inRound, () => or([round, and([before.holds(inRound), not(ends)])])],
-        everyPartition(behind),
-        everyPartition(unreported),
+        [inRound, () => or([begins, and([before.holds(inRound), not(ends)])])],
+        [behind, withAllPartitions(behind)],
+        [unreported, withAllPartitions(unreported)],
       ],
       established: [
         { text: 'the first tick has no input', formula: not(and([isFirst, hasInput])) },
@@ -196,21 +164,13 @@ function coordinatorEffect(
         {
           text: 'a round begins at the start, and otherwise only when the member has caught up',
           formula: and([
-            implies(isFirst, round),
-            implies(
-              round,
-              and([
-                or([isFirst, and([hasInput, appliesInput])]),
-                not(before.holds(inRound)),
-                none(settling('moved')),
-                isDrained(before),
-              ]),
-            ),
+            implies(isFirst, begins),
+            implies(begins, and([hasCause, ...hasCaughtUp])),
           ]),
         },
         {
           text: 'a round ends only after every partition has applied it',
-          formula: implies(ends, and([hasInput, before.holds(inRound), none(unreported)])),
+          formula: implies(ends, and([hasInput, before.holds(inRound), wasEmpty(unreported)])),
         },
         ...collected,
       ],
@@ -218,24 +178,48 @@ function coordinatorEffect(
   ]);
 }
 
-function partitionEffect(
+/** The first round carries the initial state, and each later round carries buffered inputs. */
+function broadcastsPayloads(
   transition: Transition,
-  { process, channel, payloads, gates, sums }: BarrierNames,
-): Effect {
-  const { before, hasInput, partition } = transition;
-  const { begun, behind, unreported, started } = barrierVariable;
-  const [takes, opens] = [transition.holds(process.takes), transition.holds(process.opens)];
-  const isBehind = before.holds(behind, partition);
-  const isStarted = or([before.holds(started, partition), takes]);
-  const reports = sums.map(({ shares, size }, index): Effect => {
+  payloads: BarrierNames['payloads'],
+  begins: Formula,
+  isFirst: Formula,
+): readonly Effect[] {
+  return payloads.map(({ kind, of, taken, size, fresh }, index) => {
+    const sorts = transition.sorts(taken);
+    const counted = transition.counted(size, sorts);
+    const source = kind === 'disk' ? 'stable' : 'atom';
+    const seed = transition.run.tick.read({ kind: source, relation: of, delayMs: 0 });
+    const formula = all(sorts, (fact) => {
+      const isTaken = transition.holds(taken, ...fact);
+      return and([
+        iff(isTaken, and([begins, counted.holds([], fact)])),
+        kind === 'input' ? not(and([isTaken, isFirst])) : iff(isTaken, and([isFirst, seed(fact)])),
+      ]);
+    });
+    return together([
+      transition.assign(barrierVariable.payload(index), [], () => begins, counted),
+      kind === 'input' ? buffer(transition, of, taken, fresh) : {},
+      { requirements: [{ text: `\`${taken}\` holds exactly the facts of a round`, formula }] },
+    ]);
+  });
+}
+
+/** A partition records its shares of the sums in the tick in which it `opens` after a round. */
+function reportsShares(
+  transition: Transition,
+  sums: BarrierNames['sums'],
+  opens: Formula,
+): readonly Effect[] {
+  const isOwn: FactSet = (group) => and([opens, smt.equalAll(group, [transition.partition])]);
+  return sums.map(({ shares, size }, index) => {
     const sorts = transition.sorts(shares);
     const counted = transition.counted(size, sorts);
-    const own = {
-      ...counted,
-      holds: (_: unknown, share: Parameters<FactSet>[0]) => counted.holds([], share),
+    const own: CountedSet = {
+      sorts: counted.sorts,
+      holds: (_, share) => counted.holds([], share),
       size: () => counted.size([]),
     };
-    const isOwn: FactSet = (group) => and([opens, smt.equalAll(group, [partition])]);
     const formula = all(sorts, (share) =>
       iff(counted.holds([], share), transition.holds(shares, ...share)),
     );
@@ -244,6 +228,22 @@ function partitionEffect(
       requirements: [{ text: `\`${size}\` counts \`${shares}\``, formula }],
     };
   });
+}
+
+function partitionEffect(
+  transition: Transition,
+  { process, channel, payloads, gates, sums }: BarrierNames,
+): Effect {
+  const { before, hasInput, partition } = transition;
+  const { begun, behind, unreported, started } = barrierVariable;
+  const takes = transition.holds(process.takes);
+  const opens = transition.holds(process.opens);
+  const isBehind = before.holds(behind, partition);
+  const isStarted = or([before.holds(started, partition), takes]);
+  const isFree = (): Formula => and([before.holds(begun), not(isBehind), hasInput]);
+  const isApplied = (payload: number, fact: Fact): Formula =>
+    and([takes, before.holds(barrierVariable.payload(payload), ...fact)]);
+  const reports = reportsShares(transition, sums, opens);
   return together([
     ...gates.map(({ of, now }) => buffer(transition, of, now)),
     ...reports,
@@ -271,18 +271,12 @@ function partitionEffect(
         ...payloads.map(({ now }, index) => ({
           text: `\`${now}\` holds exactly the facts of the round that is applied`,
           formula: all(transition.sorts(now), (fact) =>
-            iff(
-              transition.holds(now, ...fact),
-              and([takes, before.holds(barrierVariable.payload(index), ...fact)]),
-            ),
+            iff(transition.holds(now, ...fact), isApplied(index, fact)),
           ),
         })),
         ...gates.map(({ now }) => ({
           text: `\`${now}\` is empty while a round is waiting to be applied`,
-          formula: implies(
-            transition.any(now),
-            and([before.holds(begun), not(isBehind), hasInput]),
-          ),
+          formula: implies(transition.any(now), isFree()),
         })),
       ],
     },

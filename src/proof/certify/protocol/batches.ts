@@ -3,7 +3,6 @@
  * wait for them (docs/correctness.md#batch-streams).
  */
 
-import { at } from '../../../base/assert.ts';
 import { namesReadBy } from '../../../language/ir/clause.ts';
 import { eventRelations } from '../../../language/ir/events.ts';
 import { channelNamed } from '../../../language/ir/schema.ts';
@@ -12,7 +11,7 @@ import type { Formula } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
 import { messageSorts } from '../clause.ts';
 import { everything, PARTITION, sameRelation } from '../compare.ts';
-import { all, type Fact, type FactSet, some } from '../logic.ts';
+import { all, type Fact, type FactSet, some, someInteger } from '../logic.ts';
 import { partitionOf } from '../product.ts';
 import { covered, demand } from '../proof.ts';
 import { type Derivation, sentBy, type Tick, union } from '../tick.ts';
@@ -20,6 +19,7 @@ import type { StreamNames } from '../witness.ts';
 import type { Layout, Ticks } from './layout.ts';
 import { isSilentInRounds } from './recovery.ts';
 import { behavesAs } from './registers.ts';
+import type { Acknowledgements } from './stream.ts';
 
 /** Shows that the sender puts the original's facts into the batches of their keys. */
 export function deltasAgree(layout: Layout, stream: StreamNames, ticks: Ticks): void {
@@ -104,7 +104,7 @@ function splitByKey(
  */
 export function outputsAreHeldBack(
   layout: Layout,
-  { held, waits, closed }: NonNullable<StreamNames['acknowledgements']>,
+  { held, waits, closed }: Acknowledgements,
   ticks: Ticks,
   channel: string,
   originals: readonly Derivation[],
@@ -129,7 +129,7 @@ export function outputsAreHeldBack(
     const isSent = union(sends)(message);
     const needsNoBatch = some(keySorts, (key) => {
       const isDerived = derives(key, message);
-      const mustWait = some([intSort], (number) => tick.facts(waits)([...key, at(number, 0)]));
+      const mustWait = someInteger((number) => tick.facts(waits)([...key, number]));
       return and([isDerived, not(mustWait)]);
     });
     const isReleased = some(batchSorts, (batch) =>

@@ -17,12 +17,12 @@ import type { Side } from './state.ts';
 /** The counters of a protocol grow by at most one per tick, so no run reaches this bound. */
 const COUNTER_MAX = smt.integer(2 ** 52);
 
-/** `sealed` are the clauses that read sums. `sums.ts` compares their faults. */
+/** `sumClauses` read sums, and `sums.ts` compares their faults. */
 export function faultsAgree(
   { barrier, stream }: Layout,
   member: Member,
   ticks: Ticks,
-  sealed: readonly Clause[],
+  sumClauses: readonly Clause[],
 ): void {
   const counters: Record<Side, string[]> = { staying: [], moved: [] };
   if (barrier !== null) counters.staying.push(barrier.coordinator.each);
@@ -41,7 +41,7 @@ export function faultsAgree(
       text: `the counter \`${name}\` is at most 2^52`,
       formula: isUpTo(COUNTER_MAX, tick.sorts(name), tick.facts(name)),
     }));
-    const clauses = tick.role.clauses.filter((clause) => !sealed.includes(clause));
+    const clauses = tick.role.clauses.filter((clause) => !sumClauses.includes(clause));
     for (const { kind, head } of clauses) {
       const adds = head.args.some((arg) => arg.kind === 'aggregate' && arg.aggregate === 'sum');
       const isGenerated = kind !== 'send' && member.isControl(side, head.relation);

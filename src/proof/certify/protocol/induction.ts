@@ -9,7 +9,7 @@ import { uninterpreted } from '../../prove/encode/sorts.ts';
 import * as smt from '../../smt/build.ts';
 import { type Formula, sameTerm, type Term } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
-import { all, arbitrary, type FactSet, hasSorts, sortsOf } from '../logic.ts';
+import { all, allIntegers, arbitrary, type FactSet, hasSorts, sortsOf } from '../logic.ts';
 import { partitionOf } from '../product.ts';
 import {
   type Effect,
@@ -21,6 +21,8 @@ import {
 } from './member.ts';
 import { fifo, network, type SendOrder } from './network.ts';
 import { ONLY, type Side, State, variableFor } from './state.ts';
+
+const ZERO = smt.integer(0);
 
 /** Untrusted help for the induction. Wrong hints can only make it fail. */
 export interface Hints {
@@ -140,23 +142,19 @@ class Induction {
   settles(side: Side): void {
     const { transition, after, common, specific } = this.#tick(side, true);
     const { partition, before } = transition;
-    const isUnchanged = transition
-      .carried()
-      .map((name) =>
-        all(transition.sorts(name), (fact) =>
-          smt.iff(
-            before.keeps(side, partition, name, ...fact),
-            after.keeps(side, partition, name, ...fact),
-          ),
-        ),
-      );
+    const staysSame = (name: string): Formula =>
+      all(transition.sorts(name), (fact) => {
+        const isKept = (state: State) => state.keeps(side, partition, name, ...fact);
+        return smt.iff(isKept(before), isKept(after));
+      });
+    const isUnchanged = transition.carried().map(staysSame);
     const left = this.#ticksLeft(before, side, partition);
     this.#member.step.proof.claim({
       lemma: 'progress',
       title: `the protocol of \`${this.#member.roles[side].name}\` settles without input`,
       goal: smt.ite(
         smt.and(isUnchanged),
-        smt.atMost(left, ONLY),
+        smt.atMost(left, ZERO),
         smt.less(this.#ticksLeft(after, side, partition), left),
       ),
       given: [...common, ...specific.flat()],
@@ -166,15 +164,13 @@ class Induction {
   neverDeadlocks(): void {
     const state = this.#state;
     const isSettled = (side: Side, partition: Term): Formula =>
-      smt.atMost(this.#ticksLeft(state, side, partition), ONLY);
+      smt.atMost(this.#ticksLeft(state, side, partition), ZERO);
     const isQuiescent = smt.and([
       ...this.#member.channels.map(({ name, columns }) =>
         all(sortsOf(columns), (message) => smt.not(state.inFlight(name, ...message))),
       ),
       isSettled('staying', ONLY),
-      all([intSort], ([number = ONLY]) =>
-        smt.implies(isPartition(number), isSettled('moved', number)),
-      ),
+      allIntegers((number) => smt.implies(isPartition(number), isSettled('moved', number))),
     ]);
     for (const { name, isFinished } of this.#specifications) {
       this.#member.step.proof.claim({
@@ -186,10 +182,11 @@ class Induction {
     }
   }
 
+  /** The ranking function: the position of the last reason that holds, or 0 if none does. */
   #ticksLeft(state: State, side: Side, partition: Term): Term {
     return this.#hints
       .flatMap((each) => each.unsettled(state, side, partition))
-      .reduce((rest, reason, index) => smt.ite(reason, smt.integer(index + 1), rest), ONLY);
+      .reduce((rest, reason, index) => smt.ite(reason, smt.integer(index + 1), rest), ZERO);
   }
 
   /** Returns a tick, with the hypotheses that all hints share and those of each. */
@@ -253,14 +250,14 @@ function boundedState(hints: readonly Hints[]): State {
 
 /** Partitions are numbered from 0, and a key that is such a number selects that partition. */
 function routingFacts(member: Member): readonly Statement[] {
-  const numbers = all([intSort], ([number = ONLY]) =>
+  const numbers = allIntegers((number) =>
     smt.iff(
       isPartition(number),
-      smt.and([smt.atMost(ONLY, number), smt.less(number, member.partitions)]),
+      smt.and([smt.atMost(ZERO, number), smt.less(number, member.partitions)]),
     ),
   );
-  const routes = all([intSort], (key) =>
-    smt.implies(isPartition(at(key, 0)), smt.equal(partitionOf(key), at(key, 0))),
+  const routes = allIntegers((key) =>
+    smt.implies(isPartition(key), smt.equal(partitionOf([key]), key)),
   );
   return [
     { text: 'partitions are numbered from 0', formula: smt.and([isPartition(ONLY), numbers]) },

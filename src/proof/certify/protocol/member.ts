@@ -15,10 +15,10 @@ import { intSort, type Sort } from '../../smt/sort.ts';
 import { columnFunction, messageSorts, type Source } from '../clause.ts';
 import { PARTITION } from '../compare.ts';
 import { type CountedSet, Execution, nothing } from '../execution.ts';
-import { all, arbitrary, type Fact, type FactSet, some } from '../logic.ts';
+import { all, arbitrary, type Fact, type FactSet, isSubset, some } from '../logic.ts';
 import { partitionOf } from '../product.ts';
 import type { Step } from '../rewrite.ts';
-import { clausesOf, type Derivation, hasDelays, relationNamed, Tick } from '../tick.ts';
+import { type Derivation, hasDelays, isCarried, relationNamed, Tick } from '../tick.ts';
 import { ONLY, type Side, type State, type Update } from './state.ts';
 
 /** A formula with a sentence that says what it means. */
@@ -202,7 +202,7 @@ export class Transition {
     return role.relations
       .map(({ name }) => name)
       .filter((name) => this.member.isControl(this.side, name))
-      .filter((name) => clausesOf(role, 'next', name).length > 0);
+      .filter((name) => isCarried(role, name));
   }
 }
 
@@ -231,18 +231,15 @@ interface Sent {
  */
 export function sends({ run, before, side, partition }: Transition, channel: string): Sent {
   const derivations = run.tick.derivations('send', channel);
-  const isEvent = (each: Derivation): boolean => each.isEvent;
-  const [onEvent, onChange] = [
-    derivations.filter(isEvent),
-    derivations.filter((each) => !isEvent(each)),
-  ];
+  const onEvent = derivations.filter(({ isEvent }) => isEvent);
+  const onChange = derivations.filter(({ isEvent }) => !isEvent);
   const isHeldBack = (message: Fact): Formula =>
     smt.and([
       before.remembers(side, partition, channel),
       arbitrary(`${side} derived ${channel} before`)(message),
     ]);
-  const toMe = (some: readonly Derivation[], message: Fact): Formula =>
-    run.union(some)([run.tick.me, ...message]);
+  const toMe = (clauses: readonly Derivation[], message: Fact): Formula =>
+    run.union(clauses)([run.tick.me, ...message]);
   return {
     derived: run.union(derivations),
     sent: (message: Fact) =>
@@ -276,9 +273,7 @@ export function buffer(
     requirements: [
       {
         text: `\`${applied}\` holds only \`${channel}\` messages that are waiting`,
-        formula: all(transition.sorts(channel), (fact) =>
-          smt.implies(isApplied(fact), isAvailable(fact)),
-        ),
+        formula: isSubset(transition.sorts(channel), isApplied, isAvailable),
       },
     ],
   };

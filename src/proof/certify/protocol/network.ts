@@ -6,7 +6,7 @@ import * as smt from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
 import { messageSorts } from '../clause.ts';
 import { nothing } from '../execution.ts';
-import { all, arbitrary, type Fact, type FactSet, sortsOf } from '../logic.ts';
+import { all, arbitrary, type Fact, type FactSet, isSubset, sortsOf } from '../logic.ts';
 import { demand } from '../proof.ts';
 import { type Effect, receiverOf, sends, type Transition } from './member.ts';
 import { type Side, variableFor } from './state.ts';
@@ -82,7 +82,7 @@ export function fifo(transition: Transition, channel: Channel, order: SendOrder)
     ),
   );
   const isSentInOrder = smt.and([
-    all(sorts, (message) => smt.implies(sent(message), isOwn(message))),
+    isSubset(sorts, sent, isOwn),
     pairs((first, second) =>
       smt.and([
         smt.equal(order.senderOf(first), order.senderOf(second)),

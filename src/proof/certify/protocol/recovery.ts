@@ -7,15 +7,16 @@
 import { at } from '../../../base/assert.ts';
 import { type Clause, type ClauseKind, namesReadBy } from '../../../language/ir/clause.ts';
 import { baseRole } from '../../../language/ir/schema.ts';
-import { and, boolean, iff, implies, not, or } from '../../smt/build.ts';
+import { and, boolean, implies, not, or } from '../../smt/build.ts';
 import type { Formula } from '../../smt/formula.ts';
 import { headSorts, messageSorts } from '../clause.ts';
 import { hidesRepeats } from '../delivery.ts';
 import { countLemmas, Execution, nothing } from '../execution.ts';
-import { all, arbitrary, type FactSet, some } from '../logic.ts';
+import { all, arbitrary, type FactSet, isSameSet, some } from '../logic.ts';
 import { mayDerive } from '../product.ts';
+import type { Premise } from '../proof.ts';
 import { oldChannel } from '../rewrite.ts';
-import { clausesOf, relationNamed, sentBy } from '../tick.ts';
+import { isCarried, relationNamed, sentBy } from '../tick.ts';
 import type { BarrierNames } from '../witness.ts';
 import type { Layout } from './layout.ts';
 
@@ -49,30 +50,23 @@ export function isSilentInRounds(layout: Layout, kind: ClauseKind, name: string)
 }
 
 function same({ tick }: Execution, name: string, one: FactSet, other: FactSet): Formula {
-  return all(tick.sorts(name), (fact) => iff(one(fact), other(fact)));
+  return isSameSet(tick.sorts(name), one, other);
 }
 
 function isEmpty(run: Execution, name: string): Formula {
   return not(some(run.tick.sorts(name), run.facts(name)));
 }
 
-function claimsOf({
-  step,
-}: Layout): (title: string, goal: Formula, lemmas?: () => readonly Formula[]) => void {
-  // The counterexample may start in a state that no run reaches.
-  return (title, goal, lemmas = () => []) =>
-    step.proof.claim({
-      lemma: 'crash',
-      title,
-      goal,
-      isSufficient: true,
-      premises: () =>
-        lemmas().map((formula) => ({
-          text: 'a subset has no larger count',
-          formula,
-          standing: 'known',
-        })),
-    });
+type CrashClaim = (title: string, goal: Formula, lemmas?: () => readonly Formula[]) => void;
+
+function claimsOf({ step }: Layout): CrashClaim {
+  const text = 'a subset has no larger count';
+  return (title, goal, lemmas = () => []) => {
+    const premises = () =>
+      lemmas().map((formula): Premise => ({ text, formula, standing: 'known' }));
+    // The counterexample may start in a state that no run reaches.
+    step.proof.claim({ lemma: 'crash', title, goal, premises, isSufficient: true });
+  };
 }
 
 /** Shows that the member restarts as the original does, whichever partitions missed the last round. */
@@ -82,7 +76,7 @@ export function recovers(layout: Layout, barrier: BarrierNames): void {
   const round = roundTick(layout);
   for (const { name, durable } of role.relations) {
     if (!durable || !layout.isMoved(name)) continue;
-    if (clausesOf(role, 'next', name).length === 0) {
+    if (!isCarried(role, name)) {
       claim(`a round writes nothing to the log \`${name}\``, isEmpty(round, name));
     } else if (barrier.recoveryTicks === 0) {
       claim(
@@ -100,81 +94,76 @@ function catchesUp(layout: Layout, barrier: BarrierNames, round: Execution): voi
   const { proof } = step;
   const { role } = cut;
   const claim = claimsOf(layout);
-  const isCarried = (name: string): boolean => clausesOf(role, 'next', name).length > 0;
   const durable = role.relations.filter((each) => each.durable).map(({ name }) => name);
   const partitioned = durable.filter((name) => layout.isMoved(name));
-  const following = (label: string, isRestart: boolean, kept: (name: string) => FactSet) =>
+  const nextTick = (label: string, isRestart: boolean, kept: (name: string) => FactSet) =>
     new Execution(proof, step.before, role, {
       label,
       kept: (name) => (isRestart && !durable.includes(name) ? nothing : kept(name)),
       input: () => nothing,
       initializes: (name) => boolean(isRestart && !durable.includes(name)),
     });
-  const idle = following('idle', false, (name) => round.next(name));
-  const whole = following('restart', true, (name) => round.next(name));
-  const torn = following('torn restart', true, (name) =>
+  const idle = nextTick('idle', false, (name) => round.next(name));
+  const intact = nextTick('restart', true, (name) => round.next(name));
+  // In a torn restart, the partitions' disks lack the round and the coordinator's disk has it.
+  const torn = nextTick('torn restart', true, (name) =>
     partitioned.includes(name) ? arbitrary(`kept ${name}`) : round.next(name),
   );
-  for (const name of durable.filter(isCarried)) {
-    for (const [run, when] of [
-      [idle, 'the later ticks of a round'],
-      [whole, 'a restart'],
-    ] as const) {
-      claim(
-        `\`${name}\` stays the same on disk in ${when}`,
-        same(run, name, run.next(name), round.next(name)),
-      );
-    }
+  for (const name of durable.filter((each) => isCarried(role, each))) {
+    const staysSameIn = (run: Execution) => same(run, name, run.next(name), round.next(name));
+    claim(`\`${name}\` stays the same on disk in the later ticks of a round`, staysSameIn(idle));
+    claim(`\`${name}\` stays the same on disk in a restart`, staysSameIn(intact));
   }
   // With two ticks, the original runs one more tick of the round before it crashes.
   const isLonger = barrier.recoveryTicks === 2;
   const beforeCrash = isLonger ? [round, idle] : [round];
   // After the first tick, both disks are those of the round, as the claims above and below show.
   const second = (first: Execution, label: string): Execution =>
-    following(label, false, (name) => (durable.includes(name) ? round : first).next(name));
-  const wholes = isLonger ? [whole, second(whole, 'after a restart')] : [whole];
-  const torns = isLonger ? [torn, second(torn, 'after a torn restart')] : [torn];
-  const [wholeLast, tornLast] = [at(wholes, wholes.length - 1), at(torns, torns.length - 1)];
+    nextTick(label, false, (name) => (durable.includes(name) ? round : first).next(name));
+  const intactTicks = isLonger ? [intact, second(intact, 'after a restart')] : [intact];
+  const tornTicks = isLonger ? [torn, second(torn, 'after a torn restart')] : [torn];
+  const lastIntact = at(intactTicks, intactTicks.length - 1);
+  const lastTorn = at(tornTicks, tornTicks.length - 1);
   // A partition that makes up for a round counts the same facts as the round did.
   const sameCounts = (): readonly Formula[] =>
     role.relations.flatMap(({ name }) =>
-      layout.isMoved(name) ? [round, whole].flatMap((run) => countLemmas(torn, run, name)) : [],
+      layout.isMoved(name) ? [round, intact].flatMap((run) => countLemmas(torn, run, name)) : [],
     );
   const missed = 'a partition that missed the last round';
-  for (const { name } of role.relations.filter((each) => isCarried(each.name))) {
+  for (const { name } of role.relations.filter((each) => isCarried(role, each.name))) {
     const title = `after a restart, ${missed} keeps the same \`${name}\``;
     // The member may crash again at any time, so the disks must agree after every tick.
-    const runs = durable.includes(name) ? [...torns, ...wholes.slice(1)] : [tornLast];
-    const expected = (durable.includes(name) ? round : wholeLast).next(name);
+    const runs = durable.includes(name) ? [...tornTicks, ...intactTicks.slice(1)] : [lastTorn];
+    const expected = (durable.includes(name) ? round : lastIntact).next(name);
     for (const run of runs) claim(title, same(run, name, run.next(name), expected));
   }
   for (const { trigger } of barrier.sums) {
     claim(
       `\`${trigger}\` is empty after a restart`,
-      and(wholes.map((run) => isEmpty(run, trigger))),
+      and(intactTicks.map((run) => isEmpty(run, trigger))),
     );
   }
   for (const name of sentBy([role])) {
     const title = `after a restart, ${missed} sends the same \`${name}\` messages, and otherwise only repeats`;
-    const goals = sendsAlike(layout, barrier, name, { beforeCrash, wholes, torns });
+    const goals = sendsAlike(layout, barrier, name, { beforeCrash, intactTicks, tornTicks });
     // The solver does not get through the longer comparison as a whole.
     for (const goal of isLonger ? goals : [and(goals)]) claim(title, goal, sameCounts);
   }
   claim(
     `after a restart, ${missed} faults only where the original does`,
-    implies(faultsIn(torns), faultsIn([...wholes, ...beforeCrash])),
+    implies(faultsIn(tornTicks), faultsIn([...intactTicks, ...beforeCrash])),
   );
 }
 
 /** The ticks of the last round, and those after the restart with and without it on a partition. */
-type Recovery = Readonly<Record<'beforeCrash' | 'wholes' | 'torns', readonly Execution[]>>;
+type Recovery = Readonly<Record<'beforeCrash' | 'intactTicks' | 'tornTicks', readonly Execution[]>>;
 
-/** States that a torn restart sends the messages of a whole one, and otherwise only repeats. */
+/** States that a torn restart sends the messages of an intact one, and otherwise only repeats. */
 function sendsAlike(
   { step, cut }: Layout,
   { sums }: BarrierNames,
   name: string,
-  { beforeCrash, wholes, torns }: Recovery,
+  { beforeCrash, intactTicks, tornTicks }: Recovery,
 ): readonly Formula[] {
   const channel = oldChannel(step, name);
   // A crash loses the messages within the member, so those cannot arrive again.
@@ -184,11 +173,10 @@ function sendsAlike(
   const readsSum = (clause: Clause): boolean =>
     namesReadBy(clause).some((read) => sums.some(({ of }) => of === read));
   const byClause = (runs: readonly Execution[]): readonly FactSet[] =>
-    runs.flatMap((run) =>
-      run.tick
-        .derivations('send', name)
-        .flatMap((each) => (readsSum(each.clause) ? [] : run.union([each]))),
-    );
+    runs.flatMap((run) => {
+      const derivations = run.tick.derivations('send', name);
+      return derivations.filter(({ clause }) => !readsSum(clause)).map((each) => run.union([each]));
+    });
   const sends = (runs: readonly Execution[]): FactSet => {
     const sets = byClause(runs);
     return (message) => or(sets.map((set) => set(message)));
@@ -203,10 +191,13 @@ function sendsAlike(
   const mayBeLost = channel.flags.lossy ? [] : within(beforeCrash.slice(1), nothing);
   // Where a repeat is visible, it also matters in which tick a clause derives a message.
   const areSame = mayRepeat
-    ? [...within(wholes, sends(torns)), ...within(torns, sends([...wholes, ...beforeCrash]))]
-    : torns.flatMap((torn, index) => {
-        const whole = at(wholes, index);
-        return [...within([whole], sends([torn])), ...within([torn], sends([whole]))];
+    ? [
+        ...within(intactTicks, sends(tornTicks)),
+        ...within(tornTicks, sends([...intactTicks, ...beforeCrash])),
+      ]
+    : tornTicks.flatMap((torn, index) => {
+        const intact = at(intactTicks, index);
+        return [...within([intact], sends([torn])), ...within([torn], sends([intact]))];
       });
   return [...areSame, ...mayBeLost];
 }

@@ -6,10 +6,18 @@ import type { Formula } from '../../smt/formula.ts';
 import { headSorts } from '../clause.ts';
 import { derivationsOf, everything, PARTITION, sameFacts, sameTypes } from '../compare.ts';
 import { nothing } from '../execution.ts';
-import { all, arbitrary, type FactSet } from '../logic.ts';
+import { all, arbitrary, type FactSet, isSubset } from '../logic.ts';
 import { mayDerive } from '../product.ts';
 import { covered, demand } from '../proof.ts';
-import { clausesOf, type Derivation, relationNamed, Tick, union } from '../tick.ts';
+import {
+  type Derivation,
+  hasInitialFacts,
+  isCarried,
+  isDurable,
+  relationNamed,
+  Tick,
+  union,
+} from '../tick.ts';
 import type { BarrierNames } from '../witness.ts';
 import type { Layout, Ticks } from './layout.ts';
 import type { Member } from './member.ts';
@@ -49,11 +57,11 @@ export function replicasAgree({ copies, diskCopies }: BarrierNames, ticks: Ticks
   for (const { of, copy } of copies) {
     const relation = relationNamed(original.role, of);
     demand(relation !== undefined, `\`${of}\` is not a relation of the original`);
-    const isSeeded = relation.durable || original.role.initial.some((fact) => fact.relation === of);
+    const isSeeded = relation.durable || hasInitialFacts(original.role, of);
     agree(of, copy, original.derivations('now', of), isSeeded ? original.facts(of) : null);
   }
   for (const { of, copy } of diskCopies) {
-    covered(clausesOf(original.role, 'next', of).length > 0, `\`stable ${of}\` reads a log`);
+    covered(isCarried(original.role, of), `\`stable ${of}\` reads a log`);
     agree(of, copy, [], original.read({ kind: 'stable', relation: of, delayMs: 0 }));
   }
 }
@@ -74,7 +82,7 @@ export function droppedInputsAreAbsorbed(
       kind === 'input' &&
         relationNamed(staying.role, fresh) !== undefined &&
         relationNamed(original.role, fresh) === undefined &&
-        clausesOf(staying.role, 'next', fresh).length === 0 &&
+        !isCarried(staying.role, fresh) &&
         sameTypes(staying.columns(fresh), staying.columns(of)),
       `\`${fresh}\` is not a generated filter of \`${of}\``,
     );
@@ -101,10 +109,7 @@ export function droppedInputsAreAbsorbed(
     proof.claim({
       lemma: 'rounds',
       title: `a message on \`${of}\` starts no round only if it derives nothing new`,
-      goal: and([
-        all(staying.sorts(of), (fact) => implies(passed(fact), arrived(fact))),
-        ...absorbed,
-      ]),
+      goal: and([isSubset(staying.sorts(of), passed, arrived), ...absorbed]),
     });
   }
 }
@@ -114,7 +119,6 @@ export function waitsForFirstRound(layout: Layout, barrier: BarrierNames, member
   const { after, proof } = layout.step;
   const { moved } = layout.cut;
   demand(moved.initial.length === 0, `the initial facts of \`${moved.name}\` have no key`);
-  const isCarried = (name: string): boolean => clausesOf(moved, 'next', name).length > 0;
   const inputs = [
     barrier.process.started,
     ...[...barrier.payloads, ...barrier.gates].map(({ now }) => now),
@@ -125,11 +129,9 @@ export function waitsForFirstRound(layout: Layout, barrier: BarrierNames, member
     !member.isControl('moved', name) &&
     name !== counter?.number;
   const held = (name: string): FactSet =>
-    relationNamed(moved, name)?.durable === true && isCarried(name)
-      ? arbitrary(`on disk ${name}`)
-      : nothing;
+    isDurable(moved, name) && isCarried(moved, name) ? arbitrary(`on disk ${name}`) : nothing;
   const tick = new Tick(after, moved, ({ kind, relation }) => {
-    covered(kind !== 'stable' || isCarried(relation), `\`stable ${relation}\` reads a log`);
+    covered(kind !== 'stable' || isCarried(moved, relation), `\`stable ${relation}\` reads a log`);
     if (isCompared(relation)) return held(relation);
     return inputs.includes(relation) ? nothing : arbitrary(`generated ${relation}`);
   });
@@ -145,7 +147,7 @@ export function waitsForFirstRound(layout: Layout, barrier: BarrierNames, member
     return all(headSorts(tick, clause), (fact) => implies(mayDerive(derivation, fact), old(fact)));
   });
   const keepsDisk = moved.relations
-    .filter(({ name, durable }) => durable && isCarried(name))
+    .filter(({ name, durable }) => durable && isCarried(moved, name))
     .map(({ name }) =>
       all(tick.sorts(name), (fact) =>
         implies(held(name)(fact), union(tick.derivations('next', name))(fact)),

@@ -8,12 +8,21 @@ import * as smt from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
 import { subsetLemma } from '../execution.ts';
-import { all, type Fact, type FactSet, some } from '../logic.ts';
+import {
+  all,
+  allIntegers,
+  type Fact,
+  type FactSet,
+  isSubset,
+  some,
+  someInteger,
+} from '../logic.ts';
 import { isInOnePlace } from './barrier-invariants.ts';
 import type { Bound, Hints } from './induction.ts';
 import { credit, isPartition, type Member, type Statement, sortsIn } from './member.ts';
+import type { SendOrder } from './network.ts';
 import { ONLY, type State, variableFor } from './state.ts';
-import { forBatches, type Stream, streamVariable } from './stream.ts';
+import { type Acknowledgements, forBatches, type Stream, streamVariable } from './stream.ts';
 
 const { and, equal, equalAll, implies, less, or } = smt;
 
@@ -25,37 +34,26 @@ export function streamHints(member: Member, stream: Stream): Hints {
       equalAll(keyOf(first), keyOf(second)),
       less(at(first, keySorts.length), at(second, keySorts.length)),
     ]);
+  const senderOf = (header: Fact): Term => stream.ownerOf(keyOf(header));
+  const orders: SendOrder[] = [{ channel: stream.batch, side: stream.sender, senderOf, precedes }];
+  if (acknowledgements !== null) {
+    const channel = acknowledgements.taken;
+    orders.push({ channel, side: stream.receiver, senderOf: () => ONLY, precedes });
+  }
   return {
-    orders: [
-      {
-        channel: stream.batch,
-        side: stream.sender,
-        senderOf: (header) => stream.ownerOf(keyOf(header)),
-        precedes,
-      },
-      ...(acknowledgements === null
-        ? []
-        : [
-            {
-              channel: acknowledgements.taken,
-              side: stream.receiver,
-              senderOf: () => ONLY,
-              precedes,
-            },
-          ]),
-    ],
+    orders,
     name: 'the batch stream',
     bounds: (state) => bounds(member, stream, state),
     invariants: (state) => invariants(member, stream, state),
-    lemmas: (transition) =>
-      (transition.side === stream.receiver ? stream.crossings : []).map(
-        ({ receivedCount, applied }, index) => {
-          const sorts = transition.sorts(applied);
-          const whole = transition.before.counted(streamVariable.content(index), sorts);
-          const arrived = transition.counted(receivedCount, sorts);
-          return subsetLemma([...stream.keySorts, intSort], arrived, whole);
-        },
-      ),
+    lemmas: (transition) => {
+      if (transition.side !== stream.receiver) return [];
+      return stream.crossings.map(({ receivedCount, applied }, index) => {
+        const sorts = transition.sorts(applied);
+        const whole = transition.before.counted(streamVariable.content(index), sorts);
+        const arrived = transition.counted(receivedCount, sorts);
+        return subsetLemma([...keySorts, intSort], arrived, whole);
+      });
+    },
     unsettled: () => [],
   };
 }
@@ -124,15 +122,25 @@ function bounds(member: Member, stream: Stream, state: State): readonly Bound[] 
 }
 
 function invariants(member: Member, stream: Stream, state: State): readonly Statement[] {
-  const { crossings, keySorts, sender, receiver, acknowledgements, ownerOf } = stream;
+  const { acknowledgements } = stream;
+  const ofSender =
+    acknowledgements === null
+      ? numberingInvariants(stream, state)
+      : acknowledgementInvariants(stream, acknowledgements, state);
+  return [...queueInvariants(member, stream, state), ...ofSender];
+}
+
+/** Relates the queues of the specification to the messages in flight and the receiver's buffers. */
+function queueInvariants(member: Member, stream: Stream, state: State): readonly Statement[] {
+  const { crossings, keySorts, receiver } = stream;
   const batchSorts = [...keySorts, intSort];
-  const isQueued = (batch: Fact): Formula => state.holds(streamVariable.queued, ...batch);
+  const isQueued = state.set(streamVariable.queued);
   const sizes = (batch: Fact): Fact =>
     crossings.map((_, index) => state.sizes(streamVariable.content(index))(batch));
+  const hasFacts: FactSet = (batch) => or(sizes(batch).map((size) => less(smt.integer(0), size)));
   const header = (batch: Fact): Fact => [...batch, ...sizes(batch)];
-  const isInFlight = (batch: Fact): Formula => state.inFlight(stream.batch, ...header(batch));
-  const isStored = (batch: Fact): Formula =>
-    state.keeps(receiver, ONLY, stream.size, ...header(batch));
+  const isInFlight: FactSet = (batch) => state.inFlight(stream.batch, ...header(batch));
+  const isStored: FactSet = (batch) => state.keeps(receiver, ONLY, stream.size, ...header(batch));
   const valueSorts = (applied: string) => sortsIn(member, receiver, applied);
   const lacksFacts = (batch: Fact): Formula =>
     or(
@@ -140,110 +148,99 @@ function invariants(member: Member, stream: Stream, state: State): readonly Stat
         some(valueSorts(applied), (fact) => state.inFlight(sent, ...batch, ...fact)),
       ),
     );
-
   const hasMessageComing = (key: Fact, number: Term): Formula => {
-    const earlierLacksFacts = some([intSort], ([other = ONLY]) =>
+    const earlierLacksFacts = someInteger((other) =>
       and([smt.atMost(other, number), lacksFacts([...key, other])]),
     );
     return or([state.inFlight(stream.wakeUp), earlierLacksFacts]);
   };
-
-  const statements: (readonly [string, Formula])[] = [
-    [
-      'the header of a queued batch is in flight or has arrived',
-      all(batchSorts, (batch) => isInOnePlace(isQueued(batch), isInFlight(batch), isStored(batch))),
-    ],
-    [
-      'a queued batch is not empty',
-      all(batchSorts, (batch) =>
-        implies(isQueued(batch), or(sizes(batch).map((size) => less(ONLY, size)))),
+  return [
+    {
+      text: 'the header of a queued batch is in flight or has arrived',
+      formula: all(batchSorts, (batch) =>
+        isInOnePlace(isQueued(batch), isInFlight(batch), isStored(batch)),
       ),
-    ],
-    [
-      'headers arrive in the order of their numbers',
-      forBatches(stream, (key, one, other) =>
+    },
+    { text: 'a queued batch is not empty', formula: isSubset(batchSorts, isQueued, hasFacts) },
+    {
+      text: 'headers arrive in the order of their numbers',
+      formula: forBatches(stream, (key, one, other) =>
         implies(and([isStored([...key, one]), isInFlight([...key, other])]), less(one, other)),
       ),
-    ],
-    ...crossings.map(({ sent, received, applied }, index): readonly [string, Formula] => [
-      `each fact of a queued batch is in flight on \`${sent}\` or has arrived`,
-      all([...batchSorts, ...valueSorts(applied)], (fact) =>
-        isInOnePlace(
-          and([
-            isQueued(fact.slice(0, batchSorts.length)),
-            state.holds(streamVariable.content(index), ...fact),
-          ]),
-          state.inFlight(sent, ...fact),
-          state.keeps(receiver, ONLY, received, ...fact),
-        ),
+    },
+    ...crossings.map(({ sent, received, applied }, index) => ({
+      text: `each fact of a queued batch is in flight on \`${sent}\` or has arrived`,
+      formula: all([...batchSorts, ...valueSorts(applied)], (fact) => {
+        const batch = fact.slice(0, batchSorts.length);
+        const isDue = and([isQueued(batch), state.holds(streamVariable.content(index), ...fact)]);
+        const isSent = state.inFlight(sent, ...fact);
+        const isBuffered = state.keeps(receiver, ONLY, received, ...fact);
+        return isInOnePlace(isDue, isSent, isBuffered);
+      }),
+    })),
+    {
+      text: 'the receiver has a message coming while a batch waits',
+      formula: all(keySorts, (key) =>
+        allIntegers((number) => implies(isStored([...key, number]), hasMessageComing(key, number))),
       ),
-    ]),
-    [
-      'the receiver has a message coming while a batch waits',
-      all(keySorts, (key) =>
-        all([intSort], ([number = ONLY]) =>
-          implies(isStored([...key, number]), hasMessageComing(key, number)),
-        ),
-      ),
-    ],
+    },
   ];
-  if (acknowledgements === null) {
-    const isLast = (batch: Fact): Formula => state.keeps(sender, ONLY, stream.last, ...batch);
-    statements.push([
-      'the sender keeps the highest batch number',
-      forBatches(stream, (key, one, other) =>
-        and([
-          implies(
-            isQueued([...key, one]),
-            some([intSort], (last) => isLast([...key, ...last])),
-          ),
-          implies(
-            isLast([...key, other]),
-            and([
-              implies(isQueued([...key, one]), smt.atMost(one, other)),
-              implies(isLast([...key, one]), equal(one, other)),
-            ]),
-          ),
-        ]),
-      ),
+}
+
+/** Without acknowledgements, the sender numbers a batch after the last one that it has sent. */
+function numberingInvariants(stream: Stream, state: State): readonly Statement[] {
+  const formula = forBatches(stream, (key, one, other) => {
+    const isLast = (number: Term) => state.keeps(stream.sender, ONLY, stream.last, ...key, number);
+    const isQueued = (number: Term) => state.holds(streamVariable.queued, ...key, number);
+    const hasLast = implies(isQueued(one), someInteger(isLast));
+    const otherIsLast = isLast(other);
+    const isHighest = implies(isQueued(one), smt.atMost(one, other));
+    const isUnique = implies(isLast(one), equal(one, other));
+    return and([hasLast, implies(otherIsLast, and([isHighest, isUnique]))]);
+  });
+  return [{ text: 'the sender keeps the highest batch number', formula }];
+}
+
+/** With acknowledgements, a batch stays open at the sender until its acknowledgement arrives. */
+function acknowledgementInvariants(
+  stream: Stream,
+  { open, done, taken }: Acknowledgements,
+  state: State,
+): readonly Statement[] {
+  const { keySorts, sender, receiver, ownerOf } = stream;
+  const isQueued = state.set(streamVariable.queued);
+  const isDone: FactSet = (batch) => state.keeps(receiver, ONLY, done, ...batch);
+  const isAcknowledged: FactSet = (batch) => state.inFlight(taken, ...batch);
+  const isOpen: FactSet = (batch) =>
+    state.keeps(sender, ownerOf(batch.slice(0, -1)), open, ...batch);
+  const willAcknowledge = (): Formula =>
+    and([state.inFlight(stream.wakeUp), state.holds(credit(taken), ONLY)]);
+  const tracksOpenBatches = all([...keySorts, intSort], (batch) =>
+    and([
+      smt.iff(isOpen(batch), or([isAcknowledged(batch), isDone(batch), isQueued(batch)])),
+      implies(state.holds(streamVariable.awaited, ...batch), isOpen(batch)),
+      implies(state.holds(streamVariable.applied, ONLY, ...batch), isDone(batch)),
+      implies(isDone(batch), willAcknowledge()),
+    ]),
+  );
+  const isInOrder = forBatches(stream, (key, one, other) => {
+    const first = [...key, one];
+    const second = [...key, other];
+    return and([
+      implies(and([isAcknowledged(first), isDone(second)]), less(one, other)),
+      implies(and([isAcknowledged(first), isQueued(second)]), less(one, other)),
+      implies(and([isDone(first), isQueued(second)]), less(one, other)),
+      implies(and([isDone(first), isDone(second)]), equal(one, other)),
     ]);
-  } else {
-    const { open, done, taken } = acknowledgements;
-    const isDone = (batch: Fact): Formula => state.keeps(receiver, ONLY, done, ...batch);
-    const isAcknowledged = (batch: Fact): Formula => state.inFlight(taken, ...batch);
-    const isOpen = (batch: Fact): Formula =>
-      state.keeps(sender, ownerOf(batch.slice(0, -1)), open, ...batch);
-    statements.push(
-      [
-        'an open batch is queued or done, or its acknowledgement is in flight',
-        all(batchSorts, (batch) =>
-          and([
-            smt.iff(isOpen(batch), or([isAcknowledged(batch), isDone(batch), isQueued(batch)])),
-            implies(state.holds(streamVariable.awaited, ...batch), isOpen(batch)),
-            implies(state.holds(streamVariable.applied, ONLY, ...batch), isDone(batch)),
-            implies(
-              isDone(batch),
-              and([state.inFlight(stream.wakeUp), state.holds(credit(taken), ONLY)]),
-            ),
-          ]),
-        ),
-      ],
-      [
-        'batches are applied and acknowledged in the order of their numbers',
-        forBatches(stream, (key, one, other) => {
-          const [first, second] = [
-            [...key, one],
-            [...key, other],
-          ];
-          return and([
-            implies(and([isAcknowledged(first), isDone(second)]), less(one, other)),
-            implies(and([isAcknowledged(first), isQueued(second)]), less(one, other)),
-            implies(and([isDone(first), isQueued(second)]), less(one, other)),
-            implies(and([isDone(first), isDone(second)]), equal(one, other)),
-          ]);
-        }),
-      ],
-    );
-  }
-  return statements.map(([text, formula]) => ({ text, formula }));
+  });
+  return [
+    {
+      text: 'an open batch is queued or done, or its acknowledgement is in flight',
+      formula: tracksOpenBatches,
+    },
+    {
+      text: 'batches are applied and acknowledged in the order of their numbers',
+      formula: isInOrder,
+    },
+  ];
 }

@@ -8,7 +8,8 @@ import { at } from '../../../base/assert.ts';
 import * as smt from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
-import { all, type Fact, type FactSet, some } from '../logic.ts';
+import type { CountedSet } from '../execution.ts';
+import { all, type Fact, type FactSet, isSameSet, isSubset, some, someInteger } from '../logic.ts';
 import { partitionOf } from '../product.ts';
 import type { StreamNames } from '../witness.ts';
 import {
@@ -24,7 +25,9 @@ import {
 } from './member.ts';
 import { ONLY, type Side, type State } from './state.ts';
 
-const { and, iff, implies, not, or } = smt;
+const { and, atMost, equal, iff, implies, less, not, or } = smt;
+
+export type Acknowledgements = NonNullable<StreamNames['acknowledgements']>;
 
 /** The variables of the specification. A batch is identified by its key and its number. */
 export const streamVariable = {
@@ -101,27 +104,31 @@ export function forBatches(
 }
 
 function senderEffect(transition: Transition, stream: Stream, mayHaveDelta: Formula): Effect {
-  const { before, partition } = transition;
-  const { keySorts, crossings, acknowledgements } = stream;
-  const { queued, awaited } = streamVariable;
+  const { acknowledgements } = stream;
   const opens = transition.run.facts(stream.opens);
-  const valueSorts = (delta: string) => transition.sorts(delta).slice(keySorts.length);
-  const hasDelta: FactSet = (key) =>
-    or(
-      crossings.map(({ delta }) =>
-        some(valueSorts(delta), (fact) => transition.holds(delta, ...key, ...fact)),
-      ),
-    );
-  const contents = crossings.map(({ delta, size }, index): Effect => {
-    const counted = transition.counted(size, valueSorts(delta));
-    const ofBatch = {
-      ...counted,
-      holds: (batch: Fact, fact: Fact) => counted.holds(batch.slice(0, -1), fact),
-      size: (batch: Fact) => counted.size(batch.slice(0, -1)),
+  return together([
+    ...recordsContents(transition, stream, opens),
+    appendsBatches(transition, stream, opens, mayHaveDelta),
+    acknowledgements === null ? {} : holdsOutputsBack(transition, stream, opens, acknowledgements),
+  ]);
+}
+
+/** The facts of each crossing become the content of the batch that `opens` for their key. */
+function recordsContents(
+  transition: Transition,
+  { keySorts, crossings }: Stream,
+  opens: FactSet,
+): readonly Effect[] {
+  return crossings.map(({ delta, size }, index) => {
+    const ofKey = transition.counted(size, transition.sorts(delta).slice(keySorts.length));
+    const ofBatch: CountedSet = {
+      sorts: ofKey.sorts,
+      holds: (batch, fact) => ofKey.holds(batch.slice(0, -1), fact),
+      size: (batch) => ofKey.size(batch.slice(0, -1)),
     };
     const formula = all(keySorts, (key) =>
-      all(counted.sorts, (fact) =>
-        iff(counted.holds(key, fact), transition.holds(delta, ...key, ...fact)),
+      all(ofKey.sorts, (fact) =>
+        iff(ofKey.holds(key, fact), transition.holds(delta, ...key, ...fact)),
       ),
     );
     return {
@@ -129,89 +136,90 @@ function senderEffect(transition: Transition, stream: Stream, mayHaveDelta: Form
       requirements: [{ text: `\`${size}\` counts \`${delta}\``, formula }],
     };
   });
-  const appends: Effect = {
-    sets: [[queued, (batch) => or([before.holds(queued, ...batch), opens(batch)])]],
-    permits: [stream.batch, ...crossings.map(({ sent }) => sent)].map((name) => [
-      name,
-      transition.any(stream.opens),
-    ]),
+}
+
+/** Each key that has facts for the receiver gets one new batch at the end of its queue. */
+function appendsBatches(
+  transition: Transition,
+  stream: Stream,
+  opens: FactSet,
+  mayHaveDelta: Formula,
+): Effect {
+  const { before, partition } = transition;
+  const { keySorts, crossings } = stream;
+  const wasQueued = before.set(streamVariable.queued);
+  const valueSorts = (delta: string) => transition.sorts(delta).slice(keySorts.length);
+  const hasFacts = (delta: string, key: Fact): Formula =>
+    some(valueSorts(delta), (fact) => transition.holds(delta, ...key, ...fact));
+  const hasDelta: FactSet = (key) => or(crossings.map(({ delta }) => hasFacts(delta, key)));
+  const mayDerive: FactSet = (key) => and([equal(stream.ownerOf(key), partition), mayHaveDelta]);
+  const opensBatch: FactSet = (key) => someInteger((number) => opens([...key, number]));
+  const isNewest = (key: Fact, number: Term, other: Term): Formula => {
+    const isOnlyNew = implies(opens([...key, other]), equal(other, number));
+    const followsQueue = implies(wasQueued([...key, other]), less(other, number));
+    return implies(opens([...key, number]), and([isOnlyNew, followsQueue]));
+  };
+  const channels = [stream.batch, ...crossings.map(({ sent }) => sent)];
+  return {
+    sets: [[streamVariable.queued, (batch) => or([wasQueued(batch), opens(batch)])]],
+    permits: channels.map((name) => [name, transition.any(stream.opens)]),
     established: [
       {
         text: 'a process derives facts for the receiver only for its own keys, and from an input',
-        formula: all(keySorts, (key) =>
-          implies(hasDelta(key), and([smt.equal(stream.ownerOf(key), partition), mayHaveDelta])),
-        ),
+        formula: isSubset(keySorts, hasDelta, mayDerive),
       },
     ],
     requirements: [
       {
         text: 'the facts of a key become one batch, which is the newest of its queue',
-        formula: and([
-          all(keySorts, (key) =>
-            iff(
-              hasDelta(key),
-              some([intSort], (number) => opens([...key, ...number])),
-            ),
-          ),
-          forBatches(stream, (key, number, other) =>
-            implies(
-              opens([...key, number]),
-              and([
-                implies(opens([...key, other]), smt.equal(other, number)),
-                implies(before.holds(queued, ...key, other), smt.less(other, number)),
-              ]),
-            ),
-          ),
-        ]),
+        formula: and([isSameSet(keySorts, hasDelta, opensBatch), forBatches(stream, isNewest)]),
       },
     ],
   };
-  if (acknowledgements === null) return together([...contents, appends]);
-  const waits = transition.run.facts(acknowledgements.waits);
-  const closed = transition.run.facts(acknowledgements.closed);
-  const isOwn = (key: Fact): Formula => smt.equal(stream.ownerOf(key), partition);
+}
+
+/** The outputs of a key wait until the receiver has finished all batches of that key. */
+function holdsOutputsBack(
+  { before, partition, run }: Transition,
+  stream: Stream,
+  opens: FactSet,
+  acknowledgements: Acknowledgements,
+): Effect {
+  const { queued, applied, awaited } = streamVariable;
+  const waits = run.facts(acknowledgements.waits);
+  const closed = run.facts(acknowledgements.closed);
+  const isOwn = (key: Fact): Formula => equal(stream.ownerOf(key), partition);
   const wasUnfinished: FactSet = (batch) =>
-    or([before.holds(queued, ...batch), before.holds(streamVariable.applied, ONLY, ...batch)]);
+    or([before.holds(queued, ...batch), before.holds(applied, ONLY, ...batch)]);
   const isUnfinished: FactSet = (batch) => or([wasUnfinished(batch), opens(batch)]);
-  const holdsBack: Effect = {
-    sets: [
-      [
-        awaited,
-        (batch) => or([waits(batch), and([before.holds(awaited, ...batch), not(closed(batch))])]),
-      ],
-    ],
+  const staysAwaited: FactSet = (batch) =>
+    and([before.holds(awaited, ...batch), not(closed(batch))]);
+  const waitsForNewest = forBatches(stream, (key, number, other) => {
+    const waitsForSome = someInteger((last) => waits([...key, last]));
+    const isOnlyAwaited = implies(waits([...key, other]), equal(other, number));
+    const isNewest = implies(isUnfinished([...key, other]), atMost(other, number));
+    return and([
+      implies(and([isOwn(key), isUnfinished([...key, other])]), waitsForSome),
+      implies(waits([...key, number]), and([isOwn(key), isOnlyAwaited, isNewest])),
+    ]);
+  });
+  const closesOnlyFinished = forBatches(stream, (key, number, other) => {
+    const precedesUnfinished = implies(wasUnfinished([...key, other]), less(number, other));
+    return implies(closed([...key, number]), and([isOwn(key), precedesUnfinished]));
+  });
+  return {
+    sets: [[awaited, (batch) => or([waits(batch), staysAwaited(batch)])]],
     requirements: [
       {
         text: 'outputs wait for one batch, which is no older than any batch of their queue',
-        formula: forBatches(stream, (key, number, other) =>
-          and([
-            implies(
-              and([isOwn(key), isUnfinished([...key, other])]),
-              some([intSort], (last) => waits([...key, ...last])),
-            ),
-            implies(
-              waits([...key, number]),
-              and([
-                isOwn(key),
-                implies(waits([...key, other]), smt.equal(other, number)),
-                implies(isUnfinished([...key, other]), smt.atMost(other, number)),
-              ]),
-            ),
-          ]),
-        ),
+        formula: waitsForNewest,
       },
       {
         text: 'outputs are released only after their batch has been applied and has settled',
-        formula: forBatches(stream, (key, number, other) =>
-          implies(
-            closed([...key, number]),
-            and([isOwn(key), implies(wasUnfinished([...key, other]), smt.less(number, other))]),
-          ),
-        ),
+        formula: closesOnlyFinished,
       },
     ],
   };
-  return together([...contents, appends, holdsBack]);
 }
 
 function receiverEffect(transition: Transition, stream: Stream): Effect {
@@ -219,32 +227,31 @@ function receiverEffect(transition: Transition, stream: Stream): Effect {
   const { queued } = streamVariable;
   const sorts = [...stream.keySorts, intSort];
   const taking = transition.run.facts(stream.taking);
+  const takesOldest = (key: Fact, number: Term, other: Term): Formula => {
+    const batch = [...key, number];
+    const isOldest = implies(before.holds(queued, ...key, other), atMost(number, other));
+    const isOnlyTaken = isSubset(sorts, taking, (each) => smt.equalAll(each, batch));
+    return implies(
+      taking(batch),
+      and([hasInput, before.holds(queued, ...batch), isOldest, isOnlyTaken]),
+    );
+  };
+  const isInTakenBatch = (content: string, fact: Fact): Formula =>
+    some(sorts, (batch) => and([taking(batch), before.holds(content, ...batch, ...fact)]));
   const applies: Effect = {
     sets: [[queued, (batch) => and([before.holds(queued, ...batch), not(taking(batch))])]],
     permits: [[stream.wakeUp, transition.any(stream.taking)]],
     requirements: [
       {
         text: 'at most one batch is applied, and it is the oldest of its queue',
-        formula: forBatches(stream, (key, number, other) =>
-          implies(
-            taking([...key, number]),
-            and([
-              hasInput,
-              before.holds(queued, ...key, number),
-              implies(before.holds(queued, ...key, other), smt.atMost(number, other)),
-              all(sorts, (batch) => implies(taking(batch), smt.equalAll(batch, [...key, number]))),
-            ]),
-          ),
-        ),
+        formula: forBatches(stream, takesOldest),
       },
       ...stream.crossings.map(({ applied }, index) => ({
         text: `\`${applied}\` holds exactly the facts of the batch that is applied`,
         formula: all(transition.sorts(applied), (fact) =>
           iff(
             transition.holds(applied, ...fact),
-            some(sorts, (batch) =>
-              and([taking(batch), before.holds(streamVariable.content(index), ...batch, ...fact)]),
-            ),
+            isInTakenBatch(streamVariable.content(index), fact),
           ),
         ),
       })),

@@ -9,12 +9,20 @@ import * as smt from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
 import { intSort } from '../../smt/sort.ts';
 import { type Aggregation, messageSorts } from '../clause.ts';
-import { PARTITION } from '../compare.ts';
+import { OTHER_PARTITION, PARTITION } from '../compare.ts';
 import { Execution, nothing, operatorOf } from '../execution.ts';
-import { all, arbitrary, type Fact, type FactSet, some } from '../logic.ts';
+import { all, arbitrary, type Fact, type FactSet, isSameSet, some, someInteger } from '../logic.ts';
 import { NO_PARTITION } from '../product.ts';
 import { covered, demand } from '../proof.ts';
-import { clausesOf, relationNamed, sentBy, Tick, union } from '../tick.ts';
+import {
+  clausesOf,
+  hasInitialFacts,
+  isCarried,
+  relationNamed,
+  sentBy,
+  Tick,
+  union,
+} from '../tick.ts';
 import type { BarrierNames, CounterNames } from '../witness.ts';
 import type { Layout, Ticks } from './layout.ts';
 import { behavesAs } from './registers.ts';
@@ -82,43 +90,52 @@ export function sumsAgree(layout: Layout, barrier: BarrierNames, ticks: Ticks): 
     });
   }
 
-  /** The original's tick with the given number, as the coordinator has recorded it. */
-  const recorded = (number: Term, gathering?: Sum): Tick =>
-    new Tick(original.program, original.role, ({ kind, relation }): FactSet => {
-      if (kind === 'atom' && relation === gathering?.gathers) {
-        const received = staying.facts(gathering.received);
-        return (fact) => some([intSort], (partition) => received([...partition, number, ...fact]));
-      }
-      const total = sums.find(({ of }) => of === relation && kind === 'atom')?.total;
-      const copy =
-        total ??
-        snapshots.find(
-          ({ of, isStable }) => of === relation && kind === (isStable ? 'stable' : 'atom'),
-        )?.copy;
-      demand(
-        copy !== undefined && kind !== 'expired',
-        `\`${relation}\` is read together with a sum, but not recorded`,
-      );
-      return (fact) => staying.facts(copy)([number, ...fact]);
-    });
-  const gathered = sums.flatMap((sum) =>
-    sum.gathers === undefined
-      ? []
-      : aggregatesGathered(layout, ticks, sum, ends, (number) => recorded(number, sum)),
-  );
-  const reading = ({ clauses }: Tick['role'], names: readonly string[]) =>
-    clauses.filter(
-      (clause) =>
-        clause.kind === 'send' && namesReadBy(clause).some((name) => names.includes(name)),
+  const gathered = sums
+    .filter(({ gathers }) => gathers !== undefined)
+    .map((sum) =>
+      aggregatesGathered(layout, ticks, sum, ends, (number) =>
+        recordedTick(barrier, ticks, number, sum),
+      ),
     );
-  const originals = reading(
-    original.role,
-    sums.map(({ of }) => of),
-  );
-  const images = reading(
-    staying.role,
-    sums.map(({ total }) => total),
-  );
+  return [...sumMessagesAgree(barrier, ticks, ends), ...gathered];
+}
+
+/**
+ * Returns the original's tick with the given number, as the coordinator has recorded it. The
+ * relation that `gathering` gathers holds the facts of all partitions.
+ */
+function recordedTick(
+  { sums, snapshots }: BarrierNames,
+  { original, staying }: Ticks,
+  number: Term,
+  gathering?: Sum,
+): Tick {
+  return new Tick(original.program, original.role, ({ kind, relation }): FactSet => {
+    if (kind === 'atom' && relation === gathering?.gathers) {
+      const received = staying.facts(gathering.received);
+      return (fact) => someInteger((partition) => received([partition, number, ...fact]));
+    }
+    const sum = sums.find(({ of }) => of === relation && kind === 'atom');
+    const snapshot = snapshots.find(
+      ({ of, isStable }) => of === relation && kind === (isStable ? 'stable' : 'atom'),
+    );
+    const copy = sum?.total ?? snapshot?.copy;
+    demand(
+      copy !== undefined && kind !== 'expired',
+      `\`${relation}\` is read together with a sum, but not recorded`,
+    );
+    return (fact) => staying.facts(copy)([number, ...fact]);
+  });
+}
+
+/** Compares the sending clauses that read sums with their counterparts, and returns them all. */
+function sumMessagesAgree(barrier: BarrierNames, ticks: Ticks, ends: Formula): readonly Clause[] {
+  const { sums } = barrier;
+  const { proof, original, staying } = ticks;
+  const sendersReading = ({ role }: Tick, isSum: (name: string) => boolean) =>
+    role.clauses.filter((clause) => clause.kind === 'send' && namesReadBy(clause).some(isSum));
+  const originals = sendersReading(original, (name) => sums.some(({ of }) => of === name));
+  const images = sendersReading(staying, (name) => sums.some(({ total }) => total === name));
   for (const { body, head } of originals) {
     const needsSum = body.some(
       (each) =>
@@ -128,14 +145,12 @@ export function sumsAgree(layout: Layout, barrier: BarrierNames, ticks: Ticks): 
     demand(needsSum, `\`${head.relation}\` may be sent in a tick without sums`);
   }
   const inSomeTick = (holds: (tick: Tick) => Formula): Formula =>
-    some([intSort], (number) => holds(recorded(at(number, 0))));
+    someInteger((number) => holds(recordedTick(barrier, ticks, number)));
   for (const name of sentBy([{ ...original.role, clauses: [...originals, ...images] }])) {
-    const sends = (tick: Tick, clauses: readonly Clause[]): FactSet =>
-      union(
-        clauses
-          .filter(({ head }) => head.relation === name)
-          .map((clause) => tick.derivation(clause)),
-      );
+    const sends = (tick: Tick, clauses: readonly Clause[]): FactSet => {
+      const senders = clauses.filter(({ head }) => head.relation === name);
+      return union(senders.map((clause) => tick.derivation(clause)));
+    };
     proof.claim({
       lemma: 'messages',
       title: `the same \`${name}\` messages are sent for the sums of a round`,
@@ -155,7 +170,7 @@ export function sumsAgree(layout: Layout, barrier: BarrierNames, ticks: Ticks): 
       and([ends, inSomeTick((tick) => or(tick.faults(originals)))]),
     ),
   });
-  return [...originals, ...images, ...gathered];
+  return [...originals, ...images];
 }
 
 /** Shows that a process numbers the ticks in which a trigger holds, from 0. */
@@ -181,12 +196,11 @@ function aggregateOf(
   const [only, ...others] = tick.derivations('now', name);
   const { role } = tick;
   demand(
-    only?.kind === 'aggregate' && others.length === 0 && clausesOf(role, 'next', name).length === 0,
+    only?.kind === 'aggregate' && others.length === 0 && !isCarried(role, name),
     `\`${name}\` is not defined by one aggregate`,
   );
-  const isInitial = role.initial.some(({ relation }) => relation === name);
   covered(
-    !isInitial && relationNamed(role, name)?.durable === false,
+    !hasInitialFacts(role, name) && relationNamed(role, name)?.durable === false,
     `the sum \`${name}\` is stored`,
   );
   return { ...only.aggregation, operator: operatorOf(only.clause), clause: only.clause };
@@ -201,7 +215,8 @@ function sharesAddUp(ticks: Ticks, { of, trigger, total, received }: Sum, ends: 
   const { operator, groupColumns, inputs } = whole;
   const sorts = original.sorts(of);
   const isCount = operator === 'count';
-  const [values, fallback] = [at(inputs, 0), inputs[1]];
+  const values = at(inputs, 0);
+  const fallback = inputs[1];
   covered(
     sorts.length === groupColumns.length + 1 &&
       (isCount || (['min', 'max'].includes(operator) && fallback === undefined)),
@@ -215,20 +230,18 @@ function sharesAddUp(ticks: Ticks, { of, trigger, total, received }: Sum, ends: 
     `\`${total}\` does not combine the shares of \`${of}\``,
   );
   const groupSorts = groupColumns.map((column) => at(sorts, column));
-  const other = smt.variable('another partition', intSort);
-  const isIn = (partition: Term): Aggregation['inputs'][number]['holds'] =>
-    at(shareAt(partition).inputs, 0).holds;
   const isDivided = (group: Fact, value: Fact): Formula => {
-    const isInShare = (partition: Term): Formula => isIn(partition)(group, value);
+    const isInShare = (partition: Term): Formula =>
+      at(shareAt(partition).inputs, 0).holds(group, value);
     const isInWhole = values.holds(group, value);
-    const isInSomeShare = some([intSort], (partition) => isInShare(at(partition, 0)));
+    const isInSomeShare = someInteger(isInShare);
     return and([
       iff(isInWhole, isInSomeShare),
       // There may be no partition without facts.
       implies(isInShare(NO_PARTITION), isInShare(PARTITION)),
       implies(
-        and([smt.boolean(isCount), isInShare(PARTITION), isInShare(other)]),
-        equal(PARTITION, other),
+        and([smt.boolean(isCount), isInShare(PARTITION), isInShare(OTHER_PARTITION)]),
+        equal(PARTITION, OTHER_PARTITION),
       ),
     ]);
   };
@@ -334,7 +347,7 @@ function aggregatesGathered(
       ),
       implies(
         or(staying.faults([combined.clause])),
-        some([intSort], (number) => or(recorded(at(number, 0)).faults([whole.clause]))),
+        someInteger((number) => or(recorded(number).faults([whole.clause]))),
       ),
     ]),
   });
@@ -364,10 +377,10 @@ function isTransient(layout: Layout, trigger: string): void {
     title: `\`${trigger}\` holds only during a round`,
     goal: not(some(run.tick.sorts(trigger), run.facts(trigger))),
     given: replicated
-      .filter((name) => clausesOf(cut.role, 'next', name).length > 0)
+      .filter((name) => isCarried(cut.role, name))
       .map((name) => ({
         text: `\`${name}\` has settled`,
-        formula: all(run.tick.sorts(name), (fact) => iff(run.next(name)(fact), kept(name)(fact))),
+        formula: isSameSet(run.tick.sorts(name), run.next(name), kept(name)),
       })),
     isSufficient: true,
   });
