@@ -108,11 +108,11 @@ const examples: Examples = {
       program: program({
         again: 'asked(x) :- tick(), open(x), x < 1000',
         flags: 'ordered',
-        front: `relation begun()  begun() :+ put(1000)  persist begun
-  relation due(x: int)  due(1001) :- put(1000), !begun()  due(1003) :+ due(1001)  asked(x) :- due(x)`,
+        front: `relation begun()  begun() :+ begin()  persist begun
+  relation due(x: int)  due(1001) :- begin(), !begun()  due(1003) :+ due(1001)  asked(x) :- due(x)`,
         store:
           'relation had(x: int)  had(x) :+ copy(x)  persist had  late@c(1) :~ copy(1001), had(1003), client(c)',
-        tail: 'channel late(x: int): store -> client',
+        tail: 'channel begin(): client -> front  channel late(x: int): store -> client',
       }),
       role: 'front',
       condition: 'keeps-order',

@@ -39,7 +39,7 @@ const cases: Readonly<Record<string, readonly Case[]>> = {
   ),
   'normalize/share-proxies': [
     ['unwatched', ['put(1001)'], 'violated'],
-    ['keeps-order', ['put(1000)'], 'violated', { firings: 0, levels: 2 }],
+    ['keeps-order', ['begin()'], 'violated', { firings: 0, levels: 2 }],
     ['may-be-lost', ['put(1001)'], 'stalls', { crashes: 1 }],
     ['told-again', ['put(1)'], 'as it was'],
   ],
