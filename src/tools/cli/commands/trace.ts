@@ -130,8 +130,9 @@ function unknownRole(name: string, candidates: readonly string[]): Problems {
 function traceDocument(document: PlanDocument, flags: TraceFlags): object {
   const schema = 'compart/trace@1';
   const all = document.trace.map((step, at) => ({ step: at + 1, ...step }));
-  if (flags.step !== undefined)
-    return { schema, trace: all.filter((each) => `${each.step}` === flags.step) };
+  if (flags.step !== undefined) {
+    return { schema, trace: all.filter((each) => each.step === Number(flags.step)) };
+  }
   if (flags.why !== undefined) {
     const role = document.plan.roles.find((each) => each.name === flags.why);
     return {
