@@ -61,6 +61,23 @@ test('`run --http` and the emitted module reach the same store', async () => {
   expect(readFileSync('d/logs/gateway.log', 'utf8')).not.toContain(token);
 });
 
+test('a client reaches a node at a Unix socket', async () => {
+  const socket = join(freshFolder(), 'server.sock');
+  const peers = { schema: 'compart/peers@1', nodes: { server: { address: socket } } };
+  writeFileSync('peers.json', JSON.stringify(peers));
+  await run('credentials', 'kvs.ir', '--out', 'credentials');
+  const flags = ['--name', 'server', '--peers', 'peers.json', '--folder', 'data'];
+  const node = await start(['node', 'kvs.ir', ...flags], /listening/);
+  const client = await connect(await emitted('kvs.ir'), {
+    peers: 'peers.json',
+    credentials: 'credentials/clients/client',
+  });
+  await client.call('put', { k: 1, v: 'hello' });
+  expect(await client.call('get', { k: 1 })).toEqual({ v: 'hello' });
+  client.close();
+  expect(await node.stop()).toBe(0);
+});
+
 test.each([
   [['--peers', 'none.json'], 'either --credentials or --insecure'],
   [['--peers', 'none.json', '--insecure', '--listen', '80'], '--listen got `80`'],
