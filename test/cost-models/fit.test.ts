@@ -9,6 +9,7 @@ import { readLoads, readPublished } from '../../bench/cost-model/published.ts';
 import { costRange, gainRange } from '../../bench/cost-model/ranges.ts';
 import { publishedModel } from '../../cost-models/index.ts';
 import { mapWork, NO_WORK, type Work, workTerms } from '../../src/optimizer/extract/cost-model.ts';
+import { soak } from '../support/tiers.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const loads = readLoads(root);
@@ -58,7 +59,7 @@ test('the stored loads match the published plans', () => {
   }
 });
 
-test('the fit recovers throughputs that were generated from known costs', () => {
+test('the fit recovers throughputs that were generated from known costs', soak, () => {
   const truth = mapWork((term) => ({ wake: 4, send: 0.5, fact: 0.25, held: 6 })[String(term)] ?? 0);
   const plans = loads.map((plan): PlanLoad => {
     const times = plan.roles.map(({ work }) =>

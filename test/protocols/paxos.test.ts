@@ -98,7 +98,7 @@ test('with f = 2 Paxos stays safe and live under crashes and message loss', soak
   }
 });
 
-test('no relation grows with history', () => {
+test('no relation grows with history', soak, () => {
   const run = watch(paxos, { seed: 5, commands: 400, faults: ['loss'] });
   expect(run.stop).toBe('done');
   for (const [relation, size] of run.sizes) {

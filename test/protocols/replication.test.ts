@@ -80,7 +80,7 @@ describe('raft', () => {
     expect(failures(program, stormy(program, seed, faultNames))).toEqual([]);
   });
 
-  test('no relation grows with the number of commands', () => {
+  test('no relation grows with the number of commands', soak, () => {
     // The last entries are still in the logs, because compaction waits for a heartbeat.
     const commands = 200;
     const { sizes, stop } = watch(store('raft', { beatMs: 10 }), { seed: 0, commands, clients: 4 });

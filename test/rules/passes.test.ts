@@ -158,7 +158,7 @@ for (const rule of passes) {
     }
   });
 
-  test(`${rule.name} rejects each counterexample by the named condition`, async () => {
+  test(`${rule.name} rejects each counterexample by the named condition`, tier, async () => {
     const given: Record<string, string> = {};
     for (const { program, role, condition } of rule.examples.rejects) {
       expect([...rule.where.map((each) => each.name), CERTIFICATE_CONDITION]).toContain(condition);

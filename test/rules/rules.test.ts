@@ -198,6 +198,9 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
 
 /** The default tier applies these rules in their tests under decouple/ and partition/ instead. */
 const slowToCheck = [
+  'alias',
+  'decouple/monotonic-parts',
+  'partition/dependencies',
   'decouple/journal',
   'decouple/state-machine',
   'decouple/asymmetric',

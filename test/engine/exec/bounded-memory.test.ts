@@ -50,7 +50,7 @@ function peakRecords(program: Program, commands: number): ReadonlyMap<string, nu
   return most;
 }
 
-test('Paxos holds about as many records after ten times as many commands', () => {
+test('Paxos holds about as many records after ten times as many commands', soak, () => {
   const program = paxos((text) => text);
   const few = peakRecords(program, 200);
   const many = peakRecords(program, 2000);

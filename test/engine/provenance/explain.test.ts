@@ -5,6 +5,7 @@ import { causeOf, type Step } from '../../../src/engine/provenance/explanation.t
 import { type FaultName, harshFaultRates } from '../../../src/engine/sim/faults.ts';
 import type { Explanation, SimulateOptions } from '../../../src/index.ts';
 import { shippedSource } from '../../support/protocols.ts';
+import { soak } from '../../support/tiers.ts';
 import { check, checkedOf, valueIn, type Watched, watch } from './support.ts';
 
 /** Runs a server that receives `go(client:0, id)` for one id after the other. Its body is line 2. */
@@ -122,7 +123,7 @@ describe('why', () => {
     expect(requestsOf(answer)).toHaveLength(1);
   });
 
-  test('a deep recursion is cut off at the limit on steps', async () => {
+  test('a deep recursion is cut off at the limit on steps', soak, async () => {
     const { steps } = valueIn(
       (await serve('r(0) :- go(_, 1) r(x + 1) :- r(x), x < 9000')).why('r(9000)'),
     );

@@ -11,6 +11,7 @@ import {
   simulate,
 } from '../../../src/engine/sim/simulate.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
+import { soak } from '../../support/tiers.ts';
 import { programOf } from '../exec/role-runner.ts';
 
 const rates = { ...defaultFaultRates, betweenUs: 20_000, lastsUs: 5_000, eachMax: 6 };
@@ -208,12 +209,16 @@ channel ok(x: int): front -> client ${ok}
   },
 );
 
-test('members restart as a whole, and internal messages of an old incarnation are dropped', () => {
-  expect(brokenIn(apart, [], 2)).toEqual([]);
-  expect(brokenIn(apart, ['restart'], 15)).toEqual(['together']);
-  expect(brokenIn(joint, ['restart'], 15)).toEqual([]);
-  expect(run(joint, ['restart'], 0).figures.restarts).toBeGreaterThan(0);
-});
+test(
+  'members restart as a whole, and internal messages of an old incarnation are dropped',
+  soak,
+  () => {
+    expect(brokenIn(apart, [], 2)).toEqual([]);
+    expect(brokenIn(apart, ['restart'], 15)).toEqual(['together']);
+    expect(brokenIn(joint, ['restart'], 15)).toEqual([]);
+    expect(run(joint, ['restart'], 0).figures.restarts).toBeGreaterThan(0);
+  },
+);
 
 test('the other processes of a member go on after one dies, and all recover together', () => {
   const limits = { ...defaultSimulationOptions.limits, traceMax: 100_000 };

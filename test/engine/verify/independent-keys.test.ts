@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import type { Scope } from '../../../src/engine/verify/model/scope.ts';
 import { keyColumnsOf, splitByKey } from '../../../src/engine/verify/reduction/independent-keys.ts';
 import type { ModelCheckResult } from '../../../src/engine/verify/search/model-check.ts';
+import { soak } from '../../support/tiers.ts';
 import { checkPlan, commandSet, load } from './support.ts';
 
 const protocol = (name: string): string =>
@@ -158,7 +159,7 @@ test('a wrong answer for one key is found', () => {
   }
 });
 
-test('a plan that mixes keys is searched as a whole', () => {
+test('a plan that mixes keys is searched as a whole', soak, () => {
   const mixing = memory('', '', '', 's(k, x), !s(3 - k, _)');
   for (const { verdict, report } of checkEachWay(memory('', '', ''), mixing)) {
     expect(verdict).toBe('stalls');

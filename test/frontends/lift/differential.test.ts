@@ -192,11 +192,11 @@ async function check(source: Case, seeds: readonly number[]): Promise<void> {
   }
 }
 
-const quick = ['Stamped', 'Inventory', 'Likes', 'Aliases'];
+/** These run in `npm test`, and the others in the soak tier. */
+const representative = ['add-wins-set.ts', 'account.ts', 'queue.ts', 'Stamped', 'Likes', 'Aliases'];
 
 for (const source of [...shippedClasses, ...otherClasses]) {
   const title = `${source.name} is ${source.verdict}, and its programs answer as it does`;
-  if (shippedClasses.includes(source) || quick.includes(source.name))
-    test(title, () => check(source, [1]));
+  if (representative.includes(source.name)) test(title, () => check(source, [1]));
   else test(title, soak, () => check(source, [1, 2, 3]));
 }

@@ -12,6 +12,7 @@ import { lawsOf } from '../../../src/proof/prove/lattice-laws.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { programOf } from '../../language/analysis/support.ts';
 import { queriesOf, search } from '../../rules/support/apply-rules.ts';
+import { soak } from '../../support/tiers.ts';
 
 const solver = createSolver();
 afterAll(() => solver.dispose());
@@ -175,7 +176,7 @@ channel told(k: int, x: Top): server -> client
   return [...new Set([...applied, ...declined])];
 }
 
-test('a rule that relies on a lattice checks its laws', async () => {
+test('a rule that relies on a lattice checks its laws', soak, async () => {
   expect(await decouplingResults('lattice Top(a: int, b: int) = max(a, b)')).toContain(
     'Top is commutative',
   );

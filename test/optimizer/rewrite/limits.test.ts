@@ -16,6 +16,7 @@ import {
 import { loadProgram } from '../../../src/language/syntax/load.ts';
 import { type Optimized, optimize } from '../../../src/optimizer/optimize.ts';
 import { type SearchLimits, searchLimits } from '../../../src/optimizer/rewrite/saturate.ts';
+import { soak } from '../../support/tiers.ts';
 
 const source = { name: 'stages.ir', text: syntheticProgram(20) };
 const loaded = loadProgram(source);
@@ -47,7 +48,7 @@ test('a component with too many clauses is left uncut and reported', async () =>
   expect(document.plan.roles.find(({ name }) => name === 'server')?.by).toBe('original');
 });
 
-test('proposals stop at the limit on whole-program work', async () => {
+test('proposals stop at the limit on whole-program work', soak, async () => {
   const { document, saturated } = await optimized({ programWorkMax: 2 * clauses });
   expect(document.search.cutOff['clauses looked at']).toBeGreaterThan(0);
   expect(saturated.applications.size).toBeLessThanOrEqual(2);
@@ -85,10 +86,14 @@ test('a program too large to simulate gets a static load estimate', async () => 
   expect(found.value.roles[0]?.sent[send]).toEqual({ messages: 1, bytes: 16 });
 });
 
-test('a long command is simulated in several time slices, so that it can be interrupted', () => {
-  // Both programs have the same processes and commands, and differ only in messages.
-  expect(timeSlicesOf(syntheticProgram(300))).toBeGreaterThan(timeSlicesOf(syntheticProgram(20)));
-});
+test(
+  'a long command is simulated in several time slices, so that it can be interrupted',
+  soak,
+  () => {
+    // Both programs have the same processes and commands, and differ only in messages.
+    expect(timeSlicesOf(syntheticProgram(300))).toBeGreaterThan(timeSlicesOf(syntheticProgram(20)));
+  },
+);
 
 function timeSlicesOf(text: string): number {
   const stages = loadProgram({ name: 'stages.ir', text });

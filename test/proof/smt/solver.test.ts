@@ -8,6 +8,7 @@ import { obligation } from '../../../src/proof/smt/obligation.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { boolSort, functionSymbol, namedSort } from '../../../src/proof/smt/sort.ts';
 import { describeVerdict } from '../../../src/proof/smt/verdict.ts';
+import { soak } from '../../support/tiers.ts';
 import { anyKeys, contradictory, pigeons, quantified, samePartition, trivial } from './examples.ts';
 
 const solver = createSolver({ rlimit: 200_000, wallMs: 20_000 });
@@ -104,7 +105,7 @@ test('a cached reply is read with the names of the current obligation', async ()
   expect(await solver.check(renamed)).toMatchObject({ core: ['renamed'] });
 });
 
-test('a process exits even if it does not dispose of its solver', () => {
+test('a process exits even if it does not dispose of its solver', soak, () => {
   const program = `
     import { createSolver } from './src/proof/smt/solver.ts';
     import { samePartition } from './test/proof/smt/examples.ts';

@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { soak } from '../../support/tiers.ts';
 import { MemoryCluster, type MemoryClusterOptions } from './support/memory-cluster.ts';
 import { programOf } from './support/values.ts';
 
@@ -126,13 +127,13 @@ describe('admission control', () => {
     for (const { node } of cluster.processes) expect(node.status().inbox).toBeLessThan(2000);
   });
 
-  test('without it, the same overload is a collapse', () => {
+  test('without it, the same overload is a collapse', soak, () => {
     const cluster = loaded(paxosPlan, { clients: 2000, limits: { quotaMin: 16_384 } });
     cluster.run(1000);
     expect(cluster.run(3000) / 3).toBeLessThan(100);
   });
 
-  test('saturated throughput is as high as without it', () => {
+  test('saturated throughput is as high as without it', soak, () => {
     const saturated = (quotaMin: number): number => {
       const cluster = loaded(votingPlan, { clients: 1000, messageMs: 0.03, limits: { quotaMin } });
       cluster.run(500);

@@ -49,7 +49,7 @@ test('voting runs its workload until Ctrl-C, then prints one JSON document', soa
   expect(status).toBe(0);
 });
 
-test('a port in use ends the command with a clear message', async () => {
+test('a port in use ends the command with a clear message', soak, async () => {
   freshFolder();
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

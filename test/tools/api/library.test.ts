@@ -15,6 +15,7 @@ import {
   verify,
   writePlan,
 } from '../../../src/index.ts';
+import { soak } from '../../support/tiers.ts';
 import { freshFolder, run } from '../cli/support.ts';
 
 const text = `role client external
@@ -59,13 +60,13 @@ beforeAll(async () => {
   writeFileSync('plan.json', writePlan(plan));
 });
 
-test('analyze returns the document of analyze --json', async () => {
+test('analyze returns the document of analyze --json', soak, async () => {
   const analysis = await analyze(program);
   expect(analysis.legal.length).toBeGreaterThan(0);
   expect(JSON.parse(JSON.stringify(analysis))).toEqual(await cliJson('analyze', 'store.ir'));
 });
 
-test('prove returns the obligations of a plan that prove --json prints', async () => {
+test('prove returns the obligations of a plan that prove --json prints', soak, async () => {
   const { verdict, obligations, scripts } = unwrap(await prove({ plan }));
   expect(plan.trace.length).toBeGreaterThan(0);
   expect(verdict).toBe('proved');

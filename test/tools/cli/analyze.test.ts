@@ -22,7 +22,7 @@ test(
   },
 );
 
-test('the JSON document lists the same rewrites and why the search stopped', async () => {
+test('the JSON document lists the same rewrites and why the search stopped', soak, async () => {
   freshFolder();
   const { out } = await run('analyze', 'voting.ir', '--json');
   const { legal, declined, applied, search } = JSON.parse(out);

@@ -56,7 +56,7 @@ test('the built command emits a deployment whose bundle needs no packages', () =
   expect(() => built(...emit, '.')).toThrow('Dockerfile exists');
 });
 
-test('the built command runs a plan', () => {
+test('the built command runs a plan', soak, () => {
   const report = JSON.parse(built('run', 'latest', '--load', '4', '--for', '1', '--json'));
   expect(report.measured.load.answered).toBeGreaterThan(0);
 });
@@ -79,9 +79,15 @@ test.each([
   );
 });
 
-test('the package exports the client library', () => {
-  const script = "process.stdout.write(Object.keys(await import('compart/client')).join())";
+test.each(['compart/client', './dist/src/client/index.js'])('%s is the client library', (path) => {
+  const script = `process.stdout.write(Object.keys(await import('${path}')).join())`;
   const argv = ['--input-type=module', '--eval', script];
   const names = execFileSync(process.execPath, argv, { cwd: root, encoding: 'utf8' });
   expect(names).toBe('ClientError,connect,createClient');
+});
+
+test('dist/src/cli/main.js starts the command', () => {
+  const argv = ['dist/src/cli/main.js', 'check', 'voting.ir'];
+  const out = execFileSync(process.execPath, argv, { cwd: root, encoding: 'utf8' });
+  expect(out).toBe(built('check', 'voting.ir'));
 });

@@ -80,7 +80,7 @@ test('100,000 clauses are checked and formatted', soak, async () => {
 });
 
 // Regression test: a table of all roles per role took 4 GB for 4,000 roles.
-test('6,000 roles are checked', async () => {
+test('6,000 roles are checked', soak, async () => {
   const role = (at: number): string => `role r${at} {
   reply${at}@c(id) :~ ask${at}(c, id)
 }

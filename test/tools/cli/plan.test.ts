@@ -80,6 +80,8 @@ test('trace shows each step with its diff and proofs', async () => {
   expect((await run('trace', 'plan.json', '--step', '1')).out).toMatch(
     /^ {2}proof +certified\n.*\(proved,\s+z3-solver/ms,
   );
+  const padded = await run('trace', 'plan.json', '--step', '01', '--json');
+  expect(JSON.parse(padded.out).trace).toMatchObject([{ step: 1 }]);
   expect((await run('trace', 'plan.json', '--step', '99')).status).toBe(2);
   expect((await run('trace', 'plan.json', '--declined')).out).toMatch(/^ {2}why /m);
 });
@@ -266,7 +268,7 @@ test('a plan whose program text was changed is rejected', async () => {
   expect(err).toContain('does not match the hash');
 });
 
-test('an unreachable target exits with 1 and shows the original', async () => {
+test('an unreachable target exits with 1 and shows the original', soak, async () => {
   const { status, out } = await run(
     'voting.ir',
     '--target',
@@ -312,7 +314,7 @@ test('a run that cannot be saved is a warning', soak, async () => {
   expect(err).toContain('warning: the run was not saved: ');
 });
 
-test('a search that reaches its time limit reports that and succeeds', async () => {
+test('a search that reaches its time limit reports that and succeeds', soak, async () => {
   const { status, out } = await run('paxos.ir', '--limit-ms', '1', '--json', '--no-save');
   expect(status).toBe(0);
   expect(JSON.parse(out).search.stop).toBe('time');

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { Explanation } from '../../../src/index.ts';
+import { soak } from '../../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from './support.ts';
 
 test('a reply of Paxos is traced to its request on one screen', async () => {
@@ -12,7 +13,7 @@ test('a reply of Paxos is traced to its request on one screen', async () => {
   expect(out).toMatch(/paxos.ir:\d+ +answer@.* out@.* p2b@.* p2a@.*, 70, [^\n]*\(request\)/s);
 });
 
-test('a reply that nobody asked for is traced through all roles of Paxos', async () => {
+test('a reply that nobody asked for is traced through all roles of Paxos', soak, async () => {
   const { status, out } = await run('sim', 'paxos.ir', '--why-not', 'answer(700, _)');
   expect(status).toBe(0);
   expectOneScreen(out, /^\[missing\] .* cause: no put@proposer/);
@@ -35,7 +36,7 @@ test('a mistaken question gets the opposite answer, and a malformed one a diagno
   });
 });
 
-test('the JSON of a plan gains only the explanation, with lines of both texts', async () => {
+test('the JSON of a plan gains only the explanation, with lines of both texts', soak, async () => {
   freshFolder();
   await run('quota.ir', '--no-save', '--out', 'plan.json');
   const { provenance, ...rest } = JSON.parse(

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
+import { soak } from '../../../support/tiers.ts';
 import { filesOf, marked, tryImport } from './support.ts';
 
 const flow = (middle: string): string =>
@@ -81,7 +82,7 @@ it.each([
 
 const seed = 4;
 
-it(`reports damaged programs without crashing (seed ${seed})`, async () => {
+it(`reports damaged programs without crashing (seed ${seed})`, soak, async () => {
   const prng = Prng.fromSeed(seed);
   for (const source of [...filesOf('tags.rs'), ...filesOf('counter.dfir')]) {
     const tokens = source.text.split(/(?<=\W)|(?=\W)/);

@@ -106,21 +106,25 @@ async function started(): Promise<CommitCluster> {
   return current;
 }
 
-test(`two-phase commit is atomic when processes are killed one or two at a time (seed ${seed})`, async () => {
-  const cluster = await started();
-  for (const name of cluster.names) {
-    cluster.kill(name);
+test(
+  `two-phase commit is atomic when processes are killed one or two at a time (seed ${seed})`,
+  soak,
+  async () => {
+    const cluster = await started();
+    for (const name of cluster.names) {
+      cluster.kill(name);
+      await cluster.progress();
+      await cluster.untilHealthy();
+    }
+    cluster.kill('coordinator:0', 'participant:1');
     await cluster.progress();
     await cluster.untilHealthy();
-  }
-  cluster.kill('coordinator:0', 'participant:1');
-  await cluster.progress();
-  await cluster.untilHealthy();
-  expect(cluster.supervisor.nodes.filter(({ restarts }) => restarts === 0)).toEqual([]);
-  expect(await cluster.finish()).toEqual([]);
-  const { commits, aborts } = cluster.audit.answers;
-  expect(Math.min(commits, aborts)).toBeGreaterThan(0);
-});
+    expect(cluster.supervisor.nodes.filter(({ restarts }) => restarts === 0)).toEqual([]);
+    expect(await cluster.finish()).toEqual([]);
+    const { commits, aborts } = cluster.audit.answers;
+    expect(Math.min(commits, aborts)).toBeGreaterThan(0);
+  },
+);
 
 test(
   `two-phase commit is atomic when all processes are killed at once, three times (seed ${seed})`,
