@@ -80,8 +80,10 @@ export function childrenFirst<P>(
   open(root);
   for (let frame = stack.at(-1); frame !== undefined; frame = stack.at(-1)) {
     const child = frame.subterm.children[frame.next++];
-    if (child === undefined) order.push(stack.pop()?.subterm ?? frame.subterm);
-    else open(child);
+    if (child === undefined) {
+      order.push(frame.subterm);
+      stack.pop();
+    } else open(child);
   }
   return order;
 }

@@ -65,7 +65,9 @@ export class OpIndex {
     let high = this.memberEnds[leader] ?? 0;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((this.#ops[this.#symbols[this.members[middle] ?? 0] ?? 0] ?? 0) < op) low = middle + 1;
+      const node = this.members[middle] ?? 0;
+      const symbol = this.#symbols[node] ?? 0;
+      if ((this.#ops[symbol] ?? 0) < op) low = middle + 1;
       else high = middle;
     }
     return low;

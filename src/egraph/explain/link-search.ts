@@ -5,6 +5,7 @@
  */
 
 import { defined } from '../../base/assert.ts';
+import { groupBy } from '../../base/collections.ts';
 import type { EGraph } from '../egraph.ts';
 import { classId } from '../ids.ts';
 import type { CompiledRule } from '../match/compiled-pattern.ts';
@@ -28,19 +29,15 @@ export class LinkSearch<P> {
   readonly #links: ProofLinks<P>;
   readonly #runners: readonly RuleRunner<P>[];
   /** The indices of the recorded unions, by leader. */
-  readonly #unions = new Map<number, number[]>();
+  readonly #unions: ReadonlyMap<number, readonly number[]>;
   readonly #found = new Map<number, ClassLinks<P>>();
 
   constructor(egraph: EGraph<P>, log: RuleLog<P>, terms: ProofTerms<P>, links: ProofLinks<P>) {
     this.#terms = terms;
     this.#links = links;
     this.#runners = log.rules.map(({ rule }) => new RuleRunner(egraph, rule));
-    for (let union = 0; union < log.unionCount; union++) {
-      const leader = egraph.find(classId(log.unionOf(union)[0]));
-      const unions = this.#unions.get(leader);
-      if (unions === undefined) this.#unions.set(leader, [union]);
-      else unions.push(union);
-    }
+    const unions = Array.from({ length: log.unionCount }, (_, union) => union);
+    this.#unions = groupBy(unions, (union) => egraph.find(classId(log.unionOf(union)[0])));
   }
 
   /** Returns the cached proof graph of a leader's e-class. */

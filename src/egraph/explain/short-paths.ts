@@ -7,6 +7,7 @@
  * that pair. Proofs therefore stay acyclic, even if they use equalities found later than the one
  * explained.
  */
+import { sum } from '../../base/collections.ts';
 import TinyQueue from 'tinyqueue';
 import type { LinkSearch } from './link-search.ts';
 import { type Link, type Pair, type Path, type Paths, pairKey, reversed } from './proof-links.ts';
@@ -150,6 +151,7 @@ export class ShortPaths<P> implements Paths<P> {
     return cost;
   }
 
+  /** The cost of a pair's current path. It is memoized, and premises are computed first. */
   #cost(root: Pair): number {
     const stack: Pair[] = [root];
     for (let pair = stack.at(-1); pair !== undefined; pair = stack.at(-1)) {
@@ -165,11 +167,9 @@ export class ShortPaths<P> implements Paths<P> {
       const missing = premises.filter((premise) => !this.#costs.has(keyOf(premise)));
       for (const premise of missing) stack.push(premise);
       if (missing.length > 0) continue;
-      const own = path.filter((link) => link.kind !== 'congruence').length;
-      this.#costs.set(
-        keyOf(pair),
-        premises.reduce((sum, premise) => sum + (this.#costs.get(keyOf(premise)) ?? 0), own),
-      );
+      const directLinks = path.filter((link) => link.kind !== 'congruence').length;
+      const premiseCosts = premises.map((premise) => this.#costs.get(keyOf(premise)) ?? 0);
+      this.#costs.set(keyOf(pair), sum([directLinks, ...premiseCosts]));
     }
     return 0;
   }

@@ -48,6 +48,7 @@ export function bestTreesByClass<K, N, T>(
 ): ReadonlyMap<K, readonly T[]> {
   const best = new Map<K, readonly T[]>();
   const compareLists = compareArrays(costs.compare);
+  // Extends `children` by each best tree of the next child, and inserts the finished trees.
   const treesOf = (node: N, id: K, children: readonly T[], found: T[]): void => {
     const child = costs.childrenOf(node)[children.length];
     if (child === undefined) insert(found, costs.treeOf(node, children, id), costs.compare, width);
@@ -67,6 +68,7 @@ export function bestTreesByClass<K, N, T>(
   }
 }
 
+/** Inserts a tree into a sorted list of at most `width` trees, unless an equal one is there. */
 function insert<T>(found: T[], tree: T | null, compare: Comparator<T>, width: number): void {
   if (tree === null) return;
   const index = found.findIndex((each) => compare(tree, each) <= 0);

@@ -3,7 +3,9 @@
  * `Extractor`. It is exact for monotone cost functions. For additive costs, the tree cost is an
  * upper bound on the DAG cost.
  */
+
 import { invariant } from '../../base/assert.ts';
+import { groupBy, groupByEach } from '../../base/collections.ts';
 import { compareArrays, compareNumbers, compareStrings, inOrder } from '../../base/order.ts';
 import type { EGraph, ENode } from '../egraph.ts';
 import type { ClassId, NodeId } from '../ids.ts';
@@ -62,14 +64,7 @@ function leastCosts<P>(
   nodes: readonly Candidate<P>[],
   costFunction: CostFunction<P>,
 ): ReadonlyMap<ClassId, number> {
-  const parents = new Map<ClassId, Candidate<P>[]>();
-  for (const candidate of nodes) {
-    for (const child of new Set(candidate.node.children)) {
-      const list = parents.get(child);
-      if (list === undefined) parents.set(child, [candidate]);
-      else list.push(candidate);
-    }
-  }
+  const parents = groupByEach(nodes, ({ node }) => new Set(node.children));
   const costs = new Map<ClassId, number>();
   const worklist = new Set(nodes);
   for (const candidate of worklist) {
@@ -122,14 +117,10 @@ function breakTies<P>(
   costs: ReadonlyMap<ClassId, number>,
   costFunction: CostFunction<P>,
 ): ReadonlyMap<ClassId, NodeId> {
-  const byCost = new Map<number, Candidate<P>[]>();
-  for (const candidate of nodes) {
-    const cost = costOf(candidate, costs, costFunction);
-    if (cost !== costs.get(candidate.owner)) continue;
-    const group = byCost.get(cost);
-    if (group === undefined) byCost.set(cost, [candidate]);
-    else group.push(candidate);
-  }
+  const cheapest = nodes.filter(
+    (candidate) => costOf(candidate, costs, costFunction) === costs.get(candidate.owner),
+  );
+  const byCost = groupBy(cheapest, ({ owner }) => costs.get(owner) ?? Number.POSITIVE_INFINITY);
   const choice = new Map<ClassId, NodeId>();
   const ranks = new Map<ClassId, number>();
   for (const cost of [...byCost.keys()].sort(compareNumbers)) {

@@ -4,10 +4,10 @@
  * This is fast when presolving leaves little, as it usually does for e-graphs.
  */
 import { groupBy } from '../../../base/collections.ts';
-import { at, valueAt } from '../../typed-arrays.ts';
+import { at } from '../../typed-arrays.ts';
 import type { Budget } from './budget.ts';
 import { cheapestTrees } from './cheapest-trees.ts';
-import type { ChoiceGraph } from './choice-graph.ts';
+import { allowedNodes, type ChoiceGraph } from './choice-graph.ts';
 import { type CostedSelection, LocalSearch } from './local-search.ts';
 import { presolve } from './presolve.ts';
 import { checkSelection, type Selection, unchosen } from './selection.ts';
@@ -69,17 +69,14 @@ function solveBranches(
  * Returns the node costs of each branch. It picks the root with the fewest nodes, among those with
  * a choice, and each branch forbids all but one of them.
  */
-function branchesOf({ nodeStart, roots, costs }: ChoiceGraph): readonly Float64Array[] {
+function branchesOf(graph: ChoiceGraph): readonly Float64Array[] {
   let fewest: readonly number[] = [];
-  for (const root of roots) {
-    const nodes: number[] = [];
-    for (let node = at(nodeStart, root); node < at(nodeStart, root + 1); node++) {
-      if (valueAt(costs, node) < Number.POSITIVE_INFINITY) nodes.push(node);
-    }
+  for (const root of graph.roots) {
+    const nodes = allowedNodes(graph, root);
     if (nodes.length > 1 && (fewest.length === 0 || nodes.length < fewest.length)) fewest = nodes;
   }
   return fewest.map((kept) => {
-    const narrowed = costs.slice();
+    const narrowed = graph.costs.slice();
     for (const node of fewest) if (node !== kept) narrowed[node] = Number.POSITIVE_INFINITY;
     return narrowed;
   });

@@ -8,7 +8,7 @@
 
 import { stronglyConnected } from '../../../base/graph.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
-import { at, IntVector } from '../../typed-arrays.ts';
+import { at, IntVector, valueAt } from '../../typed-arrays.ts';
 
 export type ChoiceGraph = {
   readonly classCount: number;
@@ -46,7 +46,11 @@ export function choiceGraph(
   classes: readonly (readonly ChoiceNode[])[],
   roots: readonly number[],
 ): Result<ChoiceGraph, readonly ChoiceProblem[]> {
-  const problems = [...problemsOf(classes, roots)];
+  const problems: ChoiceProblem[] = [];
+  for (const problem of problemsOf(classes, roots)) {
+    problems.push(problem);
+    if (problems.length === problemsMax) break;
+  }
   return problems.length > 0 ? err(problems) : ok(pack(classes, roots));
 }
 
@@ -54,7 +58,6 @@ function* problemsOf(
   classes: readonly (readonly ChoiceNode[])[],
   roots: readonly number[],
 ): Iterable<ChoiceProblem> {
-  let left = problemsMax;
   const exists = (id: number): boolean => Number.isInteger(id) && id >= 0 && id < classes.length;
   for (const root of roots) {
     if (exists(root)) continue;
@@ -62,7 +65,6 @@ function* problemsOf(
       kind: 'no such root',
       message: `root ${root} is not one of the ${classes.length} classes`,
     };
-    if (--left === 0) return;
   }
   for (const [id, nodes] of classes.entries()) {
     for (const [position, { cost, children }] of nodes.entries()) {
@@ -71,11 +73,9 @@ function* problemsOf(
       if (missing !== undefined) {
         const message = `${name} has child ${missing}, which is not one of the ${classes.length} classes`;
         yield { kind: 'no such child', message };
-        if (--left === 0) return;
       }
       if (!(cost >= 0)) {
         yield { kind: 'cost', message: `${name} costs ${cost}; costs must be 0 or more` };
-        if (--left === 0) return;
       }
     }
   }
@@ -114,6 +114,7 @@ function pack(classes: readonly (readonly ChoiceNode[])[], roots: readonly numbe
  */
 export type Parents = { readonly start: Int32Array; readonly nodes: Int32Array };
 
+/** Inverts the edges by a counting sort. */
 export function parentsOf({ classCount, childStart, children }: ChoiceGraph): Parents {
   const start = new Int32Array(classCount + 1);
   for (const child of children) start[child + 1] = at(start, child + 1) + 1;
@@ -129,6 +130,20 @@ export function parentsOf({ classCount, childStart, children }: ChoiceGraph): Pa
     }
   }
   return { start, nodes };
+}
+
+/** The child classes of a node, as a view that allocates. Hot loops index the edges instead. */
+export function childrenOf({ childStart, children }: ChoiceGraph, node: number): Int32Array {
+  return children.subarray(at(childStart, node), at(childStart, node + 1));
+}
+
+/** The nodes of class `id` that have a finite cost. */
+export function allowedNodes({ nodeStart, costs }: ChoiceGraph, id: number): number[] {
+  const nodes: number[] = [];
+  for (let node = at(nodeStart, id); node < at(nodeStart, id + 1); node++) {
+    if (valueAt(costs, node) < Number.POSITIVE_INFINITY) nodes.push(node);
+  }
+  return nodes;
 }
 
 /** For each class, the index of its strongly connected component. */

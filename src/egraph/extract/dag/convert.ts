@@ -1,5 +1,7 @@
 /** Converts e-graphs, in memory or in the egraph-serialize format, to choice graphs. */
+
 import { defined, invariant } from '../../../base/assert.ts';
+import { groupBy } from '../../../base/collections.ts';
 import { map, type Result } from '../../../base/result.ts';
 import type { EGraph, ENode } from '../../egraph.ts';
 import type { ClassId, NodeId } from '../../ids.ts';
@@ -28,17 +30,13 @@ export function choicesOfSerialized(
   { nodes, rootClasses }: SerializedEGraph,
   { subsumed = 'allowed' }: SerializedOptions = {},
 ): Result<Choices<string, string>, readonly ChoiceProblem[]> {
-  const members = new Map<string, string[]>();
-  for (const [id, { eclass }] of nodes) {
-    const list = members.get(eclass);
-    if (list === undefined) members.set(eclass, [id]);
-    else list.push(id);
-  }
+  const nodeOf = (id: string) => defined(nodes.get(id), 'members are nodes');
+  const members = groupBy(nodes.keys(), (id) => nodeOf(id).eclass);
   const classes = [...members.keys()];
   const numbers = new Map(classes.map((name, number) => [name, number]));
   const numberOf = (name: string | undefined): number => numbers.get(name ?? '') ?? -1;
   const read = (id: string): ChoiceNode => {
-    const { cost, children, isSubsumed } = defined(nodes.get(id), 'members are nodes');
+    const { cost, children, isSubsumed } = nodeOf(id);
     return {
       cost: isSubsumed && subsumed === 'forbidden' ? Number.POSITIVE_INFINITY : cost,
       children: children.map((child) => numberOf(nodes.get(child)?.eclass)),

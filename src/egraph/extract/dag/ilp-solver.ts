@@ -6,7 +6,7 @@ import highsModule, { type Highs, type Model, type RowData } from 'highs';
 import { invariant } from '../../../base/assert.ts';
 import { stronglyConnected } from '../../../base/graph.ts';
 import { at } from '../../typed-arrays.ts';
-import type { ChoiceGraph } from './choice-graph.ts';
+import { type ChoiceGraph, childrenOf } from './choice-graph.ts';
 import { type Ilp, loopConstraints, type Row } from './ilp.ts';
 import { checkSelection, type Selection, unchosen } from './selection.ts';
 
@@ -99,13 +99,8 @@ function solveWithLazyConstraints(
     const checked = checkSelection(graph, selection);
     const better = checked.kind === 'valid' ? selection : undefined;
     if (better !== undefined || modelStatus !== status.optimal) return { better, bound };
-    const loops = loopsOf(graph, selection);
-    model.addRows(
-      toSparseRows(
-        loops.flatMap((loop) => loopConstraints(graph, ilp, loop)),
-        ilp,
-      ),
-    );
+    const rows = loopsOf(graph, selection).flatMap((loop) => loopConstraints(graph, ilp, loop));
+    model.addRows(toSparseRows(rows, ilp));
   }
   return { better: undefined, bound };
 }
@@ -166,11 +161,7 @@ function readSelection(graph: ChoiceGraph, columns: Float64Array): Selection {
 
 /** The cyclic strongly connected components of a selection. */
 function loopsOf(graph: ChoiceGraph, selection: Selection): readonly (readonly number[])[] {
-  const { childStart, children } = graph;
   const used = [...selection.keys()].filter((id) => at(selection, id) !== unchosen);
-  const components = stronglyConnected(used, (id) => {
-    const node = at(selection, id);
-    return children.subarray(at(childStart, node), at(childStart, node + 1));
-  });
+  const components = stronglyConnected(used, (id) => childrenOf(graph, at(selection, id)));
   return components.filter(({ cyclic }) => cyclic).map(({ nodes }) => nodes);
 }

@@ -6,7 +6,7 @@
  */
 import { groupByEach } from '../../../base/collections.ts';
 import { at } from '../../typed-arrays.ts';
-import type { ChoiceGraph } from './choice-graph.ts';
+import { type ChoiceGraph, childrenOf } from './choice-graph.ts';
 import { unchosen } from './selection.ts';
 
 /** The constraint `lower <= sum(factors[i] * x[columns[i]]) <= upper`. */
@@ -37,7 +37,9 @@ export function buildIlp(graph: ChoiceGraph): Ilp {
   for (let id = 0; id < classCount; id++) {
     const nodes = range(at(nodeStart, id), at(nodeStart, id + 1));
     rows.push(selectionRow(nodes, at(classColumns, id), 'exactly'));
-    for (const [child, parents] of parentsByChild(graph, nodes)) {
+    // At most one node of a class is selected, so the nodes with one child can share a row.
+    const parentsByChild = groupByEach(nodes, (node) => new Set(childrenOf(graph, node)));
+    for (const [child, parents] of parentsByChild) {
       const used = at(classColumns, child);
       if (used === unchosen) continue;
       rows.push({
@@ -59,17 +61,6 @@ export function buildIlp(graph: ChoiceGraph): Ilp {
   }
   for (const root of roots) lower[integerCount + root] = 1;
   return { columnCount, integerCount, costs, lower, upper, classColumns, rows };
-}
-
-/** Groups a class's nodes by child. At most one is selected, so each group needs only one row. */
-function parentsByChild(
-  { childStart, children }: ChoiceGraph,
-  nodes: readonly number[],
-): ReadonlyMap<number, readonly number[]> {
-  return groupByEach(
-    nodes,
-    (node) => new Set(children.subarray(at(childStart, node), at(childStart, node + 1))),
-  );
 }
 
 /** The row that requires exactly or at least one of `nodes` if the column `used` is 1. */
@@ -122,15 +113,11 @@ export function loopConstraints(
   { classColumns }: Ilp,
   loop: readonly number[],
 ): readonly Row[] {
-  const { nodeStart, childStart, children } = graph;
+  const { nodeStart } = graph;
   const inLoop = new Set(loop);
-  const support = loop.flatMap((id) =>
-    range(at(nodeStart, id), at(nodeStart, id + 1)).filter(
-      (node) =>
-        !children
-          .subarray(at(childStart, node), at(childStart, node + 1))
-          .some((child) => inLoop.has(child)),
-    ),
+  const nodes = loop.flatMap((id) => range(at(nodeStart, id), at(nodeStart, id + 1)));
+  const support = nodes.filter(
+    (node) => !childrenOf(graph, node).some((child) => inLoop.has(child)),
   );
   // One row already excludes this selection. More rows save rounds, up to a size limit.
   const rowCount = Math.max(1, Math.floor(termsMax / (support.length + 1)));

@@ -40,10 +40,8 @@ export function* rankedSolutions(
   add(graph.costs);
   for (let subspace = subspaces.pop(); subspace !== undefined; subspace = subspaces.pop()) {
     const { best } = subspace;
-    const bound = subspaces.data.reduce(
-      (least, { best: { bound: other } }) => Math.min(least, other),
-      best.bound,
-    );
+    let { bound } = best;
+    for (const other of subspaces.data) bound = Math.min(bound, other.best.bound);
     yield { ...best, bound, isOptimal: best.isOptimal && bound >= best.cost };
     const checked = checkSelection(graph, best.selection);
     if (checked.kind === 'invalid') return;

@@ -90,6 +90,7 @@ class Relaxation {
     this.#constraintOf = new Int32Array(children.length).fill(-1);
     const payees: number[] = [];
     const payers: number[] = [];
+    // The last constraint of each payee. A class's nodes are consecutive, so they find it here.
     const latest = new Int32Array(classCount).fill(-1);
     for (let node = 0; node < classOf.length; node++) {
       const payer = at(classOf, node);

@@ -24,6 +24,7 @@ export class LocalSearch {
   #selection: Selection;
   /** The reference count of each class in the current solution, plus one for a root. */
   readonly #refCounts: Int32Array;
+  /** For each class, the `#mark` of the last `#reaches` that visited it, so none has to clear it. */
   readonly #seen: Int32Array;
   #mark = 0;
   readonly #stack: number[] = [];
@@ -171,6 +172,7 @@ export class LocalSearch {
     let isFound = false;
     this.#stack.push(node);
     for (let next = this.#stack.pop(); next !== undefined; next = this.#stack.pop()) {
+      // The stack is shared, so it is drained even after a hit.
       if (isFound) continue;
       for (let edge = at(childStart, next); edge < at(childStart, next + 1); edge++) {
         const child = at(children, edge);

@@ -6,6 +6,7 @@
  * its optimum is a lower bound (a Lagrangian relaxation). Multiplicative updates shift the weights
  * towards the most loaded resources. An ILP closes any remaining gap.
  */
+import { sum } from '../../../base/collections.ts';
 import { at, valueAt } from '../../typed-arrays.ts';
 import type { ChoiceGraph } from './choice-graph.ts';
 import { buildIlp, withMinMaxObjective } from './ilp.ts';
@@ -93,14 +94,13 @@ function weightedCosts(
   loads: readonly Float64Array[],
   weights: readonly number[],
 ): Float64Array {
-  return costs.map((cost, node) =>
-    cost === Number.POSITIVE_INFINITY
-      ? cost
-      : loads.reduce(
-          (sum, load, resource) => sum + valueAt(load, node) * (weights[resource] ?? 0),
-          0,
-        ),
-  );
+  return costs.map((cost, node) => {
+    if (cost === Number.POSITIVE_INFINITY) return cost;
+    let total = 0;
+    for (const [resource, load] of loads.entries())
+      total += valueAt(load, node) * (weights[resource] ?? 0);
+    return total;
+  });
 }
 
 /** Shifts weight towards the more loaded resources, and normalizes the sum to 1. */
@@ -110,7 +110,7 @@ function updateWeights(weights: readonly number[], sums: readonly number[]): rea
   const grown = weights.map(
     (weight, resource) => weight * Math.exp((sums[resource] ?? 0) / maxLoad - 1),
   );
-  const total = grown.reduce((sum, weight) => sum + weight, 0);
+  const total = sum(grown);
   return grown.map((weight) => weight / total);
 }
 
@@ -121,7 +121,5 @@ function totalLoads(
 ): readonly number[] {
   const checked = checkSelection(graph, selection);
   if (checked.kind === 'invalid') return loads.map(() => Number.POSITIVE_INFINITY);
-  return loads.map((load) =>
-    checked.order.reduce((sum, id) => sum + valueAt(load, at(selection, id)), 0),
-  );
+  return loads.map((load) => sum(checked.order.map((id) => valueAt(load, at(selection, id)))));
 }

@@ -7,7 +7,7 @@ import TinyQueue from 'tinyqueue';
 import { at, valueAt } from '../../typed-arrays.ts';
 import type { Budget } from './budget.ts';
 import { cheapestTrees, rootsWithoutTerm } from './cheapest-trees.ts';
-import { type ChoiceGraph, type Parents, parentsOf } from './choice-graph.ts';
+import { allowedNodes, type ChoiceGraph, type Parents, parentsOf } from './choice-graph.ts';
 import { lagrangianBound } from './lagrangian.ts';
 import { type ClassSets, hasBit, necessaryClasses } from './necessary-classes.ts';
 import { type Reduced, reduce } from './reduce.ts';
@@ -163,16 +163,18 @@ function pruneByNecessaryClasses(
   sets: ClassSets,
   limit: number,
 ): ChoiceGraph {
-  const { classCount, nodeStart, childStart, children } = original;
-  const contents = new Int32Array(sets.width);
-  for (const root of original.roots) sets.addTo(contents, root);
+  const { classCount, childStart, children } = original;
+  const forced = new Int32Array(sets.width);
+  for (const root of original.roots) sets.addTo(forced, root);
   const all = Int32Array.from({ length: classCount }, (_, id) => id);
-  const roots = all.filter((id) => hasBit(contents, id));
+  const roots = all.filter((id) => hasBit(forced, id));
   const costs = original.costs.slice();
   const least = leastCosts(original);
   const isForced = new Uint8Array(classCount);
   for (const root of roots) isForced[root] = 1;
   const forcedCost = roots.reduce((sum, root) => sum + valueAt(least, root), 0);
+  /** The necessary classes of the children of the node that is being tested. */
+  const contents = new Int32Array(sets.width);
   const isCoveredBy = (other: number): boolean => {
     for (let edge = at(childStart, other); edge < at(childStart, other + 1); edge++) {
       if (!hasBit(contents, at(children, edge))) return false;
@@ -180,16 +182,14 @@ function pruneByNecessaryClasses(
     return true;
   };
   for (let id = 0; id < classCount; id++) {
-    const nodes: number[] = [];
-    for (let node = at(nodeStart, id); node < at(nodeStart, id + 1); node++) {
-      if (valueAt(costs, node) < Number.POSITIVE_INFINITY) nodes.push(node);
-    }
+    const nodes = allowedNodes(original, id);
     nodes.sort((a, b) => valueAt(costs, a) - valueAt(costs, b));
     const kept: number[] = [];
     for (const node of nodes) {
       sets.unionOfChildren(node, contents);
-      const own = valueAt(costs, node) - (isForced[id] === 1 ? valueAt(least, id) : 0);
-      const slack = limit - forcedCost - own;
+      // `forcedCost` already includes the cheapest node of a forced class.
+      const extraCost = valueAt(costs, node) - (isForced[id] === 1 ? valueAt(least, id) : 0);
+      const slack = limit - forcedCost - extraCost;
       const isUseless =
         hasBit(contents, id) ||
         kept.some(isCoveredBy) ||

@@ -166,14 +166,15 @@ function simplify(graph: MutableGraph, eclass: MutableClass): MutableNode | unde
     for (const node of [...nodes]) graph.remove(node);
     return undefined;
   }
-  const [sole, second] = nodes;
+  const [node] = nodes;
   const [parent] = parents;
-  if (sole === undefined || parent === undefined) return undefined;
-  if (parents.size === 1 && (nodes.size - 1) * (parent.children.length - 1) <= edgesAddedMax) {
-    inline(graph, eclass);
-  } else if (second === undefined && sole.cost === 0) {
-    if ((parents.size - 1) * (sole.children.length - 1) <= edgesAddedMax) inline(graph, eclass);
-  }
+  if (node === undefined || parent === undefined) return undefined;
+  const hasOneParent = parents.size === 1;
+  const isFreeForwarder = nodes.size === 1 && node.cost === 0;
+  const edgesAdded = hasOneParent
+    ? (nodes.size - 1) * (parent.children.length - 1)
+    : (parents.size - 1) * (node.children.length - 1);
+  if ((hasOneParent || isFreeForwarder) && edgesAdded <= edgesAddedMax) inline(graph, eclass);
   return undefined;
 }
 
@@ -269,6 +270,7 @@ function removeDominated(graph: MutableGraph, eclass: MutableClass): void {
   nodes.sort((a, b) => a.cost - b.cost || a.children.length - b.children.length);
   const keptBy = new Map<MutableClass | undefined, MutableNode[]>();
   for (const node of nodes) {
+    // A kept node without children is filed under `undefined`, and can dominate any node.
     const isDominated = [undefined, ...node.children].some((first) =>
       keptBy.get(first)?.some(({ children }) => isSubset(children, node.children)),
     );

@@ -97,6 +97,7 @@ export async function solveExact(
   return toSolution(graph, selection, Math.max(bound, solved.bound * unit + remaining.offset));
 }
 
+/** `tightShare` is the part of its budget that branch and bound gets if the gap is tight. */
 function searchAndBranch(
   graph: ChoiceGraph,
   options: SolveOptions,
