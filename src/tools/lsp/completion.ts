@@ -35,10 +35,7 @@ export function completionsAt(model: Model, offset: number): readonly Completion
   const { text } = model.source;
   const word = wordAt(text, offset);
   const line = text.slice(text.slice(0, word.start).lastIndexOf('\n') + 1, word.start);
-  // A name that is appended to a comment or an open string does not become a token.
-  const probe = lex(`${line} x`, 0);
-  const isInCommentOrString = probe.starts.at(-2) !== line.length + 1;
-  if (isInCommentOrString || /\d/.test(text.charAt(word.start))) return [];
+  if (endsInCommentOrString(line) || /\d/.test(text.charAt(word.start))) return [];
   if (line.endsWith('.')) return proposed(model, membersAfter(model, word.start - 1));
 
   // Without a word at the cursor, the parser would take the next clause for the rest of this one.
@@ -51,6 +48,13 @@ export function completionsAt(model: Model, offset: number): readonly Completion
   if (role !== undefined) return proposalsBetween(filled, role, startsLine ? [] : before, after);
   const startsItem = before.length === 0 || (startsLine && line === '');
   return startsItem ? keywords(itemWords) : proposalsBetween(filled, role, before, after);
+}
+
+/** A name that is appended to a comment or an open string does not become a token. */
+function endsInCommentOrString(line: string): boolean {
+  // The last token marks the end of the text.
+  const lastWordStart = lex(`${line} x`, 0).starts.at(-2);
+  return lastWordStart !== line.length + 1;
 }
 
 /** Returns the proposals for a word between the other tokens of its statement. */
@@ -72,6 +76,7 @@ function proposalsBetween(
   if (before.length === 1 && reservedWords.has(first)) {
     return previous === 'durable' ? keywords(['relation']) : [];
   }
+  // The roles of a channel follow the `) :` after its columns, and its `->`.
   const isEndpoint = first === 'channel' && /(\) :|->)$/.test(before.slice(-2).join(' '));
   const isReceiver = first === 'workload' && ['to', 'any'].includes(previous);
   if (isEndpoint || isReceiver || (first === 'role' && previous === 'of')) return named('role');
@@ -106,13 +111,12 @@ function keywords(words: readonly string[]): readonly Completion[] {
 }
 
 function proposed(model: Model, names: readonly Name[]): readonly Completion[] {
-  return names
-    .flatMap((name) => namesOf(model).definitions.get(name) ?? [])
-    .map((each) => ({
-      label: each.name.text,
-      kind: each.kind,
-      detail: declarationOf(model, each),
-    }));
+  const definitions = names.flatMap((name) => namesOf(model).definitions.get(name) ?? []);
+  return definitions.map((definition) => ({
+    label: definition.name.text,
+    kind: definition.kind,
+    detail: declarationOf(model, definition),
+  }));
 }
 
 /** Returns the declarations that a role can use, or all of them outside roles. */
@@ -173,6 +177,7 @@ function openRecord(tokens: readonly string[]): string | undefined {
     else if (')]}'.includes(token)) open.pop();
   }
   const index = open.at(-1) ?? -1;
+  // An earlier brace belongs to a declaration, as in `type Entry {`.
   return tokens[index] === '{' && index > 2 ? tokens[index - 1] : undefined;
 }
 

@@ -71,11 +71,11 @@ export function builtinText(name: BuiltinName): string {
 export function declarationOf(model: Model, { kind, name, span, parent }: Definition): string {
   const { scope, source, typed } = model;
   if (kind === 'variable') {
-    const types = namesOf(model)
-      .occurrences.filter(({ targets }) => targets.includes(name))
-      .flatMap((each) => model.typeAt(each.span.end, each.span.start) ?? []);
-    return `${name.text}: ${types[0] === undefined ? '_' : printTerm(types[0])}`;
+    const uses = namesOf(model).occurrences.filter(({ targets }) => targets.includes(name));
+    const [type] = uses.flatMap((use) => model.typeAt(use.span.end, use.span.start) ?? []);
+    return `${name.text}: ${type === undefined ? '_' : printTerm(type)}`;
   }
+  // A declared relation starts with its keyword, and an inferred one with its name.
   if (kind === 'relation' && span.start === name.span.start) {
     const relation = roleNamed(typed, parent?.text ?? '')?.relations.find(
       (each) => each.name === name.text,
@@ -95,10 +95,10 @@ function commentOf({ ast, source: { text } }: Model, { start, end }: Span): stri
   let next = start;
   for (const { span, text: line } of ast.comments.toReversed()) {
     const isTrailing = span.start >= end && /^[ \t,]*$/.test(text.slice(end, span.start));
-    const isAbove =
-      span.end < next &&
-      /^\r?\n[ \t]*$/.test(text.slice(span.end, next)) &&
-      text.slice(text.lastIndexOf('\n', span.start) + 1, span.start).trim() === '';
+    const lineStart = text.lastIndexOf('\n', span.start) + 1;
+    const isAloneOnLine = text.slice(lineStart, span.start).trim() === '';
+    const endsPreviousLine = span.end < next && /^\r?\n[ \t]*$/.test(text.slice(span.end, next));
+    const isAbove = isAloneOnLine && endsPreviousLine;
     if (isAbove) next = span.start;
     if (isAbove || isTrailing) lines.unshift(line.replace(/^\/\/ ?/, ''));
   }
@@ -174,9 +174,8 @@ function outputResults(program: Program, name: string): string[] {
     .filter(({ channel }) => channel === name)
     .map(({ consistency, reason, causes: [cause] }) => {
       if (cause === undefined) return `Consistency: **${consistency}**; it ${reason}`;
-      const clause = program.roles
-        .flatMap(({ clauses }) => clauses)
-        .find(({ id }) => id === cause.clause);
+      const clauses = program.roles.flatMap((role) => role.clauses);
+      const clause = clauses.find(({ id }) => id === cause.clause);
       return `Consistency: **may be order-dependent**, in a clause for \`${clause?.head.relation}\`: ${reason}. \`optimize analyze\` looks for two runs that differ.`;
     });
 }

@@ -49,10 +49,13 @@ export function modelOf(main: Source, read?: FileReader): Model {
     return ok(file.value.text);
   });
   const { source, ast, errors } = linked;
+  /** The type of each expression, by the end of its span and then by the start. */
   const types = new Map<number, Map<number, Term>>();
   const { loaded, scope, typed } = checkLinked(linked, {}, (span, type) => {
     if (span === undefined) return;
-    types.set(span.end, (types.get(span.end) ?? new Map()).set(span.start, type));
+    const byStart = types.get(span.end) ?? new Map<number, Term>();
+    byStart.set(span.start, type);
+    types.set(span.end, byStart);
   });
   const files = filesOf(source).flatMap(({ path, start }) => {
     const file = start === 0 ? { ...main, isShipped: false } : imported.get(path);

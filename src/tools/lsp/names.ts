@@ -305,12 +305,13 @@ class Indexer {
   /** Indexes a name in an expression. An unknown one declares a variable. */
   #value(text: string, span: Span, pun?: 'value'): void {
     const { scope } = this.#model;
-    const isMessage = this.#within === 'workload' || this.#within === 'history';
-    const variants = (scope.variants.get(text) ?? []).map(({ type }) => type);
-    const type = variants.find((each) => each === this.#typeName(span)) ?? variants[0];
+    const hidesParameters = this.#within === 'workload' || this.#within === 'history';
+    // Several enums may have a variant of this name. The inferred type chooses among them.
+    const enums = (scope.variants.get(text) ?? []).map(({ type }) => type);
+    const type = enums.find((name) => name === this.#typeName(span)) ?? enums[0];
     let target =
       this.#variables.get(text) ??
-      (isMessage ? undefined : scope.parameters.get(text)?.name) ??
+      (hidesParameters ? undefined : scope.parameters.get(text)?.name) ??
       this.#member(type, text);
     if (target === undefined && this.#within !== 'workload') {
       target = { text, span };

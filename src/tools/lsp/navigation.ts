@@ -64,15 +64,16 @@ export function referencesAt(
   model: Model,
   offset: number,
   models: readonly Model[],
-  includeDeclaration: boolean,
+  { includeDeclaration }: { readonly includeDeclaration: boolean },
 ): readonly Place[] {
   const wanted = new Set(occurrenceAt(model, offset)?.targets.map((name) => placeKey(model, name)));
   const places = new Map<string, Place>();
-  for (const each of models) {
-    for (const occurrence of namesOf(each).occurrences) {
-      if (!occurrence.targets.some((name) => wanted.has(placeKey(each, name)))) continue;
-      const key = placeKey(each, occurrence);
-      if (includeDeclaration || !wanted.has(key)) places.set(key, placeOf(each, occurrence.span));
+  for (const related of models) {
+    for (const occurrence of namesOf(related).occurrences) {
+      if (!occurrence.targets.some((name) => wanted.has(placeKey(related, name)))) continue;
+      const key = placeKey(related, occurrence);
+      if (includeDeclaration || !wanted.has(key))
+        places.set(key, placeOf(related, occurrence.span));
     }
   }
   return [...places.values()];

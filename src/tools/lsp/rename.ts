@@ -5,7 +5,7 @@
 
 import { basename } from 'node:path';
 import { at } from '../../base/assert.ts';
-import { groupBy, groupByEach } from '../../base/collections.ts';
+import { groupByEach } from '../../base/collections.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { reachable } from '../../base/graph.ts';
 import { sortedBy } from '../../base/order.ts';
@@ -15,6 +15,9 @@ import { expressionWords, reservedWords } from '../../language/syntax/parse/keyw
 import { type Model, modelOf, type Place, placeOf } from './model.ts';
 import { type Definition, namesOf, type Occurrence } from './names.ts';
 import { occurrenceAt, placeKey } from './navigation.ts';
+
+const duplicateNameCode = 'IR0205';
+const unreadImportCode = 'IR0217';
 
 /** Replaces the text at a place. */
 export interface Edit extends Place {
@@ -56,16 +59,16 @@ export function rename(
   const isLocal = ['variable', 'column', 'field'].includes(definition.kind);
   if ((isLocal ? expressionWords : reservedWords).has(name)) return refuse('it is a keyword');
   const edits = new Map<string, Edit>();
-  for (const [each, found] of connected(keysOf(model, occurrence), models)) {
-    const old = definition.name.text;
-    const changes = found.map((one) => {
-      const texts = { field: `${name}: ${old}`, value: `${old}: ${name}`, plain: name };
-      return { ...one, text: texts[name === old ? 'plain' : (one.pun ?? 'plain')] };
-    });
-    const problem = hiddenUses(each, definition) ?? conflict(each, changes);
+  const keys = connectedKeys(keysOf(model, occurrence), models);
+  for (const related of models) {
+    const changes = namesOf(related)
+      .occurrences.filter((other) => keys.has(occurrenceKey(related, other)))
+      .map((other) => ({ ...other, text: replacement(other, definition.name.text, name) }));
+    if (changes.length === 0) continue;
+    const problem = hiddenUses(related, definition) ?? conflict(related, changes);
     if (problem !== null) return refuse(problem);
     for (const change of changes) {
-      edits.set(placeKey(each, change), { ...placeOf(each, change.span), text: change.text });
+      edits.set(placeKey(related, change), { ...placeOf(related, change.span), text: change.text });
     }
   }
   const shipped = [...edits.values()].find(({ file }) => file.isShipped);
@@ -73,41 +76,41 @@ export function rename(
   return refuse(`it occurs in ${shipped.file.name}, which is part of compart`);
 }
 
+/** A pun such as `{term}` is written out, because only its field or only its value is renamed. */
+function replacement({ pun }: Occurrence, oldName: string, newName: string): string {
+  if (pun === undefined || newName === oldName) return newName;
+  return pun === 'field' ? `${newName}: ${oldName}` : `${oldName}: ${newName}`;
+}
+
+/** Identifies an occurrence across programs. A punned field has the same place as its value. */
+function occurrenceKey(model: Model, occurrence: Occurrence): string {
+  return `${occurrence.pun === 'field' ? 'field ' : ''}${placeKey(model, occurrence)}`;
+}
+
+/** Returns the keys of an occurrence and of its declarations. */
 function keysOf(model: Model, occurrence: Occurrence): readonly string[] {
-  const own = `${occurrence.pun === 'field' ? 'field ' : ''}${placeKey(model, occurrence)}`;
-  return [own, ...occurrence.targets.map((name) => placeKey(model, name))];
+  const declarations = occurrence.targets.map((name) => placeKey(model, name));
+  return [occurrenceKey(model, occurrence), ...declarations];
 }
 
 /**
- * Returns the occurrences that must change together. One occurrence ties several declarations if
- * it is in an invariant over several roles, or in a file that several programs import.
+ * Returns the keys of the occurrences that must change together. One occurrence ties several
+ * declarations if it is in an invariant over several roles, or in a file that several programs
+ * import.
  */
-function connected(
-  seeds: readonly string[],
-  models: readonly Model[],
-): ReadonlyMap<Model, readonly Occurrence[]> {
-  const all = models.flatMap((model) =>
-    namesOf(model).occurrences.map((occurrence) => {
-      return { model, occurrence, keys: keysOf(model, occurrence) };
-    }),
+function connectedKeys(seeds: readonly string[], models: readonly Model[]): ReadonlySet<string> {
+  const ties = models.flatMap((model) =>
+    namesOf(model).occurrences.map((occurrence) => keysOf(model, occurrence)),
   );
-  const byKey = groupByEach(all, ({ keys }) => keys);
-  const reached = reachable(seeds, (key) => byKey.get(key)?.flatMap(({ keys }) => keys) ?? []);
-  const found = all.filter(({ keys }) => reached.has(at(keys, 0)));
-  return new Map(
-    [...groupBy(found, ({ model }) => model)].map(([model, group]) => [
-      model,
-      group.map(({ occurrence }) => occurrence),
-    ]),
-  );
+  const tiesByKey = groupByEach(ties, (keys) => keys);
+  return reachable(seeds, (key) => tiesByKey.get(key)?.flat() ?? []);
 }
 
 /** Describes an error that may hide occurrences: unread text, or an unknown type of a record. */
 function hiddenUses(model: Model, { kind }: Definition): string | null {
   const needsTypes = kind === 'field' || kind === 'variant';
-  const [error] = errorsOf(model).filter(
-    ({ code }) => needsTypes || code === 'IR0217' || model.ast.diagnostics.length > 0,
-  );
+  const anyErrorHides = needsTypes || model.ast.diagnostics.length > 0;
+  const error = errorsOf(model).find(({ code }) => anyErrorHides || code === unreadImportCode);
   return error === undefined ? null : `fix the error at ${lineOf(model, error.span)} first`;
 }
 
@@ -123,15 +126,13 @@ function conflict(
   const renamed = modelOf({ ...model.source, text });
   const before = bindingsOf(model);
   const after = bindingsOf(renamed);
-  const known = errorsOf(model);
-  const error = errorsOf(renamed).find(({ code }, index) => known[index]?.code !== code);
-  const duplicate = errorsOf(renamed).find(({ code }) => code === 'IR0205');
-  const changed = before.findIndex((binding, index) => binding !== after[index]);
-  if (error !== undefined && (changed < 0 || duplicate !== undefined)) {
-    return (duplicate ?? error).message;
-  }
-  if (changed < 0) return null;
-  const { span } = at(namesOf(model).occurrences, changed);
+  const oldErrors = errorsOf(model);
+  const newError = errorsOf(renamed).find(({ code }, index) => oldErrors[index]?.code !== code);
+  const duplicate = errorsOf(renamed).find(({ code }) => code === duplicateNameCode);
+  if (newError !== undefined && duplicate !== undefined) return duplicate.message;
+  const firstRebound = before.findIndex((binding, index) => binding !== after[index]);
+  if (firstRebound < 0) return newError?.message ?? null;
+  const { span } = at(namesOf(model).occurrences, firstRebound);
   return `\`${textAt(model.source, span)}\` at ${lineOf(model, span)} would change its meaning`;
 }
 

@@ -81,11 +81,11 @@ class Session {
   }
 
   workspaceEdit(edits: readonly Edit[]): lsp.WorkspaceEdit {
-    const changes = [...groupBy(edits, ({ file }) => this.uriOf(file.name))].map(([uri, group]) => [
-      uri,
-      group.map((edit) => lsp.TextEdit.replace(rangeOf(edit), edit.text)),
-    ]);
-    return { changes: Object.fromEntries(changes) };
+    const changes: Record<string, lsp.TextEdit[]> = {};
+    for (const [uri, group] of groupBy(edits, ({ file }) => this.uriOf(file.name))) {
+      changes[uri] = group.map((edit) => lsp.TextEdit.replace(rangeOf(edit), edit.text));
+    }
+    return { changes };
   }
 
   diagnostic(model: Model, found: Diagnostic): lsp.Diagnostic {
@@ -119,19 +119,8 @@ function publishDiagnostics(connection: lsp.Connection, session: Session): void 
   const check = (): void => {
     if (needsScan) workspace.scan();
     needsScan = false;
-    const reports = new Map<string, lsp.Diagnostic[]>();
-    for (const uri of [...published.keys(), ...documents.keys()]) reports.set(uri, []);
-    const models = new Set([...workspace.buffers.keys()].map((name) => workspace.modelFor(name)));
-    const seen = new Set<string>();
-    for (const model of models) {
-      for (const found of [...model.diagnostics, ...importErrors(model)]) {
-        const uri = session.uriOf(placeOfDiagnostic(model, found).file.name);
-        const diagnostic = session.diagnostic(model, found);
-        const key = JSON.stringify([uri, diagnostic]);
-        if (!seen.has(key)) reports.set(uri, [...(reports.get(uri) ?? []), diagnostic]);
-        seen.add(key);
-      }
-    }
+    // A file that had a report gets an empty one, which clears its diagnostics in the editor.
+    const reports = diagnosticsByUri(session, [...published.keys(), ...documents.keys()]);
     const before = published;
     published = new Map();
     for (const [uri, diagnostics] of reports) {
@@ -175,6 +164,27 @@ function publishDiagnostics(connection: lsp.Connection, session: Session): void 
   connection.onDidChangeWatchedFiles(rescan);
 }
 
+/** Collects the distinct diagnostics of the open programs. Each of `uris` gets an entry. */
+function diagnosticsByUri(
+  session: Session,
+  uris: readonly string[],
+): Map<string, lsp.Diagnostic[]> {
+  const { workspace } = session;
+  const reports = new Map<string, lsp.Diagnostic[]>(uris.map((uri) => [uri, []]));
+  const models = new Set([...workspace.buffers.keys()].map((name) => workspace.modelFor(name)));
+  const seen = new Set<string>();
+  for (const model of models) {
+    for (const found of [...model.diagnostics, ...importErrors(model)]) {
+      const uri = session.uriOf(placeOfDiagnostic(model, found).file.name);
+      const diagnostic = session.diagnostic(model, found);
+      const key = JSON.stringify([uri, diagnostic]);
+      if (!seen.has(key)) reports.set(uri, [...(reports.get(uri) ?? []), diagnostic]);
+      seen.add(key);
+    }
+  }
+  return reports;
+}
+
 /** The protocol library turns an exception in a handler into an error response. */
 function answerRequests(connection: lsp.Connection, session: Session): void {
   const { workspace } = session;
@@ -192,15 +202,14 @@ function answerRequests(connection: lsp.Connection, session: Session): void {
   connection.onReferences((request) => {
     const { name, model, offset } = session.locate(request);
     const models = workspace.relatedModels(name);
-    const places = referencesAt(model, offset, models, request.context.includeDeclaration);
+    const places = referencesAt(model, offset, models, request.context);
     return places.map((place) => session.location(place));
   });
   connection.onDocumentHighlight((request) => {
     const { name, model, offset } = session.locate(request);
-    const places = referencesAt(model, offset, [model], true);
-    return places
-      .filter(({ file }) => file.name === name)
-      .map((each) => ({ range: rangeOf(each) }));
+    const places = referencesAt(model, offset, [model], { includeDeclaration: true });
+    const inFile = places.filter(({ file }) => file.name === name);
+    return inFile.map((place) => ({ range: rangeOf(place) }));
   });
   connection.onPrepareRename((request) => {
     const { model, offset } = session.locate(request);

@@ -35,7 +35,7 @@ export class Workspace {
   /** Searches the disk for importing files: in `folders`, and beside and above each open file. */
   scan(): void {
     const files = new Set<string>();
-    const list = (folder: string): readonly string[] => {
+    const collectAndListSubfolders = (folder: string): readonly string[] => {
       const entries = attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [];
       for (const { name } of entries) if (name.endsWith('.ir')) files.add(join(folder, name));
       return entries
@@ -44,10 +44,12 @@ export class Workspace {
     };
     const queue = new Set(this.folders);
     for (const folder of queue) {
-      for (const inner of list(folder)) if (queue.size < foldersMax) queue.add(inner);
+      const subfolders = collectAndListSubfolders(folder);
+      for (const subfolder of subfolders) if (queue.size < foldersMax) queue.add(subfolder);
     }
     for (const name of [...this.buffers.keys()].filter(isAbsolute)) {
-      for (const folder of [dirname(name), dirname(dirname(name))]) list(folder);
+      collectAndListSubfolders(dirname(name));
+      collectAndListSubfolders(dirname(dirname(name)));
     }
     this.#imports = new Map([...files].map((name) => [name, this.#importsOf(name)]));
     for (const name of this.#models.keys()) if (!this.buffers.has(name)) this.#models.delete(name);
@@ -75,8 +77,11 @@ export class Workspace {
   /** Returns the files that import a file, directly or not, and that no file imports. */
   #rootsOf(name: string): readonly string[] {
     for (const open of this.buffers.keys()) this.#imports.set(open, this.#importsOf(open));
-    const importers = groupByEach([...this.#imports], ([, { value }]) => value);
-    const reached = reachable([name], (file) => importers.get(file)?.map(([from]) => from) ?? []);
+    const importers = groupByEach(
+      this.#imports.keys(),
+      (file) => this.#imports.get(file)?.value ?? [],
+    );
+    const reached = reachable([name], (file) => importers.get(file) ?? []);
     const roots = sortedStrings([...reached].filter((file) => !importers.has(file)));
     // The disk may have changed since the last scan.
     return roots.filter((root) => this.#load(root).files.some((file) => file.name === name));

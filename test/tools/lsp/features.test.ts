@@ -43,8 +43,10 @@ test.each([
 test('references stay within the role, and can leave out the declaration', () => {
   const [model, offset] = inSample('§fresh(s) :- copy');
   const uses = ['fresh(s)', 'fresh(s) => s >= 0'];
-  expect(referencesAt(model, offset, [model], false).map(rest)).toEqual(uses);
-  expect(referencesAt(model, offset, [model], true)).toHaveLength(3);
+  expect(referencesAt(model, offset, [model], { includeDeclaration: false }).map(rest)).toEqual(
+    uses,
+  );
+  expect(referencesAt(model, offset, [model], { includeDeclaration: true })).toHaveLength(3);
 });
 
 test('names resolve in a clause that does not parse', () => {
