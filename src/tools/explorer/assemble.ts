@@ -98,14 +98,15 @@ function sampleExplanations(
 ): readonly Explanation[] {
   const print = (channel: string, node: string | number, row: Row): string =>
     printRow(`${channel}@${node}`, row, channelNamed(program, channel)?.columns ?? []);
-  const awaited = history
-    .filter(({ kind, command }) => kind === 'send' && unanswered.includes(command ?? -1))
-    .flatMap(({ channel, client, command }) => {
-      const sent = program.workload?.commands.find(({ send }) => send.relation === channel);
-      if (!sent?.until) return [];
-      const reply = sent.until.args.map((arg) => (printExpression(arg) === 'id' ? command : null));
-      return [print(sent.until.relation, client, reply)];
-    });
+  const awaited: string[] = [];
+  for (const { kind, channel, client, command } of history) {
+    if (kind !== 'send' || !unanswered.includes(command ?? -1)) continue;
+    const reply = program.workload?.commands.find(({ send }) => send.relation === channel)?.until;
+    if (!reply) continue;
+    // Only the command's id is known. The other columns are wildcards.
+    const row = reply.args.map((arg) => (printExpression(arg) === 'id' ? command : null));
+    awaited.push(print(reply.relation, client, row));
+  }
   const messages = (test: (message: LoggedMessage) => boolean): readonly string[] =>
     log.messages.filter(test).map(({ channel, to, fact }) => print(channel, to, fact));
   const arrived = new Set(messages(({ reads }) => reads.length > 0));

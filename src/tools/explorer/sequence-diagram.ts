@@ -88,21 +88,20 @@ export function drawStep(lifelines: Lifelines, step: RunStep, number: number, ro
     { ...place, 'text-anchor': isLeft ? 'end' : 'start', class: 'halo' },
     label,
   );
+  // The arrow of a message that has not arrived is dashed, and stops short of the receiver.
   const tip = arrives ? end : end - 14 * direction;
   const line = { d: `M${start} ${y}H${tip}`, 'stroke-dasharray': arrives ? undefined : '4 3' };
-  const marks =
-    direction === 0
-      ? [element('circle', { cx: end, cy: y - 4, r: isFault ? 6 : 3, fill: colour }), text]
-      : [
-          element('path', { ...line, stroke: colour }),
-          element('path', { d: `M${tip} ${y}l${-7 * direction} -3.5v7z`, fill: colour }),
-          element('circle', { cx: start, cy: y, r: 2, fill: colour }),
-          text,
-        ];
+  const dot = element('circle', { cx: end, cy: y - 4, r: isFault ? 6 : 3, fill: colour });
+  const arrow = [
+    element('path', { ...line, stroke: colour }),
+    element('path', { d: `M${tip} ${y}l${-7 * direction} -3.5v7z`, fill: colour }),
+    element('circle', { cx: start, cy: y, r: 2, fill: colour }),
+  ];
   return element('g', { key: number }, [
     element('title', {}, describeStep(step)),
     element('text', { x: gutterWidth - 20, y, 'text-anchor': 'end', opacity: 0.75 }, `${number}`),
-    ...marks,
+    ...(direction === 0 ? [dot] : arrow),
+    text,
   ]);
 }
 

@@ -63,8 +63,8 @@ function Source(props: { plan: PlanDocument; others: readonly Obstacle[]; offset
   const { source } = originalOf(plan);
   const file = filesOf(source).findLast(({ start }) => start <= offset) ?? { start: 0, end: 0 };
   const { name, index } = locationOf(source, { start: offset, end: offset });
-  const lineOf = (at: number): number =>
-    at < file.start || at > file.end ? 0 : positionAt(index, at - file.start).line;
+  const lineOf = (at: number): number | null =>
+    at < file.start || at > file.end ? null : positionAt(index, at - file.start).line;
   const obstacles = groupBy([...plan.blocked, ...others], ({ span }) => lineOf(span.start));
   const frame = useRef<HTMLElement>(null);
   useEffect(() => {
@@ -74,13 +74,14 @@ function Source(props: { plan: PlanDocument; others: readonly Obstacle[]; offset
   return (
     <section class="panel source" ref={frame} aria-label={name} tabIndex={0}>
       {index.starts.map((_, at) => {
-        const { start, end } = lineSpan(index, at + 1);
-        const here = obstacles.get(at + 1) ?? [];
+        const number = at + 1;
+        const { start, end } = lineSpan(index, number);
+        const here = obstacles.get(number) ?? [];
         const chosen = here.find(({ span }) => span.start === offset) ?? here[0];
         const line = { start: file.start + start, end: file.start + end };
         return (
-          <div key={at} class={at + 1 === lineOf(offset) ? 'current' : ''}>
-            <div class="line" data-number={at + 1}>
+          <div key={at} class={number === lineOf(offset) ? 'current' : ''}>
+            <div class="line" data-number={number}>
               <Line text={source.text} line={line} marked={chosen?.span} />
             </div>
             {here.map((each) => (

@@ -102,9 +102,11 @@ function ranksOf(
     busiestFirst.filter(({ from }) => originOf(from) === origin).map(({ to }) => originOf(to)),
   );
   const byOrigin = groupBy(roles, ({ origin }) => origin);
-  const ordered = [...new Set([...reached, ...byOrigin.keys()])].flatMap(
-    (origin) => byOrigin.get(origin)?.map(({ name }) => name) ?? origin,
-  );
+  const ordered: string[] = [];
+  for (const origin of new Set([...reached, ...byOrigin.keys()])) {
+    // A client has no components, and stands for itself.
+    ordered.push(...(byOrigin.get(origin)?.map(({ name }) => name) ?? [origin]));
+  }
   return new Map(ordered.map((name, at) => [name, at]));
 }
 

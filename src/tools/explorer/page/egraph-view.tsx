@@ -24,6 +24,7 @@ export function EGraphView(props: { plan: PlanDocument; egraph: EGraphDocument |
 function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument }) {
   const { nodes, root_eclasses: roots, class_data: types } = egraph;
   const classes = useMemo(() => {
+    // The chosen e-node comes first, and then the others from the fewest machines to the most.
     const rank = ({ chosen, machines }: ENode): number => (chosen ? -1 : (machines ?? 1e9));
     const all = Object.entries(nodes).map(([id, node]) => ({ ...node, id }));
     return groupBy(sortedBy(all, rank), ({ eclass }) => eclass);
@@ -40,7 +41,8 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
   const [inspected, setInspected] = useState<ENode | null>(null);
   const toggle = (id: string): void => {
     const next = new Set(toggled);
-    if (!next.delete(id)) next.add(id);
+    if (toggled.has(id)) next.delete(id);
+    else next.add(id);
     setToggled(next);
   };
   const isOpen = ({ id, chosen, machines }: ENode): boolean => {

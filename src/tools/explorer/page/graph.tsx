@@ -31,8 +31,9 @@ const fittedScaleMin = 0.7;
 export function Graph({ label, nodes, edges, direction }: GraphProps) {
   // Only what affects the layout is kept, because every change of `key` runs Graphviz again.
   const sizes = nodes.map(({ content: _, ...node }) => node);
-  const links = edges.map(({ label: text, title: _, thickness: __, style: ___, ...link }) =>
-    text === undefined ? link : { ...link, labelWidth: textWidth(text, '12px') + 14 },
+  const links = edges.map(
+    ({ label: text, title: _title, thickness: _thickness, style: _style, ...link }) =>
+      text === undefined ? link : { ...link, labelWidth: textWidth(text, '12px') + 14 },
   );
   const key = JSON.stringify([sizes, links, direction]);
   const layout = useMemo(() => layOut(sizes, links, direction), [key]);

@@ -77,32 +77,30 @@ function printDot(
     // These limits keep the layout of a graph with hundreds of edges below a second.
     edges.length > 120 ? 'nslimit=2 mclimit=0.3 splines=polyline' : '',
     'node [shape=box fixedsize=true label=""]',
-    ...nodes.map(({ width, height, rows }, at) => {
-      const ports = Array.from({ length: rows ?? 0 }, (_, row) => `<r${row}>`).join('|');
-      const shape = rows === undefined ? '' : ` shape=record label="${ports}"`;
-      return `n${at} [width=${inches(width)} height=${inches(height)}${shape}]`;
-    }),
-    // Without these edges, a node that only has back edges could move up beside the source.
-    ...nodes.flatMap(({ id, isSource }, at) =>
-      source < 0 || isSource || entered.has(id)
-        ? []
-        : `n${source} -> n${at} [style=invis weight=0]`,
-    ),
-    ...groups.map(({ members }, at) => {
-      const names = members.map(({ id }) => `n${numbers.get(id)}`).join(' ');
-      return `subgraph cluster${at} { label=" " margin=14 ${names} }`;
-    }),
-    ...edges.map(({ from, to, row, labelWidth, weight = 1, isBack }, at) => {
-      const ports = row === undefined ? '' : ` tailport="r${row}:e" headport="r0:w"`;
-      const cell = `<tr><td width="${labelWidth}" height="16"></td></tr>`;
-      const label = labelWidth === undefined ? '' : ` label=<<table border="0">${cell}</table>>`;
-      const ends = (isBack ? [to, from] : [from, to]).map((id) => `n${numbers.get(id)}`);
-      const arrow = isBack ? ' dir=back' : '';
-      return `${ends.join(' -> ')} [id=${at} weight=${weight}${arrow}${ports}${label}]`;
-    }),
-    '}',
   ];
-  return lines.join('\n');
+  for (const [at, { width, height, rows }] of nodes.entries()) {
+    const ports = Array.from({ length: rows ?? 0 }, (_, row) => `<r${row}>`).join('|');
+    const shape = rows === undefined ? '' : ` shape=record label="${ports}"`;
+    lines.push(`n${at} [width=${inches(width)} height=${inches(height)}${shape}]`);
+  }
+  // Without these edges, a node that only has back edges could move up beside the source.
+  for (const [at, { id, isSource }] of nodes.entries()) {
+    if (source < 0 || isSource || entered.has(id)) continue;
+    lines.push(`n${source} -> n${at} [style=invis weight=0]`);
+  }
+  for (const [at, { members }] of groups.entries()) {
+    const names = members.map(({ id }) => `n${numbers.get(id)}`).join(' ');
+    lines.push(`subgraph cluster${at} { label=" " margin=14 ${names} }`);
+  }
+  for (const [at, { from, to, row, labelWidth, weight = 1, isBack }] of edges.entries()) {
+    const ports = row === undefined ? '' : ` tailport="r${row}:e" headport="r0:w"`;
+    const cell = `<tr><td width="${labelWidth}" height="16"></td></tr>`;
+    const label = labelWidth === undefined ? '' : ` label=<<table border="0">${cell}</table>>`;
+    const ends = (isBack ? [to, from] : [from, to]).map((id) => `n${numbers.get(id)}`);
+    const arrow = isBack ? ' dir=back' : '';
+    lines.push(`${ends.join(' -> ')} [id=${at} weight=${weight}${arrow}${ports}${label}]`);
+  }
+  return [...lines, '}'].join('\n');
 }
 
 export function layOut(
@@ -117,6 +115,7 @@ export function layOut(
   const text = defined(engine, 'the engine is loaded').layout(dot, 'json');
   const output: Output = JSON.parse(text);
   const [, , width = 0, height = 0] = output.bb.split(',').map(Number);
+  // Graphviz writes a point as `x,y`, or `e,x,y` for an arrow's tip, and its y axis points up.
   const pointOf = (pair = ''): Point => {
     const [x = 0, y = 0] = pair.split(',').slice(-2).map(Number);
     return { x: margin + x, y: margin + height - y };

@@ -47,6 +47,7 @@ export function Playground({ files, programs, isVisible, shown, onShow }: Playgr
   const [explored] = useState(shown.plan);
   const models =
     explored?.cost.model === 'published' ? ['published', 'node'] : ['node', 'published'];
+  // The editor is created, and the program loaded, only once the playground has been opened.
   const wasVisible = useRef(false);
   wasVisible.current ||= isVisible;
 
@@ -100,6 +101,7 @@ export function Playground({ files, programs, isVisible, shown, onShow }: Playgr
     );
     setJob(({ log }) => ({ log, controller: null, result }));
     if (result === null) return;
+    // `optimize` returns a whole new document. The other commands add a run to the current one.
     if ('runs' in result) return onShow(() => result);
     const run = {
       title: `${command} of ${plan === null ? '' : 'the plan of '}${file}`,

@@ -38,8 +38,8 @@ export function originOf(
   clause: Clause,
 ): Origin | null {
   const { program: original, spans } = originalOf(plan);
-  const its = roleNamed(program, role);
-  const source = its && sourceClause(original, its, clause);
+  const declared = roleNamed(program, role);
+  const source = declared && sourceClause(original, declared, clause);
   const span = source ? spans.clause(source.id) : undefined;
   return span === undefined ? null : { span, place: placeOf(plan, span) };
 }

@@ -38,9 +38,9 @@ export function RolePanel(props: { plan: PlanDocument; program: Program; name: s
     [role],
   );
   if (role === undefined || all === undefined) return <Notice text="There is no such role." />;
-  const generated = all.filter(({ origin }) => origin === null).length;
-  const isFolded = !showsGenerated && generated < all.length;
-  const shown = all.filter(({ origin }) => origin !== null || !isFolded);
+  const written = all.filter(({ origin }) => origin !== null);
+  const generated = all.length - written.length;
+  const shown = showsGenerated || written.length === 0 ? all : written;
   const mentions = (clause: Clause): readonly string[] => [
     clause.head.relation,
     ...readsOf(clause),
@@ -119,7 +119,7 @@ function Dataflow({ program, role, clauses, focused, onFocus }: DataflowProps) {
   const edges = new Map<string, GraphEdge>();
   const names = new Set<string>();
   for (const { kind, head, body } of clauses) {
-    // A role can send on a channel that it also reads, but the two ends are different facts.
+    // A role can send on a channel that it also reads, so the id of the sending end has an `@`.
     const to = kind === 'send' ? `${head.relation}@` : head.relation;
     names.add(to);
     for (const literal of body) {
@@ -132,31 +132,30 @@ function Dataflow({ program, role, clauses, focused, onFocus }: DataflowProps) {
     }
   }
   const near = focused === null ? names : neighbours([...edges.values()], [focused, `${focused}@`]);
-  const nodes = [...names]
-    .filter((id) => near.has(id))
-    .map((id) => {
-      const name = id.replace('@', '');
-      const isDurable = role.relations.some((each) => each.name === name && each.durable);
-      const channel = channelNamed(program, name);
-      const relationKind = isDurable ? 'durable' : '';
-      const kind = channel === undefined ? relationKind : 'channel';
-      const reader = channel?.to ?? role.name;
-      const stream = reportStreams(program).find(
-        (each) => each.role === reader && each.name === name,
-      );
-      const content = (
-        <button
-          type="button"
-          class={`relation ${kind} stream ${stream?.kind}`}
-          title={stream?.text}
-          aria-pressed={name === focused}
-          onClick={() => onFocus(name)}
-        >
-          {id === name ? name : `${name} →`}
-        </button>
-      );
-      return { id, width: textWidth(id, '13px') + 40, height: 26, content };
-    });
+  const nearIds = [...names].filter((id) => near.has(id));
+  const nodes = nearIds.map((id) => {
+    const name = id.replace('@', '');
+    const isDurable = role.relations.some((each) => each.name === name && each.durable);
+    const channel = channelNamed(program, name);
+    const relationKind = isDurable ? 'durable' : '';
+    const kind = channel === undefined ? relationKind : 'channel';
+    const reader = channel?.to ?? role.name;
+    const stream = reportStreams(program).find(
+      (each) => each.role === reader && each.name === name,
+    );
+    const content = (
+      <button
+        type="button"
+        class={`relation ${kind} stream ${stream?.kind}`}
+        title={stream?.text}
+        aria-pressed={name === focused}
+        onClick={() => onFocus(name)}
+      >
+        {id === name ? name : `${name} →`}
+      </button>
+    );
+    return { id, width: textWidth(id, '13px') + 40, height: 26, content };
+  });
   const drawn = [...edges.values()].filter(({ from, to }) => near.has(from) && near.has(to));
   return <Graph label="Dataflow" nodes={nodes} edges={drawn} direction="TB" />;
 }

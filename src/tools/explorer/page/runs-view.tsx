@@ -28,8 +28,8 @@ export interface RunViewProps {
 
 export function RunsView({ shown, argument, isServed }: RunViewProps) {
   const { runs, plan } = shown;
-  const [which = '', where = ''] = argument.split('/');
-  const index = positionIn(which, runs.length, 0);
+  const [runArgument = '', stepArgument = ''] = argument.split('/');
+  const index = positionIn(runArgument, runs.length, 0);
   const { document, job } = runs[index] ?? {};
   if (document === undefined) {
     const how = '`optimize explore` simulates a plan if it has the `--functions` that it needs.';
@@ -45,7 +45,7 @@ export function RunsView({ shown, argument, isServed }: RunViewProps) {
           run={run}
           plan={plan}
           index={index}
-          start={where}
+          start={stepArgument}
           canAsk={isServed && job !== undefined}
           startsAtEnd={isViolation(document)}
         />
@@ -134,7 +134,8 @@ function summaryOf(document: TitledRun['document']): string {
 function plumbingOf(plan: PlanDocument | null): ReadonlySet<string> {
   const { traffic = [], channels = [] } = plan?.plan ?? {};
   const isIdle = (name: string): boolean => traffic.every(({ messages }) => !messages[name]);
-  return new Set(channels.filter((c) => c.introduced && isIdle(c.name)).map(({ name }) => name));
+  const plumbing = channels.filter(({ introduced, name }) => introduced && isIdle(name));
+  return new Set(plumbing.map(({ name }) => name));
 }
 
 /** Returns the positions of all steps but those on `plumbing` and the timers without effect. */
@@ -168,10 +169,9 @@ function Run({ run, plan, index, start, startsAtEnd, canAsk }: RunProps) {
   const [showsAll, setShowsAll] = useState(startsAtEnd);
   const main = useMemo(() => mainSteps(run, plumbingOf(plan)), [run]);
   const rows = useMemo(() => (showsAll ? [...steps.keys()] : main), [run, showsAll]);
+  const isClient = (node: string): boolean => run.initial?.[node] === undefined;
   // The first reply, with its causes, shows the path of a command.
-  const reply = steps.findIndex(
-    ({ kind, node }) => kind === 'receive' && run.initial?.[node] === undefined,
-  );
+  const reply = steps.findIndex(({ kind, node }) => kind === 'receive' && isClient(node));
   const defaultPosition = startsAtEnd ? steps.length - 1 : reply;
   const [wanted, setWanted] = useState(positionIn(start, steps.length, defaultPosition));
   const nearestRow = rows.findLastIndex((at) => at <= wanted);
@@ -185,7 +185,7 @@ function Run({ run, plan, index, start, startsAtEnd, canAsk }: RunProps) {
   const causes = reachable([step.cause], (cause) => {
     const { from = '', cause: earlier } = steps[cause ?? -1] ?? {};
     // The chain ends at a client's request.
-    return run.initial?.[from] === undefined ? [] : [earlier];
+    return isClient(from) ? [] : [earlier];
   });
   return (
     <div class="pair run">
@@ -318,7 +318,7 @@ function States({ run, position }: { run: RunRecord; position: number }) {
     for (const fact of removed) states.get(node)?.delete(fact);
     for (const fact of added) states.get(node)?.add(fact);
   }
-  const { node: own = '', added = [], removed = [] } = steps[position] ?? {};
+  const { node: stepNode = '', added = [], removed = [] } = steps[position] ?? {};
   const list = (facts: readonly string[], style: string) =>
     facts.slice(0, factsMax).map((fact) => (
       <li class={style}>
@@ -326,11 +326,11 @@ function States({ run, position }: { run: RunRecord; position: number }) {
       </li>
     ));
   const factsOf = (node: string) => {
-    const fresh = new Set(node === own ? added : []);
+    const fresh = new Set(node === stepNode ? added : []);
     const rest = [...(states.get(node) ?? [])].filter((fact) => !fresh.has(fact)).sort();
     return (
       <ul class="facts">
-        {node === own && [list(added, 'added'), list(removed, 'removed')]}
+        {node === stepNode && [list(added, 'added'), list(removed, 'removed')]}
         {list(rest, '')}
         {rest.length > factsMax && <li>and {grouped(rest.length - factsMax)} more</li>}
       </ul>
@@ -339,10 +339,13 @@ function States({ run, position }: { run: RunRecord; position: number }) {
   const size = (node: string): string => counted(states.get(node)?.size ?? 0, 'fact');
   return (
     <>
-      {states.has(own) && [<h2>{`${own} now keeps ${size(own)}`}</h2>, factsOf(own)]}
+      {states.has(stepNode) && [
+        <h2>{`${stepNode} now keeps ${size(stepNode)}`}</h2>,
+        factsOf(stepNode),
+      ]}
       <h2>Other processes</h2>
       {nodes
-        .filter((node) => node !== own && states.has(node))
+        .filter((node) => node !== stepNode && states.has(node))
         .map((node) => (
           <div key={node}>
             <button

@@ -27,6 +27,8 @@ const keyOf = ({ key, text }: Line): string => key ?? text;
 
 interface Section {
   readonly titles: readonly [string, string];
+  /** True if the lines move to another role, so that equal lines are shown too. */
+  readonly isMove?: boolean;
   readonly before: readonly Line[];
   readonly after: readonly Line[];
 }
@@ -50,8 +52,8 @@ export function StepDiff({ plan, index }: { plan: PlanDocument; index: number })
           </Toggle>
         )}
       </div>
-      {sections.map(({ titles, before, after }) => (
-        <SideBySide titles={titles} before={folded(before)} after={folded(after)} />
+      {sections.map(({ before, after, ...heading }) => (
+        <SideBySide {...heading} before={folded(before)} after={folded(after)} />
       ))}
     </section>
   );
@@ -72,7 +74,7 @@ function sectionsOf(plan: PlanDocument, index: number): readonly Section[] {
     const hasMoved = (line: Line) => arriving.has(keyOf(line)) && !staying.has(keyOf(line));
     const source = before.get(step.at) ?? [];
     const titles = [`from ${step.at}`, `to the new role ${name}`] as const;
-    moves.push({ titles, before: source.filter(hasMoved), after: lines });
+    moves.push({ titles, isMove: true, before: source.filter(hasMoved), after: lines });
     // A moved clause is not shown again as a deletion from its old role.
     const remaining = source.filter((line) => !hasMoved(line));
     before.set(step.at, remaining);
@@ -80,42 +82,41 @@ function sectionsOf(plan: PlanDocument, index: number): readonly Section[] {
   const changes = [...before].map(([name, lines]): Section => {
     const now = after.get(name) ?? [];
     // What replaces a clause of the source stays visible, or the clause would seem to be deleted.
-    const gone = lines.filter(
-      ({ key }) => key !== undefined && now.every((each) => each.key !== key),
-    );
+    const keysNow = new Set(now.map(({ key }) => key));
+    const gone = lines.filter(({ key }) => key !== undefined && !keysNow.has(key));
     const unfolded = now.map((line) =>
       gone.some(({ head }) => head === line.head) ? { ...line, isGenerated: false } : line,
     );
     return { titles: [`${name}, before`, 'after'], before: lines, after: unfolded };
   });
-  const own = new Set(original.channels.map(({ name }) => name));
-  const channelLines = (program: Program): readonly Line[] =>
-    declarations(program, /^channel (\w+).*/gm).map(([text, key = '']) => {
-      return { text, key, isGenerated: !own.has(key) };
-    });
-  const channels: Section = {
-    titles: ['Channels, before', 'after'],
-    before: channelLines(programBefore),
-    after: channelLines(programOf(step)),
-  };
-  return [...moves, ...changes, channels];
+  return [...moves, ...changes, channelSection(original, programBefore, programOf(step))];
 }
 
-/** Returns the header and the clauses of each role. The clauses are in the order of the source. */
+function channelSection(original: Program, before: Program, after: Program): Section {
+  const originalChannels = new Set(original.channels.map(({ name }) => name));
+  const linesOf = (program: Program): readonly Line[] =>
+    declarations(program, /^channel (\w+).*/gm).map(([text, key = '']) => {
+      return { text, key, isGenerated: !originalChannels.has(key) };
+    });
+  return { titles: ['Channels, before', 'after'], before: linesOf(before), after: linesOf(after) };
+}
+
+/** Returns the header and the clauses of each role, in source order with generated clauses last. */
 function roleLines(plan: PlanDocument, program: Program): Map<string, readonly Line[]> {
-  return new Map(
-    declarations(program, /^role (\w+)[^{\n]*/gm).map(([header, name = '']) => {
-      const clauses = (roleNamed(program, name)?.clauses ?? []).map((clause) => {
-        const { start = Number.MAX_VALUE } = originOf(plan, program, name, clause)?.span ?? {};
-        const isGenerated = start === Number.MAX_VALUE;
-        // One statement of the source can become several clauses, with different heads.
-        const key = isGenerated ? undefined : `${start} ${clause.head.relation}`;
-        return { text: printClause(clause), key, isGenerated, start, head: clause.head.relation };
-      });
-      clauses.sort((a, b) => a.start - b.start || compareStrings(a.key ?? '', b.key ?? ''));
-      return [name, [{ text: header.trimEnd(), key: name }, ...clauses]];
-    }),
-  );
+  const linesByRole = new Map<string, readonly Line[]>();
+  for (const [header, name = ''] of declarations(program, /^role (\w+)[^{\n]*/gm)) {
+    const clauses = (roleNamed(program, name)?.clauses ?? []).map((clause) => {
+      const origin = originOf(plan, program, name, clause);
+      const head = clause.head.relation;
+      // One statement of the source can become several clauses, with different heads.
+      const key = origin === null ? undefined : `${origin.span.start} ${head}`;
+      const start = origin?.span.start ?? Number.MAX_VALUE;
+      return { text: printClause(clause), key, isGenerated: origin === null, start, head };
+    });
+    clauses.sort((a, b) => a.start - b.start || compareStrings(a.key ?? '', b.key ?? ''));
+    linesByRole.set(name, [{ text: header.trimEnd(), key: name }, ...clauses]);
+  }
+  return linesByRole;
 }
 
 function declarations(program: Program, pattern: RegExp): readonly RegExpExecArray[] {
@@ -146,8 +147,7 @@ function alignRows(before: readonly Line[], after: readonly Line[]) {
 }
 
 /** Shows two lists of lines beside each other, or nothing if they are equal. */
-export function SideBySide({ titles, before, after }: Section) {
-  const isMove = titles[1] !== 'after';
+export function SideBySide({ titles, isMove = false, before, after }: Section) {
   const shown = alignRows(before, after).filter(({ old, now }) => isMove || old !== now);
   if (shown.length === 0) return null;
   return (

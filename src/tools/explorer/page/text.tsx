@@ -34,11 +34,11 @@ export function highlights(text: string): readonly (Span & { readonly style: str
 /** Source text with syntax colours. */
 export function Code({ text }: { text: string }) {
   let done = 0;
-  const parts = highlights(text).flatMap(({ start, end, style }) => {
-    const plain = text.slice(done, start);
+  const parts = [];
+  for (const { start, end, style } of highlights(text)) {
+    parts.push(text.slice(done, start), <span class={style}>{text.slice(start, end)}</span>);
     done = end;
-    return [plain, <span class={style}>{text.slice(start, end)}</span>];
-  });
+  }
   return (
     <code>
       {parts}

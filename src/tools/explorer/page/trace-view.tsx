@@ -90,21 +90,30 @@ function actionOf(plan: PlanDocument, step: TraceStep, before?: DeploymentSummar
   const processes = `${instances} processes${of > 1 ? ' per member' : ''}`;
   const division = `by \`${partitionKey.join(', ')}\` among ${processes}`;
   if (known.has(name)) return `This step divides \`${name}\` ${division}.`;
-  const own = new Set(plan.original.traffic?.flatMap(({ messages }) => Object.keys(messages)));
-  const sent = (deployment?.traffic ?? [])
-    .flatMap(({ from, messages }) => (from === name ? Object.entries(messages) : []))
-    .filter(([channel, count]) => own.has(channel) && count > 0)
-    .map(([channel]) => `\`${channel}\``);
+  const sent = originalChannelsSent(plan, step, name).map((channel) => `\`${channel}\``);
   const work = sent.length === 0 ? 'a part' : `the work behind ${sent.slice(0, 3).join(' and ')}`;
   const divided = instances === 1 ? '' : `, which is divided ${division}`;
   return `This step moves ${work} from \`${at}\` to the new role \`${name}\`${divided}.`;
 }
 
+/** Returns the channels of the original on which a role sends messages after a step. */
+function originalChannelsSent(plan: PlanDocument, step: TraceStep, role: string): string[] {
+  const original = new Set(plan.original.traffic?.flatMap(({ messages }) => Object.keys(messages)));
+  const sent: string[] = [];
+  for (const { from, messages } of step.deployment?.traffic ?? []) {
+    for (const [channel, count] of Object.entries(messages)) {
+      if (from === role && original.has(channel) && count > 0) sent.push(channel);
+    }
+  }
+  return sent;
+}
+
 function effectOf({ before, after, deployment }: TraceStep, earlier?: DeploymentSummary): string {
   const change = percent(before.throughput, after.throughput);
   if (change === '=') return 'The predicted throughput stays the same for now.';
-  const [was, is] = [earlier, deployment].map((each) => each?.predicted.bottleneck);
-  const moved = is === undefined || is === was ? '' : `, and the bottleneck moves to \`${is}\``;
+  const bottleneck = deployment?.predicted.bottleneck;
+  const hasMoved = bottleneck !== undefined && bottleneck !== earlier?.predicted.bottleneck;
+  const moved = hasMoved ? `, and the bottleneck moves to \`${bottleneck}\`` : '';
   return `The predicted throughput changes by ${change}${moved}.`;
 }
 

@@ -12,18 +12,19 @@ import { Notice, Prose } from './text.tsx';
 
 export function TradeOffsView({ plan, argument }: ViewProps) {
   const { frontier, original, cost } = plan;
-  const matches = (side: typeof original) => (point: FrontierPoint) =>
+  const isPointOf = (side: typeof original, point: FrontierPoint): boolean =>
     point.machines === side.machines && point.throughput === side.predicted.throughput;
   const nameOf = (point: FrontierPoint): string => {
-    if (matches(plan.plan)(point)) return 'plan';
-    return matches(original)(point) ? 'original' : '';
+    if (isPointOf(plan.plan, point)) return 'plan';
+    return isPointOf(original, point) ? 'original' : '';
   };
-  const planIndex = Math.max(0, frontier.findIndex(matches(plan.plan)));
-  const index = positionIn(argument, frontier.length, planIndex);
+  const planIndex = frontier.findIndex((point) => isPointOf(plan.plan, point));
+  const index = positionIn(argument, frontier.length, Math.max(0, planIndex));
   const selected = frontier[index];
   if (selected === undefined) return <Notice text="The search recorded no Pareto front." />;
   const place = { x: 'machines', y: ({ throughput }: FrontierPoint) => throughput / 1000 };
   const limit = cost.machinesMax === undefined ? [] : [cost.machinesMax];
+  // Plot has no click handlers, so this wraps its renderer and adds one to each dot.
   const clickable: Plot.RenderFunction = (indexes, ...rest) => {
     const [scales, values, dimensions, context, next] = rest;
     const group = next?.(indexes, scales, values, dimensions, context) ?? null;

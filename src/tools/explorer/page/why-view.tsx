@@ -17,8 +17,8 @@ const rowsMax = 40;
 const answered = new WeakMap<TitledRun, readonly Explanation[]>();
 
 export function WhyView({ shown: { runs, plan }, argument, isServed }: RunViewProps) {
-  const [which = '', fact = ''] = argument.split('/');
-  const index = positionIn(which, runs.length, 0);
+  const [runArgument = '', fact = ''] = argument.split('/');
+  const index = positionIn(runArgument, runs.length, 0);
   const run = runs[index];
   if (run === undefined) return <Notice text="There is no run to explain." />;
   const input = run.job?.input ?? plan;
@@ -37,27 +37,27 @@ export function WhyView({ shown: { runs, plan }, argument, isServed }: RunViewPr
 }
 
 function Questions({ run, job, fact }: { run: TitledRun; job: JobRequest | null; fact: string }) {
-  const [all, setAll] = useState(answered.get(run) ?? provenanceOf(run.document));
-  const [chosen, setChosen] = useState(all[0]);
+  const [answers, setAnswers] = useState(answered.get(run) ?? provenanceOf(run.document));
+  const [chosen, setChosen] = useState(answers[0]);
   const [text, setText] = useState(fact);
   const [error, setError] = useState('');
   const [controller, setController] = useState<AbortController | null>(null);
   useEffect(() => () => controller?.abort(), [controller]);
   const ask = async (question: Explanation['question']): Promise<void> => {
     if (job === null) return;
-    const own = new AbortController();
-    setController(own);
+    const aborter = new AbortController();
+    setController(aborter);
     let log = '';
-    const request = { ...job, flags: { ...job.flags, [question]: text } };
-    const result = await runJob(request, own.signal, (soFar) => {
+    const asked = { ...job, flags: { ...job.flags, [question]: text } };
+    const result = await runJob(asked, aborter.signal, (soFar) => {
       log = soFar;
     });
     const [answer] = provenanceOf(result);
     setController(null);
     setError(answer === undefined ? log : '');
     if (answer === undefined) return;
-    answered.set(run, [answer, ...all]);
-    setAll([answer, ...all]);
+    answered.set(run, [answer, ...answers]);
+    setAnswers([answer, ...answers]);
     setChosen(answer);
   };
   useEffect(() => {
@@ -93,7 +93,7 @@ function Questions({ run, job, fact }: { run: TitledRun; job: JobRequest | null;
           </form>
         )}
         {error !== '' && <pre role="alert">{error}</pre>}
-        {all.map((each) => (
+        {answers.map((each) => (
           <button
             type="button"
             class="plain"
@@ -104,7 +104,7 @@ function Questions({ run, job, fact }: { run: TitledRun; job: JobRequest | null;
           </button>
         ))}
       </section>
-      {chosen && <Answer key={all.length - all.indexOf(chosen)} explanation={chosen} />}
+      {chosen && <Answer key={answers.length - answers.indexOf(chosen)} explanation={chosen} />}
     </div>
   );
 }
