@@ -51,11 +51,12 @@ export async function modelCheckInvariants(
       invariants.map((each) => [each, { verdict: 'unknown', text: reason, searched: null }]),
     );
   }
-  for (let remaining = invariants; remaining.length > 0 && !signal.aborted; ) {
+  const { functions: _, ...defaults } = defaultVerifyOptions;
+  const scope = { ...defaultScope, statesMax, statesPerSearchMax: statesMax };
+  const options = { ...defaults, scope, seeds: 0, comparedSeeds: 0 };
+  let remaining = invariants;
+  while (remaining.length > 0 && !signal.aborted) {
     const subject = { ...program, invariants: remaining };
-    const { functions: _, ...defaults } = defaultVerifyOptions;
-    const scope = { ...defaultScope, statesMax, statesPerSearchMax: statesMax };
-    const options = { ...defaults, scope, seeds: 0, comparedSeeds: 0 };
     const outcome = await verifyInWorkers(
       { original: subject, plan: subject, options, modelCheck: true, functionsFile: null },
       { workers: 1, functions: {}, signal, onProgress: () => undefined },

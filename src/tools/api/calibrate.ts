@@ -60,32 +60,40 @@ export async function observe(
       throw new MeasurementFailure(`${program.name} answered no command; the machine is too busy`);
     }
     const loads = roleLoads({ program, profile: profile.value });
-    const samplesOf = ({ nodes }: WindowMetrics, isSaturated: boolean): RoleSample[] =>
-      [...groupBy(nodes, ({ role }) => role)].map(([role, group]) => {
-        const busiest = group.reduce((a, b) => (b.cpuMsPerCommand > a.cpuMsPerCommand ? b : a));
-        return {
-          role,
-          isSaturated,
-          work: defined(loads.get(role), 'every role has a load').work,
-          ticks: busiest.batchesPerCommand,
-          flushes: busiest.flushesPerCommand,
-          microseconds: 1000 * busiest.cpuMsPerCommand,
-          weight: isSaturated ? 1 : sweepWeight,
-        };
-      });
-    const saturated = pooled(windows, (window) => samplesOf(window, true));
+    const saturated = pooled(windows, (window) =>
+      roleSamples(window, loads, { isSaturated: true }),
+    );
+    const rising = sweep.flatMap((window) => roleSamples(window, loads, { isSaturated: false }));
     const bottleneck = saturated.reduce((a, b) => (b.microseconds > a.microseconds ? b : a));
     observed.push({
       program: program.name,
-      samples: [...saturated, ...sweep.flatMap((window) => samplesOf(window, false))].filter(
-        ({ microseconds }) => microseconds > 0,
-      ),
+      samples: [...saturated, ...rising].filter(({ microseconds }) => microseconds > 0),
       latencyMs,
       path: profile.value.path ?? { hops: 2, flushes: 0 },
       batch: bottleneck.work.receive / bottleneck.ticks,
     });
   }
   return observed;
+}
+
+/** Returns one sample per role, taken from its busiest process in the window. */
+function roleSamples(
+  { nodes }: WindowMetrics,
+  loads: ReturnType<typeof roleLoads>,
+  { isSaturated }: Pick<RoleSample, 'isSaturated'>,
+): readonly RoleSample[] {
+  return [...groupBy(nodes, ({ role }) => role)].map(([role, group]) => {
+    const busiest = group.reduce((a, b) => (b.cpuMsPerCommand > a.cpuMsPerCommand ? b : a));
+    return {
+      role,
+      isSaturated,
+      work: defined(loads.get(role), 'every role has a load').work,
+      ticks: busiest.batchesPerCommand,
+      flushes: busiest.flushesPerCommand,
+      microseconds: 1000 * busiest.cpuMsPerCommand,
+      weight: isSaturated ? 1 : sweepWeight,
+    };
+  });
 }
 
 /**
@@ -128,20 +136,20 @@ export function fitModel(
     work: mapWork((term) => rounded(work[term])),
     batching: { messages, tick: rounded(tick), flush: rounded(flush) },
   };
-  const residuals = observed.flatMap(({ program, samples }) =>
-    samples
-      .filter(({ isSaturated }) => isSaturated)
-      .map(({ role, microseconds, work }) => {
-        return { program, role, measured: microseconds, predicted: timeOf(work, unitCosts(costs)) };
-      }),
-  );
+  const residuals: Residual[] = [];
+  for (const { program, samples } of observed) {
+    for (const sample of samples.filter(({ isSaturated }) => isSaturated)) {
+      const predicted = timeOf(sample.work, unitCosts(costs));
+      residuals.push({ program, role: sample.role, measured: sample.microseconds, predicted });
+    }
+  }
   const squares = residuals.map(({ measured, predicted }) => (predicted / measured - 1) ** 2);
   const inMemory = observed.filter(({ path }) => path.flushes === 0);
   const hopMs = median(inMemory.map(({ latencyMs, path }) => latencyMs / path.hops));
+  // The latency that the hops do not explain is spent on flushes.
+  const onDisk = observed.filter(({ path }) => path.flushes > 0);
   const syncMs = median(
-    observed
-      .filter(({ path }) => path.flushes > 0)
-      .map(({ latencyMs, path }) => Math.max(0, latencyMs - hopMs * path.hops) / path.flushes),
+    onDisk.map(({ latencyMs, path }) => Math.max(0, latencyMs - hopMs * path.hops) / path.flushes),
   );
   const names = observed.map(({ program }) => `${program}.ir`).join(', ');
   const model: CostModel = {

@@ -1,6 +1,7 @@
 /** The consistency verdict of each output: the static analysis, and then the search for a witness. */
 
 import { at } from '../../base/assert.ts';
+import { groupBy } from '../../base/collections.ts';
 import { memoized } from '../../base/memoized.ts';
 import { sortedBy } from '../../base/order.ts';
 import { type Divergence, findDivergence } from '../../engine/verify/divergence.ts';
@@ -35,23 +36,27 @@ const processesMax = 200;
  * result is deterministic.
  */
 export const consistency: (program: Program) => readonly OutputVerdict[] = memoized((program) =>
-  staticVerdicts(program).map(({ causes: found, ...verdict }): OutputVerdict => {
-    if (found.length === 0) return { ...verdict, causes: [], remedies: [], witness: null };
-    const witness =
-      machinesOf(program) > processesMax ? null : findDivergence(program, verdict.channel);
-    const reached = clausesReachedBy(dataflowOf(program), witness?.channels ?? []);
-    const causes = sortedBy(found, ({ clause }) => (reached.has(clause) ? 0 : 1));
-    const first = at(causes, 0);
-    const all = [...first.remedies, remedies.coordinate()];
-    return {
-      ...verdict,
-      consistency: witness === null ? 'unknown' : 'order-dependent',
-      reason: first.text,
-      causes: causes.map(({ remedies: _, ...cause }) => cause),
-      remedies: all.filter(
-        (each, index) => all.findIndex(({ kind }) => kind === each.kind) === index,
-      ),
-      witness,
-    };
-  }),
+  staticVerdicts(program).map((verdict) => withWitness(program, verdict)),
 );
+
+function withWitness(
+  program: Program,
+  { causes: found, ...verdict }: ReturnType<typeof staticVerdicts>[number],
+): OutputVerdict {
+  if (found.length === 0) return { ...verdict, causes: [], remedies: [], witness: null };
+  const isTooLarge = machinesOf(program) > processesMax;
+  const witness = isTooLarge ? null : findDivergence(program, verdict.channel);
+  // The causes that the witness's messages reach come first, because they explain it.
+  const reached = clausesReachedBy(dataflowOf(program), witness?.channels ?? []);
+  const causes = sortedBy(found, ({ clause }) => (reached.has(clause) ? 0 : 1));
+  const first = at(causes, 0);
+  const remediesByKind = groupBy([...first.remedies, remedies.coordinate()], ({ kind }) => kind);
+  return {
+    ...verdict,
+    consistency: witness === null ? 'unknown' : 'order-dependent',
+    reason: first.text,
+    causes: causes.map(({ remedies: _, ...cause }) => cause),
+    remedies: [...remediesByKind.values()].map((sameKind) => at(sameKind, 0)),
+    witness,
+  };
+}

@@ -66,15 +66,15 @@ const linkVerdicts = { certified: 'proved', uncertified: 'unknown', refuted: 're
 
 /** Collects the queries of checked links. */
 export function proofsOf(links: readonly CheckedLink[]): Proofs {
-  return {
-    verdict: overallVerdict(links.map(({ status }) => ({ verdict: linkVerdicts[status] }))),
-    obligations: links.flatMap(({ checks, rule, at }) =>
-      checks.map(({ obligation: { id, lemma, title }, verdict }): CheckedObligation => {
-        return { id, rule, kind: 'instance', lemma, verdict, claim: title, at };
-      }),
-    ),
-    answered: answeredIn(links),
-  };
+  const obligations: CheckedObligation[] = [];
+  for (const { checks, rule, at } of links) {
+    for (const { obligation, verdict } of checks) {
+      const { id, lemma, title } = obligation;
+      obligations.push({ id, rule, kind: 'instance', lemma, verdict, claim: title, at });
+    }
+  }
+  const verdicts = links.map(({ status }) => ({ verdict: linkVerdicts[status] }));
+  return { verdict: overallVerdict(verdicts), obligations, answered: answeredIn(links) };
 }
 
 /** Returns the queries behind certificates, with their results. */

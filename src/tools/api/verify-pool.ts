@@ -73,12 +73,12 @@ class WorkerPool {
   readonly #tasks: readonly RandomTask[];
   readonly #outcomes: (TaskOutcome | undefined)[] = [];
   readonly #workers: WorkerHandle[] = [];
-  #next = 0;
+  #nextRun = 0;
   #isSearching = false;
   #search: ModelCheckResult | null = null;
   #isSearched: boolean;
   /** The index of the earliest run with a violation so far. Later runs are ignored. */
-  #end: number;
+  #runsEnd: number;
   #isShrinking = false;
   #counterexample: Counterexample | null = null;
   #isShrunk = false;
@@ -89,7 +89,7 @@ class WorkerPool {
     this.#options = options;
     this.#settlers = settlers;
     this.#tasks = randomTasks(request.plan, request.options);
-    this.#end = this.#tasks.length;
+    this.#runsEnd = this.#tasks.length;
     this.#isSearched = !request.modelCheck;
   }
 
@@ -126,7 +126,7 @@ class WorkerPool {
         break;
       case 'ran':
         this.#outcomes[reply.index] = reply.outcome;
-        if (reply.outcome.finding !== null) this.#end = Math.min(this.#end, reply.index);
+        if (reply.outcome.finding !== null) this.#runsEnd = Math.min(this.#runsEnd, reply.index);
         break;
       case 'shrunk':
         this.#counterexample = reply.shown;
@@ -143,18 +143,20 @@ class WorkerPool {
 
   #assignJob(at: number): void {
     const worker = defined(this.#workers[at], 'a process of the pool');
-    const found = this.#areRunsDone() ? this.#outcomes[this.#end] : undefined;
-    const hasRun = this.#next < this.#end;
+    const found = this.#areRunsDone() ? this.#outcomes[this.#runsEnd] : undefined;
+    const isRunWaiting = this.#nextRun < this.#runsEnd;
     const needsSearch = !this.#isSearched && found?.finding?.kind !== 'violated';
+    // The first worker does the random runs before the search.
+    const maySearch = at > 0 || !isRunWaiting;
     if (found !== undefined && !this.#isShrinking) {
       this.#isShrinking = true;
       worker.send({ kind: 'shrink', outcome: found });
       this.#report();
-    } else if (needsSearch && !this.#isSearching && (at > 0 || !hasRun)) {
+    } else if (needsSearch && !this.#isSearching && maySearch) {
       this.#isSearching = true;
       worker.send({ kind: 'search' });
-    } else if (hasRun) {
-      const index = this.#next++;
+    } else if (isRunWaiting) {
+      const index = this.#nextRun++;
       worker.send({ kind: 'run', index, task: defined(this.#tasks[index], 'a task of the list') });
     } else if (!needsSearch && this.#areRunsDone() && (found === undefined || this.#isShrunk)) {
       this.#finish({ kind: 'finished', result: this.#result() });
@@ -163,7 +165,7 @@ class WorkerPool {
 
   /** Tests whether all runs before the earliest violation have finished. */
   #areRunsDone(): boolean {
-    for (let index = 0; index < this.#end; index++) {
+    for (let index = 0; index < this.#runsEnd; index++) {
       if (this.#outcomes[index] === undefined) return false;
     }
     return true;
@@ -175,21 +177,23 @@ class WorkerPool {
     const merged = mergeOutcomes(plan, done);
     const found = merged.found?.finding ?? null;
     const subject = { original, plan, functions: this.#options.functions };
-    const shown =
-      this.#counterexample ??
-      (found === null || this.#isOver ? null : randomCounterexample(subject, found));
+    let shown = this.#counterexample;
+    // If shrinking has not finished, the violation is shown as it was found.
+    if (shown === null && found !== null && !this.#isOver)
+      shown = randomCounterexample(subject, found);
     const { seeds, comparedSeeds } = this.#request.options;
     const random = seeds + comparedSeeds === 0 ? null : { report: merged.report, shown };
     return combineResults(original, this.#search, random);
   }
 
   #report(): void {
-    const { report } = this.#search ?? { report: null };
+    const report = this.#search?.report ?? null;
     this.#options.onProgress({
-      search:
-        report === null
-          ? null
-          : { done: report.searches, planned: report.searchesPlanned, states: report.states },
+      search: report && {
+        done: report.searches,
+        planned: report.searchesPlanned,
+        states: report.states,
+      },
       runs: this.#outcomes.filter((each) => each !== undefined).length,
       runsPlanned: this.#tasks.length,
       isShrinking: this.#isShrinking && !this.#isShrunk,

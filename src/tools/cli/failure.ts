@@ -42,6 +42,12 @@ export function reportFailure(terminal: Terminal, failure: Failure, json: boolea
   return status;
 }
 
+/** Prints an error that has no diagnostic on stderr, and with `json` also on stdout. */
+export function printError({ out, err }: Terminal, message: string, json: boolean): void {
+  err.write(`error: ${message}\n`);
+  if (json) out.write(errorDocument([], message));
+}
+
 /** Formats a `compart/error@1` document. `message` describes a failure without diagnostics. */
 export function errorDocument(diagnostics: readonly DiagnosticJson[], message?: string): string {
   const document = {

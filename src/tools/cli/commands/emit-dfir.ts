@@ -95,8 +95,9 @@ async function writeProject(
   const given = functions === undefined ? ok(undefined) : readExterns(program, functions);
   if (given.kind === 'err') return given;
   // The user fills in the draft, so a later run must keep it.
-  const own = join(out, externsPath);
-  const externs = given.value?.text ?? (existsSync(own) ? readFileSync(own, 'utf8') : undefined);
+  const externsFile = join(out, externsPath);
+  const externs =
+    given.value?.text ?? (existsSync(externsFile) ? readFileSync(externsFile, 'utf8') : undefined);
   const binary = `${dnsLabel(original.name)}-node`;
   const written = writeFiles(out, standaloneProject(described.value, binary, externs));
   if (written.kind === 'err') return written;
@@ -104,7 +105,7 @@ async function writeProject(
   const flows = counted(program.roles.filter(({ external }) => !external).length, 'DFIR flow');
   const next = [
     ...(hasExterns(program) && externs === undefined
-      ? [`implement the extern functions in ${own}`]
+      ? [`implement the extern functions in ${externsFile}`]
       : []),
     `cargo build --release --manifest-path ${join(out, 'Cargo.toml')}`,
     `${join(out, 'target/release', binary)} --help`,

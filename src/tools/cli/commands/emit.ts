@@ -53,10 +53,13 @@ export async function emitCommand(
   if (target === undefined)
     return reportFailure(terminal, inputError(...unknownTarget(flags.target)), false);
   const isDeployment = target === 'kubernetes' || target === 'compose';
+  const accepts = (flag: keyof DeploymentFlags): boolean =>
+    isDeployment
+      ? deploymentFlags[target].includes(flag)
+      : target === 'dfir' && flag === 'functions';
+  // Kubernetes takes every flag that any target takes.
   const stray = deploymentFlags.kubernetes
-    .filter((flag) => flags[flag] !== undefined)
-    .filter((flag) => !(isDeployment && deploymentFlags[target].includes(flag)))
-    .filter((flag) => !(target === 'dfir' && flag === 'functions'))
+    .filter((flag) => flags[flag] !== undefined && !accepts(flag))
     .map((flag) => commandMessages.report('CF0041', undefined, { flag: `--${flag}`, target }));
   if (stray.length > 0) return reportFailure(terminal, inputError(...stray), false);
   if (target === 'dfir') return emitDfir(context, file, flags);

@@ -2,6 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { dirname, join, parse } from 'node:path';
+import { groupBy } from '../../../base/collections.ts';
 import { counted } from '../../../base/counted.ts';
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { diagnosticsJson } from '../../../base/diagnostic-json.ts';
@@ -134,8 +135,7 @@ function filesIn(
 
 /** Groups diagnostics by file, because sorting and deduplication compare only offsets. */
 function byFile(diagnostics: readonly Diagnostic[]): readonly (readonly Diagnostic[])[] {
-  const names = new Set(diagnostics.map(({ source }) => source?.name));
-  return [...names].map((name) => diagnostics.filter(({ source }) => source?.name === name));
+  return [...groupBy(diagnostics, ({ source }) => source?.name).values()];
 }
 
 function show(terminal: Terminal, diagnostics: readonly Diagnostic[]): void {

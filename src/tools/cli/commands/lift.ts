@@ -51,13 +51,17 @@ export async function liftCommand(
   const printsProgram = 'ir' in outcome && flags.out === undefined;
   if (printsProgram) terminal.out.write(outcome.ir);
   const { write, columns } = printsProgram ? terminal.err : terminal.out;
-  const lines = Object.entries(details(outcome, file, flags.out)).flatMap(([label, texts]) =>
-    texts.flatMap((text, at) => labelled(at === 0 ? `  ${label}` : '', text, columns, 11)),
-  );
-  write(`${[...wrap(`${outcome.class}: ${verdict}`, columns, 2), ...lines].join('\n')}\n`);
+  const lines = [...wrap(`${outcome.class}: ${verdict}`, columns, 2)];
+  for (const [label, texts] of Object.entries(details(outcome, file, flags.out))) {
+    lines.push(
+      ...texts.flatMap((text, at) => labelled(at === 0 ? `  ${label}` : '', text, columns, 11)),
+    );
+  }
+  write(`${lines.join('\n')}\n`);
   return status;
 }
 
+/** Returns the paragraphs of the report, keyed by the labels that are printed beside them. */
 function details(
   outcome: Outcome,
   file: string,
@@ -78,20 +82,21 @@ function details(
     return { Claim: [claim], State: outcome.state, Proof, Renamed, Warning, Next };
   }
   const { reason, example, orders } = outcome;
-  const first = orders[0]?.order;
-  return {
-    Why: [reason],
-    Example: example,
-    Orders: orders.map(({ order, meaning }) => `"${order}": ${meaning}`),
-    Next:
-      first === undefined
-        ? [
-            'Run the class as a state machine on one server:',
-            `optimize lift ${file} --single-server --out ${file === '-' ? 'server' : parse(file).name}.ir`,
-          ]
-        : [
-            `optimize lift ${file} --order "${first}"`,
-            `or write /** @order ${first} */ above the class.`,
-          ],
-  };
+  const Orders = orders.map(({ order, meaning }) => `"${order}": ${meaning}`);
+  return { Why: [reason], Example: example, Orders, Next: adviceFor(file, orders[0]?.order) };
+}
+
+/** Suggests an order for a class that was not lifted, or a single server if no order helps. */
+function adviceFor(file: string, order: string | undefined): readonly string[] {
+  if (order !== undefined) {
+    return [
+      `optimize lift ${file} --order "${order}"`,
+      `or write /** @order ${order} */ above the class.`,
+    ];
+  }
+  const name = file === '-' ? 'server' : parse(file).name;
+  return [
+    'Run the class as a state machine on one server:',
+    `optimize lift ${file} --single-server --out ${name}.ir`,
+  ];
 }

@@ -10,7 +10,7 @@ import type { Holder } from '../../../service/migrate/state.ts';
 import { defaultRuntimeLimits } from '../../../service/runtime/limits.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { errorDocument, type Failure, inputError, reportFailure } from '../failure.ts';
+import { type Failure, inputError, printError, reportFailure } from '../failure.ts';
 import { readDeployable } from '../input/read-program.ts';
 import { readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
 import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
@@ -38,8 +38,7 @@ export async function migrateCommand(
   const { from, to, json } = flags;
   const fail = (failure: Failure): ExitStatus => reportFailure(terminal, failure, json);
   const refused = ({ kind, message }: Refusal): ExitStatus => {
-    terminal.err.write(`error: ${message}\n`);
-    if (json) terminal.out.write(errorDocument([], message));
+    printError(terminal, message, json);
     return EXIT[kind];
   };
   const clients = readInteger('--clients', flags.clients, 1, 10_000_000);
@@ -90,21 +89,18 @@ function report(migration: Migration, file: string, flags: MigrateFlags, output:
     .slice(0, rowsMax)
     .map((each) => [`  ${each.relation}`, grouped(each.facts), places(each.from), places(each.to)]);
   const header = ['  relation', 'facts', 'from', 'to'];
-  const row = (label: string, applies: boolean, text: string): readonly string[] =>
-    field(label, applies ? [text] : [], stream.columns);
+  const lines = [...verdictLines('ok', 'good', sentence, stream)];
+  const add = (label: string, text: string) => lines.push(...field(label, [text], stream.columns));
+  if (rows.length > 0) lines.push('', ...table([header, ...rows], ['left', 'right']), '');
   const more = relations.length - rows.length;
-  return textOf([
-    ...verdictLines('ok', 'good', sentence, stream),
-    ...(rows.length === 0 ? [] : ['', ...table([header, ...rows], ['left', 'right']), '']),
-    ...row('Not shown', more > 0, `${counted(more, 'relation')}; --json lists all`),
-    ...row('Completed', completed.length > 0, `the unfinished work of ${nameList(completed, 6)}`),
-    ...row(
-      'Not carried',
-      lostMessages > 0,
-      `${counted(lostMessages, 'waiting message')} without any effect, which a crash may lose too`,
-    ),
-    ...row('Next', true, `optimize run ${file} --folder ${flags.to}`),
-  ]);
+  if (more > 0) add('Not shown', `${counted(more, 'relation')}; --json lists all`);
+  if (completed.length > 0) add('Completed', `the unfinished work of ${nameList(completed, 6)}`);
+  if (lostMessages > 0) {
+    const messages = counted(lostMessages, 'waiting message');
+    add('Not carried', `${messages} without any effect, which a crash may lose too`);
+  }
+  add('Next', `optimize run ${file} --folder ${flags.to}`);
+  return textOf(lines);
 }
 
 /** More relations would not fit on one screen. */

@@ -136,6 +136,7 @@ export async function simCommand(
     const failed = writeSequenceSvg(terminal, flags.svg, result.run, title, violation);
     if (failed !== null) return failed;
   }
+  // `--why` claims that its fact holds, and `--why-not` that it is missing.
   const isMistaken = provenance.some(({ question, matches }) =>
     question === 'why' ? matches === 0 : matches > 0,
   );
@@ -174,9 +175,8 @@ function printRun(
   const { verdict } = result;
   if (flags.json) {
     const { run, ...summary } = simulationDocument(result, faults);
-    const asked = provenance.length > 0 && { provenance };
     const document = flags.events ? { ...summary, events: result.lastEvents, run } : summary;
-    terminal.out.write(jsonText({ ...document, ...asked }));
+    terminal.out.write(jsonText(provenance.length > 0 ? { ...document, provenance } : document));
   } else {
     const columns = (name: string): Program['channels'][number]['columns'] =>
       channelNamed(program, name)?.columns ?? [];
@@ -221,10 +221,7 @@ function readFaults(text: string): Parsed<readonly FaultName[]> {
   return unknownName('fault', faults.error, [...faultNames, 'all', 'none']);
 }
 
-const rateNames = { usual: defaultFaultRates, harsh: harshFaultRates } as const;
-
 function readRates(text: string): Parsed<FaultRates> {
-  const named = new Map<string, FaultRates>(Object.entries(rateNames));
-  const rates = named.get(text);
-  return rates === undefined ? unknownName('rates', text, [...named.keys()]) : ok(rates);
+  if (text === 'usual') return ok(defaultFaultRates);
+  return text === 'harsh' ? ok(harshFaultRates) : unknownName('rates', text, ['usual', 'harsh']);
 }

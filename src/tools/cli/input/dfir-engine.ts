@@ -20,10 +20,8 @@ import { exists, isDirectory } from './files.ts';
 /** Returns the folder in which builds are cached. */
 export function engineCache(): string {
   const { COMPART_CACHE, XDG_CACHE_HOME } = process.env;
-  return resolve(
-    COMPART_CACHE || join(XDG_CACHE_HOME || join(homedir(), '.cache'), 'compart'),
-    'dfir',
-  );
+  const userCache = XDG_CACHE_HOME || join(homedir(), '.cache');
+  return resolve(COMPART_CACHE || join(userCache, 'compart'), 'dfir');
 }
 
 /**

@@ -15,7 +15,7 @@ import { readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { err, ok, type Result } from '../../../base/result.ts';
 import type { Source } from '../../../base/source.ts';
-import { importsBeside } from '../../api/import-files.ts';
+import { attempt, importsBeside } from '../../api/import-files.ts';
 import { shippedFolders } from '../../api/shipped-folder.ts';
 import { EXIT } from '../exit-status.ts';
 import { type Failure, inputError, sourceError } from '../failure.ts';
@@ -171,8 +171,7 @@ export function checkWritable(path: string, ...inputs: readonly string[]): Resul
     const isSameFile = (input: string) =>
       exists(input) && realpathSync(input) === realpathSync(path);
     if (old?.isFile() && inputs.some(isSameFile)) {
-      const problem = 'it is an input of this command; choose another name';
-      return err(inputError(commandMessages.report('CF0007', undefined, { file: path, problem })));
+      return cannotWrite(path, 'it is an input of this command; choose another name');
     }
     if (old?.isDirectory() === true) {
       return err(inputError(commandMessages.report('CF0002', undefined, { file: path })));
@@ -182,12 +181,8 @@ export function checkWritable(path: string, ...inputs: readonly string[]): Resul
       if (!old.isFile()) return ok(undefined);
     }
     const folder = dirname(old === null ? path : realpathSync(path));
-    if (!isDirectory(folder)) {
-      const problem = exists(folder)
-        ? `${folder} is not a directory`
-        : `there is no folder ${folder}`;
-      return err(inputError(commandMessages.report('CF0007', undefined, { file: path, problem })));
-    }
+    if (!exists(folder)) return cannotWrite(path, `there is no folder ${folder}`);
+    if (!isDirectory(folder)) return cannotWrite(path, `${folder} is not a directory`);
     accessSync(folder, constants.W_OK);
     return ok(undefined);
   } catch (thrown) {
@@ -199,16 +194,17 @@ export function checkWritable(path: string, ...inputs: readonly string[]): Resul
 export function checkWritableFolder(folder: string): Result<void, Failure> {
   let nearest = resolve(folder);
   while (!exists(nearest) && dirname(nearest) !== nearest) nearest = dirname(nearest);
-  if (!isDirectory(nearest)) {
-    const problem = `${nearest} is not a directory`;
-    return err(inputError(commandMessages.report('CF0007', undefined, { file: folder, problem })));
-  }
+  if (!isDirectory(nearest)) return cannotWrite(folder, `${nearest} is not a directory`);
   try {
     accessSync(nearest, constants.W_OK);
     return ok(undefined);
   } catch (thrown) {
     return err(writeFailure(folder, thrown));
   }
+}
+
+function cannotWrite(file: string, problem: string): Result<never, Failure> {
+  return err(inputError(commandMessages.report('CF0007', undefined, { file, problem })));
 }
 
 /** Converts a write error. A bad path is an input error; anything else blames the environment. */
@@ -231,19 +227,11 @@ export function isDirectory(path: string): boolean {
 }
 
 function statOrNull(path: string): Stats | null {
-  try {
-    return statSync(path);
-  } catch {
-    return null;
-  }
+  return attempt(() => statSync(path)) ?? null;
 }
 
 function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder).sort();
-  } catch {
-    return [];
-  }
+  return attempt(() => readdirSync(folder).sort()) ?? [];
 }
 
 export function noteShipped({ err }: Terminal, file: string): void {

@@ -27,7 +27,8 @@ export async function readPlanOrProgram(
   const text = await readText(file);
   if (text.kind === 'err') return text;
   const { source, isShipped } = text.value;
-  if (!/\.json$/.test(file) && !/^\s*[{[]/.test(source.text)) {
+  const isJson = file.endsWith('.json') || /^\s*[{[]/.test(source.text);
+  if (!isJson) {
     const linked = await withImports(text.value);
     if (linked.kind === 'err') return linked;
     return ok({ kind: 'program', source: linked.value.source, isShipped });
@@ -53,8 +54,9 @@ export async function readPlanOnly(
 /** Resolves a name to a file. Returns null for `latest` if no run was saved. */
 function planFile(name: string): string | null {
   if (name === 'latest') return latestPlan() ?? (exists(name) ? name : null);
-  const folder = basename(name) === 'latest' && !exists(name) ? latestPlan(dirname(name)) : null;
-  if (folder !== null) return folder;
+  // `FOLDER/latest` is the newest run that is saved in that folder.
+  const newest = basename(name) === 'latest' && !exists(name) ? latestPlan(dirname(name)) : null;
+  if (newest !== null) return newest;
   const inside = join(name, 'plan.json');
   return isDirectory(name) && exists(inside) ? inside : name;
 }

@@ -6,13 +6,14 @@
 import { readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { jsonText } from '../../../base/json-document.ts';
-import { compareNumbers, compareStrings, inOrder, sorted } from '../../../base/order.ts';
+import { by, compareStrings, inOrder, sorted } from '../../../base/order.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { writePlan } from '../../../language/plan/codec.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
 import type { Optimized } from '../../../optimizer/optimize.ts';
 import { engineName } from '../../../proof/smt/z3-thread.ts';
 import { makeFolder } from '../../../service/runtime/make-folder.ts';
+import { attempt } from '../../api/import-files.ts';
 import { answeredIn, scriptFiles } from '../../api/proofs.ts';
 import { describeSystemError } from '../system-error.ts';
 import { exists } from './files.ts';
@@ -38,7 +39,7 @@ export interface RunRecord {
 /** Returns the run's folder, or the reason why it could not be written. */
 export function saveRun(record: RunRecord): Result<string, string> {
   const started = new Date();
-  const time = started.toISOString().replace(/[-:]|\.\d+/g, '');
+  const time = timestamp(started);
   const temporary = join(runsFolder, `.${time}-${record.name}.${process.pid}`);
   try {
     makeFolder(join(temporary, 'proofs'));
@@ -46,11 +47,8 @@ export function saveRun(record: RunRecord): Result<string, string> {
     const folder = publish(temporary, join(runsFolder, `${time}-${record.name}`));
     return ok(folder);
   } catch (thrown) {
-    try {
-      rmSync(temporary, { recursive: true, force: true });
-    } catch {
-      // The original error is the one to report.
-    }
+    // If this fails too, the original error is the one to report.
+    attempt(() => rmSync(temporary, { recursive: true, force: true }));
     return err(describeSystemError(thrown));
   }
 }
@@ -72,13 +70,13 @@ function publish(temporary: string, folder: string): string {
 export function latestPlan(folder: string = runsFolder): string | null {
   const runs = savedRuns(folder).flatMap((run) => {
     const plan = join(folder, run, 'plan.json');
-    const saved = modified(plan);
-    return saved === null ? [] : [{ plan, time: run.slice(0, timeDigits), saved }];
+    const savedMs = attempt(() => statSync(plan).mtimeMs);
+    return savedMs === undefined ? [] : [{ plan, time: run.slice(0, timeDigits), savedMs }];
   });
   const order = inOrder<(typeof runs)[number]>(
-    (a, b) => compareStrings(a.time, b.time),
-    (a, b) => compareNumbers(a.saved, b.saved),
-    (a, b) => compareStrings(a.plan, b.plan),
+    by(({ time }) => time),
+    by(({ savedMs }) => savedMs),
+    by(({ plan }) => plan),
   );
   return sorted(runs, order).at(-1)?.plan ?? null;
 }
@@ -91,20 +89,14 @@ export function savedFiles(folder: string, name: string): readonly string[] {
 
 const timeDigits = '20261122T182234Z'.length;
 
-function savedRuns(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder).filter((name) => /^\d{8}T\d{6}Z-/.test(name));
-  } catch {
-    return [];
-  }
+/** Formats a time for the name of a folder, as in `20261122T182234Z`. */
+export function timestamp(date: Date = new Date()): string {
+  return date.toISOString().replace(/[-:]|\.\d+/g, '');
 }
 
-function modified(path: string): number | null {
-  try {
-    return statSync(path).mtimeMs;
-  } catch {
-    return null;
-  }
+function savedRuns(folder: string): readonly string[] {
+  const names = attempt(() => readdirSync(folder)) ?? [];
+  return names.filter((name) => /^\d{8}T\d{6}Z-/.test(name));
 }
 
 function filesOf(record: RunRecord, started: Date): readonly (readonly [string, string])[] {

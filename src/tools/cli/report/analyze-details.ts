@@ -55,7 +55,7 @@ export function roleDetails(
   const { name } = role;
   const isOwn = (each: { readonly role: string }): boolean => each.role === name;
   const isAt = ({ at }: { readonly at: string }): boolean => at === name;
-  const own: Analysis = {
+  const ofRole: Analysis = {
     ...analysis,
     channels: analysis.channels.filter(({ delivery }) =>
       [delivery.from, delivery.to].includes(name),
@@ -69,7 +69,7 @@ export function roleDetails(
   return textOf([
     ...roleLines(role, columnsOf, stream, { max: Number.POSITIVE_INFINITY, locate }),
     '',
-    ...programLines(own, locate, stream),
+    ...programLines(ofRole, locate, stream),
   ]);
 }
 
@@ -242,9 +242,9 @@ function declaredLines(
   locate: ClauseLocator,
   { style, columns }: Stream,
 ): readonly string[] {
-  const own = dependencies.filter((each) => each.standing !== 'given');
-  if (own.length === 0) return [];
-  const lines = own.flatMap(({ role, relation, text, standing, reason, counterexample }) => {
+  const listed = dependencies.filter(({ standing }) => standing !== 'given');
+  if (listed.length === 0) return [];
+  const lines = listed.flatMap(({ role, relation, text, standing, reason, counterexample }) => {
     const why = reason === '' ? '' : `: ${locate(reason)}`;
     const claim = `${role}, ${relation} ${text}: ${standing}${why}`;
     return claimLines(claim, counterexample.map(locate), columns);

@@ -64,7 +64,8 @@ export function obstacleLines(
     visible(program.text.slice(from, Math.min(to, whole.end)).replaceAll('\t', ' '));
   const place = `${truncate(file.name.replace(/\.ir$/, ''), Math.floor(columns / 4))}.ir:${line}`;
   const room = Math.max(10, columns - indent.length - stringWidth(place) - 3);
-  const [marked, after] = [part(span.start, span.end), part(span.end, whole.end)];
+  const marked = part(span.start, span.end);
+  const after = part(span.end, whole.end);
   // A line that is too long loses its start, so that the marked text stays visible.
   const start = part(whole.start, span.start).trimStart();
   const kept = Math.max(Math.floor(room / 3), room - stringWidth(marked + after));

@@ -13,7 +13,7 @@ const linesMax = 4;
 export function certificateLines(
   document: PlanDocument,
   columns: number,
-  isComplete: boolean,
+  { verbose }: { readonly verbose: boolean },
 ): readonly string[] {
   const { trace, certificate } = document;
   const unchanged =
@@ -22,7 +22,7 @@ export function certificateLines(
     open.map((text) => `step ${at + 1}, ${rule}: ${text}`),
   );
   const limited = (lines: readonly string[]): readonly string[] =>
-    isComplete ? lines : limitLines(lines, linesMax);
+    verbose ? lines : limitLines(lines, linesMax);
   return [
     ...field('Proof', trace.length === 0 ? unchanged : [proofText(document)], columns),
     ...limited(field('Not proved', open, columns)),

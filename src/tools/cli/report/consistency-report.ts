@@ -51,10 +51,8 @@ export function consistencyLines(
     .filter((each) => each.length > 0);
   for (const [index, witness] of witnesses.entries()) {
     if (!verbose && index > 0 && lines.length + witness.length >= linesMax) {
-      return [
-        ...lines,
-        `  ... the runs of ${counted(witnesses.length - index, 'more output')} with --verbose`,
-      ];
+      const omitted = counted(witnesses.length - index, 'more output');
+      return [...lines, `  ... the runs of ${omitted} with --verbose`];
     }
     lines.push(...witness);
   }
@@ -72,15 +70,15 @@ function witnessLines(
     return inputs.map(({ takes }) => takes.join('+')).join();
   };
   const [first, second] = witness.runs.map(inputsOf);
+  // If the inputs arrive in the same order, only the internal steps tell the runs apart.
   const needsAllSteps = first === second || witness.runs.every(({ steps }) => steps.length <= 4);
   const others = verbose
     ? causes.slice(1).map(({ clause, text }) => `${names.locate(clause)}: ${text}`)
     : [];
   const runLines = witness.runs.flatMap((run, index) => {
-    const steps = stepTexts(run, verbose || needsAllSteps, verbose);
-    const lines = field(`Run ${index + 1}`, steps, columns).map((line) =>
-      line.replaceAll(glue, ' '),
-    );
+    const steps = stepTexts(run, { needsAllSteps, verbose });
+    const wrapped = field(`Run ${index + 1}`, steps, columns);
+    const lines = wrapped.map((line) => line.replaceAll(glue, ' '));
     const outputs = run.outputs.join(', ') || `no ${channel}`;
     return [...(verbose ? lines : limitLines(lines, 5)), ...field('', [`=> ${outputs}`], columns)];
   });
@@ -95,7 +93,11 @@ function witnessLines(
 }
 
 /** Lists all steps of a run, or only those that clients take part in. */
-function stepTexts({ steps }: WitnessRun, isWhole: boolean, verbose: boolean): readonly string[] {
+function stepTexts(
+  { steps }: WitnessRun,
+  { needsAllSteps, verbose }: { readonly needsAllSteps: boolean; readonly verbose: boolean },
+): readonly string[] {
+  const isWhole = verbose || needsAllSteps;
   const shown = steps.filter(({ isInput, outputs }) => isWhole || isInput || outputs.length > 0);
   const texts = shown.map(({ node, takes }, at) => {
     const facts = takes.map((fact) => fact.replaceAll(' ', glue)).join(' and ');

@@ -66,7 +66,7 @@ export function optimizeReport(
     ...predictionTable(document, verbose, columns - 2),
     ...wrap(caveat, columns - 2).map(style.faint),
   ];
-  const opening = [
+  const openingSections = [
     wrap(headline(document, context, stream), columns, 2),
     limit(body, bodyMax, 4),
     verbose && isChanged ? planDiff(document, stream) : [],
@@ -76,7 +76,7 @@ export function optimizeReport(
     ...limit(unsafeLines(document, stream), 4),
     ...limit(field('Replicas', document.replication ?? [], columns), 4),
     ...field('Rewrites', [rewritesText(document, verbose)], columns),
-    ...certificateLines(document, columns, verbose),
+    ...certificateLines(document, columns, { verbose }),
     ...field('Faults', ['the plan assumes crash faults, not Byzantine ones'], columns),
     ...limit(field('Bug', refutedRewriteTexts(document), columns), 3).map(style.error),
     ...(verbose ? searchLines(document, columns) : []),
@@ -86,12 +86,12 @@ export function optimizeReport(
   ];
   const hasLines = (lines: readonly string[]): boolean => lines.length > 0;
   // The advice gets the part of the screen that the other sections and their blank lines leave.
-  const others = [...opening, closing].filter(hasLines);
+  const others = [...openingSections, closing].filter(hasLines);
   const room = screenLines - others.flat().length - others.length;
   const advice = verbose
     ? blockedLines(document, document.blocked, stream)
     : blockedLines(document, document.blocked.slice(0, blockedMax), stream, room);
-  return [...opening, advice, closing].filter(hasLines).map(textOf).join('\n');
+  return [...openingSections, advice, closing].filter(hasLines).map(textOf).join('\n');
 }
 
 /** Names a plan by the first six hex digits of the hash of its rewritten program. */
@@ -161,11 +161,11 @@ function describeRole(
   if (change.kind === 'kept') return { verb: 'unchanged', channels: [], origin: '' };
   if (change.kind === 'removed') return { verb: 'removed', channels: [], origin: '' };
   const { role } = change;
-  const own = plan.channels.filter(({ introduced }) => !introduced);
-  const sent = own.filter(({ name }) =>
+  const originalChannels = plan.channels.filter(({ introduced }) => !introduced);
+  const sent = originalChannels.filter(({ name }) =>
     role.clauses.some((clause) => clause.startsWith(`${name}@`)),
   );
-  const received = own.filter(({ to }) => to === role.name);
+  const received = originalChannels.filter(({ to }) => to === role.name);
   const key = commandKey(role, plan.channels);
   const notes: string[] = [];
   if (change.kind === 'new') notes.push(`split from ${role.origin}`);
@@ -182,28 +182,28 @@ function predictionTable(
   columns: number,
 ): readonly string[] {
   const [before, after] = [original.predicted, plan.predicted];
-  const row = (
+  const head = ['', 'original', 'plan', ...(verbose ? ['change'] : [])];
+  const rows = [[...head, '']];
+  const addRow = (
     label: string,
     format: (value: number) => string,
     [from, to]: readonly (number | undefined)[],
     note = '',
-  ): readonly (readonly string[])[] =>
-    from === undefined || to === undefined
-      ? []
-      : [[label, format(from), format(to), ...(verbose ? [percent(from, to)] : []), note]];
-  const perMachine = [original, plan].map(({ predicted, machines }) =>
-    machines === 0 ? 0 : predicted.throughput / machines,
-  );
+  ): void => {
+    if (from === undefined || to === undefined) return;
+    rows.push([label, format(from), format(to), ...(verbose ? [percent(from, to)] : []), note]);
+  };
   const bottleneck = `bottleneck: ${[...new Set([before.bottleneck, after.bottleneck])].join(' -> ')}`;
-  const head = ['', 'original', 'plan', ...(verbose ? ['change'] : [])];
-  const rows = [
-    [...head, ''],
-    ...row('throughput', rate, [before.throughput, after.throughput], bottleneck),
-    ...row('latency', milliseconds, [before.latencyMs, after.latencyMs], 'one command, no load'),
-    ...row('cost', dollars, [before.dollarsPerHour, after.dollarsPerHour]),
-    ...(verbose ? row('machines', grouped, [original.machines, plan.machines]) : []),
-    ...(verbose ? row('per machine', rate, perMachine) : []),
-  ];
+  addRow('throughput', rate, [before.throughput, after.throughput], bottleneck);
+  addRow('latency', milliseconds, [before.latencyMs, after.latencyMs], 'one command, no load');
+  addRow('cost', dollars, [before.dollarsPerHour, after.dollarsPerHour]);
+  if (verbose) {
+    const perMachine = [original, plan].map(({ predicted, machines }) =>
+      machines === 0 ? 0 : predicted.throughput / machines,
+    );
+    addRow('machines', grouped, [original.machines, plan.machines]);
+    addRow('per machine', rate, perMachine);
+  }
   const align = head.map((_, at) => (at === 0 ? 'left' : 'right'));
   const { lines, shown } = fitTable(rows, columns, {
     align: [...align, 'left'],

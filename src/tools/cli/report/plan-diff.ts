@@ -10,7 +10,7 @@ import {
   type RoleChange,
   roleChanges,
 } from '../../../language/plan/changes.ts';
-import type { PlanDocument, PlanRole, TraceStep } from '../../../language/plan/document.ts';
+import type { PlanDocument, PlanRole } from '../../../language/plan/document.ts';
 import { fitTable, indented, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
 
@@ -130,20 +130,19 @@ function destinations(
       others.find(({ clauses }) => clauses.some(replaces));
     return owner?.name;
   };
-  const owned = groupBy(removedClauses, ownerOf);
-  const unmoved = owned.get(undefined) ?? [];
-  const rewritten = addedClauses.filter((clause) =>
-    unmoved.some((each) => headOfClause(each) === headOfClause(clause)),
-  );
-  const heads = new Set(rewritten.map(headOfClause));
+  const moved: string[] = [];
+  const byOwner = groupBy(removedClauses, ownerOf);
+  for (const [owner, clauses] of byOwner) {
+    if (owner === undefined) continue;
+    moved.push(`${counted(clauses.length, 'clause')} to ${owner}: ${namesOf(clauses)}`);
+  }
+  const unmoved = byOwner.get(undefined) ?? [];
+  const unmovedHeads = new Set(unmoved.map(headOfClause));
+  const addedHeads = new Set(addedClauses.map(headOfClause));
   return {
-    moved: [...owned].flatMap(([owner, clauses]) =>
-      owner === undefined
-        ? []
-        : [`${counted(clauses.length, 'clause')} to ${owner}: ${namesOf(clauses)}`],
-    ),
-    rewritten: new Set(rewritten),
-    gone: unmoved.filter((clause) => !heads.has(headOfClause(clause))),
+    moved,
+    rewritten: new Set(addedClauses.filter((clause) => unmovedHeads.has(headOfClause(clause)))),
+    gone: unmoved.filter((clause) => !addedHeads.has(headOfClause(clause))),
   };
 }
 
@@ -172,10 +171,11 @@ function sizeText({ instances, of }: PlanRole): string {
 
 /** Returns the 1-based numbers of the steps that created or changed a role. */
 export function stepsOf({ name }: PlanRole, { trace, program }: PlanDocument): readonly number[] {
-  const has = (ir: string): boolean => new RegExp(`^role ${name}\\b`, 'm').test(ir);
-  return trace.flatMap((step: TraceStep, at) => {
-    const before = at === 0 ? program.text : (trace[at - 1]?.ir ?? '');
-    return step.at === name || (has(step.ir) && !has(before)) ? [at + 1] : [];
+  const hasRole = (ir: string): boolean => new RegExp(`^role ${name}\\b`, 'm').test(ir);
+  return trace.flatMap((step, at) => {
+    const before = trace[at - 1]?.ir ?? program.text;
+    const createsRole = hasRole(step.ir) && !hasRole(before);
+    return step.at === name || createsRole ? [at + 1] : [];
   });
 }
 

@@ -20,10 +20,12 @@ export function planReport(
 ): readonly string[] {
   const { steps, mismatches, assumptions } = proofs;
   const limited = limitedField(verbose, stream);
-  const problems = (wanted: string): readonly string[] =>
-    steps
-      .filter(({ status }) => status === wanted)
-      .flatMap(({ step, problems }) => problems.map((text) => `step ${step}: ${text}`));
+  const problems = (wanted: string): readonly string[] => {
+    const matching = steps.filter(({ status }) => status === wanted);
+    return matching.flatMap(({ step, problems }) =>
+      problems.map((text) => `step ${step}: ${text}`),
+    );
+  };
   const rows = steps.map(({ step, rule, status, queries, elapsedMs }) => [
     `${step}. ${rule}`,
     status,
@@ -147,14 +149,15 @@ function secondsOf(elapsedMs: number | undefined): string {
 }
 
 function detailLines({ obligations }: Proofs, { columns, style }: Stream): readonly string[] {
-  return [...groupBy(obligations, ({ rule }) => rule)].flatMap(([rule, own]) => [
-    '',
-    style.strong(rule),
-    ...own.flatMap(({ verdict, lemma, claim, at, reason }) => {
+  const lines: string[] = [];
+  for (const [rule, ofRule] of groupBy(obligations, ({ rule }) => rule)) {
+    lines.push('', style.strong(rule));
+    for (const { verdict, lemma, claim, at, reason } of ofRule) {
       const paint = verdict === 'proved' ? style.added : style.removed;
       const text = `${lemma}: ${claim} (${at})${reason === undefined ? '' : `; ${reason}`}`;
       const [first = '', ...rest] = labelled(`  ${verdict}`, text, columns, 12);
-      return [first.replace(verdict, paint(verdict)), ...rest];
-    }),
-  ]);
+      lines.push(first.replace(verdict, paint(verdict)), ...rest);
+    }
+  }
+  return lines;
 }

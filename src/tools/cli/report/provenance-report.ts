@@ -55,8 +55,9 @@ function rowLines(
   { columns, style, unicode }: Stream,
 ): readonly string[] {
   const titles = ['node', 'tick', 'clause'];
+  const stepAt = (index: number | null) => (index === null ? undefined : steps[index]);
   const cells = rows.map(({ step }) => {
-    const { node = '', tick = '', clause = '' } = steps[step ?? -1] ?? {};
+    const { node = '', tick = '', clause = '' } = stepAt(step) ?? {};
     return [node, `${tick}`, clauses[clause]?.place ?? ''];
   });
   const widths = titles.map((title, at) =>
@@ -70,25 +71,31 @@ function rowLines(
   const isStacked = !isVerbose && columns - placeOf(titles).length < factColumnsMin;
   const margin = ' '.repeat(isStacked ? 2 : placeOf(titles).length);
   const [bar, fork] = unicode ? ['│ ', '├ '] : ['| ', '+ '];
-  const lines = rows.flatMap(({ depth, startsBranch, text, note, isFolded, step }, at) => {
+  const lines = isStacked ? [] : [style.strong(`${placeOf(titles)}fact`)];
+  for (const [at, { depth, startsBranch, text, note, isFolded, step }] of rows.entries()) {
     const bars = bar.repeat(Math.min(depth, depthMax));
     const place = cells[at] ?? [];
-    const tree = startsBranch ? bars.slice(2) + fork : bars;
+    const tree = startsBranch ? bars.slice(bar.length) + fork : bars;
     const start = style.faint((isStacked ? margin : placeOf(place)) + tree);
     const mark = isFolded ? ' [+]' : '';
     const room = isVerbose ? Infinity : columns - margin.length - bars.length;
     const fact = truncate(text, room - mark.length) + mark;
+
+    // The remark goes beside the fact if it fits, and otherwise below it.
     const stackedPlace = isStacked ? place.filter(Boolean).join(' ') : '';
     const remark = [note, stackedPlace].filter(Boolean).join('; ');
-    const shown = steps[step ?? -1];
+    const shown = stepAt(step);
     const paint = shown !== undefined && isObstacle(shown) ? style.changed : style.faint;
-    if (remark === '') return [start + fact];
-    if (stringWidth(fact + remark) + 4 <= room) return [`${start}${fact}  ${paint(`(${remark})`)}`];
-    const below = wrap(`(${truncate(remark, 3 * room)})`, room - 2);
-    return [
-      start + fact,
-      ...below.map((line) => `${margin}${style.faint(bars)}  ${paint(truncate(line, room - 2))}`),
-    ];
-  });
-  return isStacked ? lines : [style.strong(`${placeOf(titles)}fact`), ...lines];
+    const fitsBeside = stringWidth(fact + remark) + '  ()'.length <= room;
+    if (remark === '') lines.push(start + fact);
+    else if (fitsBeside) lines.push(`${start}${fact}  ${paint(`(${remark})`)}`);
+    else {
+      const below = wrap(`(${truncate(remark, 3 * room)})`, room - 2);
+      lines.push(
+        start + fact,
+        ...below.map((line) => `${margin}${style.faint(bars)}  ${paint(truncate(line, room - 2))}`),
+      );
+    }
+  }
+  return lines;
 }

@@ -45,7 +45,7 @@ export function traceReport({ document, original }: TraceView, stream: Stream): 
     ...wrap(summary, stream.columns, 2),
     ...indented(foldTable(rows, stream.columns - 2, head)),
     ...unsafeLines(document, stream),
-    ...certificateLines(document, stream.columns, true),
+    ...certificateLines(document, stream.columns, { verbose: true }),
     ...indented(wrap(rejectedCount(document), stream.columns - 2)),
     ...trace.flatMap((_, at) => [
       '',
@@ -85,11 +85,11 @@ export function rejectedLines(
   declined: readonly RejectedRewrite[],
   { columns, style }: Stream,
 ): readonly string[] {
-  const own = declined.filter(
+  const aboutSource = declined.filter(
     ({ condition, reason }) =>
       [CERTIFICATE_CONDITION, 'if-cheaper'].includes(condition) || usesSourceNames(reason, program),
   );
-  const lines = own.flatMap(({ rule, at, condition, reason, verdict, counterexample }) => {
+  const lines = aboutSource.flatMap(({ rule, at, condition, reason, verdict, counterexample }) => {
     const tag = verdictStyle(style, verdict)(verdict);
     return [
       ...wrap(`${tag}: ${style.strong(rule)} on ${style.strong(at)}`, columns, 2),
@@ -100,7 +100,7 @@ export function rejectedLines(
       ),
     ];
   });
-  const others = declined.length - own.length;
+  const others = declined.length - aboutSource.length;
   const note = `${counted(others, 'rewrite')} of generated clauses: rejected (--json has the reasons)`;
   return others === 0 ? lines : [...lines, ...wrap(note, columns, 2)];
 }

@@ -225,9 +225,10 @@ function counterexampleLines(
 ): readonly string[] {
   const { commands, faults, seed, flags, of } = replay;
   // The model checker's configuration `none` still allows a lost message.
+  const isModelChecked = seed === undefined;
   const injected =
-    faults === 'none' && seed === undefined ? 'no crash or duplication' : `faults: ${faults}`;
-  const setup = `${commands.join(', ')}; ${injected}${seed === undefined ? '' : `; seed ${seed}`}`;
+    faults === 'none' && isModelChecked ? 'no crash or duplication' : `faults: ${faults}`;
+  const setup = `${commands.join(', ')}; ${injected}${isModelChecked ? '' : `; seed ${seed}`}`;
   const simulated = of === 'original' && !isProgram ? 'PROGRAM.ir' : input;
   const brief = (lines: readonly string[], max: number, indent?: number): readonly string[] =>
     verbose ? lines : limitLines(lines, max, indent);
@@ -237,6 +238,7 @@ function counterexampleLines(
     ...brief(field('Found with', [setup], columns), 2),
     ...(flags === undefined ? [] : replayLines(`optimize sim ${simulated}`, flags, columns)),
   ];
+  // Lines that are reserved for the titles of the two lists and the space around them.
   const headings = 5;
   const listRoom = Math.max(4, room - opening.length - closing.length - headings);
   const historyLines = lastLines(history, Math.ceil(listRoom / 2));
@@ -246,10 +248,8 @@ function counterexampleLines(
   const fits = diagram.length <= eventRoom && diagram.every((line) => stringWidth(line) <= width);
   const wrapped = (line: string): readonly string[] =>
     stringWidth(line) <= columns - 4 ? [line] : wrap(line, columns - 4, 3);
-  const run =
-    diagram.length > 0 && fits
-      ? diagram
-      : lastLines(verbose ? events : events.flatMap(wrapped), eventRoom);
+  const eventLines = verbose ? events : events.flatMap(wrapped);
+  const run = diagram.length > 0 && fits ? diagram : lastLines(eventLines, eventRoom);
   const indent = (line: string): string => `    ${verbose ? line : truncate(line, columns - 4)}`;
   return [
     ...opening,

@@ -3,12 +3,7 @@
 import { defaultRules, rules } from '../../../../rules/index.ts';
 import { counted } from '../../../base/counted.ts';
 import { rate } from '../../../base/figures.ts';
-import type {
-  PlanDocument,
-  PlanRole,
-  RoleDiagnosis,
-  TraceStep,
-} from '../../../language/plan/document.ts';
+import type { PlanDocument, RoleDiagnosis, TraceStep } from '../../../language/plan/document.ts';
 import { wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { blockedLines, obstacleLines } from './blocked.ts';
@@ -40,15 +35,15 @@ export function whyNotParts(document: PlanDocument, { rule, role }: WhyNot): Why
   const diagnoses = document.diagnoses.filter((each) =>
     roles.some(({ name }) => name === each.role),
   );
+  const isAtRole = ({ at }: TraceStep): boolean =>
+    role === null || at === role || roles.some(({ name }) => name === at);
   const narrowed = (diagnosis: RoleDiagnosis): RoleDiagnosis => ({
     role: diagnosis.role,
     legal: diagnosis.legal.filter(isAsked),
     obstacles: diagnosis.obstacles.filter((obstacle) => isRelated(obstacle.rule)),
   });
   return {
-    trace: numbered.filter(
-      (step) => isAsked(step.rule) && (role === null || isNamed(roles, role, step.at)),
-    ),
+    trace: numbered.filter((step) => isAsked(step.rule) && isAtRole(step)),
     declined: document.declined.filter((each) => isAsked(each.rule) && places.has(each.at)),
     blocked: document.blocked.filter((each) => isRelated(each.rule) && places.has(each.role)),
     diagnoses: diagnoses.map(narrowed),
@@ -57,10 +52,6 @@ export function whyNotParts(document: PlanDocument, { rule, role }: WhyNot): Why
 
 function isIn(family: string, rule: string): boolean {
   return rule === family || rule.startsWith(`${family}/`);
-}
-
-function isNamed(roles: readonly PlanRole[], role: string, place: string): boolean {
-  return place === role || roles.some(({ name }) => name === place);
 }
 
 export function whyNotReport(document: PlanDocument, question: WhyNot, stream: Stream): string {
@@ -128,15 +119,16 @@ function roleLines(
     ...(role.instances > 1 ? [`It has ${role.instances} partitions.`] : []),
     ...(legal.length > 0 ? [`Legal rewrites: ${legal.join(', ')}.`, useless] : []),
   ];
-  const group = (title: string, isPartitioning: boolean): readonly string[] => {
-    const own = obstacles.filter(({ rule }) => isIn('partition', rule) === isPartitioning);
-    const lines = own.flatMap((obstacle) => obstacleLines(document, obstacle, stream));
-    return own.length === 0 ? [] : [`  ${title}`, ...lines];
+  const toPartitioning = obstacles.filter(({ rule }) => isIn('partition', rule));
+  const toSplitting = obstacles.filter(({ rule }) => !isIn('partition', rule));
+  const section = (title: string, listed: typeof obstacles): readonly string[] => {
+    const lines = listed.flatMap((obstacle) => obstacleLines(document, obstacle, stream));
+    return listed.length === 0 ? [] : [`  ${title}`, ...lines];
   };
   return [
     ...wrap(sentences.join(' '), stream.columns, 2),
-    ...group('Obstacles to partitioning it:', true),
-    ...group('Obstacles to splitting it:', false),
+    ...section('Obstacles to partitioning it:', toPartitioning),
+    ...section('Obstacles to splitting it:', toSplitting),
   ];
 }
 

@@ -26,14 +26,15 @@ export function reflow(text: string, columns: number): string {
   const paragraphs: string[] = [];
   for (const line of text.split('\n')) {
     const last = paragraphs.at(-1);
-    const startsParagraph =
-      last === undefined || last === '' || line === '' || /^\s/.test(line + last);
-    if (startsParagraph) paragraphs.push(line);
-    else paragraphs[paragraphs.length - 1] = `${last} ${line}`;
+    if (last !== undefined && isProse(last) && isProse(line)) {
+      paragraphs[paragraphs.length - 1] = `${last} ${line}`;
+    } else paragraphs.push(line);
   }
-  return paragraphs
-    .flatMap((line) => (/^(\s|$)/.test(line) ? [line] : wrap(line, columns)))
-    .join('\n');
+  return paragraphs.flatMap((line) => (isProse(line) ? wrap(line, columns) : [line])).join('\n');
+}
+
+function isProse(line: string): boolean {
+  return /^\S/.test(line);
 }
 
 function describeOption({ description, defaultValue }: Option): string {

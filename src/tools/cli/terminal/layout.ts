@@ -83,14 +83,15 @@ export function foldTable(
   const columnCount = Math.max(0, ...titled.map((row) => row.length));
   if (shown === columnCount) return lines;
   const headLines = lines.slice(0, head.length === 0 ? 0 : 1);
-  const rowLines = rows.flatMap((row, at) => {
+  const result = [...headLines];
+  for (const [at, row] of rows.entries()) {
     const folded = row.flatMap((cell, column) =>
       column < shown || cell === '' ? [] : [`${head[column] ?? ''} ${cell}`.trim()],
     );
-    const below = indented(wrap(folded.join(', '), columns - 4), 4);
-    return [lines[headLines.length + at] ?? '', ...below];
-  });
-  return [...headLines, ...rowLines];
+    result.push(lines[headLines.length + at] ?? '');
+    result.push(...indented(wrap(folded.join(', '), columns - 4), 4));
+  }
+  return result;
 }
 
 /** Wraps text at word boundaries. Lines after the first are indented by `hanging` columns. */

@@ -24,11 +24,12 @@ const REPAINT_MS = 100;
 export function progressView({ err, clock }: Terminal): ProgressView {
   let running: Running | null = null;
   let painted = 0;
+  const lineNow = (mark: string, { phase, text, detail, since }: Running): string =>
+    lineOf(err, mark, phase, detail === '' ? text : detail, clock() - since);
   const finish = (mark: string): void => {
     if (running === null) return;
-    const { phase, text, detail, since } = running;
     erase(err);
-    err.write(`${lineOf(err, mark, phase, detail === '' ? text : detail, clock() - since)}\n`);
+    err.write(`${lineNow(mark, running)}\n`);
     running = null;
   };
   const marks = err.unicode
@@ -36,9 +37,8 @@ export function progressView({ err, clock }: Terminal): ProgressView {
     : { done: '*', stopped: 'x', busy: '.' };
   const paint = (): void => {
     if (!err.isTerminal || running === null) return;
-    const { phase, text, detail, since } = running;
     erase(err);
-    err.write(lineOf(err, marks.busy, phase, detail === '' ? text : detail, clock() - since));
+    err.write(lineNow(marks.busy, running));
     painted = clock();
   };
   return {

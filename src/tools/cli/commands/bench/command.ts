@@ -11,11 +11,11 @@ import { makeFolder } from '../../../../service/runtime/make-folder.ts';
 import type { LoadedPlan } from '../../../api/load.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
-import { errorDocument, reportFailure } from '../../failure.ts';
+import { printError, reportFailure } from '../../failure.ts';
 import { obtainBinaries } from '../../input/dfir-engine.ts';
 import { writeAtomically } from '../../input/files.ts';
 import { obtainPlan } from '../../input/obtain-plan.ts';
-import { benchFolder } from '../../input/saved-runs.ts';
+import { benchFolder, timestamp } from '../../input/saved-runs.ts';
 import { benchPlot } from '../../report/bench-plot.ts';
 import { benchReport } from '../../report/bench-report.ts';
 import { reportStream, textOf } from '../../report/common.ts';
@@ -36,8 +36,7 @@ export async function benchCommand(
   const began = performance.now();
   const { terminal } = context;
   const fail = (message: string, status: ExitStatus = EXIT.environment): ExitStatus => {
-    terminal.err.write(`error: ${message}\n`);
-    if (flags.json) terminal.out.write(errorDocument([], message));
+    printError(terminal, message, flags.json);
     return status;
   };
   const options = await readBenchFlags(flags);
@@ -160,6 +159,5 @@ function statusOf({ original, optimized }: BenchDocument): ExitStatus {
 }
 
 function freshFolder(program: string): string {
-  const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
-  return join(benchFolder, `${time}-${program}-${process.pid}`);
+  return join(benchFolder, `${timestamp()}-${program}-${process.pid}`);
 }

@@ -103,6 +103,7 @@ function readIdentity(
   try {
     if (folder !== undefined) {
       credentials = readCredentials(folder);
+      // This throws if TLS cannot use the key or the certificates.
       dialer(credentials);
       ids = clientRanges(credentials).find((range) => range.role === role);
     }

@@ -2,7 +2,6 @@
 
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import type { Diagnostic } from '../../../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../../../base/result.ts';
 import type { CapacitySettings } from '../../../../service/measure/capacity.ts';
 import {
@@ -20,9 +19,9 @@ import {
   setOption,
 } from '../../options/shared.ts';
 import {
+  allParsed,
   oneOf,
   optional,
-  type Parsed,
   readFunctionsFlag,
   readInteger,
 } from '../../options/values.ts';
@@ -117,37 +116,31 @@ export interface BenchOptions extends Omit<CapacitySettings, 'budgetMs' | 'deplo
 
 /** Validates the flags and reports all errors together. */
 export async function readBenchFlags(flags: BenchFlags): Promise<Result<BenchOptions, Failure>> {
-  const errors: Diagnostic[] = [];
-  const take = <T>(read: Parsed<T>, fallback: T): T => {
-    if (read.kind === 'ok') return read.value;
-    errors.push(...read.error);
-    return fallback;
-  };
   const integer = (flag: string, text: string | undefined, min: number, max: number) =>
-    take(
-      optional(text, (given) => readInteger(flag, given, min, max)),
-      null,
-    );
-  const percent = integer('--cap', flags.cap, 1, 100);
-  const options: BenchOptions = {
-    engine: take(readEngine(flags.engine), 'node'),
-    share: percent === null ? null : percent / 100,
+    optional(text, (given) => readInteger(flag, given, min, max));
+  const parsed = allParsed({
+    cap: integer('--cap', flags.cap, 1, 100),
+    engine: readEngine(flags.engine),
     clients: integer('--clients', flags.clients, 1, 100_000),
-    windowMs: 1000 * (integer('--duration', flags.duration, 1, 100_000) ?? defaultWindowSeconds),
-    warmupMs: 1000 * (integer('--warmup', flags.warmup, 0, 100_000) ?? 0),
-    rounds: integer('--repeats', flags.repeats, 1, 1000) ?? defaultRounds,
+    duration: integer('--duration', flags.duration, 1, 100_000),
+    warmup: readInteger('--warmup', flags.warmup, 0, 100_000),
+    repeats: integer('--repeats', flags.repeats, 1, 1000),
+    batching: oneOf('batching', flags.batching, ['tick', 'none'] as const),
+    durability: oneOf('durability', flags.durability, ['none', 'group', 'each'] as const),
+    seed: readInteger('--seed', flags.seed, 0, 2 ** 31 - 1),
+    functions: await readFunctionsFlag(flags.functions),
+  });
+  if (parsed.kind === 'err') return err(inputError(...parsed.error));
+  const { cap, engine, clients, duration, warmup, repeats, ...deployment } = parsed.value;
+  const functionsFile = flags.functions === undefined ? null : resolve(flags.functions);
+  return ok({
+    engine,
+    share: cap === null ? null : cap / 100,
+    clients,
+    windowMs: 1000 * (duration ?? defaultWindowSeconds),
+    warmupMs: 1000 * warmup,
+    rounds: repeats ?? defaultRounds,
     measuresLatency: true,
-    deployment: {
-      ...defaultDeploymentOptions,
-      batching: take(oneOf('batching', flags.batching, ['tick', 'none'] as const), 'tick'),
-      durability: take(
-        oneOf('durability', flags.durability, ['none', 'group', 'each'] as const),
-        'group',
-      ),
-      seed: integer('--seed', flags.seed, 0, 2 ** 31 - 1) ?? 0,
-      functions: take(await readFunctionsFlag(flags.functions), {}),
-      functionsFile: flags.functions === undefined ? null : resolve(flags.functions),
-    },
-  };
-  return errors.length > 0 ? err(inputError(...errors)) : ok(options);
+    deployment: { ...defaultDeploymentOptions, ...deployment, functionsFile },
+  });
 }

@@ -9,6 +9,7 @@ import { readSerialized } from '../../../../egraph/serialize.ts';
 import type { PlanDocument } from '../../../../language/plan/document.ts';
 import { printEGraph } from '../../../../optimizer/extract/print-egraph.ts';
 import type { BenchDocument } from '../../../../service/measure/bench-document.ts';
+import { attempt } from '../../../api/import-files.ts';
 import { shippedFolders } from '../../../api/shipped-folder.ts';
 import { explorerDocument, readAttachment, sampleRuns } from '../../../explorer/assemble.ts';
 import type {
@@ -103,12 +104,11 @@ async function collect(
     const parameters = { file: 'the benchmark', problem: `it did not measure the plan of ${file}` };
     return err(inputError(commandMessages.report('CF0061', undefined, parameters)));
   }
-  const { saturated, extracted } = finished?.optimized ?? {};
+  const optimized = finished?.optimized;
   const parts = {
-    egraph:
-      saturated && extracted
-        ? JSON.parse(printEGraph(saturated, extracted))
-        : savedEGraph(plan.file, document),
+    egraph: optimized
+      ? JSON.parse(printEGraph(optimized.saturated, optimized.extracted))
+      : savedEGraph(plan.file, document),
     runs: [...runs, ...(await sampleRuns(plan, functions.value))],
     bench: bench ?? savedBench(document),
   };
@@ -140,7 +140,8 @@ function savedEGraph(file: string, plan: PlanDocument): EGraphDocument | null {
   for (const folder of [file, ...runs].map((path) => dirname(path))) {
     const saved = parseJson(textOf(join(folder, 'plan.json')));
     const digest = saved.kind === 'ok' ? valueAt(saved.value, ['certificate', 'digest']) : null;
-    const text = digest === plan.certificate.digest ? textOf(join(folder, 'egraph.json')) : '';
+    if (digest !== plan.certificate.digest) continue;
+    const text = textOf(join(folder, 'egraph.json'));
     if (readSerialized(text).kind === 'ok') return JSON.parse(text);
   }
   return null;
@@ -150,33 +151,30 @@ function savedEGraph(file: string, plan: PlanDocument): EGraphDocument | null {
 function savedBench({ certificate }: PlanDocument): BenchDocument | null {
   for (const path of savedFiles(benchFolder, 'bench.json')) {
     const read = readAttachment(textOf(path));
-    const found = read.kind === 'ok' && read.value.schema === 'compart/bench@1' ? read.value : null;
-    if (found?.plan === certificate.digest) return found;
+    if (read.kind === 'err' || read.value.schema !== 'compart/bench@1') continue;
+    if (read.value.plan === certificate.digest) return read.value;
   }
   return null;
 }
 
 /** Returns the empty text for a file that cannot be read. */
 function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
+  return attempt(() => readFileSync(path, 'utf8')) ?? '';
 }
 
 /** Collects all that the playground may read, so that no request makes the server read a file. */
 function playgroundFiles(plan: PlanDocument | null): PlaygroundFiles {
-  const shipped = shippedFolders.flatMap((folder) =>
-    readdirSync(folder, { recursive: true, encoding: 'utf8' })
-      .filter((path) => path.endsWith('.ir'))
-      .map((path) => [path.replaceAll(sep, '/'), textOf(join(folder, path))]),
-  );
+  const files = new Map<string, string>();
+  for (const folder of shippedFolders) {
+    for (const path of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
+      if (path.endsWith('.ir')) files.set(path.replaceAll(sep, '/'), textOf(join(folder, path)));
+    }
+  }
   const { name = 'voting', text = '' } = plan?.program ?? {};
-  const own = (plan === null ? [] : filesOf({ name, text })).map(({ path, start, end }) => [
-    path || `${name}.ir`,
-    text.slice(start, end),
-  ]);
+  for (const { path, start, end } of plan === null ? [] : filesOf({ name, text })) {
+    // The main file of a linked text has the empty path.
+    files.set(path || `${name}.ir`, text.slice(start, end));
+  }
   const programs = [...new Set([`${name}.ir`, ...shippedNames()])];
-  return { files: Object.fromEntries([...shipped, ...own]), programs };
+  return { files: Object.fromEntries(files), programs };
 }

@@ -84,8 +84,8 @@ function readIdentities(
       /^(\w[\w-]*)=(?:(\w+):)?(\d{1,10})-(\d{1,10})$/.exec(text) ?? [];
     const first = Number(from);
     const count = Number(to) - first + 1;
-    const named = roles.filter((each) => role === undefined || each === role);
-    if (name === undefined || count < 1 || named.length === 0 || given.has(name)) {
+    const clientRoles = roles.filter((each) => role === undefined || each === role);
+    if (name === undefined || count < 1 || clientRoles.length === 0 || given.has(name)) {
       return badValue(
         '--client',
         text,
@@ -93,20 +93,18 @@ function readIdentities(
       );
     }
     given.add(name);
-    const total = Math.min(...named.map((each) => memberCount(program, each, clients)));
+    const total = Math.min(...clientRoles.map((each) => memberCount(program, each, clients)));
     if (first + count > total)
       return badValue('--client', text, `ids below ${total}; see --clients`);
-    identities.set(
-      name,
-      named.map((each) => ({ role: each, first, count })),
-    );
+    const ranges = clientRoles.map((clientRole) => ({ role: clientRole, first, count }));
+    identities.set(name, ranges);
   }
   const all = [...identities].flatMap(([name, ranges]) => ranges.map((ids) => ({ name, ...ids })));
-  for (const own of all.filter(({ name }) => given.has(name))) {
-    const other = all.find((each) => each !== own && overlaps(own, each));
+  for (const range of all.filter(({ name }) => given.has(name))) {
+    const other = all.find((each) => each !== range && overlaps(range, each));
     if (other === undefined) continue;
     const taken = `${other.first}-${other.first + other.count - 1}`;
-    const text = texts.find((each) => each.startsWith(`${own.name}=`)) ?? own.name;
+    const text = texts.find((each) => each.startsWith(`${range.name}=`)) ?? range.name;
     return badValue('--client', text, `ids of its own, but ${other.name} has ${taken}`);
   }
   return ok(identities);

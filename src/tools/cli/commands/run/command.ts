@@ -11,9 +11,10 @@ import type { DeploymentEvent } from '../../../../service/runtime/supervisor/dep
 import { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
-import { errorDocument, inputError, reportFailure } from '../../failure.ts';
+import { inputError, printError, reportFailure } from '../../failure.ts';
 import { obtainBinaries } from '../../input/dfir-engine.ts';
 import { readDeployable } from '../../input/read-program.ts';
+import { timestamp } from '../../input/saved-runs.ts';
 import { commandMessages } from '../../messages.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
@@ -205,12 +206,10 @@ function finish(
 }
 
 function freshFolder(program: string): string {
-  const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
-  return join('.compart', 'deployments', `${time}-${program}-${process.pid}`);
+  return join('.compart', 'deployments', `${timestamp()}-${program}-${process.pid}`);
 }
 
-function failed({ out, err }: Terminal, message: string, json: boolean): ExitStatus {
-  err.write(`error: ${message}\n`);
-  if (json) out.write(errorDocument([], message));
+function failed(terminal: Terminal, message: string, json: boolean): ExitStatus {
+  printError(terminal, message, json);
   return EXIT.environment;
 }
