@@ -7,8 +7,8 @@
  * that pair. Proofs therefore stay acyclic, even if they use equalities found later than the one
  * explained.
  */
-import { sum } from '../../base/collections.ts';
 import TinyQueue from 'tinyqueue';
+import { sum } from '../../base/collections.ts';
 import type { LinkSearch } from './link-search.ts';
 import { type Link, type Pair, type Path, type Paths, pairKey, reversed } from './proof-links.ts';
 import type { ProofTerms } from './proof-terms.ts';

@@ -24,7 +24,7 @@ export class LocalSearch {
   #selection: Selection;
   /** The reference count of each class in the current solution, plus one for a root. */
   readonly #refCounts: Int32Array;
-  /** For each class, the `#mark` of the last `#reaches` that visited it, so none has to clear it. */
+  /** For each class, the `#mark` of its last visit by `#reaches`. A new mark clears them all. */
   readonly #seen: Int32Array;
   #mark = 0;
   readonly #stack: number[] = [];
