@@ -84,16 +84,16 @@ function summary(
 
 function renderOne(
   diagnostic: Diagnostic,
-  text: Source | undefined,
+  source: Source | undefined,
   options: RenderOptions,
 ): readonly string[] {
-  const style = styleOf(diagnostic, text, options.palette);
-  const at = text && diagnostic.span && locationOf(text, diagnostic.span);
+  const style = styleOf(diagnostic, source, options.palette);
+  const at = source && diagnostic.span && locationOf(source, diagnostic.span);
   const marks: Mark[] = at ? [{ span: at.span, message: diagnostic.label, rank: 'primary' }] : [];
   // A label in another file cannot share the snippet, so it becomes a note.
   const notes = [...diagnostic.notes];
   for (const label of diagnostic.labels) {
-    const other = text && locationOf(text, label.span);
+    const other = source && locationOf(source, label.span);
     if (at === undefined || other === undefined) continue;
     if (other.index === at.index) marks.push({ ...label, span: other.span, rank: 'secondary' });
     else notes.push(label);
@@ -101,7 +101,7 @@ function renderOne(
   const snippet = at === undefined ? [] : renderSnippet(at, marks, style);
   const remarks = [
     ...diagnostic.notes
-      .filter((note) => !hasSnippet(note, text))
+      .filter((note) => !hasSnippet(note, source))
       .map((note) => renderRemark('note', note.message, style, options)),
     ...diagnostic.help.map((help) => renderRemark('help', help, style, options)),
   ].flat();
@@ -111,7 +111,7 @@ function renderOne(
     ...snippet,
     ...separator,
     ...remarks,
-    ...renderNotesWithSpans(notes, text, style, options.palette),
+    ...renderNotesWithSpans(notes, source, style, options.palette),
   ];
 }
 
@@ -132,27 +132,31 @@ function renderSnippet(
 
 function renderNotesWithSpans(
   notes: readonly Note[],
-  text: Source | undefined,
+  source: Source | undefined,
   style: SnippetStyle,
   palette: Palette,
 ): readonly string[] {
-  if (text === undefined) return [];
+  if (source === undefined) return [];
   return notes.flatMap(({ message, span }) => {
     if (span === undefined) return [];
-    const at = locationOf(text, span);
+    const at = locationOf(source, span);
     const marks: readonly Mark[] = [{ span: at.span, message: '', rank: 'secondary' }];
     const title = `${palette.note('note')}${palette.strong(`: ${visible(message)}`)}`;
     return [title, ...renderSnippet(at, marks, style)];
   });
 }
 
-function hasSnippet(note: Note, text: Source | undefined): boolean {
-  return note.span !== undefined && text !== undefined;
+function hasSnippet(note: Note, source: Source | undefined): boolean {
+  return note.span !== undefined && source !== undefined;
 }
 
-function styleOf(diagnostic: Diagnostic, text: Source | undefined, palette: Palette): SnippetStyle {
+function styleOf(
+  diagnostic: Diagnostic,
+  source: Source | undefined,
+  palette: Palette,
+): SnippetStyle {
   const locations = [diagnostic, ...diagnostic.labels, ...diagnostic.notes].flatMap(({ span }) =>
-    span === undefined || text === undefined ? [] : [locationOf(text, span)],
+    span === undefined || source === undefined ? [] : [locationOf(source, span)],
   );
   const last = Math.max(1, ...locations.map(({ index, span }) => lastLineShown(index, [span])));
   return {

@@ -2,8 +2,8 @@
  * Diagnostics: errors and warnings about the user's input, as plain data.
  *
  * Each subsystem defines its codes and their texts in a table built with `defineMessages`, for
- * example `src/language/syntax/messages.ts`. `diagnostic-text.ts` and `diagnostic-json.ts` format the
- * results.
+ * example `src/language/syntax/messages.ts`. `diagnostic-text.ts` and `diagnostic-json.ts` format
+ * the results.
  *
  * Code ranges: IR00xx lexical, IR01xx syntax, IR02xx names, IR03xx types and arity, IR04xx
  * stratification and time, IR05xx placement, IR06xx specifications, IR07xx unused declarations, RW
@@ -93,13 +93,12 @@ export function defineMessages<Table extends ParameterTypes<Table>>(): (
  * first error at each span.
  */
 export function inSourceOrder(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
-  const seen = new Set<string>();
-  return sorted(diagnostics, bySource).filter((diagnostic) => {
+  const firstByKey = new Map<string, Diagnostic>();
+  for (const diagnostic of sorted(diagnostics, bySource)) {
     const key = deduplicationKey(diagnostic);
-    if (seen.has(key)) return false;
-    seen.add(key);
-    return true;
-  });
+    if (!firstByKey.has(key)) firstByKey.set(key, diagnostic);
+  }
+  return [...firstByKey.values()];
 }
 
 export function hasErrors(diagnostics: readonly Diagnostic[]): boolean {

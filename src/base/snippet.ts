@@ -7,8 +7,9 @@
  */
 import stringWidth from 'string-width';
 import { defined } from './assert.ts';
+import { groupBy } from './collections.ts';
 import { defaultLimits } from './limits.ts';
-import { by, compareNumbers, inOrder, sorted } from './order.ts';
+import { sorted } from './order.ts';
 import { type LineIndex, lineSpan, positionAt, type Span, shownSpan } from './source.ts';
 
 /** A span to underline, with `^` if it is primary and with `-` otherwise. */
@@ -76,7 +77,7 @@ export function visible(text: string): string {
 const unprintable = /(?!\t)[\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069]/gu;
 
 /** A mark within one line. `start` and `end` are offsets into the excerpt's text. */
-type LineMark = Mark & { readonly start: number; readonly end: number };
+type LineMark = Mark & { readonly line: number; readonly start: number; readonly end: number };
 
 /** A source line, or a slice of a long one, with the marks to draw under it. */
 type Excerpt = {
@@ -86,30 +87,14 @@ type Excerpt = {
 };
 
 function excerptsOf(index: LineIndex, marks: readonly Mark[]): readonly Excerpt[] {
-  const byLine = new Map<number, LineMark[]>();
   const located = marks.map((mark) => locateMark(index, mark));
-  for (const { line, mark } of sorted(
-    located,
-    inOrder(
-      by((p) => p.line),
-      byOffset,
-    ),
-  )) {
-    const group = byLine.get(line);
-    if (group === undefined) byLine.set(line, [mark]);
-    else group.push(mark);
-  }
+  const ordered = sorted(located, (a, b) => a.line - b.line || a.start - b.start || a.end - b.end);
+  const byLine = groupBy(ordered, ({ line }) => line);
   return [...byLine].flatMap(([line, group]) => excerptsOfLine(index, line, group));
 }
 
-type LocatedMark = { readonly line: number; readonly mark: LineMark };
-
-function byOffset(a: LocatedMark, b: LocatedMark): number {
-  return compareNumbers(a.mark.start, b.mark.start) || compareNumbers(a.mark.end, b.mark.end);
-}
-
 /** Assigns a mark to its first line. The label of a multi-line span also gives its last line. */
-function locateMark(index: LineIndex, mark: Mark): LocatedMark {
+function locateMark(index: LineIndex, mark: Mark): LineMark {
   const shown = shownSpan(index, mark.span);
   const { line } = positionAt(index, shown.start);
   const whole = lineSpan(index, line);
@@ -118,7 +103,7 @@ function locateMark(index: LineIndex, mark: Mark): LocatedMark {
   const lastLine = positionAt(index, Math.max(shown.start, shown.end - 1)).line;
   const message =
     lastLine > line ? `${mark.message} (up to line ${lastLine})`.trim() : mark.message;
-  return { line, mark: { ...mark, message: visible(message), start, end: Math.max(start, end) } };
+  return { ...mark, message: visible(message), line, start, end: Math.max(start, end) };
 }
 
 /** Returns one excerpt for a line that fits, and otherwise one excerpt around each mark. */
