@@ -62,9 +62,9 @@ function hasSameKeys(a: Pick<Cell, 'keys'>, b: Pick<Cell, 'keys'>): boolean {
 export function* candidates(spec: Specification, cell: Cell): Generator<Candidate> {
   yield* ungated(spec, cell, [0, 1, 2, 3]);
   // A write may count only if another update has set a flag, as when only members can be removed.
-  const tested = spec.methods.flatMap(({ writes }) =>
-    writes.filter((write) => write.cell === cell.name).flatMap(({ guard }) => cellsRead(guard)),
-  );
+  const writes = spec.methods.flatMap((method) => method.writes);
+  const cellWrites = writes.filter((write) => write.cell === cell.name);
+  const tested = cellWrites.flatMap(({ guard }) => cellsRead(guard));
   for (const flag of spec.cells) {
     if (!tested.includes(flag.name) || !hasSameKeys(flag, cell)) continue;
     const sites = sitesOf(spec, flag, withoutState);
@@ -97,9 +97,9 @@ function* ungated(
   };
   // A test of the state either keeps out arguments that lose to the initial value, or is left to
   // the merge.
-  const variants = [withoutState, (guard: Expression) => initially(spec.cells, guard)]
-    .map((relax) => sitesOf(spec, cell, relax))
-    .filter((sites) => sites.length > 0);
+  const untested = sitesOf(spec, cell, withoutState);
+  const testedInitially = sitesOf(spec, cell, (guard) => initially(spec.cells, guard));
+  const variants = [untested, testedInitially].filter((sites) => sites.length > 0);
   for (const depth of depths) {
     for (const sites of variants) {
       const values = sites.map(({ value }) => ({ term: value, type: cell.type }));
@@ -111,7 +111,8 @@ function* ungated(
       }
     }
     // A sum keeps a fact for each request, so it comes after the simple extremes.
-    for (const sites of depth === 0 ? variants : []) {
+    if (depth > 0) continue;
+    for (const sites of variants) {
       yield* stages(cell, sites);
       yield* sums(spec, cell, sites);
       yield* sumsSinceAssignment(spec, cell, sites);
@@ -137,22 +138,20 @@ function sitesOf(
   cell: Cell,
   relax: (guard: Expression) => Expression,
 ): readonly Site[] {
-  return spec.methods.flatMap((method) => {
+  const sites: Site[] = [];
+  for (const method of spec.methods) {
     const writes = method.writes.map((write) => ({
       ...write,
       isRelative: cellsRead(write.value).includes(write.cell),
       guard: relax(write.guard),
       value: initially(spec.cells, write.value),
     }));
-    return writes
-      .filter(
-        (write) =>
-          write.cell === cell.name &&
-          constantOf(write.guard) !== false &&
-          !write.keys.some(readsState),
-      )
-      .map((write) => ({ ...write, method, writes }));
-  });
+    for (const write of writes) {
+      if (write.cell !== cell.name || constantOf(write.guard) === false) continue;
+      if (!write.keys.some(readsState)) sites.push({ ...write, method, writes });
+    }
+  }
+  return sites;
 }
 
 const stagesMax = 5;
@@ -306,12 +305,11 @@ function tieBreakers(
     term: int(ranking.indexOf(method.name)),
     type: 'int',
   }));
-  const rows = aligned(
-    sites.map((site) =>
-      site.method.parameters.filter(({ name }) => name !== clock && !isKey(site, name)),
-    ),
-  );
-  const args = nth(rows, 0).map((_, at) => rows.map((row) => nth(row, at)));
+  const otherParameters = (site: Site) =>
+    site.method.parameters.filter(({ name }) => name !== clock && !isKey(site, name));
+  const rows = aligned(sites.map(otherParameters));
+  const columnAt = (at: number): Column => rows.map((row) => nth(row, at));
+  const args = nth(rows, 0).map((_, at) => columnAt(at));
   return [[], [time], [time, rank], [time, rank, ...args], [time, reversed(rank), ...args]];
 }
 
@@ -345,8 +343,8 @@ function winner(
   tail: readonly Column[],
   extreme: 'max' | 'min',
 ): Candidate {
-  const rest = informative([...head, ...tail]).slice(head.length);
-  const payload = rest.length > 0 ? rest : tail.slice(-1);
+  const informativeTail = informative([...head, ...tail]).slice(head.length);
+  const payload = informativeTail.length > 0 ? informativeTail : tail.slice(-1);
   const parts = head.length > 0 ? [head, payload] : [payload];
   const tupleType = (items: readonly Type[]): Type =>
     items.length === 1 ? nth(items, 0) : { kind: 'tuple', items };

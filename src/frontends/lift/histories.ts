@@ -46,13 +46,15 @@ export class State {
   }
 
   after(...calls: readonly Invocation[]): State {
-    return calls.reduce<State>((state, { method, args }) => {
-      const of = (term: Expression): Datum => state.evaluate(term, args);
-      const written = method.writes
-        .filter(({ guard }) => of(guard))
-        .map(({ cell, keys, value }) => ({ cell, keys: keys.map(of), value: of(value) }));
-      return new State(this.#model, [...state.entries, ...written]);
-    }, this);
+    return calls.reduce<State>((state, call) => state.#afterCall(call), this);
+  }
+
+  #afterCall({ method, args }: Invocation): State {
+    const of = (term: Expression): Datum => this.evaluate(term, args);
+    const entries = [...this.entries];
+    for (const { cell, keys, guard, value } of method.writes)
+      if (of(guard)) entries.push({ cell, keys: keys.map(of), value: of(value) });
+    return new State(this.#model, entries);
   }
 
   /** Describes the outcome of a call in this state, such as `returns 3` or `throws`. */
@@ -68,10 +70,10 @@ export class State {
 }
 
 export function printCalls(...calls: readonly Invocation[]): string {
-  const texts = calls.map(
-    ({ method, args }) =>
-      `${method.name}(${[...args.values()].map((arg) => JSON.stringify(arg)).join(', ')})`,
-  );
+  const texts = calls.map(({ method, args }) => {
+    const values = [...args.values()].map((arg) => JSON.stringify(arg));
+    return `${method.name}(${values.join(', ')})`;
+  });
   if (texts.length <= 6) return texts.join('; ');
   return [...texts.slice(0, 2), `${texts.length - 3} more calls`, texts.at(-1)].join('; ');
 }
@@ -131,8 +133,10 @@ export function* samples(model: ClassModel, count: number): Generator<Sample> {
   }
   for (const length of ints.filter((n) => n > 1 && n <= longHistoryMax)) {
     for (const method of updates) {
-      const distinct = Array.from({ length }, (_, at) => drawing([at + 3], [`x${at}`])([method]));
-      const repeated = distinct.map(() => drawing([1], ['a'])([method]));
+      const callWith = (int: number, string: string) => drawing([int], [string])([method]);
+      const distinct = Array.from({ length }, (_, at) => callWith(at + 3, `x${at}`));
+      const repeated = Array.from({ length }, () => callWith(1, 'a'));
+      // Each history is yielded several times, because its user draws other further calls.
       for (let round = 0; round < 16; round++) {
         yield { history: round % 2 ? distinct : repeated, draw: drawSimple };
       }

@@ -198,18 +198,15 @@ function pairOf({ methods: [a, b] }: Conflict): string {
 
 /** A parameter may be a timestamp already if its name says so, or if it is compared with the state. */
 function possibleClocks(model: ClassModel): ReadonlySet<string> {
-  const writes = updatesOf(model).flatMap((method) => method.writes);
-  const compared = writes
-    .flatMap(({ guard }) => subterms(guard))
-    .filter((term) => term.kind === 'binary')
-    .filter((term) => /[<>]/.test(term.operator) && readsState(term))
-    .flatMap(({ left, right }) => [left, right])
-    .filter((side) => side.kind === 'variable')
-    .map(({ name }) => name);
-  const named = updatesOf(model)
-    .flatMap(({ parameters }) => parameters.map(({ name }) => name))
-    .filter((name) => /^ts$|time|stamp|clock/i.test(name));
-  return new Set([...named, ...compared, 'time']);
+  const updates = updatesOf(model);
+  const names = updates.flatMap(({ parameters }) => parameters).map(({ name }) => name);
+  const clocks = new Set(names.filter((name) => /^ts$|time|stamp|clock/i.test(name)));
+  const guards = updates.flatMap(({ writes }) => writes).map(({ guard }) => guard);
+  for (const term of guards.flatMap(subterms)) {
+    if (term.kind !== 'binary' || !/[<>]/.test(term.operator) || !readsState(term)) continue;
+    for (const side of [term.left, term.right]) if (side.kind === 'variable') clocks.add(side.name);
+  }
+  return clocks.add('time');
 }
 
 async function workingOrders(

@@ -21,10 +21,9 @@ export interface Specification extends ClassModel {
 /** Parses `time`, `a < b` or `time, a < b`, and gives the timestamp to updates that lack it. */
 export function withOrder(model: ClassModel, text: string): Result<Specification, string> {
   const compact = text.trim().replace(/\s*([,<])\s*/g, '$1');
-  const match = /^(?:(\w+)(?:,|$))?(\w+(?:<\w+)+)?$/.exec(compact);
-  if (!match?.[0]) return err(`\`${text}\` is not an order`);
-  const clock = match[1] ?? null;
-  const ranked = match[2]?.split('<') ?? [];
+  const [whole, clock = null, chain] = /^(?:(\w+)(?:,|$))?(\w+(?:<\w+)+)?$/.exec(compact) ?? [];
+  if (!whole) return err(`\`${text}\` is not an order`);
+  const ranked = chain?.split('<') ?? [];
   const updates = updatesOf(model);
   const names = updates.map(({ name }) => name);
   const unknown = ranked.find((name) => !names.includes(name));

@@ -67,19 +67,19 @@ const repeatedCallsMax = 64;
 
 /** Repeats single calls until they reach and pass each constant that is too large for the samples. */
 function longRuns(spec: Specification, short: readonly Run[]): readonly Run[] {
-  const counts = constantsOf(spec)
-    .flatMap((value) => (typeof value === 'number' ? Math.abs(value) : []))
-    .flatMap((n) => [n - 1, n, n + 1, 2 * n + 1])
-    .filter((n) => n > longHistoryMax && Number.isSafeInteger(n));
-  const calls = new Map(
-    short.flatMap(({ history }) => history.slice(0, 1)).map((each) => [printCalls(each), each]),
-  );
-  return [...calls.values()].slice(0, repeatedCallsMax).flatMap((each) =>
-    counts.flatMap((times) => {
-      const state = afterRepeating(spec, each, times);
-      return state === undefined ? [] : [{ history: [each], times, state }];
-    }),
-  );
+  const numbers = constantsOf(spec).filter((value) => typeof value === 'number');
+  const nearby = numbers.map(Math.abs).flatMap((n) => [n - 1, n, n + 1, 2 * n + 1]);
+  const counts = nearby.filter((n) => n > longHistoryMax && Number.isSafeInteger(n));
+  const firstCalls = short.flatMap(({ history }) => history.slice(0, 1));
+  const distinct = new Map(firstCalls.map((first) => [printCalls(first), first]));
+  const runs: Run[] = [];
+  for (const repeated of [...distinct.values()].slice(0, repeatedCallsMax)) {
+    for (const times of counts) {
+      const state = afterRepeating(spec, repeated, times);
+      if (state !== undefined) runs.push({ history: [repeated], times, state });
+    }
+  }
+  return runs;
 }
 
 const keysPerRunMax = 6;
@@ -107,12 +107,12 @@ function examplesOf(cell: Cell, runs: readonly Run[]): readonly Example[] {
 
 /** Fits a cell everywhere, or else only where a flag, such as a tombstone, leaves it visible. */
 function choose(spec: Specification, cell: Cell, all: readonly Example[]): Choice | undefined {
-  const flags = spec.cells
-    .filter(
-      (other) => other !== cell && other.type === 'bool' && !cell.presence?.includes(other.name),
-    )
-    .filter(({ keys }) => keys.every((type, at) => type === cell.keys[at]))
-    .map(({ name, keys }) => call(name, ...keyVariables(keys)));
+  const flags: Expression[] = [];
+  for (const other of spec.cells) {
+    if (other === cell || other.type !== 'bool' || cell.presence?.includes(other.name)) continue;
+    const hasKeyPrefix = other.keys.every((type, at) => type === cell.keys[at]);
+    if (hasKeyPrefix) flags.push(call(other.name, ...keyVariables(other.keys)));
+  }
   for (const when of [TRUE, ...flags.map(not), ...flags]) {
     const examples = all.filter(({ state, variables }) => state.evaluate(when, variables));
     if (when !== TRUE && new Set(examples.map(({ expected }) => expected)).size < 2) continue;
@@ -124,8 +124,9 @@ function choose(spec: Specification, cell: Cell, all: readonly Example[]): Choic
   return undefined;
 }
 
+/** Returns the first reading that fits all examples. Moves each refuting example to the front. */
 function fitting(candidate: Candidate, examples: Example[]): Expression | undefined {
-  return candidate.readings.find((reading) => {
+  for (const reading of candidate.readings) {
     const failed = examples.findIndex((example) => {
       const { state, variables, expected } = example;
       const value = evaluate(reading, variables, (name, keys) => {
@@ -134,10 +135,11 @@ function fitting(candidate: Candidate, examples: Example[]): Expression | undefi
       });
       return value !== expected;
     });
+    if (failed < 0) return reading;
     // An example that refutes one candidate tends to refute the next.
     if (failed > 0) examples.unshift(...examples.splice(failed, 1));
-    return failed < 0;
-  });
+  }
+  return undefined;
 }
 
 function summarize(summary: Summary, { history, times }: Run, keys: readonly Datum[]): Datum {

@@ -22,6 +22,7 @@ export const TRUE: Expression = { kind: 'bool', value: true };
 export const FALSE: Expression = { kind: 'bool', value: false };
 
 export function literal(value: Scalar): Expression {
+  // Adding 0 turns -0 into 0.
   if (typeof value === 'number') return int(value + 0);
   return typeof value === 'string' ? { kind: 'string', value } : { kind: 'bool', value };
 }
@@ -94,7 +95,8 @@ export function binary(operator: BinaryOperator, left: Expression, right: Expres
     if (a === neutral || b === !neutral || sameExpression(left, right)) return right;
     if (b === neutral || a === !neutral) return left;
   }
-  if (operator in opposites && sameExpression(left, right)) return binary(operator, TRUE, TRUE);
+  const isComparison = operator in opposites;
+  if (isComparison && sameExpression(left, right)) return literal(operations[operator](0, 0));
   if (operator === '+' || operator === '-') {
     if (b === 0) return left;
     if (a === 0) return operator === '+' ? right : negative(right);

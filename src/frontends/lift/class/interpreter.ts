@@ -166,11 +166,10 @@ export class Interpreter {
 
   #switch({ expression, caseBlock: { clauses } }: ts.SwitchStatement, scope: Scope): Completion {
     const subject = this.value(expression, scope);
-    const match = clauses.findIndex(
-      (clause) =>
-        ts.isCaseClause(clause) &&
-        this.#heap.decide(equality(subject, this.value(clause.expression, scope), true)),
-    );
+    const isMatch = (clause: ts.CaseOrDefaultClause): boolean =>
+      ts.isCaseClause(clause) &&
+      this.#heap.decide(equality(subject, this.value(clause.expression, scope), 'strict'));
+    const match = clauses.findIndex(isMatch);
     const from = match < 0 ? clauses.findIndex(ts.isDefaultClause) : match;
     const statements = from < 0 ? [] : clauses.slice(from).flatMap((clause) => clause.statements);
     const completion = this.#block(statements, scope);
@@ -274,10 +273,9 @@ export class Interpreter {
     const getter = this.#member(owner, name, ts.isGetAccessor);
     if (getter !== undefined) return this.invoke(getter, []);
     const object = reference(owner);
-    const isSize = object.kind !== 'record' && name === (object.kind === 'map' ? 'size' : 'length');
-    return isSize
-      ? number(this.#heap.size(object))
-      : this.#heap.field(reference(owner, 'record'), name);
+    const sizeProperty = { map: 'size', array: 'length', record: undefined }[object.kind];
+    if (name === sizeProperty) return number(this.#heap.size(object));
+    return this.#heap.field(reference(owner, 'record'), name);
   }
 
   #target(node: ts.Expression, scope: Scope): { get: () => Value; set: (value: Value) => unknown } {
@@ -336,7 +334,7 @@ export class Interpreter {
 
   #operate(node: ts.Node, operator: string, left: Value, right: Value): Value {
     if (/^[=!]==?$/.test(operator)) {
-      const equal = equality(left, right, operator.length === 3);
+      const equal = equality(left, right, ['===', '!=='].includes(operator) ? 'strict' : 'loose');
       return boolean(operator.startsWith('!') ? not(equal) : equal);
     }
     const [a, b] = [scalar(left), scalar(right)];
@@ -368,10 +366,8 @@ export class Interpreter {
     const args = (): readonly Value[] => node.arguments.map((arg) => this.value(arg, scope));
     if (/^(Math|Number)\./.test(callee.getText())) return this.#math(node, scope);
     if (!ts.isPropertyAccessExpression(callee)) {
-      const declared = node
-        .getSourceFile()
-        .statements.filter(ts.isFunctionDeclaration)
-        .find(({ name }) => name?.text === callee.getText());
+      const functions = node.getSourceFile().statements.filter(ts.isFunctionDeclaration);
+      const declared = functions.find(({ name }) => name?.text === callee.getText());
       if (declared === undefined) throw outside(callee, 'declare it in this file with `function`');
       return this.invoke(declared, args());
     }
@@ -451,9 +447,9 @@ function truthiness(value: Value): Expression {
   return value.type === 'bool' ? value.term : binary('!=', value.term, zeroOf(value.type));
 }
 
-function equality(left: Value, right: Value, isStrict: boolean): Expression {
+function equality(left: Value, right: Value, mode: 'strict' | 'loose'): Expression {
   if (left == null || right == null) {
-    return literal(isStrict ? left === right : left == null && right == null);
+    return literal(mode === 'strict' ? left === right : left == null && right == null);
   }
   const { term, type } = scalar(left);
   return binary('==', term, scalar(right, type).term);

@@ -51,7 +51,8 @@ export function execute(subject: Subject, body: Body): Behaviour {
   const paths: Path[] = [];
   for (let script: readonly boolean[] = []; ; ) {
     const path = follow(subject, body, script);
-    if (paths.push(path) > pathsMax) {
+    paths.push(path);
+    if (paths.length > pathsMax) {
       throw new Unsupported(`this method has more than ${pathsMax} paths`, 'split it');
     }
     const taken = path.heap.decisions.map(({ holds }) => holds);
@@ -60,20 +61,15 @@ export function execute(subject: Subject, body: Body): Behaviour {
     script = [...taken.slice(0, taken.lastIndexOf(true)), false];
   }
   const merge: Merge = (pick) => mergeFrom(0, paths, pick, subject.cells) ?? FALSE;
-  const only = (path: Path): Expression => merge((other) => literal(other === path));
-  return {
-    writes: writesOf(paths, merge),
-    results: resultsOf(paths, merge),
-    hazards: paths.flatMap((path) =>
-      path.failure?.node
-        ? [{ when: only(path), span: spanOf(path.failure.node), problem: path.failure.message }]
-        : [],
-    ),
-    operands: paths.flatMap((path) => {
-      const when = only(path);
-      return path.operands.map(({ term, node }) => ({ term, when, span: spanOf(node) }));
-    }),
-  };
+  const hazards: Hazard[] = [];
+  const operands: Behaviour['operands'][number][] = [];
+  for (const path of paths) {
+    const { failure } = path;
+    const when = merge((other) => literal(other === path));
+    if (failure?.node) hazards.push({ when, span: spanOf(failure.node), problem: failure.message });
+    for (const { term, node } of path.operands) operands.push({ term, when, span: spanOf(node) });
+  }
+  return { writes: writesOf(paths, merge), results: resultsOf(paths, merge), hazards, operands };
 }
 
 function follow({ declaration, shape }: Subject, body: Body, script: readonly boolean[]): Path {
@@ -117,36 +113,31 @@ function mergeFrom(
   // The cells of an absent entry are zero, so `m.get(k) ?? 0` need not read whether `m` has `k`.
   const ifAbsent = replaceCalls(then, (read) => {
     const cell = cells.find(({ name }) => name === read.function);
-    const isInside =
-      condition.kind === 'call' &&
-      cell?.presence?.includes(condition.function) &&
-      sameExpression(startsWith(read.args, condition.args), TRUE);
-    return isInside && cell ? zeroOf(cell.type) : undefined;
+    if (condition.kind !== 'call' || !cell?.presence?.includes(condition.function))
+      return undefined;
+    const isSameEntry = sameExpression(startsWith(read.args, condition.args), TRUE);
+    return isSameEntry ? zeroOf(cell.type) : undefined;
   });
   return sameExpression(ifAbsent, otherwise) ? then : ite(condition, then, otherwise);
 }
 
 function writesOf(paths: readonly Path[], merge: Merge): readonly Write[] {
-  const targets = groupBy(
-    paths.flatMap((path) => path.heap.writes.map((write) => ({ path, write }))),
-    ({ write }) => printExpression(call(write.cell, ...write.keys)),
-  );
-  return [...targets.values()]
-    .map((group): Write => {
-      const { cell, keys } = nth(group, 0).write;
-      const writers = new Set(group.map(({ path }) => path));
-      const final = ({ heap }: Path): Expression => {
-        const covering = heap.writes.filter((write) => write.keys.length <= keys.length);
-        return valueAfter(covering, cell, keys);
-      };
-      return {
-        cell,
-        keys,
-        guard: merge((path) => (path.failure ? undefined : literal(writers.has(path)))),
-        value: merge((path) => (writers.has(path) ? final(path) : undefined)),
-      };
-    })
-    .sort((a, b) => a.keys.length - b.keys.length);
+  const all = paths.flatMap((path) => path.heap.writes.map((write) => ({ path, write })));
+  const byTarget = groupBy(all, ({ write }) => printExpression(call(write.cell, ...write.keys)));
+  const merged: Write[] = [];
+  for (const group of byTarget.values()) {
+    const { cell, keys } = nth(group, 0).write;
+    const writers = new Set(group.map(({ path }) => path));
+    const finalValue = ({ heap }: Path): Expression => {
+      const covering = heap.writes.filter((write) => write.keys.length <= keys.length);
+      return valueAfter(covering, cell, keys);
+    };
+    const guard = merge((path) => (path.failure ? undefined : literal(writers.has(path))));
+    const value = merge((path) => (writers.has(path) ? finalValue(path) : undefined));
+    merged.push({ cell, keys, guard, value });
+  }
+  // Resets have fewer keys, and come first.
+  return merged.sort((a, b) => a.keys.length - b.keys.length);
 }
 
 function resultsOf(all: readonly Path[], merge: Merge): Method['results'] {

@@ -5,7 +5,7 @@ import { repeatUntilStable } from '../../../base/collections.ts';
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { type Source, span } from '../../../base/source.ts';
-import { camelCase, unusedName } from '../../../base/unused-name.ts';
+import { camelCase, claimName } from '../../../base/unused-name.ts';
 import { type Expression, int, variable } from '../../../language/ir/expression.ts';
 import { expressionWords } from '../../../language/syntax/parse/keywords.ts';
 import { liftMessages } from '../messages.ts';
@@ -82,6 +82,7 @@ function modelOf(declaration: ts.ClassDeclaration): ClassModel {
   const methods = visible
     .filter((each) => ts.isMethodDeclaration(each) || ts.isAccessor(each))
     .map((each) => located(each, () => methodOf(subject, each)));
+  // In a class without a query, each public field acts as one.
   if (!methods.some(answersFromState)) {
     for (const field of visible.filter(ts.isPropertyDeclaration)) {
       const name = nameOf(field.name);
@@ -90,10 +91,9 @@ function modelOf(declaration: ts.ClassDeclaration): ClassModel {
       methods.push({ name, parameters: [], ...behaviour });
     }
   }
-  const twice = methods.find(
-    ({ name }, at) => methods.findIndex((each) => each.name === name) < at,
-  );
-  if (twice) throw new Unsupported(`two methods are named \`${twice.name}\``, 'rename one');
+  const names = methods.map(({ name }) => name);
+  const repeated = names.find((name, at) => names.indexOf(name) < at);
+  if (repeated) throw new Unsupported(`two methods are named \`${repeated}\``, 'rename one');
   const tag = ts.getJSDocTags(declaration).find(({ tagName }) => tagName.text === 'order');
   const model = slice({
     name: declaration.name?.text ?? 'Anonymous',
@@ -138,7 +138,8 @@ function construct(declaration: ts.ClassDeclaration, members: readonly ts.ClassE
       const name = nameOf(field.name);
       const shape = fieldShape(field, self);
       shapes.set(name, shape);
-      heap.store({ shape, path: `this.${name}`, keys: [] }, self.fields.get(name), true);
+      const isEmpty = true;
+      heap.store({ shape, path: `this.${name}`, keys: [] }, self.fields.get(name), isEmpty);
       if (heap.writes.some(({ keys }) => keys.length > 0)) {
         throw outside(field, 'a collection must start empty');
       }
@@ -175,9 +176,7 @@ function methodOf(subject: Subject, node: ts.MethodDeclaration | ts.AccessorDecl
     if (shape?.kind !== 'scalar' || parameter.questionToken) {
       throw outside(parameter, 'make it a required parameter of type number, string or boolean');
     }
-    const name = unusedName(nameOf(parameter.name), taken);
-    taken.add(name);
-    return { name, type: shape.type };
+    return { name: claimName(nameOf(parameter.name), taken), type: shape.type };
   });
   const args = parameters.map(({ name, type }) => ({ term: variable(name), type }));
   return {
@@ -223,6 +222,7 @@ function slice(model: ClassModel): ClassModel {
   const written = new Set(model.methods.flatMap(({ writes }) => writes.map(({ cell }) => cell)));
   const constant = model.cells.filter(({ name }) => !written.has(name));
   const inlined = model.methods.map((method) => withCellsInlined(method, constant));
+  // A least fixpoint: a cell is live if a result, a hazard or a write of a live cell reads it.
   const live = new Set<string>();
   for (;;) {
     const methods = inlined.map((method) => ({

@@ -85,20 +85,22 @@ export function emitReplicated(spec: Specification, { summaries, couplings }: De
     const has = cellNamed(spec, size.counts ?? '');
     const seen = names.fresh(shortName(size.name.replace(/size$/, 'key')));
     const keys = namesOf(keyColumns(has.keys));
-    const sources = subterms(defined(couplings.get(has.name), 'cells are coupled').value)
-      .flatMap((term) => (term.kind === 'call' && summaryCalled(summaries, term.function)) || [])
-      .filter((summary) => summary.keys.length === keys.length)
-      .map(tableOf);
+    const sources = new Set<Table>();
+    for (const term of subterms(defined(couplings.get(has.name), 'cells are coupled').value)) {
+      const summary = term.kind === 'call' ? summaryCalled(summaries, term.function) : undefined;
+      if (summary?.keys.length === keys.length) sources.add(tableOf(summary));
+    }
+    const keyClauses = [...sources].map(({ name, columns }) => {
+      const args = columns.map((_, at) => keys[at] ?? '_');
+      return `${atom(seen, ...keys)} :- ${atom(name, ...args)}`;
+    });
     const clauses = new Clauses({ name: seen, columns: keys, identity: keys }, names, access);
     clauses.add(relation, keys, ':-', call(has.name, ...keyVariables(keys)));
     return [
       '',
       `// The entries that ${size.name} counts.`,
       `relation ${signature(seen, ...keyColumns(has.keys))}`,
-      ...[...new Set(sources)].map(
-        ({ name, columns }) =>
-          `${atom(seen, ...keys)} :- ${atom(name, ...columns.map((_, at) => keys[at] ?? '_'))}`,
-      ),
+      ...keyClauses,
       ...clauses.lines,
     ];
   };

@@ -50,7 +50,8 @@ export function signature(name: string, ...columns: readonly Column[]): string {
 
 /** Turns `this.#scores.value.time` into `scoresTime`. */
 export function shortName(path: string): string {
-  const [, field = '', ...rest] = path.replace(/\.[#_]+(?=[a-z])|\.#/gi, '.').split('.');
+  const withoutPrivateMarks = path.replace(/\.[#_]+(?=[a-z])|\.#/gi, '.');
+  const [, field = '', ...rest] = withoutPrivateMarks.split('.');
   return camelCase(field, ...rest.filter((part) => part !== 'value'));
 }
 
@@ -142,10 +143,9 @@ export class Clauses {
 
   #body(variables: readonly string[]): readonly string[] {
     const used = reachable(variables, (name) => this.#bindings.get(name)?.needs ?? []);
-    return [
-      atom(this.#root, ...this.#columns.map((name) => (used.has(name) ? name : '_'))),
-      ...[...this.#bindings].filter(([name]) => used.has(name)).map(([, { literal }]) => literal),
-    ];
+    const body = [atom(this.#root, ...this.#columns.map((name) => (used.has(name) ? name : '_')))];
+    for (const [name, { literal }] of this.#bindings) if (used.has(name)) body.push(literal);
+    return body;
   }
 
   #variable(hint: string): string {
@@ -188,10 +188,10 @@ export class Clauses {
 
 /** A bare call in a body would be read as an atom. */
 function printCondition(condition: Expression): string {
-  const operand = condition.kind === 'unary' ? condition.operand : condition;
-  return operand.kind === 'call'
-    ? `${printExpression(operand)} == ${operand === condition}`
-    : printExpression(condition);
+  if (condition.kind === 'call') return `${printExpression(condition)} == true`;
+  if (condition.kind === 'unary' && condition.operand.kind === 'call')
+    return `${printExpression(condition.operand)} == false`;
+  return printExpression(condition);
 }
 
 /** The root of the clauses that handle the calls of a method in the relation `name`. */

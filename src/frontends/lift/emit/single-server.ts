@@ -31,7 +31,14 @@ export function emitSingleServer(model: ClassModel): Service {
   );
   const relationOf = (cell: string): string => defined(relations.get(cell), 'cells have relations');
   /** For each cell and number of keys, the relation that lists what this tick overwrites. */
-  const overwritten = new Map(model.cells.map(({ name }) => [name, new Map<number, string>()]));
+  const overwritten: { cell: string; keyCount: number; relation: string }[] = [];
+  const overwrittenRelation = (cell: string, keyCount: number): string => {
+    const known = overwritten.find((entry) => entry.cell === cell && entry.keyCount === keyCount);
+    if (known !== undefined) return known.relation;
+    const relation = names.fresh(`${shortName(cell)}Written`);
+    overwritten.push({ cell, keyCount, relation });
+    return relation;
+  };
 
   const access = ({ function: name }: Call): Access | undefined => {
     if (!relations.has(name)) return undefined;
@@ -44,6 +51,7 @@ export function emitSingleServer(model: ClassModel): Service {
     return clauses.lines;
   };
 
+  /** A call waits until it is the least one, runs, and is answered once its result is on disk. */
   const update = (method: Method, channel: string): readonly string[] => {
     const named = (suffix: string): string => names.fresh(channel + suffix);
     const waits = named('Waits');
@@ -53,50 +61,48 @@ export function emitSingleServer(model: ClassModel): Service {
     const root = callsIn(runs, method);
     const clauses = new Clauses(root, names, access);
     for (const { cell, keys, guard, value } of method.writes) {
-      const byLength = overwritten.get(cell);
-      const old = byLength?.get(keys.length) ?? names.fresh(`${shortName(cell)}Written`);
-      byLength?.set(keys.length, old);
-      clauses.add(old, keys, ':-', guard);
+      clauses.add(overwrittenRelation(cell, keys.length), keys, ':-', guard);
       // An initial value needs no fact, so deleted entries take no space.
       const isStored = and(guard, binary('!=', value, cellNamed(model, cell).initial));
       if (constantOf(isStored) !== false)
         clauses.add(relationOf(cell), [...keys, value], ':+', isStored);
     }
     clauses.add(result, ['c', 'req', ...method.results.map(({ term }) => term)], ':+');
-    const whole = (name: string): string => atom(name, ...root.columns);
-    const any = (name: string): string =>
+    const withArgs = (name: string): string => atom(name, ...root.columns);
+    const withAnyArgs = (name: string): string =>
       atom(name, 'c', 'req', ...method.parameters.map(() => '_'));
     const isDone = atom(result, 'c', 'req', ...method.results.map(() => '_'));
+    const isRunning = `runningCall(c, req, "${channel}")`;
     const row = ['req', ...namesOf(method.results)];
     return [
       `durable relation ${signature(result, ...requestId, ...method.results)}`,
-      `${whole(waits)} :- ${whole(channel)}, !${isDone}`,
-      `${whole(waits)} :+ ${whole(waits)}, !runningCall(c, req, "${channel}")`,
-      `waitingCall(c, req, "${channel}") :- ${any(waits)}`,
-      `${whole(runs)} :- ${whole(waits)}, runningCall(c, req, "${channel}")`,
+      `${withArgs(waits)} :- ${withArgs(channel)}, !${isDone}`,
+      `${withArgs(waits)} :+ ${withArgs(waits)}, !${isRunning}`,
+      `waitingCall(c, req, "${channel}") :- ${withAnyArgs(waits)}`,
+      `${withArgs(runs)} :- ${withArgs(waits)}, ${isRunning}`,
       ...clauses.lines,
       `persist ${result}`,
-      `${due}(c, req) :+ ${any(runs)}`,
-      `${due}(c, req) :+ ${any(channel)}, ${isDone}`,
+      `${due}(c, req) :+ ${withAnyArgs(runs)}`,
+      `${due}(c, req) :+ ${withAnyArgs(channel)}, ${isDone}`,
       `${atom(`${channel}Reply@c`, ...row)} :~ ${due}(c, req), stable ${atom(result, 'c', ...row)}`,
     ];
   };
 
-  const handlers = [...channels].flatMap(([method, channel]) => [
-    '',
-    `// ${atom(method.name, ...namesOf(method.parameters))}`,
-    ...(method.writes.length > 0 ? update : query)(method, channel),
-  ]);
+  const handlers: string[] = [];
+  for (const [method, channel] of channels) {
+    const clauses = method.writes.length > 0 ? update(method, channel) : query(method, channel);
+    handlers.push('', `// ${atom(method.name, ...namesOf(method.parameters))}`, ...clauses);
+  }
+  // A fact stays until a write overwrites its keys.
   const state = model.cells.flatMap(({ name, keys, type }) => {
     const columns = [...keyColumns(keys), { name: 'x', type }];
-    const fact = atom(relationOf(name), ...namesOf(columns));
-    const unchanged = [...(overwritten.get(name) ?? [])].map(
-      ([length, old]) => `!${atom(old, ...namesOf(columns).slice(0, length))}`,
-    );
-    return [
-      `durable relation ${signature(relationOf(name), ...columns)}`,
-      `${fact} :+ ${[fact, ...unchanged].join(', ')}`,
-    ];
+    const variables = namesOf(columns);
+    const fact = atom(relationOf(name), ...variables);
+    const body = [fact];
+    for (const { cell, keyCount, relation } of overwritten)
+      if (cell === name) body.push(`!${atom(relation, ...variables.slice(0, keyCount))}`);
+    const declaration = `durable relation ${signature(relationOf(name), ...columns)}`;
+    return [declaration, `${fact} :+ ${body.join(', ')}`];
   });
   const text = formatted([
     `// The class ${model.name} on one server, written by \`optimize lift --single-server\`.`,

@@ -119,6 +119,7 @@ export class Encoder {
   }
 
   #call(name: string, args: readonly Encoded[], reads: Reads | undefined): Encoded {
+    // `size` and `first` take an `Element` as their list. Its first leaf says if it has an item.
     if (name === 'size') return smt.ite(only(args), smt.integer(1), smt.integer(0));
     if (name === 'first') return choose(only(args), part(nth(args, 0), 1), nth(args, 1));
     if (name === 'concat' || name === 'str') {
@@ -131,8 +132,8 @@ export class Encoder {
     const known = this.#strings.get(text);
     if (known !== undefined) return known;
     const term = smt.variable(`string.${this.#strings.size}`, intSort);
-    for (const [other, its] of this.#strings)
-      this.facts.push(other < text ? less(its, term) : less(term, its));
+    for (const [otherText, otherTerm] of this.#strings)
+      this.facts.push(otherText < text ? less(otherTerm, term) : less(term, otherTerm));
     this.#strings.set(text, term);
     return term;
   }

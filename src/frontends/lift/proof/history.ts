@@ -78,8 +78,8 @@ export class SymbolicHistory extends Encoder {
       const [exact, position] = splitKeys(summary, written);
       return smt.and([equal(exact, wanted), summary.isTimed ? less(since, position) : smt.truth]);
     };
-    const own = summary.deltas.filter((delta) => delta.method === method.name);
-    const elements = own.map((delta): Element => {
+    const deltas = summary.deltas.filter((delta) => delta.method === method.name);
+    const elements = deltas.map((delta): Element => {
       const applies = smt.and([only(of(delta.guard)), matches(delta.keys.map(of))]);
       return [applies, of(delta.value)];
     });
@@ -142,14 +142,16 @@ export class SymbolicHistory extends Encoder {
 
   /** An entry is the delta of some update in H. A sum other than 0 has a term of the same sign. */
   #entry(summary: Summary, keys: readonly Term[]): Encoded {
-    const some = (holds: (call: SymbolicCall) => Formula): Formula =>
-      smt.or(
-        updatesOf(this.#spec).map((method) => {
-          const witness = { call: this.anyCall(method), isMember: this.any('bool') };
-          this.#witnesses.push(witness);
-          return smt.and([witness.isMember, holds(witness.call)]);
-        }),
-      );
+    /** States that some update in H satisfies `holds`, with a new witness for each method. */
+    const some = (holds: (call: SymbolicCall) => Formula): Formula => {
+      const cases: Formula[] = [];
+      for (const method of updatesOf(this.#spec)) {
+        const witness = { call: this.anyCall(method), isMember: this.any('bool') };
+        this.#witnesses.push(witness);
+        cases.push(smt.and([witness.isMember, holds(witness.call)]));
+      }
+      return smt.or(cases);
+    };
     if (summary.merge === 'sum') {
       const total = only(this.unknown(`sum.${summary.name}`, INT, keys));
       const sign = (term: Term): Encoded => [less(zero, term), less(term, zero)];

@@ -46,24 +46,23 @@ export async function ineffectiveUpdates(
   design: Design,
 ): Promise<readonly string[]> {
   const updates = updatesOf(spec);
-  const verdicts = await solver.checkMany(
-    updates.map((method) =>
-      claimAbout(spec, design, `${method.name} has no effect`, (history) => {
-        const next = history.anyCall(method);
-        const unchanged = [...design.couplings].map(([cell, { value }]) => {
-          const keys = cellNamed(spec, cell).keys.map((type) => history.any(type));
-          const at = (reads: Reads) => history.encode(value, keyBindings(keys), reads);
-          return equal(at(history.current), at(history.after(next)));
-        });
-        return [and(unchanged), next];
-      }),
-    ),
+  const claims = updates.map((method) =>
+    claimAbout(spec, design, `${method.name} has no effect`, (history) => {
+      const next = history.anyCall(method);
+      const unchanged = [...design.couplings].map(([cell, { value }]) => {
+        const keys = cellNamed(spec, cell).keys.map((type) => history.any(type));
+        const valueIn = (reads: Reads) => history.encode(value, keyBindings(keys), reads);
+        return equal(valueIn(history.current), valueIn(history.after(next)));
+      });
+      return [and(unchanged), next];
+    }),
   );
+  const verdicts = await solver.checkMany(claims);
   return updates.filter((_, at) => nth(verdicts, at).kind === 'proved').map(({ name }) => name);
 }
 
 /** States a goal about a history, and the update that follows it, if any. */
-type Statement = (history: SymbolicHistory) => [Formula, SymbolicCall?];
+type Statement = (history: SymbolicHistory) => [goal: Formula, next?: SymbolicCall];
 
 function claimAbout(
   spec: Specification,

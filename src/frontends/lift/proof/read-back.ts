@@ -119,20 +119,20 @@ class Reader {
     const lattice = this.#lattice(relation);
     const width = lattice.keys.length;
     const clauses = this.#deriving(relation);
-    const deltas = [...this.#emitted.channels].flatMap(([method, channel]) =>
-      clauses
-        .filter((clause) => firstAtom(clause)?.relation === channel)
-        .map((clause): Delta => {
-          const { head, guard } = this.#plain(clause, requestRoot(method, channel));
-          const keys = head.slice(0, width);
-          const value = nth(head, head.length - 1);
-          const isStateless = clause.body.slice(1).every(({ kind }) => kind === 'condition');
-          const used = [...keys, value, guard].flatMap(variablesOf);
-          check(isStateless && !used.includes('c') && !used.includes('req'), clause);
-          check(same(head.slice(width, -1), lattice.merge === 'sum' ? request : []), clause);
-          return { method: method.name, keys, guard, value };
-        }),
-    );
+    const deltas: Delta[] = [];
+    for (const [method, channel] of this.#emitted.channels) {
+      for (const clause of clauses) {
+        if (firstAtom(clause)?.relation !== channel) continue;
+        const { head, guard } = this.#plain(clause, requestRoot(method, channel));
+        const keys = head.slice(0, width);
+        const value = nth(head, head.length - 1);
+        const isStateless = clause.body.slice(1).every(({ kind }) => kind === 'condition');
+        const used = [...keys, value, guard].flatMap(variablesOf);
+        check(isStateless && !used.includes('c') && !used.includes('req'), clause);
+        check(same(head.slice(width, -1), lattice.merge === 'sum' ? request : []), clause);
+        deltas.push({ method: method.name, keys, guard, value });
+      }
+    }
     // The other two clauses are those of the gossip: `persist`, and the merge of a message.
     check(clauses.length === deltas.length + 2, `a clause for ${relation}`);
     // The proof gives a call one position in a timed sum.
@@ -178,6 +178,7 @@ class Reader {
     const last = types.pop();
     check(declared?.durable && last?.kind === 'lattice', `the declaration of ${relation}`);
     const { merge, type } = mergeOf(last.lattice);
+    // The columns of a sum end in client, request and amount. A timed sum has `rank` before them.
     const isSum = types.at(-2)?.kind === 'id' && merge === 'max';
     const keys = (isSum ? types.slice(0, -2) : types).map(({ kind }) => kind as ScalarType);
     const hasScalarKeys = keys.every((kind) => ['int', 'bool', 'string'].includes(kind));
@@ -221,14 +222,17 @@ class Reader {
     };
     check(first?.kind === 'atom' && first.atom.relation === root.relation, clause);
     for (const [at, arg] of first.atom.args.entries()) bind(arg, nth(root.terms, at));
-    const conditions = rest.flatMap((literal) => {
-      if (literal.kind === 'condition') return [literal.expression];
+    const conditions: Expression[] = [];
+    for (const literal of rest) {
+      if (literal.kind === 'condition') {
+        conditions.push(literal.expression);
+        continue;
+      }
       check(literal.kind === 'atom', clause);
       const { relation, args } = literal.atom;
       check(isIdentity(args.slice(0, -1), bound, root), clause);
       bind(nth(args, args.length - 1), this.#aggregate(this.#only(relation), root));
-      return [];
-    });
+    }
     return { bound, guard: substitute(and(...conditions), bound) };
   }
 
@@ -251,6 +255,7 @@ class Reader {
     const summary = this.#summaryIn(relation);
     const lattice = summary === undefined ? undefined : this.#lattice(relation);
     const isSum = lattice?.merge === 'sum';
+    // The keys are followed by one value, or in a sum by the client, the request and the amount.
     const rest = args.slice(isSum ? -3 : -1);
     const [exact, position] = splitKeys(lattice ?? {}, args.slice(0, -rest.length));
     const since =
