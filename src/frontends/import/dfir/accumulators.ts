@@ -94,9 +94,8 @@ function contributionsOf(
       selected.push({ column, old, candidate });
     }
   }
-  if (runs.every(({ literals }) => literals.length === guard.length)) {
-    return selected.length === 0 ? contributions : null;
-  }
+  const testsAccumulator = runs.some(({ literals }) => literals.length !== guard.length);
+  if (!testsAccumulator) return selected.length === 0 ? contributions : null;
   const chosen = selections(selected, runs, before);
   return chosen && [...contributions, ...chosen];
 }
@@ -121,6 +120,7 @@ function combination(
   if (term.kind !== 'apply') return null;
   const [left = term, right = term] = term.args;
   const op = term.op === '+' || term.op === '-' ? 'sum' : lattices[term.op];
+  // `inner` is the operand that contains the accumulator.
   const [inner, other] = isFree(right, before) ? [left, right] : [right, left];
   const subtractsAccumulator = term.op === '-' && inner === right;
   if (op === undefined || !isFree(other, before) || subtractsAccumulator) return null;

@@ -51,7 +51,8 @@ export function captured(around: Surroundings, node: Node): Value | undefined {
   const isWhole = declaration && optional(declaration, 'pattern')?.text === root;
   const initializer = isWhole ? optional(declaration, 'value') : undefined;
   let type = isWhole ? system.crate.typeAt(optional(declaration, 'type')) : ANY;
-  if (initializer !== undefined && !(declaration && isChanged(role, declaration, root))) {
+  const mayBeStale = declaration !== undefined && isChanged(role, declaration, root);
+  if (initializer !== undefined && !mayBeStale) {
     const value = evaluated(around, initializer);
     if (value !== undefined) return names.length === 1 ? conform(value, type, node) : undefined;
     // `let options = Options::parse()` says its type.
@@ -59,8 +60,8 @@ export function captured(around: Surroundings, node: Node): Value | undefined {
     if (type === ANY && owner !== undefined) type = system.crate.typeAtPath([owner], [], node);
   }
   type = names.slice(1).reduce(fieldType, type);
-  const isBound = /\bbind_\w+\(/.test(declaration?.text ?? '');
-  const setting = isBound ? { own: 'address' as const } : guess(around, last, type, node);
+  const bindsSocket = /\bbind_\w+\(/.test(declaration?.text ?? '');
+  const setting = bindsSocket ? { own: 'address' as const } : guess(around, last, type, node);
   if (typeof setting === 'number' && initializer && evaluated(around, initializer)) {
     refuse(
       node,
@@ -91,6 +92,7 @@ function isChanged({ flow }: Role, declaration: Node, name: string): boolean {
   return /^let\s+mut\b/.test(declaration.text) && between.split(/\W+/).includes(name);
 }
 
+/** Returns undefined, and takes back its warnings, if the initializer has no translation. */
 function evaluated({ evaluate, round }: Surroundings, initializer: Node): Value | undefined {
   const warnings = round.warnings.length;
   try {
@@ -102,16 +104,18 @@ function evaluated({ evaluate, round }: Surroundings, initializer: Node): Value 
   }
 }
 
+const ownIdentifier =
+  /^((self|my|own|local|this|node|replica|server|member)_)?(id|index|idx|name)$/;
+
 /** Guesses the value of a captured variable from its declared type, or else from its name. */
 function guess(around: Surroundings, name: string, declared: Type, at: Node): Setting {
   const { system, role } = around;
   const others = system.roles.filter((each) => each !== role);
   const named = system.roles.find((each) => name.includes(each.name));
-  const isPeer = /peer|neighbo|replica/.test(name) || others.length !== 1;
-  const target = (named ?? (isPeer ? role : others[0]) ?? role).name;
-  const isOwn = /^((self|my|own|local|this|node|replica|server|member)_)?(id|index|idx|name)$/.test(
-    name,
-  );
+  const isPeer = /peer|neighbo|replica/.test(name);
+  const counterpart = !isPeer && others.length === 1 ? others[0] : undefined;
+  const target = (named ?? counterpart ?? role).name;
+  const isOwn = ownIdentifier.test(name);
   switch (kindOf(declared) ?? kindByName(around, name, at)) {
     case 'addresses':
       return target === role.name ? { others: target } : { all: target };

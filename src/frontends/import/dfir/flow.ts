@@ -82,10 +82,11 @@ export function readFile(source: Source, parse: Parse, crate: Crate): readonly B
       add(name, child(node, 'macro'), operand(node, 1), outer);
     }
     const isFunction = node.type === 'function_item';
-    const own = isFunction ? child(node, 'name').text : name;
+    const functionName = isFunction ? child(node, 'name').text : name;
+    const flowName = functionName === 'main' ? stem : functionName;
     const visible = isFunction ? [...operands(optional(node, 'parameters'))] : [...outer];
     for (const each of node.children) {
-      visit(each, own === 'main' && stem !== 'main' ? stem : own, visible);
+      visit(each, flowName, visible);
       if (each.type === 'let_declaration') visible.push(each);
     }
   };
@@ -239,9 +240,9 @@ class GraphBuilder {
         last: { ...last, port: output || last.port },
       };
     }
-    const isCall = core.findIndex(({ type }) => type === 'token_tree') === core.length - 1;
-    const isSimple =
-      head === tail ? /^\w+$/.test(head.text) : isCall && !core.some((t) => t.text === '=');
+    const argumentsAt = core.findIndex(({ type }) => type === 'token_tree');
+    const isCall = argumentsAt === core.length - 1 && !core.some(({ text }) => text === '=');
+    const isSimple = head === tail ? /^\w+$/.test(head.text) : isCall;
     if (!isSimple) {
       const message = 'expected one operator or name; a `;` or `->` may be missing';
       malformed({ source: head.source, span }, message, help);
@@ -252,6 +253,7 @@ class GraphBuilder {
   }
 
   #call(at: Origin, statement: Statement, label: string | undefined): Operator {
+    // The grammar leaves a flow as tokens, so the call is parsed as the value of a constant.
     const item = operand(parseRange(this.#parse, at.source, at.span, 'const C:T=', ';'));
     const call = child(item, 'value');
     if (call.type !== 'call_expression') syntaxError(call);

@@ -97,7 +97,8 @@ export function fold(site: Site, kind: FoldKind): Stream {
   const { at } = site;
   const initial = kind.reduces ? undefined : initialValue(site, kind);
   // A fold without keys has a group even if it has no items.
-  const groups = new Map<string, Item[]>(kind.keyed || kind.reduces ? [] : [['', []]]);
+  const groups = new Map<string, Item[]>();
+  if (!kind.keyed && !kind.reduces) groups.set('', []);
   for (const branch of site.input()) {
     const [key, value] = kind.keyed
       ? pairOf(branch.value, 'the input of a keyed fold', at)
@@ -117,8 +118,8 @@ function initialValue(site: Site, kind: FoldKind): Value {
   const { at, operator } = site;
   const step = stepOf(site, kind);
   const [parameter] = operands(step && optional(step, 'parameters'));
-  const annotation =
-    (parameter?.type === 'parameter' && optional(parameter, 'type')) || operator.types.at(-1);
+  const parameterType = parameter?.type === 'parameter' ? optional(parameter, 'type') : undefined;
+  const annotation = parameterType ?? operator.types.at(-1);
   const type = filled(site.inferred(() => site.state.system.crate.typeAt(annotation)));
   const [only, another] = site.explore(site.always, ({ interpreter }) => {
     const [argument] = operator.args;
@@ -202,7 +203,7 @@ function casesOf(
   const cases = items.flatMap((item, source) => {
     const accumulator = fresh(start);
     const run = ({ interpreter }: Runner): readonly Term[] => {
-      const place = placeFor(accumulator, true);
+      const place = { ...placeFor(accumulator), borrowed: true };
       const closure = step && interpreter.evaluate(step);
       let result = UNIT;
       if (closure === undefined) interpreter.merge(place, item.value, at);
@@ -216,8 +217,9 @@ function casesOf(
       return termsIn(after, at);
     };
     const updates = updatesOf(termsIn(accumulator, at), site.explore(item.branch, run));
-    const own = kind.reduces ? termsIn(item.value, at) : undefined;
-    if (updates === null || (own && !updates.every((update) => reproduces(update, own))))
+    const itemTerms = kind.reduces ? termsIn(item.value, at) : undefined;
+    if (updates === null) dependsOnOrder(site, kind);
+    if (itemTerms && !updates.every((update) => reproduces(update, itemTerms)))
       dependsOnOrder(site, kind);
     return updates.map((update) => ({ ...update, item, source }));
   });

@@ -27,7 +27,8 @@ export const dfirImporter: Importer = {
       return errors.length > 0 ? err(distinct(errors)) : ok(translation);
     } catch (thrown) {
       if (thrown instanceof Refusal) return err([thrown.diagnostic]);
-      if (!(thrown instanceof RangeError && /call stack/.test(thrown.message))) throw thrown;
+      const isStackOverflow = thrown instanceof RangeError && /call stack/.test(thrown.message);
+      if (!isStackOverflow) throw thrown;
       const why = 'its expressions or pipelines are nested too deeply';
       return err([refusal(startOf(input.files), 'this program', why, 'name their parts')]);
     }
@@ -148,16 +149,15 @@ function modernized(flow: Flow, wiring: Wiring, warnings: Diagnostic[]): Flow {
   );
   for (const operator of flow.operators)
     operator.kind = formerNames.get(operator.kind) ?? operator.kind;
-  const open = flow.operators.find(
+  const withoutLifetime = flow.operators.find(
     ({ kind, lifetimes }) =>
       /^(cross_)?join$|_keyed$|^unique$/.test(kind) && lifetimes.length === 0,
   );
-  if (isOld && open !== undefined && wiring.persistence === undefined) {
+  if (isOld && withoutLifetime !== undefined && wiring.persistence === undefined) {
+    const message = "an operator without a lifetime is taken to be `'tick`";
     const help =
       "early versions of Hydroflow meant `'static`; write the lifetime, or give `persistence: static` in a wiring file";
-    warnings.push(
-      assumption(open.at, "an operator without a lifetime is taken to be `'tick`", help),
-    );
+    warnings.push(assumption(withoutLifetime.at, message, help));
   }
   return flow;
 }

@@ -43,7 +43,7 @@ export class Refusal extends Error {
   /** True if the value differs from run to run, so that no constant can stand for it. */
   readonly varies: boolean;
 
-  constructor(diagnostic: Diagnostic, varies = false) {
+  constructor(diagnostic: Diagnostic, { varies = false }: { varies?: boolean } = {}) {
     super(diagnostic.message);
     this.diagnostic = diagnostic;
     this.varies = varies;

@@ -1,21 +1,20 @@
 /** Chooses the names of the imported program. */
 
-import { unusedName } from '../../../base/unused-name.ts';
+import { claimName } from '../../../base/unused-name.ts';
 import { expressionWords, reservedWords } from '../../../language/syntax/parse/keywords.ts';
 import type { Relation } from './terms.ts';
 
 /** The functions that imported clauses call, and the names of types. */
-const builtIn =
-  'abs concat contains indexed max min ordinal quotient remainder size str toList union list set map lex'.split(
-    ' ',
-  );
+const builtIn = [
+  ...'abs concat contains indexed max min ordinal quotient remainder size str toList'.split(' '),
+  ...'union list set map lex'.split(' '),
+];
 
 /** Returns an identifier like `hint` that is neither a keyword nor taken, and marks it as taken. */
 function claim(hint: string, taken: Set<string>, keywords: readonly string[]): string {
   const plain = hint.replace(/^r#/, '').replace(/\W/g, '_').replace(/^\d/, '_$&');
-  const name = unusedName(keywords.includes(plain) || plain === '_' ? `${plain}_` : plain, taken);
-  taken.add(name);
-  return name;
+  const isReserved = keywords.includes(plain) || plain === '_';
+  return claimName(isReserved ? `${plain}_` : plain, taken);
 }
 
 export function claimGlobal(hint: string, taken: Set<string>): string {
@@ -35,11 +34,9 @@ export function nameRelations(
   return relations.map((relation) => {
     const rivals = relations.filter(({ name }) => name === relation.name);
     const isShadowed = relation.kind === 'relation' && declared.has(relation.name);
-    const differing = (relation.qualifiers ?? []).filter(
-      (word) =>
-        word !== '' &&
-        (isShadowed || !rivals.every(({ qualifiers }) => qualifiers?.includes(word))),
-    );
+    const isShared = (word: string) => rivals.every(({ qualifiers }) => qualifiers?.includes(word));
+    const words = (relation.qualifiers ?? []).filter((word) => word !== '');
+    const differing = isShadowed ? words : words.filter((word) => !isShared(word));
     const suffixes = differing.map((word) =>
       relation.kind === 'channel' ? word : `_${word.toLowerCase()}`,
     );

@@ -85,8 +85,9 @@ function requests(
   }
   return kinds.flatMap((message) => {
     const name = messageName(message);
-    if (stream === undefined) round.accepted.add(name);
-    if (stream === undefined && !tables.isRequest(name)) return [];
+    const isLocal = stream !== undefined;
+    if (!isLocal) round.accepted.add(name);
+    if (!isLocal && !tables.isRequest(name)) return [];
     const value = fresh(message);
     const sender = variable('sender', CLIENT_ADDRESS);
     const id = variable('id', NATURAL);
@@ -95,7 +96,6 @@ function requests(
     const fields = termsIn(value, site.at).flatMap(variablesOf);
     const columns = [...fields.map(asSent), sender, id];
     const direction = system.roles.length > 1 ? [camelCase('To', role.name)] : [];
-    const isLocal = stream !== undefined;
     const relation: Relation = {
       kind: 'channel',
       name: isLocal && !isVariant ? stream : lowerFirst(name),
@@ -121,6 +121,7 @@ function asSent(field: Variable): Variable {
 
 /** Returns an atom that binds `set` to the items of the list in column `index` of a request. */
 function gathered(site: Site, request: Atom, index: number, set: Variable): Atom {
+  // A request ends in its sender and its id.
   const key = request.args.slice(-2).flatMap(variablesOf);
   const column = { name: set.name, type: set.type, lattice: printType(set.type) };
   const name = `${request.relation.name}_${set.name || 'set'}`;
@@ -186,7 +187,8 @@ function expectsPairs({ state, operator }: Site): boolean {
   const next = state.role.flow.operators.find(({ inputs }) =>
     inputs.some(({ from }) => from === operator),
   );
-  return /^(move\s*)?\|\s*&?\(/.test(next?.args[0]?.text ?? '');
+  const closureOfTuple = /^(move\s*)?\|\s*&?\(/;
+  return closureOfTuple.test(next?.args[0]?.text ?? '');
 }
 
 /** `source_stream`: a channel within the process, whose other end becomes the clients. */
@@ -264,6 +266,7 @@ function sendTo(
   const { system, tables, role, clauses } = site.state;
   const message = typeOf(branch.value, site.at);
   const key = [role.name, to, stream].join();
+  // The table creates the channel without a name, which it gets below.
   const describe = (): Omit<Relation, 'columns'> => ({ kind: 'channel', name: '' });
   const changed = (): void => {
     tables.changed = true;
@@ -274,8 +277,9 @@ function sendTo(
   const value = to === CLIENT ? branch.value : tuple([branch.value, sender]);
   const head = link.table.headFor({ ...branch, value }, source);
   const { relation } = head;
-  const unnamed = camelCase(role.name, 'to', to);
-  relation.name = stream ?? (typeName(message) === '' ? unnamed : lowerFirst(messageName(message)));
+  const hasTypeName = typeName(message) !== '';
+  const name = hasTypeName ? lowerFirst(messageName(message)) : camelCase(role.name, 'to', to);
+  relation.name = stream ?? name;
   const ends = [camelCase('From', role.name), camelCase('To', to)];
   const direction = system.roles.length > 1 ? ends : [to === CLIENT ? 'Reply' : 'FromPeer'];
   relation.qualifiers = [...qualifiersOf(message), ...direction];

@@ -97,10 +97,10 @@ export const operators: ReadonlyMap<string, Translate> = new Map<string, Transla
   ['demux_enum', demuxEnum],
   ['demux', demux],
   ['partition', partition],
-  ['join', (site) => site.asSet(join(site, true))],
-  ['join_multiset', (site) => join(site, true)],
-  ['cross_join', (site) => site.asSet(join(site, false))],
-  ['cross_join_multiset', (site) => join(site, false)],
+  ['join', (site) => site.asSet(join(site, 'keyed'))],
+  ['join_multiset', (site) => join(site, 'keyed')],
+  ['cross_join', (site) => site.asSet(join(site, 'cross'))],
+  ['cross_join_multiset', (site) => join(site, 'cross')],
   ['cross_singleton', crossSingleton],
   ['difference', (site) => subtract(site, (item) => item)],
   ['anti_join', antiJoin],
@@ -328,28 +328,31 @@ function side(site: Site, index: 0 | 1, port: string, purpose: string): Stream {
   return site.isStatic(index) ? site.remember(purpose, input) : input;
 }
 
-function join(site: Site, keyed: boolean): Stream {
+type JoinKind = 'keyed' | 'cross';
+
+function join(site: Site, kind: JoinKind): Stream {
   const stored = (index: 0 | 1, purpose: string): Stream => {
     const stream = side(site, index, String(index), purpose);
     // Storing a union keeps the number of clauses from multiplying.
     const isWide = stream.length > 2 && !site.isStatic(index);
     return isWide ? site.store(site.table(purpose), stream) : stream;
   };
-  return product(site, stored(0, 'left'), stored(1, 'right'), keyed);
+  return product(site, stored(0, 'left'), stored(1, 'right'), kind);
 }
 
-function product(site: Site, lefts: Stream, rights: Stream, keyed: boolean): Stream {
-  return lefts.flatMap((left) =>
-    rights.flatMap((right) => joinBranches(site, left, renamed(right), keyed)),
-  );
+function product(site: Site, lefts: Stream, rights: Stream, kind: JoinKind): Stream {
+  const branches: Branch[] = [];
+  for (const left of lefts)
+    for (const right of rights) branches.push(...joinBranches(site, left, renamed(right), kind));
+  return branches;
 }
 
 /** Returns the branch that pairs the items of two branches, or none if their keys never match. */
-function joinBranches(site: Site, left: Branch, right: Branch, keyed: boolean): Stream {
+function joinBranches(site: Site, left: Branch, right: Branch, kind: JoinKind): Stream {
   const { at } = site;
   let value: Value = tuple([left.value, right.value]);
   let conditions: readonly Term[] = [];
-  if (keyed) {
+  if (kind === 'keyed') {
     const [key, leftValue] = pairOf(left.value, 'the input `[0]` of a join', at);
     const [rightKey, rightValue] = pairOf(right.value, 'the input `[1]` of a join', at);
     conditions = conjuncts(equal(key, rightKey, at)).filter((term) => constantOf(term) !== true);
@@ -369,12 +372,12 @@ function joinBranches(site: Site, left: Branch, right: Branch, keyed: boolean): 
 
 function crossSingleton(site: Site): Stream {
   const single = site.input('single');
-  if (!site.operator.inputs.every(({ input, from }) => input !== 'single' || isSingleton(from))) {
+  if (site.operator.inputs.some(({ input, from }) => input === 'single' && !isSingleton(from))) {
     const why = 'it takes the first item of `[single]`, and the items of a tick are a set';
     const help = 'feed `[single]` from a `fold` or a `reduce`, or use `cross_join`';
     refuse(site.at, '`cross_singleton` of a stream', why, help);
   }
-  return product(site, site.input('input'), single, false);
+  return product(site, site.input('input'), single, 'cross');
 }
 
 /** Keeps the items whose `key` is not in a table. */
@@ -383,12 +386,12 @@ function without(site: Site, stream: Stream, purpose: string, key: (item: Value)
   return stream.map((branch) => {
     const value = key(branch.value);
     const type = typeOf(value, site.at);
-    const absences = entries.flatMap((entry): Literal[] => {
+    const absences: Literal[] = [];
+    for (const entry of entries) {
       unify(type, entry.type);
-      return shapeOf(entry.type) === shapeOf(type)
-        ? [absent(entry.relation, termsIn(value, site.at))]
-        : [];
-    });
+      if (shapeOf(entry.type) === shapeOf(type))
+        absences.push(absent(entry.relation, termsIn(value, site.at)));
+    }
     return { ...branch, body: [...branch.body, ...absences], at: site.operator.statement };
   });
 }
@@ -425,7 +428,7 @@ function unique(site: Site): Stream {
   const items = input.length > 1 ? site.store(site.table('items'), input) : input;
   if (!site.isStatic()) return site.asSet(items);
   site.remember('seen', items, ':+');
-  return site.asSet(newItems(site, items, 'seen'), true);
+  return site.asSet(newItems(site, items, 'seen'), { lasting: true });
 }
 
 function delta(site: Site): Stream {
@@ -487,7 +490,8 @@ function onInput(site: Site, stream: Stream): Stream {
   const { start } = site.state;
   site.emit('init', atom(start, []), []);
   const first = { ...site.always, body: [atom(start, [])], replays: false };
-  return presence(site, 'updated', [first, ...site.input()]).flatMap(({ body, replays }) =>
+  const updated = presence(site, 'updated', [first, ...site.input()]);
+  return updated.flatMap(({ body, replays }) =>
     stream.map((branch) => ({ ...branch, body: [...branch.body, ...body], replays })),
   );
 }

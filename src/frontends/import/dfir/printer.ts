@@ -88,23 +88,25 @@ export class Printer {
       const isUsedOnce = uses.indexOf(each) === uses.lastIndexOf(each);
       names.set(each, isUsedOnce ? '_' : claimLocal(each.name, taken));
     }
-    const wrapped = (each: Variable): boolean => {
-      const home = body.find((literal) => termsOf(literal).flatMap(variablesOf).includes(each));
-      const column =
-        home?.kind === 'atom' ? home.relation.columns[home.args.indexOf(each)] : undefined;
+    /** True if the first literal with the variable binds it to the record around a collection. */
+    const holdsWrapper = (variable: Variable): boolean => {
+      const first = body.find((literal) =>
+        termsOf(literal).flatMap(variablesOf).includes(variable),
+      );
+      if (first?.kind !== 'atom') return false;
+      const column = first.relation.columns[first.args.indexOf(variable)];
       return column !== undefined && isWrapped(column);
     };
-    const term = (each: Term): string =>
-      this.term(each, (found) => `${names.get(found)}${wrapped(found) ? '.items' : ''}`, clause);
-    const args = ({ relation, args: terms }: Atom): string =>
-      terms
-        .map((arg, index) => {
-          const column = relation.columns[index];
-          if (column === undefined || !isWrapped(column)) return term(arg);
-          if (arg.kind === 'variable' && wrapped(arg)) return names.get(arg);
-          return `${this.#wrapper(column.type)} {items: ${term(arg)}}`;
-        })
-        .join(', ');
+    const unwrapped = (variable: Variable): string =>
+      `${names.get(variable)}${holdsWrapper(variable) ? '.items' : ''}`;
+    const term = (value: Term): string => this.term(value, unwrapped, clause);
+    const argument = (arg: Term, column: Column | undefined): string | undefined => {
+      if (column === undefined || !isWrapped(column)) return term(arg);
+      if (arg.kind === 'variable' && holdsWrapper(arg)) return names.get(arg);
+      return `${this.#wrapper(column.type)} {items: ${term(arg)}}`;
+    };
+    const args = (atom: Atom): string =>
+      atom.args.map((arg, index) => argument(arg, atom.relation.columns[index])).join(', ');
     const literal = (each: Literal): string => {
       if (each.kind === 'atom')
         return `${each.negated ? '!' : ''}${this.nameOf(each.relation)}(${args(each)})`;

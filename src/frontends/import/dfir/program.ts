@@ -120,11 +120,11 @@ class ProgramWriter {
       refuse(flow.at, 'this flow', why, help);
     }
     const mentioned = [...relationsIn(clauses)];
-    const own = mentioned.filter(({ kind }) => kind === 'relation' || kind === 'timer');
-    this.#name(own, new Set(this.#taken));
+    const local = mentioned.filter(({ kind }) => kind === 'relation' || kind === 'timer');
+    this.#name(local, new Set(this.#taken));
     const size = this.#parameters.has(sizeOf(name).name) ? `[${sizeOf(name).name}]` : '';
     const fragments: Fragment[] = [{ text: `role ${name}${size} {`, origin: flow.at }];
-    for (const relation of own) {
+    for (const relation of local) {
       const text = relation.period
         ? `timer ${printer.nameOf(relation)} every ${printer.term(relation.period, () => '_', flow)}`
         : `relation ${printer.signature(relation)}`;
@@ -206,10 +206,9 @@ class ProgramWriter {
       const help = `to return the response, write ${choices} in the workload; a call that gets no such response then times out`;
       this.#translated.round.warnings.push(assumption(channel.at, message, help));
     }
-    const any = (this.#parameters.get(sizeOf(channel.to).name) ?? 1) > 1 ? 'any ' : '';
-    return [
-      `issue ${printer.nameOf(request)}(${args.join(', ')}) to ${any}${channel.to} until ${until}`,
-    ];
+    const members = this.#parameters.get(sizeOf(channel.to).name) ?? 1;
+    const receiver = members > 1 ? `any ${channel.to}` : channel.to;
+    return [`issue ${printer.nameOf(request)}(${args.join(', ')}) to ${receiver} until ${until}`];
   }
 
   /** Adds the channel and the clause that acknowledge a request, which ends in its sender and id. */

@@ -21,12 +21,10 @@ export function pruned(clauses: readonly Clause[]): readonly Clause[] {
   const derivable = new Set<Relation>();
   const mayHold = (relation: Relation): boolean =>
     relation.kind !== 'relation' || derivable.has(relation);
+  const mayBeTrue = (literal: Literal): boolean =>
+    literal.kind !== 'atom' || literal.negated || mayHold(literal.relation);
   const canFire = ({ kind, head, body }: Clause): boolean =>
-    kind === 'persist'
-      ? mayHold(head.relation)
-      : body.every(
-          (literal) => literal.kind !== 'atom' || literal.negated || mayHold(literal.relation),
-        );
+    kind === 'persist' ? mayHold(head.relation) : body.every(mayBeTrue);
   grow(derivable, () => clauses.filter(canFire).map(({ head }) => head.relation));
   const live = clauses.filter(canFire).map((clause) => ({
     ...clause,
@@ -51,7 +49,8 @@ export function unified(clause: Clause): Clause {
     const [left, right] = sides ?? [];
     if (left === undefined || right === undefined) continue;
     const [old, term] = isPlain(right, clause) ? [right, left] : [left, right];
-    if (!isPlain(old, clause) || !(term.kind === 'constant' || isPlain(term, clause))) continue;
+    if (!isPlain(old, clause)) continue;
+    if (term.kind !== 'constant' && !isPlain(term, clause)) continue;
     if (term.kind === 'variable') term.name ||= old.name;
     const replace = (each: Term): Term =>
       substituted(each, (found) => (found === old ? term : found));

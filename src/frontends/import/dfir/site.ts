@@ -166,8 +166,8 @@ export class Site {
 
   table(purpose: string, key: string = purpose): Table {
     const { tables } = this.state;
-    const own = tables.local.get(this.operator) ?? new Map<string, Table>();
-    const known = own.get(key);
+    const byKey = tables.local.get(this.operator) ?? new Map<string, Table>();
+    const known = byKey.get(key);
     if (known !== undefined) return known;
     const name = this.name(purpose);
     const declare = (type: Type) => {
@@ -178,8 +178,8 @@ export class Site {
     const table = new Table(declare, () => {
       tables.changed = true;
     });
-    own.set(key, table);
-    tables.local.set(this.operator, own);
+    byKey.set(key, table);
+    tables.local.set(this.operator, byKey);
     return table;
   }
 
@@ -206,7 +206,7 @@ export class Site {
   }
 
   /** Gives each item of a stream without duplicates its own value as its identity. */
-  asSet(stream: Stream, lasting = false): Stream {
+  asSet(stream: Stream, { lasting = false }: { lasting?: boolean } = {}): Stream {
     // The arms of a union may overlap, which matters only if the items are counted.
     const overlaps = stream.length > 1 && this.state.system.givesIdentity.has(this.operator);
     const items = overlaps ? this.store(this.table('distinct'), stream.map(plain)) : stream;
@@ -242,33 +242,34 @@ export class Site {
     const { round } = this.state;
     const path = new Path(branch.body, this.at);
     const runner = this.#runner(path);
-    const taken = ({ target, at }: Effect): boolean => {
-      if (takes(target)) return true;
+    const leaveOut = ({ target, at }: Effect): void => {
       if (target !== PRINTED) {
         const help = 'use `tee`, and send in a `for_each`';
         refuse(at, 'a send in this operator', 'only sinks have effects', help);
       }
       const help = 'a program has no terminal; `optimize sim --events` shows its messages';
       this.warnOfDifference(NO_PRINTING, help, at);
-      return false;
     };
-    return round.attempt(() =>
-      path
-        .explore(() => code(runner))
-        .map((run) => ({ ...run, effects: run.effects.filter(taken) })),
-    );
+    return round.attempt(() => {
+      const outcomes = path.explore(() => code(runner));
+      for (const effect of outcomes.flatMap(({ effects }) => effects))
+        if (!takes(effect.target)) leaveOut(effect);
+      const isTaken = ({ target }: Effect): boolean => takes(target);
+      return outcomes.map((outcome) => ({ ...outcome, effects: outcome.effects.filter(isTaken) }));
+    });
   }
 
   /** Maps each item to the results of `code`, of which there may be any number. */
   transform(stream: Stream, code: (item: Value, runner: Runner) => Value): Stream {
-    return stream.flatMap((branch) =>
-      this.explore(branch, (runner) => {
+    return stream.flatMap((branch) => {
+      const outcomes = this.explore(branch, (runner) => {
         const result = code(branch.value, runner);
-        // A stream carries only plain data, except that `flatten` may follow.
+        // A stream carries only plain data, except that `flatten` may follow. `leaves` checks that.
         if (result.kind !== 'sequence') leaves(result, this.at);
         return result;
-      }).map((outcome) => continued(branch, outcome, outcome.result)),
-    );
+      });
+      return outcomes.map((outcome) => continued(branch, outcome, outcome.result));
+    });
   }
 
   /** Calls the closure that is the operator's first argument. */
@@ -327,6 +328,7 @@ export class Site {
     const resultTypes = outcomes.map(({ result }) => typeOf(result, at));
     const type = commonType(resultTypes, at);
     const columns = [...keys.map(({ name, type }) => ({ name, type })), { name: 'n', type }];
+    // The first run that reaches this call emits its relations, and later runs only read them.
     let total = totals.get(path.trace);
     if (total === undefined) {
       total = { kind: 'relation', name: this.name(at.text), columns };

@@ -175,6 +175,7 @@ export function readEntry(entry: Entry, at: Origin): Branch {
   return { body, value: assemble(type, args), identity, replays, messages, at };
 }
 
+/** Serializes an entry, which is changed in place, so that it can be compared with its past. */
 function summary(entry: Entry | undefined): string {
   return JSON.stringify(entry ?? null, (_, value) => (value instanceof Map ? [...value] : value));
 }

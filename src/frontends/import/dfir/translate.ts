@@ -35,11 +35,12 @@ export function translate(system: System): Translated {
     invalidWiring(originOf(['requests', index]), `no role takes a message \`${name}\``, help);
   }
   if (requests !== undefined) return fixpoint(system, (name) => requests.includes(name));
-  const internal = accepted.filter(
-    (name) =>
-      everything.round.sent.has(name) &&
-      fixpoint(system, (other) => other !== name).round.sent.has(name),
-  );
+  const isSentByRoles = (name: string): boolean => {
+    if (!everything.round.sent.has(name)) return false;
+    const withoutRequest = fixpoint(system, (other) => other !== name);
+    return withoutRequest.round.sent.has(name);
+  };
+  const internal = accepted.filter(isSentByRoles);
   const translated = fixpoint(system, (name) => !internal.includes(name));
   const socket = system.roles
     .flatMap(({ flow }) => flow.operators)
@@ -115,11 +116,11 @@ function translateRole(system: System, tables: Tables, round: Round, role: Role)
   const start: Relation = { kind: 'relation', name: 'start', columns: [] };
   const state: RoleState = { system, tables, round, role, clauses: [], start, output, singleton };
   round.clauses.set(role.name, state.clauses);
-  const sources = new Set(
-    role.flow.operators.flatMap(({ inputs }) => inputs.map(({ from }) => from)),
-  );
+  // The translation starts at the sinks, and each operator asks for its inputs.
+  const edges = role.flow.operators.flatMap(({ inputs }) => inputs);
+  const feeders = new Set(edges.map(({ from }) => from));
   for (const operator of role.flow.operators) {
-    if (!sources.has(operator) && !hasPorts(operator)) output(operator, '');
+    if (!feeders.has(operator) && !hasPorts(operator)) output(operator, '');
   }
 }
 
@@ -127,6 +128,7 @@ function translateRole(system: System, tables: Tables, round: Round, role: Role)
 function outputOf(site: Site, port: string): Stream {
   const { operator, state } = site;
   const translation = operators.get(operator.kind) ?? unknown(operator);
+  // An identity would grow with each pass through a cycle, unless an operator on it makes a set.
   const hasIdentity =
     state.system.givesIdentity.has(operator) &&
     (isDistinct(operator) || !upstreamOf(operator, isDistinct).has(operator));

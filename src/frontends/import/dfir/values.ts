@@ -73,12 +73,12 @@ export interface Place {
   readonly borrowed: boolean;
 }
 
-export function placeFor(initial: Value, borrowed = false): Place {
+export function placeFor(initial: Value): Place {
   let value = initial;
   const set = (next: Value): void => {
     value = next;
   };
-  return { get: () => value, set, borrowed };
+  return { get: () => value, set, borrowed: false };
 }
 
 export function fieldPlace(owner: Place, name: string, at: Origin): Place {
@@ -216,17 +216,10 @@ export function unpack(term: Term, type: Type): Value {
 
 /** Returns a type that covers all of `types`, for the items of one collection. */
 export function commonType(types: readonly Type[], at: Origin): Type {
-  return types.reduce(
-    (a, b) =>
-      widened(a, b) ??
-      refuse(
-        at,
-        'a collection of values of different kinds',
-        'its items must be of one variant, and its addresses of one role',
-        'keep one collection for each kind',
-      ),
-    ANY,
-  );
+  const what = 'a collection of values of different kinds';
+  const why = 'its items must be of one variant, and its addresses of one role';
+  const help = 'keep one collection for each kind';
+  return types.reduce((a, b) => widened(a, b) ?? refuse(at, what, why, help), ANY);
 }
 
 /** Builds a collection. The items of a map are pairs. */

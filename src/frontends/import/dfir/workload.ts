@@ -42,13 +42,11 @@ export function responsesTo(
   clauses: readonly Clause[],
   channels: ReadonlyMap<Relation, Channel>,
 ): readonly Relation[] {
-  const persisted = clauses.flatMap(({ kind, head }) =>
-    kind === 'persist' ? [head.relation] : [],
-  );
+  const persists = clauses.filter(({ kind }) => kind === 'persist');
+  const persisted = persists.map(({ head }) => head.relation);
   const stateless = clauses.filter(({ head }) => !persisted.includes(head.relation));
-  return derivedFrom(request, stateless).filter(
-    (relation) => channels.get(relation)?.to === CLIENT,
-  );
+  const reached = derivedFrom(request, stateless);
+  return reached.filter((relation) => channels.get(relation)?.to === CLIENT);
 }
 
 const keyName = /key|^k$|account|topic|user/;

@@ -6,22 +6,22 @@ export function isEnabled(attribute: string): boolean | undefined {
   if (/^#\[(\w+::)?test[\](]/.test(text)) return false;
   let condition = /^#\[cfg\((.*)\)\]$/.exec(text)?.[1];
   if (condition === undefined) return true;
-  // The innermost calls are replaced by 1 (true), 0 (false) or ? (unknown) until none is left.
-  const known = (option: string): string => {
-    if (/^(0|test|doc|doctest|false)$/.test(option)) return '0';
-    return /^(1|true)$/.test(option) ? '1' : '?';
-  };
+  // The innermost calls are replaced by `true`, `false` or `undefined` until none is left.
   for (let before = ''; before !== condition; ) {
     before = condition;
     condition = before.replace(/(not|all|any)\(([^()]*)\)/, (_, op: string, list: string) => {
-      const values = list.split(',').filter(Boolean).map(known);
-      const decisive = op === 'all' ? '0' : '1';
-      if (values.includes(decisive)) return op === 'any' ? '1' : '0';
-      if (values.includes('?')) return '?';
-      return op === 'any' ? '0' : '1';
+      const values = list.split(',').filter(Boolean).map(isSet);
+      if (op === 'all' && values.includes(false)) return 'false';
+      if (op !== 'all' && values.includes(true)) return String(op === 'any');
+      return values.includes(undefined) ? 'undefined' : String(op !== 'any');
     });
   }
-  return known(condition) === '?' ? undefined : known(condition) === '1';
+  return isSet(condition);
+}
+
+function isSet(option: string): boolean | undefined {
+  if (/^(0|test|doc|doctest|false)$/.test(option)) return false;
+  return /^(1|true)$/.test(option) ? true : undefined;
 }
 
 /** The options of serde with which a value arrives as it was sent. */
@@ -32,8 +32,6 @@ const harmless =
 export function alteringSerdeOption(attribute: string): string | undefined {
   const text = attribute.replace(/with\s*=\s*"serde_bytes"|"[^"]*"|\s/g, '');
   const options = /\bserde\(((?:[^()]|\([^()]*\))*)\)/.exec(text)?.[1] ?? '';
-  return options
-    .replace(/\([^()]*\)|=/g, '')
-    .split(',')
-    .find((option) => !harmless.test(option));
+  const names = options.replace(/\([^()]*\)|=/g, '').split(',');
+  return names.find((name) => !harmless.test(name));
 }

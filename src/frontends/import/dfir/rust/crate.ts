@@ -50,8 +50,10 @@ export class Crate {
     const name = optional(node, 'name')?.text;
     const isModule = node.type === 'declaration_list' && parent?.type === 'mod_item';
     if (isModule) this.#scopes.open(node, child(parent, 'name').text);
-    if (node.type === 'block' && node.children.some(isDeclaration) && !this.#scopes.open(node))
-      return;
+    if (node.type === 'block' && node.children.some(isDeclaration)) {
+      const isNew = this.#scopes.open(node);
+      if (!isNew) return;
+    }
     const imported = node.type === 'use_declaration' ? optional(node, 'argument') : undefined;
     if (imported !== undefined) this.#scopes.use(imported);
     if (node.type === 'impl_item') this.#impls.push(node);
@@ -200,10 +202,11 @@ export class Crate {
       const why = 'our values are compared field by field';
       refuse(custom, `a hand-written \`${custom.text}\``, why, 'order the fields, and derive it');
     }
-    const parameters = operands(optional(checked(item), 'type_parameters'))
-      .filter(({ type }) => !type.startsWith('lifetime'))
-      .map((each, index) => [(optional(each, 'name') ?? each).text, args[index] ?? ANY] as const);
-    const inner = (type: Node): Type => this.typeAt(type, new Map(parameters), depth + 1);
+    const declared = operands(optional(checked(item), 'type_parameters'));
+    const parameters = declared.filter(({ type }) => !type.startsWith('lifetime'));
+    const names = parameters.map((parameter) => (optional(parameter, 'name') ?? parameter).text);
+    const generics = new Map(names.map((parameter, index) => [parameter, args[index] ?? ANY]));
+    const inner = (type: Node): Type => this.typeAt(type, generics, depth + 1);
     if (item.type === 'type_item') return inner(child(item, 'type'));
     const product = (owner: Node, variant: string): ProductType => {
       const parts = operands(optional(owner, 'body'));
@@ -245,9 +248,10 @@ export class Crate {
     const whole = this.typeAtPath(path, [], at, generics);
     if (whole.kind === 'product') return { type: whole, whole };
     if (path.length > 1 || item !== undefined) return undefined;
-    const library = ['Option', 'Result', 'Ordering']
-      .map((each) => variantIn(libraryType(each, []) ?? ANY))
-      .find(Boolean);
+    const libraryEnums = ['Option', 'Result', 'Ordering'].map(
+      (each) => libraryType(each, []) ?? ANY,
+    );
+    const library = libraryEnums.map(variantIn).find(Boolean);
     if (library !== undefined || rest.length > 1) return library;
     const [owner, another] = this.ownersOf(name, 'enum_item');
     if (another !== undefined)

@@ -4,8 +4,13 @@ import type { Crate } from './crate.ts';
 import { descendants, type Node, optional, segments } from './syntax.ts';
 
 /** The functions and methods of the libraries that change an argument, or send it. */
-const mutator =
-  /^((try_|unbounded_|blocking_)?(send|recv)|give|(insert|push|pop|remove|fetch|swap|sort|dedup|retain|extend|replace|compare_exchange|get_or_insert|next|write)(_\w+)?|set|store|take|entry|drain|clear|append|truncate|split_off|reverse|merge|\w+_mut|lock|exit|abort)$/;
+const mutators = [
+  '(try_|unbounded_|blocking_)?(send|recv)|give',
+  String.raw`(insert|push|pop|remove|fetch|swap|sort|dedup|retain|extend|replace)(_\w+)?`,
+  String.raw`(compare_exchange|get_or_insert|next|write)(_\w+)?|\w+_mut`,
+  'set|store|take|entry|drain|clear|append|truncate|split_off|reverse|merge|lock|exit|abort',
+];
+const mutator = new RegExp(`^(${mutators.join('|')})$`);
 
 /** True if an expression may assign, send or return early, also in the functions that it calls. */
 export function hasEffect(crate: Crate, node: Node, isLocal: (name: string) => boolean): boolean {
@@ -25,10 +30,8 @@ export function hasEffect(crate: Crate, node: Node, isLocal: (name: string) => b
     seen.add(item);
     if (/&\s*('\w+\s+)?mut\b/.test(optional(item, 'parameters')?.text ?? '')) return true;
     if (/\bunsafe\b|\.(\w*send|fetch_\w+|store|set|lock|borrow_mut)\(/.test(item.text)) return true;
-    return descendants(item).some(
-      (each) =>
-        each.field === 'function' && crate.resolve(segments(each), each).items.some(reachesOut),
-    );
+    const callees = descendants(item).filter(({ field }) => field === 'function');
+    return callees.some((callee) => crate.resolve(segments(callee), callee).items.some(reachesOut));
   };
   return descendants(node).some((each) => {
     if (/assignment|^(return|try)_expression$/.test(each.type)) return true;
@@ -40,21 +43,20 @@ export function hasEffect(crate: Crate, node: Node, isLocal: (name: string) => b
 
 /** Like `hasEffect`, for the arguments of a macro that are not parsed. */
 export function tokensHaveEffect({ children }: Node): boolean {
-  return children.some(
-    (token, index) =>
-      /^([-+*/%|&^]=|mut|return)$/.test(token.text) ||
-      (mutator.test(token.text) && children[index + 1]?.text.startsWith('(')) ||
-      (token.type === 'token_tree' && tokensHaveEffect(token)),
-  );
+  return children.some((token, index) => {
+    if (/^([-+*/%|&^]=|mut|return)$/.test(token.text)) return true;
+    const isCalled = children[index + 1]?.text.startsWith('(');
+    if (isCalled && mutator.test(token.text)) return true;
+    return token.type === 'token_tree' && tokensHaveEffect(token);
+  });
 }
 
 /** True if an expression has an operation that panics on some values. */
 export function mayPanic(node: Node): boolean {
-  return descendants(node).some(
-    (each) =>
-      each.type === 'index_expression' ||
-      (each.field === 'field' && /^(unwrap|expect)$/.test(each.text)) ||
-      (/^[/%]$/.test(optional(each, 'operator')?.text ?? '') &&
-        optional(each, 'right')?.type !== 'integer_literal'),
-  );
+  return descendants(node).some((part) => {
+    const unwraps = part.field === 'field' && /^(unwrap|expect)$/.test(part.text);
+    const divides = /^[/%]$/.test(optional(part, 'operator')?.text ?? '');
+    const mayDivideByZero = divides && optional(part, 'right')?.type !== 'integer_literal';
+    return part.type === 'index_expression' || unwraps || mayDivideByZero;
+  });
 }

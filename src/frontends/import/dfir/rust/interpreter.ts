@@ -276,9 +276,8 @@ export class Interpreter {
         path.body.push(...undecided);
         return second();
       });
-      if (only?.literals.length === undecided.length && another === undefined) {
-        return scalar(connected(op, [first, only.result]), BOOL);
-      }
+      const isBranchFree = only?.literals.length === undecided.length && another === undefined;
+      if (isBranchFree) return scalar(connected(op, [first, only.result]), BOOL);
     }
     const shortCircuitsOn = op === '||';
     if (this.#context.path.holds(first) === shortCircuitsOn) return literal(shortCircuitsOn);
@@ -355,7 +354,7 @@ export class Interpreter {
     const { items, rest } = crate.resolve(path, node);
     // An alias of a library's function stands for its full path.
     const full = items.length === 0 && rest.length > 0 ? rest : path;
-    const [name = '', ownerName] = full.toReversed();
+    const [name = '', ownerName = ''] = full.toReversed();
     if (items.length === 0) refuseVarying(full.join('::'), node);
     const type = crate.constructorAt(path, scope.generics, node)?.type;
     if (type !== undefined) {
@@ -364,7 +363,8 @@ export class Interpreter {
       return type.fields.size === 0 ? call([]) : { kind: 'function', call };
     }
     const ownerNode = optional(optional(node, 'function') ?? node, 'path');
-    const isType = ownerNode !== undefined && /^[A-Z]|^[ui]\d|^.size/.test(ownerName ?? '');
+    // The name of a type is capitalized, unless it is an integer type.
+    const isType = ownerNode !== undefined && /^[A-Z]|^[ui]\d|^.size/.test(ownerName);
     const owner = isType && ownerName !== 'Default' ? crate.typeAt(ownerNode, scope.generics) : ANY;
     const members = crate.membersNamed(typeName(owner), name, node);
     const item = members[0]?.node ?? (isType ? undefined : crate.item(path, node));
@@ -401,7 +401,8 @@ export class Interpreter {
     if (/^(new|from|default)/.test(name)) unsupported(node, `\`${node.text}\``);
     // `Result::unwrap` and `cmp::max` are methods of their first argument.
     const isMethod = /^[A-Z]|^([ui](\d+|size)|str|bool|cmp)$/.test(ownerName);
-    if (first === undefined || !(isMethod || /^(max|min)$/.test(path.join()))) undefinedType(node);
+    const isBareExtreme = path.length === 1 && (name === 'max' || name === 'min');
+    if (first === undefined || !(isMethod || isBareExtreme)) undefinedType(node);
     return this.#method(name, first, others, ANY, node);
   }
 
@@ -441,17 +442,18 @@ export class Interpreter {
     const context = this.#context;
     const { crate } = context;
     const self = place.get();
-    const own = (member: Member): boolean => optional(member.node, 'name')?.text === name;
     if (isScalar(self, 'hole') && name !== 'merge') {
-      const [only, another] = crate.members.filter((member) => own(member) && !member.trait);
+      // A method that only one type has reveals the type of its receiver.
+      const named = crate.members.filter(({ node }) => optional(node, 'name')?.text === name);
+      const [only, another] = named.filter(({ trait }) => !trait);
       if (only && !another) unify(self.type, crate.typeNamed(only.owner));
     }
     const [member] = self.kind === 'product' ? crate.membersNamed(self.name, name, at) : [];
     if (member !== undefined) return this.#member(member, [place, ...args]);
     if (name === 'into') {
-      const fits = crate.members.filter((each) => each.trait && converts(each.trait, self));
-      if (fits[1] !== undefined) unsupported(at, '`into`, for which several `From` fit,');
-      if (fits[0] !== undefined) return this.#member(fits[0], [place]);
+      const [only, another] = crate.members.filter(({ trait }) => trait && converts(trait, self));
+      if (another !== undefined) unsupported(at, '`into`, for which several `From` fit,');
+      if (only !== undefined) return this.#member(only, [place]);
     }
     const [a = UNIT, b = UNIT] = args.map((arg) => arg.get());
     const isStruct = self.kind === 'product' && self.variant === '';

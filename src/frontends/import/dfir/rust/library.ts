@@ -21,27 +21,26 @@ import { type Node, operands } from './syntax.ts';
 
 /** Refuses a call, given as a path such as `Utc::now` or `.elapsed`, whose result varies. */
 export function refuseVarying(path: string, at: Node): void {
-  const sources: readonly (readonly [RegExp, string, string])[] = [
-    [
-      /::now(_utc|_local)?$|^\.elapsed$/,
-      'a clock',
-      'let the client put a timestamp in its message, or use `source_interval` for periodic work',
-    ],
-    [
-      /^\.current_(tick|stratum)\w*$/,
-      'the tick number',
-      'count the firings of a `source_interval` with `fold`, or let the client send a version',
-    ],
-    [
-      /(^|::)(fast)?rand::|(^|::)(thread_rng|random|new_v4|now_v7)$|Rng::|^\.(gen|random|choose|shuffle)(_\w+)?$/,
-      'randomness',
-      'let the client send the random value, or compute it from the message',
-    ],
-  ];
-  const [, what, instead] = sources.find(([pattern]) => pattern.test(path)) ?? [];
-  if (what === undefined || instead === undefined) return;
-  const why = 'a tick must be a function of its state and its messages';
-  throw new Refusal(refusal(at, what, why, instead), true);
+  const refuseSource = (what: string, instead: string): never => {
+    const why = 'a tick must be a function of its state and its messages';
+    throw new Refusal(refusal(at, what, why, instead), { varies: true });
+  };
+  if (/::now(_utc|_local)?$|^\.elapsed$/.test(path)) {
+    const help =
+      'let the client put a timestamp in its message, or use `source_interval` for periodic work';
+    refuseSource('a clock', help);
+  }
+  if (/^\.current_(tick|stratum)\w*$/.test(path)) {
+    const help =
+      'count the firings of a `source_interval` with `fold`, or let the client send a version';
+    refuseSource('the tick number', help);
+  }
+  const randomFunction = /(^|::)(fast)?rand::|(^|::)(thread_rng|random|new_v4|now_v7)$|Rng::/;
+  const randomMethod = /^\.(gen|random|choose|shuffle)(_\w+)?$/;
+  if (randomFunction.test(path) || randomMethod.test(path)) {
+    const help = 'let the client send the random value, or compute it from the message';
+    refuseSource('randomness', help);
+  }
 }
 
 const milliseconds: Readonly<Record<string, number>> = {
@@ -100,27 +99,25 @@ const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', 0
 function textOf(node: Node): string {
   if (node.text.startsWith('b')) unsupported(node, 'a byte literal');
   if (node.type === 'raw_string_literal') return operands(node)[0]?.text ?? '';
-  return node.text
-    .slice(1, -1)
-    .replace(/\\(?:u\{(\w+)\}|x(..)|\r?\n\s*|(.))/g, (_, wide, byte, plain = '') =>
-      (wide ?? byte)
-        ? String.fromCodePoint(Number.parseInt(wide ?? byte, 16))
-        : (escapes[plain] ?? plain),
-    );
+  // `\u{1F600}`, `\x41`, a backslash that continues a line, or one before a single character.
+  const escapeSequence = /\\(?:u\{(\w+)\}|x(..)|\r?\n\s*|(.))/g;
+  return node.text.slice(1, -1).replace(escapeSequence, (_, wide, byte, plain = '') => {
+    const hex = wide ?? byte;
+    return hex ? String.fromCodePoint(Number.parseInt(hex, 16)) : (escapes[plain] ?? plain);
+  });
 }
 
 /** Evaluates `format!`. `argument` gets the name between the braces, or else their position. */
 export function formatted(template: Node, argument: (name: string) => Value): Value {
   let position = 0;
-  const parts = textOf(template)
-    .split(/(\{\{|\}\}|\{[^{}]*\})/)
-    .filter((part) => part !== '')
-    .map((part) => {
-      if (part === '{{' || part === '}}') return constant(part.slice(1));
-      if (!part.startsWith('{')) return constant(part);
-      if (part.includes(':')) unsupported(template, `the format \`${part}\``);
-      return displayed(argument(part.slice(1, -1) || String(position++)), template).term;
-    });
+  const pieces = textOf(template).split(/(\{\{|\}\}|\{[^{}]*\})/);
+  const parts = pieces.filter(Boolean).map((piece) => {
+    if (piece === '{{' || piece === '}}') return constant(piece.slice(1));
+    if (!piece.startsWith('{')) return constant(piece);
+    if (piece.includes(':')) unsupported(template, `the format \`${piece}\``);
+    const name = piece.slice(1, -1) || String(position++);
+    return displayed(argument(name), template).term;
+  });
   if (parts.length === 0) return literal('');
   const text = parts.reduce((a, b) => apply('concat', a, b));
   return scalar(text, STRING);

@@ -213,6 +213,7 @@ function tabulated(self: Scalar, transform: (text: string) => string, at: Node):
   const among = self.type.kind === 'string' ? self.type.among : undefined;
   if (among === undefined) unsupported(at, 'a change of case of a string that is not a constant');
   const results = among.map(transform);
+  // The last result needs no test, so it is the innermost `else`.
   const term = results.map(constant).reduceRight((otherwise, result, index) => {
     return apply('if', binary('==', self.term, constant(among[index] ?? '')), result, otherwise);
   });
@@ -309,10 +310,9 @@ export function elementAt(context: Context, self: Value, index: Value, at: Node)
   }
   if (self.kind === 'iterator' && self.nth !== undefined && self.size !== undefined) {
     const position = primitive(index, INT, at).term;
-    const isReduced = sameTerm(self.size, argumentsOf(position, '%')?.[1]);
-    return isReduced || path.holds(binary('<', position, self.size))
-      ? some(self.nth(position))
-      : NONE;
+    const isModuloSize = sameTerm(self.size, argumentsOf(position, '%')?.[1]);
+    const isInside = isModuloSize || path.holds(binary('<', position, self.size));
+    return isInside ? some(self.nth(position)) : NONE;
   }
   if (self.kind !== 'scalar' || (self.type.kind !== 'list' && self.type.kind !== 'map')) {
     unsupported(at, 'an index into this value');

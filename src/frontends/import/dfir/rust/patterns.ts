@@ -30,11 +30,10 @@ export function matchPattern(matcher: Matcher, pattern: Node, place: Place): Ter
     case 'mut_pattern':
     case 'reference_pattern':
       return matchPattern(matcher, operand(pattern), placeFor(place.get()));
-    case 'ref_pattern':
-      return bind(matcher, pattern.text.replace(/^ref\s+(mut\s+)?/, ''), {
-        ...place,
-        borrowed: true,
-      });
+    case 'ref_pattern': {
+      const name = pattern.text.replace(/^ref\s+(mut\s+)?/, '');
+      return bind(matcher, name, { ...place, borrowed: true });
+    }
     case 'captured_pattern':
       bind(matcher, operand(pattern).text, place);
       return matchPattern(matcher, operand(pattern, 1), place);
@@ -107,7 +106,8 @@ function matchStructure(matcher: Matcher, pattern: Node, place: Place): Term {
   const conditions = parts.map((part, index) => {
     if (index === rest) return ALWAYS;
     if (part.type !== 'field_pattern') {
-      const position = rest >= 0 && index > rest ? value.fields.size - parts.length + index : index;
+      const followsRest = rest >= 0 && index > rest;
+      const position = followsRest ? value.fields.size - (parts.length - index) : index;
       return matchPattern(matcher, part, fieldPlace(place, String(position), part));
     }
     const { text } = child(part, 'name');

@@ -28,6 +28,7 @@ export interface Target {
 
 const prelude = /^(Option|Some|None|Result|Ok|Err|Vec|String|Box|Default|drop)$/;
 const libraries = /^(std|core|alloc|dfir_rs|hydroflow|lattices)$/;
+const rootFile = /^(main|lib)$/;
 
 export class Scopes {
   readonly #scopes: Scope[] = [];
@@ -64,7 +65,7 @@ export class Scopes {
 
   /** Resolves a path that is written at `from`. */
   resolve(path: readonly string[], from: Node): Target {
-    return this.#resolve(path, this.#at(from), false);
+    return this.#resolve(path, this.#at(from));
   }
 
   /** Returns the innermost scope around a node. */
@@ -88,7 +89,7 @@ export class Scopes {
   }
 
   /** `isPrefix` says that the path must name a module or a type. */
-  #resolve(path: readonly string[], from: Scope, isPrefix: boolean): Target {
+  #resolve(path: readonly string[], from: Scope, isPrefix = false): Target {
     const [first = '', ...rest] = path;
     const wantsPrefix = isPrefix || rest.length > 0;
     const isRelative = /^(crate|super|self)$/.test(first) && wantsPrefix;
@@ -114,12 +115,13 @@ export class Scopes {
 
   /** A binary refers to the library of its package by the name of the package. */
   #inPackage(path: readonly string[], from: Scope, isPrefix: boolean): Target {
-    const [first = '', ...rest] = path;
-    const library = rest.length > 0 ? this.#file(/^lib$/, from) : undefined;
-    const inner = library && this.#lookUp(library, rest[0] ?? '', isPrefix || rest.length > 1);
-    const module = rest.length > 1 ? this.#fileModule(rest[0] ?? '', from) : undefined;
-    const own = /^[a-z]/.test(first) && !/^[ui](\d+|size)$/.test(first) && (inner ?? module);
-    return own ? this.#descend(own, rest.slice(1), isPrefix) : { items: [], rest: path };
+    const [first = '', name, ...rest] = path;
+    const mayBePackage = /^[a-z]/.test(first) && !/^[ui](\d+|size)$/.test(first);
+    if (name === undefined || !mayBePackage) return { items: [], rest: path };
+    const library = this.#file(/^lib$/, from);
+    let found = library && this.#lookUp(library, name, isPrefix || rest.length > 0);
+    if (rest.length > 0) found ??= this.#fileModule(name, from);
+    return found ? this.#descend(found, rest, isPrefix) : { items: [], rest: path };
   }
 
   #descend(target: Target, path: readonly string[], isPrefix: boolean): Target {
@@ -128,32 +130,30 @@ export class Scopes {
     const { module } = target;
     if (module === undefined) return { ...target, rest: [...target.rest, ...path] };
     const wantsPrefix = isPrefix || rest.length > 0;
-    const found =
-      name === 'super'
-        ? this.#relative(name, module)
-        : (this.#lookUp(module, name, wantsPrefix) ??
-          (wantsPrefix ? this.#fileModule(name, module) : undefined));
-    return found
-      ? this.#descend(found, rest, isPrefix)
-      : { items: [], rest: [module.name ?? '', ...path] };
+    const isSuper = name === 'super';
+    let found = isSuper ? this.#relative(name, module) : this.#lookUp(module, name, wantsPrefix);
+    if (!isSuper && wantsPrefix) found ??= this.#fileModule(name, module);
+    if (found === undefined) return { items: [], rest: [module.name ?? '', ...path] };
+    return this.#descend(found, rest, isPrefix);
   }
 
   #relative(keyword: string, from: Scope): Target | undefined {
     const moduleOf = (scope: Scope): Scope =>
       scope.name === undefined && scope.parent ? moduleOf(scope.parent) : scope;
     const fileOf = (scope: Scope): Scope => (scope.parent ? fileOf(scope.parent) : scope);
-    const own = moduleOf(from);
-    let module: Scope | undefined = own;
+    const current = moduleOf(from);
+    let module: Scope | undefined = current;
     if (keyword === 'crate') {
-      const isRoot = /^(main|lib)$/.test(fileOf(from).name ?? '');
+      const isRoot = rootFile.test(fileOf(from).name ?? '');
       const isAlone = this.#scopes.every(({ source }) => source === from.source);
-      module = isRoot || isAlone ? fileOf(from) : this.#file(/^(main|lib)$/, from);
+      module = isRoot || isAlone ? fileOf(from) : this.#file(rootFile, from);
+    } else if (keyword === 'super' && current.parent) {
+      module = moduleOf(current.parent);
     } else if (keyword === 'super') {
-      const folder = dirname(own.source.name);
-      const above = basename(basename(own.source.name) === 'mod.rs' ? dirname(folder) : folder);
-      module = own.parent
-        ? moduleOf(own.parent)
-        : (this.#fileModule(above, own)?.module ?? this.#file(/^(main|lib)$/, own));
+      const file = current.source.name;
+      const parentFolder = basename(file) === 'mod.rs' ? dirname(dirname(file)) : dirname(file);
+      const parent = this.#fileModule(basename(parentFolder), current);
+      module = parent?.module ?? this.#file(rootFile, current);
     }
     return module && { items: [], module, rest: [] };
   }
@@ -197,7 +197,8 @@ export class Scopes {
 
   /** Resolves the path of a glob import, but not through other globs of the same scope. */
   #globbed(path: readonly string[], scope: Scope): Target {
-    const found = this.#unlessPending(scope, '*', () => this.#resolve(path, scope, true));
+    const isPrefix = true;
+    const found = this.#unlessPending(scope, '*', () => this.#resolve(path, scope, isPrefix));
     return found ?? { items: [], rest: path };
   }
 
@@ -217,15 +218,16 @@ export class Scopes {
 
   /** Finds the file of a module: below the file of `from`, or else in the nearest folder. */
   #file(name: RegExp, from: Scope): Scope | undefined {
-    const own = from.source.name.replace(/\.rs$/, '').split(/[\\/]/);
+    const fromPath = from.source.name.replace(/\.rs$/, '').split(/[\\/]/);
+    // Counts the shared folders. A file that lies in a side branch loses half a point.
     const nearness = ({ source }: Scope): number => {
       const folders = source.name.split(/[\\/]/).slice(0, -1);
-      const differs = folders.findIndex((folder, index) => folder !== own[index]);
+      const differs = folders.findIndex((folder, index) => folder !== fromPath[index]);
       return differs < 0 ? folders.length : differs - 0.5;
     };
-    return this.#scopes
-      .filter((each) => each.parent === undefined && name.test(each.name ?? ''))
-      .toSorted((a, b) => nearness(b) - nearness(a))[0];
+    const files = this.#scopes.filter(({ parent }) => parent === undefined);
+    const named = files.filter((file) => name.test(file.name ?? ''));
+    return named.toSorted((a, b) => nearness(b) - nearness(a))[0];
   }
 }
 
@@ -248,10 +250,10 @@ export function partOf(item: Node, name: string): Node | undefined {
 export function unambiguous(definitions: readonly Node[], at: Node): Node | undefined {
   const [first] = definitions;
   if (first === undefined || definitions.every(({ text }) => text === first.text)) return first;
-  const places = definitions.map(
-    ({ source, span }) =>
-      `${basename(source.name)}:${source.text.slice(0, span.start).split('\n').length}`,
-  );
+  const places = definitions.map(({ source, span }) => {
+    const line = source.text.slice(0, span.start).split('\n').length;
+    return `${basename(source.name)}:${line}`;
+  });
   refuse(
     at,
     `the ambiguous name \`${optional(first, 'name')?.text}\``,

@@ -58,12 +58,12 @@ function copy(node: TreeSitter.Node, field: string | null, source: Source, shift
   const children: Copied[] = [];
   let comments: string[] = [];
   let attributes: Node[] = [];
-  let row = -1;
+  let lastCodeRow: number | undefined;
   for (const [index, each] of node.children.entries()) {
     if (each === null) continue;
     if (each.type.endsWith('_comment')) {
       // A comment at the end of a line belongs to the code on that line.
-      const isTrailing = each.startPosition.row === row;
+      const isTrailing = each.startPosition.row === lastCodeRow;
       const owner = isTrailing ? children.findLast(({ named }) => named) : undefined;
       (owner?.comments ?? comments).push(...commentLines(each.text));
       continue;
@@ -80,7 +80,7 @@ function copy(node: TreeSitter.Node, field: string | null, source: Source, shift
     }
     if (each.type !== 'attribute_item') {
       comments = [];
-      row = each.endPosition.row;
+      lastCodeRow = each.endPosition.row;
     }
   }
   const span = { start: node.startIndex + shift, end: node.endIndex + shift };
@@ -152,11 +152,10 @@ export function parseRange(
   prefix: string,
   suffix: string,
 ): Node {
-  const text = source.text
-    .slice(start, end)
-    .replace(/"(?:[^"\\]|\\.)*"|(?<!\w)#(?=[a-z_])/gi, (found) =>
-      found === '#' ? SINGLETON : found,
-    );
+  // Strings are matched too, so that a `#` inside one stays.
+  const stringOrHash = /"(?:[^"\\]|\\.)*"|(?<!\w)#(?=[a-z_])/gi;
+  const written = source.text.slice(start, end);
+  const text = written.replace(stringOrHash, (found) => (found === '#' ? SINGLETON : found));
   return checked(parse(source, `${prefix}${text}${suffix}`, start - prefix.length));
 }
 
