@@ -61,8 +61,9 @@ function atOrigin(
 
 function fragmentAt(fragments: readonly Fragment[], offset: number): Fragment | undefined {
   let end = 0;
-  return fragments.find(({ text }) => {
-    end += text.length + 1;
-    return offset < end;
-  });
+  for (const fragment of fragments) {
+    end += fragment.text.length + '\n'.length;
+    if (offset < end) return fragment;
+  }
+  return undefined;
 }

@@ -52,7 +52,8 @@ export function readChannels(
         return undefined;
       }
       const items = programs.get(role);
-      const ends = declarationsOf(items ?? [], 'async', key === 'to' ? 'input' : 'async');
+      const kinds = key === 'to' ? (['async', 'input'] as const) : (['async'] as const);
+      const ends = declarationsOf(items ?? [], ...kinds);
       const declaration = ends.find((each) => each.relation === relation);
       if (items !== undefined && declaration === undefined) {
         const known = ends.map((each) => each.relation);
@@ -85,6 +86,9 @@ const mappingForms = {
   send: '`send: (to, a, b) -> (to, a, f(b))`',
   receive: '`receive: (a, b) -> (a, f(b))`',
 };
+
+/** `(left) -> (right)`, and optionally `when test`. */
+const mappingSyntax = /^\((.*?)\) *-> *\((.*?)\)(?: +when (.*))?$/s;
 
 /** Returns undefined if facts pass unchanged, or after reporting an error. */
 function readMapping(
@@ -122,8 +126,7 @@ function readMapping(
     }
     return undefined;
   }
-  const [, left, right, test] =
-    /^\((.*?)\) *-> *\((.*?)\)(?: +when (.*))?$/s.exec(written.trim()) ?? [];
+  const [, left, right, test] = mappingSyntax.exec(written.trim()) ?? [];
   if (left === undefined)
     return malformed(`\`${written}\` is no mapping`, `write \`same\` or ${form}`);
   const from = readExpression(`[${left}]`, scope, 'any');

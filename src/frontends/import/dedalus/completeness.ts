@@ -22,10 +22,8 @@ export function wireRole(role: Unwired, scope: Scope): RoleSource {
   const { name, items } = role;
   const rules = rulesOf(items);
   const kept = rules.filter((rule) => !isDropped(rule, rules, role.wiring));
-  const read = new Set(kept.flatMap(atomsOf).map(({ relation }) => relation));
-  const derived = new Set(
-    rules.filter((rule) => rule.operator !== ':~').map((rule) => rule.relation),
-  );
+  const read = new Set(kept.flatMap(atomsOf).map(nameOf));
+  const derived = new Set(rules.filter((rule) => rule.operator !== ':~').map(nameOf));
   const sources = declarationsOf(items, 'input', 'static', 'async');
   const known = [
     ...derived,
@@ -63,15 +61,16 @@ export function wireRole(role: Unwired, scope: Scope): RoleSource {
     if (source.kind !== 'async') {
       const input = wireInput(role, source, scope);
       if (input !== undefined) inputs.set(relation, input);
-    } else if (!isNull(source.source) && (source.source !== undefined || !derived.has(relation))) {
-      const help = `add \`${relation}: { from: ROLE, to: ${name} }\` to \`channels\``;
-      missing(source, `where \`${relation}\` comes from`, help);
+      continue;
     }
+    const receives = source.source === undefined ? !derived.has(relation) : !isNull(source.source);
+    const help = `add \`${relation}: { from: ROLE, to: ${name} }\` to \`channels\``;
+    if (receives) missing(source, `where \`${relation}\` comes from`, help);
   }
   return { ...role, inputs };
 }
 
-const nameOf = ({ relation }: Declaration): string => relation;
+const nameOf = ({ relation }: { readonly relation: string }): string => relation;
 
 function wireInput(role: Unwired, declaration: Declaration, scope: Scope): Input | undefined {
   const { relation: name, source: pipeline, origin } = declaration;
@@ -98,11 +97,11 @@ function checkEntries(
 ): void {
   const rules = rulesOf(items).filter(({ operator }) => operator !== ':~');
   const check = (key: string, names: readonly string[], kind: string, known: readonly string[]) => {
-    for (const each of names.filter((entry) => !known.includes(entry))) {
-      const origin = scope.wiring.keyAt(['roles', name, key, each]);
-      scope.diagnostics.push(
-        report('DD0011', origin, { kind, name: each, known: [...new Set(known)] }),
-      );
+    for (const entry of names) {
+      if (known.includes(entry)) continue;
+      const origin = scope.wiring.keyAt(['roles', name, key, entry]);
+      const unknown = { kind, name: entry, known: [...new Set(known)] };
+      scope.diagnostics.push(report('DD0011', origin, unknown));
     }
   };
   const inputs = declarationsOf(items, 'input', 'static').map(nameOf);
@@ -114,9 +113,7 @@ function checkEntries(
   const immediate = [
     ...rules.filter(({ operator }) => operator === ':-'),
     ...declarationsOf(items, 'input', 'static', 'async'),
-  ].map(({ relation }) => relation);
-  const deferred = rules
-    .map(({ relation }) => relation)
-    .filter((each) => !immediate.includes(each));
+  ].map(nameOf);
+  const deferred = rules.map(nameOf).filter((relation) => !immediate.includes(relation));
   check('stable', wiring.stable, 'relation with only `:+` rules named', deferred);
 }

@@ -36,11 +36,8 @@ export function draftRole(
   );
   const sources = declarationsOf(items, 'input', 'static', 'async');
   const fed = new Set([...rules, ...sources].map(({ relation }) => relation));
-  const outputs = new Map(
-    declarationsOf(items, 'output')
-      .filter(({ relation }) => fed.has(relation))
-      .map((each) => [each.relation, each.sink]),
-  );
+  const fedOutputs = declarationsOf(items, 'output').filter(({ relation }) => fed.has(relation));
+  const outputs = new Map(fedOutputs.map(({ relation, sink }) => [relation, sink]));
   const isLog = (sink: Pipeline | undefined): boolean =>
     sink !== undefined && /\bdest_(sink|file)\(/.test(compact(sink));
   const onlyPrints = rules.every(({ relation }) => outputs.has(relation));
@@ -84,13 +81,15 @@ function draftInput(
 
 /** Finds the relations that hold one tick after a log record is written, to stand for its flush. */
 function afterLogging(rules: readonly Rule[], logged: readonly Rule[]): readonly string[] {
-  const bodyOf = (rule: Rule): string =>
-    atomsOf(rule)
-      .map(({ relation }) => relation)
-      .join();
+  const relationsRead = (rule: Rule) => atomsOf(rule).map(({ relation }) => relation);
+  const readsExactly = (rule: Rule, relations: readonly string[]): boolean =>
+    relationsRead(rule).join() === relations.join();
+  // The rule reads the log record itself, or the same relations as the rule that writes it.
   const follows = (rule: Rule): boolean =>
     rule.operator === ':+' &&
-    logged.some((log) => log.relation === bodyOf(rule) || bodyOf(log) === bodyOf(rule));
+    logged.some(
+      (log) => readsExactly(rule, [log.relation]) || readsExactly(rule, relationsRead(log)),
+    );
   const heads = new Set(rules.map(({ relation }) => relation));
   return [...heads].filter((head) =>
     rules.filter(({ relation }) => relation === head).every(follows),

@@ -2,7 +2,7 @@
 
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { all, map, type Result } from '../../../base/result.ts';
-import { unusedName } from '../../../base/unused-name.ts';
+import { claimName, unusedName } from '../../../base/unused-name.ts';
 import { printExpression } from '../../../language/ir/print/expression.ts';
 import { reservedWords } from '../../../language/syntax/parse/keywords.ts';
 import type { Origin } from '../importer.ts';
@@ -27,8 +27,7 @@ export function draftWiring(programs: readonly Origin[]): Result<string, readonl
   const roles = programs.map((program) =>
     map(parseDedalus(program), (items): DraftRole => {
       const file = fileName(program.source);
-      const name = unusedName(lowerCamel(file.replace(/\.\w+$/, '')), taken);
-      taken.add(name);
+      const name = claimName(lowerCamel(file.replace(/\.\w+$/, '')), taken);
       const siblings = programs.filter(({ source }) => fileName(source) === file);
       const block = siblings.length > 1 ? siblings.indexOf(program) + 1 : undefined;
       return { name, file, block, items, rules: rulesOf(items) };
@@ -49,11 +48,12 @@ function looseEnds(
     // The first argument of a send is the address.
     return sending && sending.args.length - 1;
   };
-  const declarations = declarationsOf(items, 'async', direction === 'source' ? 'input' : 'async');
-  return declarations.flatMap((declaration) => {
+  const kinds = direction === 'source' ? (['async', 'input'] as const) : (['async'] as const);
+  return declarationsOf(items, ...kinds).flatMap((declaration) => {
     const arity = arityOf(declaration.relation);
     const pipeline = declaration[direction];
     const setup = pipeline && new Setup(pipeline);
+    // A stream without columns is a timer.
     const isEnd = declaration.kind === 'async' || (setup?.isStream() && arity !== 0);
     if (arity === undefined || !isEnd || isNull(pipeline)) return [];
     return [{ role, declaration, arity, port: setup?.port() }];
@@ -121,21 +121,7 @@ class Draft {
       section(role.name, draftRole(role, ends, this.#names)),
     );
     const external = [...this.#external].flatMap(externalRole);
-    const reply = replies.find(({ port }) => this.#roleAt(port) === CLIENT);
-    const until = reply
-      ? `${outside.get(reply)}(${Array(reply.arity).fill('_').join(', ')})`
-      : UNKNOWN;
-    const commands = requests
-      .filter(({ port }) => this.#roleAt(port) === CLIENT)
-      .map((end) => {
-        const args = this.#requestColumns(end).map(({ issued }) => issued);
-        return `issue ${outside.get(end)}(${args.join(', ')}) to ${end.role} until ${until}`;
-      });
-    const workload = [
-      '# What clients send, and the reply that completes a command, as in a `workload` block.',
-      'workload: |',
-      ...indented([...commands, 'clients 64']),
-    ];
+    const workload = this.#workload(requests, replies, outside);
     const params = [...this.#params].map(([name, value]) => `${name}: ${value}`);
     const blocks = [
       [
@@ -150,12 +136,34 @@ class Draft {
         '# A channel may lose, repeat and reorder messages, unless it has `declare: reliable ordered`.',
         ...section('channels', channels),
       ],
-      commands.length === 0 || replies.length === 0 ? [] : workload,
+      workload,
     ];
     return blocks
       .filter((lines) => lines.length > 0)
       .map((lines) => `${lines.join('\n')}\n`)
       .join('\n');
+  }
+
+  /** Issues each request of the clients. The first reply to the clients completes all of them. */
+  #workload(
+    requests: readonly LooseEnd[],
+    replies: readonly LooseEnd[],
+    channelOf: ReadonlyMap<LooseEnd, string>,
+  ): readonly string[] {
+    const isClient = ({ port }: LooseEnd): boolean => this.#roleAt(port) === CLIENT;
+    const reply = replies.find(isClient);
+    const wildcards = Array(reply?.arity ?? 0).fill('_');
+    const until = reply ? `${channelOf.get(reply)}(${wildcards.join(', ')})` : UNKNOWN;
+    const commands = requests.filter(isClient).map((end) => {
+      const args = this.#requestColumns(end).map(({ issued }) => issued);
+      return `issue ${channelOf.get(end)}(${args.join(', ')}) to ${end.role} until ${until}`;
+    });
+    if (commands.length === 0 || replies.length === 0) return [];
+    return [
+      '# What clients send, and the reply that completes a command, as in a `workload` block.',
+      'workload: |',
+      ...indented([...commands, 'clients 64']),
+    ];
   }
 
   /** Returns the role behind a port, or the clients. One that no file has is external. */
@@ -228,11 +236,8 @@ class Draft {
     const taken = new Set(reservedWords);
     const issuedBefore = new Set<string>();
     return Array.from({ length: arity }, (_, index) => {
-      const variables = uses
-        .flatMap(({ args }) => args.slice(index, index + 1))
-        .filter((arg) => arg.kind === 'variable');
-      const name = unusedName(variables[0]?.name ?? 'value', taken);
-      taken.add(name);
+      const variable = uses.map(({ args }) => args[index]).find((arg) => arg?.kind === 'variable');
+      const name = claimName(variable?.name ?? 'value', taken);
       const written = typeFromRust(rust?.[index] ?? '_');
       const type = written === '_' ? 'int' : written.replaceAll('_', 'int');
       const isAddress = /^client(_?id)?$/i.test(name) || addresses.includes(name);

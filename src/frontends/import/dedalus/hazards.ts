@@ -6,7 +6,14 @@ import { type Expression, variablesOf } from '../../../language/ir/expression.ts
 import type { Origin } from '../importer.ts';
 import { partsOf } from './normalize.ts';
 import { type RoleFacts, requiredInputs } from './settled.ts';
-import { atomsOf, expressionsOfRule, isPositive, type Rule, rulesOf } from './syntax.ts';
+import {
+  atomsOf,
+  expressionsOfRule,
+  headColumns,
+  isPositive,
+  type Rule,
+  rulesOf,
+} from './syntax.ts';
 
 interface Role {
   readonly name: string;
@@ -106,9 +113,7 @@ function signedVariables(
 function markSignedHeadColumns(scoped: ScopedRule, columns: Set<string>): void {
   const { rule, columnKey } = scoped;
   const names = signedVariables(scoped, columns);
-  // The first argument of a send is the address, which the receiver does not see.
-  const head = rule.operator === ':~' ? rule.args.slice(1) : rule.args;
-  for (const [column, { aggregate, of }] of head.entries()) {
+  for (const [column, { aggregate, of }] of headColumns(rule).entries()) {
     if (aggregate === 'count' || aggregate === 'index') continue;
     if (of.some((value) => isSigned(value, names))) columns.add(columnKey(rule.relation, column));
   }

@@ -2,7 +2,7 @@
 
 import { at } from '../../../base/assert.ts';
 import type { Diagnostic } from '../../../base/diagnostic.ts';
-import { camelCase, unusedName } from '../../../base/unused-name.ts';
+import { camelCase, claimName } from '../../../base/unused-name.ts';
 import {
   type Expression,
   int,
@@ -50,11 +50,7 @@ export function normalize(written: Rule, surroundings: Surroundings): readonly R
     return [];
   }
   const taken = new Set([...surroundings.reserved, ...variablesIn(written)]);
-  const fresh = (hint: string): Expression => {
-    const name = unusedName(hint, taken);
-    taken.add(name);
-    return variable(name);
-  };
+  const fresh: Fresh = (hint) => variable(claimName(hint, taken));
   const clashing = variablesIn(written).filter((name) => surroundings.reserved.has(name));
   const renaming = new Map(clashing.map((name) => [name, fresh(name)]));
   let rule = mapRule(written, (each) => substitute(each, renaming));
@@ -85,6 +81,12 @@ export function partsOf(expression: Expression): readonly Expression[] {
   return [expression, ...subexpressions(expression).flatMap(partsOf)];
 }
 
+/** Returns the name of a variable once for each time that it occurs. */
+export function variableUses(expressions: readonly Expression[]): readonly string[] {
+  const parts = expressions.flatMap(partsOf);
+  return parts.filter((part) => part.kind === 'variable').map(({ name }) => name);
+}
+
 const isRange = (literal: Literal): boolean =>
   isPositive(literal) && literal.relation === LESS_THAN;
 
@@ -108,9 +110,7 @@ function refusalOf(rule: Rule): { what: string; why: string; instead: string } |
     }
     if (literal.kind !== 'negated') continue;
     const what = `the negation of \`${literal.relation}\``;
-    const free = literal.args
-      .flatMap(partsOf)
-      .flatMap((part) => (part.kind === 'variable' && !bound.has(part.name) ? [part.name] : []));
+    const free = variableUses(literal.args).filter((name) => !bound.has(name));
     if (free.some((name) => generated.has(name))) {
       const why =
         'the macro negates before `less_than` binds its variable, and so ignores the value';
@@ -176,8 +176,9 @@ function closeNegations(rule: Rule): Rule {
 function inlineConstants(rule: Rule, constants: Surroundings['constants']): Rule {
   const values = new Map<string, Expression>();
   const body = rule.body.flatMap((literal): readonly Literal[] => {
-    const value = 'relation' in literal ? constants.get(literal.relation) : undefined;
-    if (value === undefined || !('relation' in literal)) return [literal];
+    if (!('relation' in literal)) return [literal];
+    const value = constants.get(literal.relation);
+    if (value === undefined) return [literal];
     const arg = at(literal.args, 0);
     if (literal.kind === 'negated') {
       const never: Expression = { kind: 'bool', value: false };
@@ -237,16 +238,17 @@ function expandRanges(
  */
 function countRows(rule: Rule, fresh: Fresh): Rule {
   if (!rule.args.some(dependsOnRows)) return rule;
-  const name = (arg: Expression): Expression =>
-    arg.kind === 'wildcard' ? fresh('any') : mapSubexpressions(arg, name);
-  const body = rule.body.map((each) => (isPositive(each) ? mapLiteral(each, name) : each));
+  const nameWildcards = (arg: Expression): Expression =>
+    arg.kind === 'wildcard' ? fresh('any') : mapSubexpressions(arg, nameWildcards);
+  const body = rule.body.map((literal) =>
+    isPositive(literal) ? mapLiteral(literal, nameWildcards) : literal,
+  );
   const groups = rule.args.filter(({ aggregate }) => aggregate === null).flatMap(({ of }) => of);
   const args = rule.args.map((arg) => {
     if (!dependsOnRows(arg)) return arg;
     const implied = arg.aggregate === 'index' ? [] : [...groups, ...arg.of];
-    const others = [...boundIn(body)].filter(
-      (name) => !implied.some((each) => each.kind === 'variable' && each.name === name),
-    );
+    const impliedNames = variableUses(implied.filter(({ kind }) => kind === 'variable'));
+    const others = [...boundIn(body)].filter((name) => !impliedNames.includes(name));
     const of = [...arg.of, ...others.map(variable)];
     return { ...arg, of: of.length > 0 ? of : [int(0)] };
   });
@@ -271,7 +273,8 @@ function splitAggregates(
   const indexesGroups = indexes.length > 0 && hasGroups;
   if (!hasComputedAddress && !indexesGroups && choices.length < 2) return [rule];
 
-  const moved = rule.args.filter((arg) => !(hasGroups && indexes.includes(arg)));
+  // The helper computes all arguments except an `index()` that numbers its groups.
+  const moved = hasGroups ? rule.args.filter((arg) => !indexes.includes(arg)) : rule.args;
   const results = new Map(moved.map((arg) => [arg, fresh(arg.aggregate ?? 'group')]));
   const resultOf = (arg: HeadArgument): Expression => results.get(arg) ?? WILDCARD;
   const together = choices.length > 1 ? choices : [];

@@ -28,19 +28,20 @@ export function pairEnds(
   receivers: readonly LooseEnd[],
   roles: readonly string[],
 ): readonly Pair[] {
-  const points = ({ port }: LooseEnd, role: string): number => {
+  /** Scores the evidence that the port of an end leads to `role`, and not to another one. */
+  const leadsTo = ({ port }: LooseEnd, role: string): number => {
     if (port === undefined) return 0;
     if (stem(port.group) === stem(role)) return 2;
     if (stem(port.group) === 'client') return Number.NEGATIVE_INFINITY;
     return roles.some((other) => stem(other) === stem(port.group)) ? -1 : 0;
   };
   const score = ({ from, to }: Pair): number => {
-    const [sent, received] = [from.declaration.relation, to.declaration.relation];
-    const likeness = Number(sent === received) + 3 * Number(stem(sent) === stem(received));
-    const sameIndex = from.port !== undefined && from.port.index === to.port?.index;
+    let points = leadsTo(from, to.role) + leadsTo(to, from.role);
+    if (stem(from.declaration.relation) === stem(to.declaration.relation)) points += 3;
+    if (from.declaration.relation === to.declaration.relation) points += 1;
+    if (from.port !== undefined && from.port.index === to.port?.index) points += 1;
     // Two roles that use one name in both directions more likely talk to each other.
-    const toItself = from.role === to.role ? 0.5 : 0;
-    return likeness + points(from, to.role) + points(to, from.role) + Number(sameIndex) - toItself;
+    return from.role === to.role ? points - 0.5 : points;
   };
   const candidates = senders
     .flatMap((from) => receivers.map((to) => ({ from, to })))

@@ -43,6 +43,7 @@ class Unexpected extends Error {
 /** A token, and the comments and blank lines before it. The last token has the empty text. */
 type Token = Span & { readonly text: string; readonly remarks: readonly Remark[] };
 
+/** A comment, a pipeline, a directive, a word, an operator of two characters, or one character. */
 const tokenPattern =
   /(?:#|\/\/).*|`[^`]*`|\.(?:input|output|async|persist|static)\b|\w+|:[-+~]|[<>=!]=|\S/gu;
 
@@ -150,7 +151,8 @@ class Parser {
     if (aggregate === undefined) return plain(this.#sum());
     this.#at += 2;
     const of: Expression[] = [];
-    if (aggregate !== 'index' && !(aggregate === 'count' && this.#accept('*'))) {
+    const countsRows = aggregate === 'count' && this.#accept('*') !== undefined;
+    if (aggregate !== 'index' && !countsRows) {
       const takesSeveral = aggregate === 'count' || aggregate === 'collect';
       do of.push(variable(this.#name('a variable')));
       while (takesSeveral && this.#accept(','));

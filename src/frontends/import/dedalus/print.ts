@@ -1,7 +1,7 @@
 /** Prints translated roles and channels, and converts between ids and integers where needed. */
 
 import { at } from '../../../base/assert.ts';
-import { unusedName } from '../../../base/unused-name.ts';
+import { claimName, unusedName } from '../../../base/unused-name.ts';
 import {
   type Expression,
   int,
@@ -18,7 +18,7 @@ import {
 import type { Fragment } from '../importer.ts';
 import type { Channel } from './channels.ts';
 import type { Row } from './inputs.ts';
-import { partsOf } from './normalize.ts';
+import { variableUses } from './normalize.ts';
 import type { Role, Statement, Surroundings } from './role.ts';
 import type { Schema, Table } from './schema.ts';
 import {
@@ -83,8 +83,10 @@ export function printRole(
         return each.rows
           .map((row) => `init ${each.relation}${printRow(each.relation, row)}`)
           .join('\n');
-      case 'static':
-        return `static ${signature(each.relation)} { ${each.rows.map((row) => printRow(each.relation, row)).join(', ')} }`;
+      case 'static': {
+        const rows = each.rows.map((row) => printRow(each.relation, row));
+        return `static ${signature(each.relation)} { ${rows.join(', ')} }`;
+      }
       case 'rule':
         return printRule(markUnused(withIds(each, name, schema, surroundings)));
     }
@@ -119,21 +121,13 @@ export function printChannel(
 }
 
 /** Names each column after the longest variable that stands in it. */
-function columnNames(table: Table | undefined): readonly string[] {
-  const taken = new Set<string>();
-  return (table?.columns ?? []).map(({ names }) => {
-    const longest = names.reduce((best, name) => (name.length > best.length ? name : best), '');
-    const name = unusedName(longest || 'value', taken);
-    taken.add(name);
-    return name;
-  });
-}
-
 function printColumns(table: Table | undefined): string {
-  const names = columnNames(table);
-  return (table?.columns ?? [])
-    .map(({ type }, index) => `${names[index]}: ${printType(type)}`)
-    .join(', ');
+  const taken = new Set<string>();
+  const columns = (table?.columns ?? []).map(({ names, type }) => {
+    const longest = names.reduce((best, name) => (name.length > best.length ? name : best), '');
+    return `${claimName(longest || 'value', taken)}: ${printType(type)}`;
+  });
+  return columns.join(', ');
 }
 
 const ordinal = (id: Expression): Expression => ({ kind: 'call', function: 'ordinal', args: [id] });
@@ -153,10 +147,9 @@ function convert(value: Expression, expected: Type | undefined, scope: TypeScope
     };
   }
   if (value.kind === 'call') {
-    const types = scope.functions
-      .get(value.function)
-      ?.parameters.map((each) => parseType(each, scope.roles));
-    return { ...value, args: value.args.map((arg, index) => convert(arg, types?.[index], scope)) };
+    const parameters = scope.functions.get(value.function)?.parameters ?? [];
+    const types = parameters.map((parameter) => parseType(parameter, scope.roles));
+    return { ...value, args: value.args.map((arg, index) => convert(arg, types[index], scope)) };
   }
   if (value.kind !== 'binary')
     return mapSubexpressions(value, (part) => convert(part, undefined, scope));
@@ -213,12 +206,13 @@ function withIds(
   const args = rule.args.map((arg, index): HeadArgument => {
     // The other aggregates do not pass on their operands, or keep them inside a list.
     const isCopied = arg.aggregate !== 'count' && arg.aggregate !== 'index' && arg.of.length === 1;
-    let type =
-      isCopied || arg.aggregate === 'sum' ? typeAt(rule.relation, index - offset) : undefined;
+    const fillsColumn = isCopied || arg.aggregate === 'sum';
+    let type = fillsColumn ? typeAt(rule.relation, index - offset) : undefined;
     if (type !== undefined && arg.aggregate === 'collect') type = resolve(type).items[0];
     return { ...arg, of: arg.of.map((value) => convert(value, type, scope)) };
   });
-  const receiver = channels.find(({ name }) => isSend && name === rule.relation)?.to.role;
+  if (!isSend) return { ...rule, args, body };
+  const receiver = channels.find(({ name }) => name === rule.relation)?.to.role;
   const address = args[0]?.of[0];
   if (receiver === undefined || address === undefined) return { ...rule, args, body };
   if (roleOf(typeOf(address, scope)) === receiver) return { ...rule, args, body };
@@ -234,9 +228,7 @@ function withIds(
 
 /** Puts `_` before each variable that occurs once, which keeps its name and avoids a warning. */
 function markUnused(rule: Rule): Rule {
-  const uses = expressionsOfRule(rule)
-    .flatMap(partsOf)
-    .flatMap((part) => (part.kind === 'variable' ? [part.name] : []));
+  const uses = variableUses(expressionsOfRule(rule));
   const inHead = rule.args.flatMap(({ of }) => of).flatMap(variablesOf);
   const usedOnce = uses.filter((name) => uses.indexOf(name) === uses.lastIndexOf(name));
   const unused = usedOnce.filter((name) => !name.startsWith('_') && !inHead.includes(name));

@@ -1,7 +1,7 @@
 /** Translates the program of one role into statements of our language, still without types. */
 
 import type { Diagnostic } from '../../../base/diagnostic.ts';
-import { camelCase, unusedName } from '../../../base/unused-name.ts';
+import { camelCase, claimName } from '../../../base/unused-name.ts';
 import { type Expression, int, variable } from '../../../language/ir/expression.ts';
 import { printExpression } from '../../../language/ir/print/expression.ts';
 import { expressionWords } from '../../../language/syntax/parse/keywords.ts';
@@ -117,9 +117,7 @@ class RoleTranslation {
   }
 
   #newRelation(hint: string): string {
-    const name = unusedName(hint, this.#taken);
-    this.#taken.add(name);
-    return name;
+    return claimName(hint, this.#taken);
   }
 
   #name(relation: string): string {
@@ -299,7 +297,8 @@ class RoleTranslation {
 
   /** Repeats each `:~` rule that may hold in a settled state on a timer. */
   #withResends(statements: readonly Statement[]): readonly Statement[] {
-    const { name: role, wiring: own } = this.#source;
+    const role = this.#source.name;
+    const { resend } = this.#source.wiring;
     const { wiring, channels, diagnostics } = this.#surroundings;
     const timers = [...this.#timers.values()];
     const kept = statements.flatMap((each) =>
@@ -316,22 +315,19 @@ class RoleTranslation {
     const toRepeat = rulesOf(statements).filter(
       (rule) => rule.operator === ':~' && !isFalseWhenSettled(rule, facts),
     );
-    if (own.resend === 'never' || toRepeat.length === 0) return statements;
+    if (resend === 'never' || toRepeat.length === 0) return statements;
     const path = ['roles', role, 'resend'];
-    const periodMs = own.resend && readExpression(own.resend, { wiring, path, diagnostics });
+    const given = resend ? readExpression(resend, { wiring, path, diagnostics }) : undefined;
+    const periodMs = given ?? int(defaultResendMs);
     const timer = this.#newRelation('resend');
     const repeated = statements.flatMap((rule): readonly Statement[] => {
       if (rule.kind !== 'rule' || !toRepeat.includes(rule)) return [rule];
-      if (own.resend === undefined) {
+      if (resend === undefined)
         diagnostics.push(report('DD0020', rule.origin, { name: rule.relation, role, timer }));
-      }
       return [rule, { ...rule, body: [atom(timer, []), ...rule.body] }];
     });
     const origin = wiring.valueAt(path);
-    return [
-      { kind: 'timer', relation: timer, periodMs: periodMs || int(defaultResendMs), origin },
-      ...repeated,
-    ];
+    return [{ kind: 'timer', relation: timer, periodMs, origin }, ...repeated];
   }
 
   #checkTimers(rules: readonly Rule[], facts: RoleFacts, all: readonly string[]): void {

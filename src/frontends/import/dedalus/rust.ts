@@ -10,7 +10,16 @@ import type { Origin } from '../importer.ts';
 import type { Impurity } from './messages.ts';
 import type { Pipeline } from './syntax.ts';
 
-const stringOrComment = /r(#*)"[\s\S]*?"\1|"(?:\\[\s\S]|[^"\\])*"|'"'|\/\/.*|\/\*[\s\S]*?\*\//g;
+/** Returns a pattern that matches any of the alternatives. Their groups are numbered together. */
+export function anyOf(alternatives: readonly RegExp[], flags = ''): RegExp {
+  return new RegExp(alternatives.map(({ source }) => source).join('|'), flags);
+}
+
+const rawString = /r(#*)"[\s\S]*?"\1/;
+const plainString = /"(?:\\[\s\S]|[^"\\])*"/;
+const quoteCharacter = /'"'/;
+const comment = /\/\/.*|\/\*[\s\S]*?\*\//;
+const stringOrComment = anyOf([rawString, plainString, quoteCharacter, comment], 'g');
 
 /** Replaces comments by spaces, so that all offsets stay valid. */
 function withoutComments(code: string): string {
@@ -28,9 +37,10 @@ export function codeAround(source: Source): string {
 
 /** Returns the Dedalus programs of a file: its `datalog!` strings, or else all of it. */
 export function programsIn(source: Source): readonly Origin[] {
-  const macro = /\bdatalog!\s*[({[]\s*(?:r(#*)"([\s\S]*?)"\1|"([^"\\]*)")/dg;
+  const macro = /\bdatalog!\s*[({[]\s*(?:r(#*)"(?<raw>[\s\S]*?)"\1|"(?<plain>[^"\\]*)")/dg;
   const programs = [...withoutComments(source.text).matchAll(macro)].map(({ indices }) => {
-    const [start, end] = indices?.[2] ?? indices?.[3] ?? [0, 0];
+    const { raw, plain } = indices?.groups ?? {};
+    const [start, end] = raw ?? plain ?? [0, 0];
     return { source, span: { start, end } };
   });
   if (programs.length > 0 || source.name.endsWith('.rs')) return programs;
@@ -75,46 +85,61 @@ export function isNull(pipeline: Pipeline | undefined): boolean {
   return pipeline !== undefined && /^null(::<[^|]*>)?\(\)$/.test(compact(pipeline));
 }
 
-const address = String.raw`(?:\1|\1 as \w+|\w+::(?:try_)?from\(\1\)(?:\.unwrap\(\))?)`;
-const payload = String.raw`\1(?:\.unwrap\(\))?(?:\.1)?`;
-const transparentPipelines = [
-  String.raw`map\(\|\((\w+),(\w+),?\)(?::[^|]*)?\|\(${address},serialize_to_bytes\(&?\2\),?\)\)->dest_sink\(\w+\)`,
-  String.raw`source_stream\(\w+\)->map\(\|(\w+)(?::[^|]*)?\|deserialize_from_bytes(?:::<[^|]*>)?\(&?${payload}\)(?:\.unwrap\(\))?\)`,
-  String.raw`(?:source_stream|dest_sink)\(\w+\)`,
-].map((pattern) => new RegExp(`^${pattern}$`));
+const maybeUnwrap = String.raw`(?:\.unwrap\(\))?`;
+const maybeType = '(?::[^|]*)?';
+
+// `map(|(to, fact)| (to, serialize_to_bytes(fact))) -> dest_sink(sink)`. `to` may be converted.
+const pairParameter = String.raw`\|\((?<to>\w+),(?<fact>\w+),?\)${maybeType}\|`;
+const address = String.raw`(?:\k<to>|\k<to> as \w+|\w+::(?:try_)?from\(\k<to>\)${maybeUnwrap})`;
+const serialized = String.raw`serialize_to_bytes\(&?\k<fact>\)`;
+const encoder = String.raw`map\(${pairParameter}\(${address},${serialized},?\)\)->dest_sink\(\w+\)`;
+
+// `source_stream(source) -> map(|item| deserialize_from_bytes(item))`. The bytes may be `item.1`.
+const itemParameter = String.raw`\|(?<item>\w+)${maybeType}\|`;
+const bytes = String.raw`&?\k<item>${maybeUnwrap}(?:\.1)?`;
+const deserialized = String.raw`deserialize_from_bytes(?:::<[^|]*>)?\(${bytes}\)${maybeUnwrap}`;
+const decoder = String.raw`source_stream\(\w+\)->map\(${itemParameter}${deserialized}\)`;
+
+const barePort = String.raw`(?:source_stream|dest_sink)\(\w+\)`;
+const transparentPipeline = new RegExp(`^(?:${encoder}|${decoder}|${barePort})$`);
 
 /** True if a pipeline passes each fact on unchanged, apart from the standard encoding. */
 export function isTransparent(pipeline: Pipeline | undefined): boolean {
   if (pipeline === undefined || isNull(pipeline)) return true;
-  return transparentPipelines.some((pattern) => pattern.test(compact(pipeline)));
+  return transparentPipeline.test(compact(pipeline));
 }
+
+const randomSource = /\brand::|\b(?:thread_)?rng\b|\bOsRng\b/;
+const randomDraw = /\.gen(?:_\w+)?(?:::<\w+>)?\(|\bnew_v4\(/;
 
 const impurities: readonly (readonly [Impurity, RegExp])[] = [
   ['tick', /\bcurrent_tick\b/],
   ['clock', /::now\b|\.elapsed\(|\bcurrent_tick_start\b/],
-  ['randomness', /\brand::|\b(?:thread_)?rng\b|\bOsRng\b|\.gen(?:_\w+)?(?:::<\w+>)?\(|\bnew_v4\(/],
+  ['randomness', anyOf([randomSource, randomDraw])],
 ];
 
 const statefulOperator =
   /->(?:(?:fold|reduce)\w*|enumerate|scan|unique|group_by|sort\w*|next_tick|defer_tick)\b/;
+
+const functionHead = /\bfn\s+(\w+)[^{;]*\{/g;
+const functionCall = /(?<![.:\w])(\w+)\(/g;
+/** `&mut x`, or an assignment such as `x += 1`. */
+const mutation = /&mut (\w+)\b(?!::)|(\w+)[-+*]=/g;
 
 /** Finds an effect in a pipeline, or in the functions of its file that it calls. */
 export function impurityOf(pipeline: Pipeline | undefined): Impurity | undefined {
   if (pipeline === undefined) return undefined;
   const code = compact(pipeline);
   const file = codeAround(pipeline.origin.source);
-  const bodies = new Map(
-    [...file.matchAll(/\bfn\s+(\w+)[^{;]*\{/g)].map(({ 0: head, 1: name, index }) => [
-      name,
-      bracketed(file, index + head.length - 1),
-    ]),
-  );
+  const bodies = new Map<string | undefined, string>();
+  for (const { 0: head, 1: name, index } of file.matchAll(functionHead))
+    bodies.set(name, bracketed(file, index + head.length - 1));
   const called = reachable([code], (caller) =>
-    [...caller.matchAll(/(?<![.:\w])(\w+)\(/g)].flatMap(([, name]) => bodies.get(name) ?? []),
+    [...caller.matchAll(functionCall)].flatMap(([, name]) => bodies.get(name) ?? []),
   );
-  const found = impurities.find(([, pattern]) => [...called].some((body) => pattern.test(body)));
-  if (found !== undefined) return found[0];
-  const changesCapture = [...code.matchAll(/&mut (\w+)\b(?!::)|(\w+)[-+*]=/g)].some(
+  for (const [impurity, pattern] of impurities)
+    if ([...called].some((body) => pattern.test(body))) return impurity;
+  const changesCapture = [...code.matchAll(mutation)].some(
     ([, borrowed, assigned]) => !code.includes(`let mut ${borrowed ?? assigned}`),
   );
   return changesCapture || statefulOperator.test(code) ? 'state' : undefined;
@@ -128,18 +153,21 @@ export function tupleTypesIn(
   ...pipelines: readonly (Pipeline | undefined)[]
 ): readonly (readonly string[])[] {
   const codes = pipelines.flatMap((pipeline) => (pipeline ? [compact(pipeline)] : []));
+  // Each pattern ends at the opening parenthesis of the tuple type.
   const places = [
     /deserialize_from_bytes::<\(/,
-    /^map\(\|[^|:]*:\(\w+,\(/,
-    /^(?:map|for_each)\(\|[^|:]*:\(/,
+    /^map\(\|[^|:]*:\(\w+,\(/, // map(|..: (Address, (
+    /^(?:map|for_each)\(\|[^|:]*:\(/, // map(|..: (
     /^null::<\(/,
   ];
-  return places.flatMap((place) =>
-    codes.flatMap((code) => {
+  const tuples: (readonly string[])[] = [];
+  for (const place of places) {
+    for (const code of codes) {
       const found = place.exec(code);
-      return found ? [splitList(bracketed(code, found.index + found[0].length - 1))] : [];
-    }),
-  );
+      if (found) tuples.push(splitList(bracketed(code, found.index + found[0].length - 1)));
+    }
+  }
+  return tuples;
 }
 
 /** Translates a Rust type into ours. Bytes become a string, and an unknown type becomes `_`. */

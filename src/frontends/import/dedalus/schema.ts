@@ -1,7 +1,6 @@
 /** The columns of all relations and channels, and the types of the variables of each rule. */
 
 import { at } from '../../../base/assert.ts';
-
 import type { Origin } from '../importer.ts';
 import type { Channel } from './channels.ts';
 import { partsOf } from './normalize.ts';
@@ -11,6 +10,7 @@ import {
   declarationsOf,
   expressionsOfRule,
   type HeadArgument,
+  headColumns,
   isPositive,
   plain,
   type Rule,
@@ -150,7 +150,7 @@ export class Schema {
           this.#use(scope, literal.relation, literal.args.map(plain), each.origin);
         }
       }
-      this.#use(scope, each.relation, each.args.slice(each.operator === ':~' ? 1 : 0), each.origin);
+      this.#use(scope, each.relation, headColumns(each), each.origin);
       this.#inferCalls(each, scope);
     }
   }
@@ -160,7 +160,7 @@ export class Schema {
       if (part.kind !== 'call') continue;
       const parameters = this.#functions.get(part.function)?.parameters ?? [];
       for (const [index, arg] of part.args.slice(0, parameters.length).entries()) {
-        unify(typeOf(arg, scope), parseType(at(parameters, index), this.#roles, true));
+        unify(typeOf(arg, scope), parseType(at(parameters, index), this.#roles, 'hint'));
       }
     }
   }
@@ -174,7 +174,7 @@ export class Schema {
       const tuples = tupleTypesIn(declaration.sink, declaration.source);
       const rustTypes = tuples.find(({ length }) => length === columns.length) ?? [];
       for (const [index, rust] of rustTypes.entries()) {
-        unify(at(columns, index).type, parseType(typeFromRust(rust), [], true));
+        unify(at(columns, index).type, parseType(typeFromRust(rust), [], 'hint'));
       }
     }
   }

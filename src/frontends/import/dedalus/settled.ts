@@ -21,8 +21,8 @@ export interface RoleFacts {
 /** Returns the inputs that must arrive in the tick in which the body of a rule holds. */
 export function requiredInputs(role: RoleFacts): (rule: Rule) => ReadonlySet<string> {
   const required = new Map<string, ReadonlySet<string>>();
-  const ofRule = ({ body }: Rule): ReadonlySet<string> =>
-    new Set(body.filter(isPositive).flatMap(({ relation }) => [...(required.get(relation) ?? [])]));
+  const ofAtom = ({ relation }: Atom): readonly string[] => [...(required.get(relation) ?? [])];
+  const ofRule = ({ body }: Rule) => new Set(body.filter(isPositive).flatMap(ofAtom));
   const derivations = groupBy(role.rules, ({ relation }) => relation);
   for (const name of role.inputs) required.set(name, new Set([name]));
   // A greatest fixpoint: each relation starts with all inputs, and loses those that a rule lacks.
@@ -57,6 +57,10 @@ export function isFalseWhenSettled(rule: Rule, role: RoleFacts): boolean {
   const derivations = groupBy(role.rules, ({ relation }) => relation);
   let steps = 0;
   let variables = 0;
+  const freshVariable = (): Expression => variable(`v${variables++}`);
+  /** Whether the proof may unfold a relation within those on `path`. Doing so costs one step. */
+  const tryUnfold = (relation: string, path: readonly string[]): boolean =>
+    !path.includes(relation) && steps++ <= stepsMax;
 
   /** Returns the body of a rule that derives `fact`, with new names for its other variables. */
   const instance = (deriving: Rule, fact: readonly Expression[]): readonly Known[] => {
@@ -67,9 +71,9 @@ export function isFalseWhenSettled(rule: Rule, role: RoleFacts): boolean {
     }
     return atomsOf(deriving).map((literal) => {
       const rename = (arg: Expression): Expression => {
-        if (arg.kind === 'wildcard' && isPositive(literal)) return variable(`v${variables++}`);
+        if (arg.kind === 'wildcard' && isPositive(literal)) return freshVariable();
         if (arg.kind !== 'variable') return mapSubexpressions(arg, rename);
-        if (!values.has(arg.name)) values.set(arg.name, variable(`v${variables++}`));
+        if (!values.has(arg.name)) values.set(arg.name, freshVariable());
         return values.get(arg.name) ?? arg;
       };
       return { ...literal, args: literal.args.map(rename) };
@@ -79,7 +83,7 @@ export function isFalseWhenSettled(rule: Rule, role: RoleFacts): boolean {
   /** Whether the assumptions imply that a relation has a fact. */
   const isInhabited = (name: string, known: readonly Known[], path: readonly string[]): boolean => {
     if (known.some((each) => isPositive(each) && each.relation === name)) return true;
-    if (path.includes(name) || steps++ > stepsMax) return false;
+    if (!tryUnfold(name, path)) return false;
     const isImplied = (literal: Known): boolean => {
       if (isPositive(literal)) return isInhabited(literal.relation, known, [...path, name]);
       return known.some((each) => each.relation === literal.relation && saysEmpty(each));
@@ -88,13 +92,13 @@ export function isFalseWhenSettled(rule: Rule, role: RoleFacts): boolean {
     return rules.some((rule) => onlyTestsEmptiness(rule) && atomsOf(rule).every(isImplied));
   };
 
-  const isContradictory = (known: readonly Known[]): boolean =>
-    known.some((negated) => {
+  const isContradictory = (known: readonly Known[]): boolean => {
+    const isViolated = (negated: Known): boolean => {
       if (saysEmpty(negated)) return isInhabited(negated.relation, known, []);
-      return (
-        !isPositive(negated) && known.some((fact) => isPositive(fact) && excludes(negated, fact))
-      );
-    });
+      return known.some((fact) => isPositive(fact) && excludes(negated, fact));
+    };
+    return known.some((literal) => !isPositive(literal) && isViolated(literal));
+  };
 
   const isRefuted = (
     body: readonly Known[],
@@ -106,7 +110,7 @@ export function isFalseWhenSettled(rule: Rule, role: RoleFacts): boolean {
     if (facts.some(({ relation }) => role.inputs.has(relation)) || isContradictory(known))
       return true;
     return facts.some(({ relation, args }) => {
-      if (role.lasting.has(relation) || path.includes(relation) || steps++ > stepsMax) return false;
+      if (role.lasting.has(relation) || !tryUnfold(relation, path)) return false;
       return (derivations.get(relation) ?? []).every((deriving) =>
         isRefuted(instance(deriving, args), known, [...path, relation]),
       );

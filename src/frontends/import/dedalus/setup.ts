@@ -5,7 +5,7 @@
 
 import { reachable } from '../../../base/graph.ts';
 import { camelCase } from '../../../base/unused-name.ts';
-import { bracketed, codeAround, compact, splitList } from './rust.ts';
+import { anyOf, bracketed, codeAround, compact, splitList } from './rust.ts';
 import type { Pipeline } from './syntax.ts';
 import { UNKNOWN } from './wiring.ts';
 
@@ -23,7 +23,16 @@ export interface Names {
   readonly setting: (name: string) => string;
 }
 
-const identifier = /(?<![\w.:])[a-z_]\w*\b(?![(:!])/g;
+/** A name that is not a field, a function, a macro or part of a path. */
+const variableName = /(?<![\w.:])[a-z_]\w*\b(?![(:!])/g;
+/** `let name = value;`, with or without `mut` and a type. */
+const letBinding = /\blet (?:mut )?(\w+)(?::[^=;]*)?=([^;]*);/g;
+/** `"send_to$group$index"`, with or without the index. */
+const portName = /"\w+\$(\w+)(?:\$(\w+))?"/;
+/** `-> map(|x| (x,))` and `-> persist()`, which leave the items of a source as they are. */
+const neutralStage = /->map\(\|(\w+)\|\(\1,\)\)|->persist(?:::<[^>]*>)?\(\)/g;
+/** A variable, a field or a call without arguments, such as `ports.keys.len()`. */
+const operand = /[a-z_]\w*(?:\.\w+)*(?:\(\))?/g;
 
 export function lowerCamel(text: string): string {
   const [first = 'x', ...rest] = text.split(/[^A-Za-z\d]+/).filter((word) => word !== '');
@@ -38,24 +47,25 @@ export class Setup {
   constructor(pipeline: Pipeline) {
     this.#code = compact(pipeline);
     this.#file = compact({ ...pipeline, code: codeAround(pipeline.origin.source) });
-    const lets = this.#file.matchAll(/\blet (?:mut )?(\w+)(?::[^=;]*)?=([^;]*);/g);
+    const lets = this.#file.matchAll(letBinding);
     this.#bindings = new Map([...lets].map(([, name = '', value = '']) => [name, value]));
   }
 
   /** Returns the port that the stream or sink of the pipeline is connected to. */
   port(): Port | undefined {
-    return this.#portOf(/(?:source_stream|dest_sink)\((\w+)/.exec(this.#code)?.[1] ?? '');
+    const [, stream] = /(?:source_stream|dest_sink)\((\w+)/.exec(this.#code) ?? [];
+    return stream === undefined ? undefined : this.#portOf(stream);
   }
 
   #portOf(code: string): Port | undefined {
     const valuesNamedIn = (text: string) => {
-      const names = [...text.matchAll(identifier)].map(([name]) => name);
+      const names = text.match(variableName) ?? [];
       return names
         .filter((name) => name !== 'ports')
         .flatMap((name) => this.#bindings.get(name) ?? []);
     };
     const values = reachable([code], valuesNamedIn);
-    const [, group, index = '0'] = /"\w+\$(\w+)(?:\$(\w+))?"/.exec([...values].join(' ')) ?? [];
+    const [, group, index = '0'] = portName.exec([...values].join(' ')) ?? [];
     return group === undefined ? undefined : { group, index };
   }
 
@@ -73,12 +83,12 @@ export class Setup {
     const source = /^(?:repeat_iter\w*|source_iter)\(/.exec(this.#code)?.[0];
     const items = source === undefined ? this.#code : bracketed(this.#code, source.length - 1);
     const rest = source === undefined ? '' : this.#code.slice(source.length + items.length + 1);
-    // Only `persist`, and a `map` that wraps each item in a tuple, may follow the source.
-    if (!/^(->(map\(\|(\w+)\|\(\3,\)\)|persist(::<[^>]*>)?\(\)))*$/.test(rest)) return UNKNOWN;
+    if (rest.replace(neutralStage, '') !== '') return UNKNOWN;
     const name = simplify(items);
     const list = simplify(this.#bindings.get(name) ?? name);
     const port = /^\w+\.keys$/.test(list) ? this.#portOf(list) : undefined;
     if (port !== undefined) return `members ${names.roleAt(port)}`;
+    // `for index in 0..limit { name.push(value); }`
     const pushLoop = String.raw`for (\w+) in 0\.\.([^{]+)\{${name}\.push\(([^;]*)\);\}`;
     const loop = /^\w+$/.test(name) && new RegExp(pushLoop).exec(this.#file);
     if (loop) {
@@ -96,11 +106,11 @@ export class Setup {
   /** Translates integer arithmetic over bindings, settings and the sizes of ports. */
   #value(rust: string, names: Names, variables: readonly string[] = [], depth = 0): string {
     const code = simplify(rust);
-    const term = /[a-z_]\w*(?:\.\w+)*(?:\(\))?/g;
-    const isArithmetic = /^[\d+\-*/%()]*$/.test(code.replace(term, ''));
+    const isArithmetic = /^[\d+\-*/%()]*$/.test(code.replace(operand, ''));
     const callsWithArguments = /\w\([^)]/.test(code);
     if (depth > 8 || !isArithmetic || callsWithArguments) return UNKNOWN;
-    const text = code.replace(/[+\-*/%]/g, ' $& ').replace(term, (name) => {
+    const spaced = code.replace(/[+\-*/%]/g, ' $& ');
+    const text = spaced.replace(operand, (name) => {
       if (variables.includes(name)) return name;
       const port = name.endsWith('.len()') ? this.#portOf(name) : undefined;
       if (port !== undefined) return names.sizeOf(names.roleAt(port));
@@ -117,10 +127,11 @@ export class Setup {
 
 /** Removes copies, unwrapping and conversions between integer types. */
 function simplify(code: string): string {
-  return code
-    .replace(
-      /\.(clone|unwrap|into|try_into)\(\)| ?\bas [iu](\d+|size)\b|(?<=\d)_?[iu](\d+|size)\b/g,
-      '',
-    )
-    .replace(/\b[iu](?:\d+|size)::(?:try_)?from(?:\(([\w.]+(?:\(\))?)\))?/g, '$1');
+  const neutralMethod = /\.(clone|unwrap|into|try_into)\(\)/;
+  const cast = / ?\bas [iu](\d+|size)\b/;
+  const literalSuffix = /(?<=\d)_?[iu](\d+|size)\b/;
+  // `u32::from(x)` becomes `x`. Around a longer argument, the parentheses stay.
+  const conversion = /\b[iu](?:\d+|size)::(?:try_)?from(?:\(([\w.]+(?:\(\))?)\))?/g;
+  const stripped = code.replace(anyOf([neutralMethod, cast, literalSuffix], 'g'), '');
+  return stripped.replace(conversion, '$1');
 }

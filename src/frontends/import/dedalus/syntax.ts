@@ -96,6 +96,11 @@ export function atomsOf({ body }: Rule): readonly (Literal & Atom)[] {
   return body.filter((literal) => 'relation' in literal);
 }
 
+/** Returns the arguments of a head without the address of a send, which has no column. */
+export function headColumns({ operator, args }: Rule): readonly HeadArgument[] {
+  return operator === ':~' ? args.slice(1) : args;
+}
+
 export function isPositive(
   literal: Literal,
 ): literal is Atom & { readonly kind: 'atom' | 'stable' } {
@@ -134,6 +139,6 @@ export function boundIn(body: readonly Literal[]): ReadonlySet<string> {
 /** Returns the number of columns with which rules read or locally derive a relation. */
 export function arityOf(rules: readonly Rule[], relation: string): number | undefined {
   const heads = rules.filter(({ operator }) => operator !== ':~');
-  return [...rules.flatMap(atomsOf), ...heads].find((use) => use.relation === relation)?.args
-    .length;
+  const uses = [...rules.flatMap(atomsOf), ...heads];
+  return uses.find((use) => use.relation === relation)?.args.length;
 }

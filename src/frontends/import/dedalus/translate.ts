@@ -42,10 +42,11 @@ export function translateProgram(
   const channels = readChannels(wiring, items, diagnostics);
   // A channel that could not be read would be reported again, as missing.
   if (channels.length < Object.keys(wiring.channels).length) return failure();
-  const wired = Object.entries(wiring.roles).flatMap(([name, own]) => {
-    const role = { name, wiring: own, items: items.get(name) ?? [] };
-    return own.external ? [] : [wireRole(role, { wiring, channels, diagnostics })];
-  });
+  const wired: RoleSource[] = [];
+  for (const [name, entry] of Object.entries(wiring.roles)) {
+    const role = { name, wiring: entry, items: items.get(name) ?? [] };
+    if (!entry.external) wired.push(wireRole(role, { wiring, channels, diagnostics }));
+  }
   for (const origin of wiring.unknown) {
     const help = ['docs/importing.md#dedalus describes the wiring file'];
     diagnostics.push(
@@ -140,15 +141,7 @@ function readRoles(
         );
       }
     }
-    if (rules !== undefined) {
-      // The text is parsed where it stands, without the `|` or the quotes of YAML.
-      const { source, span } = wiring.valueAt([...path, 'rules']);
-      const [opening = '', quote = ''] = /^[|>][-+\d]*|^(["'])/.exec(textAt(source, span)) ?? [];
-      texts.push({
-        source,
-        span: { start: span.start + opening.length, end: span.end - quote.length },
-      });
-    }
+    if (rules !== undefined) texts.push(scalarContent(wiring.valueAt([...path, 'rules'])));
     const parsed = texts.map(parseDedalus);
     diagnostics.push(...parsed.flatMap((each) => (each.kind === 'err' ? each.error : [])));
     const items = parsed.flatMap((each) => (each.kind === 'ok' ? each.value : []));
@@ -169,18 +162,21 @@ function readRoles(
   return roles;
 }
 
+/** Returns the place of a YAML scalar without its leading `|` or `>`, or without its quotes. */
+function scalarContent({ source, span }: Origin): Origin {
+  const [opening = '', quote = ''] = /^[|>][-+\d]*|^(["'])/.exec(textAt(source, span)) ?? [];
+  return { source, span: { start: span.start + opening.length, end: span.end - quote.length } };
+}
+
 function functionsIn(text: string): ReadonlyMap<string, Signature> {
   const source = { name: '', text };
-  const functions = parse(source).items.filter((item) => item.kind === 'function');
-  return new Map(
-    functions.map(({ name, parameters, result }) => [
-      name.text,
-      {
-        parameters: parameters.map(({ type }) => textAt(source, type.span)),
-        result: textAt(source, result.span),
-      },
-    ]),
-  );
+  const signatures = new Map<string, Signature>();
+  for (const item of parse(source).items) {
+    if (item.kind !== 'function') continue;
+    const parameters = item.parameters.map(({ type }) => textAt(source, type.span));
+    signatures.set(item.name.text, { parameters, result: textAt(source, item.result.span) });
+  }
+  return signatures;
 }
 
 /** Turns each input that is one fixed integer into a parameter of its name, for `--set`. */
@@ -190,14 +186,12 @@ function nameConstants(
   declared: readonly string[],
   wiring: Wiring,
 ): RoleSource {
+  const isArithmetic = (part: Expression): boolean => {
+    if (part.kind === 'binary') return arithmetic.has(part.operator);
+    return part.kind === 'int' || part.kind === 'parameter';
+  };
   const isFixedInteger = (value: Expression): boolean =>
-    value.kind !== 'parameter' &&
-    partsOf(value).every(
-      (part) =>
-        part.kind === 'int' ||
-        part.kind === 'parameter' ||
-        (part.kind === 'binary' && arithmetic.has(part.operator)),
-    );
+    value.kind !== 'parameter' && partsOf(value).every(isArithmetic);
   const inputs = new Map(role.inputs);
   for (const [relation, input] of role.inputs) {
     const [value, ...others] = input.kind === 'always' ? input.rows.flat() : [];

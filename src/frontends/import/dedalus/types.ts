@@ -66,13 +66,13 @@ export function printType(type: Type): string {
   return name === 'list' ? `list<${list}>` : name;
 }
 
-/** Parses a type of our language, in which `_` is unknown. `int` may also mean an id if `isHint`. */
-export function parseType(text: string, roles: readonly string[], isHint = false): Type {
+/** Parses a type of our language, in which `_` is unknown. In a hint, `int` may also mean an id. */
+export function parseType(text: string, roles: readonly string[], mode?: 'hint'): Type {
   const items = (start: number): readonly Type[] =>
-    splitList(bracketed(text, start)).map((item) => parseType(item, roles, isHint));
+    splitList(bracketed(text, start)).map((item) => parseType(item, roles, mode));
   if (text.startsWith('(')) return typeNamed('tuple', items(0));
   if (text.startsWith('list<')) return typeNamed('list', items('list'.length));
-  if (text === 'int' && isHint) return numberFrom();
+  if (text === 'int' && mode === 'hint') return numberFrom();
   if (text === 'int' || roles.includes(text)) return numberFrom(text);
   return typeNamed(text === '_' ? undefined : text);
 }

@@ -190,7 +190,9 @@ export function readExpression(
   const { wiring, path, diagnostics } = scope;
   const { items, diagnostics: errors } = parse({ name: '', text: `param x = ${written}` });
   const [item, ...others] = items;
-  if (item?.kind !== 'parameter' || others.length > 0 || errors.some((e) => e.code !== 'IR0112')) {
+  // IR0112 says only that the text is not a whole program.
+  const isMalformed = others.length > 0 || errors.some(({ code }) => code !== 'IR0112');
+  if (item?.kind !== 'parameter' || isMalformed) {
     const help = ['expressions are those of .ir programs, such as `2 * f + 1` or `\'"text"\'`'];
     const problem = `\`${written}\` is not an expression`;
     diagnostics.push(report('DD0010', wiring.valueAt(path), { problem, help }));
