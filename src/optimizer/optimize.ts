@@ -42,6 +42,7 @@ import type { StepCertificate } from '../proof/certify/proof.ts';
 import { certifyStep } from '../proof/certify/step.ts';
 import { createSolver, type Solver } from '../proof/smt/solver.ts';
 import { advise } from './advice/advise.ts';
+import { type TrialContext } from './advice/trials.ts';
 import { documentOf } from './extract/build-document.ts';
 import { predictClientRouting } from './extract/client-routing.ts';
 import type { CostModel } from './extract/cost-model.ts';
@@ -238,14 +239,17 @@ function excludeRefused(
   exclusions: Exclusions,
   certifiedOnly: boolean,
 ): boolean {
-  const refused = document.trace.filter((step, index) => {
+  let isAnyRefused = false;
+  for (const [index, step] of document.trace.entries()) {
     const { status, problems } = at(results, index);
+    // The passes come first in the trace, and have no application.
     const application = refinements[index - saturated.normalized.steps.length] ?? null;
     if (application?.doubt != null) {
       exclusions.resolve(application.doubt, status === 'certified');
-      return status !== 'certified';
+      if (status !== 'certified') isAnyRefused = true;
+      continue;
     }
-    if (status === 'certified' || (status === 'uncertified' && !certifiedOnly)) return false;
+    if (status === 'certified' || (status === 'uncertified' && !certifiedOnly)) continue;
     const record = {
       rule: step.rule,
       at: step.at,
@@ -255,9 +259,9 @@ function excludeRefused(
       counterexample: [],
     } as const;
     exclusions.add(record, application);
-    return true;
-  });
-  return refused.length > 0;
+    isAnyRefused = true;
+  }
+  return isAnyRefused;
 }
 
 /** Finds the blocked rewrites of a plan. Edited programs are searched, but not certified. */
@@ -272,17 +276,18 @@ function adviceFor(
     const loaded = loadProgram({ ...request.source, text }, { set: request.set ?? {} });
     return loaded.kind === 'ok' ? loaded.value : null;
   };
-  const planOf = async (edited: Checked, routes = routeClients): Promise<UncheckedPlan | null> => {
+  const planOf: TrialContext['planOf'] = async (edited, overrides) => {
     report(request, 'advise', 'the gain of an edit');
     const silent = {
       ...request,
       source: edited.source,
-      routeClients: routes,
+      routeClients: overrides?.routeClients ?? routeClients,
       onProgress: () => undefined,
     };
     const input = await measuredInput(edited, silent);
     if (input.kind === 'err') return null;
-    const found = await candidateFinder(input.value, silent, solver)(Exclusions.withoutDoubted());
+    const bestCandidate = candidateFinder(input.value, silent, solver);
+    const found = await bestCandidate(Exclusions.withoutDoubted());
     return found.kind === 'ok' ? found.value.document : null;
   };
   const options = {
@@ -302,7 +307,8 @@ function candidateFinder(
   solver: Solver,
 ): (exclusions: Exclusions) => Promise<Result<Candidate, readonly Diagnostic[]>> {
   const searches = new Map<string, Result<Extractor, readonly Diagnostic[]>>();
-  const best = async (exclusions: Exclusions, routeClients: boolean) => {
+  // Three nested choices: the number of replicas, the default passes, and the plan of one search.
+  const best = async (exclusions: Exclusions, { routeClients }: { routeClients: boolean }) => {
     const bestWith = async (rules: readonly Rule[], replicas: number) => {
       const usedReplicas = rules.some(replicates) ? replicas : null;
       const key = JSON.stringify([routeClients, usedReplicas, rules.map(({ name }) => name)]);
@@ -312,7 +318,9 @@ function candidateFinder(
         searches.get(key) ??
         (await search(input, { ...request, rules, routeClients, ...quiet }, replicas, solver));
       searches.set(key, searched);
-      return searched.kind === 'err' ? searched : ok(await searched.value(exclusions));
+      if (searched.kind === 'err') return searched;
+      const extract = searched.value;
+      return ok(await extract(exclusions));
     };
     const withBestPasses = async (rules: readonly Rule[], replicas: number) => {
       const found = await bestWith(rules, replicas);
@@ -332,10 +340,10 @@ function candidateFinder(
     return ok(await bestReplicaCount(single.value, withReplicas, request.signal));
   };
   return async (exclusions) => {
-    if (request.routeClients !== true) return best(exclusions, false);
-    const routed = await best(exclusions, true);
+    if (request.routeClients !== true) return best(exclusions, { routeClients: false });
+    const routed = await best(exclusions, { routeClients: true });
     if (routed.kind === 'err' || request.signal?.aborted === true) return routed;
-    const fixed = await best(exclusions, false);
+    const fixed = await best(exclusions, { routeClients: false });
     if (fixed.kind === 'err' || isBetter(routed.value, fixed.value, request)) return routed;
     // In a tie, clients need not learn routes. If neither plan has any, the routed search has the
     // better reasons for its rejections.
@@ -366,14 +374,13 @@ function assumedBy(
   return [...open.flatMap(({ assumed }) => assumed), ...declared];
 }
 
-/** Saturates with the request's rules, and measures the cuts that were found. */
-async function search(
-  input: Input,
+/** Saturates with the request's rules, and gives them the measurements and the checker. */
+function saturateInput(
+  { program: base, profile: original }: Input,
   request: OptimizeRequest,
   replicas: number,
   solver: Solver,
-): Promise<Result<Extractor, readonly Diagnostic[]>> {
-  const { program: base, profile: original } = input;
+): Promise<Saturated> {
   const slowProfile = memoized((changed: Program) => measureAtLowRate(changed, request));
   // The search asks about guesses, and the slow strategies would spend minutes on a wrong one.
   const quick: Solver = {
@@ -381,7 +388,7 @@ async function search(
     checkValidity: (query, options) => solver.checkValidity(query, { ...options, isQuick: true }),
   };
   report(request, 'saturate', `${request.rules.length} rules`);
-  const saturated = await saturate(base, {
+  return saturate(base, {
     rules: request.rules,
     solver,
     limits: request.limits,
@@ -406,7 +413,17 @@ async function search(
     ...(request.signal === undefined ? {} : { signal: request.signal }),
     onProgress: (progress) => request.onProgress?.({ kind: 'progress', progress }),
   });
+}
 
+/** Saturates, and measures the cuts that were found. */
+async function search(
+  input: Input,
+  request: OptimizeRequest,
+  replicas: number,
+  solver: Solver,
+): Promise<Result<Extractor, readonly Diagnostic[]>> {
+  const original = input.profile;
+  const saturated = await saturateInput(input, request, replicas, solver);
   const { forwards, constructions } = usedCuts(saturated.space, saturated.applications.values());
   report(request, 'measure', counted(forwards.length + constructions.length, 'possible cut'));
   const { program, steps } = saturated.normalized;

@@ -87,14 +87,17 @@ function roleDiagnosis(
   diagnosisOf: Diagnoser,
 ): RoleDiagnosis {
   const { partition = [], clients = [], split = [] } = diagnosisOf(leaf) ?? {};
-  const causes = [...(isPartitionable(table, leaf) ? [] : [...partition, ...clients]), ...split];
-  const legal = alternativesOf(table, leaf).flatMap((node) => {
-    if (node.kind === 'cut') return node.rule;
-    return leaf.partitioning === null ? (node.partitioning?.rule ?? []) : [];
-  });
+  const causes = isPartitionable(table, leaf) ? split : [...partition, ...clients, ...split];
+  const legal = new Set<string>();
+  for (const node of alternativesOf(table, leaf)) {
+    if (node.kind === 'cut') legal.add(node.rule);
+    else if (leaf.partitioning === null && node.partitioning !== null) {
+      legal.add(node.partitioning.rule);
+    }
+  }
   return {
     role,
-    legal: [...new Set(legal)],
+    legal: [...legal],
     obstacles: causes.map((cause) => obstacleOf(checked.source, cause)),
   };
 }
@@ -137,8 +140,8 @@ async function blockedByClients(
   if (routed === null) return [];
   const leaves = input.extracted.forest.trees.flatMap(leavesOfTree);
   const [suspect] = sortedBy(leaves, ({ period }) => -period).flatMap(({ leaf }) => {
-    const { role = '', clients = [] } = diagnosisOf(leaf) ?? {};
-    return clients.map((cause) => ({ role, cause }));
+    const diagnosis = diagnosisOf(leaf);
+    return diagnosis?.clients.map((cause) => ({ role: diagnosis.role, cause })) ?? [];
   });
   if (suspect === undefined) return [];
   return [
@@ -176,11 +179,12 @@ async function suggestionOf(input: AdviceInput, trial: Trial): Promise<BlockedRe
   const outcome = { throughput: plan.plan.predicted.throughput, machines: plan.plan.machines };
   const isNew = (rule: string): boolean => !input.document.trace.some((step) => step.rule === rule);
   const instructions = edits.map(({ instruction }) => instruction).join(', and ');
+  const capitalized = instructions.replace(/^./, (first) => first.toUpperCase());
   const effects = edits.map(({ effect }) => effect).join(', and ');
   return {
     ...(await entryOf(input, trial, 'prediction', outcome)),
     rule: plan.trace.findLast(({ rule }) => isNew(rule))?.rule ?? trial.cause.rule,
-    suggestion: `${instructions.replace(/^./, (first) => first.toUpperCase())}. This changes the meaning of the program: ${effects}.`,
+    suggestion: `${capitalized}. This changes the meaning of the program: ${effects}.`,
     edits: edits.flatMap(({ replacements }) => replacements),
   };
 }

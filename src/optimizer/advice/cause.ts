@@ -46,12 +46,9 @@ export function isBusy({ profile, component }: Subject, { id }: Clause): boolean
 export const busyNames: (subject: Subject) => ReadonlySet<string> = memoized((subject) => {
   const { role } = subject.component;
   const received = subject.profile.roles.find((each) => each.role === role.name)?.received ?? {};
-  return new Set([
-    ...Object.entries(received).flatMap(([name, { messages }]) =>
-      messages >= RATE_MIN ? [name] : [],
-    ),
-    ...role.clauses.filter((clause) => isBusy(subject, clause)).map(({ head }) => head.relation),
-  ]);
+  const channels = Object.entries(received).filter(([, { messages }]) => messages >= RATE_MIN);
+  const clauses = role.clauses.filter((clause) => isBusy(subject, clause));
+  return new Set([...channels.map(([name]) => name), ...clauses.map(({ head }) => head.relation)]);
 });
 
 /** Returns the span of a part of a clause, or of the whole clause if the part was generated. */

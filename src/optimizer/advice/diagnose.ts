@@ -5,9 +5,8 @@
  * cause therefore has a place in the source, also if no rule matched.
  */
 
-import { at, defined } from '../../base/assert.ts';
-import { groupBy } from '../../base/collections.ts';
-import { sortedStrings } from '../../base/order.ts';
+import { defined } from '../../base/assert.ts';
+import { sortedBy, sortedStrings } from '../../base/order.ts';
 import type { BlockingFlag, RejectedRewrite } from '../../base/search-record.ts';
 import type { Span } from '../../base/source.ts';
 import { persistenceOf } from '../../language/analysis/clause-shape.ts';
@@ -127,14 +126,11 @@ function timerCauses(subject: Subject): readonly Cause[] {
 
 function initialCauses({ checked, component }: Subject): readonly Cause[] {
   const { references } = interfaceOf(component);
-  return component.role.initial
-    .filter(({ relation }) => references.includes(relation))
-    .slice(0, 1)
-    .map((fact) => ({
-      rule: PARTITION_RULE,
-      span: checked.spans.node(fact) ?? roleSpan(checked, component.role),
-      reason: `every partition would start with its own copy of this \`${fact.relation}\` fact`,
-    }));
+  const fact = component.role.initial.find(({ relation }) => references.includes(relation));
+  if (fact === undefined) return [];
+  const span = checked.spans.node(fact) ?? roleSpan(checked, component.role);
+  const reason = `every partition would start with its own copy of this \`${fact.relation}\` fact`;
+  return [{ rule: PARTITION_RULE, span, reason }];
 }
 
 /** Locates the durable relations that the search refused to move to another process. */
@@ -166,14 +162,17 @@ export function blockingFlags(
   declined: readonly RejectedRewrite[],
   role: string,
 ): readonly { readonly channel: string; readonly cause: Cause }[] {
-  const causes = declined.flatMap(({ rule, at: place, blockedBy }) => {
-    const word = place === role && blockedBy !== undefined && flagWord(checked, blockedBy);
-    if (!word) return [];
+  const byEdit = new Map<string, { channel: string; cause: Cause }>();
+  for (const { rule, at: place, blockedBy } of declined) {
+    if (place !== role || blockedBy === undefined) continue;
+    const word = flagWord(checked, blockedBy);
+    const edit = flagEdit(blockedBy);
+    if (word === undefined || byEdit.has(edit.id)) continue;
     const { channel, flag } = blockedBy;
     const reason = `\`${channel}\` ${flagReasons[flag]}`;
-    return [{ channel, cause: { rule, span: word.span, reason, edit: flagEdit(blockedBy) } }];
-  });
-  return [...groupBy(causes, ({ cause }) => cause.edit.id).values()].map((same) => at(same, 0));
+    byEdit.set(edit.id, { channel, cause: { rule, span: word.span, reason, edit } });
+  }
+  return [...byEdit.values()];
 }
 
 function flagCauses({ checked, declined }: DiagnosisInput, subject: Subject, { view }: Leaf) {
@@ -187,8 +186,7 @@ function clientCauses({ program, spans }: Checked, { view, load }: Leaf): readon
   const sent = load.arrivals.filter(({ channel }) =>
     view.channels.some(({ name, from }) => name === channel && roleNamed(program, from)?.external),
   );
-  const most = Math.max(...sent.map(({ messages }) => messages));
-  const channel = sent.find(({ messages }) => messages === most)?.channel;
+  const channel = sortedBy(sent, ({ messages }) => -messages)[0]?.channel;
   const span = channel === undefined ? undefined : spans.channel(channel);
   if (span === undefined) return [];
   const reason = `clients send \`${channel}\` to one address, so one process receives all of it`;
@@ -197,17 +195,17 @@ function clientCauses({ program, spans }: Checked, { view, load }: Leaf): readon
 
 /** Falls back on a condition that has no explanation of its own here, in the rule's words. */
 function otherRefusals({ checked, declined }: DiagnosisInput, role: Role): readonly Cause[] {
-  return declined
-    .filter(({ rule, at: place }) => place === role.name && rule.startsWith('partition/'))
-    .filter(({ condition }) => condition !== 'keyed-inputs' && condition !== 'redirectable')
-    .filter(({ reason, blockedBy }) => !blockedBy && usesSourceNames(reason, checked.source))
-    .slice(0, 1)
-    .map(({ rule, reason }) => {
-      const named = /`(\w+)`/.exec(reason)?.[1] ?? '';
-      const { spans } = checked;
-      const span = spans.relation(role.name, named) ?? spans.channel(named);
-      return { rule, span: span ?? roleSpan(checked, role), reason };
-    });
+  const { source, spans } = checked;
+  for (const { rule, at: place, condition, reason, blockedBy } of declined) {
+    if (place !== role.name || !rule.startsWith('partition/')) continue;
+    const isExplained =
+      condition === 'keyed-inputs' || condition === 'redirectable' || blockedBy !== undefined;
+    if (isExplained || !usesSourceNames(reason, source)) continue;
+    const firstQuoted = /`(\w+)`/.exec(reason)?.[1] ?? '';
+    const span = spans.relation(role.name, firstQuoted) ?? spans.channel(firstQuoted);
+    return [{ rule, span: span ?? roleSpan(checked, role), reason }];
+  }
+  return [];
 }
 
 function roleSpan({ spans }: Checked, { name }: Role): Span {

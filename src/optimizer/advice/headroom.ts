@@ -48,16 +48,17 @@ export function isPartitionable(table: PlanTable, leaf: Leaf): boolean {
   return alternativesOf(table, leaf).some((n) => n.kind === 'leaf' && n.partitioning !== null);
 }
 
+/** Pretends to partition one bottleneck after another, until the gain over `actual` is notable. */
 function relieve(table: PlanTable, actual: PlanForest, limit: number): Headroom | null {
   const leaves: Leaf[] = [];
   const relieved = new Set<Leaf>();
-  for (let plan = actual; leaves.length < leavesMax; ) {
+  let plan = actual;
+  while (leaves.length < leavesMax) {
     const { period, trees } = plan;
-    const busiest = trees
-      .flatMap(leavesOfTree)
-      .filter((each) => each.period === period)
-      .map(({ leaf }) => leaf)
-      .find((leaf) => leaf.partitioning === null && !relieved.has(leaf));
+    const bottlenecks = trees.flatMap(leavesOfTree).filter((placed) => placed.period === period);
+    const busiest = bottlenecks.find(
+      ({ leaf }) => leaf.partitioning === null && !relieved.has(leaf),
+    )?.leaf;
     if (busiest === undefined || busiest.view.role.parts !== null) return null;
     if (isPartitionable(table, busiest)) return null;
     leaves.push(busiest);

@@ -23,7 +23,11 @@ import { type Clause, headVariables } from '../../language/ir/clause.ts';
 import { variablesOf } from '../../language/ir/expression.ts';
 import { encodeClauses } from '../../proof/prove/encode/clause.ts';
 import { dependenciesIn } from '../../proof/prove/encode/dependencies.ts';
-import { columnVariable, coPartition } from '../../proof/prove/lemmas/co-partition.ts';
+import {
+  columnVariable,
+  coPartition,
+  type PartitionKey,
+} from '../../proof/prove/lemmas/co-partition.ts';
 import {
   busyNames,
   type Cause,
@@ -48,20 +52,22 @@ export function keyConflicts(subject: Subject, scope: 'busy' | 'all'): readonly 
   const constraints = terms.map((each) => resolveCoLocation(each, new Map()));
   const global = constraints.flatMap(({ clause }) => globalOperator(subject, clause));
   if (global.length === 0 && keyColumns(withKeyFunctions(component, terms)) !== null) return [];
-  const single = constraints
-    .filter(({ clause }) => !global.some((each) => each.clause === clause))
-    .filter((each) => keyColumns([each]) === null)
-    .flatMap((each) => conflictIn(subject, each, new Map()));
+  const globalClauses = new Set(global.map(({ clause }) => clause));
+  const keyless = constraints.filter(
+    (constraint) => !globalClauses.has(constraint.clause) && keyColumns([constraint]) === null,
+  );
+  const single = keyless.flatMap((constraint) => conflictIn(subject, constraint, new Map()));
   const found = [...global, ...single];
   const ranked = sortedBy(
     found.length > 0 ? found : firstContradiction(subject, constraints),
     ({ kind }) => kinds.indexOf(kind),
   );
-  return [...groupBy(ranked, ({ cause }) => cause.reason).values()]
-    .slice(0, conflictsMax)
-    .map((same) => at(same, 0).cause);
+  const byReason = groupBy(ranked, ({ cause }) => cause.reason);
+  const distinct = [...byReason.values()].map((same) => at(same, 0).cause);
+  return distinct.slice(0, conflictsMax);
 }
 
+/** The kinds of conflict, most fundamental first. */
 const kinds = ['numbering', 'sequence', 'total', 'meeting'] as const;
 
 interface Conflict {
@@ -102,6 +108,7 @@ function globalOperator(subject: Subject, clause: Clause): readonly Conflict[] {
   return [];
 }
 
+/** Bisects for the longest prefix of the constraints that has a key, and explains the next one. */
 function firstContradiction(
   subject: Subject,
   constraints: readonly CoLocation[],
@@ -135,11 +142,7 @@ function conflictIn(
 ): readonly Conflict[] {
   const { clause, group } = constraint;
   const sides = sidesOf(subject, constraint, keys);
-  const shareValue = (left: Side, right: Side): boolean =>
-    left.values.some((value) => value !== null && right.values.includes(value));
-  const pairs = sides
-    .flatMap((left, index) => sides.slice(index + 1).map((right) => [left, right] as const))
-    .filter(([left, right]) => !shareValue(left, right));
+  const pairs = pairsWithoutCommonKey(sides);
   const name = ({ relation }: Pick<Side, 'relation'>): string => quoted(subject, relation);
   const conflict = (
     kind: Conflict['kind'],
@@ -174,6 +177,17 @@ function conflictIn(
   }
   const names = [...new Set(sides.map(name))].join(', ');
   return conflict('meeting', clause.head, `no choice of keys for ${names} suits this clause`, []);
+}
+
+function pairsWithoutCommonKey(sides: readonly Side[]): readonly (readonly [Side, Side])[] {
+  const pairs: [Side, Side][] = [];
+  for (const [index, left] of sides.entries()) {
+    for (const right of sides.slice(index + 1)) {
+      const shareValue = left.values.some((v) => v !== null && right.values.includes(v));
+      if (!shareValue) pairs.push([left, right]);
+    }
+  }
+  return pairs;
 }
 
 function meetingText(subject: Subject, pair: readonly [Side, Side]): string {
@@ -247,13 +261,12 @@ function exampleOf(
   if ([...columns.values()].includes(undefined)) return {};
   const query = () => {
     const encoded = at(encodeClauses(component, clause, dependenciesIn(component)), 0);
-    const keys = [...encoded.body, encoded.head].flatMap(({ relation }) => {
+    const keys = new Map<string, PartitionKey>();
+    for (const { relation } of [...encoded.body, encoded.head]) {
       const column = columns.get(relation.name);
-      return column === undefined
-        ? []
-        : [[relation.name, [columnVariable(relation, column)]] as const];
-    });
-    return coPartition({ rule: PARTITION_RULE, clause: encoded, keys: new Map(keys) });
+      if (column !== undefined) keys.set(relation.name, [columnVariable(relation, column)]);
+    }
+    return coPartition({ rule: PARTITION_RULE, clause: encoded, keys });
   };
   return { example: { query, relations: [...columns.keys()] } };
 }

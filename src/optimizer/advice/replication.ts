@@ -41,7 +41,7 @@ export async function adviseReplication(input: Input): Promise<ReplicationAdvice
   if (missing.length === 0 && routeClients) return only(futile);
   const edits = staleFlags(checked, missing);
   const edited = input.load(applyReplacements(checked.source.text, edits));
-  const trial = edited && (await input.planOf(edited, true));
+  const trial = edited && (await input.planOf(edited, { routeClients: true }));
   if (trial === null) return only();
   const step = trial.trace.find(({ rule }) => rule === RULE);
   if (step === undefined) return only(rejectionsIn(trial)[0] ?? futile);

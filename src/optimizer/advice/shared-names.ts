@@ -44,17 +44,7 @@ type Halves = readonly [readonly Clause[], readonly Clause[]];
 /** Returns two busy groups of clauses with input and output, which share no name but `link`. */
 function halvesWithout(subject: Subject, link: string | null): Halves | null {
   const { component } = subject;
-  const namesIn = (clause: Clause): readonly string[] =>
-    namesUsedBy(component, clause).filter((name) => name !== link);
-  const users = groupByEach(component.clauses, namesIn);
-  const seen = new Set<Clause>();
-  const groups = component.clauses.flatMap((start) => {
-    if (seen.has(start)) return [];
-    const names = reachable(namesIn(start), (name) => (users.get(name) ?? []).flatMap(namesIn));
-    const group = new Set([start, ...[...names].flatMap((name) => users.get(name) ?? [])]);
-    for (const clause of group) seen.add(clause);
-    return [[...group]];
-  });
+  const groups = connectedClauses(component, link);
   const channels = channelsReadBy(component);
   const readsChannel = (clause: Clause): boolean =>
     referencesOf(component, clause).some((name) => channels.has(name));
@@ -63,6 +53,24 @@ function halvesWithout(subject: Subject, link: string | null): Halves | null {
     return sends && group.some((clause) => isBusy(subject, clause)) && group.some(readsChannel);
   });
   return first === undefined || second === undefined ? null : [first, second];
+}
+
+/** Returns the connected components of the clauses. Every shared name but `link` is an edge. */
+function connectedClauses(component: Component, link: string | null): readonly Clause[][] {
+  const namesIn = (clause: Clause): readonly string[] =>
+    namesUsedBy(component, clause).filter((name) => name !== link);
+  const users = groupByEach(component.clauses, namesIn);
+  const usersOf = (name: string): readonly Clause[] => users.get(name) ?? [];
+  const seen = new Set<Clause>();
+  const groups: Clause[][] = [];
+  for (const start of component.clauses) {
+    if (seen.has(start)) continue;
+    const names = reachable(namesIn(start), (name) => usersOf(name).flatMap(namesIn));
+    const group = new Set([start, ...[...names].flatMap(usersOf)]);
+    for (const clause of group) seen.add(clause);
+    groups.push([...group]);
+  }
+  return groups;
 }
 
 function namesUsedBy(component: Component, clause: Clause): readonly string[] {
@@ -94,17 +102,18 @@ function onlyLink(subject: Subject, name: string, halves: Halves): Cause {
 /** Names the nearest clause that depends on the main input and on another, or else the main input. */
 function meetingOfInputs(subject: Subject): readonly Cause[] {
   const { component } = subject;
-  const [main, ...others] = sortedBy(channelsReadBy(component), (name) =>
-    busyNames(subject).has(name) ? 0 : 1,
-  ).slice(0, linksMax);
+  const busyFirst = (name: string): number => (busyNames(subject).has(name) ? 0 : 1);
+  const [main, ...others] = sortedBy(channelsReadBy(component), busyFirst).slice(0, linksMax);
   if (main === undefined) return [];
-  const own = effectsOf(component, main);
-  const meetings = others.flatMap((other) =>
-    [...effectsOf(component, other)].flatMap(([name, { distance }]) => {
-      const effect = own.get(name);
-      return effect === undefined ? [] : { other, ...effect, distance: distance + effect.distance };
-    }),
-  );
+  const effectsOfMain = effectsOf(component, main);
+  const meetings: { other: string; clause: Clause; distance: number }[] = [];
+  for (const other of others) {
+    for (const [name, { distance }] of effectsOf(component, other)) {
+      const shared = effectsOfMain.get(name);
+      if (shared === undefined) continue;
+      meetings.push({ other, clause: shared.clause, distance: distance + shared.distance });
+    }
+  }
   const [nearest] = sortedBy(meetings, ({ distance }) => distance);
   if (nearest !== undefined) {
     const { clause, other } = nearest;

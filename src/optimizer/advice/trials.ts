@@ -28,7 +28,10 @@ export interface TrialContext {
   /** Loads an edited text with the options of the original. Returns null if it has errors. */
   readonly load: (text: string) => Checked | null;
   /** Returns the best plan of an edited program for the same request, or null if that fails. */
-  readonly planOf: (edited: Checked, routeClients?: boolean) => Promise<UncheckedPlan | null>;
+  readonly planOf: (
+    edited: Checked,
+    overrides?: { readonly routeClients: boolean },
+  ) => Promise<UncheckedPlan | null>;
 }
 
 /** A cause of a role's limit. */
@@ -56,7 +59,7 @@ export async function tryEdits(
 ): Promise<readonly Trial[]> {
   const { checked, signal } = context;
   const size = checked.program.roles.flatMap(({ clauses }) => clauses).length;
-  let left = Math.max(1, Math.min(limits.trials, Math.floor(limits.clauses / size)));
+  let trialsLeft = Math.max(1, Math.min(limits.trials, Math.floor(limits.clauses / size)));
   const known = suspects.flatMap(({ cause }) => cause.edit ?? []);
   const roles = [...new Set(suspects.map(({ role }) => role))];
   const queue = suspects.flatMap((suspect) =>
@@ -68,11 +71,11 @@ export async function tryEdits(
   for (const { suspect, edits } of queue) {
     const ids = edits.map(({ id }) => id);
     const key = ids.toSorted().join();
-    if (left === 0 || tried.has(key) || ids.some((id) => paying.has(id))) continue;
+    if (trialsLeft === 0 || tried.has(key) || ids.some((id) => paying.has(id))) continue;
     tried.add(key);
     const result = applyAll(context, edits);
     if (result === null) continue;
-    left -= 1;
+    trialsLeft -= 1;
     const plan = await context.planOf(result.edited);
     if (signal?.aborted === true) break;
     if (plan === null) continue;

@@ -268,14 +268,16 @@ function traceOf(extracted: Extracted, saturated: Saturated): readonly Unchecked
   const { table, forest } = extracted;
   const steps = stepsOf(forest);
   let before = lowerForest(extracted, forestAfterSteps(table, forest, 0));
-  return steps.flatMap((step, index): readonly UncheckedStep[] => {
+  const trace: UncheckedStep[] = [];
+  for (const [index, step] of steps.entries()) {
     const after = lowerForest(extracted, forestAfterSteps(table, forest, index + 1));
     const application = defined(
       saturated.applications.get(step.node),
       'every step has an application',
     );
     const at = defined(before.roles[step.position], 'a step rewrites a component');
-    const respellings = application.respellings.map(({ view, ...equation }): UncheckedStep => {
+    // An equation changes the clauses, but not the prediction.
+    for (const { view, ...equation } of application.respellings) {
       const { base } = table.searched;
       const placed = placeForest(table, forestAfterSteps(table, forest, index));
       const { placement } = respelled(base, placed, step.position, view);
@@ -285,9 +287,10 @@ function traceOf(extracted: Extracted, saturated: Saturated): readonly Unchecked
       before = { ...before, program };
       const same = figures(before);
       const deployment = summaryOfPlan(before);
-      return { ...equation, at, before: same, after: same, deployment, ir: printProgram(program) };
-    });
-    const traceStep: UncheckedStep = {
+      const ir = printProgram(program);
+      trace.push({ ...equation, at, before: same, after: same, deployment, ir });
+    }
+    trace.push({
       rule: application.rule.name,
       at,
       summary: summaryOf(application),
@@ -296,10 +299,10 @@ function traceOf(extracted: Extracted, saturated: Saturated): readonly Unchecked
       after: figures(after),
       deployment: summaryOfPlan(after),
       ir: printProgram(after.program),
-    };
+    });
     before = after;
-    return [...respellings, traceStep];
-  });
+  }
+  return trace;
 }
 
 /** Summarizes a rewrite, including each clause that it split and the operator where it did so. */

@@ -15,7 +15,14 @@
 
 import { at } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
-import { compareArrays, compareNumbers, compareStrings, sorted } from '../../base/order.ts';
+import {
+  by,
+  compareArrays,
+  compareNumbers,
+  compareStrings,
+  inOrder,
+  sorted,
+} from '../../base/order.ts';
 import { bestTrees, bestTreesByClass, type TreeCosts } from '../../egraph/extract/best-trees.ts';
 import type { ClassId } from '../../egraph/ids.ts';
 import { type Cut, type Leaf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
@@ -123,16 +130,16 @@ export function cheapestForest(table: PlanTable, period: number): PlanForest | n
  * one role whose second choice adds the least cost.
  */
 export function secondCheapestForest(table: PlanTable, period: number): PlanForest | null {
-  const choices = table.roles.map((role) => bestOfRole(role, period, 2));
+  const trees: PlanTree[] = [];
   const substitutions: Substitution[] = [];
-  for (const [at, [first, second]] of choices.entries()) {
+  for (const [at, role] of table.roles.entries()) {
+    const [first, second] = bestOfRole(role, period, 2);
     if (first === undefined) return null;
+    trees.push(first.tree);
     if (second !== undefined) substitutions.push({ at, first, second });
   }
   const [least] = sorted(substitutions, compareSubstitutions);
-  if (least === undefined) return null;
-  const taken = choices.map(([first], at) => (at === least.at ? least.second : first));
-  return forestOf(taken.flatMap((choice) => (choice === undefined ? [] : [choice.tree])));
+  return least === undefined ? null : forestOf(trees.with(least.at, least.second.tree));
 }
 
 export function leavesOfTree(tree: PlanTree): readonly PlacedLeaf[] {
@@ -213,16 +220,10 @@ interface Substitution {
 }
 
 /** Orders substitutions by the cost that the second choice adds to the first. */
-function compareSubstitutions(a: Substitution, b: Substitution): number {
-  const added = (
-    { first, second }: Substitution,
-    term: 'machines' | 'picoseconds' | 'hops' | 'components',
-  ) => second.cost[term] - first.cost[term];
-  return (
-    compareNumbers(added(a, 'machines'), added(b, 'machines')) ||
-    compareNumbers(added(a, 'picoseconds'), added(b, 'picoseconds')) ||
-    compareNumbers(added(a, 'hops'), added(b, 'hops')) ||
-    compareNumbers(added(a, 'components'), added(b, 'components')) ||
-    compareNumbers(a.at, b.at)
-  );
-}
+const compareSubstitutions = inOrder<Substitution>(
+  by(({ first, second }) => second.cost.machines - first.cost.machines),
+  by(({ first, second }) => second.cost.picoseconds - first.cost.picoseconds),
+  by(({ first, second }) => second.cost.hops - first.cost.hops),
+  by(({ first, second }) => second.cost.components - first.cost.components),
+  by(({ at }) => at),
+);

@@ -70,15 +70,18 @@ function costlyRoutes(table: PlanTable): ReadonlyMap<NodeId, RouteTimes> {
   const found = new Map<NodeId, RouteTimes>();
   for (const { partitioning, load, view } of leavesOf(table)) {
     if (partitioning === null) continue;
-    const times = load.arrivals.flatMap(({ channel }) => {
+    const times = new Map<string, number>();
+    for (const { channel } of load.arrivals) {
       const key = partitioning.policy[channel] ?? [];
       const time = timeOf(key.filter((term) => typeof term !== 'number'));
+      if (time === 0) continue;
+      // Behind a relay, the route belongs to the forwards that carry the channel's messages.
       const carriers = view.component.relayed.includes(channel)
         ? forwards.filter(({ relays }) => relays === channel).map(({ name }) => name)
         : [channel];
-      return time === 0 ? [] : carriers.map((name) => [name, time] as const);
-    });
-    if (times.length > 0) found.set(partitioning.node, new Map(times));
+      for (const name of carriers) times.set(name, time);
+    }
+    if (times.size > 0) found.set(partitioning.node, times);
   }
   return found;
 }

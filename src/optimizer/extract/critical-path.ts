@@ -5,7 +5,7 @@
  */
 
 import { groupBy, groupByEach, sum } from '../../base/collections.ts';
-import { compareNumbers, sorted, sortedBy } from '../../base/order.ts';
+import { sortedBy } from '../../base/order.ts';
 import { type Awaited, awaitedCounts } from '../../language/ir/awaited-counts.ts';
 import type { Clause } from '../../language/ir/clause.ts';
 import { parameterValues } from '../../language/ir/constant.ts';
@@ -137,11 +137,10 @@ function quorumDelayIn(program: Program): (channel: Channel) => number {
     const members = roles.get(from)?.external === true ? 1 : membersOf(program, from);
     if (members === 1) return 0;
     const counted = roles.get(from)?.of ?? from;
-    const awaited = countsOf(to)
-      .filter((each) => each.roles.has(counted))
-      .map((each) => each.count)
-      .filter((count) => count >= 1 && count <= members);
-    const [least] = sorted(awaited, compareNumbers);
+    const quorums = countsOf(to).filter(
+      ({ roles, count }) => roles.has(counted) && count >= 1 && count <= members,
+    );
+    const least = sortedBy(quorums, ({ count }) => count)[0]?.count;
     if (least === undefined) return 0;
     let mean = 0;
     for (let left = members; left > members - least; left--) mean += 1 / left;

@@ -184,11 +184,12 @@ function rankByThroughput({
     const machines = cheapestForest(table, period * margin)?.machines ?? machinesMax;
     return fastestWithin(periodSweep, machines) ?? best;
   };
-  const small = smallestNear(best);
-  const smaller = smallestNear(small);
-  const isSmallest = fastestWithin(periodSweep, smaller.machines - 1) === null;
-  const [chosen, larger] =
-    isSmallest && smaller.machines < small.machines ? [smaller, small] : [small, best];
+  const nearBest = smallestNear(best);
+  const nearThat = smallestNear(nearBest);
+  const isOriginal = fastestWithin(periodSweep, nearThat.machines - 1) === null;
+  const keepsOriginal = isOriginal && nearThat.machines < nearBest.machines;
+  const chosen = keepsOriginal ? nearThat : nearBest;
+  const larger = keepsOriginal ? nearBest : best;
   const [first, second] = cheapestAt(table, chosen.period, machinesMax);
   const next = chosen.machines < larger.machines ? larger : second;
   return [first, next].filter((forest) => forest !== undefined);

@@ -54,7 +54,9 @@ function rowOf(sample: Sample, costs: readonly number[] | null): Row {
   const work = workTerms.map((term) => (term === 'wake' ? 0 : sample.work[term]));
   const units = [...work, sample.ticks, sample.flushes];
   const fitted = costs === null ? 0 : sum(units.map((each, term) => each * at(costs, term)));
-  const scale = Math.sqrt(sample.weight / (sample.microseconds * (fitted || sample.microseconds)));
+  // The measured time stands in for the fitted one until there is a fit.
+  const squaredMean = sample.microseconds * (fitted || sample.microseconds);
+  const scale = Math.sqrt(sample.weight / squaredMean);
   return { x: units.map((each) => each * scale), y: sample.microseconds * scale };
 }
 

@@ -60,14 +60,16 @@ export function functionTime(view: ComponentView, load: RoleLoad, routeTimes?: R
     sum(component.clauses.filter(({ head }) => head.relation === name).map(resultsOf));
   const clauseTime = (clause: Clause): number => {
     const { kind, head, body } = clause;
-    const atoms = body.flatMap((each) => (isScan(each) ? (atomOf(each) ?? []) : []));
+    const atoms = body.filter(isScan).flatMap((literal) => atomOf(literal) ?? []);
     const results = resultsOf(clause);
     const candidates = Math.max(results, ...atoms.map(({ relation }) => newFacts(relation)));
     // The profile counts distinct results, but a head is evaluated for each solution of the body.
     const isGrouped = head.args.some((arg) => arg.kind !== 'plain');
     const solutions = isGrouped || keepsEveryFact(body) ? candidates : results;
-    const late = bindsLast(body) ? body.filter((each) => each.kind === 'bind') : [];
-    const early = body.filter((each) => !late.some((bind) => bind === each));
+    const hasLateBinds = bindsLast(body);
+    const isLate = (literal: Literal): boolean => hasLateBinds && literal.kind === 'bind';
+    const late = body.filter(isLate);
+    const early = body.filter((literal) => !isLate(literal));
     const values = head.args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : arg.of));
     if (head.destination !== null) values.push(head.destination);
     const route = kind === 'send' ? (channelNamed(program, head.relation)?.route ?? []) : [];

@@ -66,7 +66,8 @@ export function* searchByLatencyTimeSliced(
   for (const [index, forest] of found.entries()) {
     if (forest.machines > cap || forest.period > period) continue;
     const isInterrupted = yield;
-    if (isInterrupted && index < forests.length) complete = false;
+    const isEnumerated = index < forests.length;
+    if (isInterrupted && isEnumerated) complete = false;
     else rated.push({ forest, index, latency: latencyOf(forest) });
   }
   const ranked = sorted(rated, fastestFirst);

@@ -49,18 +49,19 @@ export function placeForest(table: PlanTable, forest: PlanForest): Placed {
   const periods: number[] = [];
   const forwards: PlacedForward[] = [];
   const kept = new Map<string, Relation>();
-  const visit = (tree: PlanTree, home: boolean, by: string | null): void => {
+  // `by` is the rule that moved the subtree, or null if the subtree stays in its role's process.
+  const visit = (tree: PlanTree, by: string | null): void => {
     if (tree.kind === 'leaf') {
-      components.push(placedComponent(table, tree, { home, by }));
+      components.push(placedComponent(table, tree, by));
       periods.push(tree.period);
       for (const relation of keptIn(table, tree.leaf)) kept.set(relation.name, relation);
       return;
     }
     forwards.push(...tree.cut.forwards.map((forward) => placedForward(tree, forward)));
-    visit(tree.stay, home, by);
-    visit(tree.move, false, tree.cut.rule);
+    visit(tree.stay, by);
+    visit(tree.move, tree.cut.rule);
   };
-  for (const tree of forest.trees) visit(tree, true, null);
+  for (const tree of forest.trees) visit(tree, null);
   return { placement: { components, forwards, kept: [...kept.values()] }, periods };
 }
 
@@ -114,23 +115,20 @@ function ownPartitioning({ cut, move }: PlacedCut): NodeId | null {
 /** Returns the intermediate plan after the first `count` steps of `stepsOf`. */
 export function forestAfterSteps(table: PlanTable, forest: PlanForest, count: number): PlanForest {
   let remaining = count;
-  const cut = (tree: PlanTree, index: number): PlanTree => {
+  const keepSteps = (tree: PlanTree, role: RoleTable): PlanTree => {
     const isStep = tree.kind === 'cut' || tree.leaf.partitioning !== null;
     if (!isStep) return tree;
-    if (remaining === 0) return undoSteps(table, index, tree);
+    if (remaining === 0) return undoSteps(role, tree);
     remaining -= 1;
     if (tree.kind === 'leaf') return tree;
-    const stay = cut(tree.stay, index);
-    return {
-      ...tree,
-      stay,
-      move: ownPartitioning(tree) === null ? cut(tree.move, index) : tree.move,
-    };
+    const stay = keepSteps(tree.stay, role);
+    const move = ownPartitioning(tree) === null ? keepSteps(tree.move, role) : tree.move;
+    return { ...tree, stay, move };
   };
   // A role without steps is as written, although its first step may match another spelling.
-  const whole = (role: RoleTable, index: number): PlanTree =>
-    remaining === 0 ? unsplit(role, role.root) : cut(at(forest.trees, index), index);
-  return forestOf(table.roles.map(whole));
+  const treeOf = (role: RoleTable, index: number): PlanTree =>
+    remaining === 0 ? unsplit(role, role.root) : keepSteps(at(forest.trees, index), role);
+  return forestOf(table.roles.map(treeOf));
 }
 
 /** Returns the plan without any rewrite. */
@@ -138,12 +136,10 @@ export function originalForest(table: PlanTable): PlanForest {
   return forestOf(table.roles.map((role) => unsplit(role, role.root)));
 }
 
-function undoSteps(table: PlanTable, index: number, tree: PlanTree): PlanTree {
-  if (tree.kind === 'leaf') {
-    const leaf = { ...tree.leaf, partitioning: null, shareOf: () => 1 };
-    return { kind: 'leaf', leaf, processes: 1, period: leaf.picoseconds };
-  }
-  return unsplit(defined(table.roles[index], 'a forest has a tree for each role'), tree.plan);
+function undoSteps(role: RoleTable, tree: PlanTree): PlanTree {
+  if (tree.kind === 'cut') return unsplit(role, tree.plan);
+  const leaf = { ...tree.leaf, partitioning: null, shareOf: () => 1 };
+  return { kind: 'leaf', leaf, processes: 1, period: leaf.picoseconds };
 }
 
 /** Returns the plan that runs a class's whole component on one process. Every class has one. */
@@ -156,16 +152,12 @@ function unsplit({ classes }: RoleTable, plan: ClassId): PlacedLeaf {
   return { kind: 'leaf', leaf, processes: 1, period: leaf.picoseconds };
 }
 
-function placedComponent(
-  table: PlanTable,
-  tree: PlacedLeaf,
-  { home, by }: { readonly home: boolean; readonly by: string | null },
-): PlacedComponent {
+function placedComponent(table: PlanTable, tree: PlacedLeaf, by: string | null): PlacedComponent {
   const { view, partitioning } = tree.leaf;
   const written = clausesAsWritten(table.searched.base);
   return {
     role: view.component.role,
-    home,
+    home: by === null,
     by: by ?? partitioning?.rule ?? 'original',
     clauses: view.component.clauses.map(written),
     relayed: view.component.relayed,
@@ -182,14 +174,11 @@ function placedComponent(
 export const clausesAsWritten: (base: Program) => (clause: Clause) => Clause = memoized(
   (base: Program): ((clause: Clause) => Clause) => {
     const statics = staticNames(base);
-    const written = new Map(
-      base.roles.flatMap(({ clauses }) =>
-        clauses.map((clause) => {
-          const key = canonicalJson(termClause(clauseTerm(clause, statics)));
-          return [clause.id, { clause, key }] as const;
-        }),
-      ),
-    );
+    const written = new Map<string, { clause: Clause; key: string }>();
+    for (const clause of base.roles.flatMap(({ clauses }) => clauses)) {
+      const normalForm = termClause(clauseTerm(clause, statics));
+      written.set(clause.id, { clause, key: canonicalJson(normalForm) });
+    }
     const restore = restoringLookups(base);
     return memoized((clause: Clause) => {
       const known = written.get(clause.id);

@@ -179,13 +179,13 @@ function nodesOf(plan: ClassId, context: Context): readonly (Leaf | Cut)[] {
     const unpartitioned = unpartitionedLeaf(found.component, context);
     if (found.kind === 'alone') return unpartitioned;
     const { node, rule, policy } = found;
-    const base = membersOf(context.searched.base, unpartitioned.view.component.role);
+    const machines = membersOf(context.searched.base, unpartitioned.view.component.role);
     const key = `${unpartitioned.key} ${canonicalJson(policy)}`;
     const heaviest = Math.round(heaviestShare(unpartitioned.load, policy) * 1e6);
     const keyColumns = Object.values(policy).reduce((sum, columns) => sum + columns.length, 0);
     const partitioning = { node, rule, policy };
     const shareOf = busiestShare(unpartitioned.load, policy);
-    return { ...unpartitioned, partitioning, shareOf, machines: base, heaviest, keyColumns, key };
+    return { ...unpartitioned, partitioning, shareOf, machines, heaviest, keyColumns, key };
   });
 }
 

@@ -3,8 +3,9 @@
  * placement that has not been run. Throughput is the rate at which the busiest process saturates.
  */
 
-import { defined } from '../../base/assert.ts';
+import { at } from '../../base/assert.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
+import { sortedBy } from '../../base/order.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { machinesOf } from '../../language/ir/size.ts';
@@ -64,20 +65,18 @@ export function predictPlacement(
   model: CostModel,
 ): Forecast {
   const { program, roles } = lowerPlacement(base, placed.placement);
-  const times = roles.map((role, index) => {
-    const picoseconds = defined(
-      placed.periods[index],
-      'a placement has a period for each component',
-    );
-    return { role, microseconds: picoseconds / 1e6 };
-  });
-  const holders = new Map<string, string>();
+  const times = roles.map((role, index) => ({
+    role,
+    microseconds: at(placed.periods, index) / 1e6,
+  }));
+  const roleOfClause = new Map<string, string>();
   for (const [index, { clauses }] of placed.placement.components.entries()) {
-    const role = defined(roles[index], 'every component has a role');
-    for (const { id } of clauses) if (!holders.has(id)) holders.set(id, role);
+    for (const { id } of clauses) if (!roleOfClause.has(id)) roleOfClause.set(id, at(roles, index));
   }
-  const senderOf = (index: number): string | null =>
-    holders.get(path?.senders[index - 1] ?? '') ?? null;
+  const senderOf = (index: number): string | null => {
+    const clause = path?.senders[index - 1];
+    return clause === undefined ? null : (roleOfClause.get(clause) ?? null);
+  };
   return forecast({ program, times, path, model, senderOf });
 }
 
@@ -93,10 +92,7 @@ interface ForecastInput {
 
 function forecast({ program, times, path, model, senderOf }: ForecastInput): Forecast {
   const machines = machinesOf(program);
-  const busiest = times.reduce<RoleTime | null>(
-    (most, each) => (most === null || each.microseconds > most.microseconds ? each : most),
-    null,
-  );
+  const [busiest] = sortedBy(times, ({ microseconds }) => -microseconds);
   const microseconds = busiest?.microseconds ?? 0;
   const timeOfRole = new Map(times.map((each) => [each.role, each.microseconds]));
   const lookups = { timeOf: (role: string) => timeOfRole.get(role) ?? 0, senderOf };

@@ -90,8 +90,12 @@ function notesOf(space: SearchSpace, { table, forest }: Extracted): Map<NodeId, 
   };
   const visit = (tree: PlanTree, plan: ClassId): void => {
     choose(idOf(tree.kind === 'cut' ? tree.cut : tree.leaf, plan));
-    if (tree.kind === 'leaf') chooseTerm(tree.leaf.component);
-    else for (const side of ['stay', 'move'] as const) visit(tree[side], tree.cut[side]);
+    if (tree.kind === 'leaf') {
+      chooseTerm(tree.leaf.component);
+      return;
+    }
+    visit(tree.stay, tree.cut.stay);
+    visit(tree.move, tree.cut.move);
   };
   for (const [index, { root }] of table.roles.entries()) visit(at(forest.trees, index), root);
   return notes;

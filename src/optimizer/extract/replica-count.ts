@@ -50,6 +50,12 @@ export async function bestReplicaCount<Found extends Outcome>(
     // Once a target is reached, bisection finds the fewest replicas that reach it.
     if (Number.isFinite(enough)) pending = enough - tooFew > 1 ? [(tooFew + enough) >> 1] : [];
   }
+  return bestOf(single, found);
+}
+
+/** Returns the best of the plans that beat `single`, or `single` if there is none. */
+function bestOf<Found extends Outcome>(single: Found, found: readonly Found[]): Found {
+  const { request } = single.extracted;
   const throughputOf = ({ document }: Found): number => document.plan.predicted.throughput;
   const wantsThroughput = request.objective === 'throughput' && request.target === null;
   const gains = found.filter(

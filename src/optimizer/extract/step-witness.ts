@@ -29,17 +29,19 @@ export function refinementWitness(
   position: number,
 ): Witness {
   const added = after.length - before.length;
-  const roles = before.flatMap((name, index): (readonly [string, readonly string[]])[] => {
-    if (index === position) return [[name, after.slice(index, index + 1 + added)]];
-    const renamed = at(after, index < position ? index : index + added);
-    return renamed === name ? [] : [[name, [renamed]]];
-  });
-  const [subject, argument] = [at(before, position), rule.witness(match)];
+  const replacements = new Map<string, readonly string[]>();
+  for (const [index, name] of before.entries()) {
+    const renamed = at(after, index <= position ? index : index + added);
+    if (index === position) replacements.set(name, after.slice(index, index + 1 + added));
+    else if (renamed !== name) replacements.set(name, [renamed]);
+  }
+  const subject = at(before, position);
+  const argument = rule.witness(match);
   const isKeyed = 'keys' in argument && Object.keys(argument.keys).length > 0;
   const inferred = isKeyed ? inferredAbout(program, subject) : null;
   return {
     subject,
-    roles: Object.fromEntries(roles),
+    roles: Object.fromEntries(replacements),
     argument,
     ...(inferred && { inferred }),
     ...(match.site.routeClients === true ? { routeClients: true } : {}),

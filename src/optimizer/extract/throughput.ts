@@ -88,7 +88,9 @@ export function* paretoFrontTimeSliced(
   const factor = (fewest / most) ** (1 / frontPointsMax);
   const front: PlanForest[] = [fastest];
   let complete = true;
-  for (let last = most; ; ) {
+  // The machines of the latest point. The next point must have fewer.
+  let last = most;
+  for (;;) {
     const sampled = isFine ? last - 1 : Math.max(Math.floor(last * factor), fewest);
     const planned = Math.min(sampled, last - 1);
     const shortcut = Math.min(last > cap ? cap : fewest, last - 1);

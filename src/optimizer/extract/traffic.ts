@@ -1,7 +1,8 @@
 /** Predicts the messages between the roles of a plan, for diagrams. */
 
+import { at } from '../../base/assert.ts';
 import { groupBy, sum } from '../../base/collections.ts';
-import type { Program } from '../../language/ir/program.ts';
+import type { Channel, Program } from '../../language/ir/program.ts';
 import type { RoleTraffic } from '../../language/plan/document.ts';
 import type { Leaf } from './plan-table.ts';
 
@@ -10,29 +11,34 @@ export function trafficOf(
   program: Program,
   leaves: ReadonlyMap<string, Leaf>,
 ): readonly RoleTraffic[] {
-  const flows = program.channels.flatMap(({ name, from, to }) => {
-    const arrival = leaves.get(to)?.load.arrivals.find(({ channel }) => channel === name);
-    const received = arrival?.messages ?? 0;
-    if (!leaves.has(from)) return [{ from, to, name, messages: received }];
-    // After a cut, the senders are components of the role that the channel declares.
-    const sent = [...leaves].flatMap(([sender, { view, load }]) => {
-      const { clauses } = view.component;
-      const sends = clauses.filter(({ kind, head }) => kind === 'send' && head.relation === name);
-      const messages = sum(sends.map(({ id }) => load.sent?.[id]?.messages ?? 0));
-      return sends.length === 0 ? [] : [{ from: sender, to, name, messages }];
-    });
-    // The receiver counts more if several members send to it, or if only followers send.
-    const total = sum(sent.map(({ messages }) => messages));
-    const shareOf = (messages: number): number =>
-      total === 0 ? 1 / sent.length : messages / total;
-    return sent.map((each) => ({
-      ...each,
-      messages: shareOf(each.messages) * Math.max(total, received),
-    }));
-  });
-  return [...groupBy(flows, ({ from, to }) => `${from} ${to}`).values()].flatMap((group) => {
+  const flows = program.channels.flatMap((channel) => flowsOn(channel, leaves));
+  const byRoles = groupBy(flows, ({ from, to }) => `${from} ${to}`);
+  return [...byRoles.values()].map((group) => {
+    const { from, to } = at(group, 0);
     const counts = group.map(({ name, messages }) => [name, Number(messages.toPrecision(3))]);
-    const messages = Object.fromEntries(counts);
-    return group.slice(0, 1).map(({ from, to }) => ({ from, to, messages }));
+    return { from, to, messages: Object.fromEntries(counts) };
+  });
+}
+
+/** The messages per command that one role sends on the channel `name`. */
+type Flow = Pick<Channel, 'name' | 'from' | 'to'> & { readonly messages: number };
+
+function flowsOn({ name, from, to }: Channel, leaves: ReadonlyMap<string, Leaf>): readonly Flow[] {
+  const arrival = leaves.get(to)?.load.arrivals.find(({ channel }) => channel === name);
+  const received = arrival?.messages ?? 0;
+  if (!leaves.has(from)) return [{ from, to, name, messages: received }];
+  // After a cut, the senders are components of the role that the channel declares.
+  const sent: Flow[] = [];
+  for (const [sender, { view, load }] of leaves) {
+    const { clauses } = view.component;
+    const sends = clauses.filter(({ kind, head }) => kind === 'send' && head.relation === name);
+    const messages = sum(sends.map(({ id }) => load.sent?.[id]?.messages ?? 0));
+    if (sends.length > 0) sent.push({ from: sender, to, name, messages });
+  }
+  // The receiver counts more if several members send to it, or if only followers send.
+  const total = sum(sent.map(({ messages }) => messages));
+  return sent.map((flow) => {
+    const share = total === 0 ? 1 / sent.length : flow.messages / total;
+    return { ...flow, messages: share * Math.max(total, received) };
   });
 }

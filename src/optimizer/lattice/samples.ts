@@ -25,25 +25,29 @@ export class Sampler {
     this.#program = program;
     this.#types = types;
     this.#prng = prng;
-    const addInteger = (value: number): void => {
-      for (const each of [value, value + 1, value - 1, 0 - value]) {
-        if (Number.isSafeInteger(each)) this.#integers.add(each);
-      }
-      if (value > 2 && value <= 256)
-        this.#strings.add('a'.repeat(value)).add('b'.repeat(value + 1));
-    };
+    // The set grows during the loop, which so visits the merge and every function that it calls.
     const expressions = new Set([merge]);
-    for (const each of expressions) {
-      if (each.kind === 'int') addInteger(each.value);
-      if (each.kind === 'string') this.#strings.add(each.value).add(`${each.value}a`);
-      const called = program.functions.find(
-        ({ name }) => each.kind === 'call' && name === each.function,
-      );
-      if (called?.body) expressions.add(called.body);
-      for (const inner of subexpressions(each)) expressions.add(inner);
+    for (const expression of expressions) {
+      if (expression.kind === 'int') this.#addInteger(expression.value);
+      if (expression.kind === 'string') {
+        this.#strings.add(expression.value).add(`${expression.value}a`);
+      }
+      if (expression.kind === 'call') {
+        const called = program.functions.find(({ name }) => name === expression.function);
+        if (called?.body) expressions.add(called.body);
+      }
+      for (const inner of subexpressions(expression)) expressions.add(inner);
     }
-    for (const { value } of program.parameters) addInteger(value);
-    for (const value of [5, 8, 100]) addInteger(value);
+    for (const { value } of program.parameters) this.#addInteger(value);
+    for (const value of [5, 8, 100]) this.#addInteger(value);
+  }
+
+  /** A small integer may be a bound on a length, so it also adds strings around that length. */
+  #addInteger(value: number): void {
+    for (const near of [value, value + 1, value - 1, 0 - value]) {
+      if (Number.isSafeInteger(near)) this.#integers.add(near);
+    }
+    if (value > 2 && value <= 256) this.#strings.add('a'.repeat(value)).add('b'.repeat(value + 1));
   }
 
   draw(type: Type): Value {
@@ -128,7 +132,8 @@ export class Sampler {
 
   /** Nested collections get smaller, which keeps the whole value small. */
   #several<T>(draw: () => T): readonly T[] {
-    const length = this.#prng.below(Math.min(this.size, Math.max(2, 12 >> (2 * this.#depth))));
+    const boundAtDepth = Math.max(2, 12 >> (2 * this.#depth)); // 12, 3, 2, 2, ...
+    const length = this.#prng.below(Math.min(this.size, boundAtDepth));
     this.#depth++;
     const items = Array.from({ length }, draw);
     this.#depth--;

@@ -50,9 +50,7 @@ export function viewComponent(
 ): ComponentView {
   const whole = roleNamed(base, component.role);
   invariant(whole !== undefined, `\`${component.role}\` is a role of the program`);
-  const read = new Set(
-    component.clauses.flatMap((clause) => atomsOf(clause)).map((a) => a.relation),
-  );
+  const read = new Set(component.clauses.flatMap(atomsOf).map((atom) => atom.relation));
   const derived = new Set(component.clauses.map((clause) => clause.head.relation));
   const used = (name: string): boolean => read.has(name) || derived.has(name);
   const relations = [...whole.relations, ...introduced.relations.values()];

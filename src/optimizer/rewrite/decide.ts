@@ -73,9 +73,8 @@ export async function decide<M, R extends ConditionalRule<M>>(
       }
     }
   }
-  const verdicts = new Map(
-    await Promise.all([...pending].map(async ([each, verdict]) => [each, await verdict] as const)),
-  );
+  const settled = [...pending].map(async ([query, verdict]) => [query, await verdict] as const);
+  const verdicts = new Map(await Promise.all(settled));
   return evaluated.map(({ rule, match, conditions }) => ({
     rule,
     match,

@@ -17,11 +17,14 @@ export function inferredAbout(program: Program, name: string): Inferred | null {
   const subject = defined(roleNamed(program, name), 'a step rewrites a role');
   const inferred = inferDependencies(program);
   const read = [...new Set(subject.clauses.flatMap(readsOf))];
-  const dependencies = read.flatMap((relation) =>
-    equationsOf(inferred, name, relation, 'tick')
-      .filter(({ term }) => expressionOf(term, isChannelKey) === null)
-      .map(({ column, term }) => ({ role: name, relation, from: columnsOf(term), to: column })),
-  );
+  const dependencies: Inferred['dependencies'][number][] = [];
+  for (const relation of read) {
+    for (const { column, term } of equationsOf(inferred, name, relation, 'tick')) {
+      // A term that can be written as an expression is listed as an equation instead.
+      if (expressionOf(term, isChannelKey) !== null) continue;
+      dependencies.push({ role: name, relation, from: columnsOf(term), to: column });
+    }
+  }
 
   const equations: ColumnEquation[] = [];
   const seen = new Set<string>();
@@ -37,9 +40,10 @@ export function inferredAbout(program: Program, name: string): Inferred | null {
     });
     equations.push(...own);
     if (own.length === 0) return;
-    for (const each of channelNamed(program, relation) === undefined ? [role] : program.roles) {
-      const deriving = each.clauses.filter(({ head }) => head.relation === relation);
-      for (const source of deriving.flatMap(readsOf)) collect(each, source);
+    const isChannel = channelNamed(program, relation) !== undefined;
+    for (const producer of isChannel ? program.roles : [role]) {
+      const deriving = producer.clauses.filter(({ head }) => head.relation === relation);
+      for (const source of deriving.flatMap(readsOf)) collect(producer, source);
     }
   };
   for (const relation of read) collect(subject, relation);

@@ -296,6 +296,7 @@ function inDependencyOrder(later: readonly Literal[], fresh: () => string): read
   return [...binds, ...computed, ...conditions, ...negated];
 }
 
+/** Generates `v1`, `v2`, and so on. It skips every name that occurs in the clause. */
 function freshNames(clause: Clause): () => string {
   const taken = canonicalJson({ head: clause.head, body: clause.body });
   let next = 0;

@@ -219,7 +219,9 @@ class Search {
     const options = { equations: this.#equations, certifies, siteOf };
     for (const [node, steps] of await addSpellings(this.#space, written, options)) {
       this.#spellings.set(node, steps);
-      for (const { rule } of steps.slice(-1)) this.#count(rule, 1);
+      // The earlier steps lead to other spellings, and are counted there.
+      const last = steps.at(-1);
+      if (last !== undefined) this.#count(last.rule, 1);
     }
     return plans;
   }

@@ -9,11 +9,11 @@ import { unusedName } from '../../base/unused-name.ts';
 import { EGraph } from '../../egraph/egraph.ts';
 import type { ClassId, NodeId } from '../../egraph/ids.ts';
 import type { Term } from '../../egraph/term.ts';
-import { atomOf, type Clause } from '../../language/ir/clause.ts';
+import type { Clause } from '../../language/ir/clause.ts';
 import { ME, variable } from '../../language/ir/expression.ts';
 import { namesIn } from '../../language/ir/names.ts';
 import type { Channel, Program, Relation, Role } from '../../language/ir/program.ts';
-import { roleNamed } from '../../language/ir/schema.ts';
+import { relationsIn, roleNamed } from '../../language/ir/schema.ts';
 import { variableTypes } from '../../language/ir/typing.ts';
 import {
   type ComponentView,
@@ -186,10 +186,7 @@ export class SearchSpace {
 
   #forwardCopy(request: ForwardRequest, copy: number): Forward {
     const { body, columns, relays, role } = request;
-    const key = payloadKey({
-      rule: JSON.stringify([role, literalsOf(body), columns, relays, copy]),
-      forwards: [],
-    });
+    const key = JSON.stringify([role, literalsOf(body), columns, relays, copy]);
     const known = this.#forwards.get(key);
     if (known !== undefined) return known.forward;
     let name = this.#freshName(request.hint);
@@ -291,15 +288,11 @@ export class SearchSpace {
 
 /** Returns the relations that no equation may eliminate (`ComponentPayload.observed`). */
 function observedRelations(program: Program, role: Role): readonly string[] {
-  const literals = program.invariants.flatMap((each) => [...each.body, ...each.conclusion]);
-  const heads = role.clauses.flatMap(({ head }) => head.args);
-  const named = new Set([
-    ...literals.flatMap((literal) => atomOf(literal)?.relation ?? []),
-    ...role.initial.map((fact) => fact.relation),
-    ...heads.flatMap((arg) =>
-      arg.kind === 'aggregate' ? (arg.fallback?.over.relation ?? []) : [],
-    ),
-  ]);
+  const named = new Set(program.invariants.flatMap(relationsIn));
+  for (const fact of role.initial) named.add(fact.relation);
+  for (const arg of role.clauses.flatMap(({ head }) => head.args)) {
+    if (arg.kind === 'aggregate' && arg.fallback !== null) named.add(arg.fallback.over.relation);
+  }
   const isObserved = ({ name, durable, columns }: Relation): boolean =>
     named.has(name) || durable || columns.some(({ type }) => type.kind === 'lattice');
   return role.relations.filter(isObserved).map(({ name }) => name);

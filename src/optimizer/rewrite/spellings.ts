@@ -68,6 +68,7 @@ export async function addSpellings(
           space.egraph.union(written, added, rule);
           await visit(added, path);
         }
+        // Only the first certified spelling of each equation is used.
         break;
       }
     }

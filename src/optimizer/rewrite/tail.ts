@@ -12,7 +12,7 @@ import { type Term, term } from '../../egraph/term.ts';
 import { componentOfRole } from '../../language/analysis/component.ts';
 import { roleEvents } from '../../language/analysis/events.ts';
 import { atomOf, variablesIn } from '../../language/ir/clause.ts';
-import { type Expression, variablesOf } from '../../language/ir/expression.ts';
+import { callsIn, type Expression, variablesOf } from '../../language/ir/expression.ts';
 import { isPartialLiteral } from '../../language/ir/partial-operations.ts';
 import { conjuncts } from '../../language/ir/predicate.ts';
 import type { Program } from '../../language/ir/program.ts';
@@ -45,7 +45,8 @@ const bestFirst = inOrder<Tail>(
 
 type Operator =
   | { readonly kind: 'join'; readonly scan: Term<Payload> }
-  | { readonly kind: 'filter' | 'bind'; readonly payload: Payload };
+  | { readonly kind: 'filter'; readonly expression: Expression }
+  | { readonly kind: 'bind'; readonly variable: string; readonly value: Expression };
 
 /**
  * Returns the tails of a sending clause, best first: fewest moved conditions, then most moved
@@ -96,8 +97,8 @@ function movableOperator(
   const { op, payload, children } = space.egraph.node(node);
   const [input, joined] = children;
   if (input === undefined) return null;
-  if (payload !== undefined) {
-    return op === 'filter' || op === 'bind' ? { operator: { kind: op, payload }, input } : null;
+  if (op === 'filter' || op === 'bind') {
+    return { operator: { kind: op, ...payload } as Operator, input };
   }
   if (op !== 'join' || joined === undefined) return null;
   const scan = space.termOf(joined);
@@ -110,15 +111,13 @@ function movableOperator(
  * not proposed.
  */
 function movesWork(space: SearchSpace, below: Term<Payload>, above: readonly Operator[]): boolean {
-  if (below.op === 'scan') {
-    const { relation } = below.payload as ScanPayload;
-    if (space.introduced.channels.has(relation)) return false;
-  }
+  if (below.op === 'scan' && space.introduced.channels.has(relationOf(below))) return false;
   return above.some((operator) => {
-    if (operator.kind !== 'join') return JSON.stringify(operator.payload).includes('"call"');
-    const { relation } = operator.scan.payload as ScanPayload;
-    const members = space.base.roles.find((role) => role.name === relation);
-    return members === undefined || members.size !== null || members.external;
+    if (operator.kind === 'filter') return callsIn(operator.expression).length > 0;
+    if (operator.kind === 'bind') return callsIn(operator.value).length > 0;
+    const role = roleNamed(space.base, relationOf(operator.scan));
+    const hasOneMember = role !== undefined && role.size === null && !role.external;
+    return !hasOneMember;
   });
 }
 
@@ -130,32 +129,40 @@ function keepsGuards(program: Program, below: Term<Payload>, above: readonly Ope
   if (!literalsOf(below).some((literal) => isPartialLiteral(program, literal))) return true;
   const bound = new Set(columnsOf(below));
   // Variables that range over several members. One test `v != me` for each cannot be false.
-  const several = new Set<string>();
-  return above.toReversed().every((operator) => {
-    if (operator.kind === 'filter') return several.delete(otherThanMe(operator.payload));
-    if (operator.kind !== 'join') {
-      bound.add((operator.payload as { variable: string }).variable);
-      return true;
+  const overSeveralMembers = new Set<string>();
+  for (const operator of above.toReversed()) {
+    if (operator.kind === 'bind') {
+      bound.add(operator.variable);
+    } else if (operator.kind === 'filter') {
+      const tested = variableOtherThanMe(operator.expression);
+      if (tested === null || !overSeveralMembers.has(tested)) return false;
+      overSeveralMembers.delete(tested);
+    } else {
+      if (!listsMembers(program, operator.scan, bound)) return false;
+      const hasSeveral = membersOf(program, relationOf(operator.scan)) > 1;
+      for (const name of columnsOf(operator.scan)) {
+        bound.add(name);
+        if (hasSeveral) overSeveralMembers.add(name);
+      }
     }
-    // Listing the members of a role cannot be false, because every role has a member.
-    const { relation, args } = operator.scan.payload as ScanPayload;
-    const isFree = args.every(
-      (arg) => arg.kind === 'wildcard' || (arg.kind === 'variable' && !bound.has(arg.name)),
-    );
-    for (const name of columnsOf(operator.scan)) bound.add(name);
-    if (!isFree || roleNamed(program, relation) === undefined) return false;
-    if (membersOf(program, relation) > 1)
-      for (const name of columnsOf(operator.scan)) several.add(name);
-    return true;
-  });
+  }
+  return true;
 }
 
-/** Returns `v` for the filter `v != me`, and otherwise an empty name. */
-function otherThanMe(payload: Payload): string {
-  const { expression: test } = payload as { expression?: Expression };
-  if (test?.kind !== 'binary' || test.operator !== '!=') return '';
-  const [one, other] = test.left.kind === 'me' ? [test.right, test.left] : [test.left, test.right];
-  return one.kind === 'variable' && other.kind === 'me' ? one.name : '';
+/** Checks whether a scan lists all members of a role. It cannot be false, as no role is empty. */
+function listsMembers(program: Program, scan: Term<Payload>, bound: ReadonlySet<string>): boolean {
+  const { relation, args } = scan.payload as ScanPayload;
+  const isFree = (arg: Expression): boolean =>
+    arg.kind === 'wildcard' || (arg.kind === 'variable' && !bound.has(arg.name));
+  return roleNamed(program, relation) !== undefined && args.every(isFree);
+}
+
+/** Returns `v` for the test `v != me`, and otherwise null. */
+function variableOtherThanMe(test: Expression): string | null {
+  if (test.kind !== 'binary' || test.operator !== '!=') return null;
+  const { left, right } = test;
+  if (left.kind === 'variable' && right.kind === 'me') return left.name;
+  return left.kind === 'me' && right.kind === 'variable' ? right.name : null;
 }
 
 /**
@@ -173,9 +180,9 @@ function keepsLookups(
     (literal) => literal.kind !== 'negated' && atomOf(literal) !== null,
   );
   const keys = above.flatMap((operator) => {
-    if (operator.kind !== 'join') return equatedVariables(operator.payload);
-    const isTable =
-      roleNamed(program, (operator.scan.payload as ScanPayload).relation) === undefined;
+    if (operator.kind === 'bind') return [];
+    if (operator.kind === 'filter') return equatedVariables(operator.expression);
+    const isTable = roleNamed(program, relationOf(operator.scan)) === undefined;
     // A single atom is not looked up: its changes drive the clause.
     return isTable && atoms.length > 1 ? [...columnsOf(operator.scan)] : [];
   });
@@ -187,15 +194,15 @@ function keepsLookups(
 }
 
 /** Returns the variables that are a whole side of an equation in a filter. */
-function equatedVariables(payload: Payload): readonly string[] {
-  const { expression } = payload as { expression?: Expression };
-  if (expression === undefined) return [];
-  return conjuncts(expression)
-    .filter((each) => each.kind === 'binary')
-    .filter(({ operator }) => operator === '==')
-    .flatMap(({ left, right }) => [left, right])
-    .filter((side) => side.kind === 'variable')
-    .map(({ name }) => name);
+function equatedVariables(filter: Expression): readonly string[] {
+  const sides = conjuncts(filter).flatMap((test) =>
+    test.kind === 'binary' && test.operator === '==' ? [test.left, test.right] : [],
+  );
+  return sides.filter((side) => side.kind === 'variable').map(({ name }) => name);
+}
+
+function relationOf(scan: Term<Payload>): string {
+  return (scan.payload as ScanPayload).relation;
 }
 
 function isStaticScan(body: Term<Payload>): boolean {
@@ -228,12 +235,11 @@ function makeTail(payload: ClausePayload, below: Term<Payload>, above: readonly 
 
 function apply(operator: Operator, body: Term<Payload>): Term<Payload> {
   if (operator.kind === 'join') return term<Payload>('join', [body, operator.scan]);
-  return term<Payload>(operator.kind, [body], operator.payload);
+  const { kind, ...payload } = operator;
+  return term<Payload>(kind, [body], payload);
 }
 
 function variablesUsed(operator: Operator): readonly string[] {
   if (operator.kind === 'join') return [...columnsOf(operator.scan)];
-  const payload = operator.payload as { expression?: Expression; value?: Expression };
-  const expression = payload.expression ?? payload.value;
-  return expression === undefined ? [] : variablesOf(expression);
+  return variablesOf(operator.kind === 'filter' ? operator.expression : operator.value);
 }
