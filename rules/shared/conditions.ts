@@ -8,10 +8,11 @@ import { canonicalJson } from '../../src/base/digest.ts';
 import { memoized } from '../../src/base/memoized.ts';
 import { type Component, referencesOf } from '../../src/language/analysis/component.ts';
 import { independent, mutuallyIndependent } from '../../src/language/analysis/independence.ts';
-import { atomsOf, type Clause, mayAddressSelf } from '../../src/language/ir/clause.ts';
+import { atomsOf, type Clause, mayAddressSelf, readsOf } from '../../src/language/ir/clause.ts';
 import { type Expression, substitute, WILDCARD } from '../../src/language/ir/expression.ts';
 import { keyExpression } from '../../src/language/ir/partition-key.ts';
 import type { Channel, Program, Role } from '../../src/language/ir/program.ts';
+import { channelNamed, roleNamed } from '../../src/language/ir/schema.ts';
 import { type ComponentView, externalInputs } from '../../src/optimizer/rewrite/component-view.ts';
 import type { Policy } from '../../src/optimizer/rewrite/language.ts';
 import type { Condition, Match } from '../../src/optimizer/rewrite/rule.ts';
@@ -178,7 +179,7 @@ export function wholeProgram(base: Program, channel: Channel, view: ComponentVie
 
 /** Returns the ids of the role's original clauses that send on the channel. */
 export function sendersOf(base: Program, role: string, channel: string): readonly string[] {
-  const clauses = base.roles.find((each) => each.name === role)?.clauses ?? [];
+  const clauses = roleNamed(base, role)?.clauses ?? [];
   const sends = clauses.filter((each) => each.kind === 'send' && each.head.relation === channel);
   return sends.map((each) => each.id);
 }
@@ -206,9 +207,7 @@ function sends(view: ComponentView, channel: Channel): boolean {
 
 /** Checks whether some clause of the view mentions the relation or channel in an atom. */
 function isRead(view: ComponentView, relation: string): boolean {
-  return view.component.clauses.some((clause) =>
-    atomsOf(clause).some((atom) => atom.relation === relation),
-  );
+  return view.component.clauses.some((clause) => readsOf(clause).includes(relation));
 }
 
 function describeSharing(shared: readonly string[], consumed: readonly string[]): string {
@@ -242,15 +241,12 @@ export function lateSends(match: Match): readonly Clause[] {
 
 /** Returns the channels on which the component sends to its own role. */
 function internalSends({ component, program }: ComponentView): readonly string[] {
-  const own = new Set(
-    program.channels
-      .filter(({ from, to }) => from === component.role && to === from)
-      .map((c) => c.name),
-  );
-  const sent = component.clauses
-    .filter(({ kind }) => kind === 'send')
-    .map(({ head }) => head.relation);
-  return sent.filter((name) => own.has(name));
+  const { role, clauses } = component;
+  const sent = clauses.filter(({ kind }) => kind === 'send').map(({ head }) => head.relation);
+  return sent.filter((name) => {
+    const channel = channelNamed(program, name);
+    return channel?.from === role && channel.to === role;
+  });
 }
 
 /** Returns the clauses that depend on one of the names, directly or transitively. */

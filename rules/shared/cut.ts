@@ -3,11 +3,15 @@
  * component, which communicate through forwards: generated channels from a member to itself.
  */
 
+import { at } from '../../src/base/assert.ts';
 import { groupBy, groupByEach } from '../../src/base/collections.ts';
 import { memoized } from '../../src/base/memoized.ts';
-import { compareNumbers, sorted } from '../../src/base/order.ts';
 import { type Term, term } from '../../src/egraph/term.ts';
-import { type Component, referencesOf } from '../../src/language/analysis/component.ts';
+import {
+  type Component,
+  channelsReadBy,
+  referencesOf,
+} from '../../src/language/analysis/component.ts';
 import { volatile } from '../../src/language/ir/build.ts';
 import { type Clause, readsOf } from '../../src/language/ir/clause.ts';
 import { ME, variable } from '../../src/language/ir/expression.ts';
@@ -53,6 +57,17 @@ export const readersIn: (site: Site) => Readers = memoized((site) => {
   const component = asComponent(site.view);
   return groupByEach(site.clauses, ({ clause }) => referencesOf(component, clause));
 });
+
+/** Checks whether the component reads a channel that an earlier cut generated. */
+export function readsGeneratedChannel({ base, view }: Site): boolean {
+  const read = [...channelsReadBy(asComponent(view))];
+  return read.some((name) => channelNamed(base, name) === undefined);
+}
+
+/** Identifies a sequence of clauses by their e-classes. */
+export function clausesKey(clauses: Iterable<KnownClause>): string {
+  return Array.from(clauses, ({ id }) => id).join();
+}
 
 /** Maximum number of pieces that are each proposed for a cut. n pieces lead to 2^n subsets. */
 export const PIECES_MAX = 4;
@@ -117,7 +132,7 @@ export function relation(name: string, columns: readonly Column[]): Relation {
 /** Renames columns so that their names are distinct. */
 export function withDistinctNames(columns: readonly Column[]): readonly Column[] {
   const names = distinctNames(columns.map(({ name }) => name));
-  return columns.map((column, at) => ({ ...column, name: names[at] ?? column.name }));
+  return columns.map((column, index) => ({ ...column, name: at(names, index) }));
 }
 
 /**
@@ -129,27 +144,25 @@ export function independentGroups<T extends { readonly clause: Clause }>(site: {
   readonly view: ComponentView;
   readonly clauses: readonly T[];
 }): readonly (readonly T[])[] {
-  const links = new Map<string, number>();
+  const firstUser = new Map<string, number>();
   const parent = site.clauses.map((_, index) => index);
   const find = (index: number): number => {
-    let at = index;
-    while (parent[at] !== undefined && parent[at] !== at) at = parent[at] ?? at;
-    return at;
+    let root = index;
+    while (at(parent, root) !== root) root = at(parent, root);
+    return root;
   };
   const referenced = referencedNames(site.view);
   for (const [index, { clause }] of site.clauses.entries()) {
-    const names = nonStaticReads(site.view, clause).filter((name) => referenced.has(name));
-    const head = clause.kind === 'send' ? [] : [clause.head.relation];
-    for (const name of [...names, ...head.filter((each) => referenced.has(each))]) {
-      const other = links.get(name);
-      if (other === undefined) links.set(name, index);
+    const derived = clause.kind === 'send' ? [] : [clause.head.relation];
+    for (const name of [...nonStaticReads(site.view, clause), ...derived]) {
+      if (!referenced.has(name)) continue;
+      const other = firstUser.get(name);
+      if (other === undefined) firstUser.set(name, index);
       else parent[find(index)] = find(other);
     }
   }
   const groups = groupBy(site.clauses.keys(), find);
-  return sorted([...groups.values()], (a, b) => compareNumbers(a[0] ?? 0, b[0] ?? 0)).map((group) =>
-    group.flatMap((index) => site.clauses[index] ?? []),
-  );
+  return [...groups.values()].map((group) => group.map((index) => at(site.clauses, index)));
 }
 
 function referencedNames(view: ComponentView): ReadonlySet<string> {

@@ -3,6 +3,7 @@
  * functional tail of a clause behind a forward.
  */
 
+import { at } from '../../src/base/assert.ts';
 import { duplicateInsensitive, headDeterminesFact } from '../../src/language/analysis/delivery.ts';
 import { finding, type Question } from '../../src/language/analysis/finding.ts';
 import { functional } from '../../src/language/analysis/functional.ts';
@@ -42,12 +43,8 @@ export function* tailCuts(
     return tails.length === 0 ? [] : [{ clause, tails }];
   });
   if (movable.length > 1) {
-    yield moveTails(
-      site,
-      movable.flatMap(({ clause, tails: [tail] }) =>
-        tail === undefined ? [] : [{ clause, tail }],
-      ),
-    );
+    const best = movable.map(({ clause, tails }) => ({ clause, tail: at(tails, 0) }));
+    yield moveTails(site, best);
   }
   for (const { clause, tails } of limitPieces(site, movable)) {
     for (const tail of tails) yield moveTails(site, [{ clause, tail }]);
@@ -137,7 +134,7 @@ export const repeatsHarmless: Condition = {
     const questions: Question[] = [];
     for (const clause of move.component.clauses) {
       if (clause.kind !== 'send') continue;
-      const channel = move.program.channels.find((each) => each.name === clause.head.relation);
+      const channel = channelNamed(move.program, clause.head.relation);
       if (channel === undefined) continue;
       // Clients of a `bag` count the duplicates that the program sends, whatever the network does.
       if (channel.flags.duplicating && !channel.flags.bag) continue;

@@ -3,6 +3,7 @@
 import { duplicateInsensitive } from '../../src/language/analysis/delivery.ts';
 import { finding, type Question } from '../../src/language/analysis/finding.ts';
 import { readsOf } from '../../src/language/ir/clause.ts';
+import { channelNamed, roleNamed } from '../../src/language/ir/schema.ts';
 import type { Condition } from '../../src/optimizer/rewrite/rule.ts';
 import { noBecauseOf } from '../../src/proof/prove/condition-result.ts';
 import { lawsNeeded } from '../../src/proof/prove/lattice-laws.ts';
@@ -21,11 +22,9 @@ export const singleSender: Condition = {
     const { base, site, move } = match;
     const questions: Question[] = [];
     for (const clause of lateSends(match)) {
-      const channel = site.program.channels.find((each) => each.name === clause.head.relation);
+      const channel = channelNamed(site.program, clause.head.relation);
       if (channel === undefined) continue;
-      const goesToClients = site.program.roles.some(
-        (each) => each.name === channel.to && each.external,
-      );
+      const goesToClients = roleNamed(site.program, channel.to)?.external === true;
       const others = sendersOf(base, move.component.role, channel.name).filter(
         (id) => id !== clause.id,
       );

@@ -96,11 +96,10 @@ export const messagesCarryKey: Condition = {
     const dependencies = inferDependencies(component.program);
     const found = messagesFollowKey(component, policy, dependencies, absorbed);
     const result = fromFinding(found, base);
-    const [name = ''] = found.kind === 'fails' ? found.reasons.flatMap((r) => r.relations) : [];
-    const channel = channelNamed(base, name);
-    return result.kind === 'no' && channel !== undefined
-      ? noBecauseOf(channel, 'repeats', result.reason)
-      : result;
+    if (found.kind !== 'fails' || result.kind !== 'no') return result;
+    const [blamed] = found.reasons.flatMap(({ relations }) => relations);
+    const channel = blamed === undefined ? undefined : channelNamed(base, blamed);
+    return channel === undefined ? result : noBecauseOf(channel, 'repeats', result.reason);
   },
 };
 

@@ -7,8 +7,13 @@
 import { unusedName } from '../../../src/base/unused-name.ts';
 import type { PartitioningPolicy } from '../../../src/language/analysis/partitioning/policies.ts';
 import { holds, lacks, next, wildcardsFor } from '../../../src/language/ir/build.ts';
-import { atomOf, atomsOf, type Clause, type Literal } from '../../../src/language/ir/clause.ts';
-import { type Expression, ME, variable, variablesOf } from '../../../src/language/ir/expression.ts';
+import {
+  type Clause,
+  type Literal,
+  readsOf,
+  variablesIn,
+} from '../../../src/language/ir/clause.ts';
+import { type Expression, ME, variable } from '../../../src/language/ir/expression.ts';
 import type { Channel, Program, Relation, Role } from '../../../src/language/ir/program.ts';
 import type { Column, Type } from '../../../src/language/ir/type.ts';
 import type { ComponentView } from '../../../src/optimizer/rewrite/component-view.ts';
@@ -173,7 +178,7 @@ export function withKey(clause: Clause, policy: PartitioningPolicy): WithKey | n
   const found = clause.body[at];
   if (found?.kind !== 'atom') return null;
   const columns = policy[found.atom.relation] ?? [];
-  const used = new Set(clause.body.flatMap(namesIn));
+  const used = new Set(variablesIn(clause.body));
   const args = found.atom.args.map((arg, index): Expression => {
     if (arg.kind !== 'wildcard' || !columns.includes(index)) return arg;
     const name = unusedName('k', used);
@@ -182,20 +187,9 @@ export function withKey(clause: Clause, policy: PartitioningPolicy): WithKey | n
   });
   const key = columns.flatMap((column) => args[column] ?? []);
   const atom: Literal = { kind: 'atom', atom: { ...found.atom, args } };
-  const body = clause.body.map((literal, index) => (index === at ? atom : literal));
+  const body = clause.body.with(at, atom);
   const from = { relation: found.atom.relation, columns };
   return { clause: { ...clause, body }, key, from };
-}
-
-function namesIn(literal: Literal): readonly string[] {
-  switch (literal.kind) {
-    case 'condition':
-      return variablesOf(literal.expression);
-    case 'bind':
-      return [literal.variable, ...variablesOf(literal.value)];
-    default:
-      return atomOf(literal)?.args.flatMap(variablesOf) ?? [];
-  }
 }
 
 /**
@@ -226,12 +220,7 @@ export function deltasAsMessages(
     const deltas = { ...head, relation: deltaChannelName(head.relation), destination: ME };
     return { ...clause, kind: 'send', head: deltas, written: 'clause' };
   });
-  const used = new Set(
-    clauses.flatMap((clause) => [
-      clause.head.relation,
-      ...atomsOf(clause).map(({ relation }) => relation),
-    ]),
-  );
+  const used = new Set(clauses.flatMap((clause) => [clause.head.relation, ...readsOf(clause)]));
   const own: Role = {
     ...role,
     relations: role.relations.filter(({ name }) => used.has(name)),

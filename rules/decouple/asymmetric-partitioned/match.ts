@@ -4,7 +4,7 @@
  */
 
 import { canonicalJson } from '../../../src/base/digest.ts';
-import { channelsReadBy, referencesOf } from '../../../src/language/analysis/component.ts';
+import { referencesOf } from '../../../src/language/analysis/component.ts';
 import { partitioningPolicies } from '../../../src/language/analysis/partitioning/policies.ts';
 import { type Clause, readsOf } from '../../../src/language/ir/clause.ts';
 import type { Relation } from '../../../src/language/ir/program.ts';
@@ -29,7 +29,7 @@ import {
   type Split,
   splitByKeyedChannels,
 } from '../../shared/coordinator/split.ts';
-import { asComponent, forwardsOf } from '../../shared/cut.ts';
+import { asComponent, clausesKey, forwardsOf, readsGeneratedChannel } from '../../shared/cut.ts';
 import { printPolicy } from '../../shared/partitioning.ts';
 import { registerKeyedForm } from './conditions.ts';
 import {
@@ -48,9 +48,7 @@ import {
  */
 export function* keyedCuts(site: Site): Iterable<Proposal> {
   // Skip components that read a generated channel, such as batches or barrier messages.
-  const declared = new Set(site.base.channels.map((channel) => channel.name));
-  const read = channelsReadBy(asComponent(site.view));
-  if ([...read].some((name) => !declared.has(name))) return;
+  if (readsGeneratedChannel(site)) return;
   for (const moved of busyMovableSets(site)) yield* cutsOf(site, moved, new Set());
   for (const moved of setsSharingState(site)) yield* cutsOf(site, moved, replicableNames(site));
 }
@@ -68,7 +66,7 @@ function* cutsOf(
 }
 
 function proposalOf(site: Site, moved: MovedClauses, { policy, spec }: KeyedForm): Proposal {
-  const ids = [...moved].map((each) => each.id).join();
+  const ids = clausesKey(moved);
   const replicatedInputs = spec.split.replicatedInputs.map(({ name }) => name);
   const rest = site.clauses.filter((each) => !moved.has(each));
   // A staying clause must see a replicated input in the tick of its round.
@@ -179,7 +177,7 @@ function* splitsOf(view: ComponentView): Iterable<Split> {
   if (channels.length < 2) return;
   const keyed = subsets(channels).sort((a, b) => b.size - a.size);
   for (const each of keyed) {
-    const split = splitByKeyedChannels(view, each, false);
+    const split = splitByKeyedChannels(view, each, { withSums: false });
     if (split !== null) yield split;
   }
 }
@@ -192,11 +190,14 @@ function specOf(
   // A delta that depends only on replicated inputs has no key, and so no stream.
   if (split.replicatedSends.some(({ head }) => isDeltaChannel(head.relation))) return null;
   const sends = split.partitioned.filter(({ kind }) => kind === 'send');
-  const found = new Map(sends.map((clause) => [clause.id, withKey(clause, policy)]));
+  const found = new Map<string, WithKey>();
   let key: readonly Column[] | null = null;
-  for (const each of found.values()) {
-    const columns = each === null ? null : keyColumnsOf(view, each);
+  for (const clause of sends) {
+    const keyed = withKey(clause, policy);
+    if (keyed === null) return null;
+    const columns = keyColumnsOf(view, keyed);
     if (columns === null || (key !== null && typesOf(key) !== typesOf(columns))) return null;
+    found.set(clause.id, keyed);
     key = columns;
   }
   if (key === null || key.some(({ type }) => type.kind === 'lattice')) return null;
@@ -206,7 +207,7 @@ function specOf(
     split: { ...split, partitioned: split.partitioned.map(named) },
     copies: neededCopies(split, asComponent(view)),
     key,
-    keys: new Map([...found].map(([id, each]) => [id, each?.key ?? []])),
+    keys: new Map([...found].map(([id, keyed]) => [id, keyed.key])),
     crossings,
     sent: (clause) => {
       const channel = channelOf({ view }, clause);

@@ -22,7 +22,7 @@ import {
   type MovedClauses,
 } from '../../shared/batching/match.ts';
 import { ownsState, redirectable } from '../../shared/conditions.ts';
-import { forwardsOf, protocolWitness, readersIn } from '../../shared/cut.ts';
+import { clausesKey, forwardsOf, protocolWitness, readersIn } from '../../shared/cut.ts';
 
 /** Proposes every movable set that derives a relation which the staying clauses read. */
 function* asymmetricCuts(site: Site): Iterable<Proposal> {
@@ -38,18 +38,17 @@ function specOf(site: Site, moved: MovedClauses): AckStreamSpec | null {
   const isReadOutside = (name: string): boolean =>
     readers.get(name)?.some((each) => !moved.has(each)) === true;
   const { relations } = site.view.role;
+  const clauses = [...moved].map(({ clause }) => clause);
   const deltas = relations.flatMap((relation) => {
-    if (!isReadOutside(relation.name)) return [];
-    const clauses = [...moved]
-      .filter(({ clause }) => clause.kind !== 'send' && clause.head.relation === relation.name)
-      .map(({ clause }) => ({ clause, key: [] }));
-    return clauses.length === 0 ? [] : [{ relation, clauses }];
+    const deriving = clauses.filter(
+      ({ kind, head }) => kind !== 'send' && head.relation === relation.name,
+    );
+    if (deriving.length === 0 || !isReadOutside(relation.name)) return [];
+    return [{ relation, clauses: deriving.map((clause) => ({ clause, key: [] })) }];
   });
   if (deltas.length === 0) return null;
   const crossing = new Set(deltas.map(({ relation }) => relation.name));
-  const rest = [...moved]
-    .map(({ clause }) => clause)
-    .filter(({ kind, head }) => kind === 'send' || !crossing.has(head.relation));
+  const rest = clauses.filter(({ kind, head }) => kind === 'send' || !crossing.has(head.relation));
   const sends = rest.filter(({ kind }) => kind === 'send');
   return {
     role: site.view.component.role,
@@ -68,7 +67,7 @@ function specOf(site: Site, moved: MovedClauses): AckStreamSpec | null {
  * rest.
  */
 function proposalOf(site: Site, moved: MovedClauses, spec: AckStreamSpec): Proposal {
-  const key = `batched ${[...moved].map((each) => each.id).join()}`;
+  const key = `batched ${clausesKey(moved)}`;
   const batched = site.construct(key, (fresh) => buildAckStream(spec, fresh));
   const draft = drafterFor(site);
   const crossed = spec.deltas.map(({ relation }) => `\`${relation.name}\``).join(', ');

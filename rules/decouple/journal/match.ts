@@ -3,8 +3,9 @@
 import { defined } from '../../../src/base/assert.ts';
 import { groupBy, repeatUntilStable } from '../../../src/base/collections.ts';
 import { reachable } from '../../../src/base/graph.ts';
+import { sortedBy } from '../../../src/base/order.ts';
 import { hasLattice, persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
-import { channelsReadBy, referencesOf } from '../../../src/language/analysis/component.ts';
+import { referencesOf } from '../../../src/language/analysis/component.ts';
 import { eventRelations } from '../../../src/language/analysis/events.ts';
 import type { Clause } from '../../../src/language/ir/clause.ts';
 import { isEventClause } from '../../../src/language/ir/events.ts';
@@ -16,7 +17,14 @@ import {
   RATE_MIN,
   type Site,
 } from '../../../src/optimizer/rewrite/rule.ts';
-import { asComponent, forwardsOf, type KnownClause, readersIn } from '../../shared/cut.ts';
+import {
+  asComponent,
+  clausesKey,
+  forwardsOf,
+  type KnownClause,
+  readersIn,
+  readsGeneratedChannel,
+} from '../../shared/cut.ts';
 import { buildJournal, type Crossing } from './protocol.ts';
 
 const crossings = new WeakMap<Proposal, readonly Crossing[]>();
@@ -30,10 +38,8 @@ export function crossingsOf({ proposal }: Match): readonly Crossing[] {
  * a state machine if they only act on some facts of the other clauses.
  */
 export function* journalCuts(site: Site): Iterable<Proposal> {
-  const component = asComponent(site.view);
-  const declared = new Set(site.base.channels.map(({ name }) => name));
   // A component that reads a generated channel is already behind a hop.
-  if ([...channelsReadBy(component)].some((name) => !declared.has(name))) return;
+  if (readsGeneratedChannel(site)) return;
   const local = site.clauses.filter(({ clause }) => clause.kind !== 'send');
   const derivers = groupBy(local, ({ clause }) => clause.head.relation);
   const companions = ({ clause: { kind, head } }: KnownClause): Site['clauses'] =>
@@ -46,7 +52,7 @@ export function* journalCuts(site: Site): Iterable<Proposal> {
     if (!durable || !start.some(({ clause }) => site.rate(clause.id) >= RATE_MIN)) continue;
     const inside = reachable(start, companions);
     const moved = site.clauses.filter((each) => inside.has(each));
-    const key = moved.map(({ id }) => id).join();
+    const key = clausesKey(moved);
     if (moved.length === site.clauses.length || found.has(key)) continue;
     found.add(key);
     const clauses = moved.map(({ clause }) => clause);
@@ -57,17 +63,17 @@ export function* journalCuts(site: Site): Iterable<Proposal> {
     );
     const reads = new Map(built.witness.crossings.map(({ of, taken }) => [of, taken]));
     const renaming = { reads, disk: new Map(), heads: new Map() };
+    const renamed = clauses.map((clause) => renameRelations(clause, renaming));
+    const inputList = inputs.map((input) => `\`${input.name}\``).join(', ');
     const draft = drafterFor(site);
     const proposal: Proposal = {
       kind: 'decouple',
       stay: [...site.clauses.filter((each) => !inside.has(each)), ...built.sender.map(draft)],
-      move: [...built.receiver, ...clauses.map((each) => renameRelations(each, renaming))].map(
-        draft,
-      ),
+      move: [...built.receiver, ...renamed].map(draft),
       relayed: [],
       forwards: forwardsOf(built),
       protocol: built.witness,
-      summary: `keeps \`${name}\` on a process that gets ${inputs.map((each) => `\`${each.name}\``).join(', ')} from a journal on disk`,
+      summary: `keeps \`${name}\` on a process that gets ${inputList} from a journal on disk`,
     };
     crossings.set(proposal, inputs);
     yield proposal;
@@ -97,9 +103,9 @@ function inputsOf({ view }: Site, moved: readonly Clause[]): readonly Crossing[]
   if (!isPlain || !isIdle(names)) return null;
   // Stored relations are the first to become mere context, because they rarely become empty.
   const events = eventRelations(component);
-  const isEvent = (name: string): number => Number(events.has(name) || !isRelation(view, name));
+  const isStored = (name: string): boolean => isRelation(view, name) && !events.has(name);
   let triggers = names;
-  for (const name of names.toSorted((a, b) => isEvent(a) - isEvent(b))) {
+  for (const name of sortedBy(names, (input) => (isStored(input) ? 0 : 1))) {
     const others = triggers.filter((each) => each !== name);
     if (isIdle(others)) triggers = others;
   }
@@ -130,9 +136,10 @@ function idlesWithout(
   const keepsAll = (clause: Clause): boolean => {
     const persistence = persistenceOf(clause);
     if (persistence?.kind !== 'guarded') return persistence !== null;
-    const isGeneral = persistenceOf({ ...clause, body: clause.body.filter(isNotNegated) });
+    const positive = clause.body.filter(({ kind }) => kind !== 'negated');
+    const unguarded = persistenceOf({ ...clause, body: positive });
     return (
-      isGeneral?.kind === 'exact' &&
+      unguarded?.kind === 'exact' &&
       persistence.guards.every((each) => each.kind === 'negated' && empty.has(each.atom.relation))
     );
   };
@@ -144,8 +151,4 @@ function idlesWithout(
     if (!isState) return !initial.includes(name);
     return clauses.some(keepsAll) && clauses.every((each) => keepsAll(each) || isSilent(each));
   });
-}
-
-function isNotNegated({ kind }: Clause['body'][number]): boolean {
-  return kind !== 'negated';
 }

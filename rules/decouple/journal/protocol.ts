@@ -58,6 +58,7 @@ export function buildJournal(role: string, inputs: readonly Crossing[], fresh: F
     columns: relation(stem, [NUMBER, ...columns]).columns,
     x: variables(columns.map((_, at) => `x${at + 1}`)),
   });
+  // The header has one count per input. In a part, `x` are the variables for its columns.
   const header = partOf(
     camelCase(role, 'header'),
     inputs.map((_, at) => ({ name: `n${at + 1}`, type: INT })),
@@ -68,10 +69,13 @@ export function buildJournal(role: string, inputs: readonly Crossing[], fresh: F
     size: named('size', input.name),
     receivedCount: named('have', input.name),
     taken: named('taken', input.name),
+    // The variable for this input's count in the header.
     k: variable(`x${at + 1}`),
   }));
   const parts = [header, ...rows];
+  // At the sender: this tick `writes` the entry `number`, after `written` earlier ones.
   const [writes, written, number] = [named('writes'), named('written'), named('number')];
+  // At the receiver: this tick `takes` the entry that is `due`, after `applied` earlier ones.
   const [applied, due, takes] = [named('applied'), named('due'), named('takes')];
   const [ack, acked] = [named('ack'), named('acked')];
   const writing = holds(writes, []);

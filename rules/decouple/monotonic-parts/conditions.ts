@@ -8,7 +8,8 @@ import {
   functionsOfPersistedState,
   monotone,
 } from '../../../src/language/analysis/monotonicity/monotonicity.ts';
-import { atomOf, type Clause } from '../../../src/language/ir/clause.ts';
+import type { Clause } from '../../../src/language/ir/clause.ts';
+import { relationsIn } from '../../../src/language/ir/schema.ts';
 import type { Condition } from '../../../src/optimizer/rewrite/rule.ts';
 import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { fromFinding } from '../../../src/proof/prove/questions.ts';
@@ -53,8 +54,9 @@ export const joinsOnlyPersistent: Condition = {
 
 /** Checks whether the only reference of the clause is a channel, so that it joins with nothing. */
 function isArrival(component: Component, clause: Clause): boolean {
-  const [only, second] = referencesOf(component, clause);
-  return second === undefined && namesOf(component).get(only ?? '')?.kind === 'channel';
+  const [only, ...others] = referencesOf(component, clause);
+  if (only === undefined || others.length > 0) return false;
+  return namesOf(component).get(only)?.kind === 'channel';
 }
 
 /**
@@ -64,9 +66,7 @@ function isArrival(component: Component, clause: Clause): boolean {
 export const unwatched: Condition = {
   name: 'unwatched',
   holds: (match) => {
-    const mentioned = match.base.invariants
-      .flatMap(({ body, conclusion }) => [...body, ...conclusion])
-      .flatMap((literal) => atomOf(literal)?.relation ?? []);
+    const mentioned = match.base.invariants.flatMap(relationsIn);
     const observed = match.site.component.observed.filter((name) => mentioned.includes(name));
     const late = new Set(
       lateComponents(match).flatMap(({ clauses }) => clauses.map(({ head }) => head.relation)),

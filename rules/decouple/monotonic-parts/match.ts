@@ -13,7 +13,8 @@ import {
   functionsOfPersistedState,
   logicallyPersisted,
 } from '../../../src/language/analysis/monotonicity/monotonicity.ts';
-import { type Expression, variablesOf } from '../../../src/language/ir/expression.ts';
+import { plainArguments } from '../../../src/language/ir/clause.ts';
+import { variable, variablesOf } from '../../../src/language/ir/expression.ts';
 import {
   type ClausePayload,
   clauseTerm,
@@ -157,9 +158,7 @@ function splitAtForward(
 ): { forward: Forward; sends: DraftClause; arrives: DraftClause } {
   const written = clauseTerm(clause, staticNames(site.view.program));
   const below = defined(written.children[0], 'a clause has a body');
-  const used = new Set(
-    clause.head.args.flatMap((arg) => (arg.kind === 'plain' ? variablesOf(arg.value) : [])),
-  );
+  const used = new Set(plainArguments(clause.head).flatMap(variablesOf));
   const forward = site.forwardOf({
     body: below,
     columns: [...columnsOf(below)].filter((name) => used.has(name)),
@@ -183,10 +182,7 @@ function isKept(site: Site, relation: string): boolean {
 function persistClause(site: Site, name: string): DraftClause {
   const found = site.view.role.relations.find((relation) => relation.name === name);
   const columns = defined(found, 'it is a relation of the role').columns.map((each) => each.name);
-  const args = columns.map((column) => {
-    const value: Expression = { kind: 'variable', name: column };
-    return { kind: 'plain', value } as const;
-  });
+  const args = columns.map((column) => ({ kind: 'plain', value: variable(column) }) as const);
   const payload: ClausePayload = {
     id: `${name}Stays`,
     kind: 'next',

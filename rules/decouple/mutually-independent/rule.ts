@@ -1,6 +1,7 @@
 /** The refinement rule `decouple/mutually-independent`. */
 
 import { sum } from '../../../src/base/collections.ts';
+import { sortedBy } from '../../../src/base/order.ts';
 import { atomsOf } from '../../../src/language/ir/clause.ts';
 import { externalInputs } from '../../../src/optimizer/rewrite/component-view.ts';
 import {
@@ -45,19 +46,20 @@ type Group = readonly KnownClause[];
 function subsetsOf(site: Site, groups: readonly Group[], movable: readonly Group[]) {
   const workOf = (some: readonly Group[]): number =>
     sum(some.flat().map(({ clause }) => site.rate(clause.id)));
+  // Greedy, heaviest first: a group is added if that brings the total closer to `work`.
   const closestTo = (work: number): readonly Group[] => {
     const chosen: Group[] = [];
-    for (const group of movable.toSorted((a, b) => workOf([b]) - workOf([a]))) {
+    for (const group of sortedBy(movable, (candidate) => -workOf([candidate]))) {
       if (workOf(chosen) + workOf([group]) / 2 < work) chosen.push(group);
     }
     return chosen;
   };
+  const selectedBy = (mask: number): readonly Group[] =>
+    movable.filter((_, index) => (mask & (1 << index)) !== 0);
   const subsets =
     movable.length <= PIECES_MAX
-      ? Array.from({ length: 2 ** movable.length }, (_, bits) =>
-          movable.filter((_group, index) => (bits >> index) % 2 === 1),
-        )
-      : [2, 3].map((parts) => closestTo(workOf(groups) / parts));
+      ? Array.from({ length: 2 ** movable.length }, (_, mask) => selectedBy(mask))
+      : [closestTo(workOf(groups) / 2), closestTo(workOf(groups) / 3)];
   return subsets.filter(({ length }) => length > 1 && length < movable.length);
 }
 

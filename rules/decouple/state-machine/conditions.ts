@@ -44,12 +44,10 @@ export const neverAhead: Condition = {
     const late = moved.find(isLate);
     if (late === undefined) return yes();
     const { program, role } = match.stay;
-    const lost =
-      role.relations.find(({ durable }) => durable)?.name ??
-      rest
-        .filter(isLate)
-        .map(({ head }) => head.relation)
-        .find((name) => channelNamed(program, name)?.flags.lossy !== true);
+    const onDisk = role.relations.find(({ durable }) => durable)?.name;
+    const lateChannels = rest.filter(isLate).map(({ head }) => head.relation);
+    const reliable = lateChannels.find((name) => channelNamed(program, name)?.flags.lossy !== true);
+    const lost = onDisk ?? reliable;
     if (lost === undefined) return yes();
     return no(`\`${late.head.relation}\` could be sent although a crash has lost \`${lost}\``);
   },

@@ -9,12 +9,7 @@
 import { groupBy } from '../../../src/base/collections.ts';
 import { reachable } from '../../../src/base/graph.ts';
 import { hasLattice } from '../../../src/language/analysis/clause-shape.ts';
-import {
-  type Component,
-  channelsReadBy,
-  namesOf,
-  referencesOf,
-} from '../../../src/language/analysis/component.ts';
+import { type Component, namesOf, referencesOf } from '../../../src/language/analysis/component.ts';
 import { eventRelations } from '../../../src/language/analysis/events.ts';
 import {
   binary,
@@ -52,9 +47,11 @@ import {
 } from '../../shared/batching/stream.ts';
 import {
   asComponent,
+  clausesKey,
   forwardsOf,
   type KnownClause,
   readersIn,
+  readsGeneratedChannel,
   relation,
 } from '../../shared/cut.ts';
 
@@ -65,9 +62,8 @@ import {
  */
 export function* stateMachineCuts(site: Site): Iterable<Proposal> {
   const component = asComponent(site.view);
-  const declared = new Set(site.base.channels.map((channel) => channel.name));
   // Skip components that read a generated channel, such as batches. Another hop would not help.
-  if ([...channelsReadBy(component)].some((name) => !declared.has(name))) return;
+  if (readsGeneratedChannel(site)) return;
   const derivers = groupBy(site.clauses, ({ clause }) => clause.head.relation);
   const companions = companionsIn(site, component, derivers);
   const found = new Set<string>();
@@ -76,7 +72,7 @@ export function* stateMachineCuts(site: Site): Iterable<Proposal> {
     if (!start.some(({ clause }) => site.rate(clause.id) >= RATE_MIN)) continue;
     const inside = reachable(start, companions);
     const moved = new Set(site.clauses.filter((each) => inside.has(each)));
-    const key = [...moved].map((each) => each.id).join();
+    const key = clausesKey(moved);
     if (moved.size === site.clauses.length || found.has(key)) continue;
     // A stateless component needs no batches: `decouple/functional` moves it.
     if (![...moved].some(({ clause }) => clause.kind === 'next')) continue;
@@ -111,7 +107,7 @@ function companionsIn(
 
 function proposalOf(site: Site, component: Component, moved: MovedClauses): Proposal {
   const spec = specOf(site, component, moved);
-  const key = `sequenced ${[...moved].map((each) => each.id).join()}`;
+  const key = `sequenced ${clausesKey(moved)}`;
   const built = site.construct(key, (fresh) => buildFollower(spec, fresh));
   const draft = drafterFor(site);
   const sent = spec.moved.flatMap(({ kind, head }) => (kind === 'send' ? [head.relation] : []));

@@ -1,7 +1,7 @@
 /** The whole-program pass `normalize/batch-messages`. */
 
 import { binary, call, holds, is, now, volatile } from '../../../src/language/ir/build.ts';
-import type { Clause, HeadArgument } from '../../../src/language/ir/clause.ts';
+import { type Clause, type HeadArgument, plainArguments } from '../../../src/language/ir/clause.ts';
 import { changeRole, mapClauses } from '../../../src/language/ir/edit.ts';
 import { type Expression, int, variable, WILDCARD } from '../../../src/language/ir/expression.ts';
 import { freshName } from '../../../src/language/ir/names.ts';
@@ -28,11 +28,8 @@ function* proposeBatches(program: Program): Iterable<PassProposal<ClauseChange>>
     const [sender, ...others] = senders;
     if (sender === undefined || others.length > 0 || channel.route.length > 0) continue;
     const { role, clause } = sender;
-    if (
-      !sendsRows(clause, channel) ||
-      !sendsSeveral(program, role, clause, [...channel.columns.keys()])
-    )
-      continue;
+    const allColumns = [...channel.columns.keys()];
+    if (!sendsRows(clause, channel) || !sendsSeveral(program, role, clause, allColumns)) continue;
     const batch = batchOf(program, channel);
     const sending = mapClauses(program, (each) =>
       each === clause ? sendBatch(clause, batch) : each,
@@ -73,7 +70,7 @@ function batchOf(program: Program, channel: Channel): Channel {
 }
 
 function sendBatch(clause: Clause, batch: Channel): Clause {
-  const of = clause.head.args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : []));
+  const of = plainArguments(clause.head);
   const args = (['collect', 'choose'] as const).map(
     (aggregate): HeadArgument => ({ kind: 'aggregate', aggregate, of, fallback: null }),
   );

@@ -16,9 +16,8 @@ import {
 function* respellings(site: Site): Iterable<Respelling> {
   yield* removeDeadCode(site);
   const { clauses } = site.view.component;
-  for (const clause of clauses.filter(
-    (each) => site.rate(each.id) === 0 && looksContradictory(each),
-  )) {
+  for (const clause of clauses) {
+    if (site.rate(clause.id) !== 0 || !looksContradictory(clause)) continue;
     const disabled = withCondition(clause, { kind: 'bool', value: false });
     yield {
       clauses: clauses.map((each) => (each === clause ? disabled : each)),
@@ -38,13 +37,10 @@ function looksContradictory(clause: Clause): boolean {
   const variableSets = tests.map((each) => [...new Set(variablesOf(each))].sort().join());
   const isReflexive = (test: Expression): boolean =>
     test.kind === 'binary' && sameExpression(test.left, test.right);
-  return (
-    new Set(variableSets).size < tests.length ||
-    tests.some(isReflexive) ||
-    clause.body.some(
-      (each) => each.kind === 'negated' && presentAtoms(clause, each.atom.relation).length > 0,
-    )
-  );
+  const hasSameVariables = new Set(variableSets).size < tests.length;
+  const negatesRequired = (literal: Clause['body'][number]): boolean =>
+    literal.kind === 'negated' && presentAtoms(clause, literal.atom.relation).length > 0;
+  return hasSameVariables || tests.some(isReflexive) || clause.body.some(negatesRequired);
 }
 
 function* removeDeadCode({ view: { program, role } }: Site): Iterable<Respelling> {

@@ -94,6 +94,10 @@ function headBinding({ head }: Clause, args: readonly Expression[]) {
   };
 }
 
+/**
+ * Guards a sending clause by its causes, and by a record of its results in the previous tick.
+ * The record keeps the `sent` variables. The trigger keeps those that all causes have (`shared`).
+ */
 function triggered(site: Site, clause: Clause, causes: readonly Atom[]): Respelling {
   const { role, program } = site.view;
   const channel = clause.head.relation;

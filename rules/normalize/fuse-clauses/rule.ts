@@ -14,11 +14,9 @@ function* inlineViews({ view }: Site): Iterable<Respelling> {
   const { observed } = view.component;
   let { clauses } = view.component;
   const inlined: string[] = [];
-  for (
-    let found = nextFusion(clauses, observed);
-    found !== null;
-    found = nextFusion(clauses, observed)
-  ) {
+  for (;;) {
+    const found = nextFusion(clauses, observed);
+    if (found === null) break;
     const { definition, reader, fused } = found;
     clauses = clauses
       .filter((each) => each !== definition)
@@ -38,12 +36,9 @@ function nextFusion(clauses: readonly Clause[], observed: readonly string[]) {
     const name = definition.head.relation;
     if (definition.kind !== 'now' || observed.includes(name)) continue;
     if (clauses.some((each) => each !== definition && each.head.relation === name)) continue;
-    const [reader, ...others] = clauses.flatMap((each) =>
-      each.body
-        .filter((literal) => 'atom' in literal && literal.atom.relation === name)
-        .map(() => each),
-    );
+    const [reader, ...others] = clauses.filter((clause) => readsOf(clause).includes(name));
     if (reader === undefined || others.length > 0) continue;
+    if (readsOf(reader).filter((read) => read === name).length > 1) continue;
     const isKept = reader.kind === 'next' && readsOf(definition).includes(reader.head.relation);
     const fused = reader.kind === 'send' || isKept ? unfoldClause(reader, definition) : null;
     if (fused !== null) return { definition, reader, fused };

@@ -24,10 +24,13 @@ export function unfoldClause(reader: Clause, definition: Clause): Clause | null 
     if (arg.kind !== 'plain' || wanted?.kind !== 'variable') continue;
     if (seen.has(wanted.name)) return null;
     seen.add(wanted.name);
-    const value = substitute(arg.value, renaming);
-    const isOwn = arg.value.kind === 'variable' && !isMapped(renaming, value, literal.atom);
-    if (isOwn && arg.value.kind === 'variable') renaming.set(arg.value.name, wanted);
-    else computed.push({ name: wanted.name, value: arg.value });
+    // A head variable takes the reader's name. A repeated one, or an expression, needs a bind.
+    const { value } = arg;
+    if (value.kind === 'variable' && !isMapped(renaming, value.name, literal.atom)) {
+      renaming.set(value.name, wanted);
+    } else {
+      computed.push({ name: wanted.name, value });
+    }
   }
   const body = definition.body.map((each) => rename(each, renaming));
   const rest = reader.body.filter((_, index) => index !== at);
@@ -52,16 +55,9 @@ export function unfoldClause(reader: Clause, definition: Clause): Clause | null 
 }
 
 /** Whether the definition's variable is already mapped to an argument of the reader's atom. */
-function isMapped(
-  renaming: ReadonlyMap<string, Expression>,
-  value: Expression,
-  atom: Atom,
-): boolean {
-  return (
-    value.kind === 'variable' &&
-    atom.args.some((arg) => arg.kind === 'variable' && arg.name === value.name) &&
-    [...renaming.values()].some((each) => each === value)
-  );
+function isMapped(renaming: ReadonlyMap<string, Expression>, name: string, atom: Atom): boolean {
+  const target = renaming.get(name);
+  return target !== undefined && atom.args.includes(target);
 }
 
 /** Maps every variable of the definition to a name that neither clause uses. */

@@ -66,11 +66,12 @@ export const sharedSendsHarmless: PassCondition<RoleFusion> = {
   holds: (match) => {
     const { before } = match;
     const sent = pairOf(match).map(({ name }) => sentBy(componentOfRole(before, name)));
-    const both = before.channels
-      .filter(({ name }) => sent.every((names) => names.includes(name)))
-      .find(
-        (channel) => channel.flags.lossy || duplicateInsensitive(before, channel).kind !== 'holds',
-      );
+    const shared = before.channels.filter(({ name }) =>
+      sent.every((names) => names.includes(name)),
+    );
+    const both = shared.find(
+      (channel) => channel.flags.lossy || duplicateInsensitive(before, channel).kind !== 'holds',
+    );
     if (both === undefined) return yes();
     return no(`both send \`${both.name}\`, and equal messages of one tick would merge`);
   },

@@ -82,12 +82,12 @@ function fuseInto(program: Program, role: Role, part: Role, local: readonly Chan
       ...part.clauses.map((clause) => ({ ...clause, id: `${clause.id}Fused` })),
     ].map(derived),
   };
-  const channels = program.channels
-    .filter((channel) => !local.includes(channel))
-    .map((channel) => (channel.from === part.name ? { ...channel, from: role.name } : channel))
-    .map((channel) =>
-      channel.to === part.name ? { ...channel, to: role.name, route: [] } : channel,
-    );
+  const redirected = (channel: Channel): Channel => {
+    const from = channel.from === part.name ? role.name : channel.from;
+    if (channel.to !== part.name) return from === channel.from ? channel : { ...channel, from };
+    return { ...channel, from, to: role.name, route: [] };
+  };
+  const channels = program.channels.filter((channel) => !local.includes(channel)).map(redirected);
   const roles = program.roles
     .filter((each) => each !== part)
     .map((each) => (each === role ? whole : each));

@@ -1,6 +1,7 @@
 /** The side conditions specific to `normalize/quorum-first`. */
 
-import { atomOf } from '../../../src/language/ir/clause.ts';
+import { sum } from '../../../src/base/collections.ts';
+import { relationsIn } from '../../../src/language/ir/schema.ts';
 import type { PassCondition } from '../../../src/optimizer/rewrite/rule.ts';
 import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import { changedChannel } from '../../shared/channel/channel-use.ts';
@@ -15,18 +16,12 @@ export const unwatchedArrival: PassCondition<Deferral> = {
   holds: (match) => {
     const { name } = changedChannel(match).channel;
     const watching = match.before.invariants.find(
-      ({ scope, body, conclusion }) =>
-        scope === 'now' &&
-        [...body, ...conclusion].some((literal) => atomOf(literal)?.relation === name),
+      (invariant) => invariant.scope === 'now' && relationsIn(invariant).includes(name),
     );
     if (watching === undefined) return yes();
     return no(`the invariant \`${watching.name}\` refers to \`${name}\``);
   },
 };
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, each) => total + each, 0);
-}
 
 /**
  * Cost condition: deferred messages are mostly obsolete when they are processed. A member that
@@ -43,9 +38,8 @@ export const obsoleteWhenDue: PassCondition<Deferral> = {
     const after = replies.map(({ role, clause }) => slowRate(match.after, role.name, clause.id));
     if (after.includes(null)) return yes();
     // The threshold is halfway between only the quorum replying and all members replying.
-    if (sum(after.map((each) => each ?? 0)) <= (before * (1 + quorumSize / members)) / 2) {
-      return yes();
-    }
+    const threshold = (before * (1 + quorumSize / members)) / 2;
+    if (sum(after.filter((replyRate) => replyRate !== null)) <= threshold) return yes();
     return no(`\`${channel.name}\` is still answered after the delay`);
   },
 };

@@ -26,11 +26,10 @@ const mostlyFast: PassCondition<SlowPathChange> = {
     const written = readers.flatMap(({ kind, head }) =>
       kind === 'send' || head.relation === shared ? [] : head.relation,
     );
-    const isBusy = clauses.some(
-      (each) =>
-        (readers.includes(each) || written.includes(each.head.relation)) &&
-        (facts.rate(role, each.id) ?? 1) >= RATE_MIN,
+    const related = clauses.filter(
+      (clause) => readers.includes(clause) || written.includes(clause.head.relation),
     );
+    const isBusy = related.some(({ id }) => (facts.rate(role, id) ?? 1) >= RATE_MIN);
     if (!isBusy) return no(`\`${channel}\` carries too few messages to be partitioned`);
     const isSteady = columns.every(
       (column) => (facts.topValueShare(channel, column) ?? 1) >= STEADY_SHARE_MIN,

@@ -21,9 +21,12 @@ export function collectedOrders(role: Role, source: string): Orders {
     const kinds = persistenceKinds(role, name);
     return kinds.includes('guarded') && !kinds.includes('exact');
   });
-  return Object.fromEntries(
-    collected.flatMap((name) => ordersOver(role, name).map((order) => [name, order])),
-  );
+  const orders = new Map<string, Order>();
+  for (const name of collected) {
+    const last = ordersOver(role, name).at(-1);
+    if (last !== undefined) orders.set(name, last);
+  }
+  return Object.fromEntries(orders);
 }
 
 /** Returns the relations that a fact reaches until it is persisted. */
@@ -45,11 +48,13 @@ function persistenceKinds({ clauses }: Role, relation: string): readonly string[
 
 /** Returns the order of each `min` and `max` that a clause takes over the relation. */
 function ordersOver({ clauses }: Role, relation: string): readonly Order[] {
-  return clauses.flatMap((clause) =>
-    presentAtoms(clause, relation).flatMap((atom) =>
-      clause.head.args.flatMap((arg) => orderOf(arg, atom) ?? []),
-    ),
-  );
+  const orders: Order[] = [];
+  for (const clause of clauses) {
+    for (const atom of presentAtoms(clause, relation)) {
+      orders.push(...clause.head.args.flatMap((arg) => orderOf(arg, atom) ?? []));
+    }
+  }
+  return orders;
 }
 
 /** Returns null unless the argument is a `min` or `max` over columns of the atom. */

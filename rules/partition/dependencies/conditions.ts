@@ -73,17 +73,16 @@ export const totalKeys: Condition = {
   name: 'total-keys',
   holds: ({ site, proposal }) => {
     const policy = proposal.kind === 'partition' ? proposal.policy : {};
-    const keyTerms = Object.entries(policy).flatMap(([name, key]) =>
-      key.flatMap((keyTerm) => (typeof keyTerm === 'number' ? [] : [{ name, keyTerm }])),
-    );
     const assumed = new Set<string>();
     const assumeTotal = (name: string): boolean => {
       assumed.add(`\`${name}\` gives a value for all arguments`);
       return true;
     };
-    for (const { name, keyTerm } of keyTerms) {
-      const partial = undefinedCase(site.program, keyTerm, assumeTotal);
-      if (partial !== null) return no(`the key of \`${name}\` has no value where ${partial}`);
+    for (const [name, key] of Object.entries(policy)) {
+      for (const keyFunction of key.filter((term) => typeof term !== 'number')) {
+        const partial = undefinedCase(site.program, keyFunction, assumeTotal);
+        if (partial !== null) return no(`the key of \`${name}\` has no value where ${partial}`);
+      }
     }
     return yes([...assumed]);
   },
@@ -145,16 +144,18 @@ function equationLemmas(
     const key = JSON.stringify([role.name, relation]);
     if (done.has(key)) continue;
     done.add(key);
-    const own = equationsIn({ program, role })(relation);
-    if (own.length === 0) continue;
+    const claimed = equationsIn({ program, role })(relation);
+    if (claimed.length === 0) continue;
     for (const deriver of deriversOf(role, relation)) {
-      const equations = equationsIn({ program, role: deriver });
-      for (const clause of deriver.clauses.filter(({ head }) => head.relation === relation)) {
-        for (const each of encodeClauses({ program, role: deriver }, clause, () => [])) {
-          for (const equation of own)
-            found.push(equationHolds({ rule, clause: each, equation, equations }));
+      const deriving = { program, role: deriver };
+      const equations = equationsIn(deriving);
+      for (const written of deriver.clauses.filter(({ head }) => head.relation === relation)) {
+        for (const clause of encodeClauses(deriving, written, () => [])) {
+          found.push(
+            ...claimed.map((equation) => equationHolds({ rule, clause, equation, equations })),
+          );
         }
-        pending.push(...readsOf(clause).map((name) => ({ role: deriver, relation: name })));
+        pending.push(...readsOf(written).map((name) => ({ role: deriver, relation: name })));
       }
     }
   }

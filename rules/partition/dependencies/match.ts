@@ -57,9 +57,8 @@ function asGrid({ program, role }: ComponentView, policy: Policy): Policy | null
   const keys = Object.values(policy);
   if (keys.some((key) => key.length !== 2)) return null;
   const remainderAt = (term: Expression | number, position: number) => {
-    if (typeof term === 'number' || term.kind !== 'binary') return [];
-    if (term.operator !== '%' || term.right.kind !== 'int') return [];
-    return [{ position, width: term.right }];
+    const width = typeof term === 'number' ? null : modulusOf(term);
+    return width?.kind === 'int' ? [{ position, width }] : [];
   };
   const [remainder] = keys.flatMap((key) => key.flatMap(remainderAt));
   if (remainder === undefined) return null;
@@ -69,17 +68,19 @@ function asGrid({ program, role }: ComponentView, policy: Policy): Policy | null
     const columns = visibleIn(program, role).get(name)?.columns ?? [];
     const types = new Map(columns.map(({ type }, index) => [`#${index}`, type]));
     const below = (term: Expression, bound: Expression): Expression => {
-      if (
-        term.kind === 'binary' &&
-        term.operator === '%' &&
-        canonicalJson(term.right) === canonicalJson(bound)
-      )
-        return term;
+      const modulus = modulusOf(term);
+      if (modulus !== null && canonicalJson(modulus) === canonicalJson(bound)) return term;
       const isInteger = typeOf(term, { program, role, types })?.kind === 'int';
       return binary(isInteger ? term : call('hash', term), '%', bound);
     };
     const row = binary(below(at(terms, 1 - position), int(ROWS)), '*', width);
-    return [name, [binary(row, '+', below(at(terms, position), width))]];
+    const column = below(at(terms, position), width);
+    return [name, [binary(row, '+', column)]];
   });
   return Object.fromEntries(entries);
+}
+
+/** Returns `n` for the term `e % n`, and otherwise null. */
+function modulusOf(term: Expression): Expression | null {
+  return term.kind === 'binary' && term.operator === '%' ? term.right : null;
 }

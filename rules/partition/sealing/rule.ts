@@ -1,7 +1,9 @@
 /** The refinement rule `partition/sealing`. */
 
 import { readsOf } from '../../../src/language/analysis/component.ts';
-import { presentAtoms } from '../../../src/language/ir/clause.ts';
+import { type Atom, presentAtoms } from '../../../src/language/ir/clause.ts';
+import { type Expression } from '../../../src/language/ir/expression.ts';
+import { type Policy } from '../../../src/optimizer/rewrite/language.ts';
 import {
   type Condition,
   type Examples,
@@ -37,16 +39,9 @@ const sumsAddUp: Condition = {
     const component = asComponent(match.site);
     for (const { relation, clause, fold, over, trigger } of split.sums) {
       const folded = fold?.operator === 'count' ? clause.head.args[fold.column] : undefined;
-      if (folded?.kind === 'aggregate') {
-        const named = folded.of.flatMap((each) => (each.kind === 'variable' ? [each.name] : []));
-        const key = policy[over.relation] ?? [];
-        const isShown = key.every((keyTerm) => {
-          const arg = typeof keyTerm === 'number' ? over.args[keyTerm] : undefined;
-          return arg?.kind === 'variable' && named.includes(arg.name);
-        });
-        if (!isShown || key.length === 0) {
-          return no(`two partitions may count the same value of \`${relation.name}\``);
-        }
+      const key = policy[over.relation] ?? [];
+      if (folded?.kind === 'aggregate' && !includesKey(folded.of, over, key)) {
+        return no(`two partitions may count the same value of \`${relation.name}\``);
       }
       const isInitial = match.site.role.initial.some((fact) => fact.relation === relation.name);
       if (isInitial || trigger === null || !isTransient(component, trigger.relation)) {
@@ -59,15 +54,28 @@ const sumsAddUp: Condition = {
     if (timed !== undefined) {
       return no(`the snapshot of a round does not record when \`${timed.relation}\` fires`);
     }
-    const seals = split.sums.flatMap(({ relation, trigger }) => [relation.name, trigger?.relation]);
+    const seals = [
+      ...split.sums.map(({ relation }) => relation.name),
+      ...split.sums.flatMap(({ trigger }) => trigger?.relation ?? []),
+    ];
     const unsealed = split.sumSends.find((clause) =>
-      seals.every((name) => presentAtoms(clause, name ?? '').length === 0),
+      seals.every((name) => presentAtoms(clause, name).length === 0),
     );
     return unsealed === undefined
       ? yes()
       : no(`\`${unsealed.id}\` reads the absence of a sum, also between barrier rounds`);
   },
 };
+
+/** Checks that the atom has a key of plain columns, and that their variables are all counted. */
+function includesKey(counted: readonly Expression[], atom: Atom, key: Policy[string]): boolean {
+  const names = counted.filter((value) => value.kind === 'variable').map(({ name }) => name);
+  const isCounted = (keyTerm: Expression | number): boolean => {
+    const arg = typeof keyTerm === 'number' ? atom.args[keyTerm] : undefined;
+    return arg?.kind === 'variable' && names.includes(arg.name);
+  };
+  return key.length > 0 && key.every(isCounted);
+}
 
 const program = ({ size = 'count<k>', flags = '' }): string => `
 role client external

@@ -1,5 +1,6 @@
 /** The whole-program pass `replicate/lattice`. */
 
+import { type Clause } from '../../../src/language/ir/clause.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import { relationsIn } from '../../../src/language/ir/schema.ts';
 import { isStale, type Store, storesOf } from '../../../src/language/ir/stale.ts';
@@ -51,13 +52,15 @@ const staleReads: PassCondition<Change> = {
 const groupsByReplica: PassCondition<Change> = {
   name: 'groups-by-replica',
   holds: ({ change: { store } }) => {
-    const own = new Set([...store.inputs, ...store.relations].map(({ name }) => name));
-    const mixing = store.clauses.find(({ kind, head }) =>
+    const replicated = new Set([...store.inputs, ...store.relations].map(({ name }) => name));
+    const mixesReplicas = ({ kind, head }: Clause): boolean =>
       head.args.some((arg) => {
-        if (arg.kind !== 'aggregate') return arg.kind === 'index';
-        return kind === 'send' || (arg.fallback !== null && !own.has(arg.fallback.over.relation));
-      }),
-    );
+        if (arg.kind === 'plain') return false;
+        if (arg.kind === 'index' || kind === 'send') return true;
+        // A default needs its groups from a relation that has the replica's column.
+        return arg.fallback !== null && !replicated.has(arg.fallback.over.relation);
+      });
+    const mixing = store.clauses.find(mixesReplicas);
     if (mixing === undefined) return yes();
     const remedy = mixing.kind === 'send' ? '; aggregate into a relation, and send that' : '';
     return no(`\`${mixing.head.relation}\` would aggregate the facts of all replicas${remedy}`);

@@ -108,9 +108,7 @@ export const mayBeHeldBack: Condition = {
     const bag = sent.find((channel) => channel.flags.bag);
     if (bag !== undefined)
       return noBecauseOf(bag, 'bag', `\`${bag.name}\` is declared \`bag\`, so duplicates matter`);
-    const lost = mayBeLost.holds(match);
-    if (lost.kind !== 'yes') return lost;
-    return yes();
+    return mayBeLost.holds(match);
   },
 };
 

@@ -15,7 +15,7 @@ import { type Clause, readsOf } from '../../../src/language/ir/clause.ts';
 import type { Channel } from '../../../src/language/ir/program.ts';
 import { externalInputs } from '../../../src/optimizer/rewrite/component-view.ts';
 import { RATE_MIN, type Site } from '../../../src/optimizer/rewrite/rule.ts';
-import { asComponent, type KnownClause, readersIn } from '../cut.ts';
+import { asComponent, clausesKey, type KnownClause, readersIn } from '../cut.ts';
 
 /** The clauses that a cut moves. */
 export type MovedClauses = ReadonlySet<KnownClause>;
@@ -70,7 +70,7 @@ export const replicableNames: (site: Site) => ReadonlySet<string> = memoized((si
 function busyAmong(site: Site, sets: Iterable<MovedClauses>): readonly MovedClauses[] {
   const found = new Map<string, MovedClauses>();
   for (const moved of sets) {
-    const key = [...moved].map((each) => each.id).join();
+    const key = clausesKey(moved);
     const sent = [...moved].filter(({ clause }) => clause.kind === 'send');
     const isBusy = sent.some(({ clause }) => site.rate(clause.id) >= RATE_MIN);
     if (isBusy && !found.has(key)) found.set(key, moved);
@@ -180,6 +180,7 @@ function closure(index: ClauseIndex, start: readonly KnownClause[]): MovedClause
     const readersMayStay = index.shared.has(name) || (derived.has(name) && index.isDelta(name));
     return readersMayStay ? derivers : [...derivers, ...readers];
   };
+  // Each round follows the dependencies of the clauses that the previous round added.
   for (let added = start; added.length > 0; ) {
     const heads = added.filter((each) => !isSend(each)).map(({ clause }) => clause.head.relation);
     const used = [...heads, ...added.flatMap(index.reads)];

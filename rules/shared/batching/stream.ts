@@ -128,13 +128,12 @@ export function streamRelations(
   const { opens, last, first, complete, taking } = names;
   const numbered = [...key, BATCH];
   return [
-    ...crossings.flatMap(({ relation: { columns } }, at) => {
-      const own = names.crossings[at];
-      if (own === undefined) return [];
+    ...crossings.flatMap(({ relation: { columns } }, index) => {
+      const generated = at(names.crossings, index);
       return [
-        relation(own.count, [...key, sizeColumn(0)]),
-        relation(own.received, [...numbered, ...columns]),
-        relation(own.receivedCount, [...numbered, sizeColumn(0)]),
+        relation(generated.count, [...key, sizeColumn(0)]),
+        relation(generated.received, [...numbered, ...columns]),
+        relation(generated.receivedCount, [...numbered, sizeColumn(0)]),
       ];
     }),
     relation(names.crosses, key),
@@ -148,10 +147,9 @@ export function streamChannels(stream: Stream, names: StreamNames): readonly Cha
   const { role, key, crossings } = stream;
   const numbered = [...key, BATCH];
   return [
-    ...crossings.flatMap(({ relation: { columns } }, at) => {
-      const own = names.crossings[at];
-      return own === undefined ? [] : [channelWithin(role, own.sent, [...numbered, ...columns])];
-    }),
+    ...crossings.map(({ relation: { columns } }, index) =>
+      channelWithin(role, at(names.crossings, index).sent, [...numbered, ...columns]),
+    ),
     channelWithin(role, names.batch, [...numbered, ...crossings.map((_, at) => sizeColumn(at))]),
     channelWithin(role, names.wakeUp, []),
   ];
@@ -220,22 +218,17 @@ export function receiverClauses({ crossings }: Stream, names: StreamNames): read
   const sizes = names.crossings.map((_, at) => variable(`n${at + 1}`));
   const sized = [...k, b, ...sizes];
   const over = crossings.length > 1 ? atom(size, [...k, b, ...wildcardsFor(sizes)]) : null;
-  const perCrossing = crossings.flatMap(({ relation }, at): readonly Clause[] => {
-    const own = names.crossings[at];
-    if (own === undefined) return [];
-    const x = variables(own.columns);
+  const perCrossing = crossings.flatMap(({ relation }, index): readonly Clause[] => {
+    const { columns, sent, received, receivedCount } = at(names.crossings, index);
+    const x = variables(columns);
     const fact = [...k, b, ...x];
     return [
-      now(own.received, fact, [holds(own.sent, fact)]),
-      persistWhile(own.received, fact, lacks(taking, [...k, b])),
-      now(own.receivedCount, [...k, b, count(x, over)], [holds(own.received, fact)]),
-      now(
-        relation.name,
-        x,
-        [holds(taking, [...k, b]), holds(own.received, fact)],
-        `${own.received}Taken`,
-      ),
-      now(arrives, [], [holds(own.sent, wildcardsFor(fact))], `${arrives}${at + 3}`),
+      now(received, fact, [holds(sent, fact)]),
+      persistWhile(received, fact, lacks(taking, [...k, b])),
+      now(receivedCount, [...k, b, count(x, over)], [holds(received, fact)]),
+      now(relation.name, x, [holds(taking, [...k, b]), holds(received, fact)], `${received}Taken`),
+      // The ids 1 and 2 belong to the clauses for `batch` and `wakeUp` below.
+      now(arrives, [], [holds(sent, wildcardsFor(fact))], `${arrives}${index + 3}`),
     ];
   });
   const counted = names.crossings.map((own, at) =>

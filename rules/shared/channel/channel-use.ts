@@ -4,7 +4,7 @@
  */
 
 import { defined } from '../../../src/base/assert.ts';
-import { groupBy } from '../../../src/base/collections.ts';
+import { groupBy, groupByEach } from '../../../src/base/collections.ts';
 import { memoized } from '../../../src/base/memoized.ts';
 import {
   type Clause,
@@ -22,6 +22,10 @@ import type { PassMatch } from '../../../src/optimizer/rewrite/rule.ts';
 export interface LocatedClause {
   readonly role: Role;
   readonly clause: Clause;
+}
+
+export function locatedClauses({ roles }: Program): readonly LocatedClause[] {
+  return roles.flatMap((role) => role.clauses.map((clause) => ({ role, clause })));
 }
 
 export interface ChannelUse {
@@ -57,16 +61,9 @@ interface ClauseIndex {
 
 /** Memoized, because `channelUse` is called for every channel of a program. */
 const clauseIndexOf: (program: Program) => ClauseIndex = memoized((program) => {
-  const places = program.roles.flatMap((role) => role.clauses.map((clause) => ({ role, clause })));
+  const places = locatedClauses(program);
   const sends = places.filter(({ clause }) => clause.kind === 'send');
-  const read = new Map<string, LocatedClause[]>();
-  for (const place of places) {
-    for (const name of new Set(namesReadBy(place.clause))) {
-      const readers = read.get(name) ?? [];
-      readers.push(place);
-      read.set(name, readers);
-    }
-  }
+  const read = groupByEach(places, ({ clause }) => new Set(namesReadBy(clause)));
   return { sent: groupBy(sends, ({ clause }) => clause.head.relation), read };
 });
 
@@ -75,9 +72,8 @@ export function isBroadcast(program: Program, clause: Clause, channel: Channel):
   const { head, body } = clause;
   if (head.destination?.kind !== 'variable') return false;
   const { name } = head.destination;
-  const inHead = head.args.some((arg) =>
-    (arg.kind === 'plain' ? [arg.value] : arg.of).some((each) => variablesOf(each).includes(name)),
-  );
+  const values = head.args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : arg.of));
+  const inHead = values.flatMap(variablesOf).includes(name);
   const [only, ...more] = body.filter((literal) => variablesIn([literal]).includes(name));
   const isEach = only?.kind === 'atom' && only.atom.relation === baseRole(program, channel.to);
   return !inHead && isEach && more.length === 0;

@@ -9,6 +9,7 @@ import { hasLattice, persistenceOf } from '../../../src/language/analysis/clause
 import { readsOf } from '../../../src/language/analysis/component.ts';
 import { atomOf, type Clause } from '../../../src/language/ir/clause.ts';
 import type { Channel } from '../../../src/language/ir/program.ts';
+import { channelNamed } from '../../../src/language/ir/schema.ts';
 import type { ComponentView } from '../../../src/optimizer/rewrite/component-view.ts';
 import type { Policy } from '../../../src/optimizer/rewrite/language.ts';
 import type { Condition, Match, Proposal } from '../../../src/optimizer/rewrite/rule.ts';
@@ -99,10 +100,9 @@ export const replicatedAlike: Condition = {
     const component = asComponent(match.site);
     // The other clauses of the coordinator run only there.
     const replicated = neededCopies(split, component);
+    const reported = sums.map((sum) => sum.reported);
     const counted = [
-      ...[...replicatedInputs, ...inputs, ...sums.map((sum) => sum.reported)].map(
-        ({ name }) => name,
-      ),
+      ...[...replicatedInputs, ...inputs, ...reported].map(({ name }) => name),
       ...replicated.map((clause) => clause.head.relation),
     ];
     // Two broadcast facts could merge on arrival, and the round would wait forever for the full
@@ -139,10 +139,7 @@ export const mayBeLost: Condition = {
     const { replicatedSends, partitioned, sumSends, inputs } = candidateOf(match).split;
     const { program } = match.site;
     const channelOf = ({ head }: Clause): Channel =>
-      defined(
-        program.channels.find(({ name }) => name === head.relation),
-        'a sending clause names a declared channel',
-      );
+      defined(channelNamed(program, head.relation), 'a sending clause names a declared channel');
     const sends = partitioned.filter(({ kind }) => kind === 'send');
     const sentInRounds = [...sends.filter((clause) => !readsOne(clause, inputs)), ...sumSends];
     const reliable = sentInRounds.map(channelOf).find(({ flags }) => !flags.lossy);
@@ -193,16 +190,15 @@ export const restoredAlike: Condition = {
   name: 'restored-alike',
   isConservative: true,
   holds: (match) => {
-    const { partitioned, replicated, replicatedInputs } = candidateOf(match).split;
+    const { split } = candidateOf(match);
     const { relations } = match.site.role;
     const durable = new Set(relations.flatMap((each) => (each.durable ? [each.name] : [])));
-    const own = new Set(replicated.map((clause) => clause.head.relation));
-    const inputNames = new Set(replicatedInputs.map(({ name }) => name));
-    const restored = new Set(
-      [...own].filter((name) => isRestored(name, candidateOf(match).split, durable)),
-    );
-    const inputDriven = inputDrivenNames(match.site, candidateOf(match).split);
-    const written = partitioned.filter(
+    const replicated = split.replicated.map((clause) => clause.head.relation);
+    const restored = new Set(replicated.filter((name) => isRestored(name, split, durable)));
+    const shared = new Set([...replicated, ...split.replicatedInputs.map(({ name }) => name)]);
+    const coordinatorHasDisk = replicated.some((name) => durable.has(name));
+    const inputDriven = inputDrivenNames(match.site, split);
+    const written = split.partitioned.filter(
       ({ kind, head }) => kind !== 'send' && durable.has(head.relation),
     );
     for (const clause of written) {
@@ -217,10 +213,8 @@ export const restoredAlike: Condition = {
       }
       const start = guards.flatMap((each) => atomOf(each)?.relation ?? []);
       const reached = upstreamOf(match.site, start, restored);
-      const lost = reached.find(
-        (name) => !restored.has(name) && (own.has(name) || inputNames.has(name)),
-      );
-      if (lost !== undefined && [...own].some((name) => durable.has(name))) {
+      const lost = reached.find((name) => shared.has(name) && !restored.has(name));
+      if (lost !== undefined && coordinatorHasDisk) {
         return no(`deletions from \`${relation}\` depend on \`${lost}\`, which a crash loses`);
       }
     }

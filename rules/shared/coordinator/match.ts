@@ -21,7 +21,7 @@ import {
   RATE_MIN,
   type Site,
 } from '../../../src/optimizer/rewrite/rule.ts';
-import { asComponent, forwardsOf } from '../cut.ts';
+import { asComponent, clausesKey, forwardsOf, readsGeneratedChannel } from '../cut.ts';
 import { POLICIES_MAX, printPolicy } from '../partitioning.ts';
 import { type Candidate, registerCandidate } from './conditions.ts';
 import { buildCoordinated } from './protocol.ts';
@@ -55,23 +55,27 @@ export function* coordinatorProposals(
  */
 const candidatesOf: (site: Site) => readonly Candidate[] = memoized((site) => {
   const found: Candidate[] = [];
-  let size = 0;
+  let largestSize = 0;
   for (const keyed of keyedSets(site)) {
-    if (keyed.size < size) break;
-    for (const withSums of [false, true]) {
-      const split = splitByKeyedChannels(site.view, keyed, withSums);
-      if (split === null || (withSums && split.sums.length === 0)) continue;
-      if (!readsReplicated(site, split)) continue;
-      const policies = policiesOf(site, split);
-      found.push(...policies.map((policy) => ({ split, policy })));
-      if (policies.length > 0) {
-        size = keyed.size;
-        break;
-      }
-    }
+    if (keyed.size < largestSize) break;
+    let candidates = candidatesFor(site, keyed, { withSums: false });
+    if (candidates.length === 0) candidates = candidatesFor(site, keyed, { withSums: true });
+    if (candidates.length > 0) largestSize = keyed.size;
+    found.push(...candidates);
   }
   return found;
 });
+
+function candidatesFor(
+  site: Site,
+  keyed: ReadonlySet<string>,
+  { withSums }: { readonly withSums: boolean },
+): readonly Candidate[] {
+  const split = splitByKeyedChannels(site.view, keyed, { withSums });
+  if (split === null || (withSums && split.sums.length === 0)) return [];
+  if (!readsReplicated(site, split)) return [];
+  return policiesOf(site, split).map((policy) => ({ split, policy }));
+}
 
 /**
  * Checks that the partitioned clauses read replicated state. Otherwise a plain cut needs no
@@ -97,8 +101,7 @@ function readsReplicated(
 function keyedSets(site: Site): readonly ReadonlySet<string>[] {
   const component = asComponent(site.view);
   const channels = [...channelsReadBy(component)];
-  const declared = new Set(site.base.channels.map((channel) => channel.name));
-  if (channels.length < 2 || channels.some((name) => !declared.has(name))) return [];
+  if (channels.length < 2 || readsGeneratedChannel(site)) return [];
   const readers = readersOf(component);
   const busy = channels.filter((name) =>
     readers.get(name)?.some((clause) => site.rate(clause.id) >= RATE_MIN),
@@ -139,7 +142,7 @@ function policiesOf(site: Site, split: Split): readonly Policy[] {
 function proposalOf(site: Site, split: Split, policy: Policy): Proposal {
   const copies = neededCopies(split, asComponent(site.view));
   const keyed = split.inputs.map(({ name }) => name).join();
-  const key = `coordinated ${split.sums.length} ${keyed} ${site.clauses.map((each) => each.id).join()}`;
+  const key = `coordinated ${split.sums.length} ${keyed} ${clausesKey(site.clauses)}`;
   const built = site.construct(key, (fresh) => buildCoordinated(site.view, split, copies, fresh));
   const draft = drafterFor(site);
   const numbers = Object.fromEntries(built.numbered.map(({ name }) => [name, []]));

@@ -166,11 +166,10 @@ export function namesFor(
   fresh: Fresh,
 ): Names {
   const stem = split.role;
-  const named = <K extends string>(names: readonly K[]): Readonly<Record<K, string>> =>
-    Object.fromEntries(names.map((each) => [each, fresh(camelCase(stem, each))])) as Record<
-      K,
-      string
-    >;
+  const named = <K extends string>(suffixes: readonly K[]): Readonly<Record<K, string>> => {
+    const entries = suffixes.map((suffix) => [suffix, fresh(camelCase(stem, suffix))]);
+    return Object.fromEntries(entries) as Record<K, string>;
+  };
   const disk = [...replicatedOnDisk(split, copies)];
   const counter = (side: string): CounterNames => ({
     counts: fresh(`${stem}${side}Counts`),
@@ -192,21 +191,8 @@ export function namesFor(
     ...disk.map((name) => payloadNames('disk', name, relationNamed(view, name).columns, fresh)),
   ];
   const heads = new Set(copies.map((clause) => clause.head.relation));
-  const sumNames = new Set(split.sums.map((sum) => sum.relation.name));
-  const replicatedInputs = new Set(split.replicatedInputs.map(({ name }) => name));
-  const own = new Set(split.replicated.map((clause) => clause.head.relation));
   const recorded = [...split.sumSends, ...sumClauses(split, 'coordinator')];
-  const read = new Set(
-    recorded.flatMap((clause) =>
-      referencesOf(asComponent(view), {
-        ...clause,
-        body: clause.body.filter(({ kind }) => kind !== 'stable'),
-      }),
-    ),
-  );
-  const keptNames = [...read].filter(
-    (name) => !sumNames.has(name) && (replicatedInputs.has(name) || own.has(name)),
-  );
+  const keptNames = replicatedReads(view, split, recorded);
   return {
     partitionCount: fresh(`${stem}Parts`),
     payloads,
@@ -226,6 +212,18 @@ export function namesFor(
     process: named(processNames),
     channel: named(channelNames),
   };
+}
+
+/** Returns the replicated inputs and relations that the clauses read in memory, except sums. */
+function replicatedReads(view: ComponentView, split: Split, clauses: readonly Clause[]): string[] {
+  const replicated = new Set(split.replicated.map(({ head }) => head.relation));
+  for (const { name } of split.replicatedInputs) replicated.add(name);
+  for (const { relation } of split.sums) replicated.delete(relation.name);
+  const read = clauses.flatMap((clause) => {
+    const inMemory = clause.body.filter(({ kind }) => kind !== 'stable');
+    return referencesOf(asComponent(view), { ...clause, body: inMemory });
+  });
+  return [...new Set(read)].filter((name) => replicated.has(name));
 }
 
 /** Matches `r(x, 1) :- input(_, x)`, which a message cannot affect if `r` already has its fact. */
@@ -290,7 +288,7 @@ function sizes(of: readonly unknown[]): readonly Column[] {
  */
 export function relationsOf(names: Names, { view }: NamingContext): readonly Relation[] {
   const { payloads, sums, gates, coordinator: c, process: p } = names;
-  const one = sizes([0]);
+  const count: readonly Column[] = [{ name: 'n1', type: INT }];
   const columnsOf = (name: string): readonly Column[] =>
     payloads.find((each) => each.kind === 'input' && each.of === name)?.columns ??
     relationNamed(view, name).columns;
@@ -301,16 +299,17 @@ export function relationsOf(names: Names, { view }: NamingContext): readonly Rel
   declare([c.begun, c.starting, c.wants, c.busy, c.locks, c.grants, c.round, c.ends], []);
   declare([p.free, p.admits, p.arrives, p.takes, p.opens, p.started], []);
   declare([c.each, c.lockedBy, c.finished, p.locking], [PARTITION]);
-  declare([c.lockedCount, c.takenCount], one);
+  declare([c.lockedCount, c.takenCount], count);
   declare([c.takenBy], [PARTITION, ...sizes(sums)]);
   declare([p.unlocked], [PARTITION, ...sizes(payloads)]);
   for (const { columns, taken, size, received, receivedCount, now, held, fresh } of payloads) {
-    declare([taken, received, now, held, fresh ?? []].flat(), columns);
-    declare([size, receivedCount], one);
+    declare([taken, received, now, held], columns);
+    if (fresh !== undefined) declare([fresh], columns);
+    declare([size, receivedCount], count);
   }
   for (const { sum, shares, size, received, receivedCount, total } of sums) {
-    declare([size], one);
-    declare([receivedCount], [PARTITION, ...one]);
+    declare([size], count);
+    declare([receivedCount], [PARTITION, ...count]);
     declare([received], [PARTITION, TICK, ...sum.reported.columns]);
     declare([shares], [TICK, ...sum.reported.columns]);
     declare([total], [TICK, ...sum.relation.columns]);

@@ -40,6 +40,7 @@ import {
   type Clause,
   type HeadArgument,
   type Literal,
+  plainArguments,
   variablesIn,
 } from '../../../src/language/ir/clause.ts';
 import { type Expression, int, variable, WILDCARD } from '../../../src/language/ir/expression.ts';
@@ -64,6 +65,7 @@ import {
 } from './names.ts';
 import { columnsOf, onlyPersists, recoveryTicks, type Split, sumClauses } from './split.ts';
 
+/** In generated clauses, `p` is the number of a partition and `j` that of a tick in a round. */
 const [p, j] = [variable('p'), variable('j')];
 
 /**
@@ -216,7 +218,7 @@ function bufferClauses({ of, fresh, stores, held, taken, variables: columns }: R
     const named = (arg: Expression, at: number): Expression =>
       arg.kind === 'wildcard' ? variable(unusedName(`x${at + 1}`, used)) : arg;
     const message = atomsOf(clause).flatMap(({ args }) => args.map(named));
-    const stored = clause.head.args.flatMap((arg) => (arg.kind === 'plain' ? arg.value : []));
+    const stored = plainArguments(clause.head);
     const body = [holds(of, message), lacks(clause.head.relation, stored)];
     return now(fresh, message, body, `${fresh}${index + 1}`);
   });
@@ -523,21 +525,20 @@ function profilingClauses(names: Names, copies: readonly Clause[]): readonly Cla
   const each = Array.from({ length: PARTITIONS_ASSUMED }, (_, at) =>
     now(c.each, [int(at)], [cause], `${c.each}Counted${at + 1}`),
   );
-  const p = variable('p');
   const started = now(names.process.started, [], [lacks(c.begun, [])]);
-  const one = (name: string, id: string, args: readonly Expression[], body: Literal): Clause => {
+  const once = (name: string, id: string, args: readonly Expression[], body: Literal): Clause => {
     return { ...sendToSelf(name, [int(0), ...args], [body]), id };
   };
-  const many = (name: string, id: string, args: readonly Expression[], body: Literal): Clause => {
+  const perPartition: typeof once = (name, id, args, body) => {
     return { ...sendToSelf(name, [p, ...args], [body, holds(c.each, [p])]), id };
   };
   const sent = (name: string, args: readonly Expression[], body: Literal): readonly Clause[] => [
-    one(name, name, args, body),
-    many(name, toAll(name), args, body),
+    once(name, name, args, body),
+    perPartition(name, toAll(name), args, body),
   ];
   const replies = (name: string, width: number): readonly Clause[] => [
-    one(name, toOne(name), zeros(width), cause),
-    many(name, name, zeros(width), cause),
+    once(name, toOne(name), zeros(width), cause),
+    perPartition(name, name, zeros(width), cause),
   ];
   return [
     ...passes,
@@ -550,7 +551,7 @@ function profilingClauses(names: Names, copies: readonly Clause[]): readonly Cla
     ...replies(channel.locked, 0),
     sendToSelf(channel.settled, zeros(payloads.length), [cause]),
     ...sent(channel.unlock, zeros(payloads.length), cause),
-    one(channel.turn, channel.turn, [], cause),
+    once(channel.turn, channel.turn, [], cause),
     ...replies(channel.taken, sums.length),
     ...replicatedInputs.flatMap(({ of, sent: name, variables: columns }) =>
       sent(name, variables(columns), holds(of, variables(columns))),

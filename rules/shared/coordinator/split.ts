@@ -84,7 +84,7 @@ export interface Split {
 export function splitByKeyedChannels(
   view: ComponentView,
   keyed: ReadonlySet<string>,
-  withSums: boolean,
+  { withSums }: { readonly withSums: boolean },
 ): Split | null {
   const component = asComponent(view);
   const readOf = (clause: Clause): readonly string[] => referencesOf(component, clause);
@@ -95,7 +95,7 @@ export function splitByKeyedChannels(
   const isPartitioned = (clause: Clause): boolean =>
     readOf(clause).some((name) => partitionedNames.has(name)) ||
     partitionedNames.has(clause.head.relation);
-  const own = component.clauses.filter((clause) => !isPartitioned(clause));
+  const replicated = component.clauses.filter((clause) => !isPartitioned(clause));
   const rest = component.clauses.filter(isPartitioned);
   const aggregates = withSums ? sumsOf(component, rest, partitionedNames) : [];
   // Next to a sum that a round triggers, an aggregate without a trigger is one within each key.
@@ -112,8 +112,8 @@ export function splitByKeyedChannels(
     role: view.component.role,
     replicatedInputs,
     inputs: channels.filter(({ name }) => keyed.has(name)),
-    replicated: own.filter(({ kind }) => kind !== 'send'),
-    replicatedSends: own.filter(({ kind }) => kind === 'send'),
+    replicated: replicated.filter(({ kind }) => kind !== 'send'),
+    replicatedSends: replicated.filter(({ kind }) => kind === 'send'),
     partitioned: rest.filter((each) => !readsSum(each) && !sumNames.has(each.head.relation)),
     sums,
     sumSends,
@@ -132,14 +132,10 @@ export function downstreamOf(
   component: Component,
 ): ReadonlySet<string> {
   const readers = readersOf(component);
-  const reached = new Set(keyed);
-  // The loop also visits the names that it adds.
-  for (const name of reached) {
-    for (const { kind, head } of readers.get(name) ?? []) {
-      if (kind !== 'send') reached.add(head.relation);
-    }
-  }
-  return reached;
+  return reachable(keyed, (name) => {
+    const local = (readers.get(name) ?? []).filter(({ kind }) => kind !== 'send');
+    return local.map(({ head }) => head.relation);
+  });
 }
 
 /** Finds the aggregates over a single partitioned atom that only sending clauses read. */
@@ -281,11 +277,9 @@ export function neededCopies(split: Split, component: Component): readonly Claus
 
 /** Returns the relations that the clauses read through `stable`. */
 export function readOnDisk(clauses: readonly Clause[]): ReadonlySet<string> {
-  return new Set(
-    clauses.flatMap(({ body }) =>
-      body.flatMap((literal) => (literal.kind === 'stable' ? [literal.atom.relation] : [])),
-    ),
-  );
+  const literals = clauses.flatMap(({ body }) => body);
+  const stable = literals.filter((literal) => literal.kind === 'stable');
+  return new Set(stable.map(({ atom }) => atom.relation));
 }
 
 /** Returns the replicated relations that a partition reads through `stable`. */

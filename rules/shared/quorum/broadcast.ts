@@ -113,15 +113,13 @@ function isTimer({ timers }: Role, literal: Literal): boolean {
  */
 function findRetransmission(role: Role, clause: Clause): Clause | null {
   const sources = new Set(positive(clause));
-  const isKept = (name: string): boolean =>
-    sources.has(name) ||
-    role.clauses.some(
-      ({ kind, head, body }) =>
-        kind !== 'send' &&
-        head.relation === name &&
-        body.length === 1 &&
-        body.every((each) => each.kind === 'atom' && sources.has(each.atom.relation)),
-    );
+  const copiesSource = ({ kind, body: [only, ...others] }: Clause): boolean =>
+    kind !== 'send' &&
+    others.length === 0 &&
+    only?.kind === 'atom' &&
+    sources.has(only.atom.relation);
+  const copies = new Set(role.clauses.filter(copiesSource).map(({ head }) => head.relation));
+  const isKept = (name: string): boolean => sources.has(name) || copies.has(name);
   const relations = new Set(role.relations.map(({ name }) => name));
   const found = role.clauses.find((each) => {
     const isSame = each.kind === 'send' && each.head.relation === clause.head.relation;

@@ -6,14 +6,9 @@
  */
 
 import { defined } from '../../../../src/base/assert.ts';
-import {
-  atomOf,
-  headVariables,
-  type Literal,
-  variablesIn,
-} from '../../../../src/language/ir/clause.ts';
+import { headVariables, type Literal, variablesIn } from '../../../../src/language/ir/clause.ts';
 import type { Program } from '../../../../src/language/ir/program.ts';
-import { channelExposing } from '../../../../src/language/ir/schema.ts';
+import { channelExposing, relationsIn } from '../../../../src/language/ir/schema.ts';
 import {
   type PassCondition,
   type PassMatch,
@@ -108,11 +103,11 @@ function otherUse(program: Program, tally: Tally, faults: number): string | unde
   const isShared = program.roles.some(
     (each) => each !== role && definingClauses(each, relation).length > 0,
   );
-  const watching = program.invariants.find(({ body, conclusion }) =>
-    isShared
-      ? [...body, ...conclusion].some((each) => atomOf(each)?.relation === relation)
-      : !isWait(body, variablesIn(conclusion)) || !isWait(conclusion, variablesIn(body)),
-  );
+  const watching = program.invariants.find((invariant) => {
+    if (isShared) return relationsIn(invariant).includes(relation);
+    const { body, conclusion } = invariant;
+    return !isWait(body, variablesIn(conclusion)) || !isWait(conclusion, variablesIn(body));
+  });
   return reader?.id ?? watching?.name;
 }
 

@@ -95,33 +95,26 @@ function phaseOf({ common }: Substitution, { clause }: Tally): Phase {
 /** Grows the role, and replaces each wait for a majority by one count and test per demand. */
 function substituteQuorums(program: Program, substitution: Substitution): Program {
   const { role, faults, system } = substitution;
-  const grown = changeRole(program, role, (each) => ({
-    ...each,
-    size: int(system.rows * system.columns),
-  }));
-  return talliesOf(program, role).reduce((before, tally) => {
-    const counts = system.demands[phaseOf(substitution, tally)].map((demand) =>
-      countFor(before, tally, demand, system),
-    );
-    const waiting = mapWaits(
-      addCounts(before, tally, counts),
-      tally,
-      faults,
-      ({ atom, count: number }) =>
-        counts.flatMap(({ demand, relation }, at): readonly Literal[] => {
-          const own = variable(at === 0 ? number : unusedVariable(before, `${number}Columns`));
-          const args = [
-            ...atom.args.with(tally.column, own),
-            ...(demand.of === 'one column' ? [WILDCARD] : []),
-          ];
-          return [
-            { kind: 'atom', atom: { ...atom, relation: relation.name, args } },
-            is(binary(own, '>=', int(demand.least))),
-          ];
-        }),
-    );
-    return withoutUnread(waiting, tally);
-  }, grown);
+  const size = int(system.rows * system.columns);
+  let changed = changeRole(program, role, (grown) => ({ ...grown, size }));
+  for (const tally of talliesOf(program, role)) {
+    const before = changed;
+    const demands = system.demands[phaseOf(substitution, tally)];
+    const counts = demands.map((demand) => countFor(before, tally, demand, system));
+    const waitForAll = ({ atom, count: first }: Wait): readonly Literal[] =>
+      counts.flatMap(({ demand, relation }, index): readonly Literal[] => {
+        const number = variable(index === 0 ? first : unusedVariable(before, `${first}Columns`));
+        const args = atom.args.with(tally.column, number);
+        if (demand.of === 'one column') args.push(WILDCARD);
+        return [
+          { kind: 'atom', atom: { ...atom, relation: relation.name, args } },
+          is(binary(number, '>=', int(demand.least))),
+        ];
+      });
+    const waiting = mapWaits(addCounts(before, tally, counts), tally, faults, waitForAll);
+    changed = withoutUnread(waiting, tally);
+  }
+  return changed;
 }
 
 interface Count {
@@ -196,14 +189,13 @@ export function withSymbolicQuorums(program: Program, substitution: Substitution
   const sizeOf = (phase: Phase): Expression => ({ kind: 'parameter', name: names[phase] });
   const isQuorum = (number: string, phase: Phase): Literal =>
     is(binary(variable(number), '>=', sizeOf(phase)));
-  const waiting = talliesOf(program, role).reduce(
-    (before, tally) =>
-      mapWaits(before, tally, faults, ({ atom, count: number }) => [
-        { kind: 'atom', atom },
-        isQuorum(number, phaseOf(substitution, tally)),
-      ]),
-    program,
-  );
+  let waiting = program;
+  for (const tally of talliesOf(program, role)) {
+    waiting = mapWaits(waiting, tally, faults, ({ atom, count: number }) => [
+      { kind: 'atom', atom },
+      isQuorum(number, phaseOf(substitution, tally)),
+    ]);
+  }
   // A heuristic, which the proof then checks: a lemma counts the members that have not done
   // something in order to show that no common quorum has done it.
   const lemmas = waiting.lemmas.map((lemma): Invariant => {
@@ -259,12 +251,11 @@ function mapWaits(
 
 /** Returns a variable name that no clause, invariant or lemma uses. */
 function unusedVariable(program: Program, hint: string): string {
+  const clauses = program.roles.flatMap((role) => role.clauses);
+  const claims = [...program.invariants, ...program.lemmas];
   const literals = [
-    ...program.roles.flatMap(({ clauses }) => clauses.flatMap(({ body }) => body)),
-    ...[...program.invariants, ...program.lemmas].flatMap(({ body, conclusion }) => [
-      ...body,
-      ...conclusion,
-    ]),
+    ...clauses.flatMap(({ body }) => body),
+    ...claims.flatMap(({ body, conclusion }) => [...body, ...conclusion]),
   ];
   return distinctNames([...variablesIn(literals), hint]).at(-1) ?? hint;
 }

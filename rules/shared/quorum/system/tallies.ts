@@ -16,7 +16,7 @@ import type { Program, Role } from '../../../../src/language/ir/program.ts';
 import { channelNamed } from '../../../../src/language/ir/schema.ts';
 import type { Type } from '../../../../src/language/ir/type.ts';
 import { typeOf, variableTypes } from '../../../../src/language/ir/typing.ts';
-import type { LocatedClause } from '../../channel/channel-use.ts';
+import { type LocatedClause, locatedClauses } from '../../channel/channel-use.ts';
 
 /** A clause that counts members, such as `tally(count<a>, ..) :- ..`. */
 export interface Tally extends LocatedClause {
@@ -26,23 +26,19 @@ export interface Tally extends LocatedClause {
 }
 
 export function talliesOf(program: Program, counted: string): readonly Tally[] {
-  return program.roles.flatMap((role) =>
-    role.clauses.flatMap((clause) =>
-      clause.head.args.flatMap((arg, column) => {
-        if (arg.kind !== 'aggregate' || arg.aggregate !== 'count') return [];
-        const [member, ...more] = arg.of;
-        if (member === undefined || more.length > 0) return [];
-        const type = typeOf(member, {
-          program,
-          role,
-          types: variableTypes(program, role, clause.body),
-        });
-        return type?.kind === 'id' && type.role === counted
-          ? [{ role, clause, column, member }]
-          : [];
-      }),
-    ),
-  );
+  const tallies: Tally[] = [];
+  for (const { role, clause } of locatedClauses(program)) {
+    for (const [column, arg] of clause.head.args.entries()) {
+      if (arg.kind !== 'aggregate' || arg.aggregate !== 'count') continue;
+      const [member, ...more] = arg.of;
+      if (member === undefined || more.length > 0) continue;
+      const types = variableTypes(program, role, clause.body);
+      const type = typeOf(member, { program, role, types });
+      if (type?.kind === 'id' && type.role === counted)
+        tallies.push({ role, clause, column, member });
+    }
+  }
+  return tallies;
 }
 
 /**
@@ -51,18 +47,20 @@ export function talliesOf(program: Program, counted: string): readonly Tally[] {
  */
 export function findOtherCount(program: Program, counted: string): Clause | undefined {
   const tallies = new Set(talliesOf(program, counted).map(({ clause }) => clause));
-  const names = (type: Type | undefined): boolean =>
-    type?.kind === 'tuple' ? type.items.some(names) : type?.kind === 'id' && type.role === counted;
-  const counts = (role: Role, { head, body }: Clause): boolean =>
-    head.args
-      .flatMap((arg) =>
-        arg.kind === 'aggregate' && ['count', 'sum'].includes(arg.aggregate) ? arg.of : [],
-      )
-      .flatMap(variablesOf)
-      .some((name) => names(variableTypes(program, role, body).get(name)));
-  return program.roles
-    .flatMap((role) => role.clauses.filter((clause) => counts(role, clause)))
-    .find((clause) => !tallies.has(clause));
+  const hasMember = (type: Type | undefined): boolean => {
+    if (type?.kind === 'tuple') return type.items.some(hasMember);
+    return type?.kind === 'id' && type.role === counted;
+  };
+  for (const { role, clause } of locatedClauses(program)) {
+    if (tallies.has(clause)) continue;
+    const added = clause.head.args.flatMap((arg) =>
+      arg.kind === 'aggregate' && ['count', 'sum'].includes(arg.aggregate) ? arg.of : [],
+    );
+    const isMember = (name: string): boolean =>
+      hasMember(variableTypes(program, role, clause.body).get(name));
+    if (added.flatMap(variablesOf).some(isMember)) return clause;
+  }
+  return undefined;
 }
 
 /** Returns the channels from which the counted member ids originate. */
