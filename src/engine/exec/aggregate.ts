@@ -86,8 +86,10 @@ function aggregateOf(aggregate: AggregateName, tuples: readonly Fact[]): readonl
   switch (aggregate) {
     case 'count':
       return [tuples.length];
-    case 'sum':
-      return [exact(Number(tuples.map(addend).reduce<Sum>(addToSum, 0)))];
+    case 'sum': {
+      const total = tuples.map(addend).reduce<Sum>(addToSum, 0);
+      return [exact(Number(total))];
+    }
     case 'min':
       return tuples.reduce((a, b) => (compareFacts(a, b) <= 0 ? a : b));
     case 'max':

@@ -79,7 +79,10 @@ function sizeOf(of: Value): number {
   if (typeof of !== 'string') return elementsOf(of).length;
   // Strings are well-formed, so each low surrogate is the second half of a character.
   let size = of.length;
-  for (let at = 0; at < of.length; at++) if (of.charCodeAt(at) >> 10 === 0x37) size -= 1;
+  for (let at = 0; at < of.length; at++) {
+    const isLowSurrogate = (of.charCodeAt(at) & 0xfc00) === 0xdc00;
+    if (isLowSurrogate) size -= 1;
+  }
   return size;
 }
 

@@ -6,10 +6,10 @@ import { constantIn } from '../../language/ir/constant.ts';
 import type { Expression } from '../../language/ir/expression.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
-import { compileExpression, type ExpressionScope, type Frame } from './closures/expression.ts';
+import { compileExpression, type ExpressionScope, frameOf } from './closures/expression.ts';
 import { type VariableTable, variableTable } from './closures/join.ts';
 import { compileKernel, moduleOf, type RoleSource } from './codegen/compile-kernel.ts';
-import { EMPTY, FactSet, type Merging } from './fact-set.ts';
+import { FactSet, type Merging } from './fact-set.ts';
 import { type ExternalFunctions, functionTable, scopeOf } from './functions.ts';
 import { withoutLatchGuards } from './latches.ts';
 import { type Merge, mergingOf } from './lattice.ts';
@@ -115,15 +115,7 @@ function evaluateAlone(
   const table = variableTable();
   const evaluate = compileExpression(expression, scope(table));
   invariant(table.count() === 0, 'the checker allows no variables here');
-  const frame: Frame = {
-    me,
-    variables: [],
-    slots: [],
-    delta: EMPTY,
-    emit: () => undefined,
-    budget: 0,
-  };
-  return evaluate(frame);
+  return evaluate(frameOf([], me));
 }
 
 function mergings(
@@ -137,15 +129,7 @@ function mergings(
     const table = variableTable();
     for (const parameter of parameters) table.at(parameter);
     const evaluate = compileExpression(merge, scope(table));
-    return (a, b) =>
-      evaluate({
-        me: 0,
-        variables: [a, b],
-        slots: [],
-        delta: EMPTY,
-        emit: () => undefined,
-        budget: 0,
-      });
+    return (a, b) => evaluate(frameOf([a, b]));
   };
   return layout.columns.map((columns) => mergingOf(columns, declared));
 }

@@ -2,7 +2,7 @@
  * Resolves the calls in expressions to built-in, declared or external functions, and validates the
  * values that external functions return.
  */
-import { defined, invariant } from '../../base/assert.ts';
+import { defined } from '../../base/assert.ts';
 import { isWellFormed } from '../../base/unicode.ts';
 import type { FunctionDeclaration, Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
@@ -10,9 +10,14 @@ import { membersOf } from '../../language/ir/size.ts';
 import { type Lattice, latticeType, printType, type Type } from '../../language/ir/type.ts';
 import { elementOf } from '../../language/ir/typing.ts';
 import { builtinImplementation } from './builtin-functions.ts';
-import { type Apply, compileExpression, type ExpressionScope } from './closures/expression.ts';
+import {
+  type Apply,
+  compileExpression,
+  type Evaluate,
+  type ExpressionScope,
+  frameOf,
+} from './closures/expression.ts';
 import { variableTable } from './closures/join.ts';
-import { EMPTY } from './fact-set.ts';
 import { EvaluationAbort } from './fault.ts';
 import { opaqueDepthMax } from './message-limits.ts';
 import { isTuple, makeMap, makeSet, printValue, type Value } from './value.ts';
@@ -45,17 +50,10 @@ export function functionTable(
     const table = variableTable();
     for (const parameter of declaration.parameters) table.at(parameter.name);
     // Compile at the first call, so that functions may be declared in any order.
-    let evaluate: ReturnType<typeof compileExpression> | null = null;
+    let evaluate: Evaluate | null = null;
     return (args) => {
       evaluate ??= compileExpression(body, scopeOf(program, table.at, lookUp));
-      return evaluate({
-        me: 0,
-        variables: [...args],
-        slots: [],
-        delta: EMPTY,
-        emit: ignore,
-        budget: 0,
-      });
+      return evaluate(frameOf([...args]));
     };
   };
   const lookUp = (name: string): Apply => {
@@ -148,16 +146,10 @@ function allValues(data: readonly unknown[]): readonly Value[] | null {
   return values.every((value) => value !== null) ? values : null;
 }
 
-function ignore(): void {
-  invariant(false, 'the frame of a function emits nothing');
-}
-
 /**
  * Whether a value has the type. An opaque `type T` accepts every value that can be sent.
  */
 function isOfType(value: Value, type: Type, program: Program): boolean {
-  const each = (items: readonly Value[], of: Type): boolean =>
-    items.every((item) => isOfType(item, of, program));
   switch (type.kind) {
     case 'int':
       return typeof value === 'number';
@@ -170,7 +162,7 @@ function isOfType(value: Value, type: Type, program: Program): boolean {
     case 'opaque':
       return depthOf(value) <= opaqueDepthMax;
     case 'list':
-      return typeof value === 'object' && isTuple(value) && each(value, type.item);
+      return typeof value === 'object' && isTuple(value) && areOfType(value, type.item, program);
     case 'tuple':
       return (
         typeof value === 'object' &&
@@ -179,7 +171,7 @@ function isOfType(value: Value, type: Type, program: Program): boolean {
         type.items.every((item, at) => isOfType(value[at] as Value, item, program))
       );
     case 'lattice':
-      return isOfLattice(value, type.lattice, program, each);
+      return isOfLattice(value, type.lattice, program);
   }
 }
 
@@ -197,12 +189,11 @@ function depthOf(value: Value): number {
   return parts.reduce<number>((depth, part) => Math.max(depth, 1 + depthOf(part)), 0);
 }
 
-function isOfLattice(
-  value: Value,
-  lattice: Lattice,
-  program: Program,
-  each: (items: readonly Value[], of: Type) => boolean,
-): boolean {
+function areOfType(values: readonly Value[], type: Type, program: Program): boolean {
+  return values.every((value) => isOfType(value, type, program));
+}
+
+function isOfLattice(value: Value, lattice: Lattice, program: Program): boolean {
   switch (lattice.kind) {
     case 'or':
       return typeof value === 'boolean';
@@ -211,7 +202,7 @@ function isOfLattice(
         typeof value === 'object' &&
         !isTuple(value) &&
         value.kind === 'set' &&
-        each(value.items, lattice.of)
+        areOfType(value.items, lattice.of, program)
       );
     case 'map': {
       if (typeof value !== 'object' || isTuple(value)) return false;
@@ -219,7 +210,10 @@ function isOfLattice(
       if (value.kind === 'set') return value.items.length === 0;
       const keys = value.entries.map(([key]) => key);
       const values = value.entries.map(([, held]) => held);
-      return each(keys, lattice.key) && each(values, latticeType(lattice.value));
+      return (
+        areOfType(keys, lattice.key, program) &&
+        areOfType(values, latticeType(lattice.value), program)
+      );
     }
     default:
       return isOfType(value, elementOf(lattice, program), program);

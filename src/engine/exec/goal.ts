@@ -34,6 +34,21 @@ export interface OrderOptions {
   readonly isSmall: (slot: number, goal: Goal) => boolean;
 }
 
+/** Whether the goal reads a slot, positively or under negation. */
+export function isRelational(goal: Goal): goal is MatchGoal | AbsentGoal {
+  return goal.kind === 'match' || goal.kind === 'absent';
+}
+
+/** Whether the goal reads this slot, positively or under negation. */
+export function readsSlot(goal: Goal, slot: number): boolean {
+  return isRelational(goal) && goal.slot === slot;
+}
+
+/** Returns the tests inside a negation, as goals. */
+export function testsOf({ tests }: AbsentGoal): readonly Goal[] {
+  return tests.map((expression) => ({ kind: 'test', expression }));
+}
+
 /** Converts a literal to a goal. */
 export function goalOf(
   literal: Literal,
@@ -68,16 +83,17 @@ export function evaluable(goals: readonly Goal[]): readonly Goal[] {
   const options = { bound: [], first: null, isSmall: () => false };
   const goalAt = (index: number): Goal => defined(rewritten[index], 'a goal');
   while (waiting.size > 0) {
-    const next = [...waiting].find((at) => scoreOf(goalAt(at), bound, shared, options) > 0);
-    const stuck = next ?? [...waiting].find((at) => goalAt(at).kind === 'match');
-    if (stuck === undefined) break;
-    const goal = goalAt(stuck);
-    if (next === undefined && goal.kind === 'match') {
+    const ready = [...waiting].find((at) => scoreOf(goalAt(at), bound, shared, options) > 0);
+    // If no goal can run, the first positive one is rewritten so that it can.
+    const next = ready ?? [...waiting].find((at) => goalAt(at).kind === 'match');
+    if (next === undefined) break;
+    const goal = goalAt(next);
+    if (ready === undefined && goal.kind === 'match') {
       const args = goal.args.map((arg) => deferArgument(arg, bound, tests));
-      rewritten[stuck] = { ...goal, args };
+      rewritten[next] = { ...goal, args };
     }
-    waiting.delete(stuck);
-    for (const name of bindsOf(goalAt(stuck))) bound.add(name);
+    waiting.delete(next);
+    for (const name of bindsOf(goalAt(next))) bound.add(name);
   }
   return [...rewritten, ...tests];
 }
@@ -126,6 +142,16 @@ export function orderGoals(goals: readonly Goal[], options: OrderOptions): reado
   return order;
 }
 
+/** The priorities of goals that can run. Every scan ranks below all of them. */
+const priority = {
+  test: 1000,
+  assignment: 900,
+  negation: 800,
+  lookup: 700,
+  dividingTest: 650,
+  dividingAssignment: 600,
+};
+
 /** Returns the goal's priority. The highest runs next, and 0 means that it cannot run yet. */
 function scoreOf(
   goal: Goal,
@@ -135,22 +161,24 @@ function scoreOf(
 ): number {
   switch (goal.kind) {
     case 'test':
-      if (hasAll(variablesOf(goal.expression), bound)) return divides(goal.expression) ? 650 : 1000;
-      return bindingOf(goal, bound) === null ? 0 : 900;
+      if (hasAll(variablesOf(goal.expression), bound)) {
+        return divides(goal.expression) ? priority.dividingTest : priority.test;
+      }
+      return bindingOf(goal, bound) === null ? 0 : priority.assignment;
     case 'bind':
       if (!hasAll(variablesOf(goal.value), bound)) return 0;
-      return divides(goal.value) ? 600 : 900;
+      return divides(goal.value) ? priority.dividingAssignment : priority.assignment;
     case 'absent': {
       // A variable that occurs only in this goal is existential: `!r(x)` then means that `r` is
       // empty.
-      const names = [...goal.args, ...goal.tests].flatMap(variablesOf);
-      const needed = names.filter((name) => shared.has(name));
-      return hasAll(needed, bound) ? 800 : 0;
+      const needed = namesIn(goal).filter((name) => shared.has(name));
+      return hasAll(needed, bound) ? priority.negation : 0;
     }
     case 'match': {
       if (!goal.args.every((arg) => canMatch(arg, bound))) return 0;
       const known = goal.args.filter((arg) => isKnown(arg, bound)).length;
-      if (known === goal.args.length) return 700;
+      if (known === goal.args.length) return priority.lookup;
+      // A scan: a small relation comes first, and then the one with the most bound columns.
       return 1 + (options.isSmall(goal.slot, goal) ? 300 : 0) + Math.min(known, 20) * 10;
     }
   }
@@ -215,17 +243,13 @@ export function bindingOf(
   const { expression } = goal;
   if (expression.kind !== 'binary' || expression.operator !== '==') return null;
   const { left, right } = expression;
-  for (const [name, value] of [
-    [left, right],
-    [right, left],
-  ] as const) {
-    if (name.kind !== 'variable' || bound.has(name.name) || goal.awaited?.includes(name.name))
-      continue;
-    if (isTotal(value, neverTotal) && isKnown(value, bound)) {
-      return { kind: 'bind', variable: name.name, value };
-    }
-  }
-  return null;
+  const assign = (target: Expression, value: Expression): ReturnType<typeof bindingOf> => {
+    if (target.kind !== 'variable') return null;
+    if (bound.has(target.name) || goal.awaited?.includes(target.name)) return null;
+    if (!isTotal(value, neverTotal) || !isKnown(value, bound)) return null;
+    return { kind: 'bind', variable: target.name, value };
+  };
+  return assign(left, right) ?? assign(right, left);
 }
 
 /** Whether the argument can be evaluated before a fact is read, and so can be used in a probe. */

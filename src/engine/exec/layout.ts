@@ -45,13 +45,13 @@ export function layoutOf(
   const names: string[] = [];
   const columns: (readonly Column[])[] = [];
   const slotOf = new Map<string, number>();
-  const place = (name: string, its: readonly Column[]): number => {
+  const place = (name: string, slotColumns: readonly Column[]): number => {
     names.push(name);
-    columns.push(its);
+    columns.push(slotColumns);
     return names.length - 1;
   };
-  const visible = (name: string, its: readonly Column[]): number => {
-    const slot = place(name, its);
+  const visible = (name: string, slotColumns: readonly Column[]): number => {
+    const slot = place(name, slotColumns);
     if (!slotOf.has(name)) slotOf.set(name, slot);
     return slot;
   };
@@ -99,6 +99,11 @@ export function layoutOf(
     stable: new Map(stable),
     sites,
   };
+}
+
+/** Whether some `after .. since` literal keeps timers for the facts of the slot. */
+export function hasExpiry({ sites }: Layout, slot: number): boolean {
+  return sites.some(({ source }) => source === slot);
 }
 
 /** Returns the slot that a literal reads. `constant` evaluates expiry delays. */

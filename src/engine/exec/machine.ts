@@ -9,7 +9,7 @@
 import { defined, invariant } from '../../base/assert.ts';
 import type { Kernel } from './codegen/kernel.ts';
 import { Meter } from './codegen/runtime/meter.ts';
-import { EMPTY, FactSet } from './fact-set.ts';
+import { EMPTY, FactSet, type Merging } from './fact-set.ts';
 import { asUndefined, EvaluationAbort, type RuntimeFault } from './fault.ts';
 import type { NodeCode } from './node-code.ts';
 import type { DiskChange, NodeInput, NodeState, Outgoing, TickStats } from './node-state.ts';
@@ -276,21 +276,22 @@ export class Machine {
    */
   #skipsRecursion(inbox: readonly NodeInput[]): boolean {
     const [input] = inbox;
-    return (
-      inbox.length < 2 && !(input?.kind === 'message' && this.code.requests.has(input.channel))
-    );
+    const isRequest = input?.kind === 'message' && this.code.requests.has(input.channel);
+    return inbox.length < 2 && !isRequest;
   }
 
   #finish(inbox: readonly NodeInput[]): MachineResult {
     const kernel = this.#kernel;
     kernel.end();
     const outbox = kernel.sent();
-    const same = this.#phase === 'running' && !kernel.changed();
-    const quiet = inbox.length === 0 && outbox.length === 0;
+    const isUnchanged = this.#phase === 'running' && !kernel.changed();
+    const isEmptyTick = inbox.length === 0 && outbox.length === 0;
     this.#wasFresh = this.#phase === 'fresh';
     // The first tick changes `diskBefore` of a durable role, so the second tick is not a no-op.
     const isDiskSteady = !this.#wasFresh || this.code.durable.length === 0;
-    this.#settled = (kernel.idle() && isDiskSteady) || (same && (this.#settled || quiet));
+    // An unchanged state is settled if it was before, or if this tick had no input and no output.
+    const isSeenSettled = isUnchanged && (this.#settled || isEmptyTick);
+    this.#settled = (kernel.idle() && isDiskSteady) || isSeenSettled;
     this.#phase = 'running';
     const stats = this.code.measure ? this.#stats() : null;
     return { kind: 'ticked', outbox, stats, skipped: this.#skipped };
@@ -338,6 +339,7 @@ export class Machine {
     const known = this.#known;
     const now = tick === 'after' ? kernel.now() : kernel.now() - 1;
     if (this.#knownAt === now) return known;
+    // A set that has not changed since the known state is reused.
     const share = (old: FactSet | undefined, flippedAt: number, facts: () => FactSet): FactSet =>
       old !== undefined && flippedAt <= this.#knownAt ? old : facts();
     const carriedOf = (slot: number, old: FactSet | undefined): FactSet => {
@@ -420,7 +422,7 @@ export function freshState(code: NodeCode, me: number): NodeState {
  * Builds a set in canonical order, so that a loaded machine's behaviour depends only on the state.
  * Empty sets share one object.
  */
-function setOf(facts: readonly Fact[], merging: Parameters<typeof FactSet.of>[1]): FactSet {
+function setOf(facts: readonly Fact[], merging: Merging | null): FactSet {
   return facts.length === 0 ? EMPTY : FactSet.of(facts.toSorted(compareFacts), merging);
 }
 

@@ -3,6 +3,7 @@
  * and the model checker apply them too, so that a program has the same faults everywhere.
  */
 
+import { sum } from '../../base/collections.ts';
 import type { Channel, Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
 import { latticeType, type Type } from '../../language/ir/type.ts';
@@ -32,6 +33,7 @@ export function oversizeFault(
   { channel, toClients }: { readonly channel: Channel; readonly toClients: boolean },
   fact: Fact,
 ): RuntimeFault | null {
+  // The tag takes 2 bytes, and the address of a client 4.
   let bytes = toClients ? 6 : 2;
   for (const [at, { type }] of channel.columns.entries()) {
     bytes += encodedBytes(fact[at] as Value, type, program);
@@ -59,10 +61,7 @@ function encodedBytes(value: Value, type: Type, program: Program): number {
   if (type.kind === 'tuple') {
     const sizes = type.items.map((item, at) => sizeAs(item)((value as Fact)[at] as Value));
     // The empty tuple takes one byte.
-    return Math.max(
-      1,
-      sizes.reduce((a, b) => a + b, 0),
-    );
+    return Math.max(1, sum(sizes));
   }
   if (type.kind !== 'lattice') return scalarBytes(value as number | boolean | string);
   const { lattice } = type;
@@ -89,7 +88,7 @@ function scalarBytes(value: number | boolean | string): number {
 }
 
 function listBytes<T>(items: readonly T[], sizeOf: (item: T) => number): number {
-  return items.reduce((sum, item) => sum + sizeOf(item), countBytes(items.length));
+  return items.reduce((bytes, item) => bytes + sizeOf(item), countBytes(items.length));
 }
 
 /** A count takes one byte for every 7 bits. */

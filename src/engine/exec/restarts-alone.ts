@@ -25,8 +25,13 @@ function losesOnlyLossy(program: Program, role: string): boolean {
   const isLossy = (name: string): boolean => channelNamed(program, name)?.flags.lossy === true;
   const clauses = roleNamed(program, role)?.clauses ?? [];
   if (clauses.every(({ kind, head }) => kind !== 'send' || isLossy(head.relation))) return true;
-  const inputs = clauses.flatMap(({ kind, body: [only, ...rest] }) =>
-    kind === 'send' && only?.kind === 'atom' && rest.length === 0 ? [only.atom.relation] : [],
-  );
-  return new Set(inputs).size === clauses.length && inputs.every(isLossy);
+  // In a relay, each clause sends what it receives on a lossy channel that no other clause reads.
+  const relayed = new Set<string>();
+  for (const { kind, body } of clauses) {
+    const [input] = body;
+    if (kind !== 'send' || body.length > 1 || input?.kind !== 'atom') return false;
+    if (!isLossy(input.atom.relation)) return false;
+    relayed.add(input.atom.relation);
+  }
+  return relayed.size === clauses.length;
 }

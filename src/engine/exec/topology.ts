@@ -14,9 +14,8 @@ import type { Head } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import type { Channel, Program, Role } from '../../language/ir/program.ts';
 import { baseRole, channelNamed, outboundChannels, roleNamed } from '../../language/ir/schema.ts';
-import { compileExpression } from './closures/expression.ts';
+import { compileExpression, frameOf } from './closures/expression.ts';
 import { variableTable } from './closures/join.ts';
-import { EMPTY } from './fact-set.ts';
 import { EvaluationAbort, type RuntimeFault } from './fault.ts';
 import { type ExternalFunctions, functionTable, scopeOf } from './functions.ts';
 import { partitionOf } from './route.ts';
@@ -168,7 +167,8 @@ export function sendsBetween(
 ): readonly Head[] {
   return declaredRole(program, from.role).clauses.flatMap(({ kind, head }) => {
     if (kind !== 'send' || channelNamed(program, head.relation)?.to !== to.role) return [];
-    return head.destination?.kind === 'me' && from.member !== to.member ? [] : [head];
+    const canReach = head.destination?.kind !== 'me' || from.member === to.member;
+    return canReach ? [head] : [];
   });
 }
 
@@ -292,8 +292,7 @@ export function compilePartitionKey(
   const scope = scopeOf(program, table.at, functionTable(program, functions));
   const evaluators = channel.route.map((expression) => compileExpression(expression, scope));
   return (fact) => {
-    const variables = [...fact];
-    const frame = { me: 0, variables, slots: [], delta: EMPTY, emit: () => undefined, budget: 0 };
+    const frame = frameOf([...fact]);
     try {
       return evaluators.map((evaluate) => evaluate(frame));
     } catch (thrown) {

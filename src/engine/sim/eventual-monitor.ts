@@ -7,7 +7,9 @@
  * which is a fair run. The run is *quiescent* for a property if the facts that the property reads
  * are the same throughout these rounds.
  */
+
 import { at } from '../../base/assert.ts';
+import { groupBy, sum } from '../../base/collections.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
 import { baseRole, eventualProperties, roleNamed } from '../../language/ir/schema.ts';
 import { FactSet } from '../exec/fact-set.ts';
@@ -62,13 +64,15 @@ export interface EventualResult {
 /** Combines the outcomes that have the same name. */
 export function mergeEventual(outcomes: readonly EventualOutcome[]): readonly EventualOutcome[] {
   const precedence = ['violated', 'unchecked', 'held', 'vacuous'] as const;
-  return [...new Set(outcomes.map(({ name }) => name))].map((name) => {
-    const runs = outcomes.filter((each) => each.name === name && each.checked + each.unchecked > 0);
+  const byName = groupBy(outcomes, ({ name }) => name);
+  return Array.from(byName, ([name, all]) => {
+    const withRuns = all.filter(({ checked, unchecked }) => checked + unchecked > 0);
+    const verdicts = new Set(withRuns.map(({ verdict }) => verdict));
     return {
       name,
-      verdict: precedence.find((it) => runs.some(({ verdict }) => verdict === it)) ?? 'unchecked',
-      checked: runs.reduce((sum, each) => sum + each.checked, 0),
-      unchecked: runs.reduce((sum, each) => sum + each.unchecked, 0),
+      verdict: precedence.find((verdict) => verdicts.has(verdict)) ?? 'unchecked',
+      checked: sum(all.map(({ checked }) => checked)),
+      unchecked: sum(all.map(({ unchecked }) => unchecked)),
     };
   });
 }
@@ -137,7 +141,8 @@ export class EventualMonitor {
         reads.map((read) => FactSet.of(this.#factsOf(read, nodes, messages))),
       );
       const isSame = (set: FactSet, slot: number): boolean => set.text() === facts[slot]?.text();
-      if (!later.every((sets) => sets.every(isSame))) return at(this.unchecked.outcomes, index);
+      const isQuiescent = later.every((sets) => sets.every(isSame));
+      if (!isQuiescent) return at(this.unchecked.outcomes, index);
       const found = run(facts);
       if (typeof found !== 'string') violations.push(found);
       const verdict = typeof found === 'string' ? found : 'violated';
@@ -155,6 +160,7 @@ export class EventualMonitor {
         .filter((each) => each.role === base && each.nodes.some((node) => nodes[node] === null))
         .map(({ member }) => member);
       const all = Array.from({ length: members(name) }, (_, member) => member);
+      // The list of a role has its running members, at location 0.
       return all.filter((member) => !stopped.includes(member)).map((member) => [0, member]);
     }
     const sent = messages.filter(({ channel }) => channel === name);

@@ -36,7 +36,7 @@ export function* healAndCheck(
   simulator.windDown();
   if (!deliver()) return monitor.unchecked;
   for (let round = 0; round < faultyRounds; round++) {
-    if (!timers().every(fire)) return monitor.unchecked;
+    for (const timer of timers()) if (!fire(timer)) return monitor.unchecked;
   }
   simulator.endFaults();
   const key = (): string => {
@@ -66,19 +66,24 @@ export function relatedEvents(
 ): readonly TraceEvent[] {
   // Gossip repeats itself, so a message is shown once between two faults of members.
   const seen = new Set<string>();
-  const events = trace.filter((event) => {
-    if (!('fact' in event)) seen.clear();
+  const events: TraceEvent[] = [];
+  for (const event of trace) {
+    if (isMemberFault(event)) seen.clear();
     const text = JSON.stringify({ ...event, at: 0, message: 0 });
-    const isNew = !seen.has(text);
+    if (event.kind !== 'timer' && !seen.has(text)) events.push(event);
     seen.add(text);
-    return isNew && event.kind !== 'timer';
-  });
+  }
   if (events.length <= shortRunEvents) return events;
   const values = facts[0]?.args.filter((arg) => arg !== null) ?? [];
-  const shared = (event: TraceEvent): number =>
-    'fact' in event
-      ? values.filter((value) => event.fact.some((each) => equalValues(each, value))).length
-      : 0;
-  const most = events.reduce((max, event) => Math.max(max, shared(event)), 0);
-  return events.filter((event) => !('fact' in event) || shared(event) === most);
+  const sharedValues = (event: TraceEvent): number => {
+    const columns = 'fact' in event ? event.fact : [];
+    return values.filter((value) => columns.some((column) => equalValues(column, value))).length;
+  };
+  const most = events.reduce((max, event) => Math.max(max, sharedValues(event)), 0);
+  return events.filter((event) => isMemberFault(event) || sharedValues(event) === most);
+}
+
+/** Whether the event is a crash, a restart, or the start or end of a network partition. */
+function isMemberFault(event: TraceEvent): boolean {
+  return !('fact' in event);
 }

@@ -16,13 +16,12 @@ import {
   ME,
   substitute,
   variable,
-  variablesOf,
   WILDCARD,
 } from '../../language/ir/expression.ts';
 import { printLiteral } from '../../language/ir/print/clause.ts';
 import { printExpression } from '../../language/ir/print/expression.ts';
 import type { Invariant, Program } from '../../language/ir/program.ts';
-import type { ExpressionScope } from '../exec/closures/expression.ts';
+import { type ExpressionScope, frameOf } from '../exec/closures/expression.ts';
 import {
   type Action,
   compileJoin,
@@ -34,7 +33,7 @@ import {
 import { EMPTY, FactSet } from '../exec/fact-set.ts';
 import { asUndefined } from '../exec/fault.ts';
 import { type ExternalFunctions, functionTable, scopeOf } from '../exec/functions.ts';
-import { evaluable, type Goal, goalOf } from '../exec/goal.ts';
+import { boundBy, evaluable, type Goal, goalOf, isRelational } from '../exec/goal.ts';
 import type { Machine } from '../exec/machine.ts';
 import type { NodeCode } from '../exec/node-code.ts';
 import { type Fact, keyOfFact, printValue, type Value } from '../exec/value.ts';
@@ -402,11 +401,11 @@ function compileEver(
   // The location is the first column of every tracked fact.
   const locatedGoal = (literal: Literal): Goal => {
     const goal = goalOf(literal, track);
-    if (goal.kind !== 'match' && goal.kind !== 'absent') return goal;
+    if (!isRelational(goal)) return goal;
     return { ...goal, args: [atomOf(literal)?.at ?? WILDCARD, ...goal.args] };
   };
   const written = invariant.body.map(locatedGoal);
-  const variables = bodyVariables(written);
+  const variables = [...boundBy(written)];
   const body = evaluable(written);
   const row = variables.map(variable);
   const join = (delta: number | null): RunClause =>
@@ -423,6 +422,7 @@ function compileNow(
   slotOf: (literal: Literal) => number,
   scope: MakeScope,
 ): NowCheck {
+  // All facts are those of one process, so the location after `@` is `me`.
   const goals = (literals: readonly Literal[]): readonly Goal[] =>
     literals.flatMap((literal): readonly Goal[] => {
       const at = atomOf(literal)?.at ?? null;
@@ -433,23 +433,13 @@ function compileNow(
       return [goal, { kind: 'test', expression }];
     });
   const written = goals(invariant.body);
-  const variables = bodyVariables(written);
+  const variables = [...boundBy(written)];
   const body = evaluable(written);
   const conclusion = goals(invariant.conclusion);
   const run = compileRows(variables.map(variable), body, null, { ...unlimited, scope });
-  const reads = [...body, ...conclusion].flatMap((goal) =>
-    goal.kind === 'match' || goal.kind === 'absent' ? [goal.slot] : [],
-  );
+  const reads = [...body, ...conclusion].filter(isRelational).map(({ slot }) => slot);
   const concludes = compileConclusion(conclusion, variables, scope);
   return { invariant, variables, run, reads, concludes };
-}
-
-function bodyVariables(body: readonly Goal[]): readonly string[] {
-  const names = body.flatMap((goal) => {
-    if (goal.kind === 'match') return goal.args.flatMap(variablesOf);
-    return goal.kind === 'bind' ? [goal.variable] : [];
-  });
-  return [...new Set(names)];
 }
 
 function compileConclusion(
@@ -467,14 +457,7 @@ function compileConclusion(
   const join = compileJoin({ ...query, scope: makeScope(table) }, found);
   return (row, slots, me) => {
     holds = false;
-    join({
-      me,
-      slots,
-      delta: EMPTY,
-      variables: [...row],
-      emit: () => undefined,
-      budget: Number.POSITIVE_INFINITY,
-    });
+    join({ ...frameOf([...row], me), slots, budget: Number.POSITIVE_INFINITY });
     return holds;
   };
 }

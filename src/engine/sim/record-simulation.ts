@@ -1,5 +1,6 @@
 /** Records the events of the simulator as a `RunRecord`. */
 
+import { defined } from '../../base/assert.ts';
 import { channelNamed } from '../../language/ir/schema.ts';
 import type { Cluster } from './cluster.ts';
 import { type RunRecord, RunRecorder, type RunStep, reachesNode } from './run-record.ts';
@@ -32,7 +33,8 @@ export class SimulationRecorder {
       this.#inFlight.set(event.message, { kind, node: event.to, ...this.#detailsOf(event), atMs });
       return;
     }
-    const isDuplicate = 'message' in event && !this.#inFlight.delete(event.message);
+    const isDuplicate = 'message' in event && !this.#inFlight.has(event.message);
+    if ('message' in event) this.#inFlight.delete(event.message);
     const details = { ...this.#detailsOf(event), ...(isDuplicate && { isDuplicate }), atMs };
     // A process changes only in its own steps, so its state now is the result of its previous one.
     if (reachesNode({ kind })) this.#saveState(node);
@@ -49,12 +51,12 @@ export class SimulationRecorder {
   /** The event of a network partition lists members, and a diagram has a lifeline per process. */
   #processesOf(members: string): readonly string[] {
     const { domains, processes } = this.#cluster.deployment;
-    const listed = domains.filter(({ role, member }) =>
-      members.split(', ').includes(`${role}:${member}`),
-    );
-    return processes
-      .filter((each) => listed.some(({ index }) => index === each.domain))
-      .map(({ name }) => name);
+    const listed = new Set(members.split(', '));
+    const isListed = (domain: number): boolean => {
+      const { role, member } = defined(domains[domain], 'a domain');
+      return listed.has(`${role}:${member}`);
+    };
+    return processes.filter(({ domain }) => isListed(domain)).map(({ name }) => name);
   }
 
   #detailsOf(event: TraceEvent): Pick<RunStep, 'name' | 'fact' | 'from' | 'cause'> {

@@ -77,7 +77,8 @@ export class RunRecorder {
 
   /** Sets the state of a process after its latest step. Null stands for a stopped process. */
   setState(node: string, state: NodeState | null): void {
-    const entry = this.#entries[(this.#latest.get(node) ?? -1) - this.#omitted];
+    const latest = this.#latest.get(node);
+    const entry = latest === undefined ? undefined : this.#entries[latest - this.#omitted];
     if (entry === undefined) this.#initial.set(node, state);
     else entry.state = state;
   }
@@ -90,14 +91,16 @@ export class RunRecorder {
       state === null ? [] : printState(program, roles.get(node) ?? '', state);
     const held = new Map([...this.#initial].map(([node, state]) => [node, print(node, state)]));
     const initial = held.size === 0 ? null : Object.fromEntries(held);
-    const steps = this.#entries.map(({ step: { cause = -1, ...step }, state }): RunStep => {
+    const steps = this.#entries.map(({ step: recorded, state }): RunStep => {
+      const { cause, ...step } = recorded;
+      const isCauseListed = cause !== undefined && cause >= this.#omitted;
       const before = held.get(step.node) ?? [];
       const after = state === undefined ? before : print(step.node, state);
       held.set(step.node, after);
       const [added, removed] = [without(after, before), without(before, after)];
       return {
         ...step,
-        ...(cause >= this.#omitted && { cause: cause - this.#omitted }),
+        ...(isCauseListed && { cause: cause - this.#omitted }),
         ...(added.length > 0 && { added }),
         ...(removed.length > 0 && { removed }),
       };

@@ -230,7 +230,7 @@ export class Simulator {
         this.#injectFault(event.fault);
         break;
       case 'follow':
-        this.#stop(event.process, true);
+        this.#stop(event.process, { isStaggered: true });
         break;
       case 'restore':
         if (event.domain !== null) this.cluster.newIncarnation(event.domain);
@@ -451,7 +451,7 @@ export class Simulator {
     const isStaggered = injected.survivors.length > 0;
     const isAlone = isStaggered && this.#options.incarnations === 'separate';
     const followers = isAlone ? [] : injected.survivors;
-    for (const process of injected.stop) this.#stop(process, isStaggered);
+    for (const process of injected.stop) this.#stop(process, { isStaggered });
     for (const { process, forUs } of followers)
       this.#events.after(forUs, { kind: 'follow', process });
     if (injected.isolated) {
@@ -471,7 +471,7 @@ export class Simulator {
    * (docs/correctness.md#faults). A staggered stop relies on that, so it loses no flush of a tick
    * that was seen.
    */
-  #stop(index: number, isStaggered: boolean): void {
+  #stop(index: number, { isStaggered }: { readonly isStaggered: boolean }): void {
     const status = this.#statusOf(index);
     const process = this.cluster.process(index);
     this.trace.add({ kind: 'crash', at: this.#events.now, node: process.name });

@@ -78,17 +78,19 @@ export function printTraceEvent(
   columns: (channel: string) => readonly Column[],
 ): string {
   const time = `${(event.at / 1000).toFixed(3)} ms`.padStart(14);
+  const message =
+    'channel' in event ? printFact(event.channel, event.fact, columns(event.channel)) : '';
   switch (event.kind) {
     case 'send':
-      return `${time}  ${event.node} -> ${event.to}: ${printFact(event.channel, event.fact, columns(event.channel))}`;
+      return `${time}  ${event.node} -> ${event.to}: ${message}`;
     case 'receive':
-      return `${time}  ${event.node} receives ${printFact(event.channel, event.fact, columns(event.channel))}`;
+      return `${time}  ${event.node} receives ${message}`;
     case 'lost':
-      return `${time}  lost on the way to ${event.node}: ${printFact(event.channel, event.fact, columns(event.channel))}`;
+      return `${time}  lost on the way to ${event.node}: ${message}`;
     case 'timer':
       return `${time}  ${event.node}: timer ${event.name}`;
     case 'expiry':
-      return `${time}  ${event.node}: time-out of ${event.name}(${event.fact.map((v) => printValue(v)).join(', ')})`;
+      return `${time}  ${event.node}: time-out of ${printFact(event.name, event.fact, [])}`;
     case 'crash':
       return `${time}  ${event.node} crashes`;
     case 'restart':

@@ -3,7 +3,8 @@
  * command's id, so they are unique.
  */
 
-import { defined } from '../../base/assert.ts';
+import { defined, invariant } from '../../base/assert.ts';
+import { sum } from '../../base/collections.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { Atom } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
@@ -64,16 +65,21 @@ export function drawKey(keys: number, zipf: number | undefined, prng: Prng): num
 export function drawCommand(program: Program, draw: DrawContext): Command | null {
   const { workload } = program;
   if (workload === null) return null;
-  const total = workload.commands.reduce((sum, command) => sum + command.weight, 0);
+  const total = sum(workload.commands.map(({ weight }) => weight));
   if (total === 0) return null;
-  let rest = draw.prng.below(total);
-  const drawn = workload.commands.find((command) => {
-    rest -= command.weight;
-    return rest < 0;
-  });
-  const kind = defined(drawn, 'the weights add up to the total');
+  const kind = commandAt(workload.commands, draw.prng.below(total));
   const key = drawKey(Math.max(workload.keys, 1), workload.zipf, draw.prng);
   return commandOf(program, kind, draw, key);
+}
+
+/** Returns the command that covers `position` when the weights are laid end to end. */
+function commandAt(commands: readonly WorkloadCommand[], position: number): WorkloadCommand {
+  let end = 0;
+  for (const command of commands) {
+    end += command.weight;
+    if (position < end) return command;
+  }
+  invariant(false, 'the weights add up to the total');
 }
 
 /**

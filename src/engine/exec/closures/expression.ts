@@ -6,7 +6,7 @@
 import { assertNever, defined, invariant } from '../../../base/assert.ts';
 import type { BinaryOperator, Expression } from '../../../language/ir/expression.ts';
 import { divisor, exact, floorDivide, floorModulo, integer } from '../arithmetic.ts';
-import type { FactSet } from '../fact-set.ts';
+import { EMPTY, type FactSet } from '../fact-set.ts';
 import { EvaluationAbort } from '../fault.ts';
 import {
   compareValues,
@@ -31,6 +31,11 @@ export interface Frame {
   readonly emit: (row: Fact) => void;
   /** The number of facts that the join may still examine before it aborts. */
   budget: number;
+}
+
+/** Returns a frame for an expression outside a join. It has no facts to read. */
+export function frameOf(variables: Value[], me = 0): Frame {
+  return { me, variables, slots: [], delta: EMPTY, emit: () => undefined, budget: 0 };
 }
 
 export type Evaluate = (frame: Frame) => Value;

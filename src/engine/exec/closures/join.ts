@@ -11,8 +11,12 @@ import { asUndefined, EvaluationAbort } from '../fault.ts';
 import type { AbsentGoal } from '../goal.ts';
 import { bindingOf, type Goal, isKnown, orderGoals } from '../goal.ts';
 import { equalValues, type Fact, isTuple, type Value } from '../value.ts';
-import type { Frame } from './expression.ts';
-import { compileExpression, type ExpressionScope } from './expression.ts';
+import {
+  compileExpression,
+  type Evaluate,
+  type ExpressionScope,
+  type Frame,
+} from './expression.ts';
 
 export type Action = (frame: Frame) => void;
 
@@ -187,7 +191,7 @@ function compileMatch(
   const pattern = compilePattern(args, context);
   const { delta } = context;
   return (next) => (frame) => {
-    const facts = delta ? frame.delta : (frame.slots[slot] as Frame['delta']);
+    const facts = delta ? frame.delta : (frame.slots[slot] as FactSet);
     if (facts.size === 0) return;
     const values = pattern.values.map((value) => value(frame));
     if (!areDefined(values)) return;
@@ -215,7 +219,7 @@ function compileAbsent(
   // Bindings of existential variables must not leak to later goals.
   const pattern = compilePattern(args, { ...context, bound: new Set(context.bound) });
   return (next) => (frame) => {
-    const facts = frame.slots[slot] as Frame['delta'];
+    const facts = frame.slots[slot] as FactSet;
     const values = pattern.values.map((value) => value(frame));
     if (!areDefined(values)) return;
     if (facts.size > 0) {
@@ -228,11 +232,7 @@ function compileAbsent(
   };
 }
 
-function candidates(
-  facts: Frame['delta'],
-  pattern: Pattern,
-  values: readonly Value[],
-): readonly Fact[] {
+function candidates(facts: FactSet, pattern: Pattern, values: readonly Value[]): readonly Fact[] {
   return pattern.columns.length === 0 ? facts.values() : facts.probe(pattern.columns, values);
 }
 
@@ -262,8 +262,7 @@ export function compileRows(
   const scope = context.scope(variables);
   const { isSmall, joinStepsMax: budget } = context;
   // Compile the join first, because it binds the variables that the row reads.
-  let evaluate: readonly ((frame: Frame) => ReturnType<ReturnType<typeof compileExpression>>)[] =
-    [];
+  let evaluate: readonly Evaluate[] = [];
   const found: Action = (frame) => frame.emit(evaluate.map((value) => value(frame)));
   const join = compileJoin({ goals, bound: [], delta, isSmall, scope }, found);
   evaluate = row.map((expression) => compileExpression(expression, scope));

@@ -13,18 +13,15 @@ import { repeatsGoal } from './plan/solutions.ts';
  * that stops holding is then not carried, whatever the other goals do.
  */
 export function carriedGoal(context: ModuleContext, plan: ClausePlan): Goal | null {
-  const { clauses } = context.plan;
-  const isAlone = clauses.every(
-    (other) =>
-      other === plan ||
-      other.slot !== plan.slot ||
-      other.clause.kind !== 'next' ||
-      other.strategy === 'event',
+  const { clause, strategy, head, slot } = plan;
+  if (context.measure || clause.kind !== 'next' || strategy !== 'delta') return null;
+  if (supportOf(context, plan) !== 'k' || head.shape !== 'plain') return null;
+  const countsCarriedFacts = (other: ClausePlan): boolean =>
+    other.slot === slot && other.clause.kind === 'next' && other.strategy !== 'event';
+  const isAlone = !context.plan.clauses.some(
+    (other) => other !== plan && countsCarriedFacts(other),
   );
-  if (context.measure || plan.clause.kind !== 'next' || plan.strategy !== 'delta' || !isAlone)
-    return null;
-  if (supportOf(context, plan) !== 'k' || plan.head.shape !== 'plain') return null;
-  return ownGoal(context, plan);
+  return isAlone ? ownGoal(context, plan) : null;
 }
 
 /** Returns the goal that the head repeats, or null. */

@@ -6,9 +6,10 @@
  * A *slot* is the index of a relation, channel or timer in its role. ADR 6 explains the short names
  * in the generated code, such as `AT` and `sg`.
  */
+
 import { defined } from '../../../base/assert.ts';
 import { printClause } from '../../../language/ir/print/clause.ts';
-import type { Goal } from '../goal.ts';
+import { type Goal, isRelational } from '../goal.ts';
 import { countsOnDemand, emitGlobalCount, emitVirtualCount } from './aggregate/emit-count.ts';
 import { emitFlushCall, emitGroupTable, emitGroupUpdate } from './aggregate/emit-groups.ts';
 import { emitRankComparators, emitRankedRows } from './aggregate/emit-rank.ts';
@@ -21,14 +22,15 @@ import { block, comment, identifier, indent, type Lines, list, range } from './j
 import {
   type Counting,
   emitDerivation,
-  joinOrder,
+  inJoinOrder,
+  joinGoals,
   type ModuleContext,
   supportOf,
   targetOf,
 } from './module-context.ts';
 import type { ClausePlan } from './plan/clause-plan.ts';
 import { deltaOrder } from './plan/delta-join.ts';
-import { isEmptyWhenIdle } from './plan/idle-tick.ts';
+import { matchesEvent, negatesEvent } from './plan/idle-tick.ts';
 import { always } from './storage/dirty-bits.ts';
 
 /** Generated code, split by where it goes in the module. */
@@ -71,9 +73,7 @@ export function functionName(plan: ClausePlan, part: string): string {
 /** Emits a function that returns the rows of all solutions, possibly with duplicates. */
 export function emitRowsFunction(context: ModuleContext, plan: ClausePlan, mode: Mode): Lines {
   const writer = new JoinWriter({ ...context.join, stepsMax: null });
-  for (const at of joinOrder(context, plan.goals, [])) {
-    writer.goal({ goal: defined(plan.goals[at], 'a goal'), mode });
-  }
+  for (const goal of inJoinOrder(context, plan.goals, [])) writer.goal({ goal, mode });
   const row = list(plan.head.row.map((expression) => writer.expression(expression)));
   return block(`function ${functionName(plan, 'rows')}()`, [
     'const rows = [];',
@@ -174,9 +174,7 @@ export function emitFullEvaluation(
 ): Lines {
   if (plan.head.shape !== 'plain') return emitFullAggregate(context, plan, name, counting);
   const writer = new JoinWriter(context.join);
-  for (const at of joinOrder(context, plan.goals, [])) {
-    writer.goal({ goal: defined(plan.goals[at], 'a goal'), mode: 'n' });
-  }
+  joinGoals(context, writer, plan.goals);
   const body = emitRows(context, plan, writer, counting);
   return emitJoinFunction(name, '', context.join, body);
 }
@@ -189,9 +187,7 @@ function emitFullAggregate(
   counting: Counting,
 ): Lines {
   const writer = new JoinWriter(context.join);
-  for (const at of joinOrder(context, plan.goals, [])) {
-    writer.goal({ goal: defined(plan.goals[at], 'a goal'), mode: 'n' });
-  }
+  joinGoals(context, writer, plan.goals);
   // The row comes first, because even a count that ignores it must notice that it fails.
   const row = list(plan.head.row.map((expression) => writer.expression(expression)));
   if (counting === 'once') {
@@ -292,7 +288,7 @@ export function emitDeltaJoins(
   const run: string[] = [];
   for (const at of deltaOrder(plan.goals)) {
     const goal = defined(plan.goals[at], 'a goal');
-    if (goal.kind !== 'match' && goal.kind !== 'absent') continue;
+    if (!isRelational(goal)) continue;
     const name = functionName(plan, `change${at}`);
     const writer = deltaJoin(context, plan, at, 'each');
     declared.push(...emitJoinFunction(name, '', context.join, found(writer)));
@@ -305,9 +301,7 @@ export function emitDeltaJoins(
     const name = functionName(plan, 'first');
     const writer = new JoinWriter(context.join);
     const goals = plan.goals.filter((goal) => goal.kind !== 'absent');
-    for (const at of joinOrder(context, goals, [])) {
-      writer.goal({ goal: defined(goals[at], 'a goal'), mode: 'n' });
-    }
+    joinGoals(context, writer, goals);
     declared.push(...block(`function ${name}()`, ['const sg = 1;', ...found(writer)]));
     run.push(guarded(plan, 'FIRST', `${name}();`));
   }
@@ -325,14 +319,10 @@ export function emitRows(
   counting: Counting,
 ): Lines {
   const values = plan.head.row.map((expression) => writer.expression(expression));
+  const readsTarget = (goal: Goal): boolean =>
+    isRelational(goal) && context.join.tableOf(goal.slot) === targetOf(context, plan);
   const writesWhatItReads =
-    counting === 'found' ||
-    (plan.clause.kind !== 'send' &&
-      plan.goals.some(
-        (goal) =>
-          (goal.kind === 'match' || goal.kind === 'absent') &&
-          context.join.tableOf(goal.slot) === targetOf(context, plan),
-      ));
+    counting === 'found' || (plan.clause.kind !== 'send' && plan.goals.some(readsTarget));
   if (!writesWhatItReads) return writer.text(emitDerivation(context, plan, values, counting));
   const own = ownRecord(context, plan, writer);
   if (own !== null && (counting === 'once' || counting === 'signed')) {
@@ -347,9 +337,7 @@ export function emitRows(
   return [
     'const found = [];',
     ...writer.text([`found.push(${list([...values, ...sign])});`]),
-    'for (const f of found) {',
-    ...indent(read),
-    '}',
+    ...block('for (const f of found)', read),
   ];
 }
 
@@ -374,12 +362,9 @@ export function emitIdleJoin(
   goals: readonly Goal[],
   found: Lines,
 ): Lines {
-  if (goals.some((goal) => goal.kind === 'match' && isEmptyWhenIdle(context.plan, goal.slot)))
-    return [];
-  for (const at of joinOrder(context, goals, writer.bound)) {
-    const goal = defined(goals[at], 'a goal');
-    if (goal.kind !== 'absent' || !isEmptyWhenIdle(context.plan, goal.slot))
-      writer.goal({ goal, mode: 'n' });
+  if (goals.some((goal) => matchesEvent(context.plan, goal))) return [];
+  for (const goal of inJoinOrder(context, goals, writer.bound)) {
+    if (!negatesEvent(context.plan, goal)) writer.goal({ goal, mode: 'n' });
   }
   return ['{', ...indent(writer.text(found)), '}'];
 }

@@ -15,7 +15,7 @@ import {
   type DeltaStart,
   planDeltaJoin,
 } from './plan/delta-join.ts';
-import { isEmptyWhenIdle } from './plan/idle-tick.ts';
+import { negatesEvent } from './plan/idle-tick.ts';
 import type { Table } from './storage/table.ts';
 
 /**
@@ -32,7 +32,7 @@ export function deltaJoin(
   const { changed, start, steps, bounded } = planDeltaJoin(context.plan, plan, at, {
     isBatch,
     // The second tick of the fast path has no events, so their negations always hold.
-    holds: (goal) => !isBatch && goal.kind === 'absent' && isEmptyWhenIdle(context.plan, goal.slot),
+    holds: (goal) => !isBatch && negatesEvent(context.plan, goal),
     canProbe: (slot) => canProbe(context, slot),
   });
   // The fast path has committed by now and cannot abort, and one record costs no more steps than a

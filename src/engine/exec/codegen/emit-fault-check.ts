@@ -6,7 +6,6 @@
  * and something is undefined. The search reads only the final facts of the tick, so its result
  * does not depend on the join order. It adds no index, because every tick would pay for that.
  */
-import { defined } from '../../../base/assert.ts';
 import { type Expression, variable, WILDCARD } from '../../../language/ir/expression.ts';
 import {
   type AbsentGoal,
@@ -15,11 +14,12 @@ import {
   isKnown,
   type MatchGoal,
   namesIn,
+  testsOf,
 } from '../goal.ts';
 import { emitExpression } from './emit-expression.ts';
 import { JoinWriter } from './join-writer.ts';
 import { block, indent, type Lines, list } from './js-source.ts';
-import { joinOrder, type ModuleContext } from './module-context.ts';
+import { inJoinOrder, type ModuleContext } from './module-context.ts';
 import type { ClausePlan } from './plan/clause-plan.ts';
 import { startingArguments } from './plan/delta-join.ts';
 import { equation, isPartial, type ThreeValuedBody, threeValued } from './plan/partial.ts';
@@ -37,6 +37,7 @@ const searchSteps = { base: 4096, perFailure: 64 };
 export function emitFaultChecks(context: ModuleContext): Lines {
   const { clauses, isTotal } = context.plan;
   const partial = clauses.filter((plan) => isPartial(plan, isTotal));
+  const cases = partial.map(({ index }) => `case ${index}: check_${index}(); break;`);
   return [
     'let SUSPECTS = null, FAILURE = null, FAILURES = 0, SEARCH = 0;',
     'function failed(thrown) { (SUSPECTS ??= new Map()).set(AT, asUndefined(thrown)); FAILURES += 1; }',
@@ -46,13 +47,7 @@ export function emitFaultChecks(context: ModuleContext): Lines {
       'SUSPECTS = null; FAILURES = 0;',
       ...block('for ([AT, FAILURE] of suspects)', [
         'SEARCH = steps;',
-        ...block(
-          'try',
-          block(
-            'switch (AT)',
-            partial.map(({ index }) => `case ${index}: check_${index}(); break;`),
-          ),
-        ),
+        ...block('try', block('switch (AT)', cases)),
         'catch (thrown) { FAULT(thrown); }',
       ]),
     ]),
@@ -132,8 +127,7 @@ class FaultSearch {
   emit(goals: readonly Goal[], row: readonly Expression[]): Lines {
     const writer = this.#writer;
     const { isDefined, undefinable } = this.#body;
-    for (const at of joinOrder(this.#context, goals, writer.bound)) {
-      const goal = defined(goals[at], 'a goal');
+    for (const goal of inJoinOrder(this.#context, goals, writer.bound)) {
       if (goal.kind === 'match') this.#match(writer, goal);
       else if (goal.kind === 'absent') writer.open(`if (!${this.#found(goal)})`);
       else if (goal.kind === 'test' && !isDefined(goal.expression)) {
@@ -165,9 +159,7 @@ class FaultSearch {
       inner.open(`if (isDefined(${writer.bindings.texts.get(name)}))`);
     }
     this.#match(inner, goal);
-    for (const expression of goal.tests) {
-      inner.goal({ goal: { kind: 'test', expression }, mode: 'n' });
-    }
+    for (const test of testsOf(goal)) inner.goal({ goal: test, mode: 'n' });
     const search = block(`${found}:`, inner.text([`${found} = true; break ${found};`]));
     for (const line of [`let ${found} = false;`, ...search]) writer.line(line);
     return found;
@@ -181,22 +173,22 @@ class FaultSearch {
       return;
     }
     const record = writer.fresh('r');
+    // By column: the outcome of an argument that may be undefined, or null for any other argument.
     const outcomes = args.map((arg) =>
       kind === 'absent' || this.#body.isDefined(arg) ? null : this.#attempt(arg),
     );
     const rest = args.map((arg, at) => (outcomes[at] === null ? arg : WILDCARD));
     const known = rest.map((arg) => (isKnown(arg, writer.bound) ? writer.expression(arg) : null));
     const tests = outcomes.flatMap((each) => (each === null ? [] : [`isDefined(${each})`]));
-    const narrow = table.candidates(
-      record,
-      known.map((each, at) => each ?? outcomes[at] ?? null),
-    );
+    const knownIfDefined = known.map((value, at) => value ?? outcomes[at] ?? null);
+    const narrow = table.candidates(record, knownIfDefined);
     const isBounded = this.#context.limits.onFault === 'skip';
     const step = isBounded ? ['if (--SEARCH < 0) throw unconfirmed(FAILURE);'] : [];
     if (tests.length === 0) {
       writer.open(narrow);
       for (const line of step) writer.line(line);
     } else {
+      // The outcomes narrow the probe only if all of them turn out to be defined.
       const records = writer.fresh('records');
       const push = `{ ${[...step, `${records}.push(${record});`].join(' ')} }`;
       writer.line(`const ${records} = [];`);

@@ -34,7 +34,7 @@ export function emitExpirySites(context: ModuleContext): readonly SiteCode[] {
     const isEvent = context.plan.isEvent[site.source] === true;
     const table = siteTable(context, number);
     const { id } = table;
-    const put = (each: string): string => `${each} put_${id}(${source.columnsOf('e').join(', ')});`;
+    const put = (loop: string): string => `${loop} put_${id}(${source.columnsOf('e').join(', ')});`;
     const columns = source.columnsOf('r').join(', ');
     const decide = block(`function decide_${id}()`, [
       `let next = L_${id}; L_${id} = null; LT_${id} = null;`,

@@ -6,7 +6,6 @@
  * changes the carried facts.
  */
 
-import { defined } from '../../../base/assert.ts';
 import { isPersist } from '../../../language/ir/clause.ts';
 import { countsOnDemand } from './aggregate/emit-count.ts';
 import { emitGroupClass } from './aggregate/emit-groups.ts';
@@ -19,7 +18,7 @@ import { emitOutboxSort, emitSendClauses, emitSendFunctions } from './emit-send.
 import { emitFastPaths } from './fast-path/emit-fast-paths.ts';
 import { block, comment, factOf, indent, type Lines, literal, range } from './js-source.ts';
 import { environmentNames } from './kernel.ts';
-import type { ModuleContext } from './module-context.ts';
+import { type ModuleContext, tablesOf } from './module-context.ts';
 import type { Stratum } from './plan/role-plan.ts';
 import { emitDirtyWords, guardByDirtyBits, wordCount } from './storage/dirty-bits.ts';
 import { emitDiskFunctions } from './storage/emit-disk.ts';
@@ -181,13 +180,13 @@ function emitBaseRelations(context: ModuleContext): readonly CodeSections[] {
 
 /** Settles the unmerged base facts of a recursive lattice relation. Its stratum does the rest. */
 function settleRaw(context: ModuleContext, slot: number): CodeSections {
-  const { derived, holds } = defined(context.slots[slot], 'a slot');
+  const { derived, holds } = tablesOf(context, slot);
   if (derived === holds) return { declared: [], run: [], wipe: [] };
   return { declared: [], run: [derived.settleCall], wipe: [] };
 }
 
 function settleSlot(context: ModuleContext, slot: number): CodeSections {
-  const { derived, holds } = defined(context.slots[slot], 'a slot');
+  const { derived, holds } = tablesOf(context, slot);
   const { isEvent, virtualCount } = holds.options;
   if (isEvent || virtualCount !== null) return { declared: [], run: [], wipe: [] };
   if (derived === holds) return { declared: [], run: [holds.settleCall], wipe: [] };
@@ -203,24 +202,26 @@ function emitLatticeMerge(
 ): CodeSections {
   const keys = keysOf(context, slot);
   const values = keys.map((column) => `e.c${column}`);
-  const each = from.probe('r', keys, values);
+  const unmerged = from.probe('r', keys, values);
   const old = to.probe('v', keys, values);
   const columns = range(to.arity);
   const same = columns.map((column) => to.equal('old', column, `f[${column}]`));
   const name = `merge_${to.id}`;
+  const fact = factOf('r', from.arity);
+  const putMerged = `put_${to.id}(${columns.map((column) => `f[${column}]`).join(', ')})`;
   return {
     declared: block(`function ${name}()`, [
       ...block(from.eachChange('e'), [
         'let f = null, old = null;',
-        ...block(each.head, [
-          `if (${['r.n === 1', ...each.test].join(' && ')}) f = f === null ? ${factOf('r', from.arity)} : MERGE[${slot}](f, ${factOf('r', from.arity)});`,
+        ...block(unmerged.head, [
+          `if (${['r.n === 1', ...unmerged.test].join(' && ')}) f = f === null ? ${fact} : MERGE[${slot}](f, ${fact});`,
         ]),
         ...block(old.head, [
           `if (${[`${to.support('v', 's')} === 1`, ...old.test].join(' && ')}) old = v;`,
         ]),
         `if (old !== null && f !== null && ${same.join(' && ')}) continue;`,
         `if (old !== null) { old.s = 0; touch_${to.id}(old); }`,
-        `if (f !== null) ${to.support(`put_${to.id}(${columns.map((column) => `f[${column}]`).join(', ')})`, 's')} = 1;`,
+        `if (f !== null) ${to.support(putMerged, 's')} = 1;`,
       ]),
     ]),
     run: [from.settleCall, `if (${from.isChanged}) ${name}();`, to.settleCall],
@@ -254,7 +255,7 @@ function emitStableViewUpdates(context: ModuleContext): Lines {
   const { plan } = context;
   return Array.from(plan.layout.stable).flatMap(([slot, stable]) => {
     if (!plan.carried.has(slot) || !plan.watched.has(stable)) return [];
-    const table = defined(context.slots[stable], 'a slot').derived;
+    const table = tablesOf(context, stable).derived;
     const { id } = table;
     const columns = table.columnsOf('r').join(', ');
     return block(`function flip_${slot}(r, q)`, [
@@ -274,21 +275,29 @@ function emitNextClauses(context: ModuleContext): readonly CodeSections[] {
     .map((each) => emitClause(context, each));
   const lattices = [...plan.carried].flatMap((slot): readonly CodeSections[] => {
     if (plan.isLattice[slot] !== true) return [];
-    const { holds, derived, nextDerived, nextHolds } = defined(context.slots[slot], 'a slot');
-    const stays = `${holds.eachChange('e')} ${nextDerived.support(`put_${nextDerived.id}(${holds.columnsOf('e').join(', ')})`, 's')} += e.n - e.o;`;
-    const carries = `${nextHolds.eachChange('e')} ${derived.support(`put_${derived.id}(${holds.columnsOf('e').join(', ')})`, 'k')} += e.n - e.o;`;
+    const { holds, derived, nextDerived, nextHolds } = tablesOf(context, slot);
+    const stays = emitCountChanges(holds, nextDerived, 's');
+    const carries = emitCountChanges(nextHolds, derived, 'k');
     const merged = emitLatticeMerge(context, slot, nextDerived, nextHolds);
     const persist = plan.persisted.has(slot) ? [stays] : [];
     return [{ ...merged, run: [...persist, ...merged.run, carries] }];
   });
-  const logs = Array.from(plan.layout.stable).flatMap(([slot, stable]): readonly CodeSections[] => {
-    if (plan.carried.has(slot)) return [];
-    const from = defined(context.slots[slot], 'a slot').holds;
-    const to = defined(context.slots[stable], 'a slot').derived;
-    const copy = `${from.eachChange('e')} ${to.support(`put_${to.id}(${from.columnsOf('e').join(', ')})`, 'k')} += e.n - e.o;`;
-    return [{ declared: [], run: [copy], wipe: [] }];
-  });
-  return [...clauses, ...lattices, ...logs, emitCarryLimit(context)];
+  // A durable relation that no clause carries writes whatever holds, through its stable view.
+  const diskWrites = Array.from(plan.layout.stable).flatMap(
+    ([slot, stable]): readonly CodeSections[] => {
+      if (plan.carried.has(slot)) return [];
+      const from = tablesOf(context, slot).holds;
+      const to = tablesOf(context, stable).derived;
+      return [{ declared: [], run: [emitCountChanges(from, to, 'k')], wipe: [] }];
+    },
+  );
+  return [...clauses, ...lattices, ...diskWrites, emitCarryLimit(context)];
+}
+
+/** Emits a loop that adds each change of `from` to a support count of the same fact in `to`. */
+function emitCountChanges(from: Table, to: Table, support: 's' | 'k'): string {
+  const record = `put_${to.id}(${from.columnsOf('e').join(', ')})`;
+  return `${from.eachChange('e')} ${to.support(record, support)} += e.n - e.o;`;
 }
 
 /**
@@ -300,12 +309,13 @@ function emitCarryLimit(context: ModuleContext): CodeSections {
   const { factsHeldMax } = context.limits;
   if (!Number.isFinite(factsHeldMax)) return { declared: [], run: [], wipe: [] };
   const checks = [...context.plan.carried].flatMap((slot) => {
-    const { derived } = defined(context.slots[slot], 'a slot');
+    const { derived } = tablesOf(context, slot);
     const writers = context.plan.clauses.filter(
-      ({ clause, slot: its }) => clause.kind === 'next' && its === slot,
+      (plan) => plan.clause.kind === 'next' && plan.slot === slot,
     );
-    const at =
-      (writers.findLast(({ clause }) => !isPersist(clause)) ?? writers.at(-1))?.index ?? -1;
+    // The fault names the last clause that can add facts.
+    const blamed = writers.findLast(({ clause }) => !isPersist(clause)) ?? writers.at(-1);
+    const at = blamed?.index ?? -1;
     const carried = emitWillBeCarried(derived, 'r.n === 1');
     const error = `tooManyHeld(${literal(context.plan.layout.names[slot] ?? '')}, ${factsHeldMax})`;
     const fail =
@@ -350,11 +360,9 @@ function emitIsIdle(
  * not idle: they vanish in the next tick, and the clause may then derive more.
  */
 function negatedEventSlots({ plan }: ModuleContext): readonly number[] {
-  const negated = plan.clauses
-    .filter(({ index }) => plan.transient.clauses.has(index))
-    .flatMap(({ goals }) => goals)
-    .filter((goal) => goal.kind === 'absent')
-    .map(({ slot }) => slot);
+  const transient = plan.clauses.filter(({ index }) => plan.transient.clauses.has(index));
+  const goals = transient.flatMap((clause) => clause.goals);
+  const negated = goals.flatMap((goal) => (goal.kind === 'absent' ? [goal.slot] : []));
   return [...new Set(negated)].filter((slot) => plan.isPerTick[slot] === true);
 }
 

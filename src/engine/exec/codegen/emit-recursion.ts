@@ -12,7 +12,7 @@ import type { CodeSections } from './emit-clause.ts';
 import { emitCanFire, emitFullEvaluation, emitRows, functionName } from './emit-clause.ts';
 import { emitJoinFunction, JoinWriter } from './join-writer.ts';
 import { block, comment, factOf, type Lines, list, range } from './js-source.ts';
-import { joinOrder, type ModuleContext } from './module-context.ts';
+import { joinGoals, type ModuleContext, tablesOf } from './module-context.ts';
 import type { ClausePlan } from './plan/clause-plan.ts';
 import { startingArguments } from './plan/delta-join.ts';
 import type { Stratum } from './plan/role-plan.ts';
@@ -45,10 +45,6 @@ export function emitRecursiveStratum(
     run: [`if (${[redo, ...own, ...changes, ...events].join(' || ')}) stratum_${number}();`],
     wipe: [`${redo} = true; SKIPPED_${number} = false;`],
   };
-}
-
-function tablesOf(context: ModuleContext, slot: number): ModuleContext['slots'][number] {
-  return defined(context.slots[slot], 'a slot of the role');
 }
 
 function isLattice(context: ModuleContext, slot: number): boolean {
@@ -105,9 +101,7 @@ function emitVariant(context: ModuleContext, plan: ClausePlan, at: number, name:
   const { args, deferred } = startingArguments(goal.args, writer.bound);
   writer.unifyFirst('e', goal.slot, goal.args, args);
   const rest = [...plan.goals.filter((_, other) => other !== at), ...deferred];
-  for (const next of joinOrder(context, rest, writer.bound)) {
-    writer.goal({ goal: defined(rest[next], 'a goal'), mode: 'n' });
-  }
+  joinGoals(context, writer, rest);
   return emitJoinFunction(name, 'e', context.join, emitRows(context, plan, writer, 'found'));
 }
 
@@ -244,15 +238,15 @@ function grow(context: ModuleContext, stratum: Stratum): Lines {
     const isNew = 'r.n === 0 && (r.q === 1 || r.t === T)';
     return [`${derived.eachTouched('r')} if (${isNew}) { r.n = 1; W_${slot}.push(r); }`];
   });
-  const inputs = stratum.clauses.flatMap((plan) =>
-    variantsOf(context, plan)
-      .filter(({ slot }) => !stratum.slots.includes(slot))
-      .flatMap(({ slot, name }) => {
-        const { holds } = tablesOf(context, slot);
-        const run = `{ AT = ${plan.index}; ${holds.eachChange('e')} ${name}(e); }`;
-        return [`if (${holds.isChanged}) ${run}`];
-      }),
-  );
+  const inputs: string[] = [];
+  for (const plan of stratum.clauses) {
+    for (const { slot, name } of variantsOf(context, plan)) {
+      if (stratum.slots.includes(slot)) continue;
+      const { holds } = tablesOf(context, slot);
+      const run = `{ AT = ${plan.index}; ${holds.eachChange('e')} ${name}(e); }`;
+      inputs.push(`if (${holds.isChanged}) ${run}`);
+    }
+  }
   return [...own, ...inputs];
 }
 
@@ -262,11 +256,12 @@ function grow(context: ModuleContext, stratum: Stratum): Lines {
  */
 function iterate(context: ModuleContext, stratum: Stratum): Lines {
   const steps = stratum.slots.flatMap((slot) => {
-    const variants = stratum.clauses.flatMap((plan) =>
-      variantsOf(context, plan)
-        .filter((variant) => variant.slot === slot)
-        .map(({ name }) => `AT = ${plan.index}; ${name}(e);`),
-    );
+    const variants: string[] = [];
+    for (const plan of stratum.clauses) {
+      for (const variant of variantsOf(context, plan)) {
+        if (variant.slot === slot) variants.push(`AT = ${plan.index}; ${variant.name}(e);`);
+      }
+    }
     return block(`for (; at_${slot} < W_${slot}.length; more = true)`, [
       `const e = W_${slot}[at_${slot}++];`,
       ...(variants.length === 0 ? [] : block('if (e.n === 1)', variants)),
@@ -278,6 +273,7 @@ function iterate(context: ModuleContext, stratum: Stratum): Lines {
   ];
 }
 
+/** Emits the code that lists the slot's changed records, once the fixpoint is reached. */
 function differences(context: ModuleContext, slot: number): Lines {
   const { holds } = tablesOf(context, slot);
   const { id } = holds;

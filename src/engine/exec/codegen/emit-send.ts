@@ -32,7 +32,7 @@ export function emitSendClauses(context: ModuleContext): readonly CodeSections[]
     const text = emitClause(context, plan);
     if (held === undefined) return text;
     // Send only the inserted facts. The others were sent earlier.
-    const send = emitSend(context, plan, true, held.columnsOf('e'));
+    const send = emitSend(context, plan, held.columnsOf('e'), { isUnique: true });
     const fresh = `${held.eachChange('e')} if (e.n === 1) ${send}`;
     return {
       ...text,
@@ -72,26 +72,27 @@ export function emitHeldRows(context: ModuleContext, plan: ClausePlan): string |
 }
 
 /**
- * Emits a send for each solution that a delta inserts. `isNew` adds a condition on the head's
+ * Emits a send for each solution that a delta inserts. `isNew` adds conditions on the head's
  * values.
  */
 export function emitSendOnInsert(
   context: ModuleContext,
   plan: ClausePlan,
   writer: JoinWriter,
-  isNew: (values: readonly string[]) => string = () => 'true',
+  isNew: (values: readonly string[]) => readonly string[] = () => [],
 ): Lines {
   const held = defined(context.held.get(plan.index), 'a send clause over state');
   const texts = plan.head.row.map((expression) => writer.expression(expression));
   const values = texts.map((_, at) => `d${at}`);
   const meter = context.measure ? [`METER.row(${plan.index}, sg, ${list(values)});`] : [];
   // The previous tick may have sent the message for a local fact of the fast path.
-  const tests = ['sg === 1', isNew(values), `!(${emitWasSent(plan, values)})`];
+  const tests = ['sg === 1', ...isNew(values), `!(${emitWasSent(plan, values)})`];
+  const send = emitSend(context, plan, values, { isUnique: true });
   return writer.text([
     `const ${texts.map((text, at) => `d${at} = ${text}`).join(', ')};`,
     ...meter,
     `CHANGED = true; F_${held.id} = T;`,
-    `if (${tests.filter((test) => test !== 'true').join(' && ')}) ${emitSend(context, plan, true, values)}`,
+    `if (${tests.join(' && ')}) ${send}`,
   ]);
 }
 
@@ -105,8 +106,9 @@ export function emitWasSent({ index }: ClausePlan, [to, ...fact]: readonly strin
  * tick after a load, for the messages that the loaded state had already sent.
  */
 function emitStatelessSend(context: ModuleContext, plan: ClausePlan, held: Table): CodeSections {
-  const isNew = (values: readonly string[]): string =>
-    `(!FIRST || ${held.seek}(${values.join(', ')}) === null)`;
+  const isNew = (values: readonly string[]): readonly string[] => [
+    `(!FIRST || ${held.seek}(${values.join(', ')}) === null)`,
+  ];
   const variants = emitDeltaJoins(context, plan, (writer) =>
     emitSendOnInsert(context, plan, writer, isNew),
   );
@@ -175,7 +177,8 @@ function emitAddressCheck(name: string): string {
 /**
  * Emits the send functions of each channel. A message leaves once per tick, whichever clauses
  * derive it. `post_id` skips deduplication while a single clause sends distinct messages. `send_id`
- * fills the channel's table once a second clause sends.
+ * fills the channel's table once a second clause sends. `B_id` is the only clause that has sent in
+ * tick `BT_id`: -1 while there is none, and -2 once the table is in use.
  */
 export function emitSendFunctions(context: ModuleContext): Lines {
   return Array.from(context.out).flatMap(([channel, table]) => {

@@ -8,8 +8,14 @@
 import { defined, invariant } from '../../../base/assert.ts';
 import type { Expression } from '../../../language/ir/expression.ts';
 import type { Type } from '../../../language/ir/type.ts';
-import type { AbsentGoal, MatchGoal } from '../goal.ts';
-import { bindingOf, type Goal, isKnown } from '../goal.ts';
+import {
+  type AbsentGoal,
+  bindingOf,
+  type Goal,
+  isKnown,
+  type MatchGoal,
+  testsOf,
+} from '../goal.ts';
 import type { IsTotal } from '../total.ts';
 import {
   type Bindings,
@@ -87,7 +93,7 @@ interface Known {
 
 const countStep = 'if (--steps < 0) outOfSteps();';
 
-/** Builds one join. Add goals in evaluation order, then call `emit` with the innermost code. */
+/** Builds one join. Add goals in evaluation order, then call `text` with the innermost code. */
 export class JoinWriter {
   readonly #context: JoinContext;
   readonly #texts: Map<string, string>;
@@ -148,10 +154,13 @@ export class JoinWriter {
 
   bind(name: string, text: string, type: Type | null): void {
     // Reuse a plain identifier, so that equal values can be recognized by their names.
-    const its = /^\w+$/.test(text) ? text : this.fresh(name);
-    if (its !== text && isName(text)) this.#pieces.push({ kind: 'column', name: its, text });
-    else if (its !== text) this.line(`const ${its} = ${text};`);
-    this.#texts.set(name, its);
+    const isIdentifier = /^\w+$/.test(text);
+    const local = isIdentifier ? text : this.fresh(name);
+    if (!isIdentifier) {
+      if (isName(text)) this.#pieces.push({ kind: 'column', name: local, text });
+      else this.line(`const ${local} = ${text};`);
+    }
+    this.#texts.set(name, local);
     if (type !== null) this.#types.set(name, type);
   }
 
@@ -175,11 +184,17 @@ export class JoinWriter {
     }
   }
 
-  /** Matches the arguments against the columns of a given record. */
-  unify(record: string, slot: number, args: readonly Expression[]): void {
+  /** Matches the arguments against a record, except in the `probed` columns. */
+  unify(
+    record: string,
+    slot: number,
+    args: readonly Expression[],
+    probed: readonly number[] = [],
+  ): void {
     const table = this.#context.tableOf(slot);
     const types = this.#context.columnTypes(slot);
     for (const [column, arg] of args.entries()) {
+      if (probed.includes(column)) continue;
       this.#unifyValue(table.column(record, column), arg, types[column] ?? null);
     }
   }
@@ -244,11 +259,7 @@ export class JoinWriter {
     this.#countStep();
     const tests = [...table.holds(record, mode), ...test];
     if (tests.length > 0) this.open(`if (${tests.join(' && ')})`);
-    const types = this.#context.columnTypes(slot);
-    for (const [column, arg] of args.entries()) {
-      if (columns.includes(column)) continue;
-      this.#unifyValue(table.column(record, column), arg, types[column] ?? null);
-    }
+    this.unify(record, slot, args, columns);
   }
 
   /**
@@ -262,10 +273,11 @@ export class JoinWriter {
   ): ReturnType<Table['probe']> {
     for (const text of between) this.line(text);
     const { tail } = table;
-    if (tail !== null)
-      this.line(
-        `${tail.unpack(tail.column === column ? 'count === 0 ? high + 1 : Infinity' : undefined)};`,
-      );
+    if (tail !== null) {
+      // Rows beyond the range can stay in the tail if the range is one of sequence numbers.
+      const before = tail.column === column ? 'count === 0 ? high + 1 : Infinity' : undefined;
+      this.line(`${tail.unpack(before)};`);
+    }
     // Buckets are contiguous in memory and records are not, so several empty buckets cost less than
     // one record.
     this.line(`const isNear = count === 0 && high - low < 8 * N_${table.id};`);
@@ -286,8 +298,7 @@ export class JoinWriter {
       const none = this.fresh('none');
       const inner = new JoinWriter(this.#context, this);
       inner.#matchLocal(mode, goal.slot, goal.args);
-      for (const expression of goal.tests)
-        inner.goal({ goal: { kind: 'test', expression }, mode: 'n' });
+      for (const condition of testsOf(goal)) inner.goal({ goal: condition, mode: 'n' });
       this.#pieces.push({
         kind: 'lines',
         lines: [`let ${none} = true;`, ...inner.text([`${none} = false;`])],
@@ -352,13 +363,8 @@ export class JoinWriter {
     const { head, test } = table.probe(record, columns, values);
     // A nested writer keeps the goal's existential variables local.
     const inner = new JoinWriter(this.#context, this);
-    const types = this.#context.columnTypes(goal.slot);
-    for (const [column, arg] of goal.args.entries()) {
-      if (columns.includes(column)) continue;
-      inner.#unifyValue(table.column(record, column), arg, types[column] ?? null);
-    }
-    for (const expression of goal.tests)
-      inner.goal({ goal: { kind: 'test', expression }, mode: 'n' });
+    inner.unify(record, goal.slot, goal.args, columns);
+    for (const condition of testsOf(goal)) inner.goal({ goal: condition, mode: 'n' });
     const body = inner.text(found);
     const lines = test.length === 0 ? body : block(`if (${test.join(' && ')})`, body);
     this.#pieces.push({ kind: 'lines', lines: block(head, lines) });
@@ -399,8 +405,8 @@ export class JoinWriter {
     invariant(arg.kind === 'tuple', 'orderGoals waits until an argument can be matched');
     this.open(`if (isTuple(${value}, ${arg.items.length}))`);
     for (const [at, item] of arg.items.entries()) {
-      const its = type?.kind === 'tuple' ? (type.items[at] ?? null) : null;
-      this.#unifyValue(`${value}[${at}]`, item, its);
+      const itemType = type?.kind === 'tuple' ? (type.items[at] ?? null) : null;
+      this.#unifyValue(`${value}[${at}]`, item, itemType);
     }
   }
 
@@ -443,8 +449,7 @@ export function emitCountLookup(
       .map((at) => emitEquals(options.types[at] ?? null, `${values[at]}`, `${other[at]}`));
     return [when, ...tests].join(' && ');
   };
-  writer.line(
-    `const ${count} = ${instead === undefined ? lookup : `${isSame(instead)} ? 0 : ${lookup}`};`,
-  );
+  const stored = instead === undefined ? lookup : `${isSame(instead)} ? 0 : ${lookup}`;
+  writer.line(`const ${count} = ${stored};`);
   return { when: `${count} !== 0`, values };
 }

@@ -2,14 +2,16 @@
  * The state that all emitters of one module share: the role's plan, its tables and its functions.
  * This file also chooses each table's representation and emits the derivation of a head fact.
  */
+
 import { defined } from '../../../base/assert.ts';
 import { outboundChannels } from '../../../language/ir/schema.ts';
 import type { Type } from '../../../language/ir/type.ts';
 import type { Goal } from '../goal.ts';
+import { hasExpiry } from '../layout.ts';
 import type { ExecLimits } from '../node-code.ts';
 import { type ExpressionContext, FunctionWriter } from './emit-expression.ts';
-import type { JoinContext } from './join-writer.ts';
-import { type Lines, list, literal } from './js-source.ts';
+import type { JoinContext, JoinWriter } from './join-writer.ts';
+import { type Lines, list, literal, range } from './js-source.ts';
 import { accessesOf, probedColumns } from './plan/access-patterns.ts';
 import type { ClausePlan } from './plan/clause-plan.ts';
 import { joinOrderIn } from './plan/delta-join.ts';
@@ -17,9 +19,9 @@ import { logClause, tailColumn } from './plan/logs.ts';
 import type { RolePlan } from './plan/role-plan.ts';
 import { toleratesDuplicates } from './plan/role-plan.ts';
 import { solutionsDiffer } from './plan/solutions.ts';
-import { type VirtualCount, virtualCountOf } from './plan/virtual-counts.ts';
+import { virtualCountOf } from './plan/virtual-counts.ts';
 import { Table } from './storage/table.ts';
-import type { Carry } from './storage/table-options.ts';
+import type { Carry, TableOptions } from './storage/table-options.ts';
 
 /** The tables of a slot. All four are the same table unless the relation has lattice columns. */
 export interface SlotTables {
@@ -50,30 +52,23 @@ export interface ModuleContext {
 /** Creates the tables of a planned role. With `measure`, the code counts derivations per clause. */
 export function makeContext(plan: RolePlan, limits: ExecLimits, measure: boolean): ModuleContext {
   let count = 0;
-  const make = (
-    title: string,
-    slot: number,
-    carry: Carry,
-    extra: Partial<TableExtra> = {},
-  ): Table => {
+  const make: MakeTable = (title, slot, carry, extra = {}) => {
     const types = extra.types ?? defined(plan.columnTypes[slot], 'a slot has columns');
-    const keyColumns = extra.keyColumns ?? types.map((_, column) => column);
-    const { isEvent = false, mayRepeat = false, isRaw = false, isRecursive = false } = extra;
-    const { virtualCount = null } = extra;
     return new Table('t', count++, {
       title,
       types,
-      keyColumns,
-      isEvent,
-      mayRepeat,
-      isRaw,
-      virtualCount,
-      isRecursive,
-      bucketsPerFact: isEvent ? 1 : plan.bucketsPerFact,
-      isPooled: !isRecursive,
-      isLongLived: extra.isLongLived ?? false,
-      tailBy: extra.tailBy ?? null,
       carry,
+      keyColumns: range(types.length),
+      isEvent: false,
+      mayRepeat: false,
+      isRaw: false,
+      virtualCount: null,
+      isRecursive: false,
+      bucketsPerFact: extra.isEvent === true ? 1 : plan.bucketsPerFact,
+      isPooled: extra.isRecursive !== true,
+      isLongLived: false,
+      tailBy: null,
+      ...extra,
     });
   };
   const slots = plan.layout.names.map((_, slot) => slotTables(plan, slot, make));
@@ -84,21 +79,18 @@ export function makeContext(plan: RolePlan, limits: ExecLimits, measure: boolean
     { kind: 'id', role: '' },
     ...(channels.find((each) => each.name === channel)?.columns ?? []).map(({ type }) => type),
   ];
-  const names = new Set(send.map(({ clause }) => clause.head.relation));
-  const out = new Map(
-    [...names].map((name) => [
-      name,
-      make(`${name} sent`, -1, 'none', { types: typesOf(name), isEvent: true }),
-    ]),
-  );
-  const held = new Map(
-    send
-      .filter(({ strategy }) => strategy !== 'event')
-      .map(({ index, clause }) => [
-        index,
-        make(`${clause.head.relation} held`, -1, 'none', { types: typesOf(clause.head.relation) }),
-      ]),
-  );
+  // The tables of messages belong to no slot.
+  const noSlot = -1;
+  const out = new Map<string, Table>();
+  for (const name of new Set(send.map(({ clause }) => clause.head.relation))) {
+    out.set(name, make(`${name} sent`, noSlot, 'none', { types: typesOf(name), isEvent: true }));
+  }
+  const held = new Map<number, Table>();
+  for (const { index, clause, strategy } of send) {
+    if (strategy === 'event') continue;
+    const name = clause.head.relation;
+    held.set(index, make(`${name} held`, noSlot, 'none', { types: typesOf(name) }));
+  }
   const functions = new FunctionWriter(plan.program, plan.role);
   const expressions: ExpressionContext = { program: plan.program, role: plan.role, functions };
   const join: JoinContext = {
@@ -112,19 +104,12 @@ export function makeContext(plan: RolePlan, limits: ExecLimits, measure: boolean
   return { plan, limits, measure, slots, held, out, functions, join };
 }
 
-interface TableExtra {
-  readonly types: readonly (Type | null)[];
-  readonly keyColumns: readonly number[];
-  readonly isEvent: boolean;
-  readonly mayRepeat: boolean;
-  readonly isRaw: boolean;
-  readonly virtualCount: VirtualCount | null;
-  readonly isRecursive: boolean;
-  readonly isLongLived: boolean;
-  readonly tailBy: number | null;
-}
-
-type MakeTable = (title: string, slot: number, carry: Carry, extra?: Partial<TableExtra>) => Table;
+type MakeTable = (
+  title: string,
+  slot: number,
+  carry: Carry,
+  extra?: Partial<TableOptions>,
+) => Table;
 
 function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
   const { layout } = plan;
@@ -167,7 +152,7 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
 function isOnlyScanned({ clauses, layout, isSmall }: RolePlan, slot: number): boolean {
   const isChannel = [...layout.channels.values()].includes(slot);
   if (!isChannel || layout.columns[slot]?.length === 0) return false;
-  if (layout.sites.some(({ source }) => source === slot)) return false;
+  if (hasExpiry(layout, slot)) return false;
   const domains = clauses.flatMap(({ defaultDomains }) => defaultDomains);
   if (domains.some((domain) => domain.slot === slot)) return false;
   const accesses = clauses
@@ -223,7 +208,7 @@ export function emitDerivation(
   }
   if (clause.kind === 'send' && counting === 'once') {
     const isUnique = plan.head.shape === 'plain' && solutionsDiffer(plan);
-    return [...meter, emitSend(context, plan, isUnique, values)];
+    return [...meter, emitSend(context, plan, values, { isUnique })];
   }
   const table = targetOf(context, plan);
   const isNext = clause.kind === 'next' && table === context.slots[slot]?.derived;
@@ -247,11 +232,15 @@ export function emitDerivation(
 export function emitSend(
   context: ModuleContext,
   { clause, index }: ClausePlan,
-  isUnique: boolean,
   values: readonly string[],
+  { isUnique }: { readonly isUnique: boolean },
 ): string {
   const id = context.out.get(clause.head.relation)?.id;
   return `${isUnique ? 'post' : 'send'}_${id}(${[literal(index), ...values].join(', ')});`;
+}
+
+export function tablesOf(context: ModuleContext, slot: number): SlotTables {
+  return defined(context.slots[slot], 'a slot of the role');
 }
 
 /** Returns the table that receives the clause's derivations. */
@@ -259,7 +248,7 @@ export function targetOf(context: ModuleContext, plan: ClausePlan): Table {
   if (plan.clause.kind === 'send') {
     return defined(context.held.get(plan.index), 'a send clause without an event is held');
   }
-  const tables = defined(context.slots[plan.slot], 'a slot of the role');
+  const tables = tablesOf(context, plan.slot);
   return plan.clause.kind === 'now' ? tables.derived : tables.nextDerived;
 }
 
@@ -269,11 +258,20 @@ export function supportOf(context: ModuleContext, plan: ClausePlan): 's' | 'k' {
   return plan.clause.kind === 'next' && table === context.slots[plan.slot]?.derived ? 'k' : 's';
 }
 
-/** Returns the indexes of the goals in join order, given the variables that are already bound. */
-export function joinOrder(
+/** Returns the goals in join order, given the variables that are already bound. */
+export function inJoinOrder(
   context: ModuleContext,
   goals: readonly Goal[],
   bound: Iterable<string>,
-): readonly number[] {
-  return joinOrderIn(context.plan, goals, bound);
+): readonly Goal[] {
+  return joinOrderIn(context.plan, goals, bound).map((at) => defined(goals[at], 'a goal'));
+}
+
+/** Adds the goals to a join, in join order. They read the new state. */
+export function joinGoals(
+  context: ModuleContext,
+  writer: JoinWriter,
+  goals: readonly Goal[],
+): void {
+  for (const goal of inJoinOrder(context, goals, writer.bound)) writer.goal({ goal, mode: 'n' });
 }

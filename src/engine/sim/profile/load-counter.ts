@@ -82,22 +82,23 @@ export class LoadCounter {
       const { index, name, role, code } = process;
       const { received, sent, derived, syncs } = this.#totalsOf(index);
       const sends = new Set(code.sends);
-      const facts = code.clauseIds
-        .map((clause, place) => [clause, derived[place] ?? 0] as const)
-        .filter(([clause, count]) => count > 0 && !sends.has(clause));
-      const rates = sortedBy(facts, ([clause]) => clause).map(
-        ([clause, count]) => [clause, count / commands] as const,
-      );
-      const grown = this.#sizesOf(process).flatMap((size, slot) => {
-        const growth = size - at(at(this.#initialSizes, index), slot);
-        return growth > 0 ? [[at(code.names, slot), growth / commands] as const] : [];
-      });
+      const rates: [clause: string, facts: number][] = [];
+      for (const [place, clause] of code.clauseIds.entries()) {
+        const count = derived[place] ?? 0;
+        if (count > 0 && !sends.has(clause)) rates.push([clause, count / commands]);
+      }
+      const initialSizes = at(this.#initialSizes, index);
+      const grown: [relation: string, facts: number][] = [];
+      for (const [slot, size] of this.#sizesOf(process).entries()) {
+        const growth = size - at(initialSizes, slot);
+        if (growth > 0) grown.push([at(code.names, slot), growth / commands]);
+      }
       return {
         role,
         process: name,
         received: trafficPerCommand(received, commands),
         sent: trafficPerCommand(sent, commands),
-        derived: Object.fromEntries(rates),
+        derived: Object.fromEntries(sortedBy(rates, ([clause]) => clause)),
         ...(grown.length === 0 ? {} : { grown: Object.fromEntries(grown) }),
         syncs: syncs / commands,
       };

@@ -16,13 +16,12 @@ export function nominalLoad(program: Program, commandsLeftOut: number): Measured
   const roles = program.roles
     .filter((role) => !role.external)
     .map((role) => nominalRoleLoad(program, role));
-  const path = null;
   return {
     commands: 1,
     answered: 1,
     roles,
     keys: {},
-    path,
+    path: null,
     brokenDependencies: [],
     commandsLeftOut,
     isNominal: true,

@@ -56,12 +56,11 @@ export function emitVirtualCount(
 ): Lines {
   const names = columns.map((_, at) => `g${at}`);
   const group = names.join(', ');
-  const factOf = (values: readonly string[]): string =>
-    list(
-      plan.head.parts.map(
-        (_, column) => values[columns.indexOf(column)] ?? `count_${index}(${values.join(', ')})`,
-      ),
-    );
+  // The one column that is not part of the group holds the count.
+  const factOf = (values: readonly string[]): string => {
+    const count = `count_${index}(${values.join(', ')})`;
+    return list(plan.head.parts.map((_, column) => values[columns.indexOf(column)] ?? count));
+  };
   if (votes === null) {
     return [
       `function count_${index}(${group}) { return find_group_${index}(hash_group_${index}(${group}), ${group})?.count ?? 0; }`,
@@ -70,23 +69,25 @@ export function emitVirtualCount(
   }
   const table = context.join.tableOf(votes.slot);
   const join = { ...context.join, stepsMax: null };
-  const [one, each] = [new JoinWriter(join), new JoinWriter(join)];
+  const votesOfGroup = new JoinWriter(join);
+  const groupOfVote = new JoinWriter(join);
   const row = groupColumns(plan).map((at) => defined(plan.head.row[at], 'a column'));
   for (const [at, value] of row.entries())
-    if (value.kind === 'variable') one.bind(value.name, `g${at}`, null);
-  one.goal({ goal: votes, mode: 'n' });
-  each.unify('r', votes.slot, votes.args);
+    if (value.kind === 'variable') votesOfGroup.bind(value.name, `g${at}`, null);
+  votesOfGroup.goal({ goal: votes, mode: 'n' });
+  groupOfVote.unify('r', votes.slot, votes.args);
+  const fact = factOf(row.map((value) => groupOfVote.expression(value)));
   return [
     ...block(`function count_${index}(${group})`, [
       'let count = 0;',
-      ...one.text(['count += 1;']),
+      ...votesOfGroup.text(['count += 1;']),
       'return count;',
     ]),
     ...block(`function counts_${index}()`, [
       'const facts = [];',
       ...block(
         `for (const r of gather(H_${table.id}, (r) => r.n === 1, (r) => r))`,
-        each.text([`facts.push(${factOf(row.map((value) => each.expression(value)))});`]),
+        groupOfVote.text([`facts.push(${fact});`]),
       ),
       'return facts;',
     ]),

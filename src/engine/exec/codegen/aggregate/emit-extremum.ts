@@ -36,6 +36,11 @@ export function isExtremum(plan: ClausePlan): boolean {
   return plan.defaultDomains.length === 0 && extremumOf(plan) !== null;
 }
 
+/** Whether the head is one extremum, without grouping columns. */
+export function isGlobalExtremum(plan: ClausePlan): boolean {
+  return plan.head.parts.length === 1 && extremumOf(plan) !== null;
+}
+
 /** Emits the condition that row `a` strictly precedes row `b` in the extremum's order. */
 function emitIsAhead(
   first: 'least' | 'greatest',
@@ -44,13 +49,18 @@ function emitIsAhead(
   b: readonly string[],
 ): string {
   const operator = first === 'least' ? '<' : '>';
-  return a.reduceRight((later, one, at) => {
-    const [other, type] = [b[at] ?? '', types[at] ?? null];
+  // The order is lexicographic: a column decides unless it ties, and then the later ones do.
+  const fromColumn = (at: number): string => {
+    const left = a[at] ?? '';
+    const right = b[at] ?? '';
+    const type = types[at] ?? null;
     const ahead = isPrimitive(type)
-      ? `${one} ${operator} ${other}`
-      : `cmp(${one}, ${other}) ${operator} 0`;
-    return later === '' ? ahead : `(${ahead} || ${emitEquals(type, one, other)} && (${later}))`;
-  }, '');
+      ? `${left} ${operator} ${right}`
+      : `cmp(${left}, ${right}) ${operator} 0`;
+    if (at >= a.length - 1) return ahead;
+    return `(${ahead} || ${emitEquals(type, left, right)} && (${fromColumn(at + 1)}))`;
+  };
+  return fromColumn(0);
 }
 
 /**

@@ -78,33 +78,37 @@ export function emitHeadChange(
 ): Lines {
   let group = 0;
   let next = 0;
-  const values = targetOf(context, plan).options.types.flatMap((_, column) => {
-    const part = plan.head.parts[partAt(plan, column)];
-    return [part?.kind === 'plain' ? `r.g${group++}` : defined(aggregates[next++], 'a value')];
-  });
+  const values: string[] = [];
+  for (const column of targetOf(context, plan).options.types.keys()) {
+    if (isGroupColumn(plan, column)) values.push(`r.g${group++}`);
+    else values.push(defined(aggregates[next++], 'a value'));
+  }
   return [`const sg = ${sign};`, ...emitDerivation(context, plan, values, 'signed')];
 }
 
-/** Returns the index of the head part that fills the column. */
-function partAt({ head }: ClausePlan, column: number): number {
+/** Whether a column of the head relation holds a plain value. An extremum may fill several. */
+function isGroupColumn({ head }: ClausePlan, column: number): boolean {
   let end = 0;
-  return head.parts.findIndex((part) => {
+  for (const part of head.parts) {
     end += part.kind === 'aggregate' && part.aggregate !== 'count' ? part.width : 1;
-    return column < end;
-  });
+    if (column < end) return part.kind === 'plain';
+  }
+  return false;
 }
 
 /**
  * Emits the group table of clause `i`. `group_i(sg, ..)` applies a row, `flush_i()` reports changed
  * groups, `wipe_group_i()` clears the table, and `size_i()` counts the stored facts.
+ *
+ * `CH_i` has the buckets and `CM_i` their mask. `CN_i` counts the groups, and `CE_i` the deletions
+ * from a sparse table. `CP_i` is the pool of freed records. `CD_i` and `CT_i` are the first and the
+ * last changed group.
  */
 export function emitGroupTable(context: ModuleContext, plan: ClausePlan, kind: GroupKind): Lines {
   const { index } = plan;
   const names = groupNames(plan);
   const types = targetOf(context, plan).options.types;
-  const typeAt = types.filter(
-    (_, column) => plan.head.parts[partAt(plan, column)]?.kind === 'plain',
-  );
+  const typeAt = types.filter((_, column) => isGroupColumn(plan, column));
   const hashes = hashesOf(typeAt, names);
   const groupOf = (record: string): string => names.map((name) => `${record}.${name}`).join(', ');
   const same = ['r.h === h'].concat(

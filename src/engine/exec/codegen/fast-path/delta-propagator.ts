@@ -5,8 +5,10 @@
  * run the delta joins of the readers, and resolve the derived relations. Records that cannot be
  * resolved this way stay touched, and the next full tick continues from them.
  */
+
 import { defined } from '../../../../base/assert.ts';
-import type { Goal } from '../../goal.ts';
+import { readsSlot } from '../../goal.ts';
+import { hasExpiry } from '../../layout.ts';
 import { emitFlushCall, emitGroupUpdate } from '../aggregate/emit-groups.ts';
 import { groupKind, isIncrementalAggregate } from '../aggregate/group-kind.ts';
 import { carriedGoal, ownGoal, ownRecord } from '../carry-clause.ts';
@@ -14,8 +16,8 @@ import { emitCanFire, emitRows, functionName, type PendingInsertions } from '../
 import { deltaJoin } from '../emit-delta-join.ts';
 import { emitSendOnInsert, isKnownFromState } from '../emit-send.ts';
 import type { JoinWriter } from '../join-writer.ts';
-import { block, type Lines, list, range } from '../js-source.ts';
-import { type ModuleContext, supportOf } from '../module-context.ts';
+import { block, type Lines, list } from '../js-source.ts';
+import { type ModuleContext, supportOf, tablesOf } from '../module-context.ts';
 import { boundTestsOf } from '../plan/bounds.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
 import { deltaOrder } from '../plan/delta-join.ts';
@@ -23,7 +25,7 @@ import {
   carriersOf,
   countGoalsOn,
   idleClauses,
-  isEmptyWhenIdle,
+  matchesEvent,
   registerConditions,
 } from '../plan/idle-tick.ts';
 import { isPartial } from '../plan/partial.ts';
@@ -60,21 +62,22 @@ export class DeltaPropagator {
   canChange(slot: number): boolean {
     const { plan, slots } = this.#context;
     const { options } = this.#table(slot);
-    const isOnlyCarried = plan.clauses.every(
+    const isDerivedFromState = plan.clauses.some(
       ({ clause, slot: head, strategy }) =>
-        head !== slot || clause.kind !== 'now' || strategy === 'event',
+        head === slot && clause.kind === 'now' && strategy !== 'event',
     );
+    const isMerged = slots[slot]?.derived !== slots[slot]?.holds;
+    if (options.carry === 'none' || isDerivedFromState || isMerged) return false;
     // Facts change one at a time, so whether one is carried must not depend on the others.
-    const isIndependent = carriersOf(plan, slot).every(
-      (each) => countGoalsOn(plan, each, slot) === (ownGoal(this.#context, each) === null ? 0 : 1),
-    );
-    return (
-      isIndependent &&
-      options.carry !== 'none' &&
-      isOnlyCarried &&
-      slots[slot]?.derived === slots[slot]?.holds &&
-      !this.blockers(slot).includes('true')
-    );
+    const readsOnlyOwnFact = (carrier: ClausePlan): boolean => {
+      const ownGoals = ownGoal(this.#context, carrier) === null ? 0 : 1;
+      return countGoalsOn(plan, carrier, slot) === ownGoals;
+    };
+    return carriersOf(plan, slot).every(readsOnlyOwnFact) && !this.#isAlwaysBlocked(slot);
+  }
+
+  #isAlwaysBlocked(slot: number): boolean {
+    return this.blockers(slot).includes('true');
   }
 
   /**
@@ -91,9 +94,10 @@ export class DeltaPropagator {
   blockers(slot: number, pending?: PendingInsertions): readonly string[] {
     const { plan } = this.#context;
     const { options } = this.#table(slot);
-    const isOther = options.isRecursive || options.isEvent || options.virtualCount !== null;
-    const isTimed = plan.layout.sites.some(({ source }) => source === slot);
-    if (isOther || isTimed || plan.isLattice[slot] === true) return ['true'];
+    const hasPlainRecords =
+      !options.isRecursive && !options.isEvent && options.virtualCount === null;
+    const isLattice = plan.isLattice[slot] === true;
+    if (!hasPlainRecords || isLattice || hasExpiry(plan.layout, slot)) return ['true'];
     const stable = plan.layout.stable.get(slot);
     const readers = [
       ...this.#readers(slot),
@@ -119,12 +123,13 @@ export class DeltaPropagator {
    */
   propagate(slot: number): void {
     if (this.#texts.has(slot)) return;
+    // The empty entry marks the slot as visited.
     this.#texts.set(slot, []);
-    const { context, calls } = this.#isBound(slot)
-      ? { context: [], calls: this.#emitBatchDeltaCalls(slot) }
+    const { declared, calls } = this.#isBound(slot)
+      ? { declared: [], calls: this.#emitBatchDeltaCalls(slot) }
       : this.#emitSingleDeltaJoins(slot);
     this.#texts.set(slot, [
-      ...context,
+      ...declared,
       ...block(`function propagate_${this.#table(slot).id}(e)`, calls),
       ...emitAppend(this.#context, slot),
     ]);
@@ -132,8 +137,7 @@ export class DeltaPropagator {
     const stable = plan.layout.stable.get(slot);
     if (stable !== undefined && plan.watched.has(stable)) this.propagate(stable);
     for (const reader of this.#readers(slot)) {
-      const isDerived =
-        reader.clause.kind === 'now' && !this.blockers(reader.slot).includes('true');
+      const isDerived = reader.clause.kind === 'now' && !this.#isAlwaysBlocked(reader.slot);
       if (isDerived) this.propagate(reader.slot);
     }
   }
@@ -197,23 +201,23 @@ export class DeltaPropagator {
   }
 
   #table(slot: number): Table {
-    return defined(this.#context.slots[slot], 'a slot of the role').holds;
+    return tablesOf(this.#context, slot).holds;
   }
 
   #readers(slot: number): readonly ClausePlan[] {
     return incrementalReaders(this.#context, slot);
   }
 
-  #emitSingleDeltaJoins(slot: number): { readonly context: Lines; readonly calls: Lines } {
+  #emitSingleDeltaJoins(slot: number): { readonly declared: Lines; readonly calls: Lines } {
     const declared: string[] = [];
     const calls: string[] = [];
     for (const reader of this.#readers(slot)) {
       if (reader.strategy !== 'delta') continue;
-      for (const at of range(reader.goals.length)) {
-        const goal = defined(reader.goals[at], 'a goal');
-        if ((goal.kind !== 'match' && goal.kind !== 'absent') || goal.slot !== slot) continue;
+      for (const [at, goal] of reader.goals.entries()) {
+        if (!readsSlot(goal, slot)) continue;
         // The second tick has no events, so this join would be empty.
-        if (reader.goals.some((other) => other !== goal && this.#isEventMatch(other))) continue;
+        const others = reader.goals.filter((other) => other !== goal);
+        if (others.some((other) => matchesEvent(this.#context.plan, other))) continue;
         const name = functionName(reader, `one${at}`);
         const writer = deltaJoin(this.#context, reader, at, 'one');
         declared.push(...block(`function ${name}(e)`, this.#emitSolution(reader, writer)));
@@ -223,7 +227,7 @@ export class DeltaPropagator {
       }
       if (isIncrementalAggregate(reader)) calls.push(...this.#flush(reader));
     }
-    return { context: declared, calls };
+    return { declared, calls };
   }
 
   /**
@@ -232,37 +236,30 @@ export class DeltaPropagator {
    * the facts between the old and the new value (plan/bounds.ts).
    */
   #isBound(slot: number): boolean {
-    return (
-      this.#table(slot).options.carry === 'none' &&
-      this.#readers(slot).some(
-        (reader) =>
-          reader.strategy === 'delta' &&
-          reader.goals.some((goal) => {
-            if (goal.kind === 'absent') return goal.slot === slot && goal.tests.length > 0;
-            return (
-              goal.kind === 'match' && goal.slot === slot && boundTestsOf(reader, goal) !== null
-            );
-          }),
-      )
-    );
+    if (this.#table(slot).options.carry !== 'none') return false;
+    for (const reader of this.#readers(slot)) {
+      if (reader.strategy !== 'delta') continue;
+      for (const goal of reader.goals) {
+        if (!readsSlot(goal, slot)) continue;
+        if (goal.kind === 'absent' && goal.tests.length > 0) return true;
+        if (goal.kind === 'match' && boundTestsOf(reader, goal) !== null) return true;
+      }
+    }
+    return false;
   }
 
   /** Emits calls of the delta joins that a full tick runs for the slot. */
   #emitBatchDeltaCalls(slot: number): Lines {
-    return this.#readers(slot).flatMap((reader) => {
-      if (reader.strategy !== 'delta') return [];
-      const calls = deltaOrder(reader.goals).flatMap((at) => {
+    const calls: string[] = [];
+    for (const reader of this.#readers(slot)) {
+      if (reader.strategy !== 'delta') continue;
+      for (const at of deltaOrder(reader.goals)) {
         const goal = defined(reader.goals[at], 'a goal');
-        return 'slot' in goal && goal.slot === slot
-          ? [`${functionName(reader, `change${at}`)}();`]
-          : [];
-      });
-      return [...calls, ...(isIncrementalAggregate(reader) ? this.#flush(reader) : [])];
-    });
-  }
-
-  #isEventMatch(goal: Goal): boolean {
-    return goal.kind === 'match' && isEmptyWhenIdle(this.#context.plan, goal.slot);
+        if (readsSlot(goal, slot)) calls.push(`${functionName(reader, `change${at}`)}();`);
+      }
+      if (isIncrementalAggregate(reader)) calls.push(...this.#flush(reader));
+    }
+    return calls;
   }
 
   #emitSolution(reader: ClausePlan, writer: JoinWriter): Lines {
@@ -307,7 +304,7 @@ export class DeltaPropagator {
       `r.n = 1; r.q = 1; Q_${id} += 1; F_${id} = T;`,
       `propagate_${id}(r);`,
       'r.o = 1;',
-      ...this.#emitDiskUpdate(slot, table, 'come'),
+      ...this.#emitDiskUpdate(slot, table, 'store'),
       ...(isKept ? [] : [`if (!${emitWillBeCarried(table, 'true')}) touch_${id}(r);`]),
       'return r;',
     ]);
@@ -323,7 +320,7 @@ export class DeltaPropagator {
       `r.n = 0; r.q = 0; Q_${id} -= 1; F_${id} = T;`,
       `propagate_${id}(r);`,
       `r.o = 0; ${counts.map((field) => `r.${field} = 0;`).join(' ')}`,
-      ...this.#emitDiskUpdate(slot, table, 'go'),
+      ...this.#emitDiskUpdate(slot, table, 'erase'),
       ...emitRelease(table),
     ]);
   }
@@ -337,18 +334,18 @@ export class DeltaPropagator {
    * Emits the update of the disk and the stable view. It comes after the change has propagated, so
    * that a join of the relation with its stable view sees one change at a time.
    */
-  #emitDiskUpdate(slot: number, table: Table, verb: 'come' | 'go'): Lines {
+  #emitDiskUpdate(slot: number, table: Table, verb: 'store' | 'erase'): Lines {
     const { plan } = this.#context;
     const stable = plan.layout.stable.get(slot);
     if (stable === undefined) return [];
-    const kept = verb === 'come';
-    const flip = `${kept ? 'store' : 'erase'}_${slot}(r);`;
+    const flip = `${verb}_${slot}(r);`;
     if (!plan.watched.has(stable)) return [flip];
     const view = this.#table(stable);
     const columns = table.columnsOf('r').join(', ');
-    const change = kept
-      ? `carry_${view.id}(${columns});`
-      : `retract_${view.id}(${view.seek}(${columns}));`;
+    const change =
+      verb === 'store'
+        ? `carry_${view.id}(${columns});`
+        : `retract_${view.id}(${view.seek}(${columns}));`;
     return [flip, change];
   }
 
@@ -378,11 +375,13 @@ export class DeltaPropagator {
     const isNegated = idleClauses(plan, 'now').some(({ goals }) =>
       goals.some((goal) => goal.kind === 'absent' && goal.slot === slot),
     );
-    const isIgnored = (reader: ClausePlan): boolean =>
-      carriedGoal(this.#context, reader) !== null && reader.slot === slot
-        ? reader.goals.filter((goal) => 'slot' in goal && goal.slot === slot).length === 1
-        : isKnownFromState(this.#context, reader) ||
-          (reader.clause.kind === 'now' && this.#table(reader.slot).options.virtualCount !== null);
+    const isIgnored = (reader: ClausePlan): boolean => {
+      const isCarrier = reader.slot === slot && carriedGoal(this.#context, reader) !== null;
+      if (isCarrier) return reader.goals.filter((goal) => readsSlot(goal, slot)).length === 1;
+      // Such a send clause acts only on insertions, and a virtual count has no facts to change.
+      if (isKnownFromState(this.#context, reader)) return true;
+      return reader.clause.kind === 'now' && this.#table(reader.slot).options.virtualCount !== null;
+    };
     const isRead = isNegated || registerConditions(plan).includes(slot);
     return !isRead && !plan.layout.stable.has(slot) && this.#readers(slot).every(isIgnored);
   }
@@ -395,7 +394,8 @@ export function emitMaskedWords(
   tables: readonly Table[],
 ): readonly string[] {
   return words.map((at) => {
-    const bits = tables.reduce((sum, { word, bit }) => (word === at ? sum | bit : sum), 0);
+    let bits = 0;
+    for (const { word, bit } of tables) if (word === at) bits |= bit;
     return bits === 0 ? `${name}${at}` : `(${name}${at} & ~${bits})`;
   });
 }

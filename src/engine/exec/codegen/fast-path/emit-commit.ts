@@ -49,18 +49,18 @@ export function emitCommit(
     propagator.propagate(slot);
   const changes = slots.flatMap((slot) => {
     const { id, tail } = context.join.tableOf(slot);
-    const its = {
+    const ofSlot = {
       insertions: all.insertions.filter((change) => change.slot === slot),
       retractions: all.retractions.filter(({ plan }) => plan.slot === slot),
     };
-    if (tail !== null && its.retractions.length === 0) {
-      return its.insertions.map(
+    if (tail !== null && ofSlot.retractions.length === 0) {
+      return ofSlot.insertions.map(
         ({ when, values }) => `if (${when}) append_${id}(${values.join(', ')});`,
       );
     }
     return block(`of_${id}:`, [
-      ...emitReplaceInPlace(context, id, its),
-      ...emitInsertThenRetract(context, id, its),
+      ...emitReplaceInPlace(context, id, ofSlot),
+      ...emitInsertThenRetract(context, id, ofSlot),
     ]);
   });
   const swept = sweeps.flatMap((sweep) => emitSweep(context, sweep));
@@ -86,19 +86,19 @@ function orderChanges(
   const whenOf = pendingInsertionsOf(changes);
   const waiting = new Set(changes.map(({ slot }) => slot));
   const carriers = [...waiting].flatMap((slot) => carriersOf(plan, slot));
-  const readers = new Map(
-    Array.from(waiting, (slot) => {
-      const its = carriers.filter(
-        (each) => each.slot !== slot && countGoalsOn(plan, each, slot) > 0,
-      );
-      return [slot, [...new Set(its.map((each) => each.slot))]];
-    }),
-  );
+  const readers = new Map<number, readonly number[]>();
+  for (const slot of waiting) {
+    const reading = carriers.filter(
+      (carrier) => carrier.slot !== slot && countGoalsOn(plan, carrier, slot) > 0,
+    );
+    readers.set(slot, [...new Set(reading.map((carrier) => carrier.slot))]);
+  }
   const readersOf = (slot: number): readonly number[] =>
     (readers.get(slot) ?? []).filter((other) => waiting.has(other));
   const slots: number[] = [];
   const conflicts: string[] = [];
   while (waiting.size > 0) {
+    // Take the slot with the fewest waiting readers. It has none unless there is a cycle.
     const next = [...waiting].reduce((a, b) => (readersOf(b).length < readersOf(a).length ? b : a));
     for (const other of readersOf(next))
       conflicts.push(`if ((${whenOf(next)}) && (${whenOf(other)})) ${bailOut}`);
@@ -125,11 +125,11 @@ function emitInsertThenRetract(
   id: string,
   { insertions, retractions }: Changes,
 ): Lines {
-  const retract = (record: string): string =>
-    [
-      ...insertions.map((_, at) => `if (${record} !== inserted${at})`),
-      `retract_${id}(${record});`,
-    ].join(' ');
+  // A fact that is both inserted and retracted stays.
+  const retract = (record: string): string => {
+    const guards = insertions.map((_, at) => `if (${record} !== inserted${at})`);
+    return [...guards, `retract_${id}(${record});`].join(' ');
+  };
   return [
     ...insertions.map(
       ({ when, values }, at) =>

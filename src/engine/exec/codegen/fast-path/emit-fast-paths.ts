@@ -83,6 +83,7 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
     const table = context.join.tableOf(slot);
     return { table, all: table.probe('r', [], []).head };
   });
+  const registerTables = registers.map(({ table }) => table);
   // If a register may no longer be carried, a full tick must decide.
   const conditions = registerConditions(context.plan).map(
     (slot) => `F_${context.join.tableOf(slot).id} === T`,
@@ -97,31 +98,9 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
     dispatcher: (tables) => {
       const words = range(wordCount(tables));
       const isTouched = `(${words.map((at) => `D${at}`).join(' | ')}) !== 0`;
-      const markWrite =
-        layout.stable.size > 0 ? ['if (WROTE === true && CUT === -1) CUT = SINCE;'] : [];
-      const finish = ['finishPropagation();', 'if (TICK_OPEN === false) dropUncarried();'];
-      const isMoved = registers.map(({ table }) => `F_${table.id} === T`).join(' || ') || 'false';
-      const stepsMax = Math.floor(Math.min(context.limits.settleTicksMax * idleStepShare, 2 ** 20));
-      const finishWithIdleSteps = [
-        'finishPropagation();',
-        ...block(`for (let left = ${stepsMax}; TICK_OPEN === false; left--)`, [
-          'if (derivesWhenIdle() === false) { dropUncarried(); break; }',
-          // A failed step must leave the tick open, and it may fail by throwing.
-          'TICK_OPEN = true; COMMITTED = false; DONE = OUT.length;',
-          'if (left <= 0 || DONE !== SINCE) break;',
-          'if (idleStep() === false) return;',
-          ...markWrite,
-          // Otherwise the next step might derive the same facts for ever.
-          `if (!(${isMoved})) left = 0;`,
-          'finishPropagation();',
-        ]),
-      ];
       // Registers are carried again by every tick, which does not count as pending work.
-      const left = emitMaskedWords(
-        'A',
-        words,
-        registers.map(({ table }) => table),
-      );
+      const pendingWork = emitMaskedWords('A', words, registerTables);
+      const finish = ['finishPropagation();', 'if (TICK_OPEN === false) dropUncarried();'];
       return [
         ...registers.flatMap(({ table }) =>
           block(`function untouch_${table.id}()`, emitDrainTouched(table, [])),
@@ -142,7 +121,7 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
         // test.
         ...block('function runFastPath(inputs, from)', [
           'TAKEN = 0;',
-          `if (FIRST || (${left.join(' | ')}) !== 0) return;`,
+          `if (FIRST || (${pendingWork.join(' | ')}) !== 0) return;`,
           ...block('if (RAN)', [
             'begin(); RAN = false;',
             ...registers.map(({ table }) => `untouch_${table.id}();`),
@@ -152,9 +131,9 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
           'CUT = -1;',
           ...block('for (let at = from, end = inputs.length; take(inputs[at]) === true; )', [
             'TAKEN = ++at - from;',
-            ...markWrite,
+            ...emitMarkWrite(context),
             ...(idleTest.length > 0
-              ? finishWithIdleSteps
+              ? emitFinishWithIdleSteps(context, registerTables)
               : block(`if (${[isTouched, ...conditions].join(' || ')})`, finish)),
             ...emitOutboxSort(context),
             'COMMITTED = false; DONE = OUT.length;',
@@ -166,6 +145,31 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
       ];
     },
   };
+}
+
+/** Emits the statement that records how many messages precede the first disk write of a run. */
+function emitMarkWrite({ plan }: ModuleContext): Lines {
+  return plan.layout.stable.size > 0 ? ['if (WROTE === true && CUT === -1) CUT = SINCE;'] : [];
+}
+
+/** Emits the end of one input: idle steps run for as long as a transient clause fires. */
+function emitFinishWithIdleSteps(context: ModuleContext, registers: readonly Table[]): Lines {
+  const isMoved = registers.map(({ id }) => `F_${id} === T`).join(' || ') || 'false';
+  const stepsMax = Math.floor(Math.min(context.limits.settleTicksMax * idleStepShare, 2 ** 20));
+  return [
+    'finishPropagation();',
+    ...block(`for (let left = ${stepsMax}; TICK_OPEN === false; left--)`, [
+      'if (derivesWhenIdle() === false) { dropUncarried(); break; }',
+      // A failed step must leave the tick open, and it may fail by throwing.
+      'TICK_OPEN = true; COMMITTED = false; DONE = OUT.length;',
+      'if (left <= 0 || DONE !== SINCE) break;',
+      'if (idleStep() === false) return;',
+      ...emitMarkWrite(context),
+      // Otherwise the next step might derive the same facts for ever.
+      `if (!(${isMoved})) left = 0;`,
+      'finishPropagation();',
+    ]),
+  ];
 }
 
 /** Emits `take(input)`, which dispatches one input and returns whether the fast path handled it. */

@@ -2,7 +2,9 @@
  * Emits the fast path's updates of a log tail (storage/tail-emitter.ts). A fact is appended or
  * dropped as a row only if no other clause is affected by it.
  */
+
 import { defined, invariant } from '../../../../base/assert.ts';
+import { isRelational } from '../../goal.ts';
 import { emitIdleJoin } from '../emit-clause.ts';
 import { JoinWriter } from '../join-writer.ts';
 import { block, type Lines } from '../js-source.ts';
@@ -71,9 +73,8 @@ export function emitDropRows(context: ModuleContext, { plan, negated, local }: R
  */
 function joinBySequence({ join }: ModuleContext, { goals }: ClausePlan, slot: number): JoinWriter {
   const { column } = defined(join.tableOf(slot).tail, 'a log with a tail');
-  const [sequence] = goals.flatMap((goal) =>
-    'slot' in goal && goal.slot === slot ? [goal.args[column]] : [],
-  );
+  const logGoal = goals.filter(isRelational).find((goal) => goal.slot === slot);
+  const sequence = logGoal?.args[column];
   invariant(sequence?.kind === 'variable', 'the sequence number is a variable');
   // The fast path has committed, so the step limit does not apply.
   const writer = new JoinWriter({ ...join, stepsMax: null });

@@ -3,16 +3,17 @@
  * a key gets a new value. This saves linking one record, unlinking another and propagating both. It
  * applies only if the readers of the relation cannot tell the difference, or are bounded by it.
  */
+
 import { defined } from '../../../../base/assert.ts';
 import { type Expression, variablesOf } from '../../../../language/ir/expression.ts';
-import { type Goal, namesIn } from '../../goal.ts';
+import { isRelational, namesIn, testsOf } from '../../goal.ts';
 import { carriedGoal, ownGoal } from '../carry-clause.ts';
 import { boundOf } from '../emit-delta-join.ts';
 import { JoinWriter, type LocalFact } from '../join-writer.ts';
 import { block, type Lines, range } from '../js-source.ts';
 import type { ModuleContext } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
-import { isEmptyWhenIdle } from '../plan/idle-tick.ts';
+import { matchesEvent } from '../plan/idle-tick.ts';
 import { emitRetraction, type Retraction } from './emit-retraction.ts';
 import { emitOthersFilled, incrementalReaders } from './readers.ts';
 
@@ -36,23 +37,24 @@ export function emitOverwrite(
   const view = stable !== undefined && plan.watched.has(stable) ? [stable] : [];
   const tests = [when, ...(isRegister ? [`N_${table.id} === 1`] : [])];
   const moves: string[] = [];
-  for (const each of [slot, ...view]) {
-    for (const reader of incrementalReaders(context, each)) {
+  for (const changed of [slot, ...view]) {
+    for (const reader of incrementalReaders(context, changed)) {
       // The caller has checked that recomputed readers cannot fire.
       if (reader === retraction.plan || reader.strategy !== 'delta') continue;
-      const moved = isRegister && each === slot ? emitMovedBound(context, reader, slot) : null;
-      if (moved === null) tests.push(...emitIsUnaffected(context, reader, each, fixed));
+      const moved = isRegister && changed === slot ? emitMovedBound(context, reader, slot) : null;
+      if (moved === null) tests.push(...emitIsUnaffected(context, reader, changed, fixed));
       else moves.push(...moved);
     }
   }
+  // A reader that joins no other table is always affected, so the case could never apply.
   if (tests.includes('!(true)')) return [];
   const overwrite = (record: string): string => {
     const old = table.columnsOf('old').join(', ');
-    const news = range(table.arity).map((column) => `new${column}`);
-    const key = fixed.map((column) => defined(news[column], 'a column'));
+    const newColumns = range(table.arity).map((column) => `new${column}`);
+    const key = fixed.map((column) => defined(newColumns[column], 'a column'));
     const sameKey = isRegister ? null : table.probe('r', fixed, key);
     return [
-      `{ const old = ${record}, ${news.map((name, at) => `${name} = ${values[at]}`).join(', ')};`,
+      `{ const old = ${record}, ${newColumns.map((name, at) => `${name} = ${values[at]}`).join(', ')};`,
       // A declared key is not trusted: the record must be the only one that has the new key.
       sameKey === null
         ? 'const found = 1;'
@@ -64,9 +66,9 @@ export function emitOverwrite(
           : [`if (old.d === 0) { erase_${slot}(old); store_${slot}(old); }`]),
         ...view.map((each) => {
           const { replace, seek } = join.tableOf(each);
-          return `${replace}(${seek}(${old}), ${news.join(', ')});`;
+          return `${replace}(${seek}(${old}), ${newColumns.join(', ')});`;
         }),
-        `${table.replace}(old, ${news.join(', ')}); break ${label};`,
+        `${table.replace}(old, ${newColumns.join(', ')}); break ${label};`,
       ]),
       '}',
     ].join('\n');
@@ -99,14 +101,10 @@ function emitIsUnaffected(
 ): readonly string[] {
   const isIgnored = (arg: Expression, column: number): boolean =>
     arg.kind === 'wildcard' || fixed.includes(column);
-  const needsEvent = reader.goals.some(
-    (goal) => goal.kind === 'match' && isEmptyWhenIdle(context.plan, goal.slot),
-  );
-  return reader.goals.flatMap((goal) =>
-    needsEvent || !('slot' in goal) || goal.slot !== slot || goal.args.every(isIgnored)
-      ? []
-      : [`!(${emitOthersFilled(context, reader, goal)})`],
-  );
+  if (reader.goals.some((goal) => matchesEvent(context.plan, goal))) return [];
+  const onSlot = reader.goals.filter(isRelational).filter((goal) => goal.slot === slot);
+  const affected = onSlot.filter(({ args }) => !args.every(isIgnored));
+  return affected.map((goal) => `!(${emitOthersFilled(context, reader, goal)})`);
 }
 
 /**
@@ -117,8 +115,7 @@ function emitMovedBound(context: ModuleContext, reader: ClausePlan, slot: number
   const own = carriedGoal(context, reader) === null ? null : ownGoal(context, reader);
   const [negated, ...others] = reader.goals.filter((goal) => goal !== own);
   if (own === null || others.length > 0 || negated?.kind !== 'absent') return null;
-  const tests = negated.tests.map((expression): Goal => ({ kind: 'test', expression }));
-  const bound = boundOf(context, [own], negated, tests);
+  const bound = boundOf(context, [own], negated, testsOf(negated));
   if (bound === null) return null;
   const register = context.join.tableOf(slot);
   const [from, to] = [register.column('old', bound.by), `new${bound.by}`];

@@ -4,22 +4,25 @@
  */
 
 import { defined } from '../../../../base/assert.ts';
-import {
-  type Expression,
-  substitute,
-  variable,
-  variablesOf,
-} from '../../../../language/ir/expression.ts';
+import { type Expression, substitute, variable } from '../../../../language/ir/expression.ts';
 import { printClause } from '../../../../language/ir/print/clause.ts';
-import type { AbsentGoal, MatchGoal } from '../../goal.ts';
-import { boundBy, type Goal, orderGoals } from '../../goal.ts';
+import {
+  type AbsentGoal,
+  boundBy,
+  type Goal,
+  isRelational,
+  type MatchGoal,
+  namesIn,
+  orderGoals,
+  testsOf,
+} from '../../goal.ts';
 import { carriedGoal, ownGoal } from '../carry-clause.ts';
 import { boundOf } from '../emit-delta-join.ts';
 import { JoinWriter, type LocalFact } from '../join-writer.ts';
 import { comment, indent, type Lines } from '../js-source.ts';
 import type { ModuleContext } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
-import { carriersOf, isEmptyWhenIdle } from '../plan/idle-tick.ts';
+import { carriersOf, negatesEvent } from '../plan/idle-tick.ts';
 import { solutionsDiffer } from '../plan/solutions.ts';
 
 /**
@@ -61,7 +64,7 @@ function isCounted({ plan }: ModuleContext, slot: number): boolean {
  * and the body has only relational goals.
  */
 function countImpliesBody(context: ModuleContext, plan: ClausePlan): boolean {
-  return carriedGoal(context, plan) !== null && plan.goals.every((goal) => 'slot' in goal);
+  return carriedGoal(context, plan) !== null && plan.goals.every(isRelational);
 }
 
 /**
@@ -83,7 +86,7 @@ export function emitRetraction(
     goal === negated ? withFreshExistentials(negated, plan.goals) : goal,
   );
   const others = countImpliesBody(context, plan) ? [own] : body;
-  const tests = negated.tests.map((expression): Goal => ({ kind: 'test', expression }));
+  const tests = testsOf(negated);
   const bound = boundOf(context, others, negated, tests);
   if (bound !== null && before !== null) {
     const [from, to] = [before.values[bound.by], local.values[bound.by]];
@@ -99,7 +102,7 @@ export function emitRetraction(
   const isSmall = (slot: number): boolean => slot === plan.slot;
   for (const at of orderGoals(goals, { bound: writer.bound, first: null, isSmall })) {
     const goal = defined(goals[at], 'a goal');
-    if (goal.kind === 'absent' && isEmptyWhenIdle(context.plan, goal.slot)) continue;
+    if (negatesEvent(context.plan, goal)) continue;
     writer.goal({ goal, mode: 'n' });
   }
   const record = defined(writer.records.get(own.args), 'the carried goal has been joined');
@@ -113,9 +116,7 @@ export function emitRetraction(
 /** Renames the existential variables of a negated goal, so that it can be joined a second time. */
 function withFreshExistentials(negated: AbsentGoal, goals: readonly Goal[]): Goal {
   const elsewhere = boundBy(goals);
-  const names = [...negated.args, ...negated.tests]
-    .flatMap(variablesOf)
-    .filter((name) => !elsewhere.has(name));
+  const names = namesIn(negated).filter((name) => !elsewhere.has(name));
   const own = new Map(names.map((name) => [name, variable(`${name}#before`)]));
   const renamed = (expression: Expression): Expression => substitute(expression, own);
   return { ...negated, args: negated.args.map(renamed), tests: negated.tests.map(renamed) };

@@ -3,7 +3,7 @@
  * which a fact derived from the input may replace.
  */
 
-import { emitBeatsExtremum } from '../aggregate/emit-extremum.ts';
+import { emitBeatsExtremum, isGlobalExtremum } from '../aggregate/emit-extremum.ts';
 import { hasGroupRecords } from '../aggregate/group-kind.ts';
 import type { LocalFact } from '../join-writer.ts';
 import { block, identifier, type Lines } from '../js-source.ts';
@@ -32,8 +32,7 @@ export class Extrema {
     const isOnly = role.clauses.every((other) => other === plan || other.slot !== slot);
     const isMaintained =
       strategy === 'delta' && hasGroupRecords(plan) && table.options.virtualCount === null;
-    if (!isOnly || !isMaintained || emitBeatsExtremum(this.#context, plan, [], []) === null)
-      return null;
+    if (!isOnly || !isMaintained || !isGlobalExtremum(plan)) return null;
     const name = identifier('extremum', slot, role.layout.names[slot] ?? '');
     this.#names.set(slot, name);
     return {

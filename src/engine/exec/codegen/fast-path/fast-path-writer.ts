@@ -14,8 +14,13 @@
 
 import { defined } from '../../../../base/assert.ts';
 import { printClause } from '../../../../language/ir/print/clause.ts';
-import type { AbsentGoal, MatchGoal } from '../../goal.ts';
-import { type Goal, orderGoals } from '../../goal.ts';
+import {
+  type AbsentGoal,
+  type Goal,
+  isRelational,
+  type MatchGoal,
+  orderGoals,
+} from '../../goal.ts';
 import { groupColumns } from '../aggregate/emit-groups.ts';
 import { hasGroupRecords } from '../aggregate/group-kind.ts';
 import { ownGoal } from '../carry-clause.ts';
@@ -31,7 +36,7 @@ import {
 import { comment, identifier, indent, type Lines, range } from '../js-source.ts';
 import { emitSend, type ModuleContext } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
-import { idleClauses, isEmptyWhenIdle } from '../plan/idle-tick.ts';
+import { idleClauses, isEmptyWhenIdle, matchesEvent } from '../plan/idle-tick.ts';
 import { isPartial } from '../plan/partial.ts';
 import { isCount, solutionsDiffer } from '../plan/solutions.ts';
 import type { DeltaPropagator } from './delta-propagator.ts';
@@ -80,17 +85,7 @@ export class FastPathWriter {
     const { plan } = this.#context;
     const input = this.#slot;
     if (input !== null) this.#localFacts.set(input, { when: 'true', values: this.#parameters });
-    for (const stratum of plan.strata) {
-      for (const clause of stratum.clauses) {
-        if (stratum.recursive) this.#bailOutIfReached(clause, ` && ${this.#canFire(clause)}`);
-        else this.#derive(clause);
-      }
-      for (const slot of stratum.slots) {
-        const local = this.#localFacts.get(slot);
-        if (local !== undefined) this.#localFacts.set(slot, this.#locals.propagated(local));
-        this.#discardIfStored(slot);
-      }
-    }
+    this.#deriveStrata();
     const sends = plan.clauses.filter(
       (each) => each.clause.kind === 'send' && this.#readsLocalFact(each),
     );
@@ -122,6 +117,21 @@ export class FastPathWriter {
       ),
       'return true;',
     ]);
+  }
+
+  /** Emits the `:-` clauses of the first tick, in evaluation order. */
+  #deriveStrata(): void {
+    for (const stratum of this.#context.plan.strata) {
+      for (const clause of stratum.clauses) {
+        if (stratum.recursive) this.#bailOutIfFires(clause);
+        else this.#derive(clause);
+      }
+      for (const slot of stratum.slots) {
+        const local = this.#localFacts.get(slot);
+        if (local !== undefined) this.#localFacts.set(slot, this.#locals.propagated(local));
+        this.#discardIfStored(slot);
+      }
+    }
   }
 
   /**
@@ -156,9 +166,10 @@ export class FastPathWriter {
     }
   }
 
-  /** Emits the condition that the clause can fire, counting the local facts. */
-  #canFire(plan: ClausePlan): string {
-    return emitCanFire(this.#context, plan, (slot) => this.#localFacts.get(slot)?.when);
+  /** Like `#bailOutIfReached`, but only if the clause can fire, counting the local facts. */
+  #bailOutIfFires(plan: ClausePlan): void {
+    const canFire = emitCanFire(this.#context, plan, (slot) => this.#localFacts.get(slot)?.when);
+    this.#bailOutIfReached(plan, ` && ${canFire}`);
   }
 
   #add(plan: ClausePlan, lines: Lines): void {
@@ -167,20 +178,15 @@ export class FastPathWriter {
 
   #derive(plan: ClausePlan): void {
     if (!this.#readsLocalFact(plan)) return;
-    const isRecomputed = plan.strategy === 'recompute';
-    if (
-      isRecomputed ||
-      plan.defaultDomains.length > 0 ||
-      (plan.strategy === 'delta' && this.#negatesLocalFact(plan))
-    ) {
-      this.#bailOutIfReached(plan, isRecomputed ? ` && ${this.#canFire(plan)}` : '');
-      return;
+    if (plan.strategy === 'recompute') this.#bailOutIfFires(plan);
+    else if (plan.defaultDomains.length > 0 || this.#mayRetract(plan)) this.#bailOutIfReached(plan);
+    else {
+      this.#bailOutIfReplaced(plan);
+      this.#add(plan, [
+        ...this.#lookUp(plan),
+        ...this.#solutions(plan, (writer) => this.#head(plan, writer)),
+      ]);
     }
-    this.#bailOutIfReplaced(plan);
-    this.#add(plan, [
-      ...this.#lookUp(plan),
-      ...this.#solutions(plan, (writer) => this.#head(plan, writer)),
-    ]);
   }
 
   /**
@@ -204,8 +210,9 @@ export class FastPathWriter {
     return found.lines;
   }
 
-  /** Whether the clause negates a local fact, and so may have to retract stored facts. */
-  #negatesLocalFact({ goals }: ClausePlan): boolean {
+  /** Whether the clause is incremental and negates a local fact, which may retract stored facts. */
+  #mayRetract({ goals, strategy }: ClausePlan): boolean {
+    if (strategy !== 'delta') return false;
     return goals.some((goal) => goal.kind === 'absent' && this.#localFacts.has(goal.slot));
   }
 
@@ -215,14 +222,16 @@ export class FastPathWriter {
     const row = head.row.map((expression) => writer.expression(expression));
     if (head.shape === 'plain') return this.#setLocalFact(slot, row);
     if (strategy === 'delta') return this.#group(plan, row);
-    const values = head.parts.flatMap((part): readonly string[] => {
-      if (part.kind === 'index') return ['0'];
-      if (part.kind === 'plain') return [defined(row[part.at], 'a column')];
-      if (part.aggregate === 'count') return ['1'];
-      const isOneOf = ['min', 'max', 'choose'].includes(part.aggregate);
-      return isOneOf ? row.slice(part.at, part.at + part.width) : [''];
-    });
-    return values.includes('') ? [bailOut] : this.#setLocalFact(slot, values);
+    // This row is the only one of the tick: its rank is 0, its count is 1, and it is the extremum.
+    const values: string[] = [];
+    for (const part of head.parts) {
+      if (part.kind === 'index') values.push('0');
+      else if (part.kind === 'plain') values.push(defined(row[part.at], 'a column'));
+      else if (part.aggregate === 'count') values.push('1');
+      else if (part.aggregate === 'sum' || part.aggregate === 'collect') return [bailOut];
+      else values.push(...row.slice(part.at, part.at + part.width));
+    }
+    return this.#setLocalFact(slot, values);
   }
 
   /**
@@ -305,7 +314,7 @@ export class FastPathWriter {
     let versions: readonly (readonly Mode[])[] = [[]];
     for (const goal of goals) {
       const modes: Mode[] = [];
-      if (goal.kind !== 'match' || !isEmptyWhenIdle(this.#context.plan, goal.slot)) modes.push('n');
+      if (!matchesEvent(this.#context.plan, goal)) modes.push('n');
       const local = goal.kind === 'match' ? this.#localFacts.get(goal.slot) : undefined;
       if (local !== undefined) modes.push(local);
       versions = versions.flatMap((version) => modes.map((mode) => [...version, mode]));
@@ -317,7 +326,7 @@ export class FastPathWriter {
   #join(writer: JoinWriter, goals: readonly Goal[], modes: readonly Mode[]): void {
     // The group of a virtual count is guaranteed to be bound only in the join order of a full tick.
     const isCounting = goals.some(
-      (goal) => 'slot' in goal && !this.#context.join.tableOf(goal.slot).isSeekable,
+      (goal) => isRelational(goal) && !this.#context.join.tableOf(goal.slot).isSeekable,
     );
     // A self-join reads one slot both as a local fact and as a table, so goals are told apart.
     const local = goals.filter((_, at) => !isCounting && typeof modes[at] === 'object');
@@ -340,7 +349,7 @@ export class FastPathWriter {
       writer.open(`if (${writer.records.get(goal.args)} !== ${replaced})`);
   }
 
-  #stateOf(writer: JoinWriter, { slot, args }: Extract<Goal, { readonly slot: number }>): Mode {
+  #stateOf(writer: JoinWriter, { slot, args }: MatchGoal | AbsentGoal): Mode {
     const table = this.#context.join.tableOf(slot);
     return table.isSeekable
       ? 'n'
@@ -357,9 +366,8 @@ export class FastPathWriter {
 
   /** Emits a send clause. `sends` lists all clauses that may send in this tick. */
   #send(plan: ClausePlan, sends: readonly ClausePlan[]): void {
-    if (plan.strategy === 'recompute') this.#bailOutIfReached(plan, ` && ${this.#canFire(plan)}`);
-    else if (plan.strategy === 'delta' && this.#negatesLocalFact(plan))
-      this.#bailOutIfReached(plan);
+    if (plan.strategy === 'recompute') this.#bailOutIfFires(plan);
+    else if (this.#mayRetract(plan)) this.#bailOutIfReached(plan);
     else {
       this.#bailOutIfReplaced(plan);
       this.#add(plan, this.#messages(plan, sends));
@@ -376,7 +384,8 @@ export class FastPathWriter {
       const values = plan.head.row.map((expression) => writer.expression(expression));
       // A message that the previous tick derived too is not new.
       const repeated = isIdle ? [`if (${emitWasSent(plan, values)}) ${bailOut}`] : [];
-      return [...repeated, emitSend(this.#context, plan, solutionsDiffer(plan), values)];
+      const isUnique = solutionsDiffer(plan);
+      return [...repeated, emitSend(this.#context, plan, values, { isUnique })];
     });
   }
 
@@ -390,8 +399,7 @@ export class FastPathWriter {
     const own = ownGoal(this.#context, plan);
     // A derivation that changes nothing can be skipped, unless it may fail.
     const isSkippable = own !== null && !isPartial(plan, this.#context.plan.isTotal);
-    if (!isSkippable && plan.strategy === 'delta' && this.#negatesLocalFact(plan))
-      this.#bailOutIfReached(plan);
+    if (!isSkippable && this.#mayRetract(plan)) this.#bailOutIfReached(plan);
     this.#bailOutIfReplaced(plan);
     // A fact that is already carried stays, so another derivation of it changes nothing.
     const isOld = (modes: readonly Mode[]): boolean =>
@@ -400,10 +408,8 @@ export class FastPathWriter {
       plan,
       this.#solutions(plan, (writer) => this.#insert(plan, own, writer), isOld),
     );
-    const isKept = plan.goals.every(
-      (goal) => goal.kind !== 'match' || !isEmptyWhenIdle(this.#context.plan, goal.slot),
-    );
-    if (own !== null && isKept) this.#retract(plan, own);
+    const needsEvent = plan.goals.some((goal) => matchesEvent(this.#context.plan, goal));
+    if (own !== null && !needsEvent) this.#retract(plan, own);
   }
 
   #insert(plan: ClausePlan, own: Goal | null, writer: JoinWriter): Lines {
@@ -424,8 +430,9 @@ export class FastPathWriter {
     const table = this.#context.join.tableOf(slot);
     if (table.options.carry === 'persist') return;
     for (const negated of plan.goals) {
-      const local = negated.kind === 'absent' ? this.#localFacts.get(negated.slot) : undefined;
-      if (negated.kind !== 'absent' || local === undefined) continue;
+      if (negated.kind !== 'absent') continue;
+      const local = this.#localFacts.get(negated.slot);
+      if (local === undefined) continue;
       if (!canRetract(this.#context, plan) || !this.#propagator.canChange(slot)) {
         this.#add(plan, [`if (${local.when}) ${bailOut}`]);
         continue;

@@ -12,8 +12,7 @@
 import { type Expression, variablesOf } from '../../../../language/ir/expression.ts';
 import { printClause, printLiteral } from '../../../../language/ir/print/clause.ts';
 import { printExpression } from '../../../../language/ir/print/expression.ts';
-import type { Goal } from '../../goal.ts';
-import { namesIn } from '../../goal.ts';
+import { type Goal, isRelational, namesIn } from '../../goal.ts';
 import { ownGoal } from '../carry-clause.ts';
 import { emitCanFire } from '../emit-clause.ts';
 import { JoinWriter } from '../join-writer.ts';
@@ -21,7 +20,7 @@ import { block, comment, type Lines } from '../js-source.ts';
 import type { ModuleContext } from '../module-context.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
 import { carriersOf, countGoalsOn } from '../plan/idle-tick.ts';
-import { isConstant } from '../plan/solutions.ts';
+import { isConstant, occursOnce } from '../plan/solutions.ts';
 
 /** The two clauses of a sweep. */
 export interface Sweep {
@@ -34,39 +33,43 @@ export interface Sweep {
 /** Returns the sweeps that the channel or timer of slot `input` triggers. */
 export function sweepsOf(context: ModuleContext, input: number): readonly Sweep[] {
   const { plan } = context;
-  return plan.clauses.flatMap((keeps) => {
-    const isCarrier = keeps.clause.kind === 'next' && keeps.strategy === 'delta';
-    if (!isCarrier || keeps.head.shape !== 'plain' || !reads(keeps, 'absent', input)) return [];
+  const sweeps: Sweep[] = [];
+  const carriers = plan.clauses.filter(({ clause }) => clause.kind === 'next');
+  for (const keeps of carriers) {
+    if (keeps.strategy !== 'delta' || keeps.head.shape !== 'plain') continue;
+    if (!reads(keeps, 'absent', input)) continue;
     const { carry } = context.join.tableOf(keeps.slot).options;
-    if (carry !== 'next' || ownGoal(context, keeps) === null) return [];
-    const conditions = ({ clause }: ClausePlan): string => {
-      const names = [keeps.slot, input].map((slot) => plan.layout.names[slot]);
-      const others = clause.body.filter(
-        (literal) =>
-          !(
-            (literal.kind === 'atom' || literal.kind === 'negated') &&
-            names.includes(literal.atom.relation)
-          ),
-      );
-      return others.map(printLiteral).sort().join();
-    };
-    const marks = plan.clauses.find(
-      (each) =>
-        each.clause.kind === 'next' &&
-        each.slot === keeps.slot &&
-        reads(each, 'match', input) &&
-        countGoalsOn(plan, each, each.slot) === 1 &&
-        setsConstants({ keeps, marks: each }) &&
-        conditions(each) === conditions(keeps),
+    if (carry !== 'next' || ownGoal(context, keeps) === null) continue;
+    const swept = [keeps.slot, input].map((slot) => plan.layout.names[slot]);
+    const marks = carriers.find(
+      (other) =>
+        other.slot === keeps.slot &&
+        reads(other, 'match', input) &&
+        countGoalsOn(plan, other, other.slot) === 1 &&
+        setsConstants({ keeps, marks: other }) &&
+        conditionsText(other, swept) === conditionsText(keeps, swept),
     );
-    return marks === undefined ? [] : [{ keeps, marks }];
+    if (marks !== undefined) sweeps.push({ keeps, marks });
+  }
+  return sweeps;
+}
+
+/**
+ * Prints the body without its atoms of the `ignored` relations. Two clauses get the same text if
+ * their other literals are the same, in any order.
+ */
+function conditionsText({ clause }: ClausePlan, ignored: readonly (string | undefined)[]): string {
+  const conditions = clause.body.filter((literal) => {
+    const isAtom = literal.kind === 'atom' || literal.kind === 'negated';
+    return !isAtom || !ignored.includes(literal.atom.relation);
   });
+  return conditions.map(printLiteral).sort().join();
 }
 
 /** Whether the clause reads the slot exactly once, in a goal of this kind with only wildcards. */
 function reads({ goals }: ClausePlan, kind: Goal['kind'], slot: number): boolean {
-  const [goal, ...more] = goals.filter((each) => 'slot' in each && each.slot === slot);
-  if (goal?.kind !== kind || more.length > 0 || !('args' in goal)) return false;
+  const [goal, ...more] = goals.filter(isRelational).filter((each) => each.slot === slot);
+  if (goal?.kind !== kind || more.length > 0) return false;
   const isTested = goal.kind === 'absent' && goal.tests.length > 0;
   return !isTested && goal.args.every((arg) => arg.kind === 'wildcard');
 }
@@ -80,7 +83,7 @@ function setsConstants({ keeps, marks }: Sweep): boolean {
   if (from?.kind !== 'match' || marks.head.shape !== 'plain') return false;
   const used = keeps.goals.flatMap(namesIn);
   const isIgnored = (kept: Expression): boolean =>
-    variablesOf(kept).every((name) => used.indexOf(name) === used.lastIndexOf(name));
+    variablesOf(kept).every((name) => occursOnce(name, used));
   return keeps.head.row.every((kept, column) => {
     const [was, is] = [from.args[column], marks.head.row[column]];
     if (was === undefined || is === undefined) return false;
@@ -104,16 +107,15 @@ export function emitSweep({ join }: ModuleContext, { marks }: Sweep): Lines {
   const table = join.tableOf(marks.slot);
   const writer = new JoinWriter(join);
   const { row } = marks.head;
-  const set = new Map(
-    row.flatMap((value, at) =>
-      isConstant(value) ? [[at, writer.expression(value)] as const] : [],
-    ),
-  );
-  const values = row.map((_, at) => `c${at} = ${set.get(at) ?? table.column('r', at)}`);
+  const constants = new Map<number, string>();
+  for (const [column, value] of row.entries()) {
+    if (isConstant(value)) constants.set(column, writer.expression(value));
+  }
+  const values = row.map((_, at) => `c${at} = ${constants.get(at) ?? table.column('r', at)}`);
   const { id, parameters } = table;
   return [
     ...comment(printClause(marks.clause)),
-    ...(table.tail?.sweep(set) ?? []),
+    ...(table.tail?.sweep(constants) ?? []),
     ...block(table.probeRecords('r', [], []).head, [
       `const ${[...values, `marked = ${table.seek}(${parameters})`].join(', ')};`,
       `if (marked === null) ${table.replace}(r, ${parameters});`,

@@ -5,7 +5,7 @@
  */
 
 import { type Expression, variablesOf } from '../../../../language/ir/expression.ts';
-import type { Goal, MatchGoal } from '../../goal.ts';
+import { type Goal, type MatchGoal, namesIn } from '../../goal.ts';
 import type { ClausePlan } from './clause-plan.ts';
 
 /**
@@ -13,22 +13,15 @@ import type { ClausePlan } from './clause-plan.ts';
  * the goal's variables in any other way.
  */
 export function boundTestsOf({ goals, head }: ClausePlan, goal: MatchGoal): readonly Goal[] | null {
-  const names = new Set(goal.args.flatMap(variablesOf));
-  const mentionsGoal = (expressions: readonly Expression[]): boolean =>
-    expressions.flatMap(variablesOf).some((name) => names.has(name));
-  const tests = goals.filter((each) => each.kind === 'test' && mentionsGoal([each.expression]));
-  const others = goals.filter((each) => each !== goal && !tests.includes(each));
-  const isElsewhere =
-    mentionsGoal(head.row) ||
-    others.some((each) => {
-      if (each.kind === 'match') return mentionsGoal(each.args);
-      if (each.kind === 'absent') return mentionsGoal([...each.args, ...each.tests]);
-      return each.kind === 'bind' && (names.has(each.variable) || mentionsGoal([each.value]));
-    });
+  const names = new Set(namesIn(goal));
+  const isOfGoal = (name: string): boolean => names.has(name);
+  if (head.row.flatMap(variablesOf).some(isOfGoal)) return null;
+  const others = goals.filter((other) => other !== goal);
+  if (!others.some(({ kind }) => kind === 'match')) return null;
+  const uses = others.filter((other) => namesIn(other).some(isOfGoal));
   // An equation such as `w == s + 1` determines `s` instead of bounding it.
-  const isBinding = tests.some((each) => each.kind === 'test' && isEquation(each.expression));
-  const isJoined = others.some(({ kind }) => kind === 'match');
-  return tests.length > 0 && isJoined && !isElsewhere && !isBinding ? tests : null;
+  const areBounding = uses.every((use) => use.kind === 'test' && !isEquation(use.expression));
+  return uses.length > 0 && areBounding ? uses : null;
 }
 
 function isEquation(expression: Expression): boolean {

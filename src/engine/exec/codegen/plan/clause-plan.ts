@@ -1,7 +1,7 @@
 /** The compiler's decisions about one clause. */
 import type { Clause } from '../../../../language/ir/clause.ts';
 import type { Expression } from '../../../../language/ir/expression.ts';
-import type { Goal } from '../../goal.ts';
+import { type Goal, isRelational } from '../../goal.ts';
 import type { HeadPlan } from '../../head.ts';
 
 /**
@@ -36,8 +36,6 @@ export function readsOf(
   goals: readonly Goal[],
   defaultDomains: ClausePlan['defaultDomains'],
 ): readonly number[] {
-  const read = goals.flatMap((goal) =>
-    goal.kind === 'match' || goal.kind === 'absent' ? [goal.slot] : [],
-  );
-  return [...new Set([...read, ...defaultDomains.map(({ slot }) => slot)])];
+  const atoms = [...goals.filter(isRelational), ...defaultDomains];
+  return [...new Set(atoms.map(({ slot }) => slot))];
 }

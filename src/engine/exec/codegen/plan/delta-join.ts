@@ -14,7 +14,15 @@ import {
   variablesOf,
   WILDCARD,
 } from '../../../../language/ir/expression.ts';
-import { type AbsentGoal, canMatch, type Goal, type MatchGoal, orderGoals } from '../../goal.ts';
+import {
+  type AbsentGoal,
+  canMatch,
+  type Goal,
+  type MatchGoal,
+  namesIn,
+  orderGoals,
+  testsOf,
+} from '../../goal.ts';
 import { boundTestsOf, isComparison } from './bounds.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import type { RolePlan } from './role-plan.ts';
@@ -127,9 +135,10 @@ export function planDeltaJoin(
   if (changed.kind === 'absent' && changed.tests.length > 0) {
     const columns = sharedColumns(plan, changed);
     const args = changed.args.map((arg, column) => (columns.includes(column) ? arg : WILDCARD));
-    const own = changed.tests.map((expression): Goal => ({ kind: 'test', expression }));
     const bounded =
-      columns.length > 0 ? null : boundedGoalOf(role, others, changed, own, options.canProbe);
+      columns.length > 0
+        ? null
+        : boundedGoalOf(role, others, changed, testsOf(changed), options.canProbe);
     const start = { kind: 'negation', args, columns } as const;
     return { changed, start, steps: stepsOf(others, args), bounded };
   }
@@ -161,9 +170,7 @@ export function startingArguments(
 
 /** Returns the columns on which a negated goal joins the rest of the clause. */
 function sharedColumns({ goals }: ClausePlan, { args }: AbsentGoal): readonly number[] {
-  const others = new Set(
-    goals.flatMap((other) => (other.kind === 'match' ? other.args.flatMap(variablesOf) : [])),
-  );
+  const others = new Set(goals.filter(({ kind }) => kind === 'match').flatMap(namesIn));
   return args.flatMap((arg, column) =>
     arg.kind === 'variable' && others.has(arg.name) ? [column] : [],
   );
@@ -190,6 +197,7 @@ export function boundedGoalOf(
     role.columnTypes[slot]?.[column]?.kind === 'int';
   const columnOf = (args: readonly Expression[], { name }: typeof left): number =>
     args.findIndex((arg) => arg.kind === 'variable' && arg.name === name);
+  // One side of the comparison is the bound. The changed goal must ignore its other columns.
   const by = Math.max(columnOf(changed.args, left), columnOf(changed.args, right));
   const isAlone = changed.args.every((arg, at) => at === by || arg.kind === 'wildcard');
   if (by === -1 || !isAlone || !isInteger(changed.slot, by)) return null;

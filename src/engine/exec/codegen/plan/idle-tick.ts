@@ -2,6 +2,7 @@
  * Analyzes idle ticks, which have no input and change nothing. Transient clauses (transient.ts) run
  * in every tick, so they may derive facts even then.
  */
+import { type Goal, isRelational } from '../../goal.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import type { RolePlan } from './role-plan.ts';
 import { isRegisterClause } from './transient.ts';
@@ -11,13 +12,23 @@ export function isEmptyWhenIdle({ isEvent, transient }: RolePlan, slot: number):
   return isEvent[slot] === true || transient.slots.has(slot);
 }
 
+/** Whether the goal needs a fact of a slot that is empty when idle, and so fails then. */
+export function matchesEvent(plan: RolePlan, goal: Goal): boolean {
+  return goal.kind === 'match' && isEmptyWhenIdle(plan, goal.slot);
+}
+
+/** Whether the goal negates a slot that is empty when idle, and so holds then. */
+export function negatesEvent(plan: RolePlan, goal: Goal): boolean {
+  return goal.kind === 'absent' && isEmptyWhenIdle(plan, goal.slot);
+}
+
 /** Returns the transient clauses of this kind whose positive goals read only stored state. */
 export function idleClauses(plan: RolePlan, kind: 'now' | 'next'): readonly ClausePlan[] {
   return plan.clauses.filter(
     ({ index, clause, goals }) =>
       plan.transient.clauses.has(index) &&
       clause.kind === kind &&
-      goals.every((goal) => goal.kind !== 'match' || !isEmptyWhenIdle(plan, goal.slot)),
+      !goals.some((goal) => matchesEvent(plan, goal)),
   );
 }
 
@@ -49,5 +60,5 @@ export function carriersOf(plan: RolePlan, slot: number): readonly ClausePlan[] 
 /** Counts the goals that read the slot or its stable view, which changes with it. */
 export function countGoalsOn({ layout }: RolePlan, { goals }: ClausePlan, slot: number): number {
   const slots = [slot, layout.stable.get(slot)];
-  return goals.filter((goal) => 'slot' in goal && slots.includes(goal.slot)).length;
+  return goals.filter((goal) => isRelational(goal) && slots.includes(goal.slot)).length;
 }

@@ -3,13 +3,13 @@
  * logs can store their newest facts in a tail (storage/tail-emitter.ts).
  */
 
-import { type Expression, variablesOf } from '../../../../language/ir/expression.ts';
-import type { AbsentGoal, Goal } from '../../goal.ts';
+import { variablesOf } from '../../../../language/ir/expression.ts';
+import { type AbsentGoal, type Goal, isRelational, namesIn, readsSlot } from '../../goal.ts';
 import { isComparison } from './bounds.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import { countGoalsOn } from './idle-tick.ts';
 import type { RolePlan } from './role-plan.ts';
-import { repeatsGoal, solutionsDiffer } from './solutions.ts';
+import { hasDistinctVariables, repeatsGoal, solutionsDiffer } from './solutions.ts';
 
 /**
  * Returns the clause of the form `persist r(x, s) until bound(t), s < t` that makes the slot a log,
@@ -64,25 +64,24 @@ function boundedColumn(keeps: ClausePlan): number | null {
   if (own?.kind !== 'match' || keeps.strategy !== 'delta' || keeps.head.shape !== 'plain')
     return null;
   if (!repeatsGoal(keeps, own) || !solutionsDiffer(keeps)) return null;
-  const names = own.args.flatMap(variablesOf);
-  if (new Set(names).size < names.length) return null;
-  const ownIn = (expressions: readonly Expression[]): readonly string[] =>
-    names.filter((name) => expressions.flatMap(variablesOf).includes(name));
+  if (!hasDistinctVariables(own.args)) return null;
+  const names = namesIn(own);
+  // The other goals must be relational, and may use the log's columns only in their tests.
   const isIndependent = (goal: Goal): boolean =>
-    goal === own || ('args' in goal && ownIn(goal.args).length === 0);
-  const tests = keeps.goals.flatMap((goal) => (goal.kind === 'absent' ? goal.tests : []));
-  const [name, ...more] = ownIn(tests);
-  if (name === undefined || more.length > 0) return null;
-  return keeps.goals.every(isIndependent) && tests.every(isComparison) ? names.indexOf(name) : null;
+    isRelational(goal) && !goal.args.flatMap(variablesOf).some((name) => names.includes(name));
+  const others = keeps.goals.filter((goal) => goal !== own);
+  const tests = others.flatMap((goal) => (goal.kind === 'absent' ? goal.tests : []));
+  if (!others.every(isIndependent) || !tests.every(isComparison)) return null;
+  const tested = tests.flatMap(variablesOf);
+  const [name, ...more] = names.filter((candidate) => tested.includes(candidate));
+  return name === undefined || more.length > 0 ? null : names.indexOf(name);
 }
 
 /** Whether the clause reads the log only as `!log(_, s)`, with `s` bound by another goal. */
 function negatesBySequence(reader: ClausePlan, slot: number, column: number): boolean {
-  const goal = reader.goals.find((each) => 'slot' in each && each.slot === slot);
+  const goal = reader.goals.find((each) => readsSlot(each, slot));
   if (reader.strategy !== 'delta' || reader.slot === slot || goal?.kind !== 'absent') return false;
-  const bound = reader.goals.flatMap((each) =>
-    each.kind === 'match' ? each.args.flatMap(variablesOf) : [],
-  );
+  const bound = reader.goals.filter(({ kind }) => kind === 'match').flatMap(namesIn);
   const sequence = goal.args[column];
   return (
     constrainsOnly(goal, column) && sequence?.kind === 'variable' && bound.includes(sequence.name)

@@ -15,7 +15,7 @@ import type { Type } from '../../../../language/ir/type.ts';
 import type { Goal } from '../../goal.ts';
 import { boundBy, evaluable, goalOf } from '../../goal.ts';
 import { planHead } from '../../head.ts';
-import { type Layout, slotOfLiteral } from '../../layout.ts';
+import { hasExpiry, type Layout, slotOfLiteral } from '../../layout.ts';
 import { type IsTotal, totalityIn } from '../../total.ts';
 import { range } from '../js-source.ts';
 import { type ClausePlan, readsOf } from './clause-plan.ts';
@@ -112,12 +112,16 @@ export function planRole(
     (columns, slot) =>
       !neverMerged.has(slot) && columns.some(({ type }) => type.kind === 'lattice'),
   );
-  const isEventOrTransient = isEvent.map((its, slot) => its || transient.slots.has(slot));
-  const remembered = new Set([
-    ...clauses.flatMap(({ strategy, reads }) => (strategy === 'event' ? [] : reads)),
-    ...strata.flatMap((stratum) => (stratum.recursive ? stratum.slots : [])),
-    ...layout.stable.keys(),
-  ]);
+  const remembered = rememberedSlots(layout, clauses, strata);
+  const slots = range(layout.names.length);
+  const isTransient = (slot: number): boolean => transient.slots.has(slot);
+  const isShortLived = (slot: number): boolean => isEvent[slot] === true || isTransient(slot);
+  const actsAsEvent = (slot: number): boolean =>
+    isEvent[slot] === true || (isTransient(slot) && !remembered.has(slot));
+  const isPerTick = (slot: number): boolean =>
+    isShortLived(slot) && !remembered.has(slot) && isLattice[slot] !== true;
+  const isSmall = (slot: number): boolean =>
+    isShortLived(slot) || transient.registers.has(slot) || hasFewFacts(role, layout, clauses, slot);
   return {
     program,
     role,
@@ -125,21 +129,15 @@ export function planRole(
     isTotal,
     clauses,
     strata,
-    isEvent: isEvent.map(
-      (its, slot) => its || (transient.slots.has(slot) && !remembered.has(slot)),
-    ),
-    isPerTick: isEventOrTransient.map(
-      (its, slot) => its && !remembered.has(slot) && isLattice[slot] !== true,
-    ),
+    isEvent: slots.map(actsAsEvent),
+    isPerTick: slots.map(isPerTick),
     transient,
     hidden,
     isLattice,
-    isSmall: smallSlots(role, layout, clauses, isEventOrTransient).map(
-      (its, slot) => its || transient.registers.has(slot),
-    ),
+    isSmall: slots.map(isSmall),
     carried,
     persisted: new Set(clauses.flatMap((plan) => (isPersist(plan.clause) ? [plan.slot] : []))),
-    watched: watchedSlots(program, layout, clauses),
+    watched: watchedSlots(program, layout, clauses, carried),
     columnTypes: layout.columns.map((columns) => columns.map((column) => column.type)),
     keyColumns,
     bucketsPerFact: [4, 2].find((stride) => parts % stride === 0) ?? 1,
@@ -149,6 +147,30 @@ export function planRole(
 const noSlots: ReadonlySet<number> = new Set();
 const noTransients: Transients = { registers: new Set(), slots: new Set(), clauses: new Set() };
 
+/** Returns the slots whose old facts an incremental clause, a recursion or the disk needs. */
+function rememberedSlots(
+  layout: Layout,
+  clauses: readonly ClausePlan[],
+  strata: readonly Stratum[],
+): ReadonlySet<number> {
+  const overState = clauses.filter(({ strategy }) => strategy !== 'event');
+  const read = overState.flatMap(({ reads }) => reads);
+  return new Set([...read, ...recursiveSlots(strata), ...layout.stable.keys()]);
+}
+
+function recursiveSlots(strata: readonly Stratum[]): readonly number[] {
+  return strata.filter(({ recursive }) => recursive).flatMap(({ slots }) => slots);
+}
+
+/** Returns the slots of the relations without initial facts, disk, expiry or lattice columns. */
+function ordinarySlots(role: Role, layout: Layout): readonly number[] {
+  const initial = new Set(role.initial.map(({ relation }) => relation));
+  return role.relations.flatMap(({ name, columns, durable }, slot) => {
+    const isLattice = columns.some(({ type }) => type.kind === 'lattice');
+    return initial.has(name) || durable || hasExpiry(layout, slot) || isLattice ? [] : [slot];
+  });
+}
+
 function transientsOf(
   role: Role,
   layout: Layout,
@@ -156,17 +178,11 @@ function transientsOf(
   isEvent: readonly boolean[],
   keyColumns: readonly (readonly number[])[],
 ): Transients {
-  const initial = new Set(role.initial.map(({ relation }) => relation));
-  const recursive = planStrata(
-    clauses.filter(({ clause }) => clause.kind === 'now'),
-    layout.names.length,
-  ).flatMap((stratum) => (stratum.recursive ? stratum.slots : []));
-  const candidates = role.relations.flatMap(({ name, columns, durable }, slot) => {
-    const isTimed = layout.sites.some(({ source }) => source === slot);
-    const isLattice = columns.some(({ type }) => type.kind === 'lattice');
-    const isOther = isEvent[slot] === true || recursive.includes(slot);
-    return durable || initial.has(name) || isTimed || isLattice || isOther ? [] : [slot];
-  });
+  const sameTick = clauses.filter(({ clause }) => clause.kind === 'now');
+  const recursive = recursiveSlots(planStrata(sameTick, layout.names.length));
+  const candidates = ordinarySlots(role, layout).filter(
+    (slot) => isEvent[slot] !== true && !recursive.includes(slot),
+  );
   const arityOf = (slot: number): number => layout.columns[slot]?.length ?? 0;
   return findTransients(clauses, { keyColumns, arityOf, candidates: new Set(candidates) });
 }
@@ -246,43 +262,31 @@ function hiddenSlots(program: Program, role: Role, layout: Layout): ReadonlySet<
       .flatMap((invariant) => [...invariant.body, ...invariant.conclusion])
       .map((literal) => atomOf(literal)?.relation),
   );
-  const initial = new Set(role.initial.map(({ relation }) => relation));
-  return new Set(
-    role.relations.flatMap(({ name, columns, dependencies, durable }, slot) => {
-      const isObserved = named.has(name) || initial.has(name) || durable || dependencies.length > 0;
-      const isTimed = layout.sites.some(({ source }) => source === slot);
-      const isLattice = columns.some(({ type }) => type.kind === 'lattice');
-      return isObserved || isTimed || isLattice ? [] : [slot];
-    }),
-  );
+  const isObserved = (slot: number): boolean => {
+    const { name, dependencies } = at(role.relations, slot);
+    return named.has(name) || dependencies.length > 0;
+  };
+  return new Set(ordinarySlots(role, layout).filter((slot) => !isObserved(slot)));
 }
 
 /**
- * Marks the slots expected to be small: events, member lists, nullary relations, relations with an
- * empty key, and global aggregates.
+ * Whether the slot is a member list, a nullary relation, a relation with an empty key, or a global
+ * aggregate.
  */
-function smallSlots(
+function hasFewFacts(
   role: Role,
   layout: Layout,
   clauses: readonly ClausePlan[],
-  isEvent: readonly boolean[],
-): readonly boolean[] {
-  const withEmptyKey = role.relations.filter(({ columns, dependencies }) =>
-    dependencies.some(({ from, to }) => from.length === 0 && to.length === columns.length),
-  );
-  const single = new Set(withEmptyKey.map(({ name }) => name));
-  return layout.names.map((name, slot) => {
-    const heads = clauses.filter((plan) => plan.slot === slot);
-    const isGlobalAggregate = (plan: ClausePlan): boolean =>
-      plan.head.shape === 'aggregate' && plan.head.parts.every((part) => part.kind !== 'plain');
-    return (
-      isEvent[slot] === true ||
-      layout.members.some((each) => each.slot === slot) ||
-      layout.columns[slot]?.length === 0 ||
-      single.has(name) ||
-      (heads.length > 0 && heads.every(isGlobalAggregate))
-    );
-  });
+  slot: number,
+): boolean {
+  const arity = at(layout.columns, slot).length;
+  if (arity === 0 || layout.members.some((list) => list.slot === slot)) return true;
+  const dependencies = role.relations[slot]?.dependencies ?? [];
+  if (dependencies.some(({ from, to }) => from.length === 0 && to.length === arity)) return true;
+  const writers = clauses.filter((plan) => plan.slot === slot);
+  const isGlobalAggregate = ({ head }: ClausePlan): boolean =>
+    head.shape === 'aggregate' && head.parts.every((part) => part.kind !== 'plain');
+  return writers.length > 0 && writers.every(isGlobalAggregate);
 }
 
 /**
@@ -293,21 +297,18 @@ function watchedSlots(
   program: Program,
   layout: Layout,
   clauses: readonly ClausePlan[],
+  carried: ReadonlySet<number>,
 ): ReadonlySet<number> {
-  const read = new Set(clauses.flatMap(({ reads }) => reads));
-  const named = new Set(
-    program.invariants
-      .flatMap((invariant) => [...invariant.body, ...invariant.conclusion])
-      .flatMap((literal) => (literal.kind === 'stable' ? [atomOf(literal)?.relation] : [])),
-  );
-  const carried = new Set(
-    clauses.flatMap(({ clause, slot }) => (clause.kind === 'next' ? [slot] : [])),
-  );
-  return new Set(
-    Array.from(layout.stable).flatMap(([slot, stable]) =>
-      read.has(stable) || named.has(layout.names[slot]) || !carried.has(slot) ? [stable] : [],
-    ),
-  );
+  const readByClauses = new Set(clauses.flatMap(({ reads }) => reads));
+  const literals = program.invariants.flatMap(({ body, conclusion }) => [...body, ...conclusion]);
+  const stableLiterals = literals.filter(({ kind }) => kind === 'stable');
+  const readByInvariants = new Set(stableLiterals.map((literal) => atomOf(literal)?.relation));
+  const watched = new Set<number>();
+  for (const [slot, view] of layout.stable) {
+    const isRead = readByClauses.has(view) || readByInvariants.has(layout.names[slot]);
+    if (isRead || !carried.has(slot)) watched.add(view);
+  }
+  return watched;
 }
 
 /** Returns each slot's shortest non-empty declared key, or all columns if it has none. */

@@ -13,6 +13,17 @@ export function solutionsDiffer({ head, goals }: ClausePlan): boolean {
   return goals.every((goal) => goal.kind !== 'match' || goal.args.every(isInRow));
 }
 
+/** Whether the row consists of variables, none of which occurs twice. */
+export function hasDistinctVariables(row: readonly Expression[]): boolean {
+  const names = row.flatMap((value) => (value.kind === 'variable' ? [value.name] : []));
+  return new Set(names).size === row.length;
+}
+
+/** Whether the name occurs at most once in the list. */
+export function occursOnce(name: string, names: readonly string[]): boolean {
+  return names.indexOf(name) === names.lastIndexOf(name);
+}
+
 /** Whether the head's only aggregate is a count without a default. */
 export function isCount(plan: ClausePlan): boolean {
   const aggregates = plan.head.parts.filter((part) => part.kind !== 'plain');

@@ -10,6 +10,7 @@
  * its body becomes true.
  */
 
+import { groupBy, repeatUntilStable } from '../../../../base/collections.ts';
 import { accessesOf } from './access-patterns.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import { repeatsGoal } from './solutions.ts';
@@ -39,20 +40,18 @@ export function findTransients(
   options: TransientOptions,
 ): Transients {
   const registers = registersOf(clauses);
-  let slots = new Set(options.candidates);
-  for (;;) {
-    const known = slots;
-    const isRecomputed = (plan: ClausePlan): boolean => isCheap(plan, known, registers, options);
-    const kept = [...known].filter((slot) => staysTransient(slot, clauses, isRecomputed));
-    if (kept.length === known.size) break;
-    slots = new Set(kept);
-  }
-  const run = clauses.filter(
+  const slots = new Set(options.candidates);
+  const isRecomputed = (plan: ClausePlan): boolean => isCheap(plan, slots, registers, options);
+  repeatUntilStable(slots, () => {
+    const rejected = [...slots].filter((slot) => !staysTransient(slot, clauses, isRecomputed));
+    for (const slot of rejected) slots.delete(slot);
+  });
+  const involved = clauses.filter(
     (plan) =>
       plan.reads.some((slot) => slots.has(slot)) ||
       (plan.clause.kind === 'now' && slots.has(plan.slot)),
   );
-  const recomputed = run.filter((plan) => isCheap(plan, slots, registers, options));
+  const recomputed = involved.filter(isRecomputed);
   return { registers, slots, clauses: new Set(recomputed.map(({ index }) => index)) };
 }
 
@@ -61,18 +60,12 @@ export function findTransients(
  * that supply the next value.
  */
 function registersOf(clauses: readonly ClausePlan[]): ReadonlySet<number> {
-  const slots = new Set(clauses.map(({ slot }) => slot));
-  return new Set(
-    [...slots].filter((slot) => {
-      const writers = clauses.filter((plan) => plan.slot === slot);
-      return (
-        slot !== -1 &&
-        writers.length > 1 &&
-        writers.every(({ clause }) => clause.kind === 'next') &&
-        writers.some(isRegisterClause)
-      );
-    }),
-  );
+  const registers = new Set<number>();
+  for (const [slot, writers] of groupBy(clauses, (plan) => plan.slot)) {
+    const isOnlyCarried = writers.every(({ clause }) => clause.kind === 'next');
+    if (isOnlyCarried && writers.length > 1 && writers.some(isRegisterClause)) registers.add(slot);
+  }
+  return registers;
 }
 
 /** Whether the clause carries its relation unchanged until some other relation has any fact. */
@@ -89,6 +82,7 @@ export function isRegisterClause(plan: ClausePlan): boolean {
   return own.args.length > 0 && repeatsGoal(plan, own) && hasNegation && onlyTestsEmptiness;
 }
 
+/** Whether all writers of the slot are recomputed, and no reader needs its changes counted. */
 function staysTransient(
   slot: number,
   clauses: readonly ClausePlan[],
@@ -96,19 +90,16 @@ function staysTransient(
 ): boolean {
   const writers = clauses.filter((plan) => plan.slot === slot);
   const readers = clauses.filter((plan) => plan.reads.includes(slot));
+  const isRecomputedWriter = (plan: ClausePlan): boolean =>
+    plan.clause.kind === 'now' && isRecomputed(plan);
+  const toleratesTransient = (plan: ClausePlan): boolean => {
+    if (plan.defaultDomains.some((over) => over.slot === slot)) return false;
+    const isPositive = plan.goals.some((goal) => goal.kind === 'match' && goal.slot === slot);
+    if (!isPositive) return true;
+    return plan.clause.kind === 'send' || plan.strategy === 'event' || isRecomputed(plan);
+  };
   return (
-    writers.length > 0 &&
-    writers.every((plan) => plan.clause.kind === 'now' && isRecomputed(plan)) &&
-    readers.every((plan) => {
-      const isPositive = plan.goals.some((goal) => goal.kind === 'match' && goal.slot === slot);
-      if (plan.defaultDomains.some((over) => over.slot === slot)) return false;
-      return (
-        !isPositive ||
-        plan.clause.kind === 'send' ||
-        plan.strategy === 'event' ||
-        isRecomputed(plan)
-      );
-    })
+    writers.length > 0 && writers.every(isRecomputedWriter) && readers.every(toleratesTransient)
   );
 }
 

@@ -16,11 +16,11 @@ import {
   variable,
   variablesOf,
 } from '../../../../language/ir/expression.ts';
-import { boundBy, type Goal, isKnown, namesIn } from '../../goal.ts';
+import { boundBy, type Goal, isKnown, isRelational, namesIn } from '../../goal.ts';
 import type { IsTotal } from '../../total.ts';
 import { type ClausePlan, readsOf } from './clause-plan.ts';
 import { isPartial } from './partial.ts';
-import { isConstant } from './solutions.ts';
+import { hasDistinctVariables, isConstant, occursOnce } from './solutions.ts';
 
 /** Inlines every `hidden` slot that qualifies, and gives its clauses the strategy `view`. */
 export function inlineViews(
@@ -38,24 +38,19 @@ export function inlineViews(
     const changed = plans.map((plan) =>
       plan.reads.includes(slot) ? withoutViews(plan, views) : plan,
     );
-    if (changed.includes(null)) continue;
-    plans = changed.flatMap((plan) => {
-      if (plan === null) return [];
-      return [views.includes(plan) ? { ...plan, strategy: 'view' as const } : plan];
-    });
+    if (!changed.every((plan) => plan !== null)) continue;
+    plans = changed.map((plan) => (views.includes(plan) ? { ...plan, strategy: 'view' } : plan));
   }
   return plans;
 }
 
 /** Whether the clause is a non-recursive `:-` clause whose head has only distinct variables. */
 function isView({ clause, head, strategy, slot, reads }: ClausePlan): boolean {
-  const names = head.row.map((each) => (each.kind === 'variable' ? each.name : null));
   return (
     clause.kind === 'now' &&
     strategy !== 'recompute' &&
     head.shape === 'plain' &&
-    !names.includes(null) &&
-    new Set(names).size === names.length &&
+    hasDistinctVariables(head.row) &&
     !reads.includes(slot)
   );
 }
@@ -66,7 +61,7 @@ function withoutViews(plan: ClausePlan, views: readonly ClausePlan[]): ClausePla
   if (plan.defaultDomains.some((over) => over.slot === slot)) return null;
   const goals: Goal[] = [];
   for (const [at, goal] of plan.goals.entries()) {
-    if ((goal.kind !== 'match' && goal.kind !== 'absent') || goal.slot !== slot) {
+    if (!isRelational(goal) || goal.slot !== slot) {
       goals.push(goal);
       continue;
     }
@@ -99,9 +94,9 @@ function bodyFor(
     invariant(own?.kind === 'variable', 'a view has a row of variables');
     const isGiven = arg.kind === 'variable' ? bound.has(arg.name) : isConstant(arg);
     if (isGiven) names.set(own.name, arg);
-    else if (arg.kind !== 'variable' && arg.kind !== 'wildcard') return null;
     // An unbound variable is existential, but its occurrences must stay equal.
     else if (arg.kind === 'variable') names.set(own.name, variable(`${arg.name}#${suffix}`));
+    else if (arg.kind !== 'wildcard') return null;
   }
   const renamed = (expression: Expression): Expression => {
     for (const name of variablesOf(expression)) {
@@ -125,15 +120,16 @@ function bodyFor(
 /** Whether every fact that matches the reader's goal `by` also satisfies `goal`. */
 function isImplied(goal: Goal, by: Goal, rest: readonly Goal[]): boolean {
   if (goal.kind !== 'match' || by.kind !== 'match' || goal.slot !== by.slot) return false;
-  const own = rest.flatMap(namesIn);
+  const usedElsewhere = rest.flatMap(namesIn);
   const names = goal.args.flatMap(variablesOf);
   return goal.args.every((arg, at) => {
     const actual = by.args[at];
     if (arg.kind === 'wildcard') return true;
     if (arg.kind !== 'variable') return false;
     if (actual?.kind === 'variable' && actual.name === arg.name) return true;
-    const isFree = arg.name.includes('#') && !own.includes(arg.name);
-    return isFree && names.indexOf(arg.name) === names.lastIndexOf(arg.name);
+    // `bodyFor` marks existential variables with `#`. One that occurs only here matches any value.
+    const isExistential = arg.name.includes('#');
+    return isExistential && !usedElsewhere.includes(arg.name) && occursOnce(arg.name, names);
   });
 }
 
@@ -151,10 +147,10 @@ function negate(body: readonly Goal[], others: readonly Goal[]): Goal | null {
   }
   if (fact.kind !== 'absent' || tests.length > 0 || fact.tests.length > 0) return null;
   // A double negation becomes a match only if it has no existential variables.
-  const isOne = fact.args.every(
+  const isGround = fact.args.every(
     (arg) => isConstant(arg) || (arg.kind === 'variable' && bound.has(arg.name)),
   );
-  return isOne ? { kind: 'match', slot: fact.slot, args: fact.args } : null;
+  return isGround ? { kind: 'match', slot: fact.slot, args: fact.args } : null;
 }
 
 /**
@@ -166,8 +162,7 @@ function withWildcards(
   bound: ReadonlySet<string>,
 ): readonly Expression[] | null {
   const names = args.flatMap(variablesOf);
-  const isFree = (name: string): boolean =>
-    !bound.has(name) && names.indexOf(name) === names.lastIndexOf(name);
+  const isFree = (name: string): boolean => !bound.has(name) && occursOnce(name, names);
   const actual = args.map(
     (arg): Expression => (arg.kind === 'variable' && isFree(arg.name) ? { kind: 'wildcard' } : arg),
   );

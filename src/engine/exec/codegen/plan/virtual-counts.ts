@@ -10,7 +10,7 @@ import { accessesOf } from './access-patterns.ts';
 import type { ClausePlan } from './clause-plan.ts';
 import { threeValued } from './partial.ts';
 import type { RolePlan } from './role-plan.ts';
-import { countsSolutions } from './solutions.ts';
+import { countsSolutions, hasDistinctVariables } from './solutions.ts';
 
 /** Describes a count relation that is read through its groups instead of a table. */
 export interface VirtualCount {
@@ -54,13 +54,13 @@ export function virtualCountOf(plan: RolePlan, slot: number): VirtualCount | nul
   // The search for a fault also needs the group, and must not find it undefined.
   const knowsGroups = ({ goals }: ClausePlan): boolean => {
     const checked = threeValued(goals, plan.isTotal);
-    return [{ goals }, checked]
-      .flatMap((body) => accessesOf(body, (other) => plan.isSmall[other] === true))
-      .filter((reading) => reading.slot === slot)
-      .every(
-        ({ known, args }) =>
-          args.every(checked.isDefined) && columns.every((column) => known.includes(column)),
-      );
+    const isSmall = (other: number): boolean => plan.isSmall[other] === true;
+    const accesses = [...accessesOf({ goals }, isSmall), ...accessesOf(checked, isSmall)];
+    const lookups = accesses.filter((access) => access.slot === slot);
+    return lookups.every(
+      ({ known, args }) =>
+        args.every(checked.isDefined) && columns.every((column) => known.includes(column)),
+    );
   };
   const isLookedUpByGroup = readers.every(
     (reader) =>
@@ -81,13 +81,11 @@ function votesOf(
   { goals, head }: ClausePlan,
 ): MatchGoal | null {
   const [goal, ...others] = goals;
-  const names = head.row.map((each) => (each.kind === 'variable' ? each.name : null));
   const count = head.parts.find((part) => part.kind === 'aggregate');
   if (goal?.kind !== 'match' || others.length > 0 || count?.width !== 1) return null;
-  if (names.includes(null) || new Set(names).size < names.length) return null;
-  const column = goal.args.findIndex(
-    (arg) => arg.kind === 'variable' && arg.name === names[count.at],
-  );
+  const voter = head.row[count.at];
+  if (voter?.kind !== 'variable' || !hasDistinctVariables(head.row)) return null;
+  const column = goal.args.findIndex((arg) => arg.kind === 'variable' && arg.name === voter.name);
   const type = columnTypes[goal.slot]?.[column];
   if (type?.kind !== 'id' || (roleNamed(program, type.role)?.size ?? null) === null) return null;
   return membersOf(program, type.role) <= votersMax ? goal : null;

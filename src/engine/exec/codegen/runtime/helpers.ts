@@ -233,11 +233,12 @@ export const runtime: Runtime = {
         each.clause === clause && each.destination === destination && equalValues(each.fact, fact),
     ),
   inOrder: (sent, from, channel) => {
-    const own = sent.slice(from).filter((each) => each.channel === channel);
-    own.sort((a, b) => compareFacts(a.fact, b.fact));
-    for (let at = sent.length - 1; own.length > 0; at--) {
+    const sorted = sent.slice(from).filter((message) => message.channel === channel);
+    sorted.sort((a, b) => compareFacts(a.fact, b.fact));
+    // Refill the channel's positions from the back.
+    for (let at = sent.length - 1; sorted.length > 0; at--) {
       if (sent[at]?.channel === channel)
-        sent[at] = defined(own.pop(), 'each position has a message');
+        sent[at] = defined(sorted.pop(), 'each position has a message');
     }
   },
   distinct: (facts) => (facts.length < 2 ? facts : FactSet.of(facts).values()),

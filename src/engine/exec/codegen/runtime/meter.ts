@@ -19,9 +19,13 @@ export class Meter {
   /** The clauses whose counts changed in this tick. A message affects few of possibly thousands. */
   #changed: number[] = [];
 
-  /** `isEvent` marks the clauses that keep no derivations from one tick to the next. */
-  constructor(isEvent: readonly boolean[]) {
-    this.#counters = isEvent.map((its) => ({ times: new Map(), before: new Map(), isEvent: its }));
+  /** `isEventClause` marks the clauses that keep no derivations from one tick to the next. */
+  constructor(isEventClause: readonly boolean[]) {
+    this.#counters = isEventClause.map((isEvent) => ({
+      times: new Map(),
+      before: new Map(),
+      isEvent,
+    }));
   }
 
   /** Adds `sign` to the number of derivations of a head fact. */

@@ -14,15 +14,10 @@ const groupSize = 6;
 
 /** Declares the bit words: `D` for this tick, and `A` for the start of the next. */
 export function emitDirtyWords(tables: readonly Table[]): Lines {
-  const count = wordCount(tables);
-  return [
-    `let ${range(count)
-      .flatMap((word) => [`D${word} = -1`, `A${word} = 0`])
-      .join(', ')};`,
-    ...block('function swapDirtyBits()', [
-      ...range(count).map((word) => `D${word} = FIRST ? -1 : A${word}; A${word} = 0;`),
-    ]),
-  ];
+  const words = range(wordCount(tables));
+  const variables = words.map((word) => `D${word} = -1, A${word} = 0`);
+  const swaps = words.map((word) => `D${word} = FIRST ? -1 : A${word}; A${word} = 0;`);
+  return [`let ${variables.join(', ')};`, ...block('function swapDirtyBits()', swaps)];
 }
 
 /** Returns the number of bit words, which is at least 1. */
@@ -84,16 +79,20 @@ function isUnconditional(statement: Lines): boolean {
   return statement[0]?.includes('REDO_') === true || statement[0]?.includes(always) === true;
 }
 
+/** Returns the tables whose lists or counts a statement mentions, with their unmerged sources. */
 function tablesIn(
   statement: Lines,
   byId: ReadonlyMap<string, Table>,
   aliases: Aliases,
 ): readonly Table[] {
-  const names = statement.flatMap((line) =>
-    Array.from(line.matchAll(/\b(?:E|N|L|FR)_(\w+)\b/g), ([, id]) => byId.get(id ?? '')),
-  );
-  const tables = names.filter((table) => table !== undefined);
-  return [...new Set(tables.flatMap((table) => [table, aliases.get(table) ?? table]))];
+  const tables = new Set<Table>();
+  for (const [, id = ''] of statement.join('\n').matchAll(/\b(?:E|N|L|FR)_(\w+)\b/g)) {
+    const table = byId.get(id);
+    if (table === undefined) continue;
+    tables.add(table);
+    tables.add(aliases.get(table) ?? table);
+  }
+  return [...tables];
 }
 
 /** Splits lines into top-level statements by their indentation. */

@@ -6,12 +6,17 @@ import type { Type } from '../../../../language/ir/type.ts';
 import { isFlat, isName } from '../emit-expression.ts';
 import type { Lines } from '../js-source.ts';
 
+/** Emits the combination of these hashes, starting from a seed. */
+function emitMix(seed: number, hashes: readonly string[]): string {
+  return hashes.reduce((mixed, hash) => `mix(${mixed}, ${hash})`, `${seed}`);
+}
+
 /** Emits the hash of a value of this type. */
 function emitHash(type: Type | null, value: string): string {
   if (isFlat(type) && isName(value)) {
-    return type.items.reduce(
-      (hash, item, at) => `mix(${hash}, ${emitHash(item, `${value}[${at}]`)})`,
-      '3',
+    return emitMix(
+      3,
+      type.items.map((item, at) => emitHash(item, `${value}[${at}]`)),
     );
   }
   switch (type?.kind) {
@@ -33,7 +38,7 @@ function emitHash(type: Type | null, value: string): string {
 function emitQuickHash(type: Type | null, value: string): string | null {
   if (isFlat(type) && isName(value)) {
     const parts = type.items.flatMap((item, at) => emitQuickHash(item, `${value}[${at}]`) ?? []);
-    return parts.length === 0 ? null : parts.reduce((hash, part) => `mix(${hash}, ${part})`, '3');
+    return parts.length === 0 ? null : emitMix(3, parts);
   }
   return type !== null && ['int', 'id', 'bool'].includes(type.kind) ? emitHash(type, value) : null;
 }
@@ -48,13 +53,14 @@ export type Hashes = readonly string[];
 /** Returns the alternative hashes of the named values. */
 export function hashesOf(types: readonly (Type | null)[], names: readonly string[]): Hashes {
   const numbers = names.flatMap((name, at) => emitQuickHash(types[at] ?? null, name) ?? []);
-  const unmixed = (['int', 'id'] as const).flatMap((kind) =>
-    names.filter((_, at) => types[at]?.kind === kind).map((name) => `${name} | 0`),
-  );
-  const mixed = (parts: readonly string[]): string =>
-    parts.reduce((hash, part) => `mix(${hash}, ${part})`, '7');
-  const full = mixed(names.map((name, at) => emitHash(types[at] ?? null, name)));
-  const quicker = [...unmixed.slice(0, 1), ...(numbers.length === 0 ? [] : [mixed(numbers)])];
+  const firstOfKind = (kind: Type['kind']): string | undefined =>
+    names.find((_, at) => types[at]?.kind === kind);
+  const unmixed = firstOfKind('int') ?? firstOfKind('id');
+  const quicker: string[] = [];
+  if (unmixed !== undefined) quicker.push(`${unmixed} | 0`);
+  if (numbers.length > 0) quicker.push(emitMix(7, numbers));
+  const columns = names.map((name, at) => emitHash(types[at] ?? null, name));
+  const full = emitMix(7, columns);
   return [...quicker.filter((text) => text !== full), full];
 }
 

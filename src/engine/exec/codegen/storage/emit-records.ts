@@ -24,12 +24,10 @@ export function emitRecordClass(table: Table): Lines {
       const items = table.fields(column, '').map(({ name }) => `this.${name}`);
       return `get c${column}() { return ${list(items)}; }`;
     });
-  const state = table.options.isEvent
-    ? 'this.n = 1; this.w = null;'
-    : ['o', 'n', 'l', ...table.supports]
-        .map((field) => `this.${field} = 0;`)
-        .concat('this.w = null; this.v = null;', table.flips.length > 0 ? 'this.d = 0;' : [])
-        .join(' ');
+  const stored = ['o', 'n', 'l', ...table.supports].map((field) => `this.${field} = 0;`);
+  stored.push('this.w = null; this.v = null;');
+  if (table.flips.length > 0) stored.push('this.d = 0;');
+  const state = table.options.isEvent ? 'this.n = 1; this.w = null;' : stored.join(' ');
   return block(`class R_${table.id}`, [
     ...block(`constructor(${withHash(table)})`, [
       'this.x = null;',
@@ -102,12 +100,8 @@ function find(table: Table): Lines {
   const condition = emitRecordEquals(table);
   const head = `H_${id}[hash_${id}(${keyParameters}) & M_${id}]`;
   const columns = range(table.arity);
-  const first =
-    table.tail?.first(
-      head,
-      columns,
-      columns.map((column) => `c${column}`),
-    ) ?? head;
+  const values = columns.map((column) => `c${column}`);
+  const first = table.tail?.first(head, columns, values) ?? head;
   const touched = table.options.isEvent
     ? 'return r;'
     : `if (r.l !== T) { r.l = T; ${table.listTouched('r')} ${table.mark} } return r;`;

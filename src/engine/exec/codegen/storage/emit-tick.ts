@@ -19,12 +19,16 @@ export function emitTickFunctions(table: Table): Lines {
   ];
 }
 
+function emptyIndexes({ id, indexes }: Table): Lines {
+  return indexes.map(({ at, columns }) =>
+    columns.length === 0 ? `H${at}_${id} = null; Z${at}_${id} = null;` : `H${at}_${id}.fill(null);`,
+  );
+}
+
 function wipe(table: Table): Lines {
   const { id, options, indexes } = table;
   const hashed = indexes.filter(({ columns }) => columns.length > 0);
-  const heads = indexes.map(({ at, columns }) =>
-    columns.length === 0 ? `H${at}_${id} = null; Z${at}_${id} = null;` : `H${at}_${id}.fill(null);`,
-  );
+
   const lists = options.isEvent
     ? `L_${id} = null; LT_${id} = null;`
     : `L_${id} = null; LT_${id} = null; E_${id} = null; ET_${id} = null; Q_${id} = 0;`;
@@ -32,7 +36,7 @@ function wipe(table: Table): Lines {
   return block(`function wipe_${id}()`, [
     `if (M_${id} > 255) { H_${id} = new Array(8); M_${id} = 7; ${fresh} }`,
     `H_${id}.fill(null); N_${id} = 0;`,
-    ...heads,
+    ...emptyIndexes(table),
     ...(table.tail === null ? [] : [`${table.tail.name}.restart(0);`]),
     lists,
     ...(table.isPooled && !options.isEvent ? [`FR_${id} = null;`] : []),
@@ -50,19 +54,15 @@ function endOfEvents(table: Table): Lines {
       ? `H${at}_${id} = null; Z${at}_${id} = null;`
       : `H${at}_${id}[r.h${at} & M_${id}] = null;`,
   );
-  const all = table.indexes.map(({ at, columns }) =>
-    columns.length === 0 ? `H${at}_${id} = null; Z${at}_${id} = null;` : `H${at}_${id}.fill(null);`,
-  );
+  const clearFields = emitClearFields(table);
   return block(`function end_${id}()`, [
     `const n = N_${id};`,
     ...block(`if (n > (M_${id} >> 3))`, [
       `H_${id}.fill(null);`,
-      ...all,
-      ...(emitClearFields(table) === ''
-        ? []
-        : [`${table.eachTouched('r')} { ${emitClearFields(table)} }`]),
+      ...emptyIndexes(table),
+      ...(clearFields === '' ? [] : [`${table.eachTouched('r')} { ${clearFields} }`]),
     ]),
-    `else ${table.eachTouched('r')} { H_${id}[r.h & M_${id}] = null; ${links.join(' ')} ${emitClearFields(table)} }`,
+    `else ${table.eachTouched('r')} { H_${id}[r.h & M_${id}] = null; ${links.join(' ')} ${clearFields} }`,
     ...(table.isPooled ? [`LT_${id}.w = P_${id}; P_${id} = L_${id};`] : []),
     `N_${id} = 0; L_${id} = null; LT_${id} = null;`,
     shrink(table, 'n'),

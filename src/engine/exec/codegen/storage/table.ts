@@ -167,7 +167,10 @@ export class Table {
     const found = this.#indexes.find(
       (each) => each.columns.join() === key && each.predicate === predicate,
     );
-    return found?.at ?? this.#indexes.push({ at: this.#indexes.length + 1, columns, predicate });
+    if (found !== undefined) return found.at;
+    const at = this.#indexes.length + 1;
+    this.#indexes.push({ at, columns, predicate });
+    return at;
   }
 
   /**
