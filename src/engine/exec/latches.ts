@@ -36,16 +36,17 @@ function specialize(role: Role): Specialization | null {
   const derivingNegated = role.clauses.filter(
     ({ head }) => head.args.length > 0 && negated.has(head.relation),
   );
-  const latches = role.clauses
-    .filter((clause) => isPersist(clause) && clause.head.args.length === 0)
-    .map(({ head }) => head.relation)
-    .filter((latch) => derivingNegated.some((clause) => unguarded(clause, [latch]) !== clause));
+  const guardsNegated = (latch: string): boolean =>
+    derivingNegated.some((clause) => unguarded(clause, [latch]) !== clause);
+  const persists = role.clauses.filter((clause) => isPersist(clause));
+  const nullary = persists.filter(({ head }) => head.args.length === 0);
+  const latches = nullary.map(({ head }) => head.relation).filter(guardsNegated);
   if (latches.length === 0) return null;
   const clauses = role.clauses.map((clause) => unguarded(clause, latches));
   return { latches, role: { ...role, clauses } };
 }
 
-/** Removes the guards, unless the body would have no atom left. */
+/** Removes the guards. Returns the same object if it has none, or would have no atom left. */
 function unguarded(clause: Clause, latches: readonly string[]): Clause {
   const isGuard = (literal: Literal): boolean =>
     literal.kind === 'atom' && latches.includes(literal.atom.relation);

@@ -40,9 +40,8 @@ export class SettlingWatch {
 
   #repeats(sample: number): boolean {
     const machine = this.#machine;
-    const added = JSON.stringify(
-      Array.from(machine.code.carried, (slot) => machine.added(slot).map(keyOfFact).sort()),
-    );
+    const addedTo = (slot: number): readonly string[] => machine.added(slot).map(keyOfFact).sort();
+    const added = JSON.stringify(Array.from(machine.code.carried, addedTo));
     if (added === this.#added) {
       const state = machine.save();
       if (this.#state !== null && isSameState(this.#state, state)) return true;

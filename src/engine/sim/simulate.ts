@@ -207,8 +207,9 @@ export function* simulateTimeSliced(
   let trace: readonly TraceEvent[] | null = null;
   let shownAfter: number | null = null;
   let recorded: RunRecord | null = null;
-  const isEventual = eventualProperties(program).length > 0;
+  const hasEventual = eventualProperties(program).length > 0;
   const lastEvents = (): readonly TraceEvent[] => simulator.trace.last().slice(-limits.traceMax);
+  // Only the first failure is kept, so each of these values is set once.
   const markFailure = (): void => {
     trace ??= lastEvents();
     shownAfter ??= simulator.ticks;
@@ -242,7 +243,7 @@ export function* simulateTimeSliced(
       if (brokenDependencies.length > 0) markFailure();
     },
   };
-  const traceMax = Math.max(limits.traceMax, isEventual ? eventualTraceMax : 0);
+  const traceMax = Math.max(limits.traceMax, hasEventual ? eventualTraceMax : 0);
   const settings = { ...options, clients, batchUs: 500, traceMax };
   const simulator = new Simulator(deployment, settings, observer);
   const hasStates = options.commands <= commandsWithStatesMax;
@@ -255,15 +256,18 @@ export function* simulateTimeSliced(
   };
   simulator.start();
   const ended = yield* run(simulator, limits);
-  const heals = isEventual && ['done', 'stuck', 'idle'].includes(ended);
-  const final = heals ? yield* healAndCheck(simulator, eventual, clientFacts) : eventual.unchecked;
-  for (const violation of final.violations) {
+  const heals = hasEventual && ['done', 'stuck', 'idle'].includes(ended);
+  const eventually = heals
+    ? yield* healAndCheck(simulator, eventual, clientFacts)
+    : eventual.unchecked;
+  for (const violation of eventually.violations) {
     trace ??= relatedEvents(simulator.trace.last(), violation).slice(-limits.traceMax);
     // An eventual property fails only at the end, so a replay must not be cut off.
     shownAfter ??= limits.ticksMax;
   }
-  recordViolations(final.violations);
-  const stop = (heals ? faultStop(simulator, limits) : null) ?? ended;
+  recordViolations(eventually.violations);
+  const stopWhileHealing = heals ? faultStop(simulator, limits) : null;
+  const stop = stopWhileHealing ?? ended;
   const fault = stop === 'ticks' ? null : simulator.fault;
   if (fault !== null) markFailure();
   return {
@@ -277,7 +281,7 @@ export function* simulateTimeSliced(
         : monitor.matched.has(each.name);
       return verdictOf(each.name, isTested, violations);
     }),
-    eventually: final.outcomes,
+    eventually: eventually.outcomes,
     metLate: violations.flatMap(({ violation }) =>
       monitor.isMetLate(violation) ? [violation.invariant] : [],
     ),

@@ -449,8 +449,8 @@ export class Simulator {
     const injected = this.#injector.inject(fault, this.now, isUp);
     if (injected === null) return;
     const isStaggered = injected.survivors.length > 0;
-    const isAlone = isStaggered && this.#options.incarnations === 'separate';
-    const followers = isAlone ? [] : injected.survivors;
+    const restartsSeparately = isStaggered && this.#options.incarnations === 'separate';
+    const followers = restartsSeparately ? [] : injected.survivors;
     for (const process of injected.stop) this.#stop(process, { isStaggered });
     for (const { process, forUs } of followers)
       this.#events.after(forUs, { kind: 'follow', process });
@@ -459,7 +459,7 @@ export class Simulator {
       this.#events.after(injected.lastsUs, { kind: 'heal' });
     } else if (injected.lastsUs > 0) {
       const processes = [...injected.stop, ...followers.map(({ process }) => process)];
-      const domain = isAlone ? null : injected.domain;
+      const domain = restartsSeparately ? null : injected.domain;
       this.#events.after(injected.lastsUs, { kind: 'restore', processes, domain });
     }
     if (injected.nextAfterUs !== null)

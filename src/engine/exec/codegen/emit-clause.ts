@@ -115,13 +115,14 @@ export function emitCanFire(
   // An aggregate with a default fires for each of its groups, even if the body has no match.
   const matches = plan.goals.filter((goal) => goal.kind === 'match');
   const required = plan.defaultDomains.length > 0 ? plan.defaultDomains : matches;
-  const tables = [...new Set(required.map(({ slot }) => slot))].map((slot) => {
+  const slots = new Set(required.map(({ slot }) => slot));
+  const tests = Array.from(slots, (slot) => {
     const votes = context.join.tableOf(slot).options.virtualCount?.votes;
     const { isNonEmpty } = context.join.tableOf(votes?.slot ?? slot);
     const when = pending(slot);
     return when === undefined ? isNonEmpty : `(${isNonEmpty} || ${when})`;
   });
-  return tables.length === 0 ? 'true' : tables.join(' && ');
+  return tests.length === 0 ? 'true' : tests.join(' && ');
 }
 
 function emitEventClause(context: ModuleContext, plan: ClausePlan): CodeSections {

@@ -164,6 +164,7 @@ export function directSend(
 /** Returns the goal that enumerates a role's members if all receive the same fact, else null. */
 function broadcastOf({ plan }: ModuleContext, { head, goals }: ClausePlan): MatchGoal | null {
   const [to, ...columns] = head.row;
+  // The destination must be a variable that only one goal mentions, and the fact does not.
   if (to?.kind !== 'variable' || columns.flatMap(variablesOf).includes(to.name)) return null;
   const [goal, ...others] = goals.filter((each) => namesIn(each).includes(to.name));
   if (goal?.kind !== 'match' || others.length > 0) return null;

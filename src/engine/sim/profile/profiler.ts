@@ -265,7 +265,7 @@ class LoadRun {
   }
 
   *#fireUntil(time: number): TimeSliced<void> {
-    // A sentinel event advances the clock to `time`.
+    // A marker event advances the clock to `time`. It is never processed, so its kind is arbitrary.
     const mark = { kind: 'heal' } as const;
     this.#events.at(time, mark);
     while (this.#events.peek() !== mark) {

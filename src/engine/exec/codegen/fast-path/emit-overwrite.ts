@@ -31,6 +31,7 @@ export function emitOverwrite(
   const { slot } = retraction.plan;
   const table = join.tableOf(slot);
   const isRegister = plan.transient.registers.has(slot);
+  // The columns on which the old and the new fact agree.
   const fixed = isRegister ? [] : table.options.keyColumns;
   if (table.tail !== null || !isDeterminedBy(retraction, fixed)) return [];
   const stable = plan.layout.stable.get(slot);
@@ -56,6 +57,7 @@ export function emitOverwrite(
     return [
       `{ const old = ${record}, ${newColumns.map((name, at) => `${name} = ${values[at]}`).join(', ')};`,
       // A declared key is not trusted: the record must be the only one that has the new key.
+      // Any other record adds 2, so `found` is 1 only in that case.
       sameKey === null
         ? 'const found = 1;'
         : `let found = 0; ${sameKey.head} if (${sameKey.test.join(' && ')}) found += r === old ? 1 : 2;`,

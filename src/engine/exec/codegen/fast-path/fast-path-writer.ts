@@ -378,8 +378,8 @@ export class FastPathWriter {
     const isNew = plan.strategy === 'event' || isKnownFromState(this.#context, plan);
     if (!isNew || plan.head.shape !== 'plain') return this.#solutions(plan, () => [bailOut]);
     const isIdle = this.#slot === null;
-    const sole = isIdle ? null : directSend(this.#context, plan, sends);
-    if (sole !== null) return this.#solutions(sole, sole.found);
+    const direct = isIdle ? null : directSend(this.#context, plan, sends);
+    if (direct !== null) return this.#solutions(direct, direct.found);
     return this.#solutions(plan, (writer) => {
       const values = plan.head.row.map((expression) => writer.expression(expression));
       // A message that the previous tick derived too is not new.
@@ -412,6 +412,7 @@ export class FastPathWriter {
     if (own !== null && !needsEvent) this.#retract(plan, own);
   }
 
+  /** Emits the derivation of a fact to carry. The commit phase inserts it. */
   #insert(plan: ClausePlan, own: Goal | null, writer: JoinWriter): Lines {
     if (own?.kind === 'match' && writer.records.has(own.args)) return [bailOut];
     const { slot, index } = plan;

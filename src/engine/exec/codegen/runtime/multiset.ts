@@ -6,6 +6,11 @@ import { keyOfColumn, type TupleKey } from './tuple-heap.ts';
 /** Up to this many values are searched in a list. Most groups hold the votes of a few members. */
 const listedMax = 8;
 
+/** Returns 1 if a multiplicity leaves 0, -1 if it reaches 0, and otherwise 0. */
+function presenceChange(before: number, after: number): number {
+  return Number(before === 0) - Number(after === 0);
+}
+
 /** A multiset of values of one type. */
 export class Multiset {
   /** Each key is followed by its multiplicity. */
@@ -23,7 +28,7 @@ export class Multiset {
       if (listed[at] !== key) continue;
       const before = listed[at + 1] as number;
       listed[at + 1] = before + sign;
-      return Number(before === 0) - Number(before + sign === 0);
+      return presenceChange(before, before + sign);
     }
     if (listed.length < 2 * listedMax) {
       listed.push(key, sign);
@@ -33,6 +38,6 @@ export class Multiset {
     const before = this.#others.get(key) ?? 0;
     if (before + sign === 0) this.#others.delete(key);
     else this.#others.set(key, before + sign);
-    return Number(before === 0) - Number(before + sign === 0);
+    return presenceChange(before, before + sign);
   }
 }
