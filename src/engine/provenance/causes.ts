@@ -61,13 +61,13 @@ export function rankCauses(root: Obstacle): LazyStep {
   const stepOf: (obstacle: Obstacle) => LazyStep = memoized((obstacle: Obstacle): LazyStep => {
     const { causes: _causes, isVague: _isVague, position: _position, evidence, ...step } = obstacle;
     if (!causes.has(obstacle)) return { ...step, truncated: true };
-    const own = acyclic.get(obstacle) ?? [];
-    if (own.length === 0 && step.note === undefined)
+    const direct = acyclic.get(obstacle) ?? [];
+    if (direct.length === 0 && step.note === undefined)
       return { ...step, kind: 'circular', note: 'it would have to follow from itself' };
     const isRootCause = costs.get(obstacle) === endCosts[obstacle.kind];
     const premises = (): readonly LazyStep[] => {
       const facts = evidence?.() ?? [];
-      const deeper = own.map(stepOf);
+      const deeper = direct.map(stepOf);
       return isRootCause ? [...facts, ...deeper] : [...deeper, ...facts];
     };
     return { ...step, premises };
@@ -81,9 +81,9 @@ function exploreBreadthFirst(root: Obstacle): ObstacleGraph {
   const causes = new Map<Obstacle, readonly Obstacle[]>();
   for (const obstacle of found) {
     if (found.size >= obstaclesMax && obstacle.causes !== undefined) continue;
-    const own = obstacle.causes?.() ?? [];
-    causes.set(obstacle, own);
-    for (const cause of own) {
+    const direct = obstacle.causes?.() ?? [];
+    causes.set(obstacle, direct);
+    for (const cause of direct) {
       found.add(cause);
       if (cause.isVague ?? vague.has(obstacle)) vague.add(cause);
     }
@@ -130,10 +130,8 @@ function withoutCycles<N>(
     open.add(node);
     const forward = successors(node).filter((each) => !open.has(each));
     kept.set(node, forward);
-    stack.push(
-      { node, isExit: true },
-      ...forward.map((each) => ({ node: each, isExit: false })).reverse(),
-    );
+    stack.push({ node, isExit: true });
+    for (const next of forward.toReversed()) stack.push({ node: next, isExit: false });
   }
   return kept;
 }

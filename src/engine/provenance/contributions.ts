@@ -61,9 +61,9 @@ export function canReach(
 export function towards(node: ReplayedNode, slot: number, row: Row, held: readonly Fact[]): Wanted {
   const helps = (candidate: Row): boolean => {
     if (!candidate.every(isValue)) return true;
-    const own = held.filter((fact) => matches(node.keyOf(slot, candidate), fact));
-    const isAbsorbed = own.some((fact) => canReach(node, slot, fact, [candidate]));
-    return !isAbsorbed && canReach(node, slot, row, [...own, candidate]);
+    const withSameKey = held.filter((fact) => matches(node.keyOf(slot, candidate), fact));
+    const isAbsorbed = withSameKey.some((fact) => canReach(node, slot, fact, [candidate]));
+    return !isAbsorbed && canReach(node, slot, row, [...withSameKey, candidate]);
   };
   return { slot, row, helps };
 }
@@ -82,19 +82,21 @@ export function wantedInputs(
   if (seen.has(slot)) return [];
   seen.add(slot);
   const { unifier } = node;
-  return [...node.clausesOf(slot, 'now'), ...node.clausesOf(slot, 'next')].flatMap((clause) => {
+  const inputs: Wanted[] = [];
+  for (const clause of [...node.clausesOf(slot, 'now'), ...node.clausesOf(slot, 'next')]) {
     const start = fromHead(node, clause, unmerged(node, slot, row), node.always);
     const known = start && propagate(node, start);
-    if (known === null || known.failed !== undefined) return [];
-    return clause.body.flatMap((each) => {
-      if (!('atom' in each) || each.kind === 'negated') return [];
-      const source = node.sourceOf(node.slotOf(each));
+    if (known === null || known.failed !== undefined) continue;
+    for (const literal of clause.body) {
+      if (!('atom' in literal) || literal.kind === 'negated') continue;
+      const source = node.sourceOf(node.slotOf(literal));
       const helps = (candidate: Row): boolean => {
-        const next = extendedBy(node, known, each, candidate);
+        const next = extendedBy(node, known, literal, candidate);
         return next !== null && wanted.helps(unifier.rowOf(headRow(clause.head), next.bindings));
       };
-      const premise = unifier.rowOf(each.atom.args, known.bindings);
-      return wantedInputs(node, { slot: source, row: premise, helps }, seen);
-    });
-  });
+      const premise = unifier.rowOf(literal.atom.args, known.bindings);
+      inputs.push(...wantedInputs(node, { slot: source, row: premise, helps }, seen));
+    }
+  }
+  return inputs;
 }

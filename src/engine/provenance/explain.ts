@@ -9,6 +9,7 @@ import {
   type Explanation,
   type LazyStep,
   listSteps,
+  unreadKinds,
 } from './explanation.ts';
 import type { Query } from './query.ts';
 import type { Derivations } from './why.ts';
@@ -33,11 +34,15 @@ export function explainFact(
   const steps = listSteps(root, stepsMax);
   const ids = new Set(steps.flatMap(({ clause }) => clause ?? []));
   const isMessage = at(query.targets, 0).isChannel;
-  const others = matches > 1 ? ` It is the first of ${grouped(matches)} matching facts.` : '';
-  const summary =
-    first === undefined
-      ? `${query.text} never ${isMessage ? 'arrived' : 'held'}${describeSimilar(derivations, query)}. ${describeCause(root)}`
-      : `${root.fact} ${isMessage ? 'reached' : 'first held at'} ${root.node} at ${printTime(first.at)}.${others}`;
+  let summary: string;
+  if (first === undefined) {
+    const similar = describeSimilar(derivations, query);
+    summary = `${query.text} never ${isMessage ? 'arrived' : 'held'}${similar}. ${describeCause(root)}`;
+  } else {
+    const verb = isMessage ? 'reached' : 'first held at';
+    summary = `${root.fact} ${verb} ${root.node} at ${printTime(first.at)}.`;
+    if (matches > 1) summary += ` It is the first of ${grouped(matches)} matching facts.`;
+  }
   return {
     question,
     fact: query.text,
@@ -98,7 +103,6 @@ function describeSimilar(derivations: Derivations, query: Query): string {
 function describeCause(root: LazyStep): string {
   const { fact, node, note, kind } = causeOf(root, ({ premises }) => premises?.()[0]);
   if (note === undefined) return `The search for a cause reached its limit at ${fact}.`;
-  const place =
-    node === undefined || ['lost', 'in-flight', 'failed'].includes(kind) ? '' : ` at ${node}`;
+  const place = node === undefined || unreadKinds.includes(kind) ? '' : ` at ${node}`;
   return `Likeliest cause: no ${fact}${place} (${note}).`;
 }

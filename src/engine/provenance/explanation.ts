@@ -52,6 +52,9 @@ const obstacles = [
   'circular',
 ] as const;
 
+/** The obstacles that stand for a message that was sent, but not read. */
+export const unreadKinds: readonly Step['kind'][] = ['lost', 'in-flight', 'failed'];
+
 export function isObstacle({ kind }: Pick<Step, 'kind'>): boolean {
   return obstacles.some((each) => each === kind);
 }
@@ -128,7 +131,8 @@ export function listSteps(root: LazyStep, stepsMax: number): readonly Step[] {
     while (step !== undefined && !expanded.has(step) && numbers.size < limit) {
       const premises: readonly LazyStep[] = [...new Set(step.premises?.())];
       expanded.set(step, premises.map(numberOf));
-      step = premises.slice(0, 1).find((first) => isObstacle(first) === isObstacle(start));
+      const first: LazyStep | undefined = premises[0];
+      step = first !== undefined && isObstacle(first) === isObstacle(start) ? first : undefined;
     }
   }
   return Array.from(numbers.keys(), (step) => ({

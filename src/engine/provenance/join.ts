@@ -129,10 +129,11 @@ export function propagate({ unifier }: ReplayedNode, start: Valuation): Valuatio
       if (row.every(isValue)) rest = rest.filter((each) => each !== literal);
     }
     const still: Constraint[] = [];
-    const broken = deferred.find(
-      ([left, right]) => !unifier.unify([left], [right], bindings, still),
-    );
-    if (broken !== undefined) return { ...start, bindings, rest, failed: asCondition(broken) };
+    for (const constraint of deferred) {
+      const [expression, pattern] = constraint;
+      if (unifier.unify([expression], [pattern], bindings, still)) continue;
+      return { ...start, bindings, rest, failed: asCondition(constraint) };
+    }
     deferred = still;
     changed = bindings.size > before.bound || rest.length < before.open;
   }
@@ -242,10 +243,10 @@ type Folded = readonly { readonly fact: Fact; readonly used: readonly Solved[] }
 function ranked({ parts }: HeadPlan, rows: readonly Solved[]): Folded {
   const { at: from = 0, width = 0 } = parts.find((part) => part.kind === 'index') ?? {};
   const rankedBy = ({ row }: Solved): Fact => row.slice(from, from + width);
-  return rows.map((own) => {
-    const smaller = rows.filter((other) => compareFacts(rankedBy(other), rankedBy(own)) < 0);
+  return rows.map((solved) => {
+    const smaller = rows.filter((other) => compareFacts(rankedBy(other), rankedBy(solved)) < 0);
     const rank = distinctSorted(smaller.map(rankedBy)).length;
-    return { fact: own.row.toSpliced(from, width, rank), used: [own, ...smaller] };
+    return { fact: solved.row.toSpliced(from, width, rank), used: [solved, ...smaller] };
   });
 }
 
@@ -265,9 +266,9 @@ function aggregated(
   return headFacts(plan, setOf(rows), defaults.map(setOf), asUndefined).map((fact) => {
     const key = fact.filter((_, column) => headRow(head)[column] !== WILDCARD);
     const group = groups.get(keyOfFact(key)) ?? [];
-    const witness = group.find(
-      (one) => selects && equalValues(headFacts(plan, setOf([one]), [], asUndefined), [fact]),
-    );
+    const yieldsFact = (alone: Solved): boolean =>
+      equalValues(headFacts(plan, setOf([alone]), [], asUndefined), [fact]);
+    const witness = selects ? group.find(yieldsFact) : undefined;
     const over = defaults.flat().filter(({ row }) => matches(key, row));
     const deciding = witness === undefined ? group : [witness];
     return { fact, used: [...deciding, ...over] };

@@ -5,7 +5,7 @@
 
 import { at } from '../../base/assert.ts';
 import { counted } from '../../base/counted.ts';
-import { causeOf, type Explanation, isObstacle, type Step } from './explanation.ts';
+import { causeOf, type Explanation, isObstacle, type Step, unreadKinds } from './explanation.ts';
 
 export interface OutlineRow {
   /** The number of branches between the root and this row, and whether the row starts one. */
@@ -46,7 +46,7 @@ export function outline({ steps }: Explanation, rowsMax: number, root = 0): read
   const isFull = rowsMax === Infinity;
   const premisesOf = (item: Item): readonly Item[] => {
     const { premises, kind } = at(steps, item.step);
-    if (!isFull && item !== top && ['lost', 'in-flight', 'failed'].includes(kind)) return [];
+    if (!isFull && item !== top && unreadKinds.includes(kind)) return [];
     const all = premises.flatMap((each) => itemsOf(steps, each, []));
     const unique = [...new Map(all.map((each) => [each.step, each])).values()];
     return isFull ? unique : withDistinctCauses(steps, unique);
@@ -66,7 +66,9 @@ export function outline({ steps }: Explanation, rowsMax: number, root = 0): read
   if (trunk.length > Math.max(3, rowsMax)) {
     // One row replaces the middle of a long trunk.
     const kept = Math.max(1, Math.floor(rowsMax / 3));
-    at(trunk, kept - 1).skipped = trunk.splice(kept, trunk.length - 2 * kept).length;
+    const skipped = trunk.length - 2 * kept;
+    trunk.splice(kept, skipped);
+    at(trunk, kept - 1).skipped = skipped;
     room = rowsMax - trunk.length - 1;
   }
   return rowsOf(steps, top, addBranches(trunk, premisesOf, room));
@@ -109,14 +111,21 @@ function addBranches(
 
 /** Drops the alternatives that were never possible, or that end at the cause of an earlier one. */
 function withDistinctCauses(steps: readonly Step[], items: readonly Item[]): readonly Item[] {
+  const firstPremise = ({ premises: [first] }: Step): Step | undefined =>
+    first === undefined ? undefined : steps[first];
   const seen = new Set<string>();
-  return items.filter(({ step }, index) => {
-    if (!isObstacle(at(steps, step))) return true;
-    const { kind, fact } = causeOf(at(steps, step), ({ premises: [first = -1] }) => steps[first]);
-    const isNew = !seen.has(fact);
-    seen.add(fact);
-    return index === 0 || (isNew && kind !== 'circular' && kind !== 'underivable');
-  });
+  const distinct: Item[] = [];
+  for (const [index, item] of items.entries()) {
+    const step = at(steps, item.step);
+    if (isObstacle(step)) {
+      const { kind, fact } = causeOf(step, firstPremise);
+      const isRedundant = seen.has(fact) || kind === 'circular' || kind === 'underivable';
+      seen.add(fact);
+      if (isRedundant && index > 0) continue;
+    }
+    distinct.push(item);
+  }
+  return distinct;
 }
 
 /** Passes over the steps that only move a fact or group alternatives, and keeps their remarks. */
@@ -127,7 +136,8 @@ function itemsOf(
 ): readonly Item[] {
   const { kind, note, premises } = at(steps, step);
   if (kind === 'member') return [];
-  const notes = [...new Set([...earlier, remarks[kind] ?? note ?? ''])].filter(Boolean);
+  const remark = remarks[kind] ?? note;
+  const notes = remark && !earlier.includes(remark) ? [...earlier, remark] : earlier;
   const isLink = ['received', 'kept', 'recovered', 'stable', 'missing'].includes(kind);
   return isLink && premises.length > 0
     ? premises.flatMap((each) => itemsOf(steps, each, notes))
@@ -140,6 +150,7 @@ function rowsOf(
   opened: ReadonlySet<number>,
 ): readonly OutlineRow[] {
   const rows: OutlineRow[] = [];
+  // A number stands for that many skipped steps.
   const stack: { item: Item | number; depth: number; startsBranch: boolean }[] = [
     { item: top, depth: 0, startsBranch: false },
   ];

@@ -150,8 +150,8 @@ class FactParser {
     for (const mark of [':', '/'] as const)
       if (this.#accept(mark)) name += mark + this.#take('int', 'a number');
     const roles = [declared.role, baseRole(topology.program, declared.role)];
-    const isNamed = ({ name: own, member }: (typeof all)[number]): boolean =>
-      ['_', own, `${member}`].includes(name) ||
+    const isNamed = ({ name: nodeName, member }: (typeof all)[number]): boolean =>
+      ['_', nodeName, `${member}`].includes(name) ||
       roles.some((role) => name === role || name === `${role}:${member}`);
     const chosen = all.filter(isNamed);
     if (chosen.length > 0) return chosen.map((node) => node.name);
@@ -253,8 +253,9 @@ class FactParser {
     const first = this.#next;
     const count = this.#scope.topology.members(role);
     const expected = `a member such as \`${role}:0\``;
-    if (this.#word === role && this.#accept('name') && !this.#accept(':'))
-      return count === 1 ? 0 : this.#fail(expected, first);
+    const hasRole = this.#word === role && this.#accept('name');
+    const isRoleAlone = hasRole && !this.#accept(':');
+    if (isRoleAlone) return count === 1 ? 0 : this.#fail(expected, first);
     const member = Number(this.#take('int', expected));
     if (member < count) return member;
     const known = Array.from({ length: count }, (_, each) => `${role}:${each}`);
@@ -268,7 +269,8 @@ class FactParser {
         Math.max(2, length) === types.length && (this.#kind === '{' || name === this.#word),
     );
     if (fitting.length > 1) this.#fail('the name of the record');
-    const fields = (fitting[0]?.[1] ?? this.#fail(expected)).map(({ name }) => name);
+    const [, declared] = fitting[0] ?? this.#fail(expected);
+    const fields = declared.map(({ name }) => name);
     this.#accept('name');
     this.#take('{');
     // A record with one field is padded with a 0.

@@ -44,9 +44,9 @@ export class ReplayedRun {
     );
     this.#replay = memoized(({ name, role: roleName, member }: TopologyNode) => {
       const role = defined(roleNamed(program, roleName), 'the role of a node');
-      const own = log.processes.get(name) ?? { ticks: [], crashes: [] };
+      const processLog = log.processes.get(name) ?? { ticks: [], crashes: [] };
       const unifier = new Unifier(program, call, member);
-      return new ReplayedNode({ name, member, program, role, unifier }, codeOf(role), own);
+      return new ReplayedNode({ name, member, program, role, unifier }, codeOf(role), processLog);
     });
   }
 
@@ -173,7 +173,8 @@ export class ReplayedNode {
         this.starts.set(tick, flushed);
       }
       const { generation } = machine;
-      invariant(machine.tick(inputs).kind === 'ticked', 'a logged tick can be repeated');
+      const result = machine.tick(inputs);
+      invariant(result.kind === 'ticked', 'a logged tick can be repeated');
       flushedBefore = flushed;
       flushed = tick;
       for (const [slot, held] of open.entries()) {

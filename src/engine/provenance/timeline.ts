@@ -80,13 +80,15 @@ export class Timeline {
 
   /** Returns the matching facts that held in one of the ticks, in order of first appearance. */
   find(row: Row, ticks: Ticks): readonly Entry[] {
+    // Each index gives a superset of the result, and the shortest one is scanned.
     const lists = row.flatMap((value, column) =>
       isValue(value) ? [this.#having(column, value)] : [],
     );
     if (lists.every(({ length }) => length > blockTicks)) lists.push(this.#during(ticks));
-    return lists
-      .reduce((a, b) => (a.length <= b.length ? a : b))
-      .filter((entry) => matches(row, entry.fact) && intersection(ticks, entry.ticks).length > 0);
+    const shortest = lists.reduce((a, b) => (a.length <= b.length ? a : b));
+    return shortest.filter(
+      (entry) => matches(row, entry.fact) && intersection(ticks, entry.ticks).length > 0,
+    );
   }
 
   #having(column: number, value: Value): readonly Entry[] {
@@ -99,6 +101,7 @@ export class Timeline {
     return index.get(keyOfValue(value)) ?? [];
   }
 
+  /** Returns the entries of the block that contains the ticks, or all if no one block does. */
   #during(ticks: Ticks): readonly Entry[] {
     const from = Math.floor((ticks[0]?.from ?? 0) / blockTicks) * blockTicks;
     const block = { from, to: from + blockTicks - 1 };

@@ -107,32 +107,39 @@ class Search {
 
   /** Explains why a node, or with null every node, read no matching message. */
   unread(name: string, row: Row, to: string | null): Obstacle {
+    const fact = this.#run.printMessage(name, row, to);
+    const { columns } = defined(channelNamed(this.#run.topology.program, name), 'a channel');
+    const isVague = specificity(row, columns) === 0;
+    return this.#goal({ fact, isVague }, () => this.#whyUnread(name, row, to, fact));
+  }
+
+  /** Asks in turn whether the message was lost, late, not requested, misrouted or not derived. */
+  #whyUnread(name: string, row: Row, to: string | null, fact: string): readonly Obstacle[] {
     const run = this.#run;
     const { program, nodes } = run.topology;
-    const fact = run.printMessage(name, row, to);
-    const { columns, from } = defined(channelNamed(program, name), 'a channel');
-    return this.#goal({ fact, isVague: specificity(row, columns) === 0 }, () => {
-      const losses = this.#losses(name, row, to);
-      if (losses.length > 0) return losses;
-      const sent = run.messages(name, row);
-      const late = sent.find((each) => each.to === to);
-      if (late !== undefined && this.#deadline < Infinity) {
-        const note = `${late.from} sent it at ${printTime(late.at)}, too late for the tick at ${printTime(this.#deadline)}`;
-        return [{ kind: 'timing', fact, note, evidence: () => [this.#why.sent(late)] }];
+    const losses = this.#losses(name, row, to);
+    if (losses.length > 0) return losses;
+    const sent = run.messages(name, row);
+    const late = sent.find((each) => each.to === to);
+    if (late !== undefined && this.#deadline < Infinity) {
+      const note = `${late.from} sent it at ${printTime(late.at)}, too late for the tick at ${printTime(this.#deadline)}`;
+      return [{ kind: 'timing', fact, note, evidence: () => [this.#why.sent(late)] }];
+    }
+    const { from } = defined(channelNamed(program, name), 'a channel');
+    if (roleNamed(program, from)?.external) return [unrequested(program, fact, sent[0])];
+    const member = to === null ? null : memberInName(to);
+    const routed = sent.find(({ origin }) => origin?.destination === member);
+    if (routed !== undefined)
+      return [{ kind: 'underivable', fact, note: `its route leads to ${routed.to}` }];
+    const obstacles: Obstacle[] = [];
+    for (const sender of nodes) {
+      for (const clause of roleNamed(program, sender.role)?.clauses ?? []) {
+        if (clause.kind !== 'send' || clause.head.relation !== name) continue;
+        const node = run.node(sender.name);
+        obstacles.push(...this.#attempt({ node, clause, row: [member, ...row], fact }));
       }
-      if (roleNamed(program, from)?.external) return [unrequested(program, fact, sent[0])];
-      const member = to === null ? null : Number(/:(\d+)/.exec(to)?.[1] ?? 0);
-      const routed = sent.find(({ origin }) => origin?.destination === member);
-      if (routed !== undefined)
-        return [{ kind: 'underivable', fact, note: `its route leads to ${routed.to}` }];
-      return nodes.flatMap((sender) => {
-        const clauses = roleNamed(program, sender.role)?.clauses ?? [];
-        const sends = clauses.filter(({ kind, head }) => kind === 'send' && head.relation === name);
-        return sends.flatMap((clause) =>
-          this.#attempt({ node: run.node(sender.name), clause, row: [member, ...row], fact }),
-        );
-      });
-    });
+    }
+    return obstacles;
   }
 
   /** Explains why a slot held no matching fact in any tick. A clause read it in the `needed` ticks. */
@@ -189,7 +196,7 @@ class Search {
     const attempts = (clauses: readonly Clause[], when: Ticks): readonly Obstacle[] =>
       clauses.flatMap((clause) => this.#attempt({ node, clause, row, fact }, when));
     // A `:+` clause must fire one tick before the fact is needed.
-    const before = ticks !== needed ? ticks : only(lastOf(ticks) - 1);
+    const before = ticks === needed ? only(lastOf(ticks) - 1) : ticks;
     const next = node.clausesOf(slot, 'next').filter(({ written }) => written === 'clause');
     const causes = [...attempts(node.clausesOf(slot, 'now'), ticks)];
     if (lastOf(before) >= 0) causes.push(...attempts(next, before));
@@ -365,8 +372,8 @@ class Search {
       const row = literal.atom.args.map((arg, column) =>
         arg.kind === 'wildcard' || variablesOf(arg).some(isTested) ? null : at(fact, column),
       );
-      const own = variablesIn([literal]);
-      const others = new Map([...bindings].filter(([name]) => !own.includes(name)));
+      const rebound = variablesIn([literal]);
+      const others = new Map([...bindings].filter(([name]) => !rebound.includes(name)));
       const retry = { ...valuation, bindings: others, rest: [failed] };
       const helps = (candidate: Row) => extendedBy(node, retry, literal, candidate) !== null;
       return search.#lostInputs(node, { slot, row, helps });
@@ -395,14 +402,14 @@ class Search {
     const keepers = node
       .clausesOf(slot, 'next')
       .filter((clause) => presentAtoms(clause, clause.head.relation).length > 0);
-    return keepers
-      .flatMap((clause) => this.#attempt({ node, clause, row, fact }, only(tick)))
-      .filter(({ kind }) => kind !== 'no-input')
-      .map((each) =>
-        each.kind === 'blocked'
-          ? { ...each, note: `it was deleted, because keeping it was ${each.note}` }
-          : each,
-      );
+    const attempts = keepers.flatMap((clause) =>
+      this.#attempt({ node, clause, row, fact }, only(tick)),
+    );
+    const asDeletion = (obstacle: Obstacle): Obstacle => {
+      if (obstacle.kind !== 'blocked') return obstacle;
+      return { ...obstacle, note: `it was deleted, because keeping it was ${obstacle.note}` };
+    };
+    return attempts.filter(({ kind }) => kind !== 'no-input').map(asDeletion);
   }
 
   /**
@@ -437,13 +444,14 @@ class Search {
 
   /** Lists the unread messages from which the node's clauses might have derived a matching fact. */
   #lostInputs(node: ReplayedNode, wanted: Wanted): readonly Obstacle[] {
-    const losses = wantedInputs(node, wanted).flatMap(({ slot, row, helps }) =>
-      this.#losses(node.nameOf(slot), row, node.name, helps).map((each) => ({
-        ...each,
-        isVague: specificity(row, at(node.layout.columns, slot)) === 0,
-      })),
-    );
-    return [...groupBy(losses, ({ fact }) => fact).values()].map((same) => at(same, 0));
+    const byFact = new Map<string, Obstacle>();
+    for (const { slot, row, helps } of wantedInputs(node, wanted)) {
+      const isVague = specificity(row, at(node.layout.columns, slot)) === 0;
+      for (const loss of this.#losses(node.nameOf(slot), row, node.name, helps)) {
+        if (!byFact.has(loss.fact)) byFact.set(loss.fact, { ...loss, isVague });
+      }
+    }
+    return [...byFact.values()];
   }
 
   /** Lists the matching messages of which the receiver read no copy and no retransmission. */
@@ -454,11 +462,12 @@ class Search {
     helps: Wanted['helps'] = () => true,
   ): readonly Obstacle[] {
     const sent = this.#run.messages(channel, row).filter((each) => to === null || each.to === to);
-    const copiesByMessage = groupBy(sent, (each) => keyOfFact([each.to, each.fact]));
-    const unread = [...copiesByMessage.values()]
-      .filter((copies) => copies.every(({ reads }) => reads.length === 0))
-      .map((copies) => copies.filter((each) => (each.loss ?? each).at <= this.#deadline))
-      .filter(([first]) => first !== undefined && helps(first.fact));
+    const unread: (readonly LoggedMessage[])[] = [];
+    for (const copies of groupBy(sent, (each) => keyOfFact([each.to, each.fact])).values()) {
+      if (copies.some(({ reads }) => reads.length > 0)) continue;
+      const inTime = copies.filter((copy) => (copy.loss?.at ?? copy.at) <= this.#deadline);
+      if (inTime.length > 0 && helps(at(inTime, 0).fact)) unread.push(inTime);
+    }
     return unread.slice(0, messagesMax).map((copies) => {
       const failed = copies.find(({ loss }) => loss?.reason === 'failed');
       const last = failed ?? at(copies, copies.length - 1);
@@ -479,6 +488,11 @@ class Search {
       };
     });
   }
+}
+
+/** Returns the 1 of `collector:1/0`. The name of a role's only member has no index. */
+function memberInName(node: string): number {
+  return Number(/:(\d+)/.exec(node)?.[1] ?? 0);
 }
 
 /** Explains why no client sent a request to a node. `other` is one that went to another node. */
@@ -517,7 +531,8 @@ function closest(node: ReplayedNode, start: Valuation): Valuation {
   let tried = 0;
   for (const each of extensions(node, start)) {
     if (best === undefined || isCloser(each, best)) best = each;
-    if (++tried === valuationsMax) break;
+    tried++;
+    if (tried === valuationsMax) break;
   }
   return defined(best, 'a join has a solution or a dead end');
 }
@@ -531,13 +546,12 @@ function neededIn(
   { bindings, matched, rest, ticks }: Valuation,
   premise: Literal,
 ): Ticks | null {
-  const hasEnded = matched.some(
-    ({ literal, slot, fact }) =>
-      literal !== premise &&
-      node.kindOf(slot) !== 'timer' &&
-      (node.code.isEvent[slot] ||
-        lastOf(at(node.timelines, slot).ticksOf(fact)) < lastOf(node.always)),
-  );
+  const isTransient = ({ slot, fact }: Match): boolean => {
+    if (node.kindOf(slot) === 'timer') return false;
+    if (node.code.isEvent[slot]) return true;
+    return lastOf(at(node.timelines, slot).ticksOf(fact)) < lastOf(node.always);
+  };
+  const hasEnded = matched.some((match) => match.literal !== premise && isTransient(match));
   if (hasEnded) return ticks;
   // The join may have stopped before it reached the triggering event.
   for (const literal of rest) {
@@ -563,11 +577,8 @@ function nearest(entries: readonly Entry[], tick: number): Interval & { fact: Fa
 /** Returns what kept the next tick from following this one, or null. */
 function interruption(node: ReplayedNode, tick: number, deadline: number): Finding | null {
   const crash = node.log.crashes.find(({ before }) => before === tick + 1);
-  const finding = (kind: Finding['kind'], note: string): Finding => ({
-    kind,
-    ...node.at(tick),
-    note,
-  });
+  const place = node.at(tick);
+  const finding = (kind: Finding['kind'], note: string): Finding => ({ kind, ...place, note });
   if (crash !== undefined && crash.at > deadline)
     return finding('timing', `the process took no further tick by ${printTime(deadline)}`);
   if (crash !== undefined) {

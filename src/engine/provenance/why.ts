@@ -249,6 +249,7 @@ class NodeDerivations {
     const node = this.#node;
     const flushed = node.starts.get(tick);
     const isStart = flushed !== undefined;
+    // A start inherits only from the disk, and only if something was flushed.
     if (flushed === null || (isStart && !node.layout.stable.has(slot))) return [];
     const before = flushed ?? tick - 1;
     const kept = (fact: Fact): Derivation => ({
@@ -346,10 +347,11 @@ class NodeDerivations {
 
 /** Whether a firing derives a fact from that same fact. */
 function isCopy(slot: number, { clause, fact, solutions }: Firing): boolean {
-  const isOwn = (match: Match): boolean => match.slot === slot && equalValues(match.fact, fact);
+  const isHeadFact = (match: Match): boolean =>
+    match.slot === slot && equalValues(match.fact, fact);
   return (
     clause.head.args.every(({ kind }) => kind === 'plain') &&
-    solutions.some(({ matched }) => matched.some(isOwn))
+    solutions.some(({ matched }) => matched.some(isHeadFact))
   );
 }
 
@@ -394,9 +396,12 @@ function irredundant(
 function byRelevance(premises: readonly Derivation[], head: Fact): readonly Derivation[] {
   const scalars = (fact: Fact): readonly string[] => keyOfFact(fact).match(/[^,(){}]+/g) ?? [];
   const wanted = new Set(scalars(head));
-  const score = memoized(({ kind, values, premises: own }: Derivation) => {
-    const shared = sum(scalars(values).map((each) => (wanted.has(each) ? each.length : 0)));
-    return own === undefined ? -1 : 2 * shared + Number(kind !== 'kept');
+  const score = memoized((premise: Derivation) => {
+    // A leaf, such as a timer or a static row, explains least.
+    if (premise.premises === undefined) return -1;
+    const shared = scalars(premise.values).filter((scalar) => wanted.has(scalar));
+    const isNew = premise.kind !== 'kept';
+    return 2 * sum(shared.map((scalar) => scalar.length)) + Number(isNew);
   });
   return premises.toSorted((a, b) => score(b) - score(a));
 }
