@@ -11,7 +11,7 @@ import type { GlobalState } from './model/global-state.ts';
 import type { HistoryEvent } from './model/history-event.ts';
 import type { System } from './model/system.ts';
 import type { Trail } from './model/trail.ts';
-import type { Transition } from './model/transitions.ts';
+import { mapSteps, noDuplicate, type Transition } from './model/transitions.ts';
 import { newMessages, newOutputs, recordTrail } from './record-trail.ts';
 import { type DiagramEvent, drawSpaceTime } from './space-time.ts';
 
@@ -87,7 +87,10 @@ export function counterexampleOf(
   trail: Trail,
   { replay, claim = claims[kind] }: Circumstances,
 ): Counterexample {
-  const diagramEvents = diagramEventsOf(system, start, trail);
+  const senders = new Map<number, string>();
+  const diagramEvents = mapSteps(start, trail.transitions, (before, transition) =>
+    diagramEventOf(system, before, transition, senders),
+  );
   return {
     kind,
     claim,
@@ -110,18 +113,7 @@ function printEvent(system: System, event: HistoryEvent): string {
     : system.clients.printOutput(event.output);
 }
 
-function diagramEventsOf(
-  system: System,
-  start: GlobalState,
-  { transitions }: Trail,
-): readonly DiagramEvent[] {
-  const senders = new Map<number, string>();
-  return transitions.map((transition, index) => {
-    const before = transitions[index - 1]?.next ?? start;
-    return diagramEventOf(system, before, transition, senders);
-  });
-}
-
+/** `senders` holds the process that sent each message so far, and is updated. */
 function diagramEventOf(
   system: System,
   before: GlobalState,
@@ -146,7 +138,7 @@ function diagramEventOf(
   const took = move.inputs.map((input) => printInput(system, input));
   const parts = [`${at} takes ${took.join(' and ')}`];
   if (sends.length > 0) parts[0] += ` from ${[...new Set(clients)].join(' and ')}`;
-  if (move.duplicated >= 0) parts.push('leaves a duplicate in flight');
+  if (move.duplicated !== noDuplicate) parts.push('leaves a duplicate in flight');
   if (move.crash !== null) {
     parts.push(move.crash.how === 'stop' ? 'stops in mid-step' : 'crashes in mid-step');
   }

@@ -123,9 +123,9 @@ function dependencyBrokenBy(
     const policy = seed === 0 ? promptPolicy : concurrent;
     const script = { commands, policy, seed, followsWorkload: false };
     const limits = { restarts: [], workMax: Number.POSITIVE_INFINITY };
-    const steps = schedule(system, script, limits).transitions.flatMap(({ move }) =>
-      move.kind === 'take' ? [move] : [],
-    );
+    const { transitions } = schedule(system, script, limits);
+    const steps = transitions.map(({ move }) => move).filter((move) => move.kind === 'take');
+    // The transition system shows only settled states, so a cluster repeats the steps tick by tick.
     const boots = [...engine.places.keys()].map((process) => ({ process, inputs: [] }));
     const cluster = new Cluster(engine.deployment);
     const broken: BrokenDependency[] = [];

@@ -6,7 +6,7 @@
 
 import { at } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
-import { compareNumbers } from '../../base/order.ts';
+import { compareNumbers, sortedBy } from '../../base/order.ts';
 import { Prng } from '../../base/prng.ts';
 import { namesReadBy } from '../../language/ir/clause.ts';
 import type { Channel, Program } from '../../language/ir/program.ts';
@@ -23,8 +23,9 @@ import {
 } from './model/client-values.ts';
 import { makeEngine } from './model/engine.ts';
 import { type GlobalState, stopped } from './model/global-state.ts';
+import { sendsNothing } from './model/local-steps.ts';
 import { defaultScope } from './model/scope.ts';
-import { heads, System, withMessage, withoutMessage } from './model/system.ts';
+import { heads, System, streamOf, withMessage, withoutMessage } from './model/system.ts';
 
 export interface Divergence {
   /** The messages that clients send in both runs, each with its receiver. */
@@ -69,6 +70,8 @@ interface Run {
 const freedoms = ['order', 'batches', 'duplicates'] as const;
 type Freedom = (typeof freedoms)[number];
 
+type Sign = 'positive' | 'negative';
+
 interface Pair {
   readonly freedom: Freedom;
   readonly sends: readonly number[];
@@ -105,10 +108,10 @@ class Search {
 
   /** Negative numbers come second, because a witness without them is more natural. */
   find(): Divergence | null {
-    return this.#search(1, workMax) ?? this.#search(-1, workMax / 2);
+    return this.#search('positive', workMax) ?? this.#search('negative', workMax / 2);
   }
 
-  #search(sign: 1 | -1, work: number): Divergence | null {
+  #search(sign: Sign, work: number): Divergence | null {
     this.#workEnd += work;
     this.#productive.length = 0;
     for (let attempt = 0; this.#system.work < this.#workEnd; attempt++) {
@@ -127,7 +130,7 @@ class Search {
   }
 
   /** Adds inputs that respect the declared keys. Few distinct values make joins likely. */
-  #draw(base: readonly number[], size: number, sign: 1 | -1): readonly number[] {
+  #draw(base: readonly number[], size: number, sign: Sign): readonly number[] {
     const { engine, clients: table } = this.#system;
     const { program } = engine;
     const random = this.#random;
@@ -174,13 +177,13 @@ class Search {
   }
 
   /** Chooses the few numbers and strings that one set of inputs uses. */
-  #drawSource(sign: 1 | -1): ValueSource {
+  #drawSource(sign: Sign): ValueSource {
     const random = this.#random;
     const { ints, strings } = this.#constants;
     const magnitudes = [0, 1, 2];
     if (random.chance(0.5)) magnitudes.push(random.pick(ints), random.pick(ints));
     // Subtraction avoids the value -0.
-    const numbers = sign > 0 ? magnitudes : magnitudes.map((each) => 0 - each);
+    const numbers = sign === 'positive' ? magnitudes : magnitudes.map((each) => 0 - each);
     // The first two boundary strings are artificial, and the others occur in the program.
     const literals = strings.slice(2).filter((each) => each !== '');
     return {
@@ -201,7 +204,7 @@ class Search {
       this.#productive.push(sends);
     // A batch counts more than its messages, because a run without batches is easier to follow.
     const length = ({ steps }: Run): number => sum(steps.map(({ batch }) => batch.length ** 2));
-    const [first, ...rest] = runs.sort((a, b) => length(a) - length(b));
+    const [first, ...rest] = sortedBy(runs, length);
     const second = rest.find(({ emitted }) => emitted.join() !== first?.emitted.join());
     return first && second ? { sends, freedom, runs: [first, second] } : null;
   }
@@ -239,10 +242,7 @@ class Search {
     // Timers come first in some runs, because a protocol may ignore clients until it has a leader.
     for (let rounds = random.below(4); rounds > 0; rounds--) execution.fireTimers([0]);
     const inputs = sends.flatMap((send) => system.inputOfSend(send) ?? []);
-    const isOrdered = (id: number): boolean => {
-      const info = system.input(id);
-      return info.kind === 'message' && info.channel.flags.ordered;
-    };
+    const isOrdered = (id: number): boolean => streamOf(system, id) >= 0;
     const ordered = inputs.filter(isOrdered);
     // The first two runs take the inputs one by one, and together have each pair in both orders.
     const fixedOrders = [inputs, inputs.toReversed()];
@@ -256,6 +256,7 @@ class Search {
       if (random.chance(0.15)) execution.fireTimers([random.below(execution.state.nodes.length)]);
     }
     execution.drain();
+    // For each state after a round: the number of steps that led to it.
     const seen = new Map<string, number>();
     while (!execution.isAbandoned && seen.size < timerRoundsMax) {
       const { state, steps, emitted } = execution;
@@ -382,8 +383,7 @@ class Execution {
     const before = this.emitted;
     const step = system.advance(process, local, batch.toSorted(compareNumbers));
     this.state = system.applied(this.state, process, step.next, step);
-    const isIdle =
-      step.next === local && step.flight.length + step.queued.length + step.outputs.length === 0;
+    const isIdle = step.next === local && sendsNothing(step);
     if (isIdle && batch.every((id) => system.input(id).kind !== 'message')) return;
     const isNew = (id: number): boolean => system.clients.output(id).bag || !before.includes(id);
     const emitted = step.outputs.filter((id) => this.emitted.includes(id) && isNew(id));

@@ -33,7 +33,8 @@ export function recordTrail(system: System, start: GlobalState, { transitions }:
       continue;
     }
     for (const input of move.kind === 'take' ? move.inputs : []) {
-      const mark = duplicated.delete(input) && { isDuplicate: true as const };
+      const mark = duplicated.has(input) ? { isDuplicate: true as const } : {};
+      duplicated.delete(input);
       recorder.add({ ...inputStep(system, input), ...origins.get(input), ...mark });
     }
     if (move.kind === 'take') duplicated.add(move.duplicated);

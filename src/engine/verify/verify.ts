@@ -21,7 +21,6 @@
  */
 
 import type { Program } from '../../language/ir/program.ts';
-import type { ExternalFunctions } from '../exec/functions.ts';
 import { type EventualOutcome, mergeEventual, uncheckedOutcomes } from '../sim/eventual-monitor.ts';
 import type { InvariantOutcome } from '../sim/invariant-monitor.ts';
 import type { Counterexample, Culprit } from './counterexample.ts';
@@ -30,7 +29,7 @@ import { clientChannels } from './model/client-values.ts';
 import type { CommandSet } from './model/command-set.ts';
 import { defaultScope, type Scope } from './model/scope.ts';
 import { randomCounterexample } from './random/random-counterexample.ts';
-import { type RandomReport, testRandomly } from './random/random-testing.ts';
+import { type RandomOptions, type RandomReport, testRandomly } from './random/random-testing.ts';
 import { type ExhaustiveReport, type ModelCheckResult, modelCheck } from './search/model-check.ts';
 
 const VERDICT_SCHEMA = 'compart/verdict@1';
@@ -69,18 +68,11 @@ export interface VerificationResult {
   readonly counterexample: Counterexample | null;
 }
 
-export interface VerifyOptions {
+export interface VerifyOptions extends Omit<RandomOptions, 'scope'> {
   /** The bounds of model checking. Null skips model checking. */
   readonly scope: Scope | null;
   /** The command sets to check. Null derives them from the client channels. */
   readonly commandSets: readonly CommandSet[] | null;
-  readonly functions: ExternalFunctions;
-  /** The number of random runs. See `RandomOptions` for this field and the following ones. */
-  readonly seeds: number;
-  readonly seed: number;
-  readonly commands: number;
-  readonly comparedSeeds: number;
-  readonly comparedCommands: number;
 }
 
 export const defaultVerifyOptions: VerifyOptions = {
@@ -133,9 +125,11 @@ export function combineResults(
 ): VerificationResult {
   const shown = random?.shown ?? null;
   const exhaustive = shown?.kind === 'violated' ? null : modelChecked;
-  const isShorter = exhaustive?.verdict === 'violated' || exhaustive?.verdict === 'stalls';
+  // The counterexample of model checking is the shorter one.
+  const prefersSearched = exhaustive?.verdict === 'violated' || exhaustive?.verdict === 'stalls';
   const searched = exhaustive?.counterexample ?? null;
-  const counterexample = isShorter ? searched : (shown ?? searched);
+  const counterexample = prefersSearched ? searched : (shown ?? searched);
+  const channels = clientChannels(original).map(({ name }) => name);
   const covered = [...(exhaustive?.report.channels ?? []), ...(random?.report.channels ?? [])];
   const isViolation = counterexample !== null && counterexample.kind !== 'unknown';
   const eventually = mergeEventual([
@@ -147,9 +141,7 @@ export function combineResults(
     schema: VERDICT_SCHEMA,
     verdict: counterexample?.kind ?? cleanVerdict(exhaustive, random?.report ?? null, eventually),
     ...(isViolation ? { culprit: counterexample.culprit } : {}),
-    notCovered: clientChannels(original).flatMap(({ name }) =>
-      covered.includes(name) ? [] : [name],
-    ),
+    notCovered: channels.filter((name) => !covered.includes(name)),
     exhaustive: exhaustive?.report ?? null,
     random: random?.report ?? null,
     invariants: invariantsOf(exhaustive?.report.invariants ?? [], random?.report ?? null),

@@ -35,6 +35,7 @@ export class ActionTable {
 
   constructor(system: System) {
     this.#system = system;
+    // The first ids go to `noDelivery` and `silent`.
     this.deliveryOf([]);
     this.actionOf([], []);
   }

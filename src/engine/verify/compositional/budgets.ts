@@ -4,12 +4,12 @@
  * and each member starts as if everything but its share were already used.
  */
 import { at } from '../../../base/assert.ts';
-import { multisets } from '../../../base/collections.ts';
+import { multisets, sum } from '../../../base/collections.ts';
 import { type Used, unused } from '../model/global-state.ts';
 import type { Bounds } from '../model/transitions.ts';
 import type { Member, Setting } from './member.ts';
 
-const shared = ['firings', 'expiries', 'duplicates', 'losses'] as const;
+const sharedBudgets = ['firings', 'expiries', 'duplicates', 'losses'] as const;
 
 /** Returns every split. A split gives each member's initial `Used` counters. */
 export function budgetSplits(
@@ -17,29 +17,29 @@ export function budgetSplits(
   members: readonly Member[],
 ): readonly (readonly Used[])[] {
   let splits: readonly (readonly Used[])[] = [members.map(() => unused)];
-  for (const kind of shared) {
+  for (const kind of sharedBudgets) {
     const bound = setting.environment.bounds[kind];
     const users = members.filter(({ processes }) =>
       processes.some((id) => mayUse(setting, id, kind)),
     );
+    // A holding names the member that holds each unit of the budget.
     const holdings = multisets(users.length > 0 ? users : members.slice(0, 1), bound);
-    splits = splits.flatMap((split) =>
-      holdings.map((holders) =>
-        split.map((used, member) => {
-          const others = holders.filter((holder) => holder !== members[member]);
-          return { ...used, [kind]: others.length };
-        }),
-      ),
-    );
+    const withHolding = (split: readonly Used[], holders: readonly Member[]): readonly Used[] =>
+      members.map((member, id) => {
+        const heldByOthers = holders.filter((holder) => holder !== member).length;
+        return { ...at(split, id), [kind]: heldByOthers };
+      });
+    splits = splits.flatMap((split) => holdings.map((holders) => withHolding(split, holders)));
   }
   return splits;
 }
 
 /** Computes the budget that a whole run has used from the members' counters. */
 export function totalUsed(bounds: Bounds, byMember: readonly Used[]): Used {
-  const all = { ...unused, crashes: byMember.reduce((sum, used) => sum + used.crashes, 0) };
-  for (const kind of shared) {
-    all[kind] = byMember.reduce((rest, used) => rest - (bounds[kind] - used[kind]), bounds[kind]);
+  const all = { ...unused, crashes: sum(byMember.map((used) => used.crashes)) };
+  for (const kind of sharedBudgets) {
+    const left = sum(byMember.map((used) => bounds[kind] - used[kind]));
+    all[kind] = bounds[kind] - left;
   }
   return all;
 }
@@ -47,7 +47,7 @@ export function totalUsed(bounds: Bounds, byMember: readonly Used[]): Used {
 function mayUse(
   { system, environment, from }: Setting,
   process: number,
-  kind: (typeof shared)[number],
+  kind: (typeof sharedBudgets)[number],
 ): boolean {
   const { origin, timers } = system.place(process);
   switch (kind) {

@@ -43,6 +43,10 @@ export function exploreCompositionally(
   return { ...comparison.result, ...searchResult, broken };
 }
 
+function silenceKey(view: ClientView, losses: number): string {
+  return `${view.id} ${losses}`;
+}
+
 class RefinementObserver implements Observer {
   readonly comparison: Comparison;
   broken: Exploration['broken'] = null;
@@ -70,13 +74,14 @@ class RefinementObserver implements Observer {
   onHistory(view: ClientView, before: ClientView, run: LazyRun): void {
     const historyState = this.#historyStates[before.id] ?? null;
     const events = view.events.slice(before.events.length);
-    if (historyState === null) this.#historyStates[view.id] = null;
-    else if (this.#traces.has(view))
+    if (historyState === null) {
+      this.#historyStates[view.id] = null;
+    } else if (this.#traces.has(view)) {
       this.#historyStates[view.id] = this.comparison.afterKnown(historyState, events);
-    else
-      this.#historyStates[view.id] = this.comparison.after(historyState, events, () =>
-        this.#trail(view, run),
-      );
+    } else {
+      const trail = (): Trail => this.#trail(view, run);
+      this.#historyStates[view.id] = this.comparison.after(historyState, events, trail);
+    }
   }
 
   onTerminalStates(view: ClientView, states: Iterable<TerminalState>): void {
@@ -85,7 +90,9 @@ class RefinementObserver implements Observer {
     for (const terminalState of states) {
       if (isFirst) this.#checkInvariants(terminalState.run);
       isFirst = false;
-      if (historyState === null || this.isOver() || this.#silence.has(`${view.id} 0`)) return;
+      if (historyState === null || this.isOver()) return;
+      // Silence that needs no loss covers every terminal state of the view.
+      if (this.#silence.has(silenceKey(view, 0))) return;
       this.#checkTerminal(view, historyState, terminalState);
     }
   }
@@ -97,7 +104,7 @@ class RefinementObserver implements Observer {
   ): void {
     const { plan, planFree, originalFree } = this.#options;
     const lossesMax = state.used.losses + lossesToEnd(plan, state, planFree);
-    const key = `${view.id} ${lossesMax}`;
+    const key = silenceKey(view, lossesMax);
     if (this.#silence.has(key)) return;
     const trail = (): Trail => this.#trail(view, run);
     const isCached = (terminal: TerminalCondition): boolean => this.#traces.ends(view, terminal);

@@ -29,6 +29,7 @@ export class FutureInputTable {
 
   constructor(actionTable: ActionTable) {
     this.#actionTable = actionTable;
+    // The first id goes to `noFutureInputs`.
     this.#of([[]]);
   }
 
@@ -42,9 +43,11 @@ export class FutureInputTable {
     return delivery === noDelivery || then === unboundedInputs ? then : this.#after(then, delivery);
   }
 
+  /** Returns future inputs that cover both arguments. */
   either(one: FutureInputs, other: FutureInputs): FutureInputs {
     if (one === other || one === unboundedInputs || other === noFutureInputs) return one;
-    return other === unboundedInputs || one === noFutureInputs ? other : this.#either(one, other);
+    if (other === unboundedInputs || one === noFutureInputs) return other;
+    return this.#either(one, other);
   }
 
   readonly #after = memoizePair((then, delivery) => {

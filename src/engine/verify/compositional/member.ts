@@ -33,13 +33,11 @@ interface SiteState extends Pick<GlobalState, 'flight' | 'queued'> {
   readonly locals: readonly number[];
 }
 
-interface SiteStep {
-  readonly move: Move;
-  readonly next: number;
+/** A step within one site, so that `next` is a state of that site. */
+interface SiteStep extends MemberStep {
   readonly used: number;
   /** The messages sent to the member's other sites. */
   readonly delivery: Delivery;
-  readonly action: ActionId;
 }
 
 export interface MemberStep {
@@ -47,6 +45,13 @@ export interface MemberStep {
   readonly next: number;
   readonly action: ActionId;
 }
+
+/** The positions in the row of a state. */
+const usedIndex = 0;
+const firstSiteIndex = 1;
+
+/** The site of a message that is addressed to another member. */
+const otherMember = -1;
 
 export class Member {
   readonly processes: readonly number[];
@@ -86,22 +91,22 @@ export class Member {
    * member.
    */
   embed(state: number, globalState: GlobalState): GlobalState {
-    const [, ...sites] = this.#states.at(state);
+    const sites = this.#states.at(state).slice(firstSiteIndex);
     return sites.reduce((soFar, id) => this.#withSite(soFar, id), globalState);
   }
 
   usedIn(state: number): Used {
-    return this.#used.at(this.#states.item(state, 0));
+    return this.#used.at(this.#states.item(state, usedIndex));
   }
 
   /**
    * Returns whether a run can end with the member in this state, given its remaining loss budget.
    */
   mayEnd(state: number): boolean {
-    const used = this.#states.item(state, 0);
+    const used = this.#states.item(state, usedIndex);
     let { losses } = this.#used.at(used);
-    for (let index = 1; index <= this.#sites.length; index++) {
-      losses += this.#lossesToEnd(this.#states.item(state, index), used);
+    for (let site = 0; site < this.#sites.length; site++) {
+      losses += this.#lossesToEnd(this.#states.item(state, firstSiteIndex + site), used);
     }
     return losses <= this.#environment.bounds.losses;
   }
@@ -113,11 +118,11 @@ export class Member {
   steps(state: number): readonly MemberStep[] {
     const row = this.#states.at(state);
     const steps: MemberStep[] = [];
-    for (let index = 1; index < row.length; index++) {
-      const siteSteps = this.#siteSteps(at(row, index), at(row, 0));
+    for (let index = firstSiteIndex; index < row.length; index++) {
+      const siteSteps = this.#siteSteps(at(row, index), at(row, usedIndex));
       for (const { move, next, used, delivery, action } of siteSteps) {
         const after = row.slice();
-        after[0] = used;
+        after[usedIndex] = used;
         after[index] = next;
         steps.push({ move, next: this.#withDelivery(after, delivery), action });
       }
@@ -126,7 +131,8 @@ export class Member {
   }
 
   #withDelivery(row: number[], delivery: Delivery): number {
-    for (let index = 1; delivery !== noDelivery && index < row.length; index++) {
+    if (delivery === noDelivery) return this.#states.idOf(row);
+    for (let index = firstSiteIndex; index < row.length; index++) {
       row[index] = this.#siteReceived(at(row, index), delivery);
     }
     return this.#states.idOf(row);
@@ -138,8 +144,9 @@ export class Member {
     const { site } = this.#siteStates.at(id);
     const messages = this.#actionTable
       .messages(delivery)
-      .filter((each) => this.#siteOf(each) === site);
+      .filter((message) => this.#siteOf(message) === site);
     if (messages.length === 0) return id;
+    // The budget does not affect a delivery, so the first interned one will do.
     const isolated = this.#isolated(id, 0);
     const globalState = withMessages(system, isolated, isolated.nodes, messages);
     return this.#siteIn(dropUndeliverable(system, globalState), site);
@@ -151,13 +158,16 @@ export class Member {
     const isolated = this.#isolated(id, used);
     const { list } = transitionsWithin(system, isolated, this.#environment, at(this.#sites, site));
     return list.map(({ move, next }) => {
-      const sent = [...next.flight, ...next.queued].filter((each) => this.#siteOf(each) !== site);
-      const leaving = sent.filter((each) => this.#siteOf(each) < 0);
+      const sent = [...next.flight, ...next.queued].filter(
+        (message) => this.#siteOf(message) !== site,
+      );
+      const leaving = sent.filter((message) => this.#siteOf(message) === otherMember);
+      const staying = sent.filter((message) => this.#siteOf(message) !== otherMember);
       return {
         move,
         next: this.#siteIn(next, site),
         used: this.#usedOf(next.used),
-        delivery: this.#actionTable.deliveryOf(sent.filter((each) => this.#siteOf(each) >= 0)),
+        delivery: this.#actionTable.deliveryOf(staying),
         action: this.#actionTable.actionOf(leaving, next.emitted),
       };
     });
@@ -193,13 +203,13 @@ export class Member {
 
   #siteIn(globalState: GlobalState, site: number): number {
     const locals = at(this.#sites, site).map((process) => at(globalState.nodes, process));
-    const flight = globalState.flight.filter((each) => this.#siteOf(each) === site);
-    const queued = globalState.queued.filter((each) => this.#siteOf(each) === site);
+    const flight = globalState.flight.filter((message) => this.#siteOf(message) === site);
+    const queued = globalState.queued.filter((message) => this.#siteOf(message) === site);
     const key = packNumbers([site, ...locals, ...flight, ...queued]);
     return this.#siteStates.idOf(key, () => ({ site, locals, flight, queued }));
   }
 
-  /** Returns -1 for a message to another member. */
+  /** Returns the site that receives the message, or `otherMember`. */
   #siteOf(message: number): number {
     const { process } = this.#setting.system.input(message);
     return this.#sites.findIndex((site) => site.includes(process));

@@ -102,6 +102,15 @@ interface ProductState {
 /** The maximum number of actions in one run. It bounds the recursion depth. */
 const actionsMax = 500;
 
+/** The id of the vector in which every member has unbounded future inputs. */
+const allUnbounded = 0;
+
+/**
+ * The result of following a member's actions: it has none, the runs in which it waits remain to be
+ * searched, or its actions dominate those runs.
+ */
+type Expansion = 'idle' | 'waits' | 'dominates';
+
 class ProductSearch {
   readonly #setting: Setting;
   readonly #observer: Observer;
@@ -112,11 +121,9 @@ class ProductSearch {
   readonly #dominance: readonly DominanceChecker[];
   readonly #views = new Interner<ClientView>();
   readonly #productStates = new RowTable();
-  /**
-   * Interned vectors with the future inputs of every member. Vector 0 is unbounded for all members.
-   */
+  /** Interned vectors with the future inputs of every member. */
   readonly #futureVectors = new RowTable();
-  /** The vector of each product state. It is 0 while the state is on the stack. */
+  /** The vector of each product state. It is `allUnbounded` while the state is on the stack. */
   #futuresOf: Int32Array = new Int32Array(64);
   readonly #terminalKeys = new RowTable();
   /** The current path: each member's start state, and the actions since. */
@@ -145,11 +152,12 @@ class ProductSearch {
     const members = this.#members.map(({ member }) => member);
     const { sent, emitted } = from;
     const view = this.#viewOf({ sent, emitted, events: newOutputs([], emitted) });
-    const waits = [...members.map(() => false), false];
-    for (const share of budgetSplits(this.#setting, members)) {
-      this.#starts = members.map((each, id) => each.stateIn({ ...from, used: at(share, id) }));
-      const sets = this.#members.map((each, id) => each.of([at(this.#starts, id)]));
-      this.#visit({ sets, waits, view }, members.length);
+    const clients = members.length;
+    const waits = new Array<boolean>(members.length + 1).fill(false);
+    for (const split of budgetSplits(this.#setting, members)) {
+      this.#starts = members.map((member, id) => member.stateIn({ ...from, used: at(split, id) }));
+      const sets = this.#members.map((memberSets, id) => memberSets.of([at(this.#starts, id)]));
+      this.#visit({ sets, waits, view }, clients);
     }
     return { states: this.#states(), complete: !this.#isTruncated && !this.#isOver() };
   }
@@ -167,11 +175,11 @@ class ProductSearch {
    * round-robin from `first`, so that a member has received most of its messages when it is picked.
    */
   #visit({ sets, waits: waiting, view }: ProductState, first: number): number {
-    const known = this.#productStates.size;
+    const firstNewId = this.#productStates.size;
     // The key of a product state has the complement of each waiting member's id.
     const marked = (id: number, index: number): number => (waiting[index] ? ~id : id);
     const id = this.#productStates.idOf([...sets, view.id].map(marked));
-    if (id < known) return at(this.#futuresOf, id);
+    if (id < firstNewId) return at(this.#futuresOf, id);
     this.#futuresOf = ensureCapacity(this.#futuresOf, id + 1);
     const futures = sets.map(() => noFutureInputs);
     const waits = waiting.slice();
@@ -181,11 +189,13 @@ class ProductSearch {
       const member = (first + offset) % waits.length;
       if (waits[member]) continue;
       const isClients = member === sets.length;
-      const how = isClients ? this.#command(here, futures) : this.#send(here, member, futures);
+      const expansion = isClients
+        ? this.#followCommands(here, futures)
+        : this.#followActions(here, member, futures);
       // A member without actions is not marked as waiting, because the mark would only duplicate
       // states.
-      waits[member] = how === 'waits';
-      isDominated = how === 'dominates';
+      waits[member] = expansion === 'waits';
+      isDominated = expansion === 'dominates';
     }
     if (!isDominated) this.#reportTerminal(here);
     const found = this.#futureVectors.idOf(futures);
@@ -193,20 +203,18 @@ class ProductSearch {
     return found;
   }
 
-  #send(
-    here: ProductState,
-    member: number,
-    futures: FutureInputs[],
-  ): 'idle' | 'waits' | 'dominates' {
+  /** Follows the member's actions one by one, until those followed so far dominate. */
+  #followActions(here: ProductState, member: number, futures: FutureInputs[]): Expansion {
     const set = at(here.sets, member);
     let future = noFutureInputs;
     let count = 0;
     for (const [action, after] of at(this.#members, member).actions(set)) {
       const sent = { ...here, sets: here.sets.with(member, after) };
       const clientState = this.#clientStateAfter(here.view, action);
-      const then = this.#follow(sent, { member, action }, clientState, futures);
-      future = this.#futureInputs.either(future, this.#futureVectors.item(then, member));
-      if (at(this.#dominance, member).holds(set, ++count, future)) return 'dominates';
+      const vector = this.#follow(sent, { member, action }, clientState, futures);
+      future = this.#futureInputs.either(future, this.#futureVectors.item(vector, member));
+      count++;
+      if (at(this.#dominance, member).holds(set, count, future)) return 'dominates';
     }
     return count === 0 ? 'idle' : 'waits';
   }
@@ -215,21 +223,22 @@ class ProductSearch {
    * Follows every command that clients can send. Commands never dominate: a command constrains the
    * history more when it follows an output, and it need not be sent at all.
    */
-  #command(here: ProductState, futures: FutureInputs[]): 'idle' | 'waits' {
+  #followCommands(here: ProductState, futures: FutureInputs[]): Expansion {
     const { system, environment } = this.#setting;
     const { sent, emitted, events } = here.view;
-    let how: 'idle' | 'waits' = 'idle';
+    let expansion: Expansion = 'idle';
     for (const choice of environment.choices) {
       const bit = bitOf(sent, choice);
-      const input = bit === 0 ? null : system.inputOfSend(choice.send);
+      if (bit === 0) continue;
+      const input = system.inputOfSend(choice.send);
       if (input === null) continue;
       const action = this.#actionTable.actionOf([input], []);
       const event = { kind: 'send', send: choice.send } as const;
       const clientState = { sent: sent | bit, emitted, events: [...events, event] };
       this.#follow(here, { member: here.sets.length, action }, clientState, futures);
-      how = 'waits';
+      expansion = 'waits';
     }
-    return how;
+    return expansion;
   }
 
   /** Returns the client state after an action, or null if the action has no new output. */
@@ -251,29 +260,31 @@ class ProductSearch {
     clientState: ClientState | null,
     futures: FutureInputs[],
   ): number {
-    this.#isTruncated ||= this.#productSteps.length === actionsMax;
-    if (this.#productSteps.length === actionsMax || this.#isOver()) return 0;
+    const isTooLong = this.#productSteps.length === actionsMax;
+    this.#isTruncated ||= isTooLong;
+    if (isTooLong || this.#isOver()) return allUnbounded;
     const { deliveries } = this.#actionTable.action(productStep.action);
-    const sets = this.#members.map((each, id) =>
-      each.received(at(from.sets, id), at(deliveries, id)),
+    const sets = this.#members.map((memberSets, id) =>
+      memberSets.received(at(from.sets, id), at(deliveries, id)),
     );
     const waits = from.waits.map((isWaiting, id) => {
       const isWoken = id === sets.length ? clientState !== null : deliveries[id] !== noDelivery;
       return isWaiting && !isWoken;
     });
     this.#productSteps.push(productStep);
-    const known = this.#views.size;
+    const firstNewId = this.#views.size;
     const view = clientState === null ? from.view : this.#viewOf(clientState);
-    if (view.id === known)
+    if (view.id === firstNewId) {
       this.#observer.onHistory(view, from.view, () => this.#reconstructRun(null));
-    const then = this.#visit({ sets, waits, view }, productStep.member);
+    }
+    const vector = this.#visit({ sets, waits, view }, productStep.member);
     this.#productSteps.pop();
     for (let id = 0; id < futures.length; id++) {
-      const later = this.#futureVectors.item(then, id);
+      const later = this.#futureVectors.item(vector, id);
       const future = this.#futureInputs.after(at(deliveries, id), later);
       futures[id] = this.#futureInputs.either(at(futures, id), future);
     }
-    return then;
+    return vector;
   }
 
   #viewOf(clientState: ClientState): ClientView {
@@ -282,23 +293,26 @@ class ProductSearch {
       streamOf(system, defined(system.inputOfSend(send), 'a sent command has a receiver')) >= 0;
     const sends = clientState.events.flatMap((event) => (event.kind === 'send' ? event.send : []));
     const ordered = sends.filter(isOrdered);
-    const key = `${clientState.sent} ${clientState.events.reduce(withEvent, '')} ${ordered}`;
-    return this.#views.at(
-      this.#views.idOf(key, () => ({ ...clientState, ordered, id: this.#views.size })),
-    );
+    const history = clientState.events.reduce(withEvent, '');
+    const key = `${clientState.sent} ${history} ${ordered}`;
+    const id = this.#views.idOf(key, () => ({ ...clientState, ordered, id: this.#views.size }));
+    return this.#views.at(id);
   }
 
   #reportTerminal({ sets, view }: ProductState): void {
-    const terminalStates = this.#members.map((each, id) => each.terminalStates(at(sets, id)));
+    const terminalStates = this.#members.map((memberSets, id) =>
+      memberSets.terminalStates(at(sets, id)),
+    );
     if (terminalStates.some((states) => states.length === 0) || this.#isOver()) return;
-    const known = this.#terminalKeys.size;
+    const firstNewId = this.#terminalKeys.size;
     const row = [view.id, ...terminalStates.flatMap((states) => [states.length, ...states])];
-    if (this.#terminalKeys.idOf(row) < known) return;
+    if (this.#terminalKeys.idOf(row) < firstNewId) return;
     this.#observer.onTerminalStates(view, {
       [Symbol.iterator]: () => this.#combinations(view, terminalStates, []),
     });
   }
 
+  /** Yields every choice of one terminal state per member that begins with `chosen`. */
   *#combinations(
     view: ClientView,
     terminalStates: readonly (readonly number[])[],

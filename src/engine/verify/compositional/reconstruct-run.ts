@@ -60,28 +60,25 @@ export function reconstructRun(
     const globalState = run.at(-1)?.next ?? from;
     const { nodes } = member.embed(next, from);
     const acting = move.kind === 'take' ? [move.process] : [];
-    const found = transitionsWithin(system, globalState, environment, acting).list.find(
-      (each) =>
-        member.processes.every((process) => each.next.nodes[process] === nodes[process]) &&
-        JSON.stringify(each.move) === JSON.stringify(move),
-    );
+    const { list } = transitionsWithin(system, globalState, environment, acting);
+    const isSameStep = (transition: Transition): boolean =>
+      member.processes.every((process) => transition.next.nodes[process] === nodes[process]) &&
+      JSON.stringify(transition.move) === JSON.stringify(move);
+    const found = list.find(isSameStep);
     if (found !== undefined) run.push(found);
-    else
-      invariant(
-        move.kind === 'lose',
-        'only a lost command has no transition, because it is never sent',
-      );
+    else invariant(move.kind === 'lose', 'only a lost command, never sent, has no transition');
   }
   return run;
 }
 
+/** Follows the path through the states of member `id`, and returns the point at which it ends. */
 function endOf(
   sets: StateSets,
   id: number,
   actionTable: ActionTable,
   { starts, productSteps, ends }: ProductPath,
 ): Point {
-  let points = closed(sets, [{ state: at(starts, id), before: null, by: null }], 0);
+  let points = silentClosure(sets, [{ state: at(starts, id), before: null, by: null }], 0);
   for (const [index, { member, action }] of productSteps.entries()) {
     const delivery = at(actionTable.action(action).deliveries, id);
     if (member !== id && delivery === noDelivery) continue;
@@ -90,14 +87,14 @@ function endOf(
         ? stepsFrom(sets, before, { action, time: 2 * index + 1 })
         : [{ state: sets.member.received(before.state, delivery), before, by: null }],
     );
-    points = closed(sets, after, 2 * index + 2);
+    points = silentClosure(sets, after, 2 * index + 2);
   }
   const end = points.find(({ state }) => ends === null || state === ends[id]);
   return defined(end, 'the search followed this path');
 }
 
 /** Computes the closure under silent steps, breadth first. */
-function closed(sets: StateSets, points: readonly Point[], time: number): readonly Point[] {
+function silentClosure(sets: StateSets, points: readonly Point[], time: number): readonly Point[] {
   const found = new Map<number, Point>();
   const add = (point: Point): void => {
     if (!found.has(point.state)) found.set(point.state, point);
@@ -115,6 +112,7 @@ function stepsFrom(sets: StateSets, before: Point, by: NonNullable<Point['by']>)
   return points;
 }
 
+/** Returns the member's steps from its start state to `end`, without the deliveries. */
 function stepsTo(member: Member, end: Point): readonly Taken[] {
   const taken: Taken[] = [];
   for (let point = end; point.before !== null; point = point.before) {

@@ -9,7 +9,7 @@ export class RowTable {
   #starts: Int32Array = new Int32Array(64);
   /**
    * An open-addressing hash table, at most half full. A slot is a hash followed by the row id plus
-   * one.
+   * one, so 0 marks a free slot. Slots start at even indexes, hence the masks of `length - 2`.
    */
   #slots: Int32Array = new Int32Array(128);
   #size = 0;
@@ -58,7 +58,8 @@ export class RowTable {
   }
 
   #append(row: ArrayLike<number>): void {
-    const start = this.#starts[this.#size++] as number;
+    const start = this.#starts[this.#size] as number;
+    this.#size++;
     this.#items = ensureCapacity(this.#items, start + row.length);
     this.#items.set(row, start);
     this.#starts = ensureCapacity(this.#starts, this.#size + 1);

@@ -22,7 +22,7 @@ import { noStates, type StateSet, type StateSets } from './state-sets.ts';
 interface Pair {
   readonly actual: StateSet;
   /** For each action performed early that `actual` has not performed yet, the resulting states. */
-  readonly ahead: readonly (readonly [ActionId, StateSet])[];
+  readonly ahead: ReadonlyMap<ActionId, StateSet>;
   /** The states reached by sending early, once `actual` has performed that action too. */
   readonly caughtUp: StateSet;
   /** The messages that may still arrive. */
@@ -53,7 +53,7 @@ export class DominanceChecker {
   holds(set: StateSet, count: number, future: FutureInputs): boolean {
     if (future === unboundedInputs) return false;
     return this.#queries.of([set, count, future], () => {
-      const ahead = [...this.#sets.actions(set)].slice(0, count);
+      const ahead = new Map([...this.#sets.actions(set)].slice(0, count));
       const lists = this.#futureInputs.lists(future);
       return lists.every((coming) =>
         this.#simulates({ actual: set, ahead, caughtUp: noStates, coming }, 0),
@@ -61,12 +61,14 @@ export class DominanceChecker {
     });
   }
 
+  /** Returns whether the member that sent early can match every future event of `actual`. */
   #simulates(pair: Pair, events: number): boolean {
     const sets = this.#sets;
     const { actual, ahead, caughtUp, coming } = pair;
     if (actual === caughtUp) return true;
-    if ((caughtUp === noStates && ahead.length === 0) || events > eventsMax) return false;
-    return this.#pairs.of([actual, caughtUp, ahead.length, ...ahead.flat(), ...coming], () => {
+    if ((caughtUp === noStates && ahead.size === 0) || events > eventsMax) return false;
+    const key = [actual, caughtUp, ahead.size, ...ahead.keys(), ...ahead.values(), ...coming];
+    return this.#pairs.of(key, () => {
       if (sets.includes(caughtUp, actual)) return true;
       if (!isWithin(sets.terminalStates(actual), sets.terminalStates(caughtUp))) return false;
       const actions = [...sets.actions(actual).keys()];
@@ -79,15 +81,17 @@ export class DominanceChecker {
 
   #sent({ actual, ahead, caughtUp, coming }: Pair, action: ActionId): Pair {
     const after = (set: StateSet): StateSet => this.#sets.actions(set).get(action) ?? noStates;
-    const [, justCaughtUp = noStates] = ahead.find(([first]) => first === action) ?? [];
+    const actualAfter = after(actual);
+    const stillAhead = new Map<ActionId, StateSet>();
+    for (const [early, set] of ahead) {
+      const next = after(set);
+      if (next === noStates || this.#actionTable.areOrdered(early, action)) continue;
+      stillAhead.set(early, next);
+    }
     return {
-      actual: after(actual),
-      ahead: ahead
-        .filter(
-          ([first, set]) => after(set) !== noStates && !this.#actionTable.areOrdered(first, action),
-        )
-        .map(([first, set]) => [first, after(set)]),
-      caughtUp: this.#sets.union(after(caughtUp), justCaughtUp),
+      actual: actualAfter,
+      ahead: stillAhead,
+      caughtUp: this.#sets.union(after(caughtUp), ahead.get(action) ?? noStates),
       coming,
     };
   }
@@ -97,16 +101,14 @@ export class DominanceChecker {
     const after = (set: StateSet): StateSet => this.#sets.received(set, delivery);
     return {
       actual: after(actual),
-      ahead: ahead.map(([first, set]) => [first, after(set)]),
+      ahead: new Map(Array.from(ahead, ([early, set]) => [early, after(set)])),
       caughtUp: after(caughtUp),
       coming: coming.toSpliced(coming.indexOf(message), 1),
     };
   }
 }
 
-/**
- * Memoizes a recursive predicate. A query that recurs while it is being decided evaluates to false.
- */
+/** Memoizes a recursive predicate. A query that recurs while it is being decided is false. */
 class PredicateMemo {
   readonly #queries = new RowTable();
   readonly #answers: boolean[] = [];

@@ -6,6 +6,7 @@
  */
 import { at } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/collections.ts';
+import { getOrCompute } from '../model/caches.ts';
 import type { HistoryEvent } from '../model/history-event.ts';
 import { isWithin } from '../model/sorted-lists.ts';
 import type { Specification, TerminalCondition } from '../refinement/specification.ts';
@@ -26,16 +27,13 @@ export class SpecificationTraces {
   readonly #specification: Specification;
   readonly #terminalStates = new Map<ClientView, Iterable<TerminalState>[]>();
   readonly #bySends: ReadonlyMap<string, readonly ClientView[]>;
-  readonly #terminals = new Map<string, boolean>();
+  readonly #answersOfEnds = new Map<string, boolean>();
 
   /** Searches the original up to `statesMax` states. A truncated search leaves a partial cache. */
   constructor(original: Setting, specification: Specification, statesMax: number) {
     this.#specification = specification;
-    const terminalStatesOf = (view: ClientView): Iterable<TerminalState>[] => {
-      const known = this.#terminalStates.get(view) ?? [];
-      this.#terminalStates.set(view, known);
-      return known;
-    };
+    const terminalStatesOf = (view: ClientView): Iterable<TerminalState>[] =>
+      getOrCompute(this.#terminalStates, view, () => []);
     const observer: Observer = {
       onHistory: terminalStatesOf,
       onTerminalStates: (view, states) => terminalStatesOf(view).push(states),
@@ -45,15 +43,15 @@ export class SpecificationTraces {
     this.#bySends = groupBy(this.#terminalStates.keys(), keyOfSends);
   }
 
+  /** Returns whether the original is known to have a history that subsumes the view. */
   has(view: ClientView): boolean {
     return this.#covering(view).length > 0;
   }
 
+  /** Returns whether such a history is known to end in a state that satisfies `terminal`. */
   ends(view: ClientView, terminal: TerminalCondition): boolean {
     const key = `${view.id} ${terminal.quiet} ${terminal.allowance.lossesMax}`;
-    const answer = this.#terminals.get(key) ?? this.#ends(view, terminal);
-    this.#terminals.set(key, answer);
-    return answer;
+    return getOrCompute(this.#answersOfEnds, key, () => this.#ends(view, terminal));
   }
 
   #ends(view: ClientView, terminal: TerminalCondition): boolean {
@@ -65,7 +63,8 @@ export class SpecificationTraces {
       for (const { state } of states) {
         const answer = this.#specification.endsIn(state, terminal);
         if (answer === 'yes') return true;
-        if (answer !== 'no' && ++unclear === unclearMax) return false;
+        if (answer !== 'no') unclear++;
+        if (unclear === unclearMax) return false;
       }
     }
     return false;
@@ -77,10 +76,12 @@ export class SpecificationTraces {
    */
   #covering(view: ClientView): readonly ClientView[] {
     const wanted = sendsOf(view.events);
-    return (this.#bySends.get(keyOfSends(view)) ?? []).filter(
+    const withSameSends = this.#bySends.get(keyOfSends(view)) ?? [];
+    const isNoEarlier = ({ outputsBefore }: Send, index: number): boolean =>
+      isWithin(at(wanted, index).outputsBefore, outputsBefore);
+    return withSameSends.filter(
       ({ emitted, events }) =>
-        isWithin(view.emitted, emitted) &&
-        sendsOf(events).every(({ after }, index) => isWithin(at(wanted, index).after, after)),
+        isWithin(view.emitted, emitted) && sendsOf(events).every(isNoEarlier),
     );
   }
 }
@@ -89,18 +90,19 @@ function keyOfSends({ events, ordered }: ClientView): string {
   return `${sendsOf(events).map(({ send }) => send)} ${ordered}`;
 }
 
-/**
- * Returns the sends ordered by id, a retry after its first attempt. Each comes with the outputs
- * that precede it, ascending.
- */
-function sendsOf(
-  events: readonly HistoryEvent[],
-): readonly { readonly send: number; readonly after: readonly number[] }[] {
+interface Send {
+  readonly send: number;
+  /** Ascending. */
+  readonly outputsBefore: readonly number[];
+}
+
+/** Returns the sends ordered by id, a retry after its first attempt. */
+function sendsOf(events: readonly HistoryEvent[]): readonly Send[] {
   const outputs: number[] = [];
-  const sends: { send: number; after: readonly number[] }[] = [];
+  const sends: Send[] = [];
   for (const event of events) {
     if (event.kind === 'output') outputs.push(event.output);
-    else sends.push({ send: event.send, after: outputs.toSorted((a, b) => a - b) });
+    else sends.push({ send: event.send, outputsBefore: outputs.toSorted((a, b) => a - b) });
   }
   return sends.sort((a, b) => a.send - b.send);
 }

@@ -5,6 +5,8 @@
  * messages, and the traffic between its processes, are thus explored once and not once per state of
  * the other members.
  */
+import { invariant } from '../../../base/assert.ts';
+import { getOrCompute } from '../model/caches.ts';
 import { isWithin } from '../model/sorted-lists.ts';
 import { type ActionId, type Delivery, noDelivery, silent } from './actions.ts';
 import type { Member } from './member.ts';
@@ -14,6 +16,9 @@ import { ensureCapacity, memoizePair, RowTable } from './row-table.ts';
 export type StateSet = number;
 
 export const noStates: StateSet = 0;
+
+/** The offset of a state whose steps are not cached. New elements of a typed array hold it. */
+const notCached = 0;
 
 export class StateSets {
   readonly member: Member;
@@ -26,8 +31,8 @@ export class StateSets {
    * successor.
    */
   #steps: Int32Array = new Int32Array(256);
-  #stepsEnd = 1;
-  /** Each state's offset in `#steps`, or 0 if its steps are not computed yet. */
+  #stepsEnd = notCached + 1;
+  /** Each state's offset in `#steps`. */
   #offsets: Int32Array = new Int32Array(64);
 
   /**
@@ -37,9 +42,10 @@ export class StateSets {
   constructor(member: Member, isOverBudget: () => boolean) {
     this.member = member;
     this.#isOverBudget = isOverBudget;
-    this.of([]);
+    invariant(this.of([]) === noStates, 'the empty set has the first id');
   }
 
+  /** Returns the closure of the states under silent steps. */
   of(states: Iterable<number>): StateSet {
     const all = new Set(states);
     for (const state of all) {
@@ -60,7 +66,8 @@ export class StateSets {
   }
 
   union(one: StateSet, other: StateSet): StateSet {
-    if (one === noStates || other === noStates) return one === noStates ? other : one;
+    if (one === noStates) return other;
+    if (other === noStates) return one;
     return this.of([...this.states(one), ...this.states(other)]);
   }
 
@@ -74,39 +81,41 @@ export class StateSets {
 
   /** Maps each action that the member can perform next to the resulting set. */
   actions(set: StateSet): ReadonlyMap<ActionId, StateSet> {
-    const known = this.#actions.get(set);
-    if (known !== undefined) return known;
+    return getOrCompute(this.#actions, set, () => this.#computeActions(set));
+  }
+
+  #computeActions(set: StateSet): ReadonlyMap<ActionId, StateSet> {
     const after = new Map<ActionId, Set<number>>();
     for (const state of this.states(set)) {
       this.forEachStep(state, (action, next) => {
-        if (action !== silent) after.set(action, (after.get(action) ?? new Set()).add(next));
+        if (action !== silent) getOrCompute(after, action, () => new Set()).add(next);
       });
     }
-    const result = new Map([...after].map(([action, states]) => [action, this.of(states)]));
-    this.#actions.set(set, result);
-    return result;
+    return new Map([...after].map(([action, states]) => [action, this.of(states)]));
   }
 
   /** Returns the states of the set in which a run can end, ascending. */
   terminalStates(set: StateSet): readonly number[] {
-    const known = this.#terminalStates.get(set);
-    if (known !== undefined) return known;
-    const result = this.states(set).filter((state) => this.member.mayEnd(state));
-    this.#terminalStates.set(set, result);
-    return result;
+    return getOrCompute(this.#terminalStates, set, () =>
+      this.states(set).filter((state) => this.member.mayEnd(state)),
+    );
   }
 
-  /** Visits the member's steps from a state, which are cached. */
+  /** Visits the member's steps from a state. Over budget, it visits only cached steps. */
   forEachStep(state: number, visit: (action: ActionId, next: number) => void): void {
-    const offset = this.#offsets[state] || this.#cacheSteps(state);
+    let offset = this.#offsets[state] ?? notCached;
+    if (offset === notCached) {
+      if (this.#isOverBudget()) return;
+      offset = this.#cacheSteps(state);
+    }
     const steps = this.#steps;
-    for (let at = offset + 1; at < (steps[offset] as number); at += 2) {
+    const end = steps[offset] as number;
+    for (let at = offset + 1; at < end; at += 2) {
       visit(steps[at] as number, steps[at + 1] as number);
     }
   }
 
   #cacheSteps(state: number): number {
-    if (this.#isOverBudget()) return 0;
     const steps = this.member.steps(state);
     const offset = this.#stepsEnd++;
     this.#steps = ensureCapacity(this.#steps, this.#stepsEnd + 2 * steps.length);

@@ -42,15 +42,15 @@ export function searchEventual(
   let states = 0;
   let counterexample: Counterexample | null = null;
   // A set's iterator also visits the elements that are added while it runs.
-  for (const each of open) {
-    if (states >= Math.min(scope.statesMax, statesMax) || checker.wastedSteps > wastedStepsMax)
-      break;
-    const { done, value } = each.next();
+  for (const running of open) {
+    const isOverBudget = states >= Math.min(scope.statesMax, statesMax);
+    if (isOverBudget || checker.wastedSteps > wastedStepsMax) break;
+    const { done, value } = running.next();
     counterexample = value;
     if (counterexample !== null) break;
-    open.delete(each);
+    open.delete(running);
     if (done === true) continue;
-    open.add(each);
+    open.add(running);
     states++;
   }
   const report = { states, complete: open.size === 0, outcomes: checker.outcomes };

@@ -56,13 +56,14 @@ export function checkLinearizable(
   let left = workMax;
   const check = (group: Group, budget: number): Outcome => {
     if (model.name === 'register' && passesZoneTest(group, model.initial)) return 'linearizable';
-    const search = new Search(group, model, true);
+    const search = new Search(group, model, { looksAhead: true });
     const outcome = search.run(budget);
     left -= search.work;
     if (typeof outcome === 'string' || model.name === 'register') return outcome;
     // Lookahead blames an append for a later read. A search without it finds that read.
-    const plain = new Search(group, model, false).run(Math.min(budget, explanationWorkMax));
-    return typeof plain === 'string' ? outcome : plain;
+    const plain = new Search(group, model, { looksAhead: false });
+    const explained = plain.run(Math.min(budget, explanationWorkMax));
+    return typeof explained === 'string' ? outcome : explained;
   };
   const open: Group[] = [];
   for (const group of groups) {
@@ -163,7 +164,7 @@ class Search {
   readonly #memo = new Map<string, bigint[]>();
   #memoBytes = 0;
 
-  constructor(group: Group, model: Model, looksAhead: boolean) {
+  constructor(group: Group, model: Model, { looksAhead }: { readonly looksAhead: boolean }) {
     const operations = group.toSorted((a, b) => a.invoked - b.invoked);
     this.#store = new Store(operations, model, looksAhead);
     const twins = new Map<string, bigint>();
@@ -232,7 +233,8 @@ class Search {
     for (const each of this.#unanswered) {
       if (each.operation.invoked > deadline) break;
       // Unanswered operations with the same actions are interchangeable, so they are used in order.
-      if ((used & (each.bit | each.twin)) === each.twin) untried.push(each);
+      const isNextOfItsKind = (used & (each.bit | each.twin)) === each.twin;
+      if (isNextOfItsKind) untried.push(each);
     }
     untried.reverse();
     return urgent;

@@ -124,7 +124,7 @@ class Reader {
   }
 
   value(): ClientValue {
-    if (++this.#depth > depthMax) this.#fail(`at most ${depthMax} levels of nesting`);
+    this.#descend();
     const value = this.#notation === 'json' ? this.#jsonValue() : this.#ednValue();
     this.#depth--;
     return value;
@@ -185,6 +185,11 @@ class Reader {
     return opener === '#{' ? setOf(members) : members;
   }
 
+  #descend(): void {
+    this.#depth++;
+    if (this.#depth > depthMax) this.#fail(`at most ${depthMax} levels of nesting`);
+  }
+
   #separator(token: string): void {
     if (this.#notation === 'json') this.expect(token);
   }
@@ -196,7 +201,7 @@ class Reader {
     this.#end = pattern.lastIndex;
     if (this.#token !== '#_') return;
     // `#_` discards the next value.
-    if (++this.#depth > depthMax) this.#fail(`at most ${depthMax} levels of nesting`);
+    this.#descend();
     this.#advance();
     this.value();
     this.#depth--;

@@ -167,13 +167,13 @@ function eventOf(record: ClientRecord, isTuple: boolean): ClientEvent {
   if (f !== 'txn') return { process, type, ...actionOf(f, key, value, line) };
   if (!isList(value)) throw badField(line, 'a transaction', value, 'a list of actions');
   const actions = value.map((action) => {
-    const [name = null, own = null, argument = null] = isList(action) ? action : [];
+    const [name = null, actionKey = null, argument = null] = isList(action) ? action : [];
     const kind = functions.get(nameOf(name));
-    if (kind === undefined || own === null) {
+    if (kind === undefined || actionKey === null) {
       const expected = '[r key value], [w key value] or [append key value]';
       throw badField(line, 'an action', action, expected);
     }
-    return actionOf(kind, key === null ? own : [key, own], argument, line);
+    return actionOf(kind, key === null ? actionKey : [key, actionKey], argument, line);
   });
   return { process, type, f, key, value: null, actions };
 }

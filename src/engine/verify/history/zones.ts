@@ -26,6 +26,7 @@ export function passesZoneTest(
   operations: readonly ClientOperation[],
   initial: ClientValue,
 ): boolean {
+  // The initial value counts as a write that returned before position 0.
   const clusters = new Map<string, Cluster>([
     [printClientValue(initial), { writeInvoked: -2, firstReturn: -1, lastInvocation: -2 }],
   ]);

@@ -1,3 +1,12 @@
+/** Returns the value of a key, which is computed and stored if the map has none. */
+export function getOrCompute<K, V>(map: Map<K, V>, key: K, compute: () => V): V {
+  const known = map.get(key);
+  if (known !== undefined) return known;
+  const result = compute();
+  map.set(key, result);
+  return result;
+}
+
 /** A bounded cache with string keys. It is cleared when it is full. */
 export class BoundedCache<T> {
   readonly #known = new Map<string, T>();

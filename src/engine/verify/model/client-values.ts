@@ -168,14 +168,15 @@ function constantsOf(program: Program): ReadonlySet<number | string> {
 
 function expressionsOf({ roles, channels, functions, lattices }: Program): readonly Expression[] {
   const clauses = roles.flatMap((role) => role.clauses);
+  const headArguments = clauses.flatMap(({ head }) => head.args);
+  const statics = roles.flatMap((role) => role.statics);
+  const initial = roles.flatMap((role) => role.initial);
   return [
-    ...clauses.flatMap(({ head }) =>
-      head.args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : arg.of)),
-    ),
+    ...headArguments.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : arg.of)),
     ...clauses.flatMap(({ head }) => head.destination ?? []),
     ...clauses.flatMap(({ body }) => body).flatMap(expressionsIn),
-    ...roles.flatMap(({ statics }) => statics.flatMap(({ facts }) => facts.flat())),
-    ...roles.flatMap(({ initial }) => initial.flatMap(({ args }) => args)),
+    ...statics.flatMap(({ facts }) => facts.flat()),
+    ...initial.flatMap(({ args }) => args),
     ...channels.flatMap(({ route }) => route),
     ...functions.flatMap(({ body }) => body ?? []),
     ...lattices.map(({ merge }) => merge),

@@ -20,37 +20,29 @@ type IsAnswer = (output: ClientOutput) => boolean;
  */
 interface CommandOrder {
   readonly bit: number;
-  /**
-   * The bits of the same client's later commands. `earlier` lists those that must be answered
-   * first.
-   */
+  /** The bits of the same client's later commands. */
   readonly later: number;
-  readonly earlier: readonly { readonly bit: number; readonly isAnswer: IsAnswer }[];
+  /** The same client's earlier commands, which must be answered first. */
+  readonly earlier: readonly AwaitedCommand[];
+}
+
+interface AwaitedCommand {
+  readonly bit: number;
+  readonly isAnswer: IsAnswer;
 }
 
 export class ClosedLoopClients {
   readonly #clients: ClientInterface;
   readonly #orders: readonly CommandOrder[];
   /** The bits of the commands that the workload excludes. */
-  readonly #excluded: number;
+  readonly #excluded: number = 0;
 
   constructor(clients: ClientInterface, { commands }: CommandSet) {
     this.#clients = clients;
-    this.#excluded = commands.reduce(
-      (bits, each, at) => bits | (each.isUndeclared ? 1 << at : 0),
-      0,
-    );
-    this.#orders = commands.map((command, index) => {
-      const own = commands.map((each) => each.client === command.client);
-      return {
-        bit: 1 << index,
-        later: own.reduce((bits, isOwn, at) => (isOwn && at > index ? bits | (1 << at) : bits), 0),
-        earlier: commands.slice(0, index).flatMap((each, at) => {
-          const isAnswer = own[at] === true ? answerTo(clients.program, each) : null;
-          return isAnswer === null ? [] : [{ bit: 1 << at, isAnswer }];
-        }),
-      };
-    });
+    for (const [index, command] of commands.entries()) {
+      if (command.isUndeclared) this.#excluded |= 1 << index;
+    }
+    this.#orders = commands.map((_, index) => orderOf(clients.program, commands, index));
   }
 
   /**
@@ -69,6 +61,23 @@ export class ClosedLoopClients {
   }
 }
 
+function orderOf(
+  program: Program,
+  commands: readonly ClientCommand[],
+  index: number,
+): CommandOrder {
+  let later = 0;
+  const earlier: AwaitedCommand[] = [];
+  for (const [position, other] of commands.entries()) {
+    if (other.client !== commands[index]?.client) continue;
+    const bit = 1 << position;
+    if (position > index) later |= bit;
+    const isAnswer = position < index ? answerTo(program, other) : null;
+    if (isAnswer !== null) earlier.push({ bit, isAnswer });
+  }
+  return { bit: 1 << index, later, earlier };
+}
+
 /**
  * Returns a predicate for the response to a command. Null means that the workload has no such
  * command, so clients do not wait for it.
@@ -77,12 +86,14 @@ function answerTo({ workload }: Program, command: ClientCommand): IsAnswer | nul
   const kind = workload?.commands.find(({ send }) => send.relation === command.channel);
   if (kind === undefined) return null;
   const { send, until } = kind;
+  // The value of each column of the response, or undefined if any value will do.
   const expected = until.args.map((arg): Value | undefined => {
     if (arg.kind === 'me') return command.client;
-    const index = send.args.findIndex(
-      (each) => each.kind === 'variable' && arg.kind === 'variable' && each.name === arg.name,
+    if (arg.kind !== 'variable') return undefined;
+    const column = send.args.findIndex(
+      (sent) => sent.kind === 'variable' && sent.name === arg.name,
     );
-    return command.fact[index];
+    return column < 0 ? undefined : command.fact[column];
   });
   return ({ channel, client, fact }) =>
     channel === until.relation &&

@@ -66,12 +66,6 @@ export function commandSetsOf(program: Program, options: CommandSetOptions): rea
     const client = id % Math.min(clients, members, workload?.clients ?? clients);
     return commandOf(program, template, { client, clients, id, key });
   };
-  const isLegal = (templates: readonly Template[], commands: readonly ClientCommand[]): boolean =>
-    templates.every(({ channel, declared }, index) => {
-      const clashes = (other: ClientCommand): boolean =>
-        other.channel === channel.name && conflicts(channel, other.fact, at(commands, index).fact);
-      return declared !== null || !commands.some(clashes);
-    });
   if (sends !== null) {
     const templates = sends.map((send) => {
       const template = all.find(({ channel }) => channel.name === send.channel);
@@ -80,7 +74,9 @@ export function commandSetsOf(program: Program, options: CommandSetOptions): rea
     const setOn = (key: (id: number) => number): readonly ClientCommand[] =>
       templates.map((each, id) => ({ ...drawn(each, id, key(id)), member: at(sends, id).member }));
     const onOneKey = setOn(() => 0);
-    return [{ commands: isLegal(templates, onOneKey) ? onOneKey : setOn((id) => id), retries }];
+    if (isLegal(templates, onOneKey)) return [{ commands: onOneKey, retries }];
+    const onDistinctKeys = setOn((id) => id);
+    return [{ commands: onDistinctKeys, retries }];
   }
   const commandSets = new Map<string, CommandSet>();
   for (let size = 1; size <= options.commands; size++) {
@@ -95,6 +91,16 @@ export function commandSetsOf(program: Program, options: CommandSetOptions): rea
     }
   }
   return [...commandSets.values()];
+}
+
+/** Returns whether no generated command breaks a dependency together with another command. */
+function isLegal(templates: readonly Template[], commands: readonly ClientCommand[]): boolean {
+  return templates.every(({ channel, declared }, index) => {
+    if (declared !== null) return true;
+    const { fact } = at(commands, index);
+    const onChannel = commands.filter((other) => other.channel === channel.name);
+    return !onChannel.some((other) => conflicts(channel, other.fact, fact));
+  });
 }
 
 /** Returns the commands of the workload, and then one template for each other client channel. */

@@ -1,5 +1,5 @@
 /** The effect of a crash on a global state. */
-import { defined } from '../../../base/assert.ts';
+import { at } from '../../../base/assert.ts';
 import { type GlobalState, stopped } from './global-state.ts';
 import type { Emission } from './local-steps.ts';
 import type { System } from './system.ts';
@@ -21,7 +21,7 @@ export function applyCrash(system: System, state: GlobalState, target: CrashTarg
   };
   const silence: Emission = { flight: [], queued: [], outputs: [] };
   for (const process of target.processes) {
-    const local = defined(next.nodes[process], 'a process of the global state');
+    const local = at(next.nodes, process);
     if (local === stopped) continue;
     if (target.how === 'stop') next = system.applied(next, process, stopped, silence);
     else {

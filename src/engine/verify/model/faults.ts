@@ -9,6 +9,7 @@ import { baseRole } from '../../../language/ir/schema.ts';
 import type { LossAllowance } from '../refinement/quiescence.ts';
 import type { CrashTarget } from './crash.ts';
 import type { InputInfo } from './local-steps.ts';
+import type { Scope } from './scope.ts';
 import type { System } from './system.ts';
 
 /** The faults that one configuration allows. */
@@ -20,17 +21,10 @@ export interface FaultAssignment {
   readonly crash: { readonly origin: string; readonly target: CrashTarget } | null;
 }
 
-export interface FaultOptions {
-  readonly duplicates: number;
-  readonly losses: number;
-  readonly crashes: number;
-  readonly crashing: string | null;
-  /**
-   * `joint` models the runtime. `separate` lets every process restart alone, whatever its state.
-   * That models a deployment without incarnations, in which splitting volatile state is incorrect.
-   */
-  readonly incarnations: 'joint' | 'separate';
-}
+export type FaultOptions = Pick<
+  Scope,
+  'duplicates' | 'losses' | 'crashes' | 'crashing' | 'incarnations'
+>;
 
 /**
  * Returns one assignment with message loss, one with duplication, and one for each way in which a
@@ -47,24 +41,24 @@ export function faultAssignments(
   }
   if (options.crashes === 0) return found;
   const places = system.engine.places.map((place, process) => ({ place, process }));
-  for (const [origin, members] of groupBy(places, (each) => each.place.origin)) {
+  for (const [origin, ofMember] of groupBy(places, (each) => each.place.origin)) {
     if (options.crashing !== null && options.crashing !== origin) continue;
     const crash = (processes: readonly number[], how: CrashTarget['how'], name: string): void => {
       found.push({ ...none, name, crash: { origin, target: { processes, how } } });
     };
-    const all = members.map((each) => each.process);
-    const alone = members.filter(
+    const all = ofMember.map((each) => each.process);
+    const alone = ofMember.filter(
       ({ place }) => options.incarnations === 'separate' || place.durable,
     );
-    if (alone.length < all.length || all.length === 1) {
-      crash(all, 'restart', `restart of ${origin.replace(' ', ':')}`);
-    }
+    const label = origin.replace(' ', ':');
+    const restartsAsWhole = all.length === 1 || alone.length < all.length;
+    if (restartsAsWhole) crash(all, 'restart', `restart of ${label}`);
     if (all.length > 1) {
       for (const { place, process } of alone) {
         crash([process], 'restart', `restart of ${place.label}`);
       }
     }
-    crash(all, 'stop', `stop of ${origin.replace(' ', ':')}`);
+    crash(all, 'stop', `stop of ${label}`);
   }
   return found;
 }
@@ -104,10 +98,10 @@ export function crashLossesInPlan(
   const { processes } = crash.target;
   const group = groupOf(system, assignment);
   // Internal messages of other members survive, because none of their processes crashed.
-  const isOwn = (message: InputInfo): boolean =>
+  const isInternal = (message: InputInfo): boolean =>
     message.kind === 'message' && message.internal && system.place(message.process).group === group;
   return (message, state) =>
-    state.used.crashes > 0 && (processes.includes(message.process) || isOwn(message));
+    state.used.crashes > 0 && (processes.includes(message.process) || isInternal(message));
 }
 
 /**
@@ -119,7 +113,7 @@ export function crashLossesInOriginal(
   assignment: FaultAssignment,
 ): LossAllowance['free'] {
   const group = groupOf(system, assignment);
-  if (group < 0) return () => false;
+  if (group === null) return () => false;
   return (message) =>
     system.place(message.process).group === group ||
     (message.kind === 'message' && message.from === group);
@@ -143,7 +137,8 @@ export function lostOutputs(
   return (output) => names.has(system.clients.output(output).channel);
 }
 
-function groupOf(system: System, assignment: FaultAssignment): number {
+/** Returns the index of the crashing member, or null if the system has none. */
+function groupOf(system: System, assignment: FaultAssignment): number | null {
   const origin = assignment.crash?.origin;
-  return system.engine.places.find((place) => place.origin === origin)?.group ?? -1;
+  return system.engine.places.find((place) => place.origin === origin)?.group ?? null;
 }

@@ -9,7 +9,7 @@
  * original crash at any time.
  */
 import type { GlobalState } from './global-state.ts';
-import type { Transition } from './transitions.ts';
+import { mapSteps, type Transition } from './transitions.ts';
 
 export type HistoryEvent =
   | { readonly kind: 'send'; readonly send: number }
@@ -56,16 +56,16 @@ export function eventsOf(
   start: GlobalState,
   transitions: readonly Transition[],
 ): readonly HistoryEvent[] {
-  const steps = transitions.map((each, at) => [transitions[at - 1]?.next ?? start, each] as const);
-  return [...newOutputs([], start.emitted), ...steps.flatMap((step) => stepEvents(...step))];
+  const events = mapSteps(start, transitions, stepEvents).flat();
+  return [...newOutputs([], start.emitted), ...events];
 }
 
 export function markedEventsOf(
   start: GlobalState,
   transitions: readonly Transition[],
 ): readonly MarkedEvent[] {
-  const steps = transitions.map((each, at) => [transitions[at - 1]?.next ?? start, each] as const);
-  return [...newOutputs([], start.emitted), ...steps.flatMap((step) => markedStepEvents(...step))];
+  const events = mapSteps(start, transitions, markedStepEvents).flat();
+  return [...newOutputs([], start.emitted), ...events];
 }
 
 export function stepEvents(
@@ -113,7 +113,8 @@ export function newOutputs(
 
 /**
  * Appends an event to the canonical key of a history. The key consists of alternating blocks of
- * sends and outputs. Each block is sorted, because the order within it is not observable.
+ * sends and outputs. Each block is sorted, because the order within it is not observable. An
+ * example is `s0,1;o4;c;s2`.
  */
 export function withEvent(history: string, event: MarkedEvent): string {
   switch (event.kind) {

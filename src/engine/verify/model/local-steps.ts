@@ -48,6 +48,10 @@ export interface Emission {
   readonly outputs: readonly number[];
 }
 
+export function sendsNothing({ flight, queued, outputs }: Emission): boolean {
+  return flight.length === 0 && queued.length === 0 && outputs.length === 0;
+}
+
 export interface LocalStep extends Emission {
   readonly next: number;
 }

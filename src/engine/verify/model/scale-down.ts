@@ -7,13 +7,9 @@ import { defined } from '../../../base/assert.ts';
 import { evaluateInteger } from '../../../language/ir/constant.ts';
 import { int } from '../../../language/ir/expression.ts';
 import type { Program } from '../../../language/ir/program.ts';
+import type { Scope } from './scope.ts';
 
-export interface ScaleOptions {
-  /** Parameter values by name. Names that the program does not declare are ignored. */
-  readonly parameters: Readonly<Record<string, number>>;
-  /** The maximum number of partitions per role. */
-  readonly partsMax: number;
-}
+export type ScaleOptions = Pick<Scope, 'parameters' | 'partsMax'>;
 
 /**
  * Returns the scaled-down program. Parameters that depend on a changed one are recomputed in
@@ -36,11 +32,10 @@ export function scaleDown(program: Program, options: ScaleOptions): Program {
     value: defined(values.get(each.name), 'every parameter was computed'),
   }));
   const roles = program.roles.map((role) => {
-    if (role.parts === null) return role;
+    if (role.parts === null || role.parts.kind === 'parameter') return role;
     const parts = evaluateInteger(role.parts, values);
-    const many = parts.kind === 'ok' ? parts.value : 1;
-    if (role.parts.kind === 'parameter') return role;
-    return { ...role, parts: int(Math.min(many, options.partsMax)) };
+    const count = parts.kind === 'ok' ? parts.value : 1;
+    return { ...role, parts: int(Math.min(count, options.partsMax)) };
   });
   return { ...program, parameters, roles };
 }

@@ -40,6 +40,10 @@ export interface Scope {
    * The member that may crash, such as `acceptor 1`. Null gives each member its own configurations.
    */
   readonly crashing: string | null;
+  /**
+   * `joint` models the runtime. `separate` lets every process restart alone, whatever its state.
+   * That models a deployment without incarnations, in which splitting volatile state is incorrect.
+   */
   readonly incarnations: 'joint' | 'separate';
   /**
    * Rounds of timers and deliveries in the warm-up (warm-up.ts). The initial state is searched as

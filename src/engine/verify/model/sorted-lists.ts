@@ -14,12 +14,12 @@ export function mergeSorted(a: readonly number[], b: readonly number[]): readonl
 
 /** Computes the multiset difference `all` minus `others`. */
 export function without(all: readonly number[], others: readonly number[]): readonly number[] {
-  const left = [...others];
-  return all.filter((each) => {
-    const known = left.indexOf(each);
-    if (known >= 0) left.splice(known, 1);
-    return known < 0;
-  });
+  const left = all.slice();
+  for (const item of others) {
+    const at = left.indexOf(item);
+    if (at >= 0) left.splice(at, 1);
+  }
+  return left;
 }
 
 /** Returns whether `some` is a sub-multiset of `all`. */
@@ -28,7 +28,8 @@ export function isWithin(some: ArrayLike<number>, all: ArrayLike<number>): boole
   for (let at = 0; at < some.length; at++) {
     const item = some[at] as number;
     while (next < all.length && (all[next] as number) < item) next++;
-    if (all[next++] !== item) return false;
+    if (all[next] !== item) return false;
+    next++;
   }
   return true;
 }

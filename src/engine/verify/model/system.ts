@@ -10,11 +10,11 @@ import type { NodeInput, NodeState, Outgoing } from '../../exec/node-state.ts';
 import { type Fact, keyOfFact } from '../../exec/value.ts';
 import { BatchMemo } from './caches.ts';
 import type { ClientInterface } from './client-interface.ts';
-import type { Addressed, Engine, Place } from './engine.ts';
+import type { Engine, Place } from './engine.ts';
 import { type GlobalState, stopped, unused } from './global-state.ts';
 import type { Derivation, Emission, InputInfo, LocalStep } from './local-steps.ts';
 import { Interner } from './packed-numbers.ts';
-import type { Reductions } from './scope.ts';
+import type { Scope } from './scope.ts';
 import { mergeSorted } from './sorted-lists.ts';
 
 interface LocalState {
@@ -26,17 +26,16 @@ interface LocalState {
   readonly lostFlush?: boolean;
 }
 
-export interface SystemLimits {
-  /** Ticks without input within which a process must settle, or else it faults. */
-  readonly settleTicksMax: number;
-  readonly reductions: Reductions;
-}
+export type SystemLimits = Pick<Scope, 'settleTicksMax' | 'reductions'>;
 
 /** The capacity of each step cache, in entries. */
 const cacheCapacity = 500_000;
 
 /** The work of executing a tick and interning its state, relative to a cached step. */
 const tickWork = 20;
+
+/** Stands for the sending member in a message from a client. */
+const clientGroup = -1;
 
 export class System {
   readonly engine: Engine;
@@ -86,15 +85,17 @@ export class System {
     return this.#locals.at(id).state;
   }
 
+  #liveState(id: number): NodeState {
+    return defined(this.localState(id), 'a stopped process takes no step');
+  }
+
   /** Returns the input that a client's send becomes, or null if its address does not exist. */
   inputOfSend(send: number): number | null {
     const { command, member } = this.clients.send(send);
-    const sender = `client:${command.client}`;
-    return this.#messageOf(sender, -1, {
-      channel: command.channel,
-      destination: member,
-      fact: command.fact,
-    });
+    const { client, channel, fact } = command;
+    const target = this.engine.route({ channel, destination: member, fact });
+    if (target.kind !== 'process') return null;
+    return this.#messageTo(target, `client:${client}`, clientGroup, fact);
   }
 
   /** Returns the local state before the first tick. */
@@ -132,19 +133,16 @@ export class System {
   applied(globalState: GlobalState, process: number, next: number, sent: Emission): GlobalState {
     const nodes = globalState.nodes.slice();
     nodes[process] = next;
+    let { flight, queued } = globalState;
+    if (sent.flight.length > 0) flight = mergeSorted(flight, sent.flight);
+    for (const id of sent.queued) queued = insertQueued(this, queued, id);
     // The fields are listed explicitly, because object spread took a sixth of the search time here.
     return {
       nodes,
       used: globalState.used,
       sent: globalState.sent,
-      flight:
-        sent.flight.length === 0
-          ? globalState.flight
-          : mergeSorted(globalState.flight, sent.flight),
-      queued: sent.queued.reduce<readonly number[]>(
-        (q, id) => insertQueued(this, q, id),
-        globalState.queued,
-      ),
+      flight,
+      queued,
       emitted: this.withOutputs(globalState.emitted, sent.outputs),
     };
   }
@@ -195,24 +193,23 @@ export class System {
    */
   hasLostFlush({ nodes, used }: GlobalState, process: number): boolean {
     if (used.crashes === 0) return false;
-    return this.#memberOf(process).some((other) => {
+    return this.#processesOfSameMember(process).some((other) => {
       const local = nodes[other] ?? stopped;
       return local !== stopped && this.#locals.at(local).lostFlush === true;
     });
   }
 
-  #memberOf(process: number): readonly number[] {
+  #processesOfSameMember(process: number): readonly number[] {
     return this.engine.deployment.domains[this.place(process).group]?.nodes ?? [];
   }
 
   /** Returns the local state after a crash in mid-step. `flush` is the fate of the last write. */
   crashing(process: number, local: number, flush: 'kept' | 'lost'): number {
-    const state = this.localState(local);
-    invariant(state !== null, 'a stopped process cannot crash');
+    const state = this.#liveState(local);
     const afterRestart = this.engine.restart(process, state, flush);
     const key = this.engine.states.keyOf(afterRestart);
     const lostFlush =
-      this.#memberOf(process).length > 1 &&
+      this.#processesOfSameMember(process).length > 1 &&
       key !== this.engine.states.keyOf(this.engine.restart(process, state, 'kept'));
     const text = `crashing ${process} ${lostFlush} ${key}`;
     return this.#locals.idOf(text, () => {
@@ -228,16 +225,14 @@ export class System {
 
   /** Returns the local state after a restart, before the first tick. */
   afterRestart(process: number, local: number): number {
-    const state = this.localState(local);
-    invariant(state !== null, 'a stopped process never starts again');
+    const state = this.#liveState(local);
     const restarted = this.isCrashing(local) ? state : this.engine.restart(process, state, 'kept');
     return this.#localOf(process, restarted, { kind: 'restarted', from: local });
   }
 
   /** Returns the local state after one tick, or `stopped` on a runtime error. */
   ticked(process: number, local: number, batch: readonly number[]): number {
-    const state = this.localState(local);
-    invariant(state !== null, 'a stopped process takes no batch');
+    const state = this.#liveState(local);
     const inputs = batch.map((id) => this.nodeInput(id));
     const result = this.engine.step(process, state, inputs);
     if (result.kind === 'fault') return stopped;
@@ -296,8 +291,7 @@ export class System {
     onIntermediate: (state: NodeState) => void = () => {},
   ): NodeState | null {
     const { role } = this.place(process);
-    let state = this.localState(local);
-    invariant(state !== null, 'a stopped process takes no batch');
+    let state = this.#liveState(local);
     for (let tick = 0; tick <= this.settleTicksMax; tick++) {
       this.work += tickWork;
       const inputs = tick === 0 ? batch.map((id) => this.nodeInput(id)) : [];
@@ -338,11 +332,6 @@ export class System {
       else sent.flight.push(id);
     }
     return null;
-  }
-
-  #messageOf(sender: string, group: number, message: Addressed): number | null {
-    const target = this.engine.route(message);
-    return target.kind === 'process' ? this.#messageTo(target, sender, group, message.fact) : null;
   }
 
   #messageTo(

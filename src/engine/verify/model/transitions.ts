@@ -2,11 +2,12 @@
  * The successor function of the model checker: the enabled transitions of a global state, in a
  * deterministic order.
  */
-import { defined } from '../../../base/assert.ts';
+import { at } from '../../../base/assert.ts';
+import { getOrCompute } from './caches.ts';
 import { bitOf, type SendChoice } from './client-interface.ts';
 import { applyCrash, type CrashTarget, dropUndeliverable, isWholeMember } from './crash.ts';
 import { type GlobalState, stopped, type Used } from './global-state.ts';
-import type { InputInfo } from './local-steps.ts';
+import { type InputInfo, sendsNothing } from './local-steps.ts';
 import { mergeSorted } from './sorted-lists.ts';
 import { subsetsUpTo } from './subsets.ts';
 import { heads, type System, streamOf } from './system.ts';
@@ -46,13 +47,15 @@ export interface Environment {
   readonly free?: (message: InputInfo, state: GlobalState) => boolean;
 }
 
+export const noDuplicate = -1;
+
 /** The label of a transition: a process consumes a batch, a message is lost, or a crash occurs. */
 export type Move =
   | {
       readonly kind: 'take';
       readonly process: number;
       readonly inputs: readonly number[];
-      /** The message that leaves a duplicate in flight, or -1. */
+      /** The message that leaves a duplicate in flight, or `noDuplicate`. */
       readonly duplicated: number;
       /** The crash that interrupts this step before the process settles, or null. */
       readonly crash: CrashTarget | null;
@@ -69,6 +72,15 @@ export interface Transition {
    * The commands that clients send in this step. A command is consumed at the moment it is sent.
    */
   readonly sends: readonly number[];
+}
+
+/** Maps each transition of a run, together with the state before it. */
+export function mapSteps<T>(
+  start: GlobalState,
+  transitions: readonly Transition[],
+  map: (before: GlobalState, transition: Transition) => T,
+): readonly T[] {
+  return transitions.map((step, index) => map(transitions[index - 1]?.next ?? start, step));
 }
 
 export interface Transitions {
@@ -104,7 +116,7 @@ export function transitionsWithin(
   const context = contextOf(system, state, environment);
   const waiting = waitingInputs(context);
   for (const process of processes) {
-    const local = defined(state.nodes[process], 'a process of the global state');
+    const local = at(state.nodes, process);
     if (system.isCrashing(local)) continue;
     const inputs = waiting.get(process) ?? [];
     const isInternal = ({ input }: Waiting): boolean => {
@@ -137,8 +149,10 @@ export function transitionsAt(
   for (const process of processes) {
     const here = waiting.get(process) ?? [];
     takeBatches(context, process, here);
-    for (const each of here) {
-      if (each.from === 'flight') drop(context, each, isFree(each.input));
+    for (const { input, from } of here) {
+      if (from !== 'flight') continue;
+      if (isFree(input)) loseForFree(context, input, from);
+      else lose(context, input, from);
     }
   }
   for (const input of heads(system, state.queued)) {
@@ -162,8 +176,8 @@ export function transitionsTaking(
   const from = streamOf(system, input) < 0 ? 'flight' : 'queue';
   const waiting: Waiting = { input, from, choice: null };
   take(context, system.input(input).process, [waiting]);
-  if (from === 'queue') lose(context, input, 'queue');
-  else drop(context, waiting, isFree);
+  if (from === 'flight' && isFree) loseForFree(context, input, from);
+  else lose(context, input, from);
   return context;
 }
 
@@ -218,14 +232,10 @@ export function transitionsCrashing(
   return context.list;
 }
 
-/** Drops a message in flight. A free loss does not count against the loss bound. */
-function drop(context: Context, waiting: Waiting, isFree: boolean): void {
-  if (!isFree) {
-    lose(context, waiting.input, 'flight');
-    return;
-  }
-  const next = withoutBatch(context.system, context.state, [waiting]);
-  context.list.push({ move: { kind: 'lose', input: waiting.input }, next, sends: [] });
+/** Drops a message without counting it against the loss bound. */
+function loseForFree(context: Context, input: number, from: 'flight' | 'queue'): void {
+  const next = withoutBatch(context.system, context.state, [{ input, from, choice: null }]);
+  context.list.push({ move: { kind: 'lose', input }, next, sends: [] });
 }
 
 interface Chosen {
@@ -241,6 +251,7 @@ interface Context {
   bounded: boolean;
 }
 
+/** An input that a process can consume. `choice` is an unsent command, `own` a timer or expiry. */
 interface Waiting {
   readonly input: number;
   readonly from: 'flight' | 'queue' | 'choice' | 'own';
@@ -251,12 +262,10 @@ function waitingInputs(context: Context): ReadonlyMap<number, readonly Waiting[]
   const { system, state, environment } = context;
   const waiting = new Map<number, Waiting[]>();
   const add = (process: number, each: Waiting): void => {
-    const list = waiting.get(process);
-    if (list === undefined) waiting.set(process, [each]);
-    else list.push(each);
+    getOrCompute(waiting, process, () => []).push(each);
   };
-  for (const [at, input] of state.flight.entries()) {
-    if (input === state.flight[at - 1]) continue;
+  for (const [index, input] of state.flight.entries()) {
+    if (input === state.flight[index - 1]) continue;
     add(system.input(input).process, { input, from: 'flight', choice: null });
   }
   for (const input of state.queued) {
@@ -304,37 +313,45 @@ function mayCrash({ state, environment }: Context, process: number): boolean {
  * often.
  */
 function isPossible(context: Context, batch: readonly Waiting[]): boolean {
-  const { system, state, environment } = context;
-  const timers = batch.filter((each) => system.input(each.input).kind === 'timer');
-  const { firingMember } = environment.bounds;
-  if (firingMember !== null) {
-    const fires = (each: Waiting): boolean =>
-      system.place(system.input(each.input).process).origin === firingMember;
-    if (!timers.every(fires)) {
-      context.bounded = true;
-      return false;
-    }
-  }
-  const firings = timers.length;
-  if (state.used.firings + firings > environment.bounds.firings) {
+  if (exceedsTimerBounds(context, batch)) {
     context.bounded = true;
     return false;
   }
-  const inputs = batch.map((each) => each.input);
-  const expiries = inputs.filter((input) => system.input(input).kind === 'expiry').length;
-  if (state.used.expiries + expiries > environment.bounds.expiries) {
-    context.bounded = true;
-    return false;
+  return !sendsTooOften(context, batch) && keepsStreamOrder(context, batch);
+}
+
+function exceedsTimerBounds(context: Context, batch: readonly Waiting[]): boolean {
+  const { system, state } = context;
+  const { bounds } = context.environment;
+  let { firings, expiries } = state.used;
+  for (const { input } of batch) {
+    const { kind, process } = system.input(input);
+    if (kind === 'expiry') expiries++;
+    if (kind !== 'timer') continue;
+    const { firingMember } = bounds;
+    if (firingMember !== null && system.place(process).origin !== firingMember) return true;
+    firings++;
   }
+  return firings > bounds.firings || expiries > bounds.expiries;
+}
+
+/** Returns whether two commands of the batch would consume the same bit of `GlobalState.sent`. */
+function sendsTooOften({ state }: Context, batch: readonly Waiting[]): boolean {
   let bits = 0;
   for (const { choice } of batch) {
     const bit = choice === null ? 0 : bitOf(state.sent, choice);
-    if ((bits & bit) !== 0) return false;
+    if ((bits & bit) !== 0) return true;
     bits |= bit;
   }
-  const queued = inputs.filter((id) => streamOf(system, id) >= 0);
-  return queued.every((id) => {
+  return false;
+}
+
+/** Returns whether each ordered message of the batch comes with all earlier ones of its stream. */
+function keepsStreamOrder({ system, state }: Context, batch: readonly Waiting[]): boolean {
+  const inputs = batch.map(({ input }) => input);
+  return inputs.every((id) => {
     const stream = streamOf(system, id);
+    if (stream < 0) return true;
     const before = state.queued.slice(0, Math.max(state.queued.indexOf(id), 0));
     return before.every((other) => streamOf(system, other) !== stream || inputs.includes(other));
   });
@@ -342,12 +359,11 @@ function isPossible(context: Context, batch: readonly Waiting[]): boolean {
 
 function take(context: Context, process: number, batch: readonly Waiting[]): void {
   const { system, state, environment } = context;
-  const local = defined(state.nodes[process], 'a process of the global state');
+  const local = at(state.nodes, process);
   const inputs = inputsOf(batch);
   const step = system.advance(process, local, inputs);
-  const silent =
-    step.next === local && step.flight.length + step.queued.length + step.outputs.length === 0;
-  if (silent && batch.every((each) => each.from === 'own')) return;
+  const hasNoEffect = step.next === local && sendsNothing(step);
+  if (hasNoEffect && batch.every(({ from }) => from === 'own')) return;
   const before = withoutBatch(system, state, batch);
   const sends = sendsOf(batch);
   const add = (next: GlobalState, duplicated: number): void => {
@@ -355,7 +371,7 @@ function take(context: Context, process: number, batch: readonly Waiting[]): voi
     context.list.push({ move, next: dropUndeliverable(system, next), sends });
   };
   const next = system.applied(before, process, step.next, step);
-  add(next, -1);
+  add(next, noDuplicate);
   for (const { input } of batch) {
     if (!canDuplicate(system.input(input))) continue;
     if (state.used.duplicates >= environment.bounds.duplicates) {
@@ -382,23 +398,25 @@ function sendsOf(batch: readonly Waiting[]): readonly number[] {
 function crashDuring(context: Context, process: number, batch: readonly Waiting[]): void {
   const { system, state, environment, list } = context;
   if (!mayCrash(context, process)) return;
-  const local = defined(state.nodes[process], 'a process of the global state');
+  const local = at(state.nodes, process);
   const inputs = inputsOf(batch);
   const before = withoutBatch(system, state, batch);
   for (const target of environment.crashes.filter((each) => each.processes.includes(process))) {
     for (const [tick, stage] of system.stages(process, local, inputs).entries()) {
       const fails = { crash: target, ticks: tick + 1 };
-      const move: Move = { kind: 'take', process, inputs, duplicated: -1, ...fails };
-      const ends =
-        target.how === 'stop'
-          ? [stopped]
-          : (['kept', 'lost'] as const).map((flush) => system.crashing(process, stage.next, flush));
-      for (const end of ends) {
-        const midCrash = system.applied(before, process, end, stage);
-        const used = { ...midCrash.used, crashes: midCrash.used.crashes + 1 };
-        const after =
-          target.how === 'stop' ? applyCrash(system, midCrash, target) : { ...midCrash, used };
+      const move: Move = { kind: 'take', process, inputs, duplicated: noDuplicate, ...fails };
+      const add = (after: GlobalState): void => {
         list.push({ move, next: dropUndeliverable(system, after), sends: sendsOf(batch) });
+      };
+      if (target.how === 'stop') {
+        add(applyCrash(system, system.applied(before, process, stopped, stage), target));
+        continue;
+      }
+      // The restart is a later transition. Until then, others can consume what the process sent.
+      for (const flush of ['kept', 'lost'] as const) {
+        const crashing = system.crashing(process, stage.next, flush);
+        const after = system.applied(before, process, crashing, stage);
+        add({ ...after, used: { ...after.used, crashes: after.used.crashes + 1 } });
       }
     }
   }
@@ -435,11 +453,10 @@ function lose(context: Context, input: number, from: 'flight' | 'queue'): void {
     !(info.internal && isWholeMember(system, target, info.from));
   // After its receiver has crashed, a stream may lose any pending message, even if it is reliable.
   const isCut = state.used.crashes > 0 && environment.crashes.some(isDown);
-  if (
-    from === 'queue' &&
-    (isCut || (info.channel.flags.lossy && environment.free?.(info, state)))
-  ) {
-    drop(context, { input, from, choice: null }, true);
+  const isFree = (): boolean =>
+    info.channel.flags.lossy && environment.free?.(info, state) === true;
+  if (from === 'queue' && (isCut || isFree())) {
+    loseForFree(context, input, from);
     return;
   }
   if (!info.channel.flags.lossy) return;
@@ -454,12 +471,9 @@ function lose(context: Context, input: number, from: 'flight' | 'queue'): void {
 
 function crash(context: Context, target: CrashTarget): void {
   const { system, state, environment } = context;
-  const isPending = (process: number): boolean => {
-    const local = defined(state.nodes[process], 'a process of the global state');
-    return local !== stopped && system.isCrashing(local);
-  };
+  const isPending = (local: number): boolean => local !== stopped && system.isCrashing(local);
   // A crash in mid-step has already been counted, and this transition only completes it.
-  const midCrash = target.processes.some(isPending);
+  const midCrash = target.processes.some((process) => isPending(at(state.nodes, process)));
   if (!midCrash && state.used.crashes >= environment.bounds.crashes) return;
   if (target.processes.every((process) => state.nodes[process] === stopped)) return;
   const after = applyCrash(system, state, target);
@@ -481,7 +495,7 @@ export function firstEager(
     const info = system.input(input);
     if (info.kind !== 'message' || !info.eager) continue;
     const { process } = info;
-    if (system.isCrashing(defined(state.nodes[process], 'a process of the global state'))) continue;
+    if (system.isCrashing(at(state.nodes, process))) continue;
     if (crashes.some((target) => mayLose(system, target, info))) continue;
     return { process, input };
   }

@@ -12,7 +12,8 @@
 import { defined } from '../../../base/assert.ts';
 import type { Place } from './engine.ts';
 import { type GlobalState, stopped, unused } from './global-state.ts';
-import type { LocalRun } from './local-steps.ts';
+import { type LocalRun, sendsNothing } from './local-steps.ts';
+import type { Scope } from './scope.ts';
 import { type System, withoutMessage } from './system.ts';
 
 /** The maximum number of deliveries after one timer firing. */
@@ -27,11 +28,7 @@ export interface WarmUpState {
   readonly runs: readonly LocalRun[];
 }
 
-export interface WarmUpOptions {
-  readonly warmUpRounds: number;
-  /** The number of leader terms. */
-  readonly turns: number;
-}
+export type WarmUpOptions = Pick<Scope, 'warmUpRounds' | 'turns'>;
 
 /** Returns every state of the warm-up, starting with the initial state. */
 export function warmUp(
@@ -85,11 +82,10 @@ export function advanceToTimeout(
       const silent = system.ownInputs(process, local).find((input) => {
         if (system.input(input).kind !== 'timer') return false;
         const step = system.advance(process, local, [input]);
-        const sent = step.flight.length + step.queued.length + step.outputs.length;
-        return sent === 0 && step.next !== local;
+        return sendsNothing(step) && step.next !== local;
       });
       if (silent === undefined) break;
-      push(system, longer, state, process, silent);
+      appendStep(system, longer, state, process, silent);
     }
   }
   return longer.map(withFreshBudget);
@@ -98,6 +94,7 @@ export function advanceToTimeout(
 /** The maximum number of silent timer firings per process. */
 const waitingRoundsMax = 8;
 
+/** Fires a timer, and delivers messages until none is in flight. */
 function fire(system: System, path: WarmUpState[], process: number, timer: string): void {
   const local = defined(last(path).state.nodes[process], 'a process of the global state');
   const input = system.ownInputs(process, local).find((id) => {
@@ -105,16 +102,16 @@ function fire(system: System, path: WarmUpState[], process: number, timer: strin
     return info.kind === 'timer' && info.timer === timer;
   });
   if (input === undefined) return;
-  push(system, path, last(path).state, process, input);
+  appendStep(system, path, last(path).state, process, input);
   for (let delivered = 0; delivered < deliveriesMax; delivered++) {
     const { state } = last(path);
     const next = state.flight[0] ?? state.queued[0];
     if (next === undefined) return;
-    push(system, path, withoutMessage(state, next), system.input(next).process, next);
+    appendStep(system, path, withoutMessage(state, next), system.input(next).process, next);
   }
 }
 
-function push(
+function appendStep(
   system: System,
   path: WarmUpState[],
   state: GlobalState,

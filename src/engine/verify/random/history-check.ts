@@ -72,9 +72,10 @@ export class HistoryCheck {
   #search(goal: HistoryGoal, hints: Hints, work: number): HistoryAnswer['kind'] {
     const crashes = hints.crashes.map(({ target }) => target);
     const mismatches: number[] = [];
-    const duplicates = (position: number): number =>
-      hints.repeats +
-      marginDuplicates * mismatches.filter((each) => position >= each - marginEvents).length;
+    const duplicates = (position: number): number => {
+      const reached = mismatches.filter((mismatch) => position >= mismatch - marginEvents);
+      return hints.repeats + marginDuplicates * reached.length;
+    };
     const { original } = this.#systems;
     const workMax = original.work + 2 * work;
     for (;;) {

@@ -90,15 +90,18 @@ class Shrinker {
     let kept: readonly number[] = Array.from({ length: this.best.faults }, (_, at) => at);
     for (let pieces = 2; kept.length > 0 && this.#left > 0; ) {
       const size = Math.ceil(kept.length / pieces);
-      const without = withoutEachChunk(kept, size).find((rest) =>
-        this.try((run) => ({ ...run, keptFaults: rest })),
-      );
-      if (without !== undefined) {
-        kept = without;
-        pieces = Math.max(2, pieces - 1);
-      } else if (size === 1) return;
-      else pieces = Math.min(kept.length, pieces * 2);
+      const smaller = this.#firstReproducing(withoutEachChunk(kept, size));
+      if (smaller === null && size === 1) return;
+      pieces = smaller === null ? Math.min(kept.length, pieces * 2) : Math.max(2, pieces - 1);
+      kept = smaller ?? kept;
     }
+  }
+
+  #firstReproducing(faultSets: readonly (readonly number[])[]): readonly number[] | null {
+    for (const keptFaults of faultSets) {
+      if (this.try((run) => ({ ...run, keptFaults }))) return keptFaults;
+    }
+    return null;
   }
 }
 

@@ -17,21 +17,23 @@ export function observedOperations(
   const operations: ClientOperation[] = [];
   for (const [at, event] of history.entries()) {
     if (event.kind !== 'send' || event.attempt > 1) continue;
-    const kind = specification.operations.find((each) => each.call.relation === event.channel);
-    if (kind === undefined) continue;
+    const declared = specification.operations.find((each) => each.call.relation === event.channel);
+    if (declared === undefined) continue;
     const answer = history.findIndex(
       (each) =>
         each.kind === 'recv' && each.client === event.client && each.command === event.command,
     );
     const reply = history[answer];
-    if (reply === undefined && kind.kind === 'read') continue;
-    const written = valueAt(kind.call, event, kind.value);
-    const value = textOf(written ?? valueAt(kind.reply, reply, kind.value));
-    const isUnwritten = kind.kind === 'read' && (value === '' || value === '0' || value === 'f');
+    if (reply === undefined && declared.kind === 'read') continue;
+    const written = valueAt(declared.call, event, declared.value);
+    const value = textOf(written ?? valueAt(declared.reply, reply, declared.value));
+    // `keyOfValue` prints false as `f`.
+    const isUnwritten =
+      declared.kind === 'read' && (value === '' || value === '0' || value === 'f');
     operations.push({
       process: `${event.client} ${event.command}`,
-      f: kind.kind,
-      key: textOf(valueAt(kind.call, event, kind.key)) ?? '',
+      f: declared.kind,
+      key: textOf(valueAt(declared.call, event, declared.key)) ?? '',
       value: isUnwritten ? null : value,
       invoked: at,
       returned: reply === undefined ? null : answer,

@@ -2,26 +2,26 @@
  * Builds the counterexample for a finding of random testing, by replaying the run from its seed.
  */
 import { defined } from '../../../base/assert.ts';
-import type { Program } from '../../../language/ir/program.ts';
 import { channelNamed } from '../../../language/ir/schema.ts';
-import type { ExternalFunctions } from '../../exec/functions.ts';
 import { printTraceEvent, type TraceEvent } from '../../sim/trace.ts';
 import { type Counterexample, eventuallyHint } from '../counterexample.ts';
 import { ClientInterface } from '../model/client-interface.ts';
 import { type DiagramEvent, drawSpaceTime } from '../space-time.ts';
-import { hotKeys, type RandomFinding, type RandomRun, simulateRun } from './random-run.ts';
+import {
+  hotKeys,
+  type RandomFinding,
+  type RandomRun,
+  type RandomSubject,
+  simulateRun,
+} from './random-run.ts';
 
-export interface Programs {
-  readonly original: Program;
-  readonly plan: Program;
-  readonly functions: ExternalFunctions;
-}
+export type Programs = Omit<RandomSubject, 'scope'>;
 
 export function randomCounterexample(programs: Programs, finding: RandomFinding): Counterexample {
   if (finding.shown !== null) return finding.shown;
   const { run, kind: taskKind } = finding.task;
   const program = taskKind === 'assumed' ? programs.original : programs.plan;
-  const result = simulateRun(program, run, programs.functions, null, true);
+  const result = simulateRun(program, run, programs.functions, { records: true });
   const columns = (name: string) => channelNamed(program, name)?.columns ?? [];
   const clients = new ClientInterface(program);
   // If no single event caused the violation, the last events are shown.
@@ -73,8 +73,8 @@ function diagramEventsOf(
       senders.set(event.message, event.node);
       return [];
     }
-    const from =
-      event.kind === 'receive' || event.kind === 'lost' ? (senders.get(event.message) ?? '') : '';
-    return [{ at: event.node, from: from === '' ? [] : [from], text: (texts[at] ?? '').trim() }];
+    const isArrival = event.kind === 'receive' || event.kind === 'lost';
+    const sender = isArrival ? senders.get(event.message) : undefined;
+    return [{ at: event.node, from: sender ? [sender] : [], text: (texts[at] ?? '').trim() }];
   });
 }

@@ -143,7 +143,7 @@ export function checkRandomRun(
   const runsPlan = task.kind === 'checked';
   const heals = runsPlan && task.run.faults.every((each) => isInScope(each, subject.scope));
   const program = heals ? declared : withoutEventualProperties(declared);
-  const result = simulateRun(program, task.run, subject.functions, limits.ticksMax);
+  const result = simulateRun(program, task.run, subject.functions, { ticksMax: limits.ticksMax });
   const { figures, shownAfter } = result;
   const { found, linearizable } = checkSimulation(subject, task, result, limits);
   const sends = result.history.filter(({ kind }) => kind === 'send');
@@ -170,8 +170,7 @@ export function simulateRun(
   program: Program,
   run: RandomRun,
   functions: ExternalFunctions,
-  ticksMax: number | null = null,
-  records = false,
+  { ticksMax = null, records = false }: { ticksMax?: number | null; records?: boolean } = {},
 ): SimulationResult {
   const exec = { ...defaultSimulationLimits.exec, settleTicksMax };
   const usual = { ...defaultSimulationLimits, exec, mustSettle: true, idleUsMax };

@@ -7,6 +7,7 @@
  * scheduling.
  */
 
+import { sum } from '../../../base/collections.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { eventualProperties, safetyProperties } from '../../../language/ir/schema.ts';
 import type { BrokenDependencyText } from '../../../language/plan/document.ts';
@@ -29,6 +30,7 @@ import {
 import { noRuns, type RoundCounts, roundTask, runRound } from './scheduled-runs.ts';
 
 export interface RandomOptions {
+  /** The number of random runs. */
   readonly seeds: number;
   /** The first seed. Later runs use consecutive seeds. */
   readonly seed: number;
@@ -181,8 +183,7 @@ export function mergeOutcomes(
 ): { readonly report: RandomReport; readonly found: RandomOutcome | null } {
   const end = outcomes.findIndex((each) => each.finding !== null);
   const counted = end < 0 ? outcomes : outcomes.slice(0, end + 1);
-  const sum = (of: (outcome: TaskOutcome) => number): number =>
-    counted.reduce((total, each) => total + of(each), 0);
+  const total = (of: (outcome: TaskOutcome) => number): number => sum(counted.map(of));
   const broken = new Set(counted.flatMap((each) => each.broken));
   const dependencies = new Map<string, BrokenDependencyText>();
   for (const each of counted.flatMap(({ dependencies: found }) => found)) {
@@ -191,18 +192,18 @@ export function mergeOutcomes(
   }
   const eventually = mergeEventual(counted.flatMap((each) => each.eventually));
   const report: RandomReport = {
-    seeds: sum(({ task }) => (task.kind === 'assumed' ? 0 : 1)),
-    simulated: sum(({ task }) => Number(task.kind === 'checked')),
+    seeds: total(({ task }) => Number(task.kind !== 'assumed')),
+    simulated: total(({ task }) => Number(task.kind === 'checked')),
     channels: [...new Set(counted.flatMap((each) => each.channels))].sort(),
-    commands: sum((each) => each.commands),
-    answered: sum((each) => each.answered),
-    linearizable: sum((each) => each.linearizable),
-    linearizabilityUnknown: sum((each) => each.linearizabilityUnknown),
-    scheduled: sum((each) => each.scheduled),
-    compared: sum((each) => each.compared),
-    comparedUnknown: sum((each) => each.comparedUnknown),
+    commands: total((each) => each.commands),
+    answered: total((each) => each.answered),
+    linearizable: total((each) => each.linearizable),
+    linearizabilityUnknown: total((each) => each.linearizabilityUnknown),
+    scheduled: total((each) => each.scheduled),
+    compared: total((each) => each.compared),
+    comparedUnknown: total((each) => each.comparedUnknown),
     comparedCommandsMax: counted.reduce((max, each) => Math.max(max, each.comparedCommandsMax), 0),
-    originalFails: sum((each) => each.originalFails),
+    originalFails: total((each) => each.originalFails),
     originalFaults: [...new Set(counted.flatMap((each) => each.originalFaults))].sort(),
     invariants: safetyProperties(plan).map(({ name }) => ({
       name,

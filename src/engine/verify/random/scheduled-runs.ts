@@ -22,6 +22,7 @@ import { faultAssignments } from '../model/faults.ts';
 import { type Scope, scopeOfPlan } from '../model/scope.ts';
 import { System } from '../model/system.ts';
 import { trailOf } from '../model/trail.ts';
+import { noDuplicate } from '../model/transitions.ts';
 import { isLossy } from '../refinement/quiescence.ts';
 import { withStaleReads } from '../refinement/stale-reads.ts';
 import type { Systems } from '../search/configuration.ts';
@@ -308,14 +309,15 @@ class Round {
     const isWorthwhile = !this.#hasInvestigated && script.policy.isSequential;
     if (isWorthwhile || isRefuted(defect.check)) {
       this.#hasInvestigated = true;
-      for (const each of new Set([this.#shrink(script, defect), defect])) {
-        const answer = 'check' in each ? each.check.decide(budgets.search) : 'unknown';
+      // The shrunk run is decided first. If the original has its history, the whole run is next.
+      for (const suspect of new Set([this.#shrink(script, defect), defect])) {
+        const answer = 'check' in suspect ? suspect.check.decide(budgets.search) : 'unknown';
         if (answer === 'unknown') break;
         if (answer === 'violated' || answer === 'stalls') {
-          return this.#finding(answer, { what: 'history', run: each.run });
+          return this.#finding(answer, { what: 'history', run: suspect.run });
         }
-        if (each !== defect) continue;
-        this.#countMatch(answer, each.run, this.counts);
+        if (suspect !== defect) continue;
+        this.#countMatch(answer, suspect.run, this.counts);
         return null;
       }
     }
@@ -329,7 +331,8 @@ class Round {
     let left = shrinkRunsMax;
     const workMax = this.#work + 2 * budgets.search;
     const keepIfFailing = (smaller: Script): void => {
-      if (left-- <= 0 || this.#work > workMax) return;
+      if (left <= 0 || this.#work > workMax) return;
+      left--;
       const compares = 'check' in found;
       const run = this.#schedule(smaller);
       const again = this.#defectOf(smaller, run, { compares, counts: { ...noRuns } });
@@ -371,7 +374,7 @@ function defectOfViolation(violation: Violation, run: ScheduledRun): Defect {
 
 function faultsOf({ transitions }: ScheduledRun): readonly FaultName[] {
   return transitions.flatMap(({ move }): readonly FaultName[] => {
-    if (move.kind === 'take') return move.duplicated >= 0 ? ['duplicate'] : [];
+    if (move.kind === 'take') return move.duplicated === noDuplicate ? [] : ['duplicate'];
     return [move.kind === 'crash' ? 'restart' : 'loss'];
   });
 }

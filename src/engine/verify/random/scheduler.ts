@@ -131,7 +131,7 @@ class Scheduler {
   }
 
   #commandPriority(): number {
-    return this.#script.policy.isSequential ? this.#now + 1 : this.#priority(false);
+    return this.#script.policy.isSequential ? this.#now + 1 : this.#priority({ isSlow: false });
   }
 
   /** Takes one step. Returns false if the run is over. */
@@ -139,7 +139,7 @@ class Scheduler {
     const pending = this.#pending();
     if (this.#happens(this.#script.policy.timer) && this.#fireAnyTimer()) return true;
     // The earliest message goes first, unless a command is due before it.
-    let first = -1;
+    let first: number | null = null;
     let due = never;
     for (const input of pending) {
       const priority = this.#due.get(input) ?? never;
@@ -153,7 +153,7 @@ class Scheduler {
       command = open;
       due = open.due;
     }
-    if (command === null && first < 0) return this.#wait();
+    if (command === null && first === null) return this.#wait();
     const isPatient = this.#options.awaitsDelays === true && this.#script.policy.isSequential;
     if (command !== null && isPatient && this.#fireInRounds()) return true;
     this.#now = Math.max(this.#now, due);
@@ -178,7 +178,7 @@ class Scheduler {
       if (info.kind !== 'message') continue;
       const isLost = info.channel.flags.lossy && info.stream < 0 && this.#happens(loss);
       if (info.internal && !delaysInternal) this.#due.set(input, this.#now - 1);
-      else this.#due.set(input, isLost ? never : this.#priority(slow.includes(input)));
+      else this.#due.set(input, isLost ? never : this.#priority({ isSlow: slow.includes(input) }));
     }
     return pending;
   }
@@ -195,7 +195,7 @@ class Scheduler {
   }
 
   /** Draws a priority. Delays are log-uniform, so that some outlast whole chains of others. */
-  #priority(isSlow: boolean): number {
+  #priority({ isSlow }: { readonly isSlow: boolean }): number {
     const { delay, starve } = this.#script.policy;
     if (delay === 0) return this.#now;
     const fraction = this.#prng.below(1024) / 1024;
@@ -212,7 +212,8 @@ class Scheduler {
     const member = (command.member + open.attempts) % system.engine.receivers(command.channel);
     const { client, channel, fact } = command;
     const send = system.clients.sendOf({ client, channel, fact, member }, member);
-    if (open.attempts++ === 0) {
+    open.attempts++;
+    if (open.attempts === 1) {
       this.#sent.push(command);
       this.#restartAfter ??= command.restartAfter;
     }
@@ -273,9 +274,8 @@ class Scheduler {
       (open) => retries && isAwaited(open) && open.attempts <= retriesMax,
     );
     // A client of the workload sends nothing more until its command is answered.
-    if (again.length < this.#open.length && this.#script.followsWorkload) {
-      if (this.#open.some(isAwaited)) return false;
-    }
+    const givesUp = again.length < this.#open.length;
+    if (givesUp && this.#script.followsWorkload && this.#open.some(isAwaited)) return false;
     this.#open = again;
     for (const open of again) open.due = this.#commandPriority();
     return true;
@@ -285,7 +285,9 @@ class Scheduler {
   #fireInRounds(): boolean {
     const timers = this.#timers();
     this.#round = this.#round.filter((timer) => timers.includes(timer));
-    if (this.#round.length === 0 && this.#idleRounds++ < patienceRounds) {
+    if (this.#round.length === 0) {
+      if (this.#idleRounds >= patienceRounds) return false;
+      this.#idleRounds++;
       // A fixed order lets sequential runs share the cached steps of their start-up.
       const { isSequential } = this.#script.policy;
       this.#round = isSequential ? timers.toReversed() : [...this.#prng.shuffle(timers)];
@@ -313,7 +315,7 @@ class Scheduler {
       move.kind === 'take' && target === null && canDuplicate(system.input(first));
     if (mayDuplicate && this.#happens(this.#script.policy.duplicate)) {
       const doubled = { ...next, flight: mergeSorted(next.flight, [first]) };
-      this.#due.set(first, this.#priority(true));
+      this.#due.set(first, this.#priority({ isSlow: true }));
       this.#follow({ move: { ...move, duplicated: first }, next: doubled, sends });
     } else this.#follow({ move, next, sends });
     if (target === null) return;

@@ -14,7 +14,7 @@
  *   so after a failure the configuration is searched as a whole.
  */
 import { keyOfFact } from '../../exec/value.ts';
-import type { FaultAssignment } from '../model/faults.ts';
+import { type FaultAssignment, processesOfMember } from '../model/faults.ts';
 import type { Scope } from '../model/scope.ts';
 import type { Configuration, Systems } from '../search/configuration.ts';
 import { keyColumnsOf, splitByKey } from './independent-keys.ts';
@@ -35,8 +35,9 @@ export function decompose(
   const columns = scope.reductions === 'none' ? [] : keyColumnsOf(programs);
   return searches.map((whole) => {
     const mode = modeOf(systems, whole.assignment);
-    const subsets = mode === null ? [] : splitByKey(whole.commandSet, columns);
-    if (mode === null || subsets.length < 2) return { whole, parts: [] };
+    if (mode === null) return { whole, parts: [] };
+    const subsets = splitByKey(whole.commandSet, columns);
+    if (subsets.length < 2) return { whole, parts: [] };
     return { whole, parts: subsets.map((commandSet) => ({ ...whole, commandSet, mode })) };
   });
 }
@@ -68,9 +69,7 @@ export function keyOf({
 function modeOf({ plan }: Systems, { crash }: FaultAssignment): Configuration['mode'] | null {
   if (crash === null) return 'plain';
   const { target, origin } = crash;
-  const isWhole = plan.engine.places.every(
-    (place, process) => place.origin !== origin || target.processes.includes(process),
-  );
+  const isWhole = processesOfMember(plan, origin).every((each) => target.processes.includes(each));
   if (!isWhole) return target.how === 'restart' ? 'uncrashed' : null;
   return 'marked';
 }

@@ -14,9 +14,11 @@
  * with other sources, because two facts would send one message in one tick but two in separate
  * ticks. Declared keys are trusted; command sets use fresh ids and so satisfy them.
  */
+import { compareNumbers } from '../../../base/order.ts';
 import type { Atom, Clause } from '../../../language/ir/clause.ts';
-import type { Channel, Program, Relation, Role } from '../../../language/ir/program.ts';
+import type { Channel, Program, Role } from '../../../language/ir/program.ts';
 import { inboundChannels } from '../../../language/ir/schema.ts';
+import { hasLattice } from '../../../language/ir/type.ts';
 
 /** Returns the names of the role's inbound channels that allow eager delivery. */
 export function eagerChannels(program: Program, role: Role): ReadonlySet<string> {
@@ -29,9 +31,10 @@ export function eagerChannels(program: Program, role: Role): ReadonlySet<string>
   );
   const external = new Set(program.roles.filter((each) => each.external).map(({ name }) => name));
   const outputChannels = program.channels.filter(({ to, flags }) => external.has(to) && !flags.bag);
-  const once = new Set(outputChannels.map(({ name }) => name));
+  const idempotentOutputs = new Set(outputChannels.map(({ name }) => name));
   const eager = inboundChannels(program, role.name).filter(
-    (channel) => !channel.flags.ordered && isPerFact(role, channel, { statics, ordered, once }),
+    (channel) =>
+      !channel.flags.ordered && isPerFact(role, channel, { statics, ordered, idempotentOutputs }),
   );
   return new Set(eager.map((channel) => channel.name));
 }
@@ -40,13 +43,14 @@ interface Names {
   readonly statics: ReadonlySet<string>;
   readonly ordered: ReadonlySet<string>;
   /** The channels to clients on which repeated outputs do not count. */
-  readonly once: ReadonlySet<string>;
+  readonly idempotentOutputs: ReadonlySet<string>;
 }
 
 /**
  * Traces the channel's facts through the role's clauses, tracking the columns that hold their key.
  */
 function isPerFact(role: Role, channel: Channel, names: Names): boolean {
+  // The key columns of each relation that the facts reach, and of each channel that they cause.
   const reached = new Map<string, readonly number[]>([[channel.name, keyColumns(channel)]]);
   const sent = new Map<string, readonly number[]>();
   for (const [name, key] of reached) {
@@ -54,7 +58,7 @@ function isPerFact(role: Role, channel: Channel, names: Names): boolean {
       if (clause.kind === 'next' && isPersistence(clause, name)) continue;
       const moved = movedKey(clause, name, key, names);
       if (moved === null) return false;
-      if (clause.kind === 'send' && names.once.has(clause.head.relation)) continue;
+      if (clause.kind === 'send' && names.idempotentOutputs.has(clause.head.relation)) continue;
       const heads = clause.kind === 'send' ? sent : reached;
       const known = heads.get(clause.head.relation);
       if (known !== undefined && known.join() !== moved.join()) return false;
@@ -62,22 +66,25 @@ function isPerFact(role: Role, channel: Channel, names: Names): boolean {
     }
   }
   const read = new Set(reached.keys());
-  const isOnlySent = (name: string): boolean =>
+  const hasNoOtherSource = (name: string): boolean =>
     role.clauses.every((each) => each.head.relation !== name || readsSome(each, read));
   return (
     [...read].every((name) => name === channel.name || isDerivedOnlyFrom(role, name, read)) &&
-    [...sent.keys()].every(isOnlySent)
+    [...sent.keys()].every(hasNoOtherSource)
   );
 }
 
 /** Returns the shortest declared key, or all columns if there is none. */
 function keyColumns(channel: Channel): readonly number[] {
   const all = channel.columns.map((column) => column.name);
-  const keys = channel.dependencies
-    .filter(({ from, to }) => all.every((name) => from.includes(name) || to.includes(name)))
-    .map(({ from }) => from.map((name) => all.indexOf(name)).sort((a, b) => a - b));
-  const everything = [...all.keys()];
-  return keys.reduce((best, key) => (key.length < best.length ? key : best), everything);
+  let shortest = [...all.keys()];
+  for (const { from, to } of channel.dependencies) {
+    const isKey = all.every((name) => from.includes(name) || to.includes(name));
+    if (isKey && from.length < shortest.length) {
+      shortest = from.map((name) => all.indexOf(name)).sort(compareNumbers);
+    }
+  }
+  return shortest;
 }
 
 function reads(clause: Clause, name: string): boolean {
@@ -110,23 +117,24 @@ function movedKey(
   names: Names,
 ): readonly number[] | null {
   if (clause.kind === 'next' || names.ordered.has(clause.head.relation)) return null;
-  let own: Atom | null = null;
+  let source: Atom | null = null;
   for (const literal of clause.body) {
     if (literal.kind === 'condition' || literal.kind === 'bind') continue;
     if (literal.kind !== 'atom' && literal.kind !== 'stable') return null;
     if (names.statics.has(literal.atom.relation)) continue;
-    if (own !== null || literal.atom.relation !== name) return null;
-    own = literal.atom;
+    if (source !== null || literal.atom.relation !== name) return null;
+    source = literal.atom;
   }
-  return own === null ? null : keyInHead(clause, own, key);
+  return source === null ? null : keyInHead(clause, source, key);
 }
 
-function keyInHead(clause: Clause, own: Atom, key: readonly number[]): readonly number[] | null {
+/** A constant or the destination needs no head column. Returns null if a key column is dropped. */
+function keyInHead(clause: Clause, source: Atom, key: readonly number[]): readonly number[] | null {
   const { args, destination } = clause.head;
   if (args.some((arg) => arg.kind !== 'plain')) return null;
   const moved: number[] = [];
   for (const column of key) {
-    const arg = own.args[column];
+    const arg = source.args[column];
     if (arg?.kind === 'int' || arg?.kind === 'string' || arg?.kind === 'bool') continue;
     if (arg?.kind !== 'variable') return null;
     const at = args.findIndex(
@@ -137,7 +145,7 @@ function keyInHead(clause: Clause, own: Atom, key: readonly number[]): readonly 
     if (at >= 0) moved.push(at);
     else if (!addressed) return null;
   }
-  return moved.sort((a, b) => a - b);
+  return moved.sort(compareNumbers);
 }
 
 /**
@@ -146,14 +154,10 @@ function keyInHead(clause: Clause, own: Atom, key: readonly number[]): readonly 
  */
 function isDerivedOnlyFrom(role: Role, name: string, reached: ReadonlySet<string>): boolean {
   const relation = role.relations.find((each) => each.name === name);
-  if (relation === undefined || hasLattice(relation)) return false;
+  if (relation === undefined || hasLattice(relation.columns)) return false;
   if (role.initial.some((fact) => fact.relation === name)) return false;
   return role.clauses.every(
     (clause) =>
       clause.kind === 'send' || clause.head.relation !== name || readsSome(clause, reached),
   );
-}
-
-function hasLattice(relation: Relation): boolean {
-  return relation.columns.some((column) => column.type.kind === 'lattice');
 }

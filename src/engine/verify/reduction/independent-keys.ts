@@ -12,12 +12,13 @@
  * key), and a `bag` output without the key (equal facts of two keys merge within a tick).
  */
 
+import { groupBy } from '../../../base/collections.ts';
 import { type Atom, type Clause, type HeadArgument, widthOf } from '../../../language/ir/clause.ts';
 import type { Expression } from '../../../language/ir/expression.ts';
 import type { Program, Role } from '../../../language/ir/program.ts';
 import { channelNamed, roleNamed, visibleIn } from '../../../language/ir/schema.ts';
 import { keyOfFact } from '../../exec/value.ts';
-import type { CommandSet } from '../model/command-set.ts';
+import type { ClientCommand, CommandSet } from '../model/command-set.ts';
 
 /** The key column of each channel on which clients send. */
 export type KeyColumns = ReadonlyMap<string, number>;
@@ -49,16 +50,16 @@ export function splitByKey(
   columns: readonly KeyColumns[],
 ): readonly CommandSet[] {
   let best: readonly CommandSet[] = [commandSet];
-  for (const each of columns) {
-    const subsets = new Map<string, CommandSet['commands'][number][]>();
-    for (const command of commandSet.commands) {
-      const value = command.fact[each.get(command.channel) ?? -1];
-      if (value === undefined) return [commandSet];
-      const key = keyOfFact([value]);
-      subsets.set(key, [...(subsets.get(key) ?? []), command]);
-    }
-    if (subsets.size > best.length)
-      best = [...subsets.values()].map((commands) => ({ ...commandSet, commands }));
+  for (const choice of columns) {
+    const keyOf = ({ channel, fact }: ClientCommand): string | null => {
+      const column = choice.get(channel);
+      const value = column === undefined ? undefined : fact[column];
+      return value === undefined ? null : keyOfFact([value]);
+    };
+    const subsets = groupBy(commandSet.commands, keyOf);
+    if (subsets.has(null)) return [commandSet];
+    if (subsets.size <= best.length) continue;
+    best = [...subsets.values()].map((commands) => ({ ...commandSet, commands }));
   }
   return best;
 }
@@ -100,20 +101,18 @@ function sitesOf(program: Program, role: Role, clause: Clause): ClauseSites {
   const { args, relation } = clause.head;
   let isMixed = args.some((arg) => arg.kind === 'index');
   const sites: Site[] = [];
-  const read = ({ relation: name, args: columns }: Atom): void => {
-    const visible = names.get(name);
-    if (visible?.kind === 'static' || visible?.kind === 'members') return;
-    if (visible === undefined || visible.kind === 'timer') isMixed = true;
-    const table = visible?.kind === 'channel' ? name : `${role.name} ${name}`;
-    const own = (arg: Expression, at: number): string | null =>
-      arg.kind === 'wildcard' ? `_ ${sites.length} ${at}` : variableOf(arg);
-    sites.push({ table, variables: columns.map(own) });
-  };
-  for (const literal of clause.body) if ('atom' in literal) read(literal.atom);
-  for (const arg of args) {
-    if (arg.kind === 'aggregate' && arg.fallback !== null) read(arg.fallback.over);
+  for (const atom of atomsReadBy(clause)) {
+    const kind = names.get(atom.relation)?.kind;
+    if (kind === 'static' || kind === 'members') continue;
+    if (kind === undefined || kind === 'timer') isMixed = true;
+    const table = kind === 'channel' ? atom.relation : `${role.name} ${atom.relation}`;
+    const variables = atom.args.map((arg, column) =>
+      arg.kind === 'wildcard' ? `_ ${sites.length} ${column}` : variableOf(arg),
+    );
+    sites.push({ table, variables });
   }
   if (sites.length === 0) isMixed = true;
+
   const plain = args.flatMap(headColumns);
   const channel = clause.kind === 'send' ? (channelNamed(program, relation) ?? null) : null;
   const columns =
@@ -128,6 +127,15 @@ function sitesOf(program: Program, role: Role, clause: Clause): ClauseSites {
   const isMerged = channel?.flags.bag === true || args.some((arg) => arg.kind === 'aggregate');
   const mustHoldKey = toClients && isMerged ? plain.filter((arg) => arg !== null) : null;
   return { isMixed, sites, mustHoldKey };
+}
+
+/** Returns the atoms of the body, and then those over which an aggregate has a fallback. */
+function atomsReadBy({ head, body }: Clause): readonly Atom[] {
+  const atoms = body.flatMap((literal) => ('atom' in literal ? [literal.atom] : []));
+  for (const arg of head.args) {
+    if (arg.kind === 'aggregate' && arg.fallback !== null) atoms.push(arg.fallback.over);
+  }
+  return atoms;
 }
 
 /**
@@ -188,8 +196,8 @@ function keyVariableOf(clause: ClauseSites, known: KeyColumns): string | 'mixed'
     if (variable === null || (key !== null && key !== variable)) return 'mixed';
     key = variable;
   }
-  const keepsKey = clause.mustHoldKey?.some((arg) => variableOf(arg) === key) ?? true;
-  return key === null || keepsKey ? key : 'mixed';
+  if (key === null || clause.mustHoldKey === null) return key;
+  return clause.mustHoldKey.some((arg) => variableOf(arg) === key) ? key : 'mixed';
 }
 
 function isExternal(program: Program, role: string): boolean {

@@ -30,7 +30,7 @@ export function symmetricRoles(program: Program): readonly string[] {
 
 function isSymmetric(program: Program, name: string): boolean {
   const hidden = program.channels.every((channel) => isHidden(program, name, channel));
-  return hidden && program.roles.every((role) => treatsAlike(program, name, role));
+  return hidden && program.roles.every((role) => hasSymmetricCode(program, name, role));
 }
 
 /**
@@ -40,29 +40,30 @@ function isSymmetric(program: Program, name: string): boolean {
 function isHidden(program: Program, name: string, channel: Channel): boolean {
   const isExternal = (role: string): boolean => roleNamed(program, role)?.external === true;
   const holds = channel.columns.map((column) => holdsIds(program, name, column.type));
-  if (channel.columns.some(({ type }) => isMerged(program, name, type))) return false;
+  if (channel.columns.some(({ type }) => ordersIds(program, name, type))) return false;
   if (isExternal(channel.from) && baseRole(program, channel.to) === name) return false;
   if (isExternal(channel.from) || isExternal(channel.to)) return !holds.includes(true);
   const ids = new Set(channel.columns.filter((_, at) => holds[at]).map((column) => column.name));
-  const scope = { ids, isOwn: false };
+  const scope = { ids, meIsId: false };
   return channel.route.every((expression) => kindOf(expression, scope) === 'other');
 }
 
-function treatsAlike(program: Program, name: string, role: Role): boolean {
+/** Returns whether the tables and clauses of `role` treat all ids of the role `name` alike. */
+function hasSymmetricCode(program: Program, name: string, role: Role): boolean {
   const tables = [...role.relations, ...role.statics];
-  if (tables.some(({ columns }) => columns.some((each) => isMerged(program, name, each.type)))) {
+  if (tables.some(({ columns }) => columns.some((each) => ordersIds(program, name, each.type)))) {
     return false;
   }
-  const isOwn = baseRole(program, role.name) === name;
+  const meIsId = baseRole(program, role.name) === name;
   const fits = (relation: string, args: readonly Expression[]): boolean => {
     const columns = tables.find((each) => each.name === relation)?.columns ?? [];
-    const kinds = args.map((arg) => kindOf(arg, { ids: new Set(), isOwn }));
+    const kinds = args.map((arg) => kindOf(arg, { ids: new Set(), meIsId }));
     return kinds.every((kind, at) => kind === kindOfColumn(program, name, columns[at]));
   };
   return (
     role.initial.every((fact) => fits(fact.relation, fact.args)) &&
     role.statics.every((table) => table.facts.every((fact) => fits(table.name, fact))) &&
-    role.clauses.every((clause) => isAlike({ program, name, role, isOwn }, clause))
+    role.clauses.every((clause) => isSymmetricClause({ program, name, role, meIsId }, clause))
   );
 }
 
@@ -76,7 +77,7 @@ interface Scope {
   /** The variables that hold ids. */
   readonly ids: ReadonlySet<string>;
   /** True if `me` is such an id. */
-  readonly isOwn: boolean;
+  readonly meIsId: boolean;
 }
 
 interface ClauseContext {
@@ -84,22 +85,22 @@ interface ClauseContext {
   /** The role whose symmetry is in question. `role` is the role whose clauses are being checked. */
   readonly name: string;
   readonly role: Role;
-  readonly isOwn: boolean;
+  readonly meIsId: boolean;
 }
 
-function isAlike(context: ClauseContext, clause: Clause): boolean {
-  const { program, name, isOwn } = context;
+function isSymmetricClause(context: ClauseContext, clause: Clause): boolean {
+  const { program, name, meIsId } = context;
   const ids = idVariables(context, clause.body);
   if (ids === null) return false;
-  const scope: Scope = { ids, isOwn };
+  const scope: Scope = { ids, meIsId };
   const { args, destination, relation } = clause.head;
   const channel = channelNamed(program, relation);
   const isSend = clause.kind === 'send';
   const columns = isSend ? channel?.columns : columnsOf(context, relation);
   if (columns === undefined) return false;
   if (isSend && destination !== null) {
-    const toOwn = channel !== undefined && baseRole(program, channel.to) === name;
-    if (kindOf(destination, scope) !== (toOwn ? 'id' : 'other')) return false;
+    const isAddressedById = channel !== undefined && baseRole(program, channel.to) === name;
+    if (kindOf(destination, scope) !== (isAddressedById ? 'id' : 'other')) return false;
   }
   const kinds = args.flatMap((arg) => headKinds(context, arg, scope));
   return kinds.every((kind, at) => kind === kindOfColumn(program, name, columns[at]));
@@ -110,7 +111,7 @@ function headKinds(context: ClauseContext, arg: HeadArgument, scope: Scope): rea
   if (arg.kind === 'plain') return [kindOf(arg.value, scope)];
   const kinds = arg.of.map((each) => kindOf(each, scope));
   const fallback = arg.kind === 'aggregate' ? arg.fallback : null;
-  if (fallback !== null && !matches(context, fallback.over, scope)) return ['asymmetric'];
+  if (fallback !== null && !hasIdsInIdColumns(context, fallback.over, scope)) return ['asymmetric'];
   // Ids may be counted, but neither ordered nor added up.
   const isCount = arg.kind === 'aggregate' && arg.aggregate === 'count';
   if (kinds.includes('asymmetric') || (kinds.includes('id') && !isCount)) return ['asymmetric'];
@@ -120,7 +121,7 @@ function headKinds(context: ClauseContext, arg: HeadArgument, scope: Scope): rea
 /** Returns the variables of a body that hold ids, or null if the body distinguishes ids. */
 function idVariables(context: ClauseContext, body: readonly Literal[]): ReadonlySet<string> | null {
   const ids = new Set<string>();
-  const scope: Scope = { ids, isOwn: context.isOwn };
+  const scope: Scope = { ids, meIsId: context.meIsId };
   repeatUntilStable(ids, () => {
     for (const literal of body) {
       if ('atom' in literal) bindIds(context, literal.atom, ids);
@@ -129,56 +130,49 @@ function idVariables(context: ClauseContext, body: readonly Literal[]): Readonly
       }
     }
   });
-  return body.every((literal) => isPlainLiteral(context, literal, scope)) ? ids : null;
+  return body.every((literal) => isSymmetricLiteral(context, literal, scope)) ? ids : null;
 }
 
-function isPlainLiteral(context: ClauseContext, literal: Literal, scope: Scope): boolean {
+function isSymmetricLiteral(context: ClauseContext, literal: Literal, scope: Scope): boolean {
   switch (literal.kind) {
     case 'condition':
       return kindOf(literal.expression, scope) === 'other';
     case 'bind':
       return kindOf(literal.value, scope) !== 'asymmetric';
-    case 'expired':
+    case 'expired': {
       // A per-fact timer is identified by its fact, and permutations do not rename the ids in it.
-      return (
-        matches(context, literal.atom, scope) &&
-        !columnsOf(context, literal.atom.relation)?.some(({ type }) =>
-          holdsIds(context.program, context.name, type),
-        )
-      );
+      const columns = columnsOf(context, literal.atom.relation) ?? [];
+      const hasIds = columns.some(({ type }) => holdsIds(context.program, context.name, type));
+      return !hasIds && hasIdsInIdColumns(context, literal.atom, scope);
+    }
     case 'atom':
     case 'negated':
     case 'stable':
-      return matches(context, literal.atom, scope);
+      return hasIdsInIdColumns(context, literal.atom, scope);
   }
 }
 
-function bindIds({ program, name, role }: ClauseContext, atom: Atom, ids: Set<string>): void {
-  const columns = visibleIn(program, role).get(atom.relation)?.columns ?? [];
+/** Adds the variables that the atom binds to ids. */
+function bindIds(context: ClauseContext, atom: Atom, ids: Set<string>): void {
+  const columns = columnsOf(context, atom.relation) ?? [];
   for (const [at, arg] of atom.args.entries()) {
     const type = columns[at]?.type;
-    if (type !== undefined) bindIn(program, name, arg, type, ids);
+    if (type !== undefined) bindIn(context, arg, type, ids);
   }
 }
 
-function bindIn(
-  program: Program,
-  name: string,
-  pattern: Expression,
-  type: Type,
-  ids: Set<string>,
-): void {
-  if (!holdsIds(program, name, type)) return;
+function bindIn(context: ClauseContext, pattern: Expression, type: Type, ids: Set<string>): void {
+  if (!holdsIds(context.program, context.name, type)) return;
   if (pattern.kind === 'variable') ids.add(pattern.name);
   if (pattern.kind !== 'tuple' || type.kind !== 'tuple') return;
   for (const [at, item] of pattern.items.entries()) {
     const inner = type.items[at];
-    if (inner !== undefined) bindIn(program, name, item, inner, ids);
+    if (inner !== undefined) bindIn(context, item, inner, ids);
   }
 }
 
 /** Returns whether the atom has ids in exactly its id columns. */
-function matches(context: ClauseContext, atom: Atom, scope: Scope): boolean {
+function hasIdsInIdColumns(context: ClauseContext, atom: Atom, scope: Scope): boolean {
   const columns = columnsOf(context, atom.relation);
   return atom.args.every(
     (arg, at) =>
@@ -203,7 +197,7 @@ function kindOf(expression: Expression, scope: Scope): Kind {
     case 'variable':
       return scope.ids.has(expression.name) ? 'id' : 'other';
     case 'me':
-      return scope.isOwn ? 'id' : 'other';
+      return scope.meIsId ? 'id' : 'other';
     case 'component':
       return kindOf(expression.of, scope);
     case 'tuple': {
@@ -220,7 +214,7 @@ function kindOf(expression: Expression, scope: Scope): Kind {
       return kinds.every((kind) => kind === 'other') ? 'other' : 'asymmetric';
     }
     case 'unary':
-      return kindOf(expression.operand, scope) === 'other' ? 'other' : 'asymmetric';
+      return kindOfOperation([expression.operand], scope);
     case 'if': {
       const then = kindOf(expression.then, scope);
       const otherwise = kindOf(expression.otherwise, scope);
@@ -228,11 +222,11 @@ function kindOf(expression: Expression, scope: Scope): Kind {
       return isClear ? then : 'asymmetric';
     }
     case 'call':
-      return areOther(expression.args, scope);
+      return kindOfOperation(expression.args, scope);
     case 'set':
-      return areOther(expression.items, scope);
+      return kindOfOperation(expression.items, scope);
     case 'map':
-      return areOther(
+      return kindOfOperation(
         expression.entries.flatMap(({ key, value }) => [key, value]),
         scope,
       );
@@ -245,7 +239,8 @@ function kindOf(expression: Expression, scope: Scope): Kind {
   }
 }
 
-function areOther(list: readonly Expression[], scope: Scope): Kind {
+/** Classifies an operation that could tell ids apart, so that none of its operands may be one. */
+function kindOfOperation(list: readonly Expression[], scope: Scope): Kind {
   return list.every((each) => kindOf(each, scope) === 'other') ? 'other' : 'asymmetric';
 }
 
@@ -285,7 +280,7 @@ function latticeHolds(program: Program, name: string, lattice: Lattice): boolean
 }
 
 /** Returns whether the type has ids inside a list or lattice, which orders them. */
-function isMerged(program: Program, name: string, type: Type): boolean {
-  if (type.kind === 'tuple') return type.items.some((item) => isMerged(program, name, item));
+function ordersIds(program: Program, name: string, type: Type): boolean {
+  if (type.kind === 'tuple') return type.items.some((item) => ordersIds(program, name, item));
   return (type.kind === 'list' || type.kind === 'lattice') && holdsIds(program, name, type);
 }

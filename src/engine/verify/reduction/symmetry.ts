@@ -18,7 +18,7 @@ import type { CrashTarget } from '../model/crash.ts';
 import { type GlobalState, stopped } from '../model/global-state.ts';
 import type { InputInfo, LocalRun } from '../model/local-steps.ts';
 import { insertQueued, type System } from '../model/system.ts';
-import type { Bounds, Transition } from '../model/transitions.ts';
+import { type Bounds, noDuplicate, type Transition } from '../model/transitions.ts';
 import { holdsIds, symmetricRoles } from './symmetric-roles.ts';
 
 /** The new index of each member, by symmetric role. */
@@ -80,7 +80,6 @@ export class Symmetry {
 
   permutedTransition({ move, next, sends }: Transition, by: PermutationId): Transition {
     if (by === 0) return { move, next, sends };
-    const input = (id: number): number => (id < 0 ? id : this.input(id, by));
     const target = (each: CrashTarget): CrashTarget => ({
       ...each,
       processes: each.processes.map((process) => this.process(process, by)),
@@ -89,13 +88,14 @@ export class Symmetry {
     switch (move.kind) {
       case 'take': {
         const process = this.process(move.process, by);
-        const inputs = move.inputs.map(input).sort(compareNumbers);
+        const inputs = this.#sortedInputs(move.inputs, by);
         const crash = move.crash === null ? null : target(move.crash);
-        const duplicated = input(move.duplicated);
+        const duplicated =
+          move.duplicated === noDuplicate ? noDuplicate : this.input(move.duplicated, by);
         return { move: { ...move, process, inputs, duplicated, crash }, next: state, sends };
       }
       case 'lose':
-        return { move: { ...move, input: input(move.input) }, next: state, sends };
+        return { move: { ...move, input: this.input(move.input, by) }, next: state, sends };
       case 'crash':
         return { move: { ...move, target: target(move.target) }, next: state, sends };
     }
@@ -105,7 +105,7 @@ export class Symmetry {
     return {
       process: this.process(process, by),
       local: this.local(local, by),
-      batch: batch.map((id) => this.input(id, by)).sort(compareNumbers),
+      batch: this.#sortedInputs(batch, by),
       ticks,
     };
   }
@@ -124,9 +124,12 @@ export class Symmetry {
     return at(this.#inverse, by);
   }
 
+  /** Returns the permutation that maps each member as `image` does. */
   #find(image: (role: string, member: number) => number): PermutationId {
-    const found = this.#group.findIndex((each) =>
-      [...each].every(([role, members]) => members.every((to, from) => to === image(role, from))),
+    const agreesOn = (role: string, members: readonly number[]): boolean =>
+      members.every((to, from) => to === image(role, from));
+    const found = this.#group.findIndex((permutation) =>
+      [...permutation].every(([role, members]) => agreesOn(role, members)),
     );
     invariant(found >= 0, 'the permutations form a group');
     return found;
@@ -149,11 +152,9 @@ export class Symmetry {
   }
 
   #withMessages(state: GlobalState, nodes: readonly number[], by: PermutationId): GlobalState {
-    const flight = state.flight.map((id) => this.input(id, by)).sort(compareNumbers);
-    const queued = state.queued.reduce<readonly number[]>(
-      (list, id) => insertQueued(this.#system, list, this.input(id, by)),
-      [],
-    );
+    const flight = this.#sortedInputs(state.flight, by);
+    let queued: readonly number[] = [];
+    for (const id of state.queued) queued = insertQueued(this.#system, queued, this.input(id, by));
     return { ...state, nodes, flight, queued };
   }
 
@@ -187,7 +188,7 @@ export class Symmetry {
         return system.fresh(process);
       case 'settled':
       case 'tick': {
-        const batch = derivation.batch.map((id) => this.input(id, by)).sort(compareNumbers);
+        const batch = this.#sortedInputs(derivation.batch, by);
         const before = from(derivation.from);
         const next =
           derivation.kind === 'tick'
@@ -212,6 +213,10 @@ export class Symmetry {
     return result;
   }
 
+  #sortedInputs(ids: readonly number[], by: PermutationId): readonly number[] {
+    return ids.map((id) => this.input(id, by)).sort(compareNumbers);
+  }
+
   #permutedInput(info: InputInfo, by: PermutationId): number {
     const system = this.#system;
     const process = this.process(info.process, by);
@@ -227,8 +232,9 @@ export class Symmetry {
         const fact = info.fact.map((value, column) =>
           this.#permutedValue(value, at(channel.columns, column).type, by),
         );
-        const own = places.findIndex((place) => place.label === sender);
-        const place = own < 0 ? null : at(places, this.process(own, by));
+        // A client has no place, and no permutation renames it.
+        const sending = places.findIndex((place) => place.label === sender);
+        const place = sending < 0 ? null : at(places, this.process(sending, by));
         const name = place?.label ?? sender;
         const group = place?.group ?? info.from;
         return system.messageFrom({ name, group }, { process, channel, fact });
@@ -271,11 +277,14 @@ function permutationsOf(system: System): readonly Permutation[] {
     const members = places.filter((place) => place.role === role && place.part === 0).length;
     const orders = permutations([...Array(members).keys()]);
     if (found.length * orders.length > groupMax) continue;
-    found = orders.flatMap((order) => found.map((each) => new Map([...each, [role, order]])));
+    const extendedBy = (order: readonly number[]): Permutation[] =>
+      found.map((permutation) => new Map(permutation).set(role, order));
+    found = orders.flatMap(extendedBy);
   }
   return found;
 }
 
+/** Returns the image of each process. */
 function processesOf({ engine: { places } }: System, permutation: Permutation): readonly number[] {
   return places.map((place, process) => {
     const [role = ''] = place.origin.split(' ');

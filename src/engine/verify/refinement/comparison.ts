@@ -99,10 +99,7 @@ export class Comparison {
   start({ emitted }: GlobalState): HistoryState {
     const { specification } = this.#options;
     const first = newOutputs([], emitted);
-    const set = first.reduce(
-      (from, event) => specification.after(from, event),
-      specification.start(0),
-    );
+    const set = this.#setAfter(specification.start(0), first);
     return { set, history: this.#historyOf(first.reduce(withEvent, '')) };
   }
 
@@ -119,8 +116,7 @@ export class Comparison {
     const { specification } = this.#options;
     const history = this.#historyAfter(before, events);
     const found = this.#found.get(history);
-    const set =
-      found ?? events.reduce((from, event) => specification.after(from, event), before.set);
+    const set = found ?? this.#setAfter(before.set, events);
     if (!specification.isEmpty(set)) return { set, history };
     if (found === null) return null;
     const trail = run();
@@ -208,6 +204,10 @@ export class Comparison {
     const { plan, environment } = this.#options;
     const inputs = environment.choices.flatMap(({ send }) => plan.inputOfSend(send) ?? []);
     return inputs.some((input) => streamOf(plan, input) >= 0);
+  }
+
+  #setAfter(set: SetId, events: readonly MarkedEvent[]): SetId {
+    return events.reduce((from, event) => this.#options.specification.after(from, event), set);
   }
 
   #historyAfter({ history }: HistoryState, events: readonly MarkedEvent[]): number {

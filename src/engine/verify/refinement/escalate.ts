@@ -17,7 +17,7 @@ export function checkHistory(
   specification: Specification,
   events: readonly MarkedEvent[],
 ): HistoryVerdict {
-  let reachableOutputs: string | null = null;
+  let outputsBelow: string | null = null;
   for (let level = 0; level < specification.levels; level++) {
     const { set, before, at } = replay(specification, level, events);
     if (!specification.isEmpty(set)) return { kind: 'matched', set };
@@ -28,9 +28,9 @@ export function checkHistory(
       if (witness.kind === 'unknown') return { kind: 'unknown' };
     }
     if (!specification.isBounded(level)) return { kind: 'violated' };
-    const now = exact ? `${at} ${specification.reachableOutputs(before)}` : null;
-    if (now !== null && now === reachableOutputs) return { kind: 'violated' };
-    reachableOutputs = now;
+    const outputsAtLevel = exact ? `${at} ${specification.reachableOutputs(before)}` : null;
+    if (outputsAtLevel !== null && outputsAtLevel === outputsBelow) return { kind: 'violated' };
+    outputsBelow = outputsAtLevel;
   }
   return { kind: 'unknown' };
 }

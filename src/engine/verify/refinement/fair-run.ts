@@ -5,7 +5,7 @@
 import { defined } from '../../../base/assert.ts';
 import { type GlobalState, stopped } from '../model/global-state.ts';
 import { sameNumbers } from '../model/sorted-lists.ts';
-import type { System } from '../model/system.ts';
+import { type System, withoutMessage } from '../model/system.ts';
 
 /** The maximum number of deliveries after one timer firing. */
 const deliveriesMax = 1_000;
@@ -24,8 +24,8 @@ export function fairRun(
   for (let round = 0; round < rounds; round++) {
     const { nodes } = state;
     for (const [process, local] of state.nodes.entries()) {
-      for (const own of system.ownInputs(process, local)) {
-        const settled = delivered(system, fired(system, state, process, own));
+      for (const timer of system.ownInputs(process, local)) {
+        const settled = delivered(system, fired(system, state, process, timer));
         if (settled === null) return 'unknown';
         if (!sameNumbers(settled.emitted, from.emitted)) return 'no';
         state = settled;
@@ -38,10 +38,10 @@ export function fairRun(
 }
 
 /** Fires a timer, unless an earlier step of the round has cancelled it. */
-function fired(system: System, state: GlobalState, process: number, own: number): GlobalState {
+function fired(system: System, state: GlobalState, process: number, timer: number): GlobalState {
   const local = defined(state.nodes[process], 'a process of the global state');
-  return system.ownInputs(process, local).includes(own)
-    ? taken(system, state, process, own)
+  return system.ownInputs(process, local).includes(timer)
+    ? taken(system, state, process, timer)
     : state;
 }
 
@@ -49,14 +49,9 @@ function fired(system: System, state: GlobalState, process: number, own: number)
 function delivered(system: System, from: GlobalState): GlobalState | null {
   let state = from;
   for (let count = 0; count <= deliveriesMax; count++) {
-    const { flight, queued } = state;
-    const next = flight[0] ?? queued[0];
+    const next = state.flight[0] ?? state.queued[0];
     if (next === undefined) return state;
-    const rest =
-      flight.length > 0
-        ? { ...state, flight: flight.slice(1) }
-        : { ...state, queued: queued.slice(1) };
-    state = taken(system, rest, system.input(next).process, next);
+    state = taken(system, withoutMessage(state, next), system.input(next).process, next);
   }
   return null;
 }

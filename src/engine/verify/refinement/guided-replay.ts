@@ -7,9 +7,10 @@
  */
 import { at } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/collections.ts';
-import { compareNumbers } from '../../../base/order.ts';
+import { compareNumbers, sortedBy } from '../../../base/order.ts';
 import { channelNamed } from '../../../language/ir/schema.ts';
 import { keyOfFact } from '../../exec/value.ts';
+import { getOrCompute } from '../model/caches.ts';
 import type { CrashTarget } from '../model/crash.ts';
 import { processesOfMember } from '../model/faults.ts';
 import type { GlobalState } from '../model/global-state.ts';
@@ -62,8 +63,7 @@ export function hintsOf(
       counts.set(input, count);
       if (canDuplicate(info) && consumed.has(key)) repeats++;
       consumed.add(key);
-      const list = times.get(key) ?? [];
-      times.set(key, list);
+      const list = getOrCompute(times, key, () => []);
       // The copies of a broadcast to all partitions are one message of the original.
       if (count <= list.length) continue;
       list.push(time);
@@ -126,11 +126,11 @@ interface Candidate {
 }
 
 /** The times of inputs without a hint. Those that the plan cannot have go first. */
-const first = -1;
-const last = Number.POSITIVE_INFINITY;
+const beforeAllHints = -1;
+const afterAllHints = Number.POSITIVE_INFINITY;
 
 function isHinted({ time }: Candidate): boolean {
-  return time > first && time < last;
+  return time > beforeAllHints && time < afterAllHints;
 }
 
 class HintedStrategy implements Strategy {
@@ -166,7 +166,7 @@ class HintedStrategy implements Strategy {
       crash === undefined
         ? []
         : transitionsCrashing(system, from, crash.target).map(({ next }) => next);
-    const isCrashNext = crash !== undefined && crash.time < (candidates[0]?.time ?? last);
+    const isCrashNext = crash !== undefined && crash.time < (candidates[0]?.time ?? afterAllHints);
     if (isCrashNext) yield* crashed(state);
     for (const batch of batchesOf(candidates)) {
       const { process, time } = at(batch, 0);
@@ -180,8 +180,9 @@ class HintedStrategy implements Strategy {
       const [whole, ...cut] = transitionsConsuming(system, from, process, inputs, target);
       const steps = whole === undefined ? [] : [whole.next];
       const interrupted = cut.flatMap(({ next }) => crashed(next));
+      const crashesRightAfter = crash?.time === time + 1;
       this.#count(inputs, 1);
-      yield* crash?.time === time + 1 ? [...interrupted, ...steps] : [...steps, ...interrupted];
+      yield* crashesRightAfter ? [...interrupted, ...steps] : [...steps, ...interrupted];
       this.#count(inputs, -1);
     }
     if (!isCrashNext) yield* crashed(state);
@@ -210,10 +211,10 @@ class HintedStrategy implements Strategy {
       const hinted = this.#hints.times.get(key)?.[this.#used.get(key) ?? 0];
       if (hinted === undefined && !pending.has(input)) continue;
       const isDuplicate = info.kind === 'message' && !pending.has(input);
-      const time = hinted ?? (this.#hasCounterpart(input) ? last : first);
+      const time = hinted ?? (this.#hasCounterpart(input) ? afterAllHints : beforeAllHints);
       candidates.push({ input, process: info.process, time, isDuplicate });
     }
-    return candidates.sort((a, b) => (a.time === b.time ? 0 : a.time - b.time));
+    return sortedBy(candidates, ({ time }) => time);
   }
 
   /** Returns whether the plan has the message's channel, with all its columns. */

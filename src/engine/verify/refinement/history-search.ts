@@ -69,6 +69,7 @@ export function searchHistory(
   outputs.sort((a, b) => a - b);
   const seen = new Set<number>();
   const onPath = new Map<number, number>();
+  // The bottom frame has no state of its own, and so a key that no state has.
   const stack: { key: number; position: number; rest: Iterator<GlobalState> }[] = [
     { key: -1, position: 0, rest: [system.start()].values() },
   ];
@@ -95,10 +96,10 @@ export function searchHistory(
     seen.add(key);
     if (position === events.length) {
       if (quietRounds === null) return { kind: 'yes', matched };
-      const rest = { ...state, flight: [], queued: [] };
-      if (undelivered(state).length === 0 && fairRun(system, rest, quietRounds) !== 'no') {
+      const isDrained = undelivered(state).length === 0;
+      const drained = { ...state, flight: [], queued: [] };
+      if (isDrained && fairRun(system, drained, quietRounds) !== 'no')
         return { kind: 'yes', matched };
-      }
     }
     onPath.set(key, onPath.size);
     const rest = successors(state, position, (each) => onPath.get(keyOf(each, position)) ?? -1);
@@ -149,12 +150,14 @@ export function searchAllRuns(
   // explain stand for an unlimited supply, which only adds runs and so keeps the answer `no` sound.
   const manyCopies = duplicates(goal.events.length) + 3;
   const hasTimers = system.engine.places.some(({ timers }) => timers.length > 0);
-  const unlimited = ({ flight }: GlobalState): readonly number[] =>
+  const unlimitedIn = ({ flight }: GlobalState): readonly number[] =>
     hasTimers ? flight.filter((input, index) => flight[index + manyCopies - 1] === input) : [];
   const copiesOf = (inputs: readonly number[]): readonly number[] =>
     inputs.flatMap((input) => Array.from({ length: manyCopies }, () => input));
-  const others = (state: GlobalState, many: readonly number[]): readonly number[] =>
-    many.length === 0 ? state.flight : state.flight.filter((input) => !many.includes(input));
+  const limitedInFlight = (state: GlobalState, unlimited: readonly number[]): readonly number[] =>
+    unlimited.length === 0
+      ? state.flight
+      : state.flight.filter((input) => !unlimited.includes(input));
   const isComplete = goal.quietRounds !== null;
   let isTruncated = false;
   /** For each state on the current path, whether it follows only an eager delivery. */
@@ -172,10 +175,10 @@ export function searchAllRuns(
     const faults = { duplicates: duplicates(position), losses: 0, crashes: crashes.length };
     const bounds = { ...timers, ...faults, batch: pendingMax };
     const environment = { bounds, crashes, choices: [], free: () => !isComplete };
-    const before = unlimited(state);
+    const before = unlimitedIn(state);
     const normalized = ({ next }: Transition): GlobalState => {
-      const many = [...new Set([...before, ...unlimited(next)])].sort((a, b) => a - b);
-      const flight = mergeSorted(others(next, many), copiesOf(many));
+      const unlimited = [...new Set([...before, ...unlimitedIn(next)])].sort((a, b) => a - b);
+      const flight = mergeSorted(limitedInFlight(next, unlimited), copiesOf(unlimited));
       return { ...next, flight, used: { ...next.used, firings: 0, expiries: 0 } };
     };
     let list = transitionsOf(system, state, environment).list.map(normalized);
@@ -193,7 +196,7 @@ export function searchAllRuns(
   const strategy: Strategy = {
     successors,
     unseenMax: isComplete ? 0 : Number.POSITIVE_INFINITY,
-    undelivered: (state) => [...others(state, unlimited(state)), ...state.queued],
+    undelivered: (state) => [...limitedInFlight(state, unlimitedIn(state)), ...state.queued],
   };
   const answer = searchHistory(system, goal, strategy, work);
   return answer.kind === 'no' && isTruncated ? { ...answer, kind: 'unknown' } : answer;

@@ -12,9 +12,10 @@
  * This does not detect a livelock, a fair run without outputs in which outputs remain possible.
  * Only random testing covers that.
  */
-import { defined } from '../../../base/assert.ts';
-import { type GlobalState, GlobalStateTable, stopped, unused } from '../model/global-state.ts';
+import { getOrCompute } from '../model/caches.ts';
+import { type GlobalState, GlobalStateTable, unused } from '../model/global-state.ts';
 import type { InputInfo } from '../model/local-steps.ts';
+import type { Scope } from '../model/scope.ts';
 import { sameNumbers } from '../model/sorted-lists.ts';
 import type { System } from '../model/system.ts';
 import { transitionsOf } from '../model/transitions.ts';
@@ -26,19 +27,10 @@ import { fairRun } from './fair-run.ts';
  */
 export type Answer = 'yes' | 'no' | 'quiet' | 'pausing' | 'unknown';
 
-export interface QuiescenceLimits {
-  /** States explored to establish that timers can produce no further output. */
-  readonly deadStatesMax: number;
-  /** The maximum number of messages and timers that one tick consumes. */
-  readonly batchMax: number;
-  /** Fair rounds without an output after which a run counts as quiet. */
-  readonly quietRounds: number;
-  /**
-   * Fair rounds without an output that count as a liveness violation, if the original continues
-   * within `quietRounds`.
-   */
-  readonly stalledRounds: number;
-}
+export type QuiescenceLimits = Pick<
+  Scope,
+  'deadStatesMax' | 'batchMax' | 'quietRounds' | 'stalledRounds'
+>;
 
 /** The messages that a complete run may leave undelivered. */
 export interface LossAllowance {
@@ -68,17 +60,15 @@ export class QuiescenceChecker {
     const losses = state.used.losses + lossesToEnd(this.#system, state, allowance.free);
     if (losses > allowance.lossesMax) return 'no';
     const rest = withoutMessages(state);
-    const quiet = state.nodes.every(
+    const hasNoTimers = state.nodes.every(
       (local, process) => this.#system.ownInputs(process, local).length === 0,
     );
-    if (quiet) return 'yes';
+    if (hasNoTimers) return 'yes';
     const id = this.#stateTable.idOf(rest);
-    const known = this.#answers.get(id);
-    if (known !== undefined) return known;
-    const fairResult = fairRun(this.#system, rest, this.#limits.quietRounds);
-    const answer = fairResult === 'no' ? 'no' : this.#searchForOutput(rest, fairResult);
-    this.#answers.set(id, answer);
-    return answer;
+    return getOrCompute(this.#answers, id, () => {
+      const fairResult = fairRun(this.#system, rest, this.#limits.quietRounds);
+      return fairResult === 'no' ? 'no' : this.#searchForOutput(rest, fairResult);
+    });
   }
 
   /** Returns whether a quiet run stays quiet for `stalledRounds` rounds. */
@@ -98,7 +88,7 @@ export class QuiescenceChecker {
     stateTable.idOf(from);
     for (let next = 0; next < stateTable.size; next++) {
       if (stateTable.size > this.#limits.deadStatesMax) return otherwise;
-      const state = defined(stateTable.at(next), 'a visited state');
+      const state = stateTable.at(next);
       for (const transition of transitionsOf(this.#system, state, environment).list) {
         if (!sameNumbers(transition.next.emitted, from.emitted)) {
           return otherwise === 'quiet' ? 'pausing' : 'no';
@@ -121,8 +111,7 @@ export function lossesToEnd(
 ): number {
   const pending = [...state.flight, ...state.queued].map((id) => system.input(id));
   const counted = pending.filter((info) => !free(info, state));
-  const isIdle = (local: number): boolean => local === stopped || !system.isCrashing(local);
-  const mayEnd = counted.every(isLossy) && state.nodes.every(isIdle);
+  const mayEnd = counted.every(isLossy) && !system.hasPendingCrash(state);
   return mayEnd ? counted.length : Number.POSITIVE_INFINITY;
 }
 

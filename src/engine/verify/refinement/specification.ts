@@ -11,6 +11,7 @@
  * The error stops a whole member there, but only one process of the plan.
  */
 import { defined } from '../../../base/assert.ts';
+import { getOrCompute } from '../model/caches.ts';
 import { bitOf, type SendChoice } from '../model/client-interface.ts';
 import type { CrashTarget } from '../model/crash.ts';
 import { type GlobalState, GlobalStateTable } from '../model/global-state.ts';
@@ -22,6 +23,7 @@ import {
   type MarkedEvent,
 } from '../model/history-event.ts';
 import { Interner } from '../model/packed-numbers.ts';
+import type { Scope } from '../model/scope.ts';
 import { without } from '../model/sorted-lists.ts';
 import { type System, withMessage } from '../model/system.ts';
 import { type Bounds, type Environment, transitionsOf } from '../model/transitions.ts';
@@ -35,14 +37,8 @@ import {
   type QuiescenceLimits,
 } from './quiescence.ts';
 
-export interface SpecificationLimits extends QuiescenceLimits {
-  /** States explored for one history event, before falling back to a single witness run. */
-  readonly statesPerEventMax: number;
-  /** States explored in search of one witness run. */
-  readonly statesPerWitnessMax: number;
-  /** Transitions explored over all configurations. */
-  readonly originalStepsMax: number;
-}
+export type SpecificationLimits = QuiescenceLimits &
+  Pick<Scope, 'statesPerEventMax' | 'statesPerWitnessMax' | 'originalStepsMax'>;
 
 /** The environment of the original in one configuration, and the limits on searching it. */
 export interface SpecificationOptions {
@@ -151,7 +147,7 @@ export class Specification {
 
   /** The empty inexact set. A history that continues from it is searched from the start. */
   get unsearched(): SetId {
-    return this.#setOf({ level: 0, states: [], exact: false });
+    return this.#inexact(0, []);
   }
 
   isEmpty(set: SetId): boolean {
@@ -172,11 +168,7 @@ export class Specification {
 
   after(set: SetId, event: MarkedEvent): SetId {
     const key = `${set} ${keyOfEvent(event)}`;
-    const known = this.#after.get(key);
-    if (known !== undefined) return known;
-    const result = this.#afterOne(this.#sets.at(set), event);
-    this.#after.set(key, result);
-    return result;
+    return getOrCompute(this.#after, key, () => this.#afterOne(this.#sets.at(set), event));
   }
 
   #afterOne(from: StateSet, event: MarkedEvent): SetId {
@@ -205,7 +197,7 @@ export class Specification {
       states.push(...this.#crashesAt(level, id));
       for (const next of this.#next(level, id)) reached.add(next);
       if (reached.size > this.#options.limits.statesPerWitnessMax || this.isOverBudget) {
-        return this.#setOf({ level, states: [], exact: false });
+        return this.#inexact(level, []);
       }
     }
     return this.#setOf({ ...from, states });
@@ -213,16 +205,14 @@ export class Specification {
 
   #crashesAt(level: number, id: number): readonly number[] {
     const memo = defined(this.#crashes[level], 'a level of the options');
-    const known = memo.get(id);
-    if (known !== undefined) return known;
-    const state = this.#stateTable.at(id);
-    const { list } = transitionsOf(this.#system, state, this.#environment(level));
-    this.#system.stepsMet += list.length;
-    const crashes = list.filter((each) => isCrashBetweenSteps(state, each));
-    for (const each of crashes) this.#ampleSets(level).recordTransition(state, each);
-    const result = crashes.map((each) => this.#idOf(each.next));
-    memo.set(id, result);
-    return result;
+    return getOrCompute(memo, id, () => {
+      const state = this.#stateTable.at(id);
+      const { list } = transitionsOf(this.#system, state, this.#environment(level));
+      this.#system.stepsMet += list.length;
+      const crashes = list.filter((each) => isCrashBetweenSteps(state, each));
+      for (const each of crashes) this.#ampleSets(level).recordTransition(state, each);
+      return crashes.map((each) => this.#idOf(each.next));
+    });
   }
 
   /**
@@ -252,7 +242,7 @@ export class Specification {
       if (terminal !== null && this.isBeyond(this.#stateTable.at(id), terminal)) continue;
       if (at === events.length) {
         const reached = terminal === null ? 'yes' : this.endsIn(this.#stateTable.at(id), terminal);
-        if (reached === 'yes') return { kind: 'yes', set: this.#some(level, id) };
+        if (reached === 'yes') return { kind: 'yes', set: this.#inexact(level, [id]) };
         if (reached !== 'no') answer = 'unknown';
       }
       const key = id * (events.length + 1) + at;
@@ -261,16 +251,13 @@ export class Specification {
       if (seen.size > this.#options.limits.statesPerWitnessMax || this.isOverBudget) {
         return { kind: 'unknown' };
       }
-      const next = this.#next(level, id);
-      for (let last = next.length - 1; last >= 0; last--) {
-        stack.push({ id: defined(next[last], 'an index of the list'), at });
-      }
+      for (const next of this.#next(level, id).toReversed()) stack.push({ id: next, at });
     }
     return { kind: answer };
   }
 
-  #some(level: number, state: number): SetId {
-    return this.#setOf({ level, states: [state], exact: false });
+  #inexact(level: number, states: readonly number[]): SetId {
+    return this.#setOf({ level, states, exact: false });
   }
 
   /**
@@ -293,7 +280,8 @@ export class Specification {
     const answer = this.#quiescence.isComplete(state, allowance);
     if (answer === 'pausing') return quiet === 'as quiet' ? 'yes' : 'no';
     if (answer !== 'quiet' || quiet === 'not') return answer;
-    return quiet === 'as quiet' || this.#quiescence.isStalled(state) ? 'yes' : answer;
+    if (quiet === 'as quiet') return 'yes';
+    return this.#quiescence.isStalled(state) ? 'yes' : 'quiet';
   }
 
   /**
@@ -324,12 +312,10 @@ export class Specification {
   /** Returns whether some state of the set can reach a state that meets the terminal condition. */
   completes(set: SetId, terminal: TerminalCondition): Witness['kind'] {
     const key = `${set} ${terminal.quiet} ${terminal.allowance.lossesMax} ${terminal.emitted.join(',')}`;
-    const known = this.#completions.get(key);
-    if (known !== undefined) return known;
-    const { level, states } = this.#sets.at(set);
-    const answer = this.#depthFirst(level, states, [], terminal).kind;
-    this.#completions.set(key, answer);
-    return answer;
+    return getOrCompute(this.#completions, key, () => {
+      const { level, states } = this.#sets.at(set);
+      return this.#depthFirst(level, states, [], terminal).kind;
+    });
   }
 
   /** Returns a key for the output sets that are reachable from the set, for comparing levels. */
@@ -366,11 +352,7 @@ export class Specification {
 
   #next(level: number, id: number): readonly number[] {
     const memo = defined(this.#successors[level], 'a level of the options');
-    const known = memo.get(id);
-    if (known !== undefined) return known;
-    const next = this.#ampleNext(level, id) ?? this.#allNext(level, id);
-    memo.set(id, next);
-    return next;
+    return getOrCompute(memo, id, () => this.#ampleNext(level, id) ?? this.#allNext(level, id));
   }
 
   #allNext(level: number, id: number): readonly number[] {
@@ -379,9 +361,9 @@ export class Specification {
     this.#system.stepsMet += list.length;
     if (bounded) this.#bounded[level] = true;
     const { marksCrashes = false } = this.#options;
-    const own = marksCrashes ? list.filter((each) => isCrashFree(state, each)) : list;
-    for (const each of own) this.#ampleSets(level).recordTransition(state, each);
-    return [...new Set(own.map((each) => this.#idOf(each.next)))];
+    const allowed = marksCrashes ? list.filter((each) => isCrashFree(state, each)) : list;
+    for (const each of allowed) this.#ampleSets(level).recordTransition(state, each);
+    return [...new Set(allowed.map((each) => this.#idOf(each.next)))];
   }
 
   /** Returns the successors under a valid ample set, or null if there is none. */
@@ -423,12 +405,12 @@ export class Specification {
     const { level } = from;
     const found: number[] = [];
     // Each omitted state, with one that leads to it. One state of every cycle stays.
-    const later = new Map<number, number>();
+    const omittedBy = new Map<number, number>();
     const omitSuccessors = (id: number): void => {
       let root = id;
-      for (let up = later.get(id); up !== undefined; up = later.get(up)) root = up;
+      for (let up = omittedBy.get(id); up !== undefined; up = omittedBy.get(up)) root = up;
       for (const next of this.#next(level, id)) {
-        if (next !== root && !later.has(next)) later.set(next, root);
+        if (next !== root && !omittedBy.has(next)) omittedBy.set(next, root);
       }
     };
     const seen = new Set<number>(from.states);
@@ -441,7 +423,7 @@ export class Specification {
         else open.push(id);
       }
       for (const id of done) omitSuccessors(id);
-      for (const id of done) if (!later.has(id)) found.push(id);
+      for (const id of done) if (!omittedBy.has(id)) found.push(id);
       const following: number[] = [];
       for (const id of open) {
         for (const next of this.#next(level, id)) {
@@ -452,12 +434,10 @@ export class Specification {
       }
       if (seen.size > this.#options.limits.statesPerEventMax || this.isOverBudget) {
         const witness = this.#depthFirst(level, from.states, [event], null);
-        return witness.kind === 'yes'
-          ? witness.set
-          : this.#setOf({ level, states: [], exact: false });
+        return witness.kind === 'yes' ? witness.set : this.#inexact(level, []);
       }
       layer = following;
     }
-    return this.#setOf({ ...from, states: found.filter((id) => !later.has(id)) });
+    return this.#setOf({ ...from, states: found.filter((id) => !omittedBy.has(id)) });
   }
 }

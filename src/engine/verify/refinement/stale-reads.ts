@@ -64,8 +64,8 @@ function withReader(program: Program, store: Store): Program {
   const writing = role.clauses.flatMap((clause): readonly Clause[] => {
     if (store.writes.includes(clause)) return [{ ...clause, kind: 'now' }];
     const { relation } = clause.head;
-    const isRead = [...upstreamOf([relation])].some(isState);
-    return isRead ? [] : [clause];
+    const dependsOnState = [...upstreamOf([relation])].some(isState);
+    return dependsOnState ? [] : [clause];
   });
   const passing = requests.map(({ name, columns }, index) => {
     const message = variables(columns.map((column) => column.name));

@@ -39,7 +39,7 @@ import {
 import { withStaleReads } from '../refinement/stale-reads.ts';
 import { type ExploreOptions, explore } from './explicit-state.ts';
 import type { Exploration } from './exploration.ts';
-import { InvariantChecker, type InvariantContext } from './invariant-checker.ts';
+import { InvariantChecker, type InvariantContext, nothingExposed } from './invariant-checker.ts';
 
 export interface Systems {
   readonly original: System;
@@ -168,15 +168,15 @@ export function runSearch(
   depth: 'shallow' | 'deep',
 ): Exploration {
   const { reductions } = scope;
-  const enabled = reductions === 'eager' || (reductions === 'all' && depth === 'deep');
+  const usesAmpleSets = reductions === 'eager' || (reductions === 'all' && depth === 'deep');
   const isLarge = depth === 'deep' && scope.statesPerSearchMax >= compositionalFrom;
-  const fits = configuration.mode !== 'marked';
-  const isCompositional = fits && (reductions === 'all' ? isLarge : reductions === 'members');
-  const search = (within: Scope, isCompositional: boolean): Exploration =>
-    searchUntilValid(systems, configuration, within, { enabled, isCompositional });
-  const first = search(scope, isCompositional);
+  const prefersCompositional = reductions === 'members' || (reductions === 'all' && isLarge);
+  const isCompositional = prefersCompositional && configuration.mode !== 'marked';
+  const first = searchUntilValid(systems, configuration, scope, { usesAmpleSets, isCompositional });
   if (!isCompositional || isConclusive(first)) return first;
-  const second = search({ ...scope, statesMax: Math.min(scope.statesMax, secondTryMax) }, false);
+  const smaller = { ...scope, statesMax: Math.min(scope.statesMax, secondTryMax) };
+  const explicit = { usesAmpleSets, isCompositional: false };
+  const second = searchUntilValid(systems, configuration, smaller, explicit);
   if (isConclusive(second)) return { ...second, stall: second.stall ?? first.stall };
   return { ...first, stall: first.stall ?? second.stall, unknown: first.unknown ?? second.unknown };
 }
@@ -185,43 +185,40 @@ function isConclusive({ complete, violation, broken }: Exploration): boolean {
   return complete || violation !== null || broken !== null;
 }
 
-/**
- * Runs one algorithm, and repeats it until its result is valid. `enabled` turns on ample sets in
- * all explicit-state searches involved.
- */
+interface Algorithm {
+  /** Applies to all explicit-state searches involved. */
+  readonly usesAmpleSets: boolean;
+  readonly isCompositional: boolean;
+}
+
+/** Runs one algorithm, and repeats it until its result is valid. */
 function searchUntilValid(
   systems: Systems,
   configuration: Configuration,
   scope: Scope,
-  { enabled, isCompositional }: { readonly enabled: boolean; readonly isCompositional: boolean },
+  { usesAmpleSets, isCompositional }: Algorithm,
 ): Exploration {
   const { original, plan } = systems;
   const { assignment, from, mode } = configuration;
   const marksCrashes = mode === 'marked';
   const environment = environmentOf(systems, configuration, scope);
-  const { bounds, crashes, choices } = environment;
+  const { bounds, crashes } = environment;
   const planFree = crashLossesInPlan(plan, assignment);
   const { reductions } = scope;
   const symmetry = new Symmetry(plan, { bounds, crashes, enabled: reductions !== 'none' });
-  const ampleSets = new AmpleSets(plan, {
-    bounds,
-    crashes,
-    free: planFree,
-    choices,
-    symmetry,
-    enabled,
-  });
-  const specificationOptions = specificationOptionsOf(systems, configuration, scope, { enabled });
+  const reduction = { enabled: usesAmpleSets };
+  const ampleSets = new AmpleSets(plan, { ...environment, free: planFree, symmetry, ...reduction });
+  const specificationOptions = specificationOptionsOf(systems, configuration, scope, reduction);
   const invariantContext = invariantContextOf(systems, configuration);
   const isStrict = mode !== 'plain';
-  const widths = limitsOf(scope);
-  for (let width = 0; ; ) {
-    const isLast = width === widths.length - 1;
+  const attempts = limitsOf(scope);
+  for (let attempt = 0; ; ) {
+    const isLast = attempt === attempts.length - 1;
     const options: ExploreOptions = {
       plan,
       specification: new Specification(original, {
         ...specificationOptions,
-        limits: at(widths, width),
+        limits: at(attempts, attempt),
       }),
       environment,
       marksCrashes,
@@ -241,7 +238,7 @@ function searchUntilValid(
       : explore(options);
     if (found !== null && (found.unknown === null || isLast)) return found;
     // Null means that an ample set was invalid, and the search is repeated with the same limits.
-    if (found !== null) width++;
+    if (found !== null) attempt++;
     ampleSets.restart();
     for (const each of specificationOptions.ampleSets) each.restart();
   }
@@ -257,12 +254,8 @@ function plainRunsOf(
 ): Setting {
   const { levels, crashes, choices, free, starts } = specificationOptions;
   const environment = { bounds: { ...at(levels, 0), batch: 1 }, crashes, choices };
-  return {
-    system,
-    environment,
-    free,
-    from: defined(starts.at(-1), 'the original has a start state'),
-  };
+  const from = defined(starts.at(-1), 'the original has a start state');
+  return { system, environment, free, from };
 }
 
 /**
@@ -356,6 +349,6 @@ export function invariantContextOf(
 ): InvariantContext | null {
   if (safetyProperties(plan.engine.program).length === 0) return null;
   const checker = new InvariantChecker(plan);
-  const from = checker.after(0, { sends: [], runs: before }).exposed;
+  const from = checker.after(nothingExposed, { sends: [], runs: before }).exposed;
   return { checker, from };
 }

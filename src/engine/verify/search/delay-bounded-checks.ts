@@ -24,10 +24,7 @@ import {
   type ViewKey,
 } from './delay-bounded.ts';
 
-export interface DelayBoundedLimits {
-  readonly delaysMax: number;
-  readonly statesMax: number;
-}
+export type DelayBoundedLimits = Pick<DelayBoundedOptions, 'delaysMax' | 'statesMax'>;
 
 /** Runs the delay-bounded search on the plan. */
 export function searchPlanWithDelays(
@@ -113,23 +110,23 @@ export function checkLivenessWithDelays(
   { scope, delaysMax, statesMax }: DelayBoundedLimits & { readonly scope: Scope },
 ): LivenessResult {
   if (!isSameFault(systems, configuration)) return { states: 0, stall: null };
-  const most = Math.min(statesMax, scope.statesPerWitnessMax);
+  const budget = Math.min(statesMax, scope.statesPerWitnessMax);
   let wanted: readonly ViewKey[] = [...found.views.keys()].filter((view) => found.views.get(view));
-  let last: DelayBoundedResult | null = null;
+  let lastComplete: DelayBoundedResult | null = null;
   let states = 0;
-  for (let delays = delaysMax; states < most; delays++) {
-    const limits = { wanted: new Set(wanted), delaysMax: delays, statesMax: most - states };
+  for (let delays = delaysMax; states < budget; delays++) {
+    const limits = { wanted: new Set(wanted), delaysMax: delays, statesMax: budget - states };
     const original = searchOriginalWithDelays(systems, configuration, scope, limits);
     states += original.states;
     wanted = wanted.filter((view) => !original.views.get(view));
     if (wanted.length === 0) return { states, stall: null };
-    const isLarger = last === null || original.states > last.states;
+    const isLarger = lastComplete === null || original.states > lastComplete.states;
     // The original may need more delays than the plan, because one relayed message can stand for
     // many.
-    if (delays > delaysMax && original.complete) last = original;
+    if (delays > delaysMax && original.complete) lastComplete = original;
     if (!original.complete || !isLarger) break;
   }
-  const stalled = wanted.find((view) => last?.views.has(view));
+  const stalled = wanted.find((view) => lastComplete?.views.has(view));
   return { states, stall: stalled === undefined ? null : (found.views.get(stalled) ?? null) };
 }
 

@@ -9,7 +9,6 @@
  */
 import { defined } from '../../../base/assert.ts';
 import { compareNumbers } from '../../../base/order.ts';
-import type { Violation } from '../../sim/invariant-monitor.ts';
 import type { ClosedLoopClients } from '../model/closed-loop-clients.ts';
 import { type GlobalState, GlobalStateTable } from '../model/global-state.ts';
 import { packNumbers } from '../model/packed-numbers.ts';
@@ -19,7 +18,8 @@ import { type Environment, type Transition, transitionsOf } from '../model/trans
 import type { PermutationId, Symmetry } from '../reduction/symmetry.ts';
 import type { LossAllowance } from '../refinement/quiescence.ts';
 import { Delays } from './delays.ts';
-import type { ExposedFacts, InvariantContext } from './invariant-checker.ts';
+import type { Exploration } from './exploration.ts';
+import { type ExposedFacts, type InvariantContext, nothingExposed } from './invariant-checker.ts';
 
 export interface DelayBoundedOptions {
   readonly system: System;
@@ -45,11 +45,8 @@ export interface DelayBoundedOptions {
 /** Identifies the commands sent and the outputs received, regardless of order. */
 export type ViewKey = string;
 
-export interface DelayBoundedResult {
-  readonly states: number;
-  /** True if all states within the delay bound were visited. */
-  readonly complete: boolean;
-  readonly broken: { readonly trail: Trail; readonly violation: Violation } | null;
+/** The search is `complete` if it has visited all states within the delay bound. */
+export interface DelayBoundedResult extends Pick<Exploration, 'states' | 'complete' | 'broken'> {
   /** Every view reached, with the first run that went quiet in it, or null if none did. */
   readonly views: ReadonlyMap<ViewKey, Trail | null>;
 }
@@ -96,7 +93,7 @@ class DelayBoundedSearch {
 
   run(): DelayBoundedResult {
     const { from, invariantContext, wanted, statesMax } = this.#options;
-    const exposed = invariantContext?.from ?? 0;
+    const exposed = invariantContext?.from ?? nothingExposed;
     const start = { late: [], delays: 0, exposed, back: 0, before: null, index: 0 };
     this.#add(from, start);
     for (const layer of this.#waiting) {
@@ -122,12 +119,12 @@ class DelayBoundedSearch {
     const { system, isSilent, isLost } = this.#options;
     const state = this.#stateTable.at(reached.state);
     const view = `${state.sent} ${state.emitted.join(',')}`;
-    const known = this.#views.get(view);
-    if (known === undefined) this.#views.set(view, null);
-    else if (known !== null) return;
+    const hasQuietRun = (this.#views.get(view) ?? null) !== null;
+    if (hasQuietRun) return;
+    this.#views.set(view, null);
     const pending = [...state.flight, ...state.queued];
-    if (pending.some((id) => !isLost(system.input(id), state)) || system.hasPendingCrash(state))
-      return;
+    const areAllLost = pending.every((id) => isLost(system.input(id), state));
+    if (!areAllLost || system.hasPendingCrash(state)) return;
     if (!isSilent({ ...state, flight: [], queued: [] })) return;
     this.#views.set(view, this.#trail(reached, null));
     this.#wanted.delete(view);
@@ -143,7 +140,7 @@ class DelayBoundedSearch {
       if (delays > delaysMax) continue;
       const { exposed, violation } =
         invariantContext === null
-          ? { exposed: 0, violation: null }
+          ? { exposed: nothingExposed, violation: null }
           : invariantContext.checker.afterStep(reached, state, transition, symmetry);
       if (violation !== null) return { trail: this.#trail(reached, transition), violation };
       const { back } = reached;

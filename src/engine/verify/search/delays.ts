@@ -58,19 +58,21 @@ export class Delays {
       }
       case 'take': {
         const { inputs, crash } = move;
-        const isEarly = expected.some((message) => !inputs.includes(message));
-        const intrudes = sends.length > 0 || crash !== null || this.#takesOwn(inputs);
+        const leavesExpected = expected.some((message) => !inputs.includes(message));
+        const isIntrusion = sends.length > 0 || crash !== null || this.#hasTimer(inputs);
         const overtaken = this.#overtaken(expected, inputs);
         const left = late.filter((message) => !inputs.includes(message));
+        const intrusions = leavesExpected && isIntrusion ? 1 : 0;
+        const extraInputs = Math.max(inputs.length - 1, 0);
         return {
-          delays: (isEarly && intrudes ? 1 : 0) + Math.max(inputs.length - 1, 0) + overtaken.length,
+          delays: intrusions + extraInputs + overtaken.length,
           late: overtaken.length === 0 ? left : [...left, ...overtaken].sort(compareNumbers),
         };
       }
     }
   }
 
-  #takesOwn(inputs: readonly number[]): boolean {
+  #hasTimer(inputs: readonly number[]): boolean {
     return inputs.some((input) => this.#system.input(input).kind !== 'message');
   }
 

@@ -46,8 +46,7 @@ export interface ExploreOptions extends ComparisonOptions {
  * the original turned out to be invalid.
  */
 export function explore(options: ExploreOptions): Exploration | null {
-  const search = new ExplicitStateSearch(options);
-  return search.run();
+  return new ExplicitStateSearch(options).run();
 }
 
 /** A transition to follow. */
@@ -137,32 +136,34 @@ class ExplicitStateSearch {
     const id = this.#nodes.stateIdOf(node);
     for (const ample of ampleSets.candidates(state)) {
       const answer = this.#followAll(node, state, ample);
-      if (answer === 'earlier') continue;
-      if (answer === 'later') ampleSets.commit({ stateTable, id, node, ample });
+      if (answer === 'cyclic') continue;
+      if (answer === 'followed') ampleSets.commit({ stateTable, id, node, ample });
       return;
     }
     this.#followAll(node, state, null);
   }
 
   /**
-   * Follows an ample set, or all transitions if `ample` is null. Returns `earlier` if the cycle
-   * proviso fails, `over` if the search must stop, and `later` otherwise.
+   * Follows an ample set, or all transitions if `ample` is null. Returns `cyclic` if the cycle
+   * proviso fails, and `over` if the search must stop.
    */
   #followAll(
     node: number,
     state: GlobalState,
     ample: AmpleSet | null,
-  ): 'later' | 'earlier' | 'over' {
-    const children: number[] = [];
+  ): 'followed' | 'cyclic' | 'over' {
+    const children: (number | null)[] = [];
     const steps = this.#steps(state, ample);
     const reached = this.#nodes.reached(node);
     for (const [index, transition] of steps.entries()) {
       children.push(this.#follow(node, reached, state, { ample, index, transition }));
       if (this.#comparison.isOver) return 'over';
     }
-    if (ample === null) return 'later';
-    const ages = children.map((child) => (child < 0 ? -1 : this.#nodes.reached(child).age));
-    return satisfiesCycleProviso(reached.age, ample, ages) ? 'later' : 'earlier';
+    if (ample === null) return 'followed';
+    const ages = children.map((child) =>
+      child === null ? Number.NEGATIVE_INFINITY : this.#nodes.reached(child).age,
+    );
+    return satisfiesCycleProviso(reached.age, ample, ages) ? 'followed' : 'cyclic';
   }
 
   #steps(state: GlobalState, ample: AmpleSet | null): readonly Transition[] {
@@ -170,11 +171,8 @@ class ExplicitStateSearch {
     return stepsOf({ system: plan, environment, free: planFree }, state, ample).list;
   }
 
-  /**
-   * Adds the successor node and returns its id. Returns -1 if the original cannot match the
-   * transition.
-   */
-  #follow(node: number, before: Reached, state: GlobalState, chosen: ChosenStep): number {
+  /** Adds the successor node and returns its id, or null if the original cannot match the step. */
+  #follow(node: number, before: Reached, state: GlobalState, chosen: ChosenStep): number | null {
     const { ample, index, transition } = chosen;
     this.#options.ampleSets.recordTransition(state, transition);
     const marks = this.#options.marksCrashes;
@@ -182,7 +180,7 @@ class ExplicitStateSearch {
     const historyState = this.#comparison.after(before, events, () =>
       this.#trail(node, transition),
     );
-    if (historyState === null) return -1;
+    if (historyState === null) return null;
     const { exposed, violation } = this.#checkInvariants(node, before.exposed, state, transition);
     if (violation !== null) {
       this.#broken ??= { trail: this.#trail(node, transition), violation };

@@ -14,17 +14,18 @@ export interface Exploration extends Compared {
   readonly broken: { readonly trail: Trail; readonly violation: Violation } | null;
 }
 
-export interface Compared {
+export interface ComparisonCounts {
   /** The number of histories that differ in their sends, outputs or output-before-send pairs. */
   readonly histories: number;
   /** The number of terminal states, each of which was checked for liveness. */
   readonly completions: number;
-  /**
-   * The number of states accepted as quiet (quiescence.ts). `openCompletions` counts the undecided
-   * ones.
-   */
+  /** The number of states of infinite runs that were accepted as quiet (quiescence.ts). */
   readonly quietCompletions: number;
+  /** The number of states for which liveness is undecided. */
   readonly openCompletions: number;
+}
+
+export interface Compared extends ComparisonCounts {
   /** A safety violation: a history that the original lacks. */
   readonly violation: Trail | null;
   /** A liveness violation: a complete history that is not a complete history of the original. */

@@ -8,7 +8,7 @@
  * searched separately (decomposition.ts).
  */
 
-import { defined, invariant } from '../../../base/assert.ts';
+import { at, invariant } from '../../../base/assert.ts';
 import { compareNumbers } from '../../../base/order.ts';
 import { Machine } from '../../exec/machine.ts';
 import { keyOfFact } from '../../exec/value.ts';
@@ -18,11 +18,13 @@ import { type GlobalState, stopped } from '../model/global-state.ts';
 import type { LocalRun } from '../model/local-steps.ts';
 import { Interner, packNumbers } from '../model/packed-numbers.ts';
 import type { System } from '../model/system.ts';
-import type { Transition } from '../model/transitions.ts';
+import { mapSteps, type Transition } from '../model/transitions.ts';
 import type { PermutationId, Symmetry } from '../reduction/symmetry.ts';
 
-/** The id of the set of facts that a run has exposed so far. 0 is the empty set. */
+/** The id of the set of facts that a run has exposed so far. */
 export type ExposedFacts = number;
+
+export const nothingExposed: ExposedFacts = 0;
 
 /** The activity of clients and processes in one transition. */
 export interface StepActivity {
@@ -97,15 +99,15 @@ export class InvariantChecker {
     const boots = start.nodes.flatMap((_, process) =>
       this.#observationsOf({ process, local: system.fresh(process), batch: [], ticks: null }),
     );
-    const steps = transitions.map((step, index) => {
-      const before = transitions[index - 1]?.next ?? start;
-      return this.#observe({ sends: step.sends, runs: runsOf(system, before, step) });
-    });
+    const steps = mapSteps(start, transitions, (before, step) =>
+      this.#observe({ sends: step.sends, runs: runsOf(system, before, step) }),
+    );
     this.#monitor.reset([]);
     for (const [count, observations] of [boots, ...steps].entries()) {
       for (const { shown, now } of observations) {
         const facts = shown.map((id) => this.#facts.at(id));
-        const [violation = now] = facts.length === 0 ? [] : this.#monitor.add(facts);
+        const [broken] = facts.length === 0 ? [] : this.#monitor.add(facts);
+        const violation = broken ?? now;
         system.work += facts.length;
         if (violation !== null) return { violation, steps: count };
       }
@@ -173,8 +175,8 @@ export class InvariantChecker {
    */
   #replay({ process, local, batch, ticks }: LocalRun): readonly Observation[] {
     const system = this.#system;
-    const machine = defined(this.#machines[process], 'a process of the system');
-    const itself = defined(system.engine.deployment.processes[process], 'a process of the system');
+    const machine = at(this.#machines, process);
+    const deployed = at(system.engine.deployment.processes, process);
     const state = system.localState(local);
     invariant(state !== null, 'a stopped process does nothing');
     const ticksMax = ticks ?? system.settleTicksMax + 1;
@@ -185,8 +187,8 @@ export class InvariantChecker {
       const result = machine.tick(tick === 0 ? batch.map((id) => system.nodeInput(id)) : []);
       if (result.kind === 'fault') break;
       this.#monitor.reset([]);
-      const [now = null] = this.#monitor.checkNow(itself, machine);
-      observations.push({ shown: this.#idsOf(this.#monitor.factsOfTick(itself, machine)), now });
+      const [now = null] = this.#monitor.checkNow(deployed, machine);
+      observations.push({ shown: this.#idsOf(this.#monitor.factsOfTick(deployed, machine)), now });
       for (const { channel, destination, fact } of result.outbox) {
         const shown = this.#idsOf(this.#monitor.factsOfSend(channel, destination, fact));
         if (shown.length > 0) observations.push({ shown, now: null });
@@ -203,8 +205,7 @@ function runsOf(
   globalState: GlobalState,
   { move }: Transition,
 ): StepActivity['runs'] {
-  const localOf = (process: number): number =>
-    defined(globalState.nodes[process], 'a process of the global state');
+  const localOf = (process: number): number => at(globalState.nodes, process);
   switch (move.kind) {
     case 'take': {
       const { process, inputs, ticks } = move;

@@ -28,10 +28,10 @@ import {
   type LivenessResult,
   searchPlanWithDelays,
 } from './delay-bounded-checks.ts';
-import type { Exploration, Stall } from './exploration.ts';
+import type { ComparisonCounts, Exploration, Stall } from './exploration.ts';
 
 /** The statistics of model checking. The JSON report includes them under these field names. */
-export interface ExhaustiveReport {
+export interface ExhaustiveReport extends ComparisonCounts {
   /** The number of processes in the scaled-down plan. */
   readonly nodes: number;
   readonly commands: number;
@@ -39,13 +39,6 @@ export interface ExhaustiveReport {
   readonly faults: number;
   /** The number of states explored, summed over all configurations. */
   readonly states: number;
-  readonly histories: number;
-  /** The number of terminal states, each of which was checked for liveness. */
-  readonly completions: number;
-  /** The number of states of infinite runs that were accepted as quiet (quiescence.ts). */
-  readonly quietCompletions: number;
-  /** The number of states for which liveness is undecided. */
-  readonly openCompletions: number;
   /** True if every configuration was searched completely. */
   readonly complete: boolean;
   /** The number of configurations searched completely, out of `searchesPlanned`. */
@@ -171,15 +164,15 @@ function checkDelayBounded(
     statesMax: Math.min(left(), scope.statesPerSearchMax),
   });
   for (let delaysMax = 0; delaysMax <= scope.delaysMax; delaysMax++) {
-    const searched: (readonly [Configuration, DelayBoundedResult])[] = [];
+    const searched: { configuration: Configuration; found: DelayBoundedResult }[] = [];
     for (const { whole } of decompositions) {
       const found = searchPlanWithDelays(systems, whole, scope, limits(delaysMax));
       tally.noteDelayBounded(whole, found);
       if (found.broken !== null) return true;
       if (!found.complete) break;
-      searched.push([whole, found]);
+      searched.push({ configuration: whole, found });
     }
-    for (const [configuration, found] of searched) {
+    for (const { configuration, found } of searched) {
       if (left() <= 0) return false;
       const bounds = { scope, ...limits(delaysMax) };
       const progress = checkLivenessWithDelays(systems, configuration, found, bounds);
@@ -249,8 +242,8 @@ const shallowStepsMax = 100_000;
 
 type Depth = 'shallow' | 'deep';
 
-/** `left` ran out of states. `failed` is a search of one key that failed its stricter check. */
-type SearchStatus = 'done' | 'left' | 'failed';
+/** A `truncated` search ran out of states. A `failed` one failed the stricter check of one key. */
+type SearchStatus = 'done' | 'truncated' | 'failed';
 
 /** Runs searches and accumulates their results. The states of a repeated search count once. */
 class SearchTally {
@@ -290,7 +283,7 @@ class SearchTally {
   check({ whole, parts }: Decomposition, limits: Scope, depth: Depth): boolean {
     if (parts.length > 0 && mayDecompose(this.#systems)) {
       const answer = this.#searchAll(parts, limits, depth);
-      if (answer === 'left') return false;
+      if (answer === 'truncated') return false;
       // The searches of the parts may have met the first runtime error.
       if (answer === 'done' && mayDecompose(this.#systems)) {
         this.searches++;
@@ -329,7 +322,7 @@ class SearchTally {
     const isOver = found.violation !== null || found.broken !== null;
     if (found.complete || isOver || depth === 'deep') this.#count(found);
     this.#note(configuration, found);
-    const status = found.complete ? 'done' : 'left';
+    const status = found.complete ? 'done' : 'truncated';
     if (found.complete || depth === 'deep') this.#statuses.set(key, status);
     return status;
   }
@@ -343,10 +336,7 @@ class SearchTally {
   }
 
   #note(configuration: Configuration, found: Exploration): void {
-    const show = (
-      kind: Counterexample['kind'],
-      trail: Exploration['violation'],
-    ): Counterexample | null =>
+    const show = (kind: Counterexample['kind'], trail: Trail | null): Counterexample | null =>
       trail === null ? null : describe(this.#systems, configuration, kind, trail);
     this.violation ??= show('violated', found.violation);
     this.#noteBroken(configuration, found.broken);

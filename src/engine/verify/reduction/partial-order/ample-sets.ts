@@ -51,6 +51,7 @@
 import { at, defined } from '../../../../base/assert.ts';
 import { groupBy } from '../../../../base/collections.ts';
 import { sortedBy } from '../../../../base/order.ts';
+import { getOrCompute } from '../../model/caches.ts';
 import type { SendChoice } from '../../model/client-interface.ts';
 import type { GlobalState, GlobalStateTable } from '../../model/global-state.ts';
 import type { LocalRun } from '../../model/local-steps.ts';
@@ -123,8 +124,8 @@ export class AmpleSets {
   readonly #eligibility: Eligibility;
   readonly #closedSets: ClosedSets;
   #decisions: Decision[] = [];
-  /** The version of the known steps at the last revalidation. */
-  #checked = 0;
+  /** The version of the known steps at the last revalidation. Null forces another one. */
+  #checked: number | null = 0;
   #stale = false;
 
   constructor(system: System, options: AmpleSetOptions) {
@@ -179,17 +180,18 @@ export class AmpleSets {
 
   /** Groups the decisions by state, so that those of one state share its analysis. */
   #invalidAmong(decisions: readonly Decision[]): readonly Decision[] {
-    const byState = groupBy(decisions, ({ id }) => id);
-    return [...byState.values()].flatMap((list) => {
-      const { stateTable, id } = defined(list[0], 'a group is not empty');
+    const invalid: Decision[] = [];
+    for (const group of groupBy(decisions, ({ id }) => id).values()) {
+      const { stateTable, id } = at(group, 0);
       const state = stateTable.at(id);
       const answers = new Map<AmpleSet, boolean>();
-      return list.filter(({ ample }) => {
-        const isAmple = answers.get(ample) ?? this.#isAmple(state, ample);
-        answers.set(ample, isAmple);
-        return !isAmple;
-      });
-    });
+      for (const decision of group) {
+        const { ample } = decision;
+        const isAmple = getOrCompute(answers, ample, () => this.#isAmple(state, ample));
+        if (!isAmple) invalid.push(decision);
+      }
+    }
+    return invalid;
   }
 
   /** Discards the decisions but keeps the known steps. */
@@ -204,7 +206,7 @@ export class AmpleSets {
   commit(decision: Decision): void {
     if (decision.ample.kind === 'message') this.#recordBefore(decision.ample.query);
     this.#decisions.push(decision);
-    this.#checked = -1;
+    this.#checked = null;
   }
 
   /**
@@ -224,9 +226,10 @@ export class AmpleSets {
     }
   }
 
+  /** Returns the key under which `#refuted` counts an invalid decision. */
   #ownerOf(ample: AmpleSet): string {
     if (ample.kind === 'processes') return keyOfSet(ample.processes);
-    return `${this.#system.input(ample.message).process}`;
+    return keyOfReceiver(this.#system.input(ample.message).process);
   }
 
   #isRefuted(owner: string): boolean {
@@ -252,7 +255,7 @@ export class AmpleSets {
     const coarse = this.#coarseIn(state);
     for (const message of this.#likelyFirst(state)) {
       const { process } = this.#system.input(message);
-      if (this.#isRefuted(`${process}`)) continue;
+      if (this.#isRefuted(keyOfReceiver(process))) continue;
       const query =
         this.#coarseQuery(state, message, coarse) ??
         this.#preciseBudget.at(process, () => this.#preciseQuery(state, message));
@@ -353,7 +356,10 @@ export class AmpleSets {
   }
 }
 
-/** The trailing space keeps a singleton set apart from the key of that process's messages. */
+function keyOfReceiver(process: number): string {
+  return `receiver ${process}`;
+}
+
 function keyOfSet(processes: readonly number[]): string {
-  return `${processes.join(' ')} `;
+  return `set ${processes.join(' ')}`;
 }

@@ -9,7 +9,7 @@
  * and the third acceptor.
  */
 import { at } from '../../../../base/assert.ts';
-import { compareNumbers, sorted } from '../../../../base/order.ts';
+import { compareNumbers, sorted, sortedBy } from '../../../../base/order.ts';
 import type { GlobalState } from '../../model/global-state.ts';
 import type { System } from '../../model/system.ts';
 import type { Bounds } from '../../model/transitions.ts';
@@ -62,7 +62,7 @@ export class ClosedSets {
       const set = this.#smallest(process, coarse, state, closedBy);
       if (set !== null) sets.set(set.join(' '), set);
     }
-    const bySize = sorted([...sets.values()], (a, b) => a.length - b.length);
+    const bySize = sortedBy(sets.values(), (set) => set.length);
     const sizeLeast = bySize[0]?.length ?? active.length;
     if (sizeLeast <= smallMax) return bySize;
     const silent = this.#silent(state, waiting);
@@ -74,12 +74,12 @@ export class ClosedSets {
    */
   #silent(state: GlobalState, waiting: Waiting): readonly number[] {
     const ready = [...waiting.keys()].filter((each) => this.#mayTakeAll(state, each, waiting));
-    const all = this.#largestSilent(state, ready);
-    let least = all;
-    for (const process of all) {
+    const largest = this.#largestSilent(state, ready);
+    let least = largest;
+    for (const process of largest) {
       const others = least.filter((each) => each !== process);
-      const less = this.#largestSilent(state, others);
-      if (less.length > 0) least = less;
+      const smaller = this.#largestSilent(state, others);
+      if (smaller.length > 0) least = smaller;
     }
     return sorted(least, compareNumbers);
   }
@@ -100,6 +100,7 @@ export class ClosedSets {
     }
   }
 
+  /** Closes the process under the coarse analysis, and under the precise one if that may help. */
   #smallest(
     process: number,
     coarse: readonly Arriving[],

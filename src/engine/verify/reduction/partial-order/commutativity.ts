@@ -106,9 +106,15 @@ export class CommutativityChecker {
     if (this.#confirmed.has(key)) return true;
     const reached = new Map<string, Reached>([[key, { query, from: null }]]);
     const refuted = this.#refutedAmong(reached);
-    for (let current = refuted; current !== null; current = reached.get(current)?.from ?? null)
-      this.#refuted.add(current);
-    if (refuted !== null) return false;
+    if (refuted !== null) {
+      // Every query on the path to the refuted one fails with it.
+      let onPath: string | null = refuted;
+      while (onPath !== null) {
+        this.#refuted.add(onPath);
+        onPath = reached.get(onPath)?.from ?? null;
+      }
+      return false;
+    }
     for (const each of reached.keys()) this.#confirmed.add(each);
     return true;
   }
@@ -138,7 +144,7 @@ export class CommutativityChecker {
     }
   }
 
-  /** Counts the batches that can be formed from this many inputs. */
+  /** Counts the batches that can be formed from this many inputs, as a sum of binomials. */
   #batchesOf(inputs: number): number {
     let batches = 0;
     for (let size = 1, ways = inputs; size <= this.#batchMax; size++) {
@@ -148,11 +154,10 @@ export class CommutativityChecker {
     return batches;
   }
 
-  #isLarge({ process, others }: CommutativityQuery): boolean {
-    return (
-      (this.#spent[process] ?? 0) > initialBatches + batchesPerGlobalState * this.#globalStates ||
-      this.#batchesOf(this.#multisets.distinct(others).length + 1) > batchesPerLocalState
-    );
+  #exceedsLimits({ process, others }: CommutativityQuery): boolean {
+    const spentMax = initialBatches + batchesPerGlobalState * this.#globalStates;
+    if ((this.#spent[process] ?? 0) > spentMax) return true;
+    return this.#batchesOf(this.#multisets.distinct(others).length + 1) > batchesPerLocalState;
   }
 
   /**
@@ -165,7 +170,7 @@ export class CommutativityChecker {
       if (this.#confirmed.has(key)) continue;
       const spent = this.#spent[query.process] ?? 0;
       spentMax ??= spent + batchesPerQuery;
-      if (this.#refuted.has(key) || spent > spentMax || this.#isLarge(query)) return key;
+      if (this.#refuted.has(key) || spent > spentMax || this.#exceedsLimits(query)) return key;
       const following = this.#followingOf(query);
       if (following === null) return key;
       this.#following.set(key, following);
@@ -193,11 +198,12 @@ export class CommutativityChecker {
       const firings = query.firings - this.#count(rest, 'timer');
       const expiries = query.expiries - this.#count(rest, 'expiry');
       if (firings < 0 || expiries < 0) continue;
-      const cacheKey = [message, rest.length === inputs.length ? apart : together, ...rest];
+      const hasMessage = rest.length < inputs.length;
+      const cacheKey = [message, hasMessage ? together : apart, ...rest];
       const isSame = this.#same.of(local, cacheKey, () => this.#isSame(query, inputs, rest));
       if (!isSame) return null;
       batches.push({ local, inputs });
-      if (rest.length < inputs.length) continue;
+      if (hasMessage) continue;
       const { next, flight, queued } = system.advance(process, local, rest);
       const others = this.#remaining(query.others, rest);
       const to = { ...query, local: next, others, firings, expiries };
@@ -217,13 +223,13 @@ export class CommutativityChecker {
   ): boolean {
     const system = this.#system;
     if (rest.length === 0) return system.advance(process, local, inputs).next !== stopped;
-    const first = runInSequence(system, process, local, [message], rest);
-    const whole =
+    const messageFirst = runInSequence(system, process, local, [message], rest);
+    const messageLater =
       rest.length < inputs.length
         ? system.advance(process, local, inputs)
         : runInSequence(system, process, local, rest, [message]);
-    if (first === null || whole === null || first.next === stopped) return false;
-    return haveSameEffect(system, whole, first);
+    if (messageFirst === null || messageLater === null) return false;
+    return messageFirst.next !== stopped && haveSameEffect(system, messageLater, messageFirst);
   }
 
   #remaining(others: Multiset, taken: readonly number[]): Multiset {
@@ -247,9 +253,8 @@ export function ownInputsLeft(
   system: System,
   { process, local, firings, expiries }: Omit<CommutativityQuery, 'message' | 'others'>,
 ): readonly number[] {
-  return system.ownInputs(process, local).filter((input) => {
-    return (system.input(input).kind === 'timer' ? firings : expiries) > 0;
-  });
+  const leftOf = (id: number): number => (system.input(id).kind === 'timer' ? firings : expiries);
+  return system.ownInputs(process, local).filter((id) => leftOf(id) > 0);
 }
 
 /** Returns whether the batch has a later message of the same stream without the message itself. */
@@ -289,23 +294,18 @@ function runInSequence(
 }
 
 /** Returns whether two steps reach the same local state and send the same messages and outputs. */
-function haveSameEffect(system: System, whole: Effect, parts: Effect): boolean {
+function haveSameEffect(system: System, a: Effect, b: Effect): boolean {
   return (
-    whole.next === parts.next &&
-    sameNumbers(whole.flight, parts.flight) &&
-    sameNumbers(byStream(system, whole.queued), byStream(system, parts.queued)) &&
-    sameNumbers(countedOnce(system, whole.outputs), countedOnce(system, parts.outputs))
+    a.next === b.next &&
+    sameNumbers(a.flight, b.flight) &&
+    sameNumbers(byStream(system, a.queued), byStream(system, b.queued)) &&
+    sameNumbers(system.withOutputs([], a.outputs), system.withOutputs([], b.outputs))
   );
 }
 
 /** Sorts by stream, because only the order within a stream is observable. */
 function byStream(system: System, queued: readonly number[]): readonly number[] {
   return queued.length < 2 ? queued : sortedBy(queued, (id) => streamOf(system, id));
-}
-
-/** Drops repeated outputs, unless their channel is a bag. */
-function countedOnce(system: System, outputs: readonly number[]): readonly number[] {
-  return outputs.filter((id, at) => system.clients.output(id).bag || outputs.indexOf(id) === at);
 }
 
 /** A query, with the key of the query that led to it. */

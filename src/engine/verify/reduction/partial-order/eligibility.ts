@@ -43,7 +43,8 @@ export class Eligibility {
     if (!budgetOf(this.#system, this.#options.bounds, state, process).crashes) return true;
     const { free } = this.#options;
     const crashed = { ...state, used: { ...state.used, crashes: 1 } };
-    return free(info, state) || !free(info, crashed);
+    const isLostByCrash = !free(info, state) && free(info, crashed);
+    return !isLostByCrash;
   }
 
   /** Returns whether the process is live and cannot crash any more. */

@@ -3,6 +3,7 @@
  * The may-arrive analysis (may-arrive.ts) runs on this graph.
  */
 import { at } from '../../../../base/assert.ts';
+import { getOrCompute } from '../../model/caches.ts';
 import { type GlobalState, stopped } from '../../model/global-state.ts';
 import type { LocalRun } from '../../model/local-steps.ts';
 import type { System } from '../../model/system.ts';
@@ -22,8 +23,6 @@ export interface Step {
   /** True if the step consumes exactly one eager message. */
   readonly isEager: boolean;
 }
-
-type Taking = Extract<Transition['move'], { readonly kind: 'take' }>;
 
 export class KnownSteps {
   /** The number of known steps. */
@@ -54,18 +53,15 @@ export class KnownSteps {
   /** Records the local steps of a transition, and returns whether any was new. */
   record(state: GlobalState, { move, next }: Transition): boolean {
     const before = this.version;
-    if (move.kind === 'take') this.#recordTaking(state, next, move);
+    if (move.kind === 'take') {
+      const { process, inputs, crash } = move;
+      const end = { next: at(next.nodes, process), crashes: crash !== null };
+      this.#recordTo(process, at(state.nodes, process), inputs, end);
+    }
     if (move.kind === 'crash') {
       for (const process of move.target.processes) this.#recordRestart(state, next, process);
     }
     return this.version > before;
-  }
-
-  #recordTaking(state: GlobalState, next: GlobalState, { process, inputs, crash }: Taking): void {
-    this.#recordTo(process, at(state.nodes, process), inputs, {
-      next: at(next.nodes, process),
-      crashes: crash !== null,
-    });
   }
 
   /** Records a step that the search may never follow, and returns whether it was new. */
@@ -112,15 +108,12 @@ export class KnownSteps {
     const step = { ...observed, isEager: this.#isEager(observed) };
     this.version++;
     this.#changed.add(this.#system.processOf(local));
-    const known = this.#steps.get(local);
-    if (known === undefined) this.#steps.set(local, [step]);
-    else known.push(step);
+    getOrCompute(this.#steps, local, () => []).push(step);
   }
 
   #isEager({ takes, crashes }: Omit<Step, 'isEager'>): boolean {
-    const infos = takes.map((input) => this.#system.input(input));
-    return (
-      !crashes && infos.length === 1 && infos.every((info) => info.kind === 'message' && info.eager)
-    );
+    if (crashes || takes.length !== 1) return false;
+    const info = this.#system.input(at(takes, 0));
+    return info.kind === 'message' && info.eager;
   }
 }

@@ -13,6 +13,7 @@
  */
 import { at } from '../../../../base/assert.ts';
 import { groupBy } from '../../../../base/collections.ts';
+import { getOrCompute } from '../../model/caches.ts';
 import type { SendChoice } from '../../model/client-interface.ts';
 import { type GlobalState, stopped } from '../../model/global-state.ts';
 import type { System } from '../../model/system.ts';
@@ -68,7 +69,7 @@ export class MayArriveAnalysis {
    */
   readonly #sends: readonly SendBounds<AnalysisNode, number>[];
   /** The coarse send bounds of each process. */
-  readonly #repeated: readonly Map<number, Multiset>[];
+  readonly #coarseSends: readonly Map<number, Multiset>[];
   readonly #byReceiver = new Map<Multiset, Sends>();
   readonly #duplicable = new Map<Multiset, Multiset>();
   /** Keyed by the sent commands. */
@@ -83,14 +84,14 @@ export class MayArriveAnalysis {
       edges: (from: AnalysisNode) => this.#edges(from),
     };
     this.#sends = system.engine.places.map(() => new SendBounds(options.multisets, graph));
-    this.#repeated = system.engine.places.map(() => new Map());
+    this.#coarseSends = system.engine.places.map(() => new Map());
   }
 
   /** Invalidates cached results, so that later queries include all steps known now. */
   refresh(): void {
     for (const process of this.#steps.changedSince()) {
       at(this.#sends, process).clear();
-      at(this.#repeated, process).clear();
+      at(this.#coarseSends, process).clear();
     }
   }
 
@@ -117,7 +118,7 @@ export class MayArriveAnalysis {
    * times.
    */
   coarse(state: GlobalState, silent: ReadonlySet<number> = noProcesses): readonly Arriving[] {
-    return this.#propagate(state, silent, (from, process) => this.#repeatedBy(from, process));
+    return this.#propagate(state, silent, (from, process) => this.#coarseSentBy(from, process));
   }
 
   /**
@@ -130,11 +131,12 @@ export class MayArriveAnalysis {
     sentBy: (from: AnalysisNode, process: number) => Multiset,
   ): readonly Arriving[] {
     const { multisets } = this.#options;
-    const unsent = this.#unsent(state);
+    const unsent = getOrCompute(this.#unsentAfter, state.sent, () => this.#unsent(state.sent));
     const copies = Math.max(this.#options.bounds.duplicates - state.used.duplicates, 0);
+    // Indexed by receiver: what is in flight or unsent, what each sender adds, and the total.
     const given = state.nodes.map(() => emptySet);
+    const bySender = state.nodes.map(() => new Map<number, Multiset>());
     const inputs = given.slice();
-    const from = state.nodes.map(() => new Map<number, Multiset>());
     const budgetAt = budgetsOf(this.#system, this.#options.bounds, state);
     const nodeOf = (process: number): AnalysisNode => ({
       local: at(state.nodes, process),
@@ -142,46 +144,46 @@ export class MayArriveAnalysis {
       budget: budgetAt(process),
     });
     const changed = new Set(state.nodes.keys());
-    const gather = (process: number): void => {
+    const updateInputs = (process: number): void => {
       let all = at(given, process);
-      for (const each of at(from, process).values()) all = multisets.sum(all, each);
-      inputs[process] = this.#copied(all, copies);
+      for (const each of at(bySender, process).values()) all = multisets.sum(all, each);
+      inputs[process] = this.#withDuplicates(all, copies);
       changed.add(process);
     };
     for (const [process, set] of this.#split([...state.flight, ...state.queued, ...unsent])) {
       given[process] = set;
-      gather(process);
+      updateInputs(process);
     }
+    // The set is a worklist: a process that is added again is visited again.
     for (const process of changed) {
       changed.delete(process);
       if (at(state.nodes, process) === stopped || silent.has(process)) continue;
-      for (const [receiver, some] of this.#receiversOf(sentBy(nodeOf(process), process))) {
-        const senders = at(from, receiver);
+      const sent = sentBy(nodeOf(process), process);
+      for (const [receiver, messages] of this.#receiversOf(sent)) {
+        const senders = at(bySender, receiver);
         const before = senders.get(process) ?? emptySet;
-        const set = multisets.union(before, some);
+        const set = multisets.union(before, messages);
         if (set === before) continue;
         senders.set(process, set);
-        gather(receiver);
+        updateInputs(receiver);
       }
     }
     const awaited = new Set(unsent.map((input) => this.#system.input(input).process));
     return inputs.map((set, process) => ({
       inputs: set,
-      senders: new Set(at(from, process).keys()),
+      senders: new Set(at(bySender, process).keys()),
       hasUnsent: awaited.has(process),
     }));
   }
 
   /** Adds `copies` copies of each message that can be duplicated. */
-  #copied(set: Multiset, copies: number): Multiset {
+  #withDuplicates(set: Multiset, copies: number): Multiset {
     if (copies === 0 || set === emptySet) return set;
     const { multisets } = this.#options;
-    let again = this.#duplicable.get(set);
-    if (again === undefined) {
+    const again = getOrCompute(this.#duplicable, set, () => {
       const inputs = multisets.distinct(set);
-      again = multisets.of(inputs.filter((input) => canDuplicate(this.#system.input(input))));
-      this.#duplicable.set(set, again);
-    }
+      return multisets.of(inputs.filter((input) => canDuplicate(this.#system.input(input))));
+    });
     let all = set;
     for (let copy = 0; copy < Math.min(copies, saturatedCount); copy++)
       all = multisets.sum(all, again);
@@ -202,9 +204,7 @@ export class MayArriveAnalysis {
   }
 
   /** Lists each command as often as it may still be sent. */
-  #unsent({ sent }: GlobalState): readonly number[] {
-    const known = this.#unsentAfter.get(sent);
-    if (known !== undefined) return known;
+  #unsent(sent: number): readonly number[] {
     const unsent: number[] = [];
     for (const choice of this.#options.choices) {
       const input = this.#system.inputOfSend(choice.send);
@@ -213,27 +213,22 @@ export class MayArriveAnalysis {
         if (bit !== 0 && (sent & bit) === 0) unsent.push(input);
       }
     }
-    this.#unsentAfter.set(sent, unsent);
     return unsent;
   }
 
   #sentBy(from: AnalysisNode, process: number): Multiset {
-    return at(this.#sends, process).from(from, () => this.#repeatedBy(from, process));
+    return at(this.#sends, process).from(from, () => this.#coarseSentBy(from, process));
   }
 
   /**
    * Computes the coarse send bound. With unlimited copies of each input, only local states need to
    * be tracked.
    */
-  #repeatedBy(from: AnalysisNode, process: number): Multiset {
+  #coarseSentBy(from: AnalysisNode, process: number): Multiset {
     const saturated = { ...from, left: this.#options.multisets.repeated(from.left) };
     const key = this.#keyOf(saturated);
-    const memo = at(this.#repeated, process);
-    const known = memo.get(key);
-    if (known !== undefined) return known;
-    const result = this.#coarseSendsFrom(saturated);
-    memo.set(key, result);
-    return result;
+    const memo = at(this.#coarseSends, process);
+    return getOrCompute(memo, key, () => this.#coarseSendsFrom(saturated));
   }
 
   #coarseSendsFrom({
@@ -249,11 +244,11 @@ export class MayArriveAnalysis {
       for (const step of this.#steps.from(from)) {
         const fits = step.firings <= firings && step.expiries <= expiries;
         if (!fits || (step.crashes && !crashes)) continue;
-        const isThere = step.takes.every((input) => arriving.has(input));
-        if (isThere) {
+        const hasInputs = step.takes.every((input) => arriving.has(input));
+        if (hasInputs) {
           for (const message of multisets.items(step.sends)) sent.add(message);
         }
-        if (isThere || step.isEager) reached.add(step.next);
+        if (hasInputs || step.isEager) reached.add(step.next);
       }
     }
     return multisets.anyNumberOf(sent);
@@ -279,17 +274,18 @@ export class MayArriveAnalysis {
     if (firings < 0 || expiries < 0 || (step.crashes && !from.budget.crashes)) return null;
     const left = this.#options.multisets.without(from.left, step.takes);
     if (left === null) return null;
-    const isOver =
+    const isLastCrashComplete =
       step.crashes && this.#options.bounds.crashes <= 1 && !this.#isCrashing(step.next);
-    const budget = { firings, expiries, crashes: from.budget.crashes && !isOver };
+    const budget = { firings, expiries, crashes: from.budget.crashes && !isLastCrashComplete };
     return { local: step.next, left, budget };
   }
 
+  /** Packs a node into one number, with a mixed radix. */
   #keyOf({ local, left, budget: { firings, expiries, crashes } }: AnalysisNode): number {
     const { bounds } = this.#options;
-    const kinds = 2 * (bounds.firings + 1) * (bounds.expiries + 1);
+    const budgetCount = 2 * (bounds.firings + 1) * (bounds.expiries + 1);
     const budget = 2 * (firings * (bounds.expiries + 1) + expiries) + Number(crashes);
-    return (local * kinds + budget) * setsMax + left;
+    return (local * budgetCount + budget) * setsMax + left;
   }
 
   #isCrashing(local: number): boolean {

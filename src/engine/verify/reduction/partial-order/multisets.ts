@@ -3,8 +3,9 @@
  * arrive.
  */
 import { compareNumbers } from '../../../../base/order.ts';
+import { getOrCompute } from '../../model/caches.ts';
 import { Interner, packNumbers } from '../../model/packed-numbers.ts';
-import { mergeSorted } from '../../model/sorted-lists.ts';
+import { mergeSorted, without } from '../../model/sorted-lists.ts';
 
 /** The id of a multiset. */
 export type Multiset = number;
@@ -17,7 +18,7 @@ export const saturatedCount = 3;
 export class Multisets {
   readonly #lists = new Interner<readonly number[]>();
   readonly #sums = new Map<number, Multiset>();
-  readonly #joined = new Map<number, Multiset>();
+  readonly #unions = new Map<number, Multiset>();
   readonly #repeated = new Map<Multiset, Multiset>();
 
   constructor() {
@@ -41,20 +42,18 @@ export class Multisets {
   sum(a: Multiset, b: Multiset): Multiset {
     if (a === emptySet) return b;
     if (b === emptySet) return a;
-    return memoized(this.#sums, a, b, () => this.#idOf(mergeSorted(this.items(a), this.items(b))));
+    return getOrCompute(this.#sums, keyOfPair(a, b), () =>
+      this.#idOf(mergeSorted(this.items(a), this.items(b))),
+    );
   }
 
   /** Takes the maximum of the counts. */
   union(a: Multiset, b: Multiset): Multiset {
     if (a === emptySet || a === b) return b;
     if (b === emptySet) return a;
-    return memoized(this.#joined, a, b, () => {
-      const more = this.items(b).slice();
-      for (const item of this.items(a)) {
-        const at = more.indexOf(item);
-        if (at >= 0) more.splice(at, 1);
-      }
-      return this.#idOf(mergeSorted(this.items(a), more));
+    return getOrCompute(this.#unions, keyOfPair(a, b), () => {
+      const onlyInB = without(this.items(b), this.items(a));
+      return this.#idOf(mergeSorted(this.items(a), onlyInB));
     });
   }
 
@@ -68,18 +67,15 @@ export class Multisets {
     for (const item of taken) {
       const at = left.indexOf(item);
       if (at < 0) return null;
-      if (left[at + saturatedCount - 1] !== item) left = left.toSpliced(at, 1);
+      const isSaturated = left[at + saturatedCount - 1] === item;
+      if (!isSaturated) left = left.toSpliced(at, 1);
     }
     return this.#idOf(left);
   }
 
   /** Saturates all counts. */
   repeated(set: Multiset): Multiset {
-    const known = this.#repeated.get(set);
-    if (known !== undefined) return known;
-    const result = this.anyNumberOf(this.items(set));
-    this.#repeated.set(set, result);
-    return result;
+    return getOrCompute(this.#repeated, set, () => this.anyNumberOf(this.items(set)));
   }
 
   /** Returns the multiset with a saturated count for each item. */
@@ -88,24 +84,16 @@ export class Multisets {
     return this.#idOf(distinct.flatMap((item) => new Array<number>(saturatedCount).fill(item)));
   }
 
+  /** Interns the list, without the copies of an item beyond `saturatedCount`. */
   #idOf(ascending: readonly number[]): Multiset {
     const list = ascending.filter((item, at) => item !== ascending[at - saturatedCount]);
     return this.#lists.idOf(packNumbers(list), () => list);
   }
 }
 
-function memoized(
-  memo: Map<number, Multiset>,
-  a: Multiset,
-  b: Multiset,
-  make: () => Multiset,
-): Multiset {
-  const key = a < b ? a * setsMax + b : b * setsMax + a;
-  const known = memo.get(key);
-  if (known !== undefined) return known;
-  const result = make();
-  memo.set(key, result);
-  return result;
+/** Returns the cache key of a commutative operation. */
+function keyOfPair(a: Multiset, b: Multiset): number {
+  return a < b ? a * setsMax + b : b * setsMax + a;
 }
 
 /** An upper bound on multiset ids, for packing one with a state id into a numeric key. */

@@ -48,11 +48,13 @@ export class SendBounds<S, K extends string | number> {
     this.#known.clear();
   }
 
+  /** Searches depth first. Returns null on a cycle, or when `#statesLeft` runs out. */
   #from(state: S): Multiset | null {
     const key = this.#graph.keyOf(state);
     const known = this.#known.get(key);
     if (known !== undefined) return known;
-    if (this.#statesLeft-- <= 0) return null;
+    if (this.#statesLeft <= 0) return null;
+    this.#statesLeft--;
     this.#known.set(key, null);
     let most = emptySet;
     for (const { to, sends } of this.#graph.edges(state)) {
