@@ -287,3 +287,16 @@ test('--set accepts only known parameters and integer values', () => {
   expect(load({ sise: 5 })).toEqual(['IR0213 did you mean `size`?']);
   expect(load({ size: 0.5 })).toEqual(['IR0214 ']);
 });
+
+test('the help for a malformed string shows escapes as they are written', () => {
+  const helpFor = (clause: string): readonly string[] => {
+    const loaded = loadProgram({ name: 'row.ir', text: program(`~ ${clause}`) });
+    return loaded.kind === 'ok' ? [] : loaded.error.flatMap(({ help }) => help);
+  };
+  expect(helpFor('s("open\n s(x) :+ s(x)')).toContain(
+    'close it with `"`; write a line break inside a string as `\\n`',
+  );
+  expect(helpFor('s("\\q") :+ s(_)')).toContain(
+    'use the escapes of JSON, such as `\\"`, `\\\\`, `\\n`, `\\t`, `\\r` and `\\u00e9`',
+  );
+});

@@ -46,16 +46,14 @@ export const grammarMessages: MessageTable<GrammarTable> = {
     render: () => ({
       message: 'this string has no closing quote',
       label: 'the line ends inside the string',
-      help: ['close it with `"`; write a line break inside a string as `\\\n`'],
+      help: ['close it with `"`; write a line break inside a string as `\\n`'],
     }),
   },
   IR0003: {
     title: 'unknown escape sequence',
     render: () => ({
       message: 'this string contains an unknown escape sequence',
-      help: [
-        'use the escapes of JSON, such as `\\"`, `\\\\\\`, `\\\n`, `\\\\t`, `\\\\r` and `\\\\u00e9`',
-      ],
+      help: ['use the escapes of JSON, such as `\\"`, `\\\\`, `\\n`, `\\t`, `\\r` and `\\u00e9`'],
     }),
   },
   IR0004: {
