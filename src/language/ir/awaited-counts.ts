@@ -3,6 +3,7 @@
  * reads `tally(k, n), k > f` waits for f + 1 members of the role of `w`.
  */
 
+import { groupBy } from '../../base/collections.ts';
 import { type Atom, atomsOf, type Clause } from './clause.ts';
 import { evaluateInteger } from './constant.ts';
 import type { Expression } from './expression.ts';
@@ -45,15 +46,8 @@ interface Reading {
 
 /** Indexes the body atoms by relation. */
 function readingsOf(clauses: readonly Clause[]): ReadonlyMap<string, readonly Reading[]> {
-  const readings = new Map<string, Reading[]>();
-  for (const clause of clauses) {
-    for (const atom of atomsOf(clause)) {
-      const known = readings.get(atom.relation);
-      if (known === undefined) readings.set(atom.relation, [{ clause, atom }]);
-      else known.push({ clause, atom });
-    }
-  }
-  return readings;
+  const readings = clauses.flatMap((clause) => atomsOf(clause).map((atom) => ({ clause, atom })));
+  return groupBy(readings, ({ atom }) => atom.relation);
 }
 
 function countedRoles({ head, body }: Clause, columns: Columns): ReadonlySet<string> {

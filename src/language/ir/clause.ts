@@ -150,12 +150,16 @@ export function readsOf(clause: Clause): readonly string[] {
   return atomsOf(clause).map((atom) => atom.relation);
 }
 
-/** Returns the names in a clause's body and in the defaults of its aggregates. */
-export function namesReadBy(clause: Clause): readonly string[] {
-  const groups = clause.head.args.flatMap((arg) =>
+/** Returns the atoms after `default .. over`, which list the groups of an aggregate. */
+export function defaultAtoms({ head }: Pick<Clause, 'head'>): readonly Atom[] {
+  return head.args.flatMap((arg) =>
     arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback.over] : [],
   );
-  return [...atomsOf(clause), ...groups].map(({ relation }) => relation);
+}
+
+/** Returns the names in a clause's body and in the defaults of its aggregates. */
+export function namesReadBy(clause: Clause): readonly string[] {
+  return [...atomsOf(clause), ...defaultAtoms(clause)].map(({ relation }) => relation);
 }
 
 /** Returns true for `min` and `max`, which compare their expressions lexicographically. */
@@ -170,16 +174,15 @@ export function widthOf(argument: HeadArgument): number {
 
 /** Checks whether a sending clause can address its own member. It cannot if it tests `to != me`. */
 export function mayAddressSelf({ head: { destination }, body }: Clause): boolean {
-  const isOther = (one: Expression, other: Expression): boolean =>
-    one.kind === 'variable' &&
-    destination?.kind === 'variable' &&
-    one.name === destination.name &&
-    other.kind === 'me';
-  return !body.some((literal) => {
-    const test = literal.kind === 'condition' ? literal.expression : null;
-    if (test?.kind !== 'binary' || test.operator !== '!=') return false;
-    return isOther(test.left, test.right) || isOther(test.right, test.left);
-  });
+  if (destination?.kind !== 'variable') return true;
+  const isDestination = (term: Expression): boolean =>
+    term.kind === 'variable' && term.name === destination.name;
+  const excludesSelf = (test: Expression): boolean => {
+    if (test.kind !== 'binary' || test.operator !== '!=') return false;
+    const sides = [test.left, test.right];
+    return sides.some(isDestination) && sides.some(({ kind }) => kind === 'me');
+  };
+  return !body.some((literal) => literal.kind === 'condition' && excludesSelf(literal.expression));
 }
 
 /** Checks whether a clause is `r(x, ..) :+ r(x, ..)`, which keeps every fact. */

@@ -53,11 +53,8 @@ function evaluateConstant(
       const left = evaluateConstant(expression.left, parameters);
       if (left.kind === 'err') return left;
       // `false && e` and `true || e` do not evaluate `e`, as at run time.
-      if (
-        expression.operator === (left.value === true ? '||' : '&&') &&
-        typeof left.value === 'boolean'
-      )
-        return left;
+      if (expression.operator === '&&' && left.value === false) return left;
+      if (expression.operator === '||' && left.value === true) return left;
       const right = evaluateConstant(expression.right, parameters);
       return right.kind === 'err' ? right : combine(expression.operator, left.value, right.value);
     }
@@ -124,6 +121,7 @@ function combineIntegers(
       return right === 0 ? err('it divides by zero') : safeInteger(Math.floor(left / right));
     case '%':
       if (right === 0) return err('it divides by zero');
+      // The remainder has the sign of the divisor. The sum could exceed the safe integers.
       return ok(Number(((BigInt(left) % BigInt(right)) + BigInt(right)) % BigInt(right)));
     case '<':
       return ok(left < right);
@@ -139,6 +137,7 @@ function combineIntegers(
 }
 
 function safeInteger(value: number): Result<Constant, ConstantError> {
+  // Adding 0 turns -0 into 0.
   return Number.isSafeInteger(value) ? ok(value + 0) : err('it is too large');
 }
 

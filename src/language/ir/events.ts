@@ -6,7 +6,7 @@
  * facts, and whose `:-` clauses each require an event. A send clause that reads an event sends in
  * every tick in which it holds. Any other send clause sends only when it becomes true.
  */
-import type { Clause, Literal } from './clause.ts';
+import { type Clause, defaultAtoms, type Literal } from './clause.ts';
 import type { Program, Role } from './program.ts';
 import { inboundChannels } from './schema.ts';
 
@@ -60,11 +60,7 @@ export function isEventClause(clause: Clause, events: ReadonlySet<string>): bool
  * body.
  */
 function eventLiterals(clause: Clause): readonly Literal[] {
-  const overs = clause.head.args.flatMap((arg): readonly Literal[] =>
-    arg.kind === 'aggregate' && arg.fallback !== null
-      ? [{ kind: 'atom', atom: arg.fallback.over }]
-      : [],
-  );
+  const overs = defaultAtoms(clause).map((atom): Literal => ({ kind: 'atom', atom }));
   return overs.length > 0 ? overs : clause.body;
 }
 

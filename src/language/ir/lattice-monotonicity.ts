@@ -200,7 +200,9 @@ function binaryDirection(
     case '<=':
       return combine(opposite(left), right);
     case '*':
-      return scaled(expression.left, left, expression.right, right);
+      return expression.left.kind === 'int'
+        ? scaled(right, expression.left)
+        : scaled(left, expression.right);
     case '/': {
       const by = expression.right;
       return by.kind === 'int' && by.value > 0 ? left : 'any';
@@ -214,13 +216,7 @@ function binaryDirection(
   }
 }
 
-function scaled(
-  left: Expression,
-  leftDirection: Direction,
-  right: Expression,
-  rightDirection: Direction,
-): Direction {
-  const [factor, direction] = left.kind === 'int' ? [left, rightDirection] : [right, leftDirection];
+function scaled(direction: Direction, factor: Expression): Direction {
   if (factor.kind !== 'int') return 'any';
   return factor.value < 0 ? opposite(direction) : direction;
 }
@@ -229,18 +225,19 @@ function callDirection(
   call: Extract<Expression, { readonly kind: 'call' }>,
   environment: Environment,
 ): Direction {
-  const direction = call.args.map((arg) => directionOf(arg, environment));
-  if (direction.every((each) => each === 'still')) return 'still';
+  const directions = call.args.map((arg) => directionOf(arg, environment));
+  if (directions.every((each) => each === 'still')) return 'still';
   if (!isBuiltin(call.function)) return 'any';
   // On collections, `min` and `max` use the canonical order of values, not inclusion.
   const isOrdered = call.function === 'min' || call.function === 'max';
   if (isOrdered && call.args.some((arg) => isCollection(arg, environment))) return 'any';
   const [signature] = builtins[call.function].signatures;
-  return direction.reduce<Direction>((whole, each, index) => {
-    const name = signature?.parameters[index]?.name ?? '';
-    const grows = each === 'still' || signature?.growsIn.includes(name) === true;
-    return grows ? combine(whole, each) : 'any';
-  }, 'still');
+  const isMonotoneIn = (index: number): boolean => {
+    const parameter = signature?.parameters[index];
+    return parameter !== undefined && signature?.growsIn.includes(parameter.name) === true;
+  };
+  const isMonotone = directions.every((each, index) => each === 'still' || isMonotoneIn(index));
+  return isMonotone ? directions.reduce(combine, 'still') : 'any';
 }
 
 function isCollection(expression: Expression, environment: Environment): boolean {

@@ -4,8 +4,8 @@
  */
 
 import { unusedName } from '../../base/unused-name.ts';
-import type { Atom, Clause, Head, Literal } from './clause.ts';
-import { type Expression, subexpressions, variable, variablesOf } from './expression.ts';
+import { type Atom, type Clause, type Head, type Literal, variablesIn } from './clause.ts';
+import { type Expression, variable, variablesOf } from './expression.ts';
 
 /**
  * Returns the variables that an argument binds: the argument itself, or the variables of a tuple
@@ -52,7 +52,8 @@ export function expandBody(
   columns: (relation: string) => readonly string[],
   parameters: ReadonlySet<string>,
 ): readonly Literal[] {
-  const taken = new Set([...parameters, ...allNames(clause)]);
+  const inHead = headExpressions(clause.head).flatMap(variablesOf);
+  const taken = new Set([...parameters, ...variablesIn(clause.body), ...inHead]);
   // If a variable is bound elsewhere in the body, a tuple pattern compares with it instead of
   // binding it.
   const matched = clause.body.flatMap((literal) => positiveAtom(literal)?.args ?? []);
@@ -97,23 +98,6 @@ function reserveName(wanted: string, taken: Set<string>): string {
   const name = unusedName(wanted, taken);
   taken.add(name);
   return name;
-}
-
-function allNames(clause: Clause): ReadonlySet<string> {
-  const names = new Set<string>();
-  const visit = (expression: Expression): void => {
-    if (expression.kind === 'variable') names.add(expression.name);
-    subexpressions(expression).forEach(visit);
-  };
-  for (const literal of clause.body) {
-    if (literal.kind === 'condition') visit(literal.expression);
-    else if (literal.kind === 'bind') {
-      names.add(literal.variable);
-      visit(literal.value);
-    } else literal.atom.args.forEach(visit);
-  }
-  for (const expression of headExpressions(clause.head)) visit(expression);
-  return names;
 }
 
 /** Returns all expressions of a head, including its destination and its `default … over` parts. */

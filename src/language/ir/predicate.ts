@@ -1,5 +1,6 @@
 /** Syntactic helpers for the Boolean expressions in clause bodies. */
 
+import { at } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import type { Clause } from './clause.ts';
@@ -30,7 +31,6 @@ export function sameExpression(one: Expression, other: Expression): boolean {
 
 /** Removes syntactic duplicates, keeping the first of each. */
 export function distinctExpressions(expressions: readonly Expression[]): readonly Expression[] {
-  return [...groupBy(expressions, (each) => canonicalJson(each)).values()].flatMap(([first]) =>
-    first === undefined ? [] : [first],
-  );
+  const groups = groupBy(expressions, (expression) => canonicalJson(expression));
+  return Array.from(groups.values(), (group) => at(group, 0));
 }

@@ -3,12 +3,14 @@
  * through the clauses. Facts that differ only in lattice columns are one fact.
  */
 
+import { at } from '../../base/assert.ts';
 import { atomsOf, type Clause, namesReadBy, widthOf } from './clause.ts';
 import { type Expression, substitute, variable, variablesOf } from './expression.ts';
 import { keyColumn } from './partition-key.ts';
 import { hasWildcard } from './pattern.ts';
 import { printExpression } from './print/expression.ts';
 import type { Channel, Relation } from './program.ts';
+import { plainColumns } from './type.ts';
 
 /** A value that the request does not determine. */
 const UNKNOWN = variable('?');
@@ -27,30 +29,33 @@ export function touchesSingleFact(
   events: ReadonlySet<string>,
 ): boolean {
   const message = { relation: input.name, args: input.columns.map((_, index) => keyColumn(index)) };
-  const facts = new Map([['', message]]);
+  // A worklist of symbolic facts by their text. It grows during the iteration.
+  const facts = new Map([['message', message]]);
   const touched = new Set<string>();
   for (const fact of facts.values()) {
     for (const clause of clauses.filter((each) => namesReadBy(each).includes(fact.relation))) {
       const evaluate = evaluatorFor(clause, fact.args, events);
       if (evaluate === null || facts.size > limits.facts) return false;
-      const args = clause.head.args.flatMap((arg) =>
-        arg.kind === 'plain'
-          ? [evaluate(arg.value)]
-          : Array<Expression>(widthOf(arg)).fill(UNKNOWN),
-      );
-      const head = { relation: clause.head.relation, args };
+      const head = symbolicHead(clause, evaluate);
       facts.set(JSON.stringify(head), head);
-      for (const atom of [head, ...atomsOf(clause)]) {
-        for (const { name, columns } of state.filter((each) => each.name === atom.relation)) {
-          const keyArgs = atom.args.filter((_, index) => columns[index]?.type.kind !== 'lattice');
-          const key = keyArgs.map(evaluate);
-          if (key.includes(UNKNOWN)) return false;
-          touched.add(JSON.stringify({ name, key }));
-        }
+      for (const { relation, args } of [head, ...atomsOf(clause)]) {
+        const columns = state.find(({ name }) => name === relation)?.columns;
+        if (columns === undefined) continue;
+        const key = plainColumns(columns).map((column) => evaluate(at(args, column)));
+        if (key.includes(UNKNOWN)) return false;
+        touched.add(JSON.stringify({ relation, key }));
       }
     }
   }
   return touched.size <= 1;
+}
+
+/** Returns the fact that a clause derives. The results of aggregates are unknown. */
+function symbolicHead({ head }: Clause, evaluate: (of: Expression) => Expression) {
+  const args = head.args.flatMap((arg) =>
+    arg.kind === 'plain' ? [evaluate(arg.value)] : Array<Expression>(widthOf(arg)).fill(UNKNOWN),
+  );
+  return { relation: head.relation, args };
 }
 
 /** Binds a clause's event to `values`. Returns null if the clause may combine several requests. */
@@ -71,6 +76,7 @@ function evaluatorFor(
   };
   const evaluate = (of: Expression): Expression => {
     const value = substitute(of, bound);
+    // Only the columns of the message have names that start with `#`.
     const isKnown = !hasWildcard(value) && variablesOf(value).every((name) => name.startsWith('#'));
     return isKnown && printExpression(value).length <= limits.characters ? value : UNKNOWN;
   };

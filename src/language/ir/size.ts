@@ -1,8 +1,6 @@
 /** Counts the members, partitions and machines of a checked program. */
 
-import { invariant } from '../../base/assert.ts';
-import { evaluateInteger, parameterValues } from './constant.ts';
-import type { Expression } from './expression.ts';
+import { constantIn } from './constant.ts';
 import type { Program } from './program.ts';
 import { baseRole, roleNamed } from './schema.ts';
 
@@ -10,13 +8,13 @@ import { baseRole, roleNamed } from './schema.ts';
 export function membersOf(program: Program, role: string): number {
   const base = baseRole(program, role);
   const size = roleNamed(program, base)?.size ?? null;
-  return size === null ? 1 : constant(program, size);
+  return size === null ? 1 : constantIn(program, size);
 }
 
 /** Returns the number of partitions per member of a role. */
 export function partitionsOf(program: Program, role: string): number {
   const parts = roleNamed(program, role)?.parts ?? null;
-  return parts === null ? 1 : constant(program, parts);
+  return parts === null ? 1 : constantIn(program, parts);
 }
 
 /** Returns the total number of processes, excluding clients. */
@@ -24,12 +22,6 @@ export function machinesOf(program: Program): number {
   return program.roles
     .filter((role) => !role.external)
     .reduce((sum, { name }) => sum + membersOf(program, name) * partitionsOf(program, name), 0);
-}
-
-function constant(program: Program, expression: Expression): number {
-  const value = evaluateInteger(expression, parameterValues(program));
-  invariant(value.kind === 'ok', 'sizes of a checked program are constant');
-  return value.value;
 }
 
 /** Returns the number of processes of each member that the role belongs to, over all components. */

@@ -3,7 +3,7 @@
  * This is part of the language's meaning, so the optimizer and both checkers start from it.
  */
 
-import { groupBy } from '../../base/collections.ts';
+import { groupByEach } from '../../base/collections.ts';
 import { reachable } from '../../base/graph.ts';
 import { type Clause, isPersist, namesReadBy } from './clause.ts';
 import { eventRelations, isEventClause } from './events.ts';
@@ -30,26 +30,25 @@ export interface Store {
 
 /** Returns the stores of all roles. */
 export function storesOf(program: Program): readonly Store[] {
-  return program.roles.flatMap((role) => {
-    const visible = visibleIn(program, role);
-    const namesOf = (clause: Clause): readonly string[] =>
-      [clause.head.relation, ...namesReadBy(clause)].filter(
-        (name) => !isStatic(visible.get(name)?.kind ?? 'channel'),
-      );
-    const uses = groupBy(
-      role.clauses.flatMap((clause) => namesOf(clause).map((name) => ({ name, clause }))),
-      ({ name }) => name,
-    );
-    const seen = new Set<string>();
-    return role.clauses.flatMap(({ kind, head }) => {
-      if (kind !== 'next' || seen.has(head.relation)) return [];
-      const names = reachable([head.relation], (name) =>
-        (uses.get(name) ?? []).flatMap(({ clause }) => namesOf(clause)),
-      );
-      for (const name of names) seen.add(name);
-      return storeWith(program, role, names);
-    });
-  });
+  return program.roles.flatMap((role) => storesOfRole(program, role));
+}
+
+/** A store is a connected component of names that contains the head of a `:+` clause. */
+function storesOfRole(program: Program, role: Role): readonly Store[] {
+  const visible = visibleIn(program, role);
+  const changes = (name: string): boolean => !isStatic(visible.get(name)?.kind ?? 'channel');
+  const namesIn = (clause: Clause) =>
+    [clause.head.relation, ...namesReadBy(clause)].filter(changes);
+  const users = groupByEach(role.clauses, namesIn);
+  const stores: Store[] = [];
+  const seen = new Set<string>();
+  for (const { kind, head } of role.clauses) {
+    if (kind !== 'next' || seen.has(head.relation)) continue;
+    const names = reachable([head.relation], (name) => (users.get(name) ?? []).flatMap(namesIn));
+    for (const name of names) seen.add(name);
+    stores.push(storeWith(program, role, names));
+  }
+  return stores;
 }
 
 export function isStale({ flags }: Channel): boolean {
@@ -68,9 +67,9 @@ function storeWith(program: Program, role: Role, names: ReadonlySet<string>): St
   const clauses = role.clauses.filter(({ head }) => names.has(head.relation));
   const headsOf = (some: readonly Clause[]) => new Set(some.map(({ head }) => head.relation));
   const persisted = headsOf(clauses.filter(isPersist));
-  const derived = reachable(headsOf(clauses.filter(({ kind }) => kind === 'next')), (name) =>
-    headsOf(clauses.filter((clause) => namesReadBy(clause).includes(name))),
-  );
+  const carried = headsOf(clauses.filter(({ kind }) => kind === 'next'));
+  const readersOf = (name: string) => clauses.filter((each) => namesReadBy(each).includes(name));
+  const derived = reachable(carried, (name) => headsOf(readersOf(name)));
   const relations = role.relations.filter(({ name }) => names.has(name));
   const sent = headsOf(clauses.filter(({ kind }) => kind === 'send'));
   const outputs = [...sent].flatMap((name) => channelNamed(program, name) ?? []);
@@ -99,18 +98,15 @@ function tornWrite(program: Program, store: Omit<Store, 'obstacle'>): string | n
   const { role, clauses, inputs, state, writes, reads } = store;
   const events = eventRelations(program, role);
   const views = clauses.filter((each) => each.kind === 'now' && !writes.includes(each));
-  const withViews = (last: readonly Clause[]): readonly Clause[] => [
-    ...reachable(last, (each) =>
-      views.filter(({ head }) => namesReadBy(each).includes(head.relation)),
-    ),
-  ];
+  const viewsReadBy = (clause: Clause): readonly Clause[] =>
+    views.filter(({ head }) => namesReadBy(clause).includes(head.relation));
+  const withViews = (last: readonly Clause[]) => [...reachable(last, viewsReadBy)];
   const touchingSeveral = (used: readonly Clause[]): Channel | undefined =>
     inputs.find((input) => !touchesSingleFact(input, used, state, events));
   const writer = touchingSeveral(withViews(writes));
   if (writer === undefined) return null;
-  const reading = withViews(
-    clauses.filter(({ head }) => reads.some(({ name }) => name === head.relation)),
-  );
+  const replies = clauses.filter(({ head }) => reads.some(({ name }) => name === head.relation));
+  const reading = withViews(replies);
   const isPerRequest = (each: Clause): boolean =>
     isEventClause(each, events) && each.head.args.every(({ kind }) => kind === 'plain');
   if (reading.every(isPerRequest) && touchingSeveral(reading) === undefined) return null;

@@ -7,7 +7,7 @@
  */
 
 import { groupBy } from '../../base/collections.ts';
-import { stronglyConnected } from '../../base/graph.ts';
+import { componentsByNode } from '../../base/graph.ts';
 import type { Clause } from './clause.ts';
 import { latticeMisuse } from './lattice-monotonicity.ts';
 import type { Role } from './program.ts';
@@ -87,13 +87,8 @@ export function unstratifiableCycles(
 ): readonly UnstratifiableCycle[] {
   const outgoing = groupBy(dependences, ({ from }) => from);
   const nodes = [...new Set(dependences.flatMap(({ from, to }) => [from, to]))];
-  const componentOf = new Map<string, number>();
-  const components = stronglyConnected(nodes, (name) =>
-    (outgoing.get(name) ?? []).map(({ to }) => to),
-  );
-  for (const [index, component] of components.entries()) {
-    for (const name of component.nodes) componentOf.set(name, index);
-  }
+  const successors = (name: string) => (outgoing.get(name) ?? []).map(({ to }) => to);
+  const componentOf = componentsByNode(nodes, successors);
   return dependences
     .filter(({ use, from, to }) => use !== 'grows' && componentOf.get(from) === componentOf.get(to))
     .map((dependence) => ({ dependence, back: pathBack(dependence, outgoing) }));

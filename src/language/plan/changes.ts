@@ -1,5 +1,7 @@
 /** Compares a plan with its original, role by role, for reports and diagrams. */
 
+import { at } from '../../base/assert.ts';
+import { groupBy } from '../../base/collections.ts';
 import type { PlanChannel, PlanDocument, PlanRole, Replacement } from './document.ts';
 
 export type RoleChange =
@@ -75,16 +77,10 @@ export interface Arrow {
 }
 
 export function arrowsOf(channels: readonly PlanChannel[]): readonly Arrow[] {
-  const arrows = new Map<string, PlanChannel[]>();
-  for (const channel of channels) {
-    const key = JSON.stringify([channel.from, channel.to]);
-    const group = arrows.get(key);
-    if (group === undefined) arrows.set(key, [channel]);
-    else group.push(channel);
-  }
-  return [...arrows.values()].flatMap((group) => {
-    const [first] = group;
-    return first === undefined ? [] : [{ from: first.from, to: first.to, channels: group }];
+  const groups = groupBy(channels, ({ from, to }) => `${from} -> ${to}`);
+  return Array.from(groups.values(), (group) => {
+    const { from, to } = at(group, 0);
+    return { from, to, channels: group };
   });
 }
 

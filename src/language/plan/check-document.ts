@@ -61,34 +61,26 @@ function deploymentDifferences(
 ): readonly Difference[] {
   const described = describeRoles(program);
   const found = [
-    ...differences(
-      `${field}.roles`,
-      roles.map(pickFields(comparedFields)),
-      described.map(pickFields(comparedFields)),
-    ),
+    ...differences(`${field}.roles`, roles.map(comparedFields), described.map(comparedFields)),
     ...differences(`${field}.machines`, machines, machinesOf(program)),
   ];
   const names = described.map((role) => role.name);
-  return names.includes(predicted.bottleneck)
-    ? found
-    : [
-        ...found,
-        {
-          field: `${field}.predicted.bottleneck`,
-          found: formatValue(predicted.bottleneck),
-          expected: `one of ${names.join(', ')}`,
-        },
-      ];
+  if (!names.includes(predicted.bottleneck)) {
+    found.push({
+      field: `${field}.predicted.bottleneck`,
+      found: formatValue(predicted.bottleneck),
+      expected: `one of ${names.join(', ')}`,
+    });
+  }
+  return found;
 }
 
 /**
  * The role fields to compare. Clauses are excluded, because the original's are listed in normalized
  * form and the plan's are verified from `ir`.
  */
-const comparedFields = ['name', 'origin', 'instances', 'of', 'partitionKey'];
-
-function pickFields(keys: readonly string[]): (role: RoleDescription) => object {
-  return (role) => Object.fromEntries(keys.map((key) => [key, Reflect.get(role, key)]));
+function comparedFields({ name, origin, instances, of, partitionKey }: RoleDescription): object {
+  return { name, origin, instances, of, partitionKey };
 }
 
 function parametersOf({ parameters }: Program): Readonly<Record<string, number>> {

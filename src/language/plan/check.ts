@@ -5,7 +5,7 @@
  */
 
 import { groupBy } from '../../base/collections.ts';
-import { atomOf, type Clause } from '../ir/clause.ts';
+import { readsOf } from '../ir/clause.ts';
 import type { Parameter, Program, Role } from '../ir/program.ts';
 import { baseRole, channelExposing } from '../ir/schema.ts';
 import { membersOf, partitionsOf } from '../ir/size.ts';
@@ -47,21 +47,17 @@ export function structureProblems(
  * A plan must keep the parameters, types, functions, lattices, workload and history declaration.
  */
 function changedDeclarations(base: Program, plan: Program): readonly string[] {
-  const declarations = [
-    [
-      'parameters',
-      base.parameters.map(constantOf),
-      plan.parameters.filter((each) => !isPartitionCount(each, base, plan)).map(constantOf),
-    ],
-    ['opaque types', base.opaqueTypes, plan.opaqueTypes],
-    ['functions', base.functions, plan.functions],
-    ['lattices', base.lattices, plan.lattices],
-    ['workload', base.workload, plan.workload],
-    ['history', base.history, plan.history],
-  ] as const;
-  return declarations.flatMap(([what, before, after]) =>
-    isSame(before, after) ? [] : [`it changes the ${what}`],
-  );
+  const parameters = plan.parameters.filter((each) => !isPartitionCount(each, base, plan));
+  const changed = (what: string, before: unknown, after: unknown): readonly string[] =>
+    isSame(before, after) ? [] : [`it changes the ${what}`];
+  return [
+    ...changed('parameters', base.parameters.map(constantOf), parameters.map(constantOf)),
+    ...changed('opaque types', base.opaqueTypes, plan.opaqueTypes),
+    ...changed('functions', base.functions, plan.functions),
+    ...changed('lattices', base.lattices, plan.lattices),
+    ...changed('workload', base.workload, plan.workload),
+    ...changed('history', base.history, plan.history),
+  ];
 }
 
 /**
@@ -100,8 +96,9 @@ function changedChannels(base: Program, plan: Program, routeClients: boolean): r
       const mayGo = isInner && (baseRole(base, from) === member || isDerivedBy(plan, member, name));
       return mayGo ? [] : [`it has no channel \`${name}\``];
     }
-    const known = columns.filter((each) => inPlan.columns.some((other) => isSame(each, other)));
-    if (!isSame([inPlan.columns, inPlan.flags], [isInner ? known : columns, flags])) {
+    const remaining = columns.filter((each) => inPlan.columns.some((other) => isSame(each, other)));
+    const expected = isInner ? remaining : columns;
+    if (!isSame(inPlan.columns, expected) || !isSame(inPlan.flags, flags)) {
       return [`channel \`${name}\` has different columns or flags`];
     }
     const isRedirected = routeClients
@@ -139,25 +136,17 @@ function missingRoles(base: Program, plan: Program): readonly string[] {
 function missingSends(base: Program, plan: Program): readonly string[] {
   const written = new Set(base.roles.map((role) => role.name));
   const members = groupBy(plan.roles, memberOf);
-  const [planned, channels] = [byName(plan.roles), byName(plan.channels)];
+  const planned = byName(plan.roles);
+  const channels = byName(plan.channels);
   return base.roles.flatMap((role) => {
     const home = planned.has(role.name) ? role.name : memberOf(role);
     const components = (members.get(memberOf(role)) ?? []).filter(
       ({ name }) => name === home || !written.has(name),
     );
-    const heads = new Set(components.flatMap((component) => component.clauses.map(headOf)));
-    const lost = role.clauses.filter(
-      (clause) =>
-        clause.kind === 'send' && channels.has(clause.head.relation) && !heads.has(headOf(clause)),
-    );
-    return lost.map(
-      (clause) => `no component of \`${role.name}\` sends \`${clause.head.relation}\``,
-    );
+    const sent = new Set(components.flatMap(sentNames));
+    const lost = sentNames(role).filter((name) => channels.has(name) && !sent.has(name));
+    return lost.map((name) => `no component of \`${role.name}\` sends \`${name}\``);
   });
-}
-
-function headOf(clause: Clause): string {
-  return `${clause.kind} ${clause.head.relation}`;
 }
 
 /**
@@ -168,13 +157,10 @@ function splitRelations(plan: Program): readonly string[] {
   const members = groupBy(plan.roles, memberOf);
   return plan.roles.flatMap((role) => {
     const siblings = (members.get(memberOf(role)) ?? []).filter((each) => each !== role);
-    const others = new Set(
-      siblings.flatMap((each) =>
-        each.clauses.filter(isState).map((clause) => clause.head.relation),
-      ),
-    );
-    const own = new Set(role.clauses.filter(isState).map((clause) => clause.head.relation));
-    const split = [...readNames(role)].filter((name) => own.has(name) && others.has(name));
+    const elsewhere = new Set(siblings.flatMap(derivedNames));
+    const here = new Set(derivedNames(role));
+    const read = new Set(role.clauses.flatMap(readsOf));
+    const split = [...read].filter((name) => here.has(name) && elsewhere.has(name));
     return split.map(
       (name) =>
         `\`${name}\` is derived in \`${role.name}\` and in another component of the same member`,
@@ -191,14 +177,12 @@ function byName<T extends { readonly name: string }>(list: readonly T[]): Readon
   return new Map(list.map((each) => [each.name, each]));
 }
 
-function isState(clause: Clause): boolean {
-  return clause.kind !== 'send';
+function sentNames({ clauses }: Role): readonly string[] {
+  return clauses.filter(({ kind }) => kind === 'send').map(({ head }) => head.relation);
 }
 
-function readNames(role: Role): ReadonlySet<string> {
-  return new Set(
-    role.clauses.flatMap((clause) => clause.body.flatMap((each) => atomOf(each)?.relation ?? [])),
-  );
+function derivedNames({ clauses }: Role): readonly string[] {
+  return clauses.filter(({ kind }) => kind !== 'send').map(({ head }) => head.relation);
 }
 
 /**

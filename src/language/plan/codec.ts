@@ -156,7 +156,8 @@ const schema: z.ZodType<PlanDocument> = z.object({
   version: z.string(),
   seed: z.int(),
   program: z.object({
-    // The name is used in file names, so it must not be a path.
+    // The name is used in file names, so it must not be a path. It has no slash or control
+    // character, and some character other than a dot.
     name: z.string().regex(/^[^/\\\p{Cc}]*[^/\\\p{Cc}.][^/\\\p{Cc}]*$/u),
     parameters: z.record(z.string(), z.int()),
     sha256: z.string(),

@@ -52,12 +52,14 @@ export function commandKey(
   channels: readonly PlanChannel[],
 ): readonly string[] {
   const received = channels.filter(({ to, introduced }) => to === name && !introduced);
-  const routed = partitionKey.filter((key) =>
-    received.some(
-      ({ route }) => route.split(/\W+/).includes(key) || (/\W/.test(key) && route.includes(key)),
-    ),
-  );
+  const routed = partitionKey.filter((key) => received.some(({ route }) => mentions(route, key)));
   return routed.length > 0 ? routed : partitionKey;
+}
+
+/** A key that is a name must occur as a whole word, so that `id` does not match `valid`. */
+function mentions(route: string, key: string): boolean {
+  const isName = !/\W/.test(key);
+  return isName ? route.split(/\W+/).includes(key) : route.includes(key);
 }
 
 /** Leaves out the clauses, and reduces each key to its `commandKey`. */
@@ -82,19 +84,14 @@ function partitionKey(program: Program, role: string): readonly string[] {
 function routeText(program: Program, channel: Channel): string {
   const partitions = partitionsOf(program, channel.to);
   if (partitions <= 1) return 'member';
-  const [only] = channel.route;
+  const [key, ...others] = channel.route;
   const text = channel.route.map(printExpression).join(', ');
-  const isSingleInteger =
-    channel.route.length === 1 && only !== undefined && isInteger(program, channel, only);
-  if (
-    isSingleInteger &&
-    only.kind === 'binary' &&
-    only.operator === '%' &&
-    text.endsWith(` % ${partitions}`)
-  )
-    return `member, ${text}`;
-  const integer = only?.kind === 'binary' ? `(${text})` : text;
-  return `member, ${isSingleInteger ? integer : `hash(${text})`} mod ${partitions}`;
+  if (key === undefined || others.length > 0 || !isInteger(program, channel, key)) {
+    return `member, hash(${text}) mod ${partitions}`;
+  }
+  if (key.kind !== 'binary') return `member, ${text} mod ${partitions}`;
+  const isReduced = key.operator === '%' && text.endsWith(` % ${partitions}`);
+  return isReduced ? `member, ${text}` : `member, (${text}) mod ${partitions}`;
 }
 
 function isInteger(program: Program, { columns, to }: Channel, key: Expression): boolean {

@@ -13,8 +13,15 @@ export interface KeySketch {
 /** Even fresh values may occur in both halves of a run, if their messages straddle the middle. */
 const recurringMin = 3;
 
+/** How often a value occurred, and the indices of its first and last message. */
+interface Occurrences {
+  count: number;
+  readonly first: number;
+  last: number;
+}
+
 export function keySketch(): KeySketch {
-  const columns: Map<string, { count: number; readonly first: number; last: number }>[] = [];
+  const columns: Map<string, Occurrences>[] = [];
   let messages = 0;
   return {
     add: (values) => {
@@ -30,20 +37,21 @@ export function keySketch(): KeySketch {
       }
       messages += 1;
     },
-    distributions: () =>
-      columns.map((values) => {
-        const seen = [...values.values()];
-        const early = seen.filter(({ first }) => first * 2 < messages);
-        const late = seen.length - early.length;
-        const both = early.filter(({ last }) => last * 2 >= messages).length;
-        // Capture and recapture (the Lincoln-Petersen estimator).
-        const population = (early.length * (late + both)) / both;
-        return {
-          distinct: seen.length,
-          late,
-          ...(both < recurringMin ? {} : { population }),
-          heaviest: seen.reduce((most, { count }) => Math.max(most, count), 0) / messages,
-        };
-      }),
+    distributions: () => columns.map((values) => distributionOf([...values.values()], messages)),
+  };
+}
+
+function distributionOf(values: readonly Occurrences[], messages: number): KeyDistribution {
+  const isInFirstHalf = (message: number): boolean => message < messages / 2;
+  const early = values.filter(({ first }) => isInFirstHalf(first));
+  const late = values.length - early.length;
+  const recurring = early.filter(({ last }) => !isInFirstHalf(last)).length;
+  // Capture and recapture (the Lincoln-Petersen estimator), with the halves as the two samples.
+  const population = (early.length * (late + recurring)) / recurring;
+  return {
+    distinct: values.length,
+    late,
+    ...(recurring < recurringMin ? {} : { population }),
+    heaviest: values.reduce((most, { count }) => Math.max(most, count), 0) / messages,
   };
 }

@@ -4,14 +4,15 @@
  * get routes.
  */
 
-import { defined } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
 import { camelCase, unusedName } from '../../base/unused-name.ts';
-import { type Atom, atomOf, type Clause, type HeadArgument, type Literal } from '../ir/clause.ts';
+import { type Clause, namesReadBy } from '../ir/clause.ts';
 import { int } from '../ir/expression.ts';
 import { namesIn, withoutCapture } from '../ir/names.ts';
 import { keyExpression } from '../ir/partition-key.ts';
 import type { Channel, Invariant, Program, Role } from '../ir/program.ts';
+import { renameRelations } from '../ir/rename.ts';
 import { relationsIn } from '../ir/schema.ts';
 import type { PlacedComponent, Placement } from './placement.ts';
 
@@ -27,13 +28,9 @@ export interface Lowered {
  */
 export function lowerPlacement(base: Program, placement: Placement): Lowered {
   const names = nameComponents(base, placement);
-  const renamed = placement.components.map((component) => ({
-    ...component,
-    clauses: relayedReads(component, placement),
-  }));
-  const named = renamed.map((component, index) => ({
-    component,
-    name: defined(names[index], 'every component has a name'),
+  const named = placement.components.map((component, index) => ({
+    component: { ...component, clauses: relayedReads(component, placement) },
+    name: at(names, index),
   }));
   const namedByRole = groupBy(named, ({ component }) => component.role);
   const componentsOf = groupBy(placement.components, (component) => component.role);
@@ -46,11 +43,10 @@ export function lowerPlacement(base: Program, placement: Placement): Lowered {
       roleOf(role, component, { siblings, placement, name, watched }),
     );
   });
-  const readers = new Map<string, { readonly name: string; readonly component: PlacedComponent }>();
+  const readers = new Map<string, NamedComponent>();
   for (const { component, name } of named) {
-    for (const clause of component.clauses) {
-      for (const atom of atomsReadBy(clause)) readers.set(atom.relation, { name, component });
-    }
+    for (const read of component.clauses.flatMap(namesReadBy))
+      readers.set(read, { name, component });
   }
   const indexed: Indexed = {
     roles: new Map(base.roles.map((role) => [role.name, role])),
@@ -77,6 +73,12 @@ export function lowerPlacement(base: Program, placement: Placement): Lowered {
   return { program: withoutCapture(program), roles: names };
 }
 
+/** A component, with the name of the role that it becomes. */
+interface NamedComponent {
+  readonly name: string;
+  readonly component: PlacedComponent;
+}
+
 interface PartitionCount {
   readonly parameter: string;
   /** The role whose number of partitions the parameter holds. */
@@ -87,7 +89,7 @@ interface PartitionCount {
 /** Returns the distinct parameters through which clauses refer to a number of partitions. */
 function countsOf(
   { forwards }: Placement,
-  readers: ReadonlyMap<string, { readonly name: string; readonly component: PlacedComponent }>,
+  readers: ReadonlyMap<string, NamedComponent>,
 ): readonly PartitionCount[] {
   const found = new Map<string, PartitionCount>();
   for (const { channel, counts } of forwards) {
@@ -111,30 +113,13 @@ interface Indexed {
  * output.
  */
 function relayedReads(component: PlacedComponent, placement: Placement): readonly Clause[] {
-  const relays = new Map(
-    placement.forwards
-      .filter((forward) => forward.relays !== null && component.relayed.includes(forward.relays))
-      .map((forward) => [forward.relays, forward.channel.name]),
-  );
-  if (relays.size === 0) return component.clauses;
-  const rename = (atom: Atom): Atom => ({
-    ...atom,
-    relation: relays.get(atom.relation) ?? atom.relation,
-  });
-  const renameGroups = (arg: HeadArgument): HeadArgument =>
-    arg.kind === 'aggregate' && arg.fallback !== null
-      ? { ...arg, fallback: { ...arg.fallback, over: rename(arg.fallback.over) } }
-      : arg;
-  return component.clauses.map((clause) => ({
-    ...clause,
-    head: { ...clause.head, args: clause.head.args.map(renameGroups) },
-    body: clause.body.map(
-      (literal): Literal =>
-        literal.kind === 'condition' || literal.kind === 'bind'
-          ? literal
-          : { ...literal, atom: rename(literal.atom) },
-    ),
-  }));
+  const reads = new Map<string, string>();
+  for (const { relays, channel } of placement.forwards) {
+    if (relays !== null && component.relayed.includes(relays)) reads.set(relays, channel.name);
+  }
+  if (reads.size === 0) return component.clauses;
+  const renaming = { reads, disk: new Map(), heads: new Map() };
+  return component.clauses.map((clause) => renameRelations(clause, renaming));
 }
 
 function usedForwards(placement: Placement): readonly Channel[] {
@@ -159,7 +144,7 @@ function roleOf(
   component: PlacedComponent,
   { siblings, placement, name, watched }: RoleContext,
 ): Role {
-  const read = new Set(component.clauses.flatMap(atomsReadBy).map((atom) => atom.relation));
+  const read = new Set(component.clauses.flatMap(namesReadBy));
   const derived = new Set(component.clauses.map((clause) => clause.head.relation));
   const used = (each: string): boolean => read.has(each) || derived.has(each);
   const elsewhere = new Set(
@@ -199,7 +184,7 @@ function isSameComponent(a: PlacedComponent, b: PlacedComponent): boolean {
 function channelOf(
   channel: Channel,
   { roles, components: componentsOf, placement }: Indexed,
-  readers: ReadonlyMap<string, { readonly name: string; readonly component: PlacedComponent }>,
+  readers: ReadonlyMap<string, NamedComponent>,
 ): Channel {
   const reader = readers.get(channel.name);
   if (reader === undefined) return routeUnread(channel, componentsOf);
@@ -228,13 +213,10 @@ function channelOf(
  */
 function sentByMember(channel: Channel, { roles, components }: Indexed): Channel {
   const whole = roles.get(channel.from)?.of ?? null;
-  const isSentByMoved = (components.get(channel.from) ?? []).some(
-    (component) =>
-      !component.home &&
-      component.clauses.some(
-        (clause) => clause.kind === 'send' && clause.head.relation === channel.name,
-      ),
-  );
+  const moved = (components.get(channel.from) ?? []).filter(({ home }) => !home);
+  const sends = ({ kind, head }: Clause): boolean =>
+    kind === 'send' && head.relation === channel.name;
+  const isSentByMoved = moved.some(({ clauses }) => clauses.some(sends));
   return whole !== null && isSentByMoved ? { ...channel, from: whole } : channel;
 }
 
@@ -281,10 +263,4 @@ function nameComponents(base: Program, placement: Placement): readonly string[] 
     taken.add(name);
     return name;
   });
-}
-
-/** Returns the atoms that a clause reads: its body, and the groups of aggregates with defaults. */
-function atomsReadBy({ head, body }: Clause): readonly Atom[] {
-  const groups = head.args.map((arg) => (arg.kind === 'aggregate' ? arg.fallback?.over : null));
-  return [...body.map(atomOf), ...groups].filter((atom) => atom !== null && atom !== undefined);
 }

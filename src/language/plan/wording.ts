@@ -73,8 +73,10 @@ export function whyUnchanged(document: PlanDocument): string | null {
   const { blocked, original, search, frontier, cost, runnerUp } = document;
   const within = frontier.filter(({ machines }) => machines <= (cost.machinesMax ?? machines));
   const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
-  const isTooSmall = cost.objective === 'throughput' && cost.target === undefined && gain >= 1.005;
-  if (!isTooSmall) {
+  // A smaller gain would be printed as 1.00x.
+  const hasFasterPlan =
+    cost.objective === 'throughput' && cost.target === undefined && gain >= 1.005;
+  if (!hasFasterPlan) {
     if (blocked.length > 0 || search.stop !== 'saturated') return null;
     return `No rewrite helps under this cost model and machine limit. \`trace --why-not ${original.predicted.bottleneck}\` says why.`;
   }

@@ -56,13 +56,9 @@ export class CommentWriter {
 
   /** Writes the pending comments that start before the end of `span`, one per line. */
   writeCommentsBefore(span: Span, indent: number): void {
-    const isBefore = (comment: Comment): boolean =>
-      comment.span.start < span.start || comment.span.start < span.end;
-    for (
-      let comment = this.#comments[this.#next];
-      comment !== undefined && isBefore(comment);
-      comment = this.#comments[this.#next]
-    ) {
+    for (;;) {
+      const comment = this.#comments[this.#next];
+      if (comment === undefined || comment.span.start >= Math.max(span.start, span.end)) break;
       // A comment from inside the element moves directly before it.
       const offset = Math.min(comment.span.start, span.start);
       this.#keepBlankLine(offset);

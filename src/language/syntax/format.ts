@@ -244,15 +244,12 @@ function writeClause(statement: ClauseStatement, layout: Layout): void {
   }
   const symbol = clauseOperators[operator];
   // Treat the clause operator as part of the head, so that a comment after it stays there.
-  const symbolEnd = headEnd + Math.max(0, textBetween(layout, headEnd, first).indexOf(symbol)) + 2;
+  const gap = writer.text.slice(headEnd, first.start);
+  const symbolEnd = headEnd + Math.max(0, gap.indexOf(symbol)) + symbol.length;
   writer.write({ start: span.start, end: symbolEnd }, [`  ${printHead(head)} ${symbol}`], 2);
   for (const [index, literal] of body.entries()) {
     writeLiteral(literal, index === body.length - 1, span, layout);
   }
-}
-
-function textBetween(layout: Layout, start: number, next: Span): string {
-  return layout.writer.text.slice(start, next.start);
 }
 
 function writeLiteral(literal: Literal, isLast: boolean, clause: Span, layout: Layout): void {
@@ -290,10 +287,6 @@ function typeText(type: SurfaceType): string {
 
 function dependencyText(dependency: SurfaceDependency): string {
   const from = dependency.from.map((name) => name.text);
-  return dependency.kind === 'key'
-    ? keyText(from)
-    : fdText(
-        from,
-        dependency.to.map((n) => n.text),
-      );
+  const to = dependency.to.map((name) => name.text);
+  return dependency.kind === 'key' ? keyText(from) : fdText(from, to);
 }

@@ -33,6 +33,9 @@ export function linkImports(
   return linked.errors.length === 0 ? ok(linked.source) : err(linked.errors);
 }
 
+/** The path that a linked text gives to its main file. */
+const MAIN = '';
+
 /** An import, with the paths of both files. */
 interface Edge {
   readonly from: string;
@@ -56,6 +59,7 @@ export function parseWithImports(main: Source, read: ImportReader): Linked {
   const errors: Diagnostic[] = [];
   const mainPath = posix.basename(main.name);
   // Each file is parsed alone, so that an unfinished declaration cannot continue in the next one.
+  // The list of files grows as imports are appended.
   for (let file = filesOf(source)[0]; file !== undefined; file = filesOf(source)[trees.length]) {
     const tree = parse(source, file);
     trees.push(tree);
@@ -63,9 +67,9 @@ export function parseWithImports(main: Source, read: ImportReader): Linked {
       if (item.kind !== 'import') continue;
       const path = pathBeside(file.path, item.path.text);
       const isLinked = filesOf(source).some((each) => each.path === path);
-      const to = !isLinked && path === mainPath ? '' : path;
+      const to = !isLinked && path === mainPath ? MAIN : path;
       edges.push({ from: file.path, to, span: item.path.span });
-      if (isLinked || to === '') continue;
+      if (isLinked || to === MAIN) continue;
       const text = read(path);
       if (text.kind === 'ok') source = withFile(source, path, text.value);
       else errors.push(unreadable(item.path, text.error));
@@ -104,13 +108,14 @@ function unreadable(
 function cycles(edges: readonly Edge[], mainPath: string): readonly Diagnostic[] {
   const imported = (path: string): readonly string[] =>
     edges.filter(({ from }) => from === path).map(({ to }) => to);
+  const shown = (path: string): string => (path === MAIN ? mainPath : path);
   const importers = [...new Set(edges.map(({ from }) => from))];
   return stronglyConnected(importers, imported).flatMap(({ nodes }) => {
     const inner = edges.filter(({ from, to }) => nodes.includes(from) && nodes.includes(to));
-    const imports = inner.map(({ from, to }) => `${from || mainPath} imports ${to || mainPath}`);
+    const imports = inner.map(({ from, to }) => `${shown(from)} imports ${shown(to)}`);
     const last = inner.at(-1);
     if (last === undefined) return [];
-    return [syntaxMessages.report('IR0218', last.span, { path: last.to || mainPath, imports })];
+    return [syntaxMessages.report('IR0218', last.span, { path: shown(last.to), imports })];
   });
 }
 

@@ -17,7 +17,8 @@ export function keyText(names: readonly string[]): DependencyText {
 }
 
 export function fdText(from: readonly string[], to: readonly string[]): DependencyText {
-  return `fd (${[...(from.length === 0 ? [] : [from.join(', ')]), '->', to.join(', ')].join(' ')})`;
+  const left = from.length === 0 ? '' : `${from.join(', ')} `;
+  return `fd (${left}-> ${to.join(', ')})`;
 }
 
 export function parameterPieces(name: string, definition: Expression): Pieces {

@@ -64,23 +64,18 @@ export function checkLiterals(
   const deferred: (() => void)[] = [];
   const environment = { ...outer, deferred };
   for (const literal of literals) checkOneAtom(literal, environment);
-  const definitions = new Map<Literal, { inputs: readonly string[]; outputs: readonly string[] }>();
+  const definitions = new Map<Literal, Definition>();
   for (const literal of literals) {
-    const parts =
-      of === 'clause' && literal.kind === 'condition' ? membershipParts(literal.expression) : null;
-    if (literal.kind === 'bind') {
-      definitions.set(literal, { inputs: variablesOf(literal.value), outputs: [literal.variable] });
-    } else if (parts !== null) {
-      const outputs = variablesOf(parts.item).filter((name) => !outer.variables.has(name));
-      definitions.set(literal, { inputs: variablesOf(parts.collection), outputs });
-    }
+    const definition = definitionOf(literal, of, outer);
+    if (definition !== null) definitions.set(literal, definition);
   }
   const pending = new Map(definitions);
   const awaited = new Set([...definitions.values()].flatMap(({ outputs }) => outputs));
   const isReady = (name: string): boolean => outer.variables.has(name) || !awaited.has(name);
   while (pending.size > 0) {
-    const all = [...pending];
-    const [literal] = all.find(([, { inputs }]) => inputs.every(isReady)) ?? at(all, 0);
+    // Definitions that depend on each other are never ready, and are taken in source order.
+    const remaining = [...pending];
+    const [literal] = remaining.find(([, { inputs }]) => inputs.every(isReady)) ?? at(remaining, 0);
     pending.delete(literal);
     if (literal.kind === 'condition')
       checkMembership(literal.expression, expectPattern, environment);
@@ -88,6 +83,24 @@ export function checkLiterals(
   }
   for (const check of deferred) check();
   for (const literal of literals) if (!definitions.has(literal)) checkExpressions(literal, outer);
+}
+
+/** The variables from which a literal computes others. */
+type Definition = Readonly<Record<'inputs' | 'outputs', readonly string[]>>;
+
+/** Returns what `x = e` defines, or `x in xs` in a clause. Returns null for any other literal. */
+function definitionOf(
+  literal: Literal,
+  of: 'clause' | 'invariant',
+  { variables }: Environment,
+): Definition | null {
+  if (literal.kind === 'bind')
+    return { inputs: variablesOf(literal.value), outputs: [literal.variable] };
+  if (literal.kind !== 'condition' || of !== 'clause') return null;
+  const membership = membershipParts(literal.expression);
+  if (membership === null) return null;
+  const outputs = variablesOf(membership.item).filter((name) => !variables.has(name));
+  return { inputs: variablesOf(membership.collection), outputs };
 }
 
 function checkAtom(

@@ -12,9 +12,10 @@
  * is one, and they can be partitioned by the same key.
  */
 
+import { repeatUntilStable } from '../../../base/collections.ts';
 import { unusedName } from '../../../base/unused-name.ts';
 import { binary, call, holds, is, now, variables, volatile } from '../../ir/build.ts';
-import { atomOf, type Clause, type Literal, variablesIn } from '../../ir/clause.ts';
+import { type Clause, type Literal, variablesIn } from '../../ir/clause.ts';
 import { eventRelations } from '../../ir/events.ts';
 import { type Expression, int, variable, variablesOf, WILDCARD } from '../../ir/expression.ts';
 import { namesIn } from '../../ir/names.ts';
@@ -51,11 +52,9 @@ function expandRole(role: Role, fresh: (hint: string) => string, context: Contex
   const clauses = role.clauses.map((written) => {
     const span = declarations.get(`clause ${written.id}`) ?? { start: 0, end: 0 };
     let clause = written;
-    for (
-      let split = nextSplit(clause, events, context);
-      split !== null;
-      split = nextSplit(clause, events, context)
-    ) {
+    for (;;) {
+      const split = nextSplit(clause, events, context);
+      if (split === null) return clause;
       const expansion = expand(clause, split, fresh, context);
       for (const relation of expansion.relations) {
         relations.push(relation);
@@ -68,7 +67,6 @@ function expandRole(role: Role, fresh: (hint: string) => string, context: Contex
       }
       clause = inheritSpan(written, { ...clause, body: expansion.body }, names);
     }
-    return clause;
   });
   if (added.length === 0) return role;
   for (const name of ['toList', 'slice', 'single']) requireBuiltin(name, context);
@@ -92,50 +90,63 @@ interface Split {
 
 /** Finds a membership that must enumerate, and whose collection needs no other enumeration. */
 function nextSplit({ body }: Clause, events: ReadonlySet<string>, context: Context): Split | null {
-  const binds = body.filter((literal) => literal.kind === 'bind');
-  const isDefined = (name: string): boolean => binds.some((bind) => bind.variable === name);
-  const boundFrom = (atoms: readonly Literal[]): ReadonlySet<string> => {
-    const bound = new Set(atoms.flatMap(boundByAtom).filter((name) => !isDefined(name)));
-    for (const _ of binds) {
-      for (const bind of binds) if (isKnown(bind.value, bound)) bound.add(bind.variable);
-    }
-    return bound;
-  };
+  const defined = new Set(body.flatMap((each) => (each.kind === 'bind' ? [each.variable] : [])));
+  const eventAtoms = body.filter((each) => 'atom' in each && events.has(each.atom.relation));
   for (const literal of body) {
     const membership = membershipOf(literal, context);
     if (membership === null) continue;
     const { collection, pattern, isInfix } = membership;
     const outputs = (bound: ReadonlySet<string>): readonly string[] =>
-      boundBy(pattern).filter((name) => !bound.has(name) && !isDefined(name));
+      boundBy(pattern).filter((name) => !bound.has(name) && !defined.has(name));
     // For `get(ks), k in ks, cell(k, v)`, looking up each element beats testing each stored fact.
-    const byEvents = boundFrom(body.filter((each) => events.has(atomOf(each)?.relation ?? '')));
+    const byEvents = boundFrom(eventAtoms, body);
     const probes = isInfix && isKnown(collection, byEvents) ? outputs(byEvents) : [];
-    const atoms = body.filter(
-      (each) => isPositive(each) && !boundByAtom(each).some((name) => probes.includes(name)),
-    );
-    const bound = boundFrom(atoms);
-    if (!isKnown(collection, bound)) continue;
-    if (outputs(bound).length === 0 && !hasWildcard(pattern)) continue;
-    const isBefore = (each: Literal): boolean =>
-      variablesIn([each]).every((name) => bound.has(name)) &&
-      !hasWildcard(membershipOf(each, context)?.pattern ?? int(0));
-    // An atom with an argument that depends on the element binds its other variables first, and is
-    // matched again afterwards.
-    const before = body.flatMap((each) => {
-      if (isBefore(each)) return [each];
-      return atoms.includes(each) && isPositive(each)
-        ? [
-            {
-              ...each,
-              atom: { ...each.atom, args: each.atom.args.map((arg) => relaxed(arg, bound)) },
-            },
-          ]
-        : [];
-    });
-    const after = body.filter((each) => each !== literal && !isBefore(each));
-    return { membership, before, bound, after };
+    const isProbed = (atom: Literal) => boundByAtom(atom).some((name) => probes.includes(name));
+    const atoms = body.filter((each) => isPositive(each) && !isProbed(each));
+    const bound = boundFrom(atoms, body);
+    const enumerates = outputs(bound).length > 0 || hasWildcard(pattern);
+    if (!isKnown(collection, bound) || !enumerates) continue;
+    return { membership, bound, ...divide(body, literal, { atoms, bound }, context) };
   }
   return null;
+}
+
+/** Returns the variables that some atoms of a body bind, and those that it computes from them. */
+function boundFrom(atoms: readonly Literal[], body: readonly Literal[]): ReadonlySet<string> {
+  const binds = body.filter((literal) => literal.kind === 'bind');
+  const bound = new Set(atoms.flatMap(boundByAtom));
+  for (const bind of binds) bound.delete(bind.variable);
+  repeatUntilStable(bound, () => {
+    for (const bind of binds) if (isKnown(bind.value, bound)) bound.add(bind.variable);
+  });
+  return bound;
+}
+
+/** Divides the literals other than `enumeration` by whether `atoms` bind all of their variables. */
+function divide(
+  body: readonly Literal[],
+  enumeration: Literal,
+  { atoms, bound }: { readonly atoms: readonly Literal[]; readonly bound: ReadonlySet<string> },
+  context: Context,
+): Pick<Split, 'before' | 'after'> {
+  const before: Literal[] = [];
+  const after: Literal[] = [];
+  for (const literal of body.filter((each) => each !== enumeration)) {
+    const membership = membershipOf(literal, context);
+    const isBound = variablesIn([literal]).every((name) => bound.has(name));
+    if (isBound && (membership === null || !hasWildcard(membership.pattern))) {
+      before.push(literal);
+      continue;
+    }
+    after.push(literal);
+    // An atom with an argument that depends on the element binds its other variables first, and is
+    // matched again afterwards.
+    if (atoms.includes(literal) && isPositive(literal)) {
+      const args = literal.atom.args.map((arg) => relaxed(arg, bound));
+      before.push({ ...literal, atom: { ...literal.atom, args } });
+    }
+  }
+  return { before, after };
 }
 
 function isPositive(

@@ -15,16 +15,20 @@ export function erase<Node>(node: Node, context: Context): Node {
   if (erasures.size + lowering.types.records.size + scope.variants.size === 0) return node;
   const visit = (value: unknown): unknown => {
     if (typeof value !== 'object' || value === null) return value;
-    const before = Object.entries(value);
-    const after = before.map(([key, part]) => [key, visit(part)] as const);
-    const isSame = after.every(([, part], at) => part === before[at]?.[1]);
-    const rebuild = (): object =>
-      Array.isArray(value) ? after.map(([, part]) => part) : Object.fromEntries(after);
-    const rebuilt = isSame ? value : rebuild();
+    const rebuilt = mapChildren(value, visit);
     const erased = erasures.get(value)?.(rebuilt as Expression) ?? eraseType(rebuilt, context);
     return erased === value ? value : inheritSpan(value, erased, lowering.names);
   };
   return visit(node) as Node;
+}
+
+/** Maps the items of an array or the fields of an object. Returns `node` itself if none changes. */
+function mapChildren(node: object, change: (child: unknown) => unknown): object {
+  const before = Object.values(node);
+  const after = before.map((child) => change(child));
+  if (after.every((child, at) => child === before[at])) return node;
+  if (Array.isArray(node)) return after;
+  return Object.fromEntries(Object.keys(node).map((key, at) => [key, after[at]]));
 }
 
 function eraseType(node: object, context: Context): object {
@@ -33,13 +37,8 @@ function eraseType(node: object, context: Context): object {
   const { types, names } = context.lowering;
   const fields = types.records.get(type.name);
   if (fields === undefined) return names.isEnum(type.name) ? INT : node;
-  return {
-    kind: 'tuple',
-    items: padded(
-      fields.map((field) => erase(field.type, context)),
-      INT,
-    ),
-  };
+  const items = fields.map((field) => erase(field.type, context));
+  return { kind: 'tuple', items: padded(items, INT) };
 }
 
 /** Adds a second item to those of a record with one field, because no tuple has only one. */

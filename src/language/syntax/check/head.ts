@@ -2,8 +2,8 @@
 
 import { sum } from '../../../base/collections.ts';
 import type { Clause, Head, HeadArgument } from '../../ir/clause.ts';
-import { isMinOrMax, widthOf } from '../../ir/clause.ts';
-import { type Expression, variablesOf } from '../../ir/expression.ts';
+import { defaultAtoms, isMinOrMax, plainArguments, widthOf } from '../../ir/clause.ts';
+import { variablesOf } from '../../ir/expression.ts';
 import { boundBy } from '../../ir/pattern.ts';
 import { printAtom } from '../../ir/print/clause.ts';
 import type { Channel, Role } from '../../ir/program.ts';
@@ -215,6 +215,7 @@ function resultOf(
   }
   const isChoice = argument.kind === 'aggregate' && argument.aggregate === 'choose';
   const itemHint = isChoice ? hint : argumentOf(hint, 'list', 0);
+  // Several expressions form a tuple, so the hint applies to none of them.
   const wanted = rest.length > 0 ? undefined : itemHint;
   const types = argument.of.map((each) => infer(each, environment, wanted));
   const [only] = types;
@@ -261,7 +262,7 @@ function checkFallbacks(
 ): void {
   const { context } = environment;
   const aggregates = clause.head.args.filter((argument) => argument.kind === 'aggregate');
-  const overs = aggregates.flatMap((each) => (each.fallback === null ? [] : [each.fallback.over]));
+  const overs = defaultAtoms(clause);
   const [first] = overs;
   if (first === undefined) return;
   for (const over of overs) {
@@ -275,9 +276,7 @@ function checkFallbacks(
     context.diagnostics.push(syntaxMessages.report('IR0312', at, { problem: 'several', name: '' }));
   }
   const bound = new Set(erase(first, context).args.flatMap(boundBy));
-  const groups = clause.head.args.flatMap((argument): readonly Expression[] =>
-    argument.kind === 'plain' ? [argument.value] : [],
-  );
+  const groups = [...plainArguments(clause.head)];
   if (clause.head.destination !== null) groups.unshift(clause.head.destination);
   const values = aggregates.flatMap((each) =>
     each.fallback === null ? [] : [each.fallback.value],
@@ -311,7 +310,7 @@ function checkIndex(clause: Clause, environment: Environment): void {
   );
   if (other !== undefined) report(other, 'aggregate', '');
   const ranked = new Set(rank.of.flatMap(boundBy));
-  const plain = args.flatMap((each) => (each.kind === 'plain' ? [each.value] : []));
+  const plain = [...plainArguments(clause.head)];
   if (clause.head.destination !== null) plain.push(clause.head.destination);
   for (const value of plain) {
     const free = variablesOf(value).find((name) => !ranked.has(name));

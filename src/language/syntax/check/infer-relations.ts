@@ -4,7 +4,7 @@
  * conflicts.
  */
 
-import { groupBy } from '../../../base/collections.ts';
+import { groupByEach } from '../../../base/collections.ts';
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { now } from '../../ir/build.ts';
 import { type Clause, readsOf } from '../../ir/clause.ts';
@@ -70,10 +70,7 @@ function columnTypes(
     ...role.initial.map((fact) => now(fact.relation, fact.args, [])),
     ...role.clauses,
   ];
-  const readers = groupBy(
-    sources.flatMap((clause) => readsOf(clause).map((name) => ({ name, clause }))),
-    ({ name }) => name,
-  );
+  const readers = groupByEach(sources, readsOf);
   const queue = new Set(sources);
   /** Takes the missing types of a clause's head from the clause. Returns true if there were any. */
   const learn = (clause: Clause): boolean => {
@@ -87,17 +84,19 @@ function columnTypes(
       if (placeholder !== null && type != null) types.set(placeholder, type);
     }
     if (types.size === before) return false;
-    for (const reader of readers.get(relation) ?? []) queue.add(reader.clause);
+    for (const reader of readers.get(relation) ?? []) queue.add(reader);
     return true;
   };
-  // A clause that reads unknown types may pick a wrong overload, so it is used only as a last
-  // resort.
-  do {
+  let hasLearned = true;
+  while (hasLearned) {
     for (const clause of queue) {
       queue.delete(clause);
       if (readsOf(clause).every(isComplete)) learn(clause);
     }
-  } while (sources.some(learn));
+    // A clause that reads unknown types may pick a wrong overload, so it is a last resort. Only
+    // the first one that helps is used.
+    hasLearned = sources.some(learn);
+  }
   return typed;
 }
 

@@ -11,7 +11,7 @@ import {
   type Shape,
   type Signature,
 } from '../../ir/builtins.ts';
-import { type BinaryOperator, type Expression, subexpressions } from '../../ir/expression.ts';
+import type { BinaryOperator, Expression } from '../../ir/expression.ts';
 import { accessedField, type Call, IN, isCallOf, LIST } from '../../ir/notation.ts';
 import { printExpression } from '../../ir/print/expression.ts';
 import { syntaxMessages } from '../messages.ts';
@@ -20,6 +20,7 @@ import {
   declarationSpan,
   type Environment,
   type Expectation,
+  type Membership,
   requireBuiltin,
   spanOf,
   termOfType,
@@ -226,20 +227,21 @@ export function checkMembership(
   }
   const first = (isCollection ? argumentOf(whole, kind, 0) : undefined) ?? hole();
   const entry = constructed('tuple', [first, argumentOf(whole, 'map', 1) ?? hole()]);
+  // In a map, `(k, v) in m` looks for an entry, and any other item is a key.
   const isEntry = isInfix && kind === 'map' && item.kind === 'tuple' && item.items.length === 2;
   const mapPart = isEntry ? 'an entry' : 'a key';
   const what = kind === 'map' ? mapPart : 'an element';
   const expected = { type: isEntry ? entry : first, of: `${what} of \`${text}\``, declared: null };
   (expectPattern ?? expectType)(item, expected, environment);
   if (isEntry) requireBuiltin('toList', context);
+  let of: Membership['of'] = 'list';
+  if (kind === 'set') of = 'set';
+  if (kind === 'map' && !isEntry) of = 'keys';
+  const membership = { of, item: kind === 'map' ? entry : first, isInfix };
   context.erasures.set(expression, (erased) => {
-    const [from, value] = isInfix ? subexpressions(erased).toReversed() : subexpressions(erased);
-    const all = defined(from, 'a collection');
-    const test = call('contains', isEntry ? call('toList', all) : all, defined(value, 'an item'));
-    let of: 'set' | 'keys' | 'list' = 'list';
-    if (kind === 'set') of = 'set';
-    if (kind === 'map' && !isEntry) of = 'keys';
-    const membership = { of, item: kind === 'map' ? entry : first, isInfix } as const;
+    const parts = defined(membershipParts(erased) ?? undefined, 'a membership');
+    const searched = isEntry ? call('toList', parts.collection) : parts.collection;
+    const test = call('contains', searched, parts.item);
     if (expectPattern !== null) context.memberships.set(test, membership);
     return test;
   });
@@ -301,10 +303,7 @@ function inferComponent(
   return hole();
 }
 
-function inferCall(
-  expression: Extract<Expression, { readonly kind: 'call' }>,
-  environment: Environment,
-): Term {
+function inferCall(expression: Call, environment: Environment): Term {
   const { context } = environment;
   const name = expression.function;
   const declared = context.functions.get(name);
@@ -333,10 +332,7 @@ function inferCall(
   return hole();
 }
 
-function reportUnknownFunction(
-  expression: Extract<Expression, { readonly kind: 'call' }>,
-  environment: Environment,
-): void {
+function reportUnknownFunction(expression: Call, environment: Environment): void {
   const { context } = environment;
   const { scope } = context;
   const name = expression.function;
@@ -355,7 +351,7 @@ function reportUnknownFunction(
 }
 
 function reportArity(
-  expression: Extract<Expression, { readonly kind: 'call' }>,
+  expression: Call,
   parameters: readonly string[],
   environment: Environment,
 ): void {
@@ -372,7 +368,7 @@ function reportArity(
 }
 
 function inferBuiltin(
-  expression: Extract<Expression, { readonly kind: 'call' }>,
+  expression: Call,
   signatures: readonly Signature[],
   environment: Environment,
 ): Term {
@@ -416,6 +412,7 @@ function inferBuiltin(
 function couldBe(shape: Shape, type: Term): boolean {
   const term = resolved(type);
   if (shape === 'T' || shape === 'K' || shape === 'V') return true;
+  // A compound shape has one field, which is named after its constructor.
   const name = typeof shape === 'string' ? shape : (Object.keys(shape)[0] ?? '');
   if (term.kind === 'constructed') return term.name === name || isIdOf(term.name, name);
   return !term.isCollection || name === 'set' || name === 'map';
@@ -437,9 +434,7 @@ function termOfShape(shape: Shape, variables: Map<string, Term>): Term {
     );
   }
   if (shape === 'int' || shape === 'bool' || shape === 'string') return constructed(shape);
-  const known = variables.get(shape);
-  if (known !== undefined) return known;
-  const fresh = hole();
-  variables.set(shape, fresh);
-  return fresh;
+  const term = variables.get(shape) ?? hole();
+  variables.set(shape, term);
+  return term;
 }

@@ -130,17 +130,16 @@ function holderOf(
   literals: readonly Literal[],
   names: ReadonlyMap<string, readonly Referent[]>,
 ): string | null {
-  const holders = literals.flatMap((literal): readonly ReadonlySet<string | null>[] => {
-    const atom = atomOf(literal);
-    if (atom === null || atom.ever === true) return [];
-    const roles = new Set((names.get(atom.relation) ?? []).map(({ holder }) => holder));
-    return roles.has(null) ? [] : [roles];
-  });
-  const [first, ...others] = holders;
-  const [only, ...more] = [...(first ?? [])].filter((each) =>
-    others.every((roles) => roles.has(each)),
-  );
-  return only === undefined || more.length > 0 ? null : only;
+  let common: readonly (string | null)[] | undefined;
+  for (const atom of literals.map(atomOf)) {
+    if (atom === null || atom.ever === true) continue;
+    const holders = (names.get(atom.relation) ?? []).map(({ holder }) => holder);
+    // Every node holds the member lists.
+    if (holders.includes(null)) continue;
+    common = (common ?? holders).filter((role) => holders.includes(role));
+  }
+  const [only = null, ...others] = new Set(common);
+  return others.length === 0 ? only : null;
 }
 
 /** Rejects literals that are not allowed in this kind of invariant or in its conclusion. */
@@ -229,10 +228,11 @@ function requireDurable(atom: Atom, referent: Referent, context: Context): void 
 
 function requireSameColumns(atom: Atom, referents: readonly Referent[], context: Context): void {
   const [first] = referents;
+  if (first === undefined) return;
   const shape = (referent: Referent): string =>
     referent.visible.columns.map((column) => printType(column.type)).join(', ');
-  const other = referents.find((each) => first !== undefined && shape(each) !== shape(first));
-  if (first === undefined || other === undefined) return;
+  const other = referents.find((each) => shape(each) !== shape(first));
+  if (other === undefined) return;
   context.diagnostics.push(
     syntaxMessages.report('IR0604', nameSpan(context, atom, atom.relation), {
       name: atom.relation,

@@ -41,12 +41,11 @@ export function asRecord(
     const type = typeNameOf(expected) ?? '';
     return records.has(type) ? { expression, type, fields } : null;
   }
-  const shared = [...records].map(([type, columns]) => ({
-    type,
-    size: columns.length,
-    count: columns.filter(({ name }) => names.some((key) => key.name === name)).length,
-  }));
-  const exact = shared.filter(({ size, count }) => count === size && count === names.length);
+  const candidates = [...records].map(([type, columns]) => {
+    const matches = columns.filter(({ name }) => names.some((key) => key.name === name)).length;
+    return { type, matches, isExact: matches === columns.length && matches === names.length };
+  });
+  const exact = candidates.filter(({ isExact }) => isExact);
   if (exact.length > 1) {
     const choices = exact.map(({ type }) => `${type} {..}`);
     const parameters = { name: printExpression(expression), choices };
@@ -56,7 +55,8 @@ export function asRecord(
   }
   // With an unbound key this is no valid map, so errors are best reported for the nearest record.
   const isMap = names.flatMap(variablesOf).every((name) => variables.has(name));
-  const [nearest] = shared.filter(({ count }) => count > 0).sort((a, b) => b.count - a.count);
+  const similar = candidates.filter(({ matches }) => matches > 0);
+  const [nearest] = similar.sort((a, b) => b.matches - a.matches);
   const chosen = exact[0] ?? (isMap ? undefined : nearest);
   return chosen === undefined ? null : { expression, type: chosen.type, fields };
 }
@@ -83,11 +83,12 @@ export function checkRecord(
     const name = at(names, index);
     const column = columns?.find((each) => each.name === name);
     const first = spanOf(context, at(fields, names.indexOf(name)).key);
-    if (column === undefined || names.indexOf(name) < index) strays.push(index);
+    const isRepeated = names.indexOf(name) < index;
+    if (column === undefined || isRepeated) strays.push(index);
     if (column === undefined && columns !== undefined) {
       const parameters = { name, type, kind: 'field', known } as const;
       diagnostics.push(syntaxMessages.report('IR0219', spanOf(context, key), parameters));
-    } else if (names.indexOf(name) < index && first !== undefined) {
+    } else if (isRepeated && first !== undefined) {
       diagnostics.push(syntaxMessages.report('IR0205', spanOf(context, key), { name, first }));
     }
     const expected = column === undefined ? hole() : termOfType(context, column.type);
@@ -98,11 +99,11 @@ export function checkRecord(
     diagnostics.push(syntaxMessages.report('IR0321', span, { type, missing }));
   }
   context.erasures.set(expression, (erased) => {
+    // The operands alternate between keys and values. An omitted field matches anything.
     const values = subexpressions(erased).filter((_, index) => index % 2 === 1);
-    const items = [...known.map((name) => names.indexOf(name)), ...strays].map(
-      (index) =>
-        values[index] ?? inheritSpan<Expression>(expression, { kind: 'wildcard' }, lowering.names),
-    );
+    const omitted = () => inheritSpan<Expression>(expression, { kind: 'wildcard' }, lowering.names);
+    const positions = [...known.map((name) => names.indexOf(name)), ...strays];
+    const items = positions.map((position) => values[position] ?? omitted());
     return { kind: 'tuple', items: padded(items, int(0)) };
   });
   const term = columns === undefined ? hole() : termOfType(context, { kind: 'opaque', name: type });

@@ -1,6 +1,12 @@
 /** Warnings about unused relations, channels, parameters, functions and variables. */
 
-import type { Clause, Literal } from '../../ir/clause.ts';
+import {
+  type Clause,
+  defaultAtoms,
+  expressionsIn,
+  type Literal,
+  namesReadBy,
+} from '../../ir/clause.ts';
 import { type Expression, subexpressions } from '../../ir/expression.ts';
 import { headExpressions } from '../../ir/pattern.ts';
 import type { Program, Role } from '../../ir/program.ts';
@@ -39,14 +45,12 @@ function mentionedNames(program: Program): Mentions {
     if (literal.kind !== 'condition' && literal.kind !== 'bind') read.add(literal.atom.relation);
   };
   for (const expression of declaredExpressions(program)) visit(expression);
-  for (const invariant of [...program.invariants, ...program.lemmas]) {
-    [...invariant.body, ...invariant.conclusion, ...(invariant.counted?.body ?? [])].forEach(
-      visitLiteral,
-    );
+  for (const { body, conclusion, counted } of [...program.invariants, ...program.lemmas]) {
+    for (const literal of [...body, ...conclusion, ...(counted?.body ?? [])]) visitLiteral(literal);
   }
   for (const clause of program.roles.flatMap((role) => role.clauses)) {
     clause.body.forEach(visitLiteral);
-    for (const over of defaultGroupAtoms(clause)) read.add(over.relation);
+    for (const over of defaultAtoms(clause)) read.add(over.relation);
     headExpressions(clause.head).forEach(visit);
   }
   return { read, parameters, functions };
@@ -73,26 +77,8 @@ function declaredExpressions(program: Program): readonly Expression[] {
 }
 
 function expressionsOf(literal: Literal): readonly Expression[] {
-  switch (literal.kind) {
-    case 'condition':
-      return [literal.expression];
-    case 'bind':
-      return [literal.value];
-    case 'expired':
-      return [literal.delayMs, ...literal.atom.args];
-    case 'atom':
-    case 'negated':
-    case 'stable':
-      return literal.atom.args;
-  }
-}
-
-function defaultGroupAtoms(
-  clause: Clause,
-): readonly { relation: string; args: readonly Expression[] }[] {
-  return clause.head.args.flatMap((argument) =>
-    argument.kind === 'aggregate' && argument.fallback !== null ? [argument.fallback.over] : [],
-  );
+  const matched = expressionsIn(literal);
+  return literal.kind === 'expired' ? [literal.delayMs, ...matched] : matched;
 }
 
 function checkRelations(role: Role, mentioned: Mentions, context: Context): void {
@@ -146,18 +132,10 @@ function checkVariables(clause: Clause, context: Context): void {
 function checkChannels(context: Context): void {
   const { program } = context;
   const external = new Set(program.roles.filter((role) => role.external).map((role) => role.name));
-  const sent = new Set<string>();
-  const read = new Set<string>();
-  for (const role of program.roles) {
-    for (const clause of role.clauses) {
-      if (clause.kind === 'send') sent.add(clause.head.relation);
-      for (const over of defaultGroupAtoms(clause)) read.add(over.relation);
-      for (const literal of clause.body) {
-        if (literal.kind !== 'condition' && literal.kind !== 'bind')
-          read.add(literal.atom.relation);
-      }
-    }
-  }
+  const clauses = program.roles.flatMap((role) => role.clauses);
+  const sends = clauses.filter(({ kind }) => kind === 'send');
+  const sent = new Set(sends.map(({ head }) => head.relation));
+  const read = new Set(clauses.flatMap(namesReadBy));
   for (const channel of program.channels) {
     const span = declarationSpan(context, 'channel', channel.name);
     const { name, from, to } = channel;

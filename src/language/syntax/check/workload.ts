@@ -6,8 +6,9 @@ import type { Atom } from '../../ir/clause.ts';
 import type { Expression } from '../../ir/expression.ts';
 import { LIST } from '../../ir/notation.ts';
 import { boundBy } from '../../ir/pattern.ts';
+import { isConstant } from '../../ir/predicate.ts';
 import type { Channel, HistoryOperation, WorkloadCommand } from '../../ir/program.ts';
-import { roleNamed } from '../../ir/schema.ts';
+import { baseRole, roleNamed } from '../../ir/schema.ts';
 import { syntaxMessages } from '../messages.ts';
 import { checkArguments, nameSpan } from './atom.ts';
 import { requireAtMost } from './bounds.ts';
@@ -28,7 +29,7 @@ function checkCommand(command: WorkloadCommand, context: Context): void {
   const send = clientChannel(command.send, 'from', context);
   if (send !== null) {
     // A plan may move the channel to another component of the role, and keeps the workload.
-    const memberOf = (role: string): string => roleNamed(context.program, role)?.of ?? role;
+    const memberOf = (role: string): string => baseRole(context.program, role);
     if (memberOf(send.to) !== memberOf(command.to) && context.scope.roles.has(command.to)) {
       const parameters = { name: send.name, to: send.to, given: command.to };
       diagnostics.push(syntaxMessages.report('IR0607', spanOf(context, command.send), parameters));
@@ -55,11 +56,10 @@ function checkCommand(command: WorkloadCommand, context: Context): void {
         checkIssued(arg, column.name, termOfType(context, column.type), until, context);
     }
   }
-  if (command.weight < 1) {
-    const parameters = { what: 'the weight of a command', value: command.weight };
-    diagnostics.push(syntaxMessages.report('IR0608', spanOf(context, command), parameters));
-  }
   const weight = { what: 'the weight of a command', value: command.weight };
+  if (command.weight < 1) {
+    diagnostics.push(syntaxMessages.report('IR0608', spanOf(context, command), weight));
+  }
   requireAtMost(weight, defaultLimits.workloadMax, spanOf(context, command), context);
 }
 
@@ -73,11 +73,7 @@ function clientChannel(atom: Atom, end: 'from' | 'to', context: Context): Channe
   const channel = context.channels.get(atom.relation);
   if (channel === undefined) {
     if (scope.unparsedNames.has(atom.relation)) return null;
-    const nearest =
-      nearestName(
-        atom.relation,
-        program.channels.map((each) => each.name),
-      ) ?? null;
+    const nearest = nearestName(atom.relation, context.channels.keys()) ?? null;
     diagnostics.push(syntaxMessages.report('IR0606', span, { name: atom.relation, nearest }));
     return null;
   }
@@ -161,9 +157,7 @@ function issuedTypes(
 ): readonly string[] | null {
   switch (arg.kind) {
     case 'me':
-      return [
-        `id ${context.program.roles.find((r) => r.name === channel.from)?.of ?? channel.from}`,
-      ];
+      return [`id ${baseRole(context.program, channel.from)}`];
     case 'variable':
       if (arg.name === 'id') return ['int'];
       return arg.name === 'key' ? ['int', 'string', 'opaque'] : null;
@@ -191,9 +185,7 @@ function checkAwaited(arg: Expression, context: Context): void {
   const isKnown =
     arg.kind === 'me' ||
     arg.kind === 'wildcard' ||
-    arg.kind === 'int' ||
-    arg.kind === 'bool' ||
-    arg.kind === 'string' ||
+    isConstant(arg) ||
     (arg.kind === 'variable' && arg.name === 'id');
   if (!isKnown) context.diagnostics.push(syntaxMessages.report('IR0612', spanOf(context, arg), {}));
 }
@@ -202,23 +194,17 @@ function checkOperation(operation: HistoryOperation, context: Context): void {
   const environment: Environment = { context, variables: new Map(), me: null };
   const call = clientChannel(operation.call, 'from', context);
   const reply = clientChannel(operation.reply, 'to', context);
-  for (const [atom, channel] of [
-    [operation.call, call],
-    [operation.reply, reply],
-  ] as const) {
-    if (channel === null) continue;
+  const checkMessage = (atom: Atom, channel: Channel): void => {
     const declared = declarationSpan(context, 'channel', channel.name) ?? null;
     checkArguments(atom, { ...channel, kind: 'channel' }, declared, environment);
-  }
+  };
+  if (call !== null) checkMessage(operation.call, call);
+  if (reply !== null) checkMessage(operation.reply, reply);
   const called = new Set(erase(operation.call, context).args.flatMap(boundBy));
   const replied = new Set(erase(operation.reply, context).args.flatMap(boundBy));
-  requireVariable(
-    operation,
-    'key',
-    operation.kind === 'read' ? [called, replied] : [called],
-    context,
-  );
-  requireVariable(operation, 'value', operation.kind === 'read' ? [replied] : [called], context);
+  const isRead = operation.kind === 'read';
+  requireVariable(operation, 'key', isRead ? [called, replied] : [called], context);
+  requireVariable(operation, 'value', isRead ? [replied] : [called], context);
 }
 
 function requireVariable(

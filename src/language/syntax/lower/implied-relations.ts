@@ -5,7 +5,14 @@
 
 import { groupBy } from '../../../base/collections.ts';
 import { nearestName } from '../../../base/suggest.ts';
-import { type Atom, atomOf, type Head, isMinOrMax, type Literal } from '../../ir/clause.ts';
+import {
+  type Atom,
+  atomOf,
+  defaultAtoms,
+  type Head,
+  isMinOrMax,
+  type Literal,
+} from '../../ir/clause.ts';
 import { type Expression, WILDCARD } from '../../ir/expression.ts';
 import { distinctNames } from '../../ir/names.ts';
 import { accessedField } from '../../ir/notation.ts';
@@ -49,13 +56,9 @@ export function impliedRelations(
     const [first] = group;
     if (first === undefined || isMistake(name)) return [];
     const span = { start: first.span.start, end: first.span.start + name.length };
-    const uses = [
-      ...group.map(({ head }) => columnValues(head)),
-      ...(readers.get(name) ?? []).map(({ args }) => args),
-    ].map((values) => values.map(columnName));
-    const names = columnValues(first.head).map(
-      (_, at) => uses.find((each) => each[at] != null)?.[at] ?? `column${at}`,
-    );
+    const heads = group.map(({ head }) => columnValues(head));
+    const uses = [...heads, ...(readers.get(name) ?? []).map(({ args }) => args)];
+    const names = columnValues(first.head).map((_, column) => nameOfColumn(uses, column));
     const columns = distinctNames(names).map((text, at) => ({
       name: { text, span },
       type: { kind: 'name', name: `?${role.name.text}.${name}.${at}`, span } as const,
@@ -80,10 +83,7 @@ function atomsReading(role: RoleItem, { items }: Ast): readonly Atom[] {
   const inRole = role.statements.flatMap((each) => {
     if (each.kind === 'persist') return atomsIn(each.until);
     if (each.kind !== 'clause') return [];
-    const groups = each.head.args.flatMap((arg) =>
-      arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback.over] : [],
-    );
-    return [...atomsIn(each.body), ...groups];
+    return [...atomsIn(each.body), ...defaultAtoms(each)];
   });
   const inInvariants = items.flatMap((item) =>
     item.kind === 'invariant' || item.kind === 'lemma'
@@ -103,8 +103,13 @@ function columnValues({ args }: Head): readonly Expression[] {
   });
 }
 
-/** Names a column after a variable or field. A capitalized name is most likely a variant. */
-function columnName(value: Expression): string | null {
-  const name = (value.kind === 'variable' ? value.name : accessedField(value)) ?? '';
-  return /^[a-z]/.test(name) && !expressionWords.has(name) ? name : null;
+/** Names a column after the first variable or field that some use of the relation has in it. */
+function nameOfColumn(uses: readonly (readonly Expression[])[], column: number): string {
+  for (const args of uses) {
+    const value = args[column] ?? WILDCARD;
+    const name = value.kind === 'variable' ? value.name : accessedField(value);
+    // A capitalized name is most likely a variant.
+    if (name !== null && /^[a-z]/.test(name) && !expressionWords.has(name)) return name;
+  }
+  return `column${column}`;
 }

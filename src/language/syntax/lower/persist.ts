@@ -1,7 +1,7 @@
 /** Expands `persist r` and `persist r(..) until body` into clauses. */
 
 import { nearestName } from '../../../base/suggest.ts';
-import type { Atom, Clause, Head, Literal } from '../../ir/clause.ts';
+import { type Atom, type Clause, type Head, type Literal, variablesIn } from '../../ir/clause.ts';
 import { type Expression, variable, variablesOf } from '../../ir/expression.ts';
 import { recordParts } from '../../ir/notation.ts';
 import type { Relation } from '../../ir/program.ts';
@@ -74,10 +74,10 @@ function lowerUntil(
   const isFact = (name: string): boolean =>
     locals?.has(name) === true || scope.channels.has(name) || scope.roles.has(name);
   const until = resolveLiterals(statement.until, isFact, lowering);
-  const own = new Set(persisted.args.flatMap(variablesOf));
+  const bound = new Set(persisted.args.flatMap(variablesOf));
   const [only] = until;
   if (until.length === 1 && only?.kind === 'atom') {
-    const isCovered = only.atom.args.flatMap(variablesOf).every((name) => own.has(name));
+    const isCovered = only.atom.args.flatMap(variablesOf).every((name) => bound.has(name));
     if (isCovered && !only.atom.args.some(mayOmitParts)) {
       const negated = withSpan<Literal>({ kind: 'negated', atom: only.atom }, statement, lowering);
       const clause = persistenceClause(persisted, [negated], 'persist-until', statement, lowering);
@@ -85,19 +85,17 @@ function lowerUntil(
     }
   }
   const used = new Set(until.flatMap(variablesOfLiteral));
-  const columns = relation.columns.filter((_, index) => {
-    const arg = persisted.args[index];
-    return arg?.kind === 'variable' && used.has(arg.name);
-  });
+  const isUsed = (arg?: Expression): boolean => arg?.kind === 'variable' && used.has(arg.name);
+  const columns = relation.columns.filter((_, index) => isUsed(persisted.args[index]));
   const name = freshName(`forget_${relation.name}`, role, lowering);
-  const args = persisted.args.filter((arg) => arg.kind === 'variable' && used.has(arg.name));
+  const args = persisted.args.filter(isUsed);
   const garbage = atomOver(name, args, statement, lowering);
   const head = headOf(garbage, statement, lowering);
-  const seen = persisted.args.map(
+  const pattern = persisted.args.map(
     (arg): Expression =>
-      args.includes(arg) ? arg : withSpan({ kind: 'wildcard' } as const, statement, lowering),
+      isUsed(arg) ? arg : withSpan({ kind: 'wildcard' } as const, statement, lowering),
   );
-  const holder = atomOver(relation.name, seen, statement, lowering);
+  const holder = atomOver(relation.name, pattern, statement, lowering);
   const holds = withSpan<Literal>({ kind: 'atom', atom: holder }, statement, lowering);
   const negated = withSpan<Literal>({ kind: 'negated', atom: garbage }, statement, lowering);
   return {
@@ -217,16 +215,6 @@ function freshName(wanted: string, role: RoleItem, lowering: Lowering): string {
 }
 
 function variablesOfLiteral(literal: Literal): readonly string[] {
-  switch (literal.kind) {
-    case 'atom':
-    case 'negated':
-    case 'stable':
-      return literal.atom.args.flatMap(variablesOf);
-    case 'expired':
-      return [...literal.atom.args.flatMap(variablesOf), ...variablesOf(literal.delayMs)];
-    case 'condition':
-      return variablesOf(literal.expression);
-    case 'bind':
-      return [literal.variable, ...variablesOf(literal.value)];
-  }
+  const inDelay = literal.kind === 'expired' ? variablesOf(literal.delayMs) : [];
+  return [...variablesIn([literal]), ...inDelay];
 }

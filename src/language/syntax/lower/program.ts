@@ -94,14 +94,14 @@ function programName(path: string): string {
 
 function newLowering(ast: Ast, scope: Scope): Lowering {
   const diagnostics: Diagnostic[] = [];
-  const spans = new Map<object, Span>();
   const names: NameResolution = {
     isParameter: (name) => scope.parameters.has(name) || scope.variants.has(name),
     isEnum: (name) => {
       const item = scope.types.get(name);
       return item?.kind === 'type' && item.definition?.kind === 'enum';
     },
-    spans: mutableSpans(ast.spans, spans),
+    // Lowering owns the parser's table from here on, so a `Map` is not copied.
+    spans: ast.spans instanceof Map ? ast.spans : new Map(ast.spans),
   };
   return {
     scope,
@@ -110,16 +110,6 @@ function newLowering(ast: Ast, scope: Scope): Lowering {
     types: { scope, diagnostics, unknown: new Set(), aliases: new Map(), records: new Map() },
     declarations: new Map(),
   };
-}
-
-/**
- * Returns the parser's span table as a mutable map. Lowering owns it from here on, so a `Map` is
- * not copied.
- */
-function mutableSpans(parsed: Ast['spans'], added: Map<object, Span>): Map<object, Span> {
-  if (parsed instanceof Map) return parsed;
-  for (const [node, span] of parsed) added.set(node, span);
-  return added;
 }
 
 /** Returns the first block of a kind that may appear only once, and reports a second one. */
@@ -213,21 +203,17 @@ function lowerInvariant(item: InvariantItem, lowering: Lowering): Program['invar
     scope.channels.has(name) ||
     scope.roles.has(name) ||
     [...scope.locals.values()].some((locals) => locals.has(name));
-  const { counted } = item;
+  const counted = item.counted && {
+    variable: item.counted.variable,
+    of: resolveAll(item.counted.of, lowering.names),
+    body: resolveLiterals(item.counted.body, isFact, lowering),
+  };
   const invariant = {
     name: item.name.text,
     scope: item.scope,
     body: resolveLiterals(item.body, isFact, lowering),
     conclusion: resolveLiterals(item.conclusion, isFact, lowering),
-    ...(counted === undefined
-      ? {}
-      : {
-          counted: {
-            variable: counted.variable,
-            of: resolveAll(counted.of, lowering.names),
-            body: resolveLiterals(counted.body, isFact, lowering),
-          },
-        }),
+    ...(counted && { counted }),
   };
   lowering.names.spans.set(invariant, item.span);
   lowering.declarations.set(`invariant ${item.name.text}`, item.name.span);

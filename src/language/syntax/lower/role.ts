@@ -156,11 +156,8 @@ function requireRelation(role: RoleItem, name: InitStatement['name'], lowering: 
   if (lowering.scope.unparsedNames.has(name.text) || locals?.get(name.text)?.kind === 'relation')
     return;
   const relations = [...(locals ?? [])].filter(([, local]) => local.kind === 'relation');
-  const nearest =
-    nearestName(
-      name.text,
-      relations.map(([local]) => local),
-    ) ?? null;
+  const names = relations.map(([local]) => local);
+  const nearest = nearestName(name.text, names) ?? null;
   const parameters = { name: name.text, role: role.name.text, nearest };
   lowering.diagnostics.push(syntaxMessages.report('IR0209', name.span, parameters));
 }
@@ -170,14 +167,14 @@ function lowerClause(
   statement: ClauseStatement,
   lowering: Lowering,
 ): Omit<Clause, 'id'> {
-  const { scope, names } = lowering;
+  const { scope } = lowering;
   const locals = scope.locals.get(role.name.text);
   const isRelation = (name: string): boolean =>
     locals?.has(name) === true || scope.channels.has(name) || scope.roles.has(name);
   return {
     kind: statement.operator,
     head: lowerHead(statement.head, lowering),
-    body: resolveLiterals(statement.body, isRelation, { ...lowering, names }),
+    body: resolveLiterals(statement.body, isRelation, lowering),
     written: 'clause',
   };
 }

@@ -53,18 +53,17 @@ export const placementMessages: MessageTable<PlacementTable> = {
   },
   IR0503: {
     title: 'relation of another role',
-    render: ({ name, role, owner, columns, declared }) => ({
-      message: `\`${name}\` belongs to role \`${owner}\`, so role \`${role}\` cannot access it`,
-      label: `used in \`${role}\``,
-      labels: declared === null ? [] : [{ span: declared, message: `declared in \`${owner}\`` }],
-      help: [
-        `send it: \`channel ${name}Sent(${columns
-          .map((column) => `${column.name}: ${printType(column.type)}`)
-          .join(
-            ', ',
-          )}): ${owner} -> ${role}\` and, in \`${owner}\`, \`${name}Sent@x(..) :~ ${name}(..), ${role}(x)\``,
-      ],
-    }),
+    render: ({ name, role, owner, columns, declared }) => {
+      const list = columns.map((column) => `${column.name}: ${printType(column.type)}`).join(', ');
+      const channel = `channel ${name}Sent(${list}): ${owner} -> ${role}`;
+      const clause = `${name}Sent@x(..) :~ ${name}(..), ${role}(x)`;
+      return {
+        message: `\`${name}\` belongs to role \`${owner}\`, so role \`${role}\` cannot access it`,
+        label: `used in \`${role}\``,
+        labels: declared === null ? [] : [{ span: declared, message: `declared in \`${owner}\`` }],
+        help: [`send it: \`${channel}\` and, in \`${owner}\`, \`${clause}\``],
+      };
+    },
   },
   IR0504: {
     title: 'channel read by the wrong role',

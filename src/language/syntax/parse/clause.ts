@@ -71,18 +71,17 @@ export function parseAtom(c: Cursor, what: string): Atom | null {
   const start = c.start();
   const name = c.name(what);
   if (name === null) return null;
-  const at = c.kind() === '@' ? parseHolder(c) : null;
+  const at = c.accept('@') ? parseNode(c, 'a variable for the node') : null;
   if (at === undefined) return null;
   const args = parseArguments(c);
   if (args === null) return null;
   return c.withSpan({ relation: name.text, args, at }, start);
 }
 
-/** Parses the `@x` of an atom. Returns undefined after an error. */
-function parseHolder(c: Cursor): Expression | undefined {
-  c.advance();
+/** Parses the variable or `me` after an `@`. Returns undefined after an error. */
+function parseNode(c: Cursor, what: string): Expression | undefined {
   const start = c.start();
-  const name = c.name('a variable for the node');
+  const name = c.name(what);
   if (name === null) return undefined;
   if (name.text === 'me') return c.withSpan({ kind: 'me' } as const, start);
   return c.withSpan({ kind: 'variable', name: name.text } as const, start);
@@ -206,14 +205,7 @@ function parseHead(c: Cursor): Head | null {
 
 /** Parses a variable, `me` or a parenthesized expression. Returns undefined after an error. */
 function parseDestination(c: Cursor): Expression | undefined {
-  const start = c.start();
-  if (c.kind() !== '(') {
-    const name = c.name('the id of the receiver');
-    if (name === null) return undefined;
-    return name.text === 'me'
-      ? c.withSpan({ kind: 'me' } as const, start)
-      : c.withSpan({ kind: 'variable', name: name.text } as const, start);
-  }
+  if (c.kind() !== '(') return parseNode(c, 'the id of the receiver');
   const opened = c.currentSpan();
   c.advance();
   const expression = c.descend(() => parseExpression(c));

@@ -225,7 +225,7 @@ function parseRole(c: Cursor): RoleItem | null {
   }
   if (!external && !c.expect('{', '`{` or `external`')) return null;
   const header = c.spanFrom(start);
-  const statements = external ? [] : parseStatements(c, name.text, opened).statements;
+  const statements = external ? [] : parseStatements(c, name.text, opened);
   return {
     kind: 'role',
     name,
@@ -307,13 +307,10 @@ function parseRoute(c: Cursor): ChannelItem['route'] | null {
 export const faultFlags: ReadonlySet<FlagName> = new Set(['reliable', 'lossy', 'duplicating']);
 
 function addFlag(c: Cursor, flags: ChannelItem['flags'][number][], name: FlagName): void {
-  const earlier = flags.find(
-    (flag) =>
-      flag.name === name ||
-      (faultFlags.has(flag.name) &&
-        faultFlags.has(name) &&
-        (flag.name === 'reliable' || name === 'reliable')),
-  );
+  // `reliable` contradicts both faults, but a channel may be `lossy` and `duplicating`.
+  const contradicts = (other: FlagName): boolean =>
+    faultFlags.has(name) && faultFlags.has(other) && [name, other].includes('reliable');
+  const earlier = flags.find((flag) => flag.name === name || contradicts(flag.name));
   if (earlier !== undefined) {
     c.report(syntaxMessages.report('IR0113', c.currentSpan(), { flag: name, first: earlier.span }));
   }

@@ -17,15 +17,12 @@ import { close, parseArguments, parseExpression } from './expression.ts';
 import { isItemStart, isStatementStart } from './lookahead.ts';
 import { parseColumns, parseDependencies } from './type.ts';
 
-/**
- * Parses statements up to the closing `}`, recovering after each error. `closed` is false if the
- * `}` is missing.
- */
+/** Parses statements up to the closing `}`, recovering after each error. */
 export function parseStatements(
   c: Cursor,
   role: string,
   opened: { readonly start: number; readonly end: number },
-): { readonly statements: readonly Statement[]; readonly closed: boolean } {
+): readonly Statement[] {
   const statements: Statement[] = [];
   while (!c.accept('}')) {
     if (c.kind() === 'end' || isItemStart(c)) {
@@ -36,7 +33,7 @@ export function parseStatements(
           closer: '}',
         }),
       );
-      return { statements, closed: false };
+      return statements;
     }
     const before = c.index;
     const declared = declaredAhead(c);
@@ -51,7 +48,7 @@ export function parseStatements(
     c.nesting = 0;
     c.skipToStatement();
   }
-  return { statements, closed: true };
+  return statements;
 }
 
 /**
