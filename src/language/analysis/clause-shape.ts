@@ -2,7 +2,13 @@
 
 import { canonicalJson } from '../../base/digest.ts';
 import { memoized } from '../../base/memoized.ts';
-import type { Atom, Clause, Literal } from '../ir/clause.ts';
+import {
+  type Atom,
+  type Clause,
+  defaultAtoms,
+  type Literal,
+  plainArguments,
+} from '../ir/clause.ts';
 import type { Expression } from '../ir/expression.ts';
 import type { Type } from '../ir/type.ts';
 import { type Component, namesOf, type Read, readsOf } from './component.ts';
@@ -22,13 +28,23 @@ export const persistenceOf: (clause: Clause) => Persistence | null = memoized((c
   const at = clause.body.findIndex((literal) => isPersistedAtom(clause, literal));
   if (at < 0) return null;
   const guards = clause.body.filter((_, index) => index !== at);
-  const names = clause.head.args.map((arg) =>
-    arg.kind === 'plain' && arg.value.kind === 'variable' ? arg.value.name : '',
-  );
-  const everyFact = !names.includes('') && new Set(names).size === names.length;
-  if (guards.length === 0 && everyFact) return { kind: 'exact', relation };
+  const keepsAll = guards.length === 0 && areDistinctVariables(plainArguments(clause.head));
+  if (keepsAll) return { kind: 'exact', relation };
   return { kind: 'guarded', relation, guards };
 });
+
+/** Returns the negated atom of `r(..) :+ r(..), !g(..)`, or null for any other clause. */
+export function onlyGuard(clause: Clause): Atom | null {
+  const persistence = persistenceOf(clause);
+  if (persistence?.kind !== 'guarded') return null;
+  const [guard] = persistence.guards;
+  return persistence.guards.length === 1 && guard?.kind === 'negated' ? guard.atom : null;
+}
+
+export function areDistinctVariables(terms: readonly Expression[]): boolean {
+  const names = terms.filter((term) => term.kind === 'variable').map(({ name }) => name);
+  return new Set(names).size === terms.length;
+}
 
 function isPersistedAtom(clause: Clause, literal: Literal): boolean {
   return (
@@ -72,9 +88,7 @@ export function isPositive(read: Read): boolean {
  */
 export function requiredReads(component: Component, clause: Clause): readonly Read[] {
   const reads = readsOf(component, clause);
-  const hasDefault = clause.head.args.some(
-    (arg) => arg.kind === 'aggregate' && arg.fallback !== null,
-  );
+  const hasDefault = defaultAtoms(clause).length > 0;
   return hasDefault ? reads.filter((read) => read.mode === 'over') : reads.filter(isPositive);
 }
 

@@ -7,9 +7,8 @@
  * themselves be duplicated.
  */
 
-import type { Clause } from '../ir/clause.ts';
+import { type Clause, isPersist } from '../ir/clause.ts';
 import type { Channel, Program } from '../ir/program.ts';
-import { persistenceOf } from './clause-shape.ts';
 import {
   type Component,
   componentOfRole,
@@ -140,8 +139,7 @@ function absorbedByClause(
     if (channel.flags.duplicating && !isExternal) return HOLDS;
     return absorbedByChannel(component.program, channel, traversal);
   }
-  const kept = (derivations(component).get(head) ?? []).map(persistenceOf);
-  if (kept.some((keeping) => keeping?.kind === 'exact')) {
+  if (derivations(component).get(head)?.some(isPersist)) {
     return absorbedAfterRestart(component, clause, traversal);
   }
   const collections = garbageCollections(component).filter((each) => each.relation === head);
@@ -168,7 +166,7 @@ function absorbedAfterRestart(component: Component, clause: Clause, traversal: T
   const isFlushed = isDurable(component, head);
   // Whatever a reader of `stable` has seen survives the crash.
   const waitsForDisk = (reader: Clause): boolean =>
-    persistenceOf(reader)?.kind === 'exact' ||
+    isPersist(reader) ||
     readsOf(component, reader).every((read) => read.relation !== head || read.mode === 'stable');
   if (isFlushed && (readersOf(component).get(head) ?? []).every(waitsForDisk)) return HOLDS;
   const again = absorbedByReaders(component, head, traversal);

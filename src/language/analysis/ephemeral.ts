@@ -3,20 +3,14 @@
 import { groupBy, groupByEach } from '../../base/collections.ts';
 import { reachable, stronglyConnected } from '../../base/graph.ts';
 import type { Clause } from '../ir/clause.ts';
-import { isPositive, requiredReads } from './clause-shape.ts';
+import { isPositive } from './clause-shape.ts';
 import { type Component, derivations, readsOf, relationOf } from './component.ts';
-import { eventRelations } from './events.ts';
+import { existence, needsInput } from './events.ts';
 
 /** Returns the clauses that can derive a fact in a tick without input. */
 function silentClauses(component: Component): readonly Clause[] {
-  const events = eventRelations(component);
-  return component.clauses.filter((clause) => !hasEvent(component, clause, events));
-}
-
-function hasEvent(component: Component, clause: Clause, events: ReadonlySet<string>): boolean {
-  return requiredReads(component, clause).some(
-    (read) => read.mode === 'expired' || events.has(read.relation),
-  );
+  const exists = existence(component);
+  return component.clauses.filter((clause) => !needsInput(component, clause, exists));
 }
 
 function positiveReads(component: Component, clause: Clause): readonly string[] {

@@ -86,7 +86,7 @@ function isEmptyWithoutInput(read: Read, exists: ReadonlyMap<string, Finding>): 
 }
 
 /** Checks that a clause derives nothing in a tick without input. */
-function needsInput(
+export function needsInput(
   component: Component,
   clause: Clause,
   exists: ReadonlyMap<string, Finding>,
@@ -251,9 +251,7 @@ export function stateMachine(component: Component): Finding {
   const unchanged = noChange(component);
   const { references, outputs } = interfaceOf(component);
   const sent = new Set(sentBy(component));
-  const read = references.map((name) =>
-    exists.get(name)?.kind === 'holds' ? HOLDS : (unchanged.get(name) ?? HOLDS),
-  );
+  const read = references.map((name) => unchanged.get(name) ?? HOLDS);
   const produced = outputs.map((name) => {
     const found = exists.get(name) ?? HOLDS;
     if (found.kind === 'holds') return HOLDS;

@@ -12,9 +12,9 @@
  */
 
 import { memoized } from '../../base/memoized.ts';
-import { type Atom, atomOf, type Clause, type Literal } from '../ir/clause.ts';
+import { type Atom, atomOf, type Clause, isPersist } from '../ir/clause.ts';
 import type { Expression } from '../ir/expression.ts';
-import { persistenceOf } from './clause-shape.ts';
+import { onlyGuard, persistenceOf } from './clause-shape.ts';
 import {
   type Component,
   componentOfRole,
@@ -94,16 +94,6 @@ function deletionQuestion(
 }
 
 /**
- * Returns the negated atom of `r(..) :+ r(..), !g(..)`, or null if the clause has another shape.
- */
-function onlyGuard(clause: Clause): Atom | null {
-  const persistence = persistenceOf(clause);
-  if (persistence?.kind !== 'guarded') return null;
-  const [guard] = persistence.guards;
-  return persistence.guards.length === 1 && guard?.kind === 'negated' ? guard.atom : null;
-}
-
-/**
  * Matches a completed command: the deleted facts lead only to the guard, which has at most one fact
  * per key over all time.
  */
@@ -159,6 +149,8 @@ function preservesKeys(
 ): boolean {
   const part: Component = { ...component, clauses: [...between, clause] };
   const { policies } = partitioningPolicies(part, dependencies);
+  const isOnly = (column: number, key: readonly number[] = []): boolean =>
+    key.length === 1 && key[0] === column;
   return guard.args.every((arg, column) => {
     if (arg.kind === 'wildcard') return true;
     const kept = clause.head.args.findIndex(
@@ -166,8 +158,7 @@ function preservesKeys(
     );
     return policies.some(
       (policy) =>
-        policy[clause.head.relation]?.join() === String(kept) &&
-        policy[guard.relation]?.join() === String(column),
+        isOnly(kept, policy[clause.head.relation]) && isOnly(column, policy[guard.relation]),
     );
   });
 }
@@ -183,7 +174,7 @@ function isReadPerFact(component: Component, guard: string): boolean {
   const reached = new Set([guard]);
   for (const name of reached) {
     const clauses = derived.get(name) ?? [];
-    if (clauses.some((clause) => persistenceOf(clause)?.kind === 'exact')) continue;
+    if (clauses.some(isPersist)) continue;
     for (const clause of readersOf(whole).get(name) ?? []) {
       if (onlyGuard(clause)?.relation === name) continue;
       if (functionalClause(whole, clause).kind !== 'holds') return false;
@@ -209,27 +200,31 @@ function mayRepeat(component: Component, channel: string): boolean {
  */
 function isBelowMaximum(component: Component, clause: Clause): boolean {
   const guard = onlyGuard(clause);
+  if (guard === null) return false;
   const whole = componentOfRole(component.program, component.role.name);
   const kept = clause.head.relation;
-  const forgets = derivations(whole).get(guard?.relation ?? '') ?? [];
-  const [forget] = forgets;
-  if (guard === null || forget === undefined || forgets.length !== 1) return false;
-  const facts = forget.body.find((each) => each.kind === 'atom' && each.atom.relation === kept);
-  const bound = forget.body.find((each) => each.kind === 'atom' && each.atom.relation !== kept);
+  const forget = onlyDerivation(whole, guard.relation);
+  if (forget?.body.length !== 3) return false;
+
+  const atoms = forget.body.filter((each) => each.kind === 'atom').map(({ atom }) => atom);
+  const facts = atoms.find(({ relation }) => relation === kept);
+  const bound = atoms.find(({ relation }) => relation !== kept);
   const condition = forget.body.find((each) => each.kind === 'condition');
-  if (forget.body.length !== 3 || facts?.kind !== 'atom' || bound?.kind !== 'atom') return false;
-  if (condition?.kind !== 'condition' || relationOf(whole, bound.atom.relation) === null)
-    return false;
-  const column = comparedColumn(facts.atom, bound.atom, condition);
-  const producers = derivations(whole).get(bound.atom.relation) ?? [];
-  const [producer] = producers;
-  if (column === null || producer === undefined || producers.length !== 1) return false;
-  if (!deletesComparedValue(clause, guard, forget, facts.atom.args[column])) return false;
+  if (!facts || !bound || !condition || relationOf(whole, bound.relation) === null) return false;
+
+  const column = comparedColumn(facts, bound, condition.expression);
+  const maximum = onlyDerivation(whole, bound.relation);
+  if (column === null || maximum === undefined) return false;
+  if (!deletesComparedValue(clause, guard, forget, facts.args[column])) return false;
+  const isInPattern = (reader: Clause): boolean =>
+    reader === forget || reader === maximum || persistenceOf(reader)?.relation === kept;
   const readers = readersOf(whole).get(kept) ?? [];
-  const others = readers.filter(
-    (each) => each !== forget && each !== producer && persistenceOf(each)?.relation !== kept,
-  );
-  return others.length === 0 && isMaximum(producer, kept, column, condition);
+  return readers.every(isInPattern) && isMaximum(maximum, kept, column, condition.expression);
+}
+
+function onlyDerivation(component: Component, relation: string): Clause | undefined {
+  const clauses = derivations(component).get(relation);
+  return clauses?.length === 1 ? clauses[0] : undefined;
 }
 
 /**
@@ -263,11 +258,7 @@ function isSameVariable(left: Expression | undefined, right: Expression | undefi
  * Returns the column of `facts` that binds `x` in `x < y` or `x > y`, where `y` is the only
  * argument of `bound`. Returns null for any other condition.
  */
-function comparedColumn(
-  facts: Atom,
-  bound: Atom,
-  { expression }: Extract<Literal, { readonly kind: 'condition' }>,
-): number | null {
+function comparedColumn(facts: Atom, bound: Atom, expression: Expression): number | null {
   if (expression.kind !== 'binary' || !['<', '>'].includes(expression.operator)) return null;
   if (bound.args.length !== 1 || !isSameVariable(bound.args[0], expression.right)) return null;
   const column = facts.args.findIndex((arg) => isSameVariable(arg, expression.left));
@@ -279,7 +270,7 @@ function isMaximum(
   producer: Clause,
   kept: string,
   column: number,
-  { expression }: Extract<Literal, { readonly kind: 'condition' }>,
+  expression: Expression,
 ): boolean {
   const wanted = expression.kind === 'binary' && expression.operator === '<' ? 'max' : 'min';
   const [arg] = producer.head.args;

@@ -8,8 +8,8 @@
  * on a single node.
  */
 
-import type { Clause } from '../ir/clause.ts';
-import { isPositive, persistenceOf } from './clause-shape.ts';
+import { type Clause, isPersist } from '../ir/clause.ts';
+import { isPositive } from './clause-shape.ts';
 import { type Component, derivations, isDurable, namesOf, readsOf } from './component.ts';
 import { ephemeralRelations } from './ephemeral.ts';
 import { type Finding, finding, type Reason, reason } from './finding.ts';
@@ -34,7 +34,7 @@ export function recoverable(component: Component): Finding {
  * reappear after a restart.
  */
 function isRebuilt(component: Component, clause: Clause): boolean {
-  if (persistenceOf(clause)?.kind === 'exact') return true;
+  if (isPersist(clause)) return true;
   return readsOf(component, clause).every(
     (read) => (isPositive(read) || read.mode === 'stable') && isDurable(component, read.relation),
   );

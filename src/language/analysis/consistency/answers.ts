@@ -55,5 +55,5 @@ export function isAlwaysAnswered(
       each.kind === 'condition' && variablesIn([each]).every((name) => bound.includes(name)),
   );
   const premises = unknowns.instance([...request, ...filters]);
-  return answers({ ...premises, role, me: ME, id: unknowns.fresh(), isGeneric: true });
+  return answers({ ...premises, role, me: ME, id: unknowns.fresh(), membership: 'generic' });
 }

@@ -5,13 +5,12 @@
 
 import { memoized } from '../../../base/memoized.ts';
 import { atom } from '../../ir/build.ts';
-import { type Atom, atomsOf, type Literal } from '../../ir/clause.ts';
+import { type Atom, atomsOf, defaultAtoms, type Literal } from '../../ir/clause.ts';
 import { isEventClause } from '../../ir/events.ts';
 import type { Expression } from '../../ir/expression.ts';
-import { isAggregating, persistenceOf } from '../clause-shape.ts';
+import { areDistinctVariables, isAggregating, onlyGuard } from '../clause-shape.ts';
 import {
   type Dataflow,
-  defaultAtoms,
   groupColumns,
   headColumns,
   isLatticeColumn,
@@ -20,7 +19,7 @@ import {
   requiredAtoms,
   type Stream,
 } from './dataflow.ts';
-import { areDistinctVariables, replaced, sameTerm } from './terms.ts';
+import { replaced, sameTerm } from './terms.ts';
 
 /** Says that each fact of a stream is computed from one message of a channel, and from state. */
 export interface Request {
@@ -28,10 +27,10 @@ export interface Request {
   /** The columns of the message that the computation uses. */
   readonly uses: readonly number[];
   /**
-   * For each column of the stream, the column of the message that it copies, or -1. A
-   * clause that sends has its destination as a last column.
+   * For each column of the stream, the column of the message that it copies, or null. A clause that
+   * sends has its destination as a last column.
    */
-  readonly copies: readonly number[];
+  readonly copies: readonly (number | null)[];
 }
 
 /** Maps each event to its request, or to null if it mixes messages. It is an optimistic fixpoint. */
@@ -42,83 +41,101 @@ const requestsOf = memoized((flow: Dataflow): ReadonlyMap<Stream, Request | null
     if (stream.kind === 'channel')
       found.set(stream, { channel: stream, uses: [], copies: [...stream.columns.keys()] });
   }
-  const producers = flow.streams.filter((s) => s.isEvent && isView(s)).flatMap((s) => s.producers);
-  const text = (each: Request | null | undefined) => each && `${each.uses.length} ${each.copies}`;
+  const eventViews = flow.streams.filter((stream) => stream.isEvent && isView(stream));
+  const producers = eventViews.flatMap((stream) => stream.producers);
   for (let changed = true; changed; ) {
     changed = false;
     for (const producer of producers) {
-      if (flow.readBy(producer).some((each) => each.isEvent && !found.has(each))) continue;
+      if (flow.readBy(producer).some((read) => read.isEvent && !found.has(read))) continue;
       const before = found.get(producer.target);
-      const own = derive(flow, producer, found);
-      const combined = before === undefined ? own : common(before, own);
-      const after = checked(flow, producer.target, combined);
-      changed ||= text(before) !== text(after);
+      const derived = requestOfClause(flow, producer, found);
+      let after = before === undefined ? derived : common(before, derived);
+      // A lattice column merges the facts of different messages, unless the key tells them apart.
+      const merges = producer.target.merged.length > 0;
+      if (after !== null && merges && !identifies(flow, after, after.copies)) after = null;
+      changed ||= before === undefined || !isUnchanged(before, after);
       found.set(producer.target, after);
     }
   }
   return found;
 });
 
+/** The fixpoint only adds to `uses`, so it suffices to compare their number. */
+function isUnchanged(before: Request | null, after: Request | null): boolean {
+  if (before === null || after === null) return before === after;
+  const sameCopies = before.copies.every((copy, column) => copy === after.copies[column]);
+  return sameCopies && before.uses.length === after.uses.length;
+}
+
+/** Returns what holds for the facts of both requests. */
 function common(a: Request | null, b: Request | null): Request | null {
   if (a === null || a.channel !== b?.channel) return null;
-  const copies = a.copies.map((each, at) => (each === b.copies[at] ? each : -1));
+  const copies = a.copies.map((copy, column) => (copy === b.copies[column] ? copy : null));
   return { channel: a.channel, uses: [...new Set([...a.uses, ...b.uses])], copies };
 }
 
-/** Rejects a request whose facts are merged with those of other messages. */
-function checked(flow: Dataflow, stream: Stream, request: Request | null): Request | null {
-  const merges = stream.merged.length > 0;
-  return request !== null && merges && !identifies(flow, request, request.copies) ? null : request;
-}
-
+/** Checks that the copied columns of a message determine all of its columns that are used. */
 function identifies(
   flow: Dataflow,
   { channel, uses }: Request,
-  columns: readonly number[],
+  copies: Request['copies'],
 ): boolean {
-  const copied = columns.filter((column) => column >= 0);
+  const copied = copies.filter((column) => column !== null);
   const determined = flow.determined(channel, copied);
   return uses.every((column) => determined.has(column));
 }
 
-function derive(
+/** An atom over an event, with the request of that event. */
+interface EventRead extends Request {
+  readonly event: Atom;
+}
+
+/** Returns the column of the message that a term of the clause copies through a read, or null. */
+function copiedColumn({ event, copies }: EventRead, term: Expression | undefined): number | null {
+  return copies.find((copy, column) => copy !== null && sameTerm(event.args[column], term)) ?? null;
+}
+
+/** Checks that two reads agree on enough columns of the message to stem from the same one. */
+function isSameMessage(flow: Dataflow, main: EventRead, other: EventRead): boolean {
+  if (other === main) return true;
+  if (other.channel !== main.channel) return false;
+  const { copies, event } = other;
+  const shared = copies.filter((copy, column) => copiedColumn(main, event.args[column]) === copy);
+  return identifies(flow, other, shared);
+}
+
+/** A clause has a request if all of its events stem from the message of one required atom. */
+function requestOfClause(
   flow: Dataflow,
   producer: Producer,
-  found: ReadonlyMap<Stream, Request | null>,
+  requests: ReadonlyMap<Stream, Request | null>,
 ): Request | null {
   const { role, clause } = producer;
-  const isLate = (each: Literal): boolean =>
-    each.kind === 'expired' ||
-    (each.kind === 'stable' && !flow.at(role, each.atom.relation).isPersisted);
-  if (clause.body.some(isLate)) return null;
+  const readsEarlierTick = (literal: Literal): boolean =>
+    literal.kind === 'expired' ||
+    (literal.kind === 'stable' && !flow.at(role, literal.atom.relation).isPersisted);
+  if (clause.body.some(readsEarlierTick)) return null;
   if (clause.head.args.some(({ kind }) => kind === 'index')) return null;
-  const events = [...defaultAtoms(clause), ...atomsOf(clause)].filter(
-    (a) => flow.at(role, a.relation).isEvent,
-  );
-  const reads = events.flatMap((event) => {
-    const request = found.get(flow.at(role, event.relation));
-    if (!request) return [];
-    const named = request.copies.filter(
-      (copy, at) => copy >= 0 && event.args[at]?.kind !== 'wildcard',
-    );
-    return [{ ...request, event, uses: [...request.uses, ...named] }];
-  });
-  if (reads.length < events.length) return null;
+
+  const reads: EventRead[] = [];
+  for (const event of [...defaultAtoms(clause), ...atomsOf(clause)]) {
+    const stream = flow.at(role, event.relation);
+    if (!stream.isEvent) continue;
+    const request = requests.get(stream);
+    if (!request) return null;
+    const matched = request.copies.filter((_, column) => event.args[column]?.kind !== 'wildcard');
+    const uses = [...request.uses, ...matched].filter((column) => column !== null);
+    reads.push({ ...request, event, uses });
+  }
+
+  const uses = [...new Set(reads.flatMap((read) => read.uses))];
+  const results = groupColumns(producer).concat(clause.head.destination ?? []);
   const required = requiredAtoms(clause);
   for (const main of reads.filter(({ event }) => required.includes(event))) {
-    const copyOf = (term: Expression | undefined): number =>
-      main.copies.find((copy, at) => copy >= 0 && sameTerm(main.event.args[at], term)) ?? -1;
-    const isSameMessage = (other: typeof main): boolean => {
-      if (other.channel !== main.channel) return false;
-      const shared = other.copies.filter((copy, at) => copyOf(other.event.args[at]) === copy);
-      return identifies(flow, other, shared);
-    };
-    if (!reads.every((other) => other === main || isSameMessage(other))) continue;
-    const uses = [...new Set(reads.flatMap((each) => each.uses))];
-    const copies = groupColumns(producer)
-      .concat(clause.head.destination ?? [])
-      .map(copyOf);
+    if (!reads.every((other) => isSameMessage(flow, main, other))) continue;
+    const copies = results.map((term) => copiedColumn(main, term));
     const request = { channel: main.channel, uses, copies };
+    // An aggregate mixes messages, unless each group belongs to one of them.
     if (!isAggregating(clause) || identifies(flow, request, copies)) return request;
   }
   return null;
@@ -126,7 +143,7 @@ function derive(
 
 /** Returns the request of a clause that treats each message by itself, or else null. */
 export function requestOf(flow: Dataflow, producer: Producer): Request | null {
-  return derive(flow, producer, requestsOf(flow));
+  return requestOfClause(flow, producer, requestsOf(flow));
 }
 
 /** Checks that no fact of a stream depends on two messages. */
@@ -140,13 +157,11 @@ export function isPerMessage(flow: Dataflow, stream: Stream): boolean {
  */
 export function flushOf(flow: Dataflow, buffer: Stream, args: readonly Expression[]): Atom | null {
   const [retainer, ...others] = buffer.retainers;
-  const kept = retainer && persistenceOf(retainer);
-  if (!retainer || kept?.kind !== 'guarded' || others.length > 0 || kept.guards.length !== 1)
-    return null;
-  const [guard] = kept.guards;
+  if (retainer === undefined || others.length > 0) return null;
+  const guard = onlyGuard(retainer);
   const columns = headColumns(retainer);
-  if (guard?.kind !== 'negated' || !areDistinctVariables(columns)) return null;
-  const { relation, args: key } = guard.atom;
+  if (guard === null || !areDistinctVariables(columns)) return null;
+  const { relation, args: key } = guard;
   const event = flow.at(buffer.role, relation);
   const columnOf = (term: Expression): number => columns.findIndex((each) => sameTerm(each, term));
   if (event.kind !== 'timer' && !isDelayOf(flow, event, buffer, key.map(columnOf))) return null;
@@ -163,30 +178,28 @@ function isDelayOf(flow: Dataflow, due: Stream, buffer: Stream, key: readonly nu
       ? { source: buffer, columns: [...buffer.columns.keys()] }
       : projectionOf(flow, delay.source, 'atom');
   // The delay restarts only if the key is absent for a tick, so only messages may fill the buffer.
-  const isEmptied = buffer.producers.every((each) => {
-    const events = flow.readBy(each).flatMap(({ isEvent, name }) => (isEvent ? [name] : []));
-    return each.clause.kind === 'now' && isEventClause(each.clause, new Set(events));
-  });
-  return (
-    isEmptied &&
-    dirty?.source === buffer &&
-    key.every(
-      (column, at) =>
-        !isLatticeColumn(buffer, column) && dirty.columns[delay.columns[at] ?? -1] === column,
-    )
+  const needsEvent = (producer: Producer): boolean => {
+    const events = flow.readBy(producer).filter(({ isEvent }) => isEvent);
+    const names = new Set(events.map(({ name }) => name));
+    return producer.clause.kind === 'now' && isEventClause(producer.clause, names);
+  };
+  if (!buffer.producers.every(needsEvent) || dirty?.source !== buffer) return false;
+  const bufferColumns = delay.columns.map((column) => dirty.columns[column]);
+  return key.every(
+    (column, at) => !isLatticeColumn(buffer, column) && bufferColumns[at] === column,
   );
 }
 
 /** Matches a view that selects columns of a single literal. */
 function projectionOf(flow: Dataflow, view: Stream, kind: 'atom' | 'expired') {
   const [producer, ...others] = view.producers;
-  const [literal, ...rest] = producer?.clause.body ?? [];
-  if (!producer || !isView(view) || literal?.kind !== kind || others.length + rest.length > 0)
-    return null;
+  if (producer === undefined || others.length > 0 || !isView(view)) return null;
+  const [literal, ...rest] = producer.clause.body;
+  if (literal?.kind !== kind || rest.length > 0) return null;
   const { relation, args } = literal.atom;
   const head = groupColumns(producer);
-  if (![head, args.filter((arg) => arg.kind !== 'wildcard')].every(areDistinctVariables))
-    return null;
+  const named = args.filter((arg) => arg.kind !== 'wildcard');
+  if (!areDistinctVariables(head) || !areDistinctVariables(named)) return null;
   const columns = head.map((each) => args.findIndex((arg) => sameTerm(arg, each)));
   return { source: flow.at(view.role, relation), columns };
 }

@@ -3,6 +3,7 @@
 import {
   type Atom,
   atomsOf,
+  defaultAtoms,
   expressionsIn,
   type Literal,
   plainArguments,
@@ -15,14 +16,7 @@ import { printAtom } from '../../ir/print/clause.ts';
 import { printExpression } from '../../ir/print/expression.ts';
 import { isAggregating } from '../clause-shape.ts';
 import { flushOf, requestOf } from './batching.ts';
-import {
-  type Dataflow,
-  defaultAtoms,
-  listed,
-  type Producer,
-  positiveAtoms,
-  type Stream,
-} from './dataflow.ts';
+import { type Dataflow, listed, type Producer, positiveAtoms, type Stream } from './dataflow.ts';
 import { asDirection, type Growth, growthOf, headGrowth } from './growth.ts';
 import { entails } from './inequalities.ts';
 import { asWritten, isEnumeration } from './lists.ts';
@@ -34,7 +28,7 @@ import {
   type StreamKind,
 } from './properties.ts';
 import { Seals } from './seals.ts';
-import { evaluateTick } from './symbolic-tick.ts';
+import { evaluateTick, type Tick } from './symbolic-tick.ts';
 import { covers, sameTerm, Unknowns } from './terms.ts';
 
 export interface ClauseProperties extends Properties {
@@ -154,9 +148,10 @@ class ClauseFlow {
     return this.#result('racing', [{ ...this.#cause(text, fixes), sensitiveTo }]);
   }
 
+  /** Classifies a clause without events. A read that is sealed cannot make it retract a fact. */
   #overState(reads: readonly Read[]): ClauseProperties {
-    const plain = this.#monotone(reads);
-    if (plain.kind === 'growing' && plain.columns.every(isFixed)) return plain;
+    const unsealed = this.#monotone(reads);
+    if (unsealed.kind === 'growing' && unsealed.columns.every(isFixed)) return unsealed;
     const { role, clause } = this.#producer;
     const sealsOf = (body: readonly Literal[]) =>
       new Seals(this.#flow, role, body, this.#keepsFacts);
@@ -267,6 +262,10 @@ class ClauseFlow {
     return (asWritten(this.#flow, stream).find((each) => test(this.#known(each))) ?? stream).name;
   }
 
+  /**
+   * Classifies a clause that reads transient facts. It races unless it reads a single event, or
+   * treats each message by itself. If it also reads state, it sees only a snapshot of that state.
+   */
   #overEvents(first: Read, events: readonly Read[], allState: readonly Read[]): ClauseProperties {
     const { clause } = this.#producer;
     const request = events.every(({ stream }) => stream.isEvent)
@@ -328,10 +327,10 @@ class ClauseFlow {
       arg.kind !== 'variable' || all.flatMap(variablesOf).includes(arg.name);
     const used = this.#moving([event]).filter(({ arg }) => occursIn(arg, [...results, ...tests]));
     const computed = [...results.filter(({ kind }) => kind !== 'variable'), ...tests];
-    return used.every(
-      ({ arg, growth }) =>
-        !occursIn(arg, computed) || (used.length === 1 && asDirection(growth) !== 'mixed'),
-    );
+    const isSingleOrdered =
+      used.length === 1 && used.every(({ growth }) => asDirection(growth) !== 'mixed');
+    const areOnlyCopied = used.every(({ arg }) => !occursIn(arg, computed));
+    return areOnlyCopied || isSingleOrdered;
   }
 
   /** Checks that the events themselves make an atom true, as a write does for its acknowledgement. */
@@ -345,7 +344,7 @@ class ClauseFlow {
     if (mode !== 'atom' || this.#groups().length > 0 || !isGround) return false;
     const unknowns = new Unknowns();
     const instance = unknowns.instance(given);
-    const tick = { ...instance, role, me: ME, id: unknowns.fresh(), isGeneric: true };
+    const tick: Tick = { ...instance, role, me: ME, id: unknowns.fresh(), membership: 'generic' };
     const { facts } = evaluateTick(this.#flow, tick);
     return facts.some((fact) => covers({ ...atom, args: atom.args.map(instance.term) }, fact));
   }

@@ -3,7 +3,14 @@
 import { defined } from '../../../base/assert.ts';
 import { repeatUntilStable } from '../../../base/collections.ts';
 import { memoized } from '../../../base/memoized.ts';
-import { type Atom, type Clause, namesReadBy, widthOf } from '../../ir/clause.ts';
+import {
+  type Atom,
+  type Clause,
+  defaultAtoms,
+  isPersist,
+  namesReadBy,
+  widthOf,
+} from '../../ir/clause.ts';
 import { eventRelations } from '../../ir/events.ts';
 import { type Expression, WILDCARD } from '../../ir/expression.ts';
 import type { Channel, Program, Role } from '../../ir/program.ts';
@@ -102,7 +109,7 @@ export class Dataflow {
     const { program } = this;
     const channel = kind === 'channel' ? program.channels.find((c) => c.name === name) : undefined;
     const keeping = role.clauses.filter((each) => persistenceOf(each)?.relation === name);
-    const isPersisted = keeping.some((each) => persistenceOf(each)?.kind === 'exact');
+    const isPersisted = keeping.some(isPersist);
     const key = plainColumns(columns);
     const isSingle = (at: number): boolean =>
       key.includes(at) ||
@@ -139,11 +146,6 @@ export function isView({ kind, isPersisted, retainers, initial, producers }: Str
 /** Checks whether different values of a column may be merged, in a relation or in a batch. */
 export function isLatticeColumn({ merged }: Stream, column: number): boolean {
   return merged.includes(column);
-}
-
-/** Returns the atoms after `default .. over`. */
-export function defaultAtoms({ head }: Clause): readonly Atom[] {
-  return head.args.flatMap((arg) => (arg.kind === 'aggregate' && arg.fallback?.over) || []);
 }
 
 export function positiveAtoms({ body }: Pick<Clause, 'body'>): readonly Atom[] {

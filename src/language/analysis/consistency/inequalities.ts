@@ -21,22 +21,29 @@ export function inequalitiesOf(condition: Expression): readonly Inequality[] {
   return operator === '==' && holds ? [atMost, atLeast] : [];
 }
 
-/** Maps each non-linear subterm of `high - low` to its factor, and `''` to the constant. */
-export function slackOf(program: Program, [low, high]: Inequality): ReadonlyMap<string, number> {
+/** A constant plus multiples of non-linear subterms, which are given by their keys. */
+interface LinearForm {
+  readonly constant: number;
+  readonly factors: ReadonlyMap<string, number>;
+}
+
+/** Returns `high - low`. */
+export function slackOf(program: Program, [low, high]: Inequality): LinearForm {
   const factors = new Map<string, number>();
+  let constant = 0;
   const add = (term: Expression, sign: number): void => {
     if (term.kind === 'binary' && (term.operator === '+' || term.operator === '-')) {
       add(term.left, sign);
       add(term.right, term.operator === '+' ? sign : -sign);
       return;
     }
-    const constant = evaluateInteger(term, parameterValues(program));
-    const [key, amount] = constant.kind === 'ok' ? ['', constant.value] : [termKey(term), 1];
-    factors.set(key, (factors.get(key) ?? 0) + sign * amount);
+    const value = evaluateInteger(term, parameterValues(program));
+    if (value.kind === 'ok') constant += sign * value.value;
+    else factors.set(termKey(term), (factors.get(termKey(term)) ?? 0) + sign);
   };
   add(high, 1);
   add(low, -1);
-  return factors;
+  return { constant, factors };
 }
 
 /** Checks that an inequality is valid, or follows from a single one of the conditions. */
@@ -47,7 +54,8 @@ export function entails(
 ): boolean {
   const known: readonly Inequality[] = [[int(0), int(0)], ...conditions.flatMap(inequalitiesOf)];
   return known.some(([below, above]) => {
-    const rest = slackOf(program, [binary(low, '+', above), binary(high, '+', below)]);
-    return [...rest].every(([key, factor]) => (key === '' ? factor >= 0 : factor === 0));
+    // The claim follows if its slack exceeds that of the known inequality by a constant.
+    const excess = slackOf(program, [binary(low, '+', above), binary(high, '+', below)]);
+    return excess.constant >= 0 && [...excess.factors.values()].every((factor) => factor === 0);
   });
 }

@@ -24,13 +24,14 @@ const depthMax = 8;
 function routesTo(flow: Dataflow, stream: Stream, path: readonly Stream[]): readonly Expression[] {
   if (stream.channel !== null) return [{ kind: 'tuple', items: stream.channel.route }];
   if (path.includes(stream) || path.length > depthMax / 2) return [];
-  return stream.producers
-    .flatMap((producer) => linksOf(flow, producer))
-    .flatMap(({ head, read }) =>
-      routesTo(flow, read.stream, [...path, stream]).flatMap((route) =>
-        translated(route, read, head),
-      ),
-    );
+  const routes: Expression[] = [];
+  for (const { head, read } of stream.producers.flatMap((producer) => linksOf(flow, producer))) {
+    for (const route of routesTo(flow, read.stream, [...path, stream])) {
+      const overHead = translated(route, read, head);
+      if (overHead !== null) routes.push(overHead);
+    }
+  }
+  return routes;
 }
 
 /** Checks, by induction over derivations, that each fact is in the partition that `route` selects. */
@@ -49,8 +50,8 @@ function follows(
     stream.kind !== 'relation' || (assumed.length > 0 && stream.initial.length > 0);
   if (isEverywhere || assumed.length > depthMax) return false;
   const readsFromPartition = ({ head, read }: Link): boolean => {
-    const routes = translated(route, head, read);
-    return routes.some((own) => follows(flow, read.stream, own, [...assumed, claim]));
+    const overRead = translated(route, head, read);
+    return overRead !== null && follows(flow, read.stream, overRead, [...assumed, claim]);
   };
   return stream.producers.every((producer) => linksOf(flow, producer).some(readsFromPartition));
 }
@@ -73,7 +74,7 @@ function linksOf(flow: Dataflow, producer: Producer): readonly Link[] {
 }
 
 /** Rewrites a term over the columns of one atom to the columns of another, if that is possible. */
-function translated(term: Expression, from: Occurrence, to: Occurrence): readonly Expression[] {
+function translated(term: Expression, from: Occurrence, to: Occurrence): Expression | null {
   const names = ({ stream }: Occurrence) => stream.columns.map(({ name }) => variable(name));
   const argumentOf = (name: Expression) =>
     from.args[names(from).findIndex((each) => sameTerm(each, name))];
@@ -81,16 +82,15 @@ function translated(term: Expression, from: Occurrence, to: Occurrence): readonl
   const value = replaced(term, argumentOf);
   const result = replaced(value, (sub) => (variablesOf(sub).length === 0 ? sub : nameOf(sub)));
   const hasUnknowns = variablesOf(result).some((name) => name.startsWith('#'));
-  return hasUnknowns ? [] : [result];
+  return hasUnknowns ? null : result;
 }
 
 /** Simplifies `x % n % n` to `x % n`. */
 function reduced(term: Expression): Expression {
   return replaced(term, (sub) => {
-    if (sub.kind !== 'binary' || sub.operator !== '%' || sub.left.kind !== 'binary')
-      return undefined;
-    return sub.left.operator === '%' && sameTerm(sub.left.right, sub.right)
-      ? reduced(sub.left)
-      : undefined;
+    if (sub.kind !== 'binary' || sub.operator !== '%') return undefined;
+    const { left, right } = sub;
+    const repeats = left.kind === 'binary' && left.operator === '%' && sameTerm(left.right, right);
+    return repeats ? reduced(left) : undefined;
   });
 }

@@ -8,7 +8,7 @@
 import { at } from '../../../base/assert.ts';
 import { memoized } from '../../../base/memoized.ts';
 import { atom, call } from '../../ir/build.ts';
-import type { Atom } from '../../ir/clause.ts';
+import type { Atom, Clause } from '../../ir/clause.ts';
 import { type Expression, variablesOf } from '../../ir/expression.ts';
 import { isCallOf } from '../../ir/notation.ts';
 import { printAtom } from '../../ir/print/clause.ts';
@@ -29,6 +29,7 @@ import { collectedBy, elementwiseClauses, listsIn, nonEmpty } from './lists.ts';
 import {
   evaluateTick,
   lowerBound,
+  type Membership,
   type Message,
   memberTerms,
   merged,
@@ -55,7 +56,7 @@ const concreteMembersMax = 16;
 
 /** Checks that a clause only derives facts that some member already holds. */
 export function isCopy(flow: Dataflow, producer: Producer): boolean {
-  return new Spread(flow, producer.target, true).isCopy(producer);
+  return new Propagation(flow, producer.target, 'generic').isCopy(producer);
 }
 
 /** Returns the clauses with a fact that may not reach every member. */
@@ -63,8 +64,8 @@ export function gossipGaps(flow: Dataflow, state: Stream): readonly Producer[] {
   const { program } = flow;
   const isSmall = program.roles.every(({ name }) => membersOf(program, name) <= concreteMembersMax);
   const spreads = (each: Producer): boolean =>
-    new Spread(flow, state, true).isShared(each) ||
-    (isSmall && new Spread(flow, state, false).isShared(each));
+    new Propagation(flow, state, 'generic').isShared(each) ||
+    (isSmall && new Propagation(flow, state, 'concrete').isShared(each));
   return state.producers.filter((each) => !isCopy(flow, each) && !spreads(each));
 }
 
@@ -88,17 +89,25 @@ function mentions(terms: readonly Expression[], test: (sub: Expression) => boole
   return terms.some((each) => hasSubterm(each, test));
 }
 
-class Spread {
+/** Checks that the goal takes an element of the list that a clause collects. */
+function takesElement(clause: Clause, goalOf: OriginSearch['goalOf']): boolean {
+  const goal = goalOf(headColumns(clause)) ?? [];
+  // `headColumns` has a wildcard in place of the collected list.
+  return goal.flatMap(listsIn).some(({ kind }) => kind === 'wildcard');
+}
+
+/** Follows one arbitrary fact of a replicated relation, the state, from member to member. */
+class Propagation {
   readonly #flow: Dataflow;
   readonly #state: Stream;
-  readonly #isGeneric: boolean;
+  readonly #membership: Membership;
   readonly #unknowns = new Unknowns();
   #origins = 0;
 
-  constructor(flow: Dataflow, state: Stream, isGeneric: boolean) {
+  constructor(flow: Dataflow, state: Stream, membership: Membership) {
     this.#flow = flow;
     this.#state = state;
-    this.#isGeneric = isGeneric;
+    this.#membership = membership;
   }
 
   isCopy(producer: Producer): boolean {
@@ -119,20 +128,18 @@ class Spread {
     if (depth > depthMax || this.#origins++ > originsMax) return false;
     const element = collectedBy(clause);
     if (isAggregating(clause) && element === null) return false;
-    const columns = headColumns(clause).map((each) =>
-      element && each.kind === 'wildcard' ? call(COLLECTED, element) : each,
+    const columns = headColumns(clause).map((column) =>
+      element && column.kind === 'wildcard' ? call(COLLECTED, element) : column,
     );
-    const members = member ? [member] : memberTerms(this.#flow, role.name, this.#isGeneric);
-    const representatives = this.#isGeneric ? members.slice(0, 1) : members;
+    const members = member ? [member] : memberTerms(this.#flow, role.name, this.#membership);
+    const representatives = this.#membership === 'generic' ? members.slice(0, 1) : members;
     return representatives.every((me) => {
       const instance = this.#unknowns.instance(clause.body, me);
       const goal = goalOf(columns.map(instance.term));
+      if (goal === null) return false;
       // A default has no valuation, so only an element of a list says anything about the body.
-      if (goal === null || mentions(goal, (sub) => isCallOf(COLLECTED, sub))) return false;
-      if (element !== null) {
-        const enumerated = goalOf(headColumns(clause))?.flatMap(listsIn) ?? [];
-        if (!enumerated.some(({ kind }) => kind === 'wildcard')) return false;
-      }
+      const usesWholeList = mentions(goal, (sub) => isCallOf(COLLECTED, sub));
+      if (usesWholeList || (element !== null && !takesElement(clause, goalOf))) return false;
       const conditions = [...instance.conditions, ...goal.flatMap(listsIn).map(nonEmpty)];
       const origin = { tick: this.#tick(role, me, { ...instance, conditions }), goal };
       if (test(origin)) return true;
@@ -146,8 +153,8 @@ class Spread {
     const source = this.#flow.at(tick.role, fact.relation);
     const isRemote = source.channel !== null;
     // One generic sender stands for all only as long as the fact does not name the receiver.
-    if (isRemote && this.#isGeneric && mentions(goal, (sub) => sameTerm(sub, tick.me)))
-      return false;
+    const namesReceiver = isRemote && mentions(goal, (sub) => sameTerm(sub, tick.me));
+    if (namesReceiver && this.#membership === 'generic') return false;
     const lists = goal.flatMap(listsIn);
     if (new Set(lists.map(termKey)).size > 1 || !this.#passesOn(source, fact, goal)) return false;
     const goalOf: OriginSearch['goalOf'] = (head) => {
@@ -167,7 +174,7 @@ class Spread {
   #passesOn(source: Stream, fact: Atom, goal: readonly Expression[]): boolean {
     if (source === this.#state || source.producers.length === 0 || source.initial.length > 0)
       return false;
-    const own = fact.args.flatMap(variablesOf);
+    const bound = fact.args.flatMap(variablesOf);
     const isPassedOn = (term: Expression, to: number): boolean => {
       const growth = mergeGrowth(this.#state.columns[to]?.type);
       // A term that uses a lattice value must be that value, and must be merged in the same way.
@@ -178,11 +185,13 @@ class Spread {
         return sameTerm(term, arg) && mergeGrowth(source.columns[from]?.type) === growth;
       });
     };
-    return goal.flatMap(variablesOf).every((name) => own.includes(name)) && goal.every(isPassedOn);
+    return (
+      goal.flatMap(variablesOf).every((name) => bound.includes(name)) && goal.every(isPassedOn)
+    );
   }
 
   #tick(role: Role, me: Expression, premises: Premises): Tick {
-    return { ...premises, role, me, id: this.#unknowns.fresh(), isGeneric: this.#isGeneric };
+    return { ...premises, role, me, id: this.#unknowns.fresh(), membership: this.#membership };
   }
 
   #isHeld({ tick, goal }: Origin, facts: readonly Atom[] = tick.present): boolean {
@@ -193,9 +202,10 @@ class Spread {
     return tick.role === state.role && facts.some(includes);
   }
 
+  /** Searches breadth-first through the ticks that must follow, until every member has the goal. */
   #reachesAll({ tick: first, goal }: Origin): boolean {
     const missing = new Set(
-      memberTerms(this.#flow, this.#state.role.name, this.#isGeneric).map(termKey),
+      memberTerms(this.#flow, this.#state.role.name, this.#membership).map(termKey),
     );
     const ticks = [first];
     const seen = new Set<string>();
@@ -248,35 +258,47 @@ class Spread {
   /** Returns the members to which a timer sends the goal until they are known to hold it. */
   #retransmitted({ tick, goal }: Origin, { facts, next }: TickResult): readonly Expression[] {
     const { role } = tick;
-    const state = [...facts, ...next].filter(
-      ({ relation }) => this.#flow.at(role, relation).isPersisted,
-    );
-    return role.timers.flatMap(({ name }) => {
-      const firing = this.#later(tick, [atom(name, []), ...state]);
-      return evaluateTick(this.#flow, firing).undecided.flatMap(({ question }) => {
-        if (!('relation' in question) || question.args.length !== goal.length + 1) return [];
-        // The question is whether some peer holds the goal: its columns are the goal's and the peer.
-        return question.args.filter((peer, column) => {
-          const acknowledged = atom(this.#state.name, question.args.toSpliced(column, 1));
-          if (!this.#isHeld({ tick, goal }, [acknowledged])) return false;
-          if (!this.#isReceipt(this.#flow.at(role, question.relation), column)) return false;
-          const { sent } = evaluateTick(this.#flow, { ...firing, absent: [question] });
-          const resent = sent.filter(
-            (each) => sameTerm(each.to, peer) && this.#isRepeated(role, each),
-          );
-          return resent.some((each) => this.#isDerived({ tick: this.#arrival(tick, each), goal }));
-        });
-      });
+    const state = this.#persisted(role, [...facts, ...next]);
+    const peers: Expression[] = [];
+    for (const timer of role.timers) {
+      const firing = this.#later(tick, [atom(timer.name, []), ...state]);
+      for (const { question } of evaluateTick(this.#flow, firing).undecided) {
+        if ('relation' in question) peers.push(...this.#resentTo({ tick, goal }, firing, question));
+      }
+    }
+    return peers;
+  }
+
+  /**
+   * Returns the peers to which the tick `firing` sends the goal while `receipt` is absent. A
+   * receipt has the columns of the goal, and one more for the peer that holds it.
+   */
+  #resentTo({ tick, goal }: Origin, firing: Tick, receipt: Atom): readonly Expression[] {
+    if (receipt.args.length !== goal.length + 1) return [];
+    const { role } = tick;
+    const delivers = (message: Message): boolean =>
+      this.#isRepeated(role, message) &&
+      this.#isDerived({ tick: this.#arrival(tick, message), goal });
+    return receipt.args.filter((peer, column) => {
+      const acknowledged = atom(this.#state.name, receipt.args.toSpliced(column, 1));
+      if (!this.#isHeld({ tick, goal }, [acknowledged])) return false;
+      if (!this.#isReceipt(this.#flow.at(role, receipt.relation), column)) return false;
+      const { sent } = evaluateTick(this.#flow, { ...firing, absent: [receipt] });
+      return sent.some((message) => sameTerm(message.to, peer) && delivers(message));
     });
+  }
+
+  #persisted(role: Role, facts: readonly Atom[]): readonly Atom[] {
+    return facts.filter(({ relation }) => this.#flow.at(role, relation).isPersisted);
   }
 
   /** Checks that the member in `column` holds the state's fact that the other columns form. */
   #isReceipt({ columns, initial, producers, kind }: Stream, column: number): boolean {
-    const reordered = <T>(all: readonly T[]): readonly T[] => [
+    const peerLast = <T>(all: readonly T[]): readonly T[] => [
       ...all.toSpliced(column, 1),
       at(all, column),
     ];
-    const mergesAlike = reordered(columns).every(({ type }, index) =>
+    const mergesAlike = peerLast(columns).every(({ type }, index) =>
       ['fixed', mergeGrowth(this.#state.columns[index]?.type)].includes(mergeGrowth(type)),
     );
     const test = (origin: Origin): boolean =>
@@ -285,7 +307,7 @@ class Spread {
       kind === 'relation' &&
       mergesAlike &&
       initial.length === 0 &&
-      producers.every((each) => this.#allOrigins(each, { goalOf: reordered, test, depth: 0 }))
+      producers.every((each) => this.#allOrigins(each, { goalOf: peerLast, test, depth: 0 }))
     );
   }
 
@@ -297,7 +319,7 @@ class Spread {
     const flow = this.#flow;
     // A message may reach only one partition, which need not be the one that holds the fact.
     if (partitionsOf(flow.program, role.name) > 1) return [];
-    const firings = memberTerms(flow, role.name, this.#isGeneric).flatMap((me) =>
+    const firings = memberTerms(flow, role.name, this.#membership).flatMap((me) =>
       role.timers.map(({ name }) => this.#later({ role, me, conditions: [] }, [atom(name, [])])),
     );
     const sent = firings.flatMap((firing) => evaluateTick(flow, firing).sent);
@@ -312,25 +334,26 @@ class Spread {
   #arriving(tick: Tick, { facts, next, sent }: TickResult): readonly Message[] {
     const { role } = tick;
     const streamOf = ({ relation }: Atom): Stream => this.#flow.at(role, relation);
-    const kept = (all: readonly Atom[]) => all.filter((fact) => streamOf(fact).isPersisted);
-    const later = (present: readonly Atom[]): readonly Message[] =>
+    const sentLater = (present: readonly Atom[]): readonly Message[] =>
       evaluateTick(this.#flow, this.#later(tick, present)).sent;
-    const state = kept([...facts, ...next]);
-    const flushed = [...facts, ...next].flatMap((fact) => {
+    const stateNow = this.#persisted(role, facts);
+    const stateNext = this.#persisted(role, [...facts, ...next]);
+
+    const once = [...sent];
+    for (const fact of [...facts, ...next]) {
       const flush = flushOf(this.#flow, streamOf(fact), fact.args);
       // The flush may come in this very tick, which does not have the facts of the next one yet.
-      return flush === null
-        ? []
-        : later([fact, flush, ...(next.includes(fact) ? state : kept(facts))]);
-    });
-    const inNextTick = next.length > 0 ? later([...kept(facts), ...next]) : [];
-    const once = [...sent, ...flushed, ...inNextTick];
-    const pulls = this.#pulls(role).flatMap(({ to, fact }) => (sameTerm(to, tick.me) ? fact : []));
-    const repeated = [...role.timers.map(({ name }) => atom(name, [])), ...pulls]
-      .flatMap((event) => later([event, ...state]))
-      .filter((message) => this.#isRepeated(role, message));
+      const state = next.includes(fact) ? stateNext : stateNow;
+      if (flush !== null) once.push(...sentLater([fact, flush, ...state]));
+    }
+    if (next.length > 0) once.push(...sentLater([...stateNow, ...next]));
     const reliable = once.filter(({ fact }) => streamOf(fact).channel?.flags.lossy === false);
-    return [...reliable, ...repeated];
+
+    const timers = role.timers.map(({ name }) => atom(name, []));
+    const pulls = this.#pulls(role).filter(({ to }) => sameTerm(to, tick.me));
+    const recurring = [...timers, ...pulls.map(({ fact }) => fact)];
+    const responses = recurring.flatMap((event) => sentLater([event, ...stateNext]));
+    return [...reliable, ...responses.filter((message) => this.#isRepeated(role, message))];
   }
 }
 

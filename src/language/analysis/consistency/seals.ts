@@ -14,21 +14,14 @@
 import { at } from '../../../base/assert.ts';
 import { repeatUntilStable, sum } from '../../../base/collections.ts';
 import { atom, binary, call } from '../../ir/build.ts';
-import { type Atom, type Clause, type Literal, widthOf } from '../../ir/clause.ts';
+import { type Atom, type Clause, defaultAtoms, type Literal, widthOf } from '../../ir/clause.ts';
 import { type Expression, int, variablesOf, WILDCARD } from '../../ir/expression.ts';
 import type { Program, Role } from '../../ir/program.ts';
 import { isStatic, roleNamed } from '../../ir/schema.ts';
 import { membersOf } from '../../ir/size.ts';
 import { variableTypes } from '../../ir/typing.ts';
 import { isAggregating } from '../clause-shape.ts';
-import {
-  type Dataflow,
-  defaultAtoms,
-  groupColumns,
-  isView,
-  type Producer,
-  type Stream,
-} from './dataflow.ts';
+import { type Dataflow, groupColumns, isView, type Producer, type Stream } from './dataflow.ts';
 import { entails, inequalitiesOf, slackOf } from './inequalities.ts';
 import {
   covers,
@@ -72,13 +65,18 @@ class Knowledge {
     return sameTerm(this.resolve(a), this.resolve(b));
   }
 
+  assumes(condition: Expression): boolean {
+    return this.tests.some((test) => this.same(test, condition));
+  }
+
+  resolveAtom({ relation, args }: Atom): Atom {
+    const resolved = args.map((arg) => this.resolve(arg));
+    return atom(relation, resolved);
+  }
+
   covers(pattern: Atom, fact: Atom): boolean {
-    const resolved = ({ relation, args }: Atom): Atom =>
-      atom(
-        relation,
-        args.map((arg) => this.resolve(arg)),
-      );
-    return pattern.relation === fact.relation && covers(resolved(pattern), resolved(fact));
+    if (pattern.relation !== fact.relation) return false;
+    return covers(this.resolveAtom(pattern), this.resolveAtom(fact));
   }
 
   /**
@@ -88,9 +86,9 @@ class Knowledge {
   matching(pattern: Atom, target: Atom, oldest: string): Knowledge {
     const after = this.copy();
     for (const [column, arg] of pattern.args.entries()) {
-      const own = after.resolve(arg);
-      if (own.kind === 'variable' && own.name > oldest)
-        after.equate(own, target.args[column] ?? WILDCARD);
+      const term = after.resolve(arg);
+      if (term.kind === 'variable' && term.name > oldest)
+        after.equate(term, target.args[column] ?? WILDCARD);
     }
     return after;
   }
@@ -99,8 +97,8 @@ class Knowledge {
   equate(one: Expression, other: Expression): void {
     const [a, b] = [this.resolve(one), this.resolve(other)];
     if (a.kind === 'wildcard' || b.kind === 'wildcard') return;
-    const isFirst = a.kind === 'variable' && (b.kind !== 'variable' || a.name > b.name);
-    const [unknown, value] = isFirst ? [a, b] : [b, a];
+    const isFirstYounger = a.kind === 'variable' && (b.kind !== 'variable' || a.name > b.name);
+    const [unknown, value] = isFirstYounger ? [a, b] : [b, a];
     if (unknown.kind === 'variable' && !variablesOf(value).includes(unknown.name)) {
       this.values.set(unknown.name, value);
     }
@@ -151,7 +149,7 @@ export class Seals {
     this.#role = role;
     this.#keepsFacts = keepsFacts;
     this.#body = this.#unknowns.instance(body);
-    this.#assume(this.#known, this.#body, true);
+    this.#assume(this.#known, this.#body, 'now');
     this.#counts = this.#known.now.flatMap((fact) => this.#fullCounts(fact));
   }
 
@@ -219,10 +217,10 @@ export class Seals {
   }
 
   /** Adds premises, with the bodies of the clauses that alone can have derived them. */
-  #assume(known: Knowledge, premises: Premises, isNow: boolean, depth = 0): void {
+  #assume(known: Knowledge, premises: Premises, when: 'now' | 'ever', depth = 0): void {
     known.ever = [...known.ever, ...premises.present];
     known.tests = [...known.tests, ...premises.conditions];
-    if (isNow) {
+    if (when === 'now') {
       known.now = [...known.now, ...premises.present];
       known.absent = [...known.absent, ...premises.absent];
     }
@@ -233,7 +231,7 @@ export class Seals {
       const producer = this.#onlyProducer(fact);
       if (producer === undefined || this.#unfoldings++ > unfoldingsMax) continue;
       const instance = this.#derivation(known, producer, fact);
-      this.#assume(known, this.#groups(producer, instance) ?? instance, isNow, depth + 1);
+      this.#assume(known, this.#groups(producer, instance) ?? instance, when, depth + 1);
     }
     if (depth === 0) this.#chase(known);
   }
@@ -246,6 +244,7 @@ export class Seals {
     return present.length === 0 ? null : { present, absent: [], conditions: [] };
   }
 
+  /** Equates the columns that two facts must share because they agree on a key. */
   #chase(known: Knowledge): void {
     const pairs = known.ever.flatMap((a, index) => {
       const later = known.ever.slice(index + 1);
@@ -280,66 +279,78 @@ export class Seals {
     if (hasRank || body.some(dependsOnTime)) return false;
     const matched = outer.copy();
     const instance = this.#derivation(matched, producer, pattern);
-    return [instance, this.#groups(producer, instance)].every((premises) => {
-      if (premises === null) return true;
+    const areFinal = (premises: Premises): boolean => {
       const known = matched.copy();
-      this.#assume(known, premises, false);
-      return [...premises.present, ...premises.absent].every((each) =>
-        this.#isFinal(known, each, depth),
-      );
-    });
+      this.#assume(known, premises, 'ever');
+      const reads = [...premises.present, ...premises.absent];
+      return reads.every((read) => this.#isFinal(known, read, depth));
+    };
+    const groups = this.#groups(producer, instance);
+    return areFinal(instance) && (groups === null || areFinal(groups));
   }
 
   /** Checks that a fact holds now if it ever holds. */
   #holdsNow(outer: Knowledge, fact: Atom): boolean {
     const known = outer.copy();
-    this.#assume(known, { present: [fact], absent: [], conditions: [] }, false);
+    this.#assume(known, { present: [fact], absent: [], conditions: [] }, 'ever');
     const isKnown = (): boolean => known.now.some((each) => known.covers(fact, each));
     if (isKnown()) return true;
     for (const count of this.#counts) {
       for (const value of fact.args.filter((arg) => count.includes(known, known.resolve(arg)))) {
         const instance = this.#derivation(known, count.producer, count.fact);
         known.equate(instance.term(count.counted), value);
-        this.#assume(known, instance, true);
+        this.#assume(known, instance, 'now');
       }
     }
-    const present = known.absent.flatMap((absent) => this.#notMissing(known, absent, fact));
-    this.#assume(known, { present, absent: [], conditions: [] }, true);
+    const present: Atom[] = [];
+    for (const absent of known.absent) {
+      for (const producer of this.#stream(absent).producers) {
+        const implied = this.#impliedByAbsence(known, absent, producer, fact);
+        if (implied !== null) present.push(implied);
+      }
+    }
+    this.#assume(known, { present, absent: [], conditions: [] }, 'now');
     return isKnown();
   }
 
-  /** From `!missing(k)` and `missing(k) :- due(k, n), !got(k, n, _)`, concludes a `got` like `fact`. */
-  #notMissing(known: Knowledge, absent: Atom, fact: Atom): readonly Atom[] {
-    return this.#stream(absent).producers.flatMap((producer) => {
-      const { clause } = producer;
-      const isTimed = clause.body.some(dependsOnTime);
-      if (clause.kind !== 'now' || isAggregating(clause) || isTimed) return [];
-      const oldest = termKey(this.#unknowns.fresh());
-      const { present, absent: lacking, conditions, term } = this.#unknowns.instance(clause.body);
-      const [lacked] = lacking;
-      if (lacking.length !== 1 || lacked?.relation !== fact.relation) return [];
-      const head = atom(absent.relation, groupColumns(producer).map(term));
-      let choices = [known.matching(head, absent, oldest).matching(lacked, fact, oldest)];
-      for (const each of present) {
-        const { kind } = this.#stream(each);
-        if (kind === 'members' && roleNamed(this.#flow.program, each.relation)?.external === false)
-          continue;
-        const held = kind === 'static' ? known.ever : known.now;
-        const candidates = held.filter(({ relation }) => relation === each.relation);
-        choices = choices.flatMap((choice) =>
-          candidates.flatMap((candidate) => {
-            const next = choice.matching(each, candidate, oldest);
-            return next.covers(each, candidate) ? [next] : [];
-          }),
-        );
-      }
-      const meetsConditions = (choice: Knowledge): boolean =>
-        conditions.every((condition) => choice.tests.some((test) => choice.same(test, condition)));
-      const choice = choices.find((each) => each.covers(absent, head) && meetsConditions(each));
-      if (choice === undefined) return [];
-      const args = lacked.args.map((arg) => choice.resolve(arg));
-      return [this.#unknowns.filled(atom(fact.relation, args))];
-    });
+  /**
+   * Reasons by contraposition. With `missing(k) :- due(k, n), !got(k, n, _)` as the producer, if
+   * `missing(k)` is absent and `due(k, n)` holds, then some `got(k, n, _)` holds. Returns that
+   * fact, or null if nothing follows. Where the clause leaves a choice, it matches `wanted`.
+   */
+  #impliedByAbsence(known: Knowledge, absent: Atom, producer: Producer, wanted: Atom): Atom | null {
+    const { clause } = producer;
+    if (clause.kind !== 'now' || isAggregating(clause)) return null;
+    if (clause.body.some(dependsOnTime)) return null;
+    const oldest = termKey(this.#unknowns.fresh());
+    const body = this.#unknowns.instance(clause.body);
+    const [negated] = body.absent;
+    if (body.absent.length !== 1 || negated?.relation !== wanted.relation) return null;
+
+    const head = atom(absent.relation, groupColumns(producer).map(body.term));
+    let valuations = [known.matching(head, absent, oldest).matching(negated, wanted, oldest)];
+    for (const premise of body.present) {
+      valuations = valuations.flatMap((valuation) => this.#joined(valuation, premise, oldest));
+    }
+    const derivesHead = (valuation: Knowledge): boolean =>
+      valuation.covers(absent, head) && body.conditions.every((test) => valuation.assumes(test));
+    const valuation = valuations.find(derivesHead);
+    return valuation === undefined ? null : this.#unknowns.filled(valuation.resolveAtom(negated));
+  }
+
+  /** Extends a valuation in each way that makes `premise` a fact that is known to hold now. */
+  #joined(known: Knowledge, premise: Atom, oldest: string): readonly Knowledge[] {
+    const { kind } = this.#stream(premise);
+    // The list of an internal role's members has every id of that role.
+    const role = roleNamed(this.#flow.program, premise.relation);
+    if (kind === 'members' && role?.external === false) return [known];
+    const extensions: Knowledge[] = [];
+    for (const fact of kind === 'static' ? known.ever : known.now) {
+      if (fact.relation !== premise.relation) continue;
+      const extension = known.matching(premise, fact, oldest);
+      if (extension.covers(premise, fact)) extensions.push(extension);
+    }
+    return extensions;
   }
 
   #fullCounts(fact: Atom): readonly FullCount[] {
@@ -373,7 +384,7 @@ export class Seals {
     const group = this.#known.copy();
     const oldest = termKey(this.#unknowns.fresh());
     const instance = this.#derivation(group, producer, fact);
-    this.#assume(group, instance, false);
+    this.#assume(group, instance, 'ever');
     return {
       value: group.resolve(instance.term(counted)),
       conditions: group.conditions,
@@ -408,8 +419,7 @@ function collectionDomains({ value, conditions, isShared }: CountedValue): reado
     .map((test) => at(test.args, 0));
   return collections.filter(isShared).map((items) => ({
     size: call('size', items),
-    includes: (known, each) =>
-      known.tests.some((test) => known.same(test, call('contains', items, each))),
+    includes: (known, item) => known.assumes(call('contains', items, item)),
   }));
 }
 
@@ -433,11 +443,11 @@ function boundsOf(program: Program, { value, conditions, isShared }: CountedValu
   const lower: Expression[] = [];
   const upper: Expression[] = [];
   for (const [low, high] of conditions.flatMap(inequalitiesOf)) {
-    const slack = slackOf(program, [low, high]);
-    const occurrences = [...slack.keys()].filter((key) => key.includes(valueKey));
+    const { factors } = slackOf(program, [low, high]);
+    const occurrences = [...factors.keys()].filter((key) => key.includes(valueKey));
     if (occurrences.length !== 1) continue;
-    if (slack.get(valueKey) === 1) lower.push(withoutValue(binary(low, '-', high)));
-    if (slack.get(valueKey) === -1) upper.push(withoutValue(binary(high, '-', low)));
+    if (factors.get(valueKey) === 1) lower.push(withoutValue(binary(low, '-', high)));
+    if (factors.get(valueKey) === -1) upper.push(withoutValue(binary(high, '-', low)));
   }
   return { lower: lower.filter(isShared), upper: upper.filter(isShared) };
 }

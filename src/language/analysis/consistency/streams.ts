@@ -75,14 +75,12 @@ class Streams {
   readonly #contributors = memoized((stream: Stream): readonly Producer[] => {
     const flow = this.#flow;
     const { isPersisted, producers, initial } = stream;
-    const own = producers.filter((each) => !isPersisted || !isCopy(flow, each));
-    const isShared =
-      own.length < producers.length &&
-      own.some((each) => flow.readBy(each).some(({ isEvent }) => isEvent)) &&
-      !initial.flat().some(mentionsMe) &&
-      hasHomePartition(flow, stream) &&
-      gossipGaps(flow, stream).length === 0;
-    return isShared ? own : producers;
+    const writes = producers.filter((each) => !isPersisted || !isCopy(flow, each));
+    const hasCopies = writes.length < producers.length;
+    const readsEvent = (write: Producer) => flow.readBy(write).some(({ isEvent }) => isEvent);
+    if (!hasCopies || !writes.some(readsEvent)) return producers;
+    const mayDiverge = initial.flat().some(mentionsMe) || !hasHomePartition(flow, stream);
+    return mayDiverge || gossipGaps(flow, stream).length > 0 ? producers : writes;
   });
 
   /** The timing of a copy matters only because gossip has a gap, so the gap is the cause. */
@@ -105,6 +103,7 @@ class Streams {
     if (kind === 'settling' || (kind === 'reads' && isCarried))
       return { ...derived, kind: 'racing' };
     const routed = target.channel?.route.flatMap(variablesOf) ?? [];
+    // A moving column is exposed if its intermediate values leave a trace that no merge erases.
     const exposed = target.columns.find(({ name, type }, column) => {
       const growth = columns[column];
       if (growth === 'fixed') return false;
@@ -136,6 +135,7 @@ class Streams {
   /** Returns the properties of the union of several streams, whose lattice columns are merged. */
   #merged(stream: Stream, parts: readonly Properties[]): Properties {
     const has = (kind: StreamKind): boolean => parts.some((each) => each.kind === kind);
+    // `streamKinds` lists the kinds from the best to the worst.
     const worst = (Object.keys(streamKinds) as StreamKind[]).findLast(has) ?? 'constant';
     const worstFirst = [...parts.filter(({ kind }) => kind === worst), ...parts];
     const allCauses = worstFirst.flatMap(({ causes }) => causes);

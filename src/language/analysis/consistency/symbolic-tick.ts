@@ -4,7 +4,13 @@
  */
 
 import { atom, call } from '../../ir/build.ts';
-import { type Atom, type Clause, expressionsIn, type Literal } from '../../ir/clause.ts';
+import {
+  type Atom,
+  type Clause,
+  defaultAtoms,
+  expressionsIn,
+  type Literal,
+} from '../../ir/clause.ts';
 import { evaluateInteger, parameterValues } from '../../ir/constant.ts';
 import { type Expression, int, variable, variablesOf } from '../../ir/expression.ts';
 import { conjuncts, isConstant } from '../../ir/predicate.ts';
@@ -13,24 +19,23 @@ import type { Role } from '../../ir/program.ts';
 import { roleNamed } from '../../ir/schema.ts';
 import { membersOf } from '../../ir/size.ts';
 import { persistenceOf } from '../clause-shape.ts';
-import {
-  type Dataflow,
-  defaultAtoms,
-  headColumns,
-  isLatticeColumn,
-  type Stream,
-} from './dataflow.ts';
+import { type Dataflow, headColumns, isLatticeColumn, type Stream } from './dataflow.ts';
 import { mergeGrowth } from './growth.ts';
 import { collectedBy, elementwiseClauses, leastSize } from './lists.ts';
 import { COLLECTED, covers, type Premises, replaced, sameTerm, signed, termKey } from './terms.ts';
+
+/**
+ * How the members of a role are modeled. A `generic` role has at most three, which stand for any
+ * three and have no ordinals. A `concrete` role has all of its members.
+ */
+export type Membership = 'generic' | 'concrete';
 
 export interface Tick extends Premises {
   readonly role: Role;
   readonly me: Expression;
   /** Distinguishes the unknown values of this tick from those of other ticks. */
   readonly id: Expression;
-  /** If true, a role has at most three members, which stand for any three. They have no ordinals. */
-  readonly isGeneric: boolean;
+  readonly membership: Membership;
 }
 
 export interface Message {
@@ -55,12 +60,11 @@ const factsMax = 200;
 export function memberTerms(
   flow: Dataflow,
   role: string,
-  isGeneric: boolean,
+  membership: Membership,
 ): readonly Expression[] {
   const members = roleNamed(flow.program, role)?.external ? 1 : membersOf(flow.program, role);
-  return Array.from({ length: isGeneric ? Math.min(3, members) : members }, (_, index) =>
-    call('#member', int(index)),
-  );
+  const length = membership === 'generic' ? Math.min(3, members) : members;
+  return Array.from({ length }, (_, index) => call('#member', int(index)));
 }
 
 /** Returns a term below which the value of a lattice column cannot be. */
@@ -136,27 +140,29 @@ class Evaluator {
   }
 
   #heads(clause: Clause): readonly Message[] {
-    const groups = defaultAtoms(clause).map((each): Literal => ({ kind: 'atom', atom: each }));
-    const head = (values: Valuation, element: Expression | null): Message => {
-      const to = this.#term(clause.head.destination ?? this.#tick.me, values);
-      const plain = headColumns(clause).map((each) => this.#term(each, values));
-      const args = plain.map((each, at) => {
-        if (each.kind !== 'wildcard') return each;
-        const result = variable(
-          `#${clause.id} ${at} ${[this.#tick.id, to, ...plain].map(termKey)}`,
-        );
-        return element === null ? result : call(COLLECTED, this.#term(element, values), result);
-      });
-      return { to, clause, fact: atom(clause.head.relation, args) };
-    };
     const heads = (body: readonly Literal[], element: Expression | null): readonly Message[] =>
-      this.#solve(clause, body, new Map()).map((values) => head(values, element));
+      this.#solve(clause, body, new Map()).map((values) => this.#head(clause, values, element));
+    const groups = defaultAtoms(clause).map((each): Literal => ({ kind: 'atom', atom: each }));
     const element = collectedBy(clause);
     if (groups.length === 0) return heads(clause.body, element);
-    return [
-      ...heads(groups, null),
-      ...(element ? heads([...groups, ...clause.body], element) : []),
-    ];
+    // With a default, each group has a result, even if the body has no valuation.
+    const defaults = heads(groups, null);
+    if (element === null) return defaults;
+    return [...defaults, ...heads([...groups, ...clause.body], element)];
+  }
+
+  /** Returns the head for one valuation. `element` is what the valuation adds to a `collect`. */
+  #head(clause: Clause, values: Valuation, element: Expression | null): Message {
+    const to = this.#term(clause.head.destination ?? this.#tick.me, values);
+    const columns = headColumns(clause).map((column) => this.#term(column, values));
+    const args = columns.map((term, column) => {
+      if (term.kind !== 'wildcard') return term;
+      // The result of an aggregate is an unknown that is named after its tick and its group.
+      const group = [this.#tick.id, to, ...columns].map(termKey);
+      const result = variable(`#${clause.id} ${column} ${group}`);
+      return element === null ? result : call(COLLECTED, this.#term(element, values), result);
+    });
+    return { to, clause, fact: atom(clause.head.relation, args) };
   }
 
   /** Matches atoms before it tests anything, so that only tests that matter remain undecided. */
@@ -195,10 +201,10 @@ class Evaluator {
   }
 
   #factsOf(name: string): readonly Atom[] {
-    const { role, isGeneric } = this.#tick;
+    const { role, membership } = this.#tick;
     const rows =
       this.#flow.at(role, name).kind === 'members'
-        ? memberTerms(this.#flow, name, isGeneric).map((member) => [member])
+        ? memberTerms(this.#flow, name, membership).map((member) => [member])
         : (role.statics.find((each) => each.name === name)?.facts ?? []);
     const known = [...this.#facts.values()].filter(({ relation }) => relation === name);
     return [...known, ...rows.slice(0, factsMax).map((row) => atom(name, row))];
@@ -218,10 +224,9 @@ class Evaluator {
   /** Evaluates a term if it is a known integer. */
   #folded(term: Expression): Expression {
     const ordinals = replaced(term, (sub) => {
+      if (this.#tick.membership === 'generic') return undefined;
       const member = sub.kind === 'call' && sub.function === 'ordinal' ? sub.args[0] : undefined;
-      return !this.#tick.isGeneric && member?.kind === 'call' && isMember(member)
-        ? member.args[0]
-        : undefined;
+      return member?.kind === 'call' && isMember(member) ? member.args[0] : undefined;
     });
     const value = evaluateInteger(ordinals, parameterValues(this.#flow.program));
     return value.kind === 'ok' ? int(value.value) : term;

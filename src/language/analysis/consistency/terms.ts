@@ -9,7 +9,6 @@ import {
   mapSubexpressions,
   subexpressions,
   variable,
-  variablesOf,
 } from '../../ir/expression.ts';
 import { conjuncts } from '../../ir/predicate.ts';
 import { printExpression } from '../../ir/print/expression.ts';
@@ -135,11 +134,4 @@ export class Unknowns {
       ),
     };
   }
-}
-
-export function areDistinctVariables(terms: readonly Expression[]): boolean {
-  return (
-    terms.every(({ kind }) => kind === 'variable') &&
-    new Set(terms.flatMap(variablesOf)).size === terms.length
-  );
 }

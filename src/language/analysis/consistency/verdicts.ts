@@ -90,7 +90,7 @@ function readersBehind(flow: Dataflow, output: Stream): readonly Producer[] {
 function repetitions(flow: Dataflow, { channel, producers }: Stream): readonly Cause[] {
   if (!channel?.flags.bag) return [];
   const determinesMessage = ({ channel: input, copies }: Request): boolean => {
-    const copied = copies.filter((column) => column >= 0);
+    const copied = copies.filter((column) => column !== null);
     return flow.determined(input, copied).size === input.columns.length;
   };
   const isOnce = (producer: Producer): boolean => {
@@ -131,6 +131,7 @@ function unanswered(flow: Dataflow, output: Stream): readonly Cause[] {
 
 /** Returns the clauses because of which replicas may end with different facts in `state`. */
 function divergences(flow: Dataflow, state: readonly Stream[]): readonly Cause[] {
+  // A local stream is computed from other state, and receives no events of its own.
   const isLocal = (stream: Stream): boolean =>
     isView(stream) ||
     flow.sourcesOf(stream).every((each) => streamsOf(flow).of(each).kind !== 'events');
@@ -153,17 +154,16 @@ function endlessGrowth(flow: Dataflow, state: readonly Stream[]): readonly Cause
   const sources = (stream: Stream) => contributors(stream).flatMap((each) => flow.readBy(each));
   const upstream = [...reachable(state, sources)];
   const cycles = componentsByNode(upstream, sources);
+  const feedsBack = (producer: Producer): boolean => {
+    const cycle = cycles.get(producer.target) ?? [];
+    const inCycle = (step: Producer): boolean =>
+      flow.readBy(step).some((read) => cycle.includes(read));
+    const steps = cycle.flatMap(({ producers }) => producers).filter(inCycle);
+    return inCycle(producer) && steps.some(({ clause }) => clause.kind !== 'now');
+  };
   return upstream
     .flatMap(contributors)
-    .filter((producer) => {
-      const cycle = cycles.get(producer.target) ?? [];
-      const inCycle = (each: Producer): boolean =>
-        flow.readBy(each).some((read) => cycle.includes(read));
-      const takesTime = cycle.some(({ producers }) =>
-        producers.some((each) => each.clause.kind !== 'now' && inCycle(each)),
-      );
-      return takesTime && inCycle(producer) && inventsValues(producer.clause);
-    })
+    .filter((producer) => feedsBack(producer) && inventsValues(producer.clause))
     .map(({ clause, target: { name } }) => ({
       clause: clause.id,
       sensitiveTo: 'order',

@@ -24,10 +24,10 @@ export function columnEquations(
   congruence: Congruence,
   heads: readonly Term[],
 ): readonly Equation[] {
-  const classes = heads.map((term) => congruence.add(term)).map((node) => congruence.find(node));
+  const classes = heads.map((term) => congruence.add(term));
   const found = termsOverColumns(congruence, heads);
-  return classes.flatMap((at, index) => {
-    const terms = (found.get(at) ?? []).filter((term) => !columnsOf(term).includes(index));
+  return classes.flatMap((classId, index) => {
+    const terms = (found.get(classId) ?? []).filter((term) => !columnsOf(term).includes(index));
     return terms.map((term) => ({ column: index, term }));
   });
 }
@@ -41,27 +41,27 @@ export function termsOverColumns(
   heads: readonly (Term | null)[],
 ): ReadonlyMap<number, readonly Term[]> {
   const found = new Map<number, Map<string, Term>>();
-  const record = (at: number, term: Term): void => {
-    const known = found.get(at) ?? new Map<string, Term>();
-    found.set(at, known);
+  const record = (classId: number, term: Term): void => {
+    const known = found.get(classId) ?? new Map<string, Term>();
+    found.set(classId, known);
     if (known.size < expressionsMax && isNew(term, [...known.values()])) {
       known.set(termKey(term), term);
     }
   };
   for (const [index, term] of heads.entries()) {
-    if (term !== null) record(congruence.find(congruence.add(term)), column(index));
+    if (term !== null) record(congruence.add(term), column(index));
   }
   for (let round = 0; round < rounds; round++) {
-    const built: { readonly at: number; readonly term: Term }[] = [];
+    const built: { readonly classId: number; readonly term: Term }[] = [];
     for (const { symbol, args, result } of congruence.applications()) {
       const options = args.map((arg) => [...(found.get(arg)?.values() ?? [])]);
       for (const chosen of combinations(options)) {
-        built.push({ at: result, term: { kind: 'apply', symbol, args: chosen } });
+        built.push({ classId: result, term: { kind: 'apply', symbol, args: chosen } });
       }
     }
-    for (const { at, term } of built) record(at, term);
+    for (const { classId, term } of built) record(classId, term);
   }
-  return new Map([...found].map(([at, terms]) => [at, sorted(terms.values(), smallest)]));
+  return new Map([...found].map(([classId, terms]) => [classId, sorted(terms.values(), smallest)]));
 }
 
 const smallest = inOrder<Term>(

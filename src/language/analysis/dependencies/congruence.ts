@@ -144,13 +144,13 @@ export class Congruence {
    * applications in the closure.
    */
   determinedBy(terms: readonly Term[]): (term: Term) => boolean {
-    const known = new Set(terms.map((term) => this.find(this.add(term))));
+    const known = new Set(terms.map((term) => this.add(term)));
     repeatUntilStable(known, () => {
       for (const { args, result } of this.applications()) {
         if (args.every((arg) => known.has(arg))) known.add(result);
       }
     });
-    return (term) => known.has(this.find(this.add(term)));
+    return (term) => known.has(this.add(term));
   }
 
   /** Returns all function applications, with the classes of their arguments and results. */

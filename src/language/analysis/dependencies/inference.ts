@@ -232,9 +232,9 @@ function applySource(inference: Inference, source: Source): boolean {
   const { state, assumed } = inference;
   if (source.reads.some((key) => !state.has(key))) return false;
   const terms = sourceTerms(inference, source);
-  const own = assumed.get(source.target) ?? [];
+  const given = assumed.get(source.target) ?? [];
   const before = state.get(source.target);
-  const fixed = new Set(own.map(equationKey));
+  const fixed = new Set(given.map(equationKey));
   if (before === undefined) {
     const lattice = inference.latticeColumns.get(source.target) ?? new Set();
     const fresh = candidateEquations(source, terms).filter(
@@ -242,7 +242,7 @@ function applySource(inference: Inference, source: Source): boolean {
         !lattice.has(target) && columnsOf(term).every((index) => !lattice.has(index)),
     );
     const added = fresh.filter((equation) => !fixed.has(equationKey(equation)));
-    state.set(source.target, [...own, ...added]);
+    state.set(source.target, [...given, ...added]);
     return true;
   }
   const kept = before.filter(

@@ -8,7 +8,8 @@
 
 import { repeatUntilStable } from '../../../base/collections.ts';
 import { memoized } from '../../../base/memoized.ts';
-import { columnTypes, persistenceOf } from '../clause-shape.ts';
+import { isPersist } from '../../ir/clause.ts';
+import { columnTypes } from '../clause-shape.ts';
 import { type Component, componentOfRole, derivations, referencesOf } from '../component.ts';
 import { type Direction, joinDirections, latticeDirection } from './direction.ts';
 import { monotoneRelations } from './relations.ts';
@@ -24,7 +25,7 @@ function findInflationary(component: Component): ReadonlyMap<string, readonly Di
   const derived = derivations(component);
   const found = new Map<string, readonly Direction[]>();
   for (const [name, clauses] of derived) {
-    if (clauses.some((clause) => persistenceOf(clause)?.kind === 'exact')) {
+    if (clauses.some(isPersist)) {
       found.set(name, columnTypes(component, name).map(latticeDirection));
     }
   }
@@ -36,15 +37,12 @@ function findInflationary(component: Component): ReadonlyMap<string, readonly Di
           clause.kind === 'now' && referencesOf(component, clause).every((each) => found.has(each)),
       );
       const monotonicity = monotoneRelations(component).get(name);
-      if (readsOnlyInflationary && monotonicity?.finding.kind === 'holds') {
-        const merged = columnTypes(component, name).map(latticeDirection);
-        found.set(
-          name,
-          monotonicity.columns.map((column, index) =>
-            joinDirections([column, merged[index] ?? 'fixed']),
-          ),
-        );
-      }
+      if (!readsOnlyInflationary || monotonicity?.finding.kind !== 'holds') continue;
+      const merged = columnTypes(component, name).map(latticeDirection);
+      const directions = monotonicity.columns.map((direction, column) =>
+        joinDirections([direction, merged[column] ?? 'fixed']),
+      );
+      found.set(name, directions);
     }
   });
   return found;

@@ -15,8 +15,8 @@
  */
 
 import { repeatUntilStable } from '../../../base/collections.ts';
-import type { Clause } from '../../ir/clause.ts';
-import { columnTypes, persistenceOf } from '../clause-shape.ts';
+import { type Clause, isPersist } from '../../ir/clause.ts';
+import { columnTypes } from '../clause-shape.ts';
 import {
   type Component,
   complement,
@@ -99,9 +99,7 @@ function firstNonFunctionalReader(component: Component, input: string): Clause |
     for (const clause of readersOf(component).get(name) ?? []) {
       if (functionalClause(component, clause).kind !== 'holds') return clause;
       const head = clause.head.relation;
-      const isKept = (derived.get(head) ?? []).some(
-        (each) => persistenceOf(each)?.kind === 'exact',
-      );
+      const isKept = (derived.get(head) ?? []).some(isPersist);
       if (clause.kind !== 'send' && !isKept) transient.add(head);
     }
   }
@@ -135,7 +133,7 @@ function derivedFromPersisted(
   const derived = derivations(component);
   const found = new Set<string>();
   for (const [name, clauses] of derived) {
-    if (clauses.some((clause) => persistenceOf(clause)?.kind === 'exact')) found.add(name);
+    if (clauses.some(isPersist)) found.add(name);
   }
   repeatUntilStable(found, () => {
     for (const [name, clauses] of derived) {

@@ -8,6 +8,7 @@
  * checks that this makes no observable difference.
  */
 
+import { groupBy } from '../../../base/collections.ts';
 import { stronglyConnected } from '../../../base/graph.ts';
 import { memoized } from '../../../base/memoized.ts';
 import {
@@ -44,36 +45,35 @@ export const monotoneRelations: (
 
 function computeMonotonicity(component: Component): ReadonlyMap<string, RelationMonotonicity> {
   const directions = columnDirections(component);
-  const own = new Map<string, readonly Reason[]>();
-  const reads = new Map<string, Set<string>>();
-  const names = namesOf(component);
-  for (const clause of component.clauses) {
-    const name = clause.head.relation;
-    own.set(name, [...(own.get(name) ?? []), ...clauseReasons(component, clause, directions)]);
-    const targets = reads.get(name) ?? new Set();
-    for (const literal of unguardedBody(clause)) {
-      const atom = atomOf(literal);
-      // A channel is an input, even if this role also sends on it.
-      if (atom !== null && names.get(atom.relation)?.kind === 'relation')
-        targets.add(atom.relation);
-    }
-    reads.set(name, targets);
+  const byHead = groupBy(component.clauses, ({ head }) => head.relation);
+  const ownReasons = new Map<string, readonly Reason[]>();
+  for (const [name, clauses] of byHead) {
+    const reasons = clauses.flatMap((clause) => clauseReasons(component, clause, directions));
+    ownReasons.set(name, reasons);
   }
+  const sourcesOf = (name: string): readonly string[] =>
+    (byHead.get(name) ?? []).flatMap((clause) => relationsReadBy(component, clause));
+  // A relation inherits the reasons of all that it depends on. Those come earlier in this order.
   const inherited = new Map<string, readonly Reason[]>();
-  for (const { nodes } of stronglyConnected([...own.keys()], (name) => reads.get(name) ?? [])) {
-    const below = nodes.flatMap((name) => [...(reads.get(name) ?? [])]);
+  for (const { nodes } of stronglyConnected([...byHead.keys()], sourcesOf)) {
     const reasons = new Set([
-      ...nodes.flatMap((name) => own.get(name) ?? []),
-      ...below.flatMap((name) => inherited.get(name) ?? []),
+      ...nodes.flatMap((name) => ownReasons.get(name) ?? []),
+      ...nodes.flatMap(sourcesOf).flatMap((name) => inherited.get(name) ?? []),
     ]);
     for (const name of nodes) inherited.set(name, [...reasons]);
   }
   const found = new Map<string, RelationMonotonicity>();
-  for (const name of own.keys()) {
-    const reasons = new Set([...(own.get(name) ?? []), ...(inherited.get(name) ?? [])]);
+  for (const name of ownReasons.keys()) {
+    const reasons = new Set([...(ownReasons.get(name) ?? []), ...(inherited.get(name) ?? [])]);
     found.set(name, { finding: finding([...reasons]), columns: directions.get(name) ?? [] });
   }
   return found;
+}
+
+/** A channel is left out, because it is an input even if this role also sends on it. */
+function relationsReadBy(component: Component, clause: Clause): readonly string[] {
+  const read = unguardedBody(clause).flatMap((literal) => atomOf(literal)?.relation ?? []);
+  return read.filter((name) => namesOf(component).get(name)?.kind === 'relation');
 }
 
 /** Returns the body without the guards of a `persist .. until` clause. */
@@ -246,8 +246,8 @@ function literalReasons(
   literal: Literal,
   variables: ReadonlyMap<string, Direction>,
 ): readonly Reason[] {
-  const relation = atomOf(literal)?.relation ?? '';
   if (literal.kind === 'negated') {
+    const { relation } = literal.atom;
     const kind = namesOf(component).get(relation)?.kind;
     if (kind === 'static' || kind === 'members') return [];
     const text = `it holds only while there is no \`${relation}\``;
@@ -255,6 +255,7 @@ function literalReasons(
   }
   // A timeout grows with its relation, but its effect depends on the state at the moment it fires.
   if (literal.kind === 'expired') {
+    const { relation } = literal.atom;
     return [reason('timer', clause.id, [relation], `it waits for a timeout of \`${relation}\``)];
   }
   if (literal.kind !== 'condition') return [];
@@ -295,24 +296,23 @@ function joinReasons(
   literals: readonly Literal[],
   directions: ColumnDirections,
 ): readonly Reason[] {
-  const uses = literals.flatMap((literal) => {
+  const args = literals.flatMap((literal) => atomOf(literal)?.args ?? []);
+  const uses = args.flatMap(variablesOf);
+  const isFresh = (arg: Expression): boolean =>
+    arg.kind === 'variable' && uses.filter((name) => name === arg.name).length === 1;
+  const reasons: Reason[] = [];
+  for (const literal of literals) {
     const atom = atomOf(literal);
-    return (atom?.args ?? []).flatMap(variablesOf);
-  });
-  return literals.flatMap((literal) => {
-    const atom = atomOf(literal);
-    if (atom === null || literal.kind === 'negated') return [];
-    return atom.args.flatMap((arg, column) => {
-      if (columnDirection(component, atom, column, directions) === 'fixed') return [];
-      if (arg.kind === 'wildcard') return [];
-      const isAlone =
-        arg.kind === 'variable' && uses.filter((name) => name === arg.name).length === 1;
-      if (isAlone) return [];
+    if (atom === null || literal.kind === 'negated') continue;
+    for (const [column, arg] of atom.args.entries()) {
+      if (columnDirection(component, atom, column, directions) === 'fixed') continue;
+      if (arg.kind === 'wildcard' || isFresh(arg)) continue;
       const name = namesOf(component).get(atom.relation)?.columns[column]?.name ?? String(column);
       const text = `it matches column \`${name}\` of \`${atom.relation}\`, which more facts change`;
-      return [reason('equality-with-aggregate', clause.id, [atom.relation], text)];
-    });
-  });
+      reasons.push(reason('equality-with-aggregate', clause.id, [atom.relation], text));
+    }
+  }
+  return reasons;
 }
 
 function headReasons(

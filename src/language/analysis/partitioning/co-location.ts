@@ -9,7 +9,7 @@ import type { Atom, Clause } from '../../ir/clause.ts';
 import { columnTypes } from '../clause-shape.ts';
 import { type Component, interfaceOf, readsOf } from '../component.ts';
 import type { ClauseTerms } from '../dependencies/clause-terms.ts';
-import { type Congruence, columnsOf, type Term, withColumns } from '../dependencies/congruence.ts';
+import { columnsOf, type Term, withColumns } from '../dependencies/congruence.ts';
 import { type Dependencies, equationsOf, termsOf } from '../dependencies/inference.ts';
 
 /** A body atom, or a head that the component reads again. */
@@ -63,7 +63,7 @@ export function resolveCoLocation(
   const valued = atoms.map(({ relation, columns }): AtomClasses => {
     const computed = (functions.get(relation) ?? []).map((each) => applyToColumns(each, columns));
     const values = [...computed, ...columns].map((term) =>
-      term === null ? null : classOf(congruence, term),
+      term === null ? null : congruence.add(term),
     );
     return { relation, values };
   });
@@ -94,7 +94,7 @@ export function coLocationTerms(
     if (clause.kind !== 'send' && referenced.has(clause.head.relation)) {
       atoms.push(headAtomTerms(component, clause, terms));
     }
-    return { clause, terms, atoms: atoms };
+    return { clause, terms, atoms };
   });
 }
 
@@ -135,15 +135,11 @@ function headAtomTerms(component: Component, clause: Clause, terms: ClauseTerms)
   return { relation: clause.head.relation, columns };
 }
 
-function classOf(congruence: Congruence, term: Term): number {
-  return congruence.find(congruence.add(term));
-}
-
 /** Returns the classes of an aggregate's grouping columns, closed under pure functions. */
 function groupOf(clause: Clause, terms: ClauseTerms): ReadonlySet<number> | null {
   if (clause.head.args.every((arg) => arg.kind === 'plain')) return null;
   const plain = terms.head.filter((each) => each.kind === 'plain');
-  const group = new Set(plain.map(({ term }) => classOf(terms.congruence, term)));
+  const group = new Set(plain.map(({ term }) => terms.congruence.add(term)));
   repeatUntilStable(group, () => {
     for (const { symbol, args, result } of terms.congruence.applications()) {
       const isKnown = args.length > 0 && args.every((arg) => group.has(arg));

@@ -7,6 +7,7 @@
  * the same way in all clauses that send it.
  */
 
+import { at } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/collections.ts';
 import type { Clause } from '../../ir/clause.ts';
 import type { Keys } from '../../ir/partition-key.ts';
@@ -17,7 +18,7 @@ import { keyTerm } from '../dependencies/clause-terms.ts';
 import { termsOverColumns } from '../dependencies/column-equations.ts';
 import { scopeOf, termKey } from '../dependencies/congruence.ts';
 import { type Dependencies, inferDependencies, termsOf } from '../dependencies/inference.ts';
-import { type Finding, finding, HOLDS, type Question, reason } from '../finding.ts';
+import { type Finding, finding, HOLDS, type Question, type Reason, reason } from '../finding.ts';
 
 /**
  * Checks that each channel carries the partitioning key or tolerates duplicates. `absorbed` checks
@@ -34,28 +35,29 @@ export function messagesFollowKey(
   const sends = component.clauses.filter((clause) => clause.kind === 'send');
   const byChannel = groupBy(sends, (clause) => clause.head.relation);
   const questions: Question[] = [];
-  const reasons = [...byChannel].flatMap(([channel, clauses]) => {
-    const repeated = toleratesDuplicates(component, channel, absorbed);
-    if (repeated.kind === 'holds') return [];
-    const keyTerms = clauses.map((clause) =>
+  const reasons: Reason[] = [];
+  for (const [channel, clauses] of byChannel) {
+    const tolerance = toleratesDuplicates(component, channel, absorbed);
+    if (tolerance.kind === 'holds') continue;
+    const keys = clauses.map((clause) =>
       keyTermsInMessage(component, clause, policy, dependencies),
     );
-    const [first] = keyTerms;
-    // For each part of the key, one term must stand for it in the messages of all clauses.
-    const isInAll = (term: string, part: number): boolean =>
-      keyTerms.every((each) => each[part]?.has(term));
-    const carriesKey = first?.every((terms, part) =>
-      [...terms].some((term) => isInAll(term, part)),
-    );
-    if (carriesKey === true) return [];
-    if (repeated.kind === 'open') {
-      questions.push(...repeated.questions);
-      return [];
-    }
+    if (agreeOnKey(keys)) continue;
     const text = `two partitions may each send the same \`${channel}\`, because it does not carry the key`;
-    return [reason('repeats', clauses[0]?.id ?? null, [channel], text)];
-  });
+    if (tolerance.kind === 'open') questions.push(...tolerance.questions);
+    else reasons.push(reason('repeats', at(clauses, 0).id, [channel], text));
+  }
   return finding(reasons, questions);
+}
+
+/** For each element of a key, the terms over a message's columns that compute it. */
+type KeyInMessage = readonly ReadonlySet<string>[];
+
+/** Checks that all clauses have a common term for each element of the key. */
+function agreeOnKey(keys: readonly KeyInMessage[]): boolean {
+  const isInAll = (term: string, element: number): boolean =>
+    keys.every((key) => key[element]?.has(term));
+  return at(keys, 0).every((terms, element) => [...terms].some((term) => isInAll(term, element)));
 }
 
 /** Checks that a channel may duplicate anyway, or that its receiver absorbs duplicates. */
@@ -71,16 +73,13 @@ function toleratesDuplicates(
   return absorbed(channel);
 }
 
-/**
- * For each element of the key, returns the terms over the message's columns that compute it. The
- * destination counts as an extra last column.
- */
+/** The destination counts as an extra last column of the message. */
 function keyTermsInMessage(
   component: Component,
   clause: Clause,
   policy: Keys,
   dependencies: Dependencies,
-): readonly ReadonlySet<string>[] {
+): KeyInMessage {
   const terms = termsOf(dependencies, component, clause, 'ever');
   const { congruence, head, destination } = terms;
   const read = readsOf(component, clause).find((each) => policy[each.relation] !== undefined);
@@ -91,7 +90,7 @@ function keyTermsInMessage(
   const sent = head.map(({ kind, term }) => (kind === 'plain' ? term : null));
   const overColumns = termsOverColumns(congruence, [...sent, destination]);
   return keys.map((key) => {
-    const known = overColumns.get(congruence.find(congruence.add(key))) ?? [];
+    const known = overColumns.get(congruence.add(key)) ?? [];
     return new Set(known.filter((term) => scopeOf(term) !== 'tick').map(termKey));
   });
 }

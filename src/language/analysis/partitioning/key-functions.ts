@@ -68,6 +68,7 @@ export function functionPolicies(
     [...found].map(([name, list]) => [name, list.map((each) => each.expression)]),
   );
   if (isKeyless) return { policies: [], candidates };
+  // The values of an atom are its candidate functions, followed by its columns.
   const keyTermOf = (name: string, index: number): KeyTerm => {
     const functions = candidates.get(name) ?? [];
     return functions[index] ?? index - functions.length;
@@ -166,11 +167,11 @@ function* neededFunctions(
   if (atoms.length < 2) return;
   const owned = atoms.map(({ relation, columns }) => {
     const computed = (found.get(relation) ?? []).map(({ term }) => applyToColumns(term, columns));
-    return [...columns, ...computed].flatMap((term) => (term === null ? [] : [term]));
+    return [...columns, ...computed].filter((term) => term !== null);
   });
   // Add all terms before reading any class id.
   for (const term of owned.flat()) congruence.add(term);
-  const classOf = (term: Term): number => congruence.find(congruence.add(term));
+  const classOf = (term: Term): number => congruence.add(term);
   const views = atoms.map((atom, at): AtomKeys => {
     const present = new Set((owned[at] ?? []).map(classOf));
     return { atom, present, derivable: termsOverColumns(congruence, atom.columns) };
@@ -181,17 +182,16 @@ function* neededFunctions(
     );
     return new Set(termsOverColumns(congruence, common).keys());
   };
+  const needs = (other: AtomKeys, view: AtomKeys, classId: number): boolean => {
+    // Skip the same relation: `s(k + 1) :+ s(k)` would propose k + 1, k + 2 and so on, and none of
+    // them can be a key.
+    if (other.present.has(classId)) return other.atom.relation !== view.atom.relation;
+    return other.derivable.has(classId) && !derivableFromShared(view, other).has(classId);
+  };
   for (const view of views) {
-    for (const [at, terms] of view.derivable) {
-      if (view.present.has(at)) continue;
-      const isNeeded = views.some((other) => {
-        if (other === view) return false;
-        // Skip the same relation: `s(k + 1) :+ s(k)` would propose k + 1, k + 2 and so on, and none
-        // of them can be a key.
-        if (other.present.has(at)) return other.atom.relation !== view.atom.relation;
-        return other.derivable.has(at) && !derivableFromShared(view, other).has(at);
-      });
-      if (!isNeeded) continue;
+    for (const [classId, terms] of view.derivable) {
+      if (view.present.has(classId)) continue;
+      if (!views.some((other) => other !== view && needs(other, view, classId))) continue;
       for (const term of terms) yield { relation: view.atom.relation, term };
     }
   }
@@ -231,6 +231,7 @@ export function expressionOf(
   if (known.length < args.length) return null;
   const [left, right] = known;
   const { name } = term.symbol;
+  // `termOf` names a symbol `kind:rest`, as in `call:hash` or `int:3`.
   const colon = name.indexOf(':');
   const rest = name.slice(colon + 1);
   const operator = arithmetic.find((each) => each === name);

@@ -17,8 +17,9 @@ import { groupBy, groupByEach } from '../../../base/collections.ts';
 import { canonicalJson } from '../../../base/digest.ts';
 import { reachable } from '../../../base/graph.ts';
 import { sortedBy, sortedStrings } from '../../../base/order.ts';
-import type { Clause } from '../../ir/clause.ts';
+import { type Atom, atomsOf, type Clause } from '../../ir/clause.ts';
 import type { KeyTerm } from '../../ir/partition-key.ts';
+import { isStatic } from '../../ir/schema.ts';
 import { type Component, interfaceOf, namesOf } from '../component.ts';
 import { type Dependencies, inferDependencies } from '../dependencies/inference.ts';
 import { type Reason, reason } from '../finding.ts';
@@ -135,12 +136,9 @@ function keylessClauseReasons(component: Component, clause: Clause): readonly Re
     ];
   }
   const names = namesOf(component);
-  const readsFacts = clause.body.some((literal) => {
-    if (literal.kind === 'condition' || literal.kind === 'bind') return false;
-    const kind = names.get(literal.atom.relation)?.kind;
-    return kind !== 'static' && kind !== 'members';
-  });
-  if (readsFacts) return [];
+  const isConstant = ({ relation }: Atom): boolean =>
+    isStatic(names.get(relation)?.kind ?? 'relation');
+  if (!atomsOf(clause).every(isConstant)) return [];
   const text = `\`${name}\` is derived only from static facts, which every partition has`;
   return [reason('keyless', clause.id, [name], text)];
 }
@@ -288,18 +286,12 @@ function compositePolicies<P extends KeyTerm>(
   if (singles.length > 2) choices.push(singles);
   const policies: PartitioningPolicy<P>[] = [];
   for (const chosen of choices.slice(0, policiesMax)) {
-    const values = connected.relations.map((name): [string, readonly number[]] => [
-      name,
-      chosen.map((assignment) => assignment.get(name) ?? 0),
-    ]);
+    const columnsOf = (name: string) => chosen.map((assignment) => assignment.get(name) ?? 0);
     // A combination that repeats a column in every relation is no finer than a shorter one.
-    const isTuple = values.some(([, list]) => new Set(list).size === list.length);
-    if (!isTuple) continue;
-    policies.push(
-      Object.fromEntries(
-        values.map(([name, list]) => [name, list.map((index) => keyTermOf(name, index))]),
-      ),
-    );
+    const repeatsColumn = (name: string): boolean => new Set(columnsOf(name)).size < chosen.length;
+    if (connected.relations.every(repeatsColumn)) continue;
+    const keyOf = (name: string) => columnsOf(name).map((index) => keyTermOf(name, index));
+    policies.push(Object.fromEntries(connected.relations.map((name) => [name, keyOf(name)])));
   }
   return policies;
 }
