@@ -67,7 +67,8 @@ export async function buildSources(sources: Files, options: BuildOptions): Promi
   const name = `node_${digestOf(files)}`;
   const binary = join(cache, 'bin', name);
   if (existsSync(binary)) return ok({ binary });
-  if ((await cargo(['--version'], '.')) !== null) {
+  const versionError = await cargo(['--version'], '.');
+  if (versionError !== null) {
     return failure(dfirMessages.report('CF0070', undefined, { version: rustVersionMin }));
   }
   const project = join(cache, name);
@@ -75,8 +76,11 @@ export async function buildSources(sources: Files, options: BuildOptions): Promi
   try {
     makeFolder(dirname(binary));
     writeOnce(join(cache, cratesName), crates);
-    writeOnce(project, files.set('Cargo.toml', manifestOfCargo(name)));
-    options.onBuild?.(readdirSync(dirname(binary)).length === 0);
+    // The name is a digest of the files, so it could not be part of them until now.
+    files.set('Cargo.toml', manifestOfCargo(name));
+    writeOnce(project, files);
+    const isCold = readdirSync(dirname(binary)).length === 0;
+    options.onBuild?.(isCold);
     const args = ['build', '--release', '--locked', '--quiet', '--target-dir', target];
     const output = await cargo(args, project);
     // Another process may have built the same binary, and removed the project, in the meantime.
@@ -147,9 +151,9 @@ function buildFailure(text: string, project: string, externs: Source | undefined
   if (externs === undefined || !output.some((line) => line.includes(`--> ${externsPath}`))) {
     return failure(dfirMessages.report('CF0071', undefined, { project, output }));
   }
-  const own = output.map((line) => line.replace(externsPath, externs.name));
+  const renamed = output.map((line) => line.replace(externsPath, externs.name));
   return err({
     isInput: true,
-    diagnostic: dfirMessages.report('CF0073', undefined, { file: externs.name, output: own }),
+    diagnostic: dfirMessages.report('CF0073', undefined, { file: externs.name, output: renamed }),
   });
 }

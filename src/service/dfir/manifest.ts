@@ -73,11 +73,11 @@ function describeRole(topology: Topology, role: Role): object {
   const common = { name: role.name, members: members(role.name), isExternal: role.external };
   if (role.external) return common;
   const code = compileRole(program, role, { ...defaultCompileOptions, members });
-  const own = nodes.filter((node) => node.role === role.name);
+  const ofRole = nodes.filter((node) => node.role === role.name);
   return {
     ...common,
-    firstNode: own[0]?.index ?? 0,
-    parts: own.filter(({ member }) => member === 0).length,
+    firstNode: ofRole[0]?.index ?? 0,
+    parts: ofRole.filter(({ member }) => member === 0).length,
     timersMs: Array.from(code.timers.values(), ({ periodMs }) => periodMs),
     delaysMs: code.sites.map(({ delayMs }) => delayMs),
     durable: code.durable.map(({ slot }) =>
@@ -94,11 +94,12 @@ function acceptedBy(
   codecs: readonly ChannelCodec[],
   to: TopologyNode,
 ): readonly object[] {
-  const permitted = topology.nodes.flatMap((from) =>
-    nodePermissions(topology, codecs, from, to).flatMap((permission, channel) =>
-      permission === undefined ? [] : [{ from, channel, senderPaths: permission.senderPaths }],
-    ),
-  );
+  const permitted = [];
+  for (const from of topology.nodes) {
+    for (const [channel, permission] of nodePermissions(topology, codecs, from, to).entries()) {
+      if (permission) permitted.push({ from, channel, senderPaths: permission.senderPaths });
+    }
+  }
   const groups = groupBy(permitted, (each) => JSON.stringify([each.channel, each.senderPaths]));
   return Array.from(groups.values(), (group) => ({
     ...group[0],

@@ -58,10 +58,11 @@ export function standaloneProject(
 ): Files {
   const { program } = lineage;
   const locate: Locate = (role, clause) => {
-    const { id } = clause;
-    const origin = original && sourceClause(original.program, role, clause);
-    const from = original && origin && placeOf(original, origin.id);
-    return from ? `${placeOf(checked, id)} (from ${from})` : placeOf(checked, id);
+    const place = placeOf(checked, clause.id);
+    if (original === null) return place;
+    const origin = sourceClause(original.program, role, clause);
+    const originPlace = origin && placeOf(original, origin.id);
+    return originPlace ? `${place} (from ${originPlace})` : place;
   };
   return new Map([
     ['Cargo.toml', cargoManifest(binary, 'crates')],
@@ -76,8 +77,8 @@ export function standaloneProject(
 function placeOf({ source, spans }: Checked, clauseId: string): string | null {
   const span = spans.clause(clauseId);
   if (span === undefined) return null;
-  const { name, index, span: own } = locationOf(source, span);
-  return `${name.split(/[\\/]/).at(-1)}:${positionAt(index, own.start).line}`;
+  const { name, index, span: inFile } = locationOf(source, span);
+  return `${name.split(/[\\/]/).at(-1)}:${positionAt(index, inFile.start).line}`;
 }
 
 /** Returns the files of the project that depend on the program. */

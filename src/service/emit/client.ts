@@ -34,15 +34,19 @@ export const service: compart.Service<Operations> = ${printService(service).trim
 export function printService(service: Service): string {
   const print = (value: unknown, indent: string): string => {
     const flat = JSON.stringify(value);
-    if (typeof value !== 'object' || value === null || indent.length + flat.length <= 84)
-      return flat;
+    const fits = indent.length + flat.length <= 84;
+    if (fits || typeof value !== 'object' || value === null) return flat;
     const inner = `${indent}  `;
-    const isArray = Array.isArray(value);
-    const lines = Object.entries(value).map(
-      ([key, part]) => `${inner}${isArray ? '' : `"${key}": `}${print(part, inner)}`,
+    if (Array.isArray(value)) {
+      const items = value.map((item) => inner + print(item, inner));
+      return `[\n${items.join(',\n')}\n${indent}]`;
+    }
+    const fields = Object.entries(value).map(
+      ([key, part]) => `${inner}"${key}": ${print(part, inner)}`,
     );
-    return `${isArray ? '[' : '{'}\n${lines.join(',\n')}\n${indent}${isArray ? ']' : '}'}`;
+    return `{\n${fields.join(',\n')}\n${indent}}`;
   };
+  // The round trip removes the fields that are undefined.
   return `${print(JSON.parse(JSON.stringify(service)), '')}\n`;
 }
 

@@ -65,7 +65,9 @@ const stemLengthMax = 42;
 /** Returns a name in lower case with hyphens, as in `acceptor-log` for `acceptorLog`. */
 export function dnsLabel(name: string, lengthMax: number = 20): string {
   const words = name.replace(/([a-z\d])([A-Z])/g, '$1-$2').toLowerCase();
-  const label = words.replace(/[^a-z\d]+/g, '-').replace(/^(?![a-z])-?/, 'x');
+  const hyphenated = words.replace(/[^a-z\d]+/g, '-');
+  // A label must start with a letter.
+  const label = /^[a-z]/.test(hyphenated) ? hyphenated : `x${hyphenated.replace(/^-/, '')}`;
   return label.slice(0, lengthMax).replace(/-$/, '');
 }
 
@@ -113,11 +115,10 @@ export function describeDeployment(
 /** Returns the base roles that have one member, or all of whose members some clause waits for. */
 export function rolesWithoutSpare({ program, domains, members }: Topology): readonly string[] {
   const awaited = program.roles.flatMap((role) => awaitedCounts(role, parameterValues(program)));
-  return [...new Set(domains.map(({ role }) => role))].filter(
-    (role) =>
-      members(role) === 1 ||
-      awaited.some(({ roles, count }) => roles.has(role) && count >= members(role)),
-  );
+  const needsAll = (role: string): boolean =>
+    awaited.some(({ roles, count }) => roles.has(role) && count >= members(role));
+  const baseRoles = [...new Set(domains.map(({ role }) => role))];
+  return baseRoles.filter((role) => members(role) === 1 || needsAll(role));
 }
 
 /** One node with the container that runs it. */

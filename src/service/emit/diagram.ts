@@ -131,8 +131,8 @@ function sideOf(
 function details(role: PlanRole, isBusiest: boolean): readonly string[] {
   const { instances, of, partitionKey } = role;
   const members = of === 1 ? '1 member' : `${of} members`;
-  const each = of === 1 ? '' : `${members} × `;
-  const size = instances === 1 ? members : `${each}${instances} processes`;
+  const times = of === 1 ? '' : `${members} × `;
+  const size = instances === 1 ? members : `${times}${instances} processes`;
   return [
     size,
     ...(partitionKey.length === 0 ? [] : [`by ${partitionKey.join(', ')}`]),

@@ -398,10 +398,10 @@ function nodePolicy(settings: Settings, { name, linked, isClientFacing }: Group)
   const { groups, gateway } = settings;
   const dialers = groups.filter((each) => each.linked.includes(name)).map((each) => each.name);
   if (isClientFacing && gateway !== null) dialers.push(gateway);
-  const from = [
-    ...(dialers.length === 0 ? [] : [ofGroups(settings, dialers)]),
-    ...(isClientFacing ? [{ matchLabels: { [labels.client]: settings.name } }] : []),
-  ].map((podSelector) => ({ podSelector }));
+  const selectors: LabelSelector[] = [];
+  if (dialers.length > 0) selectors.push(ofGroups(settings, dialers));
+  if (isClientFacing) selectors.push({ matchLabels: { [labels.client]: settings.name } });
+  const from = selectors.map((podSelector) => ({ podSelector }));
   const metrics = { from: [{ namespaceSelector: {} }], ports: [{ port: ports.metrics }] };
   // A rule without sources would allow everyone.
   const nodes = from.length === 0 ? [] : [{ from, ports: [{ port: ports.node }] }];

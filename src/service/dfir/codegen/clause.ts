@@ -15,7 +15,7 @@ import {
 import { evaluable, type Goal } from '../../../engine/exec/goal.ts';
 import { type Expression, variable, variablesOf } from '../../../language/ir/expression.ts';
 import { emitFaultSearch } from './fault-search.ts';
-import { type Found, headConstraints, headType, headWriter } from './head.ts';
+import { type Found, type HeadWriter, headConstraints, headType, headWriter } from './head.ts';
 import { columnReader, emitKey, JoinWriter, type View } from './join-writer.ts';
 import {
   isIncremental,
@@ -58,29 +58,14 @@ export function emitClause(context: RoleContext, plan: ClausePlan, name: string)
   const typing = new Typing(context.program, constraintsOf(context, plan));
   const head = headWriter(context, plan, name);
   const join = (): JoinWriter => new JoinWriter(context, typing);
-  const isRecursive = context.recursive.has(plan);
-  const evaluate = isIncremental(context, plan) ? incremental : fromScratch;
-  const main = { context, plan, found: head.found, join };
-  const domains = plan.defaultDomains.map((over, number): Emission => {
-    const domainPlan = { ...plan, goals: evaluable([{ kind: 'match', ...over }]) };
-    return { context, plan: domainPlan, found: at(head.domains ?? [], number), join };
-  });
-  const { idle, joins } = isRecursive ? semiNaive(main) : evaluate(main);
-  const domainJoins = domains.flatMap((each) => evaluate(each).joins);
-  const { before, after } = head.around();
-  const direct = {
-    body: [...before, ...joins, ...domainJoins, ...after],
-    isIdle: idle.join(' || '),
-  };
-  const isRecomputed = plan.strategy === 'recompute' && evaluate === fromScratch && !isRecursive;
-  const { body, isIdle } = isRecomputed ? recomputed(main, name, direct) : direct;
+  const { body, isIdle } = emitBody({ context, plan, found: head.found, join }, head, name);
   const tables = slotsReadBy(context, plan).map((slot) => tableOf(context, slot));
   const target = targetOf(context, plan, name);
   const when = plan.clause.kind === 'next' && !context.plan.isLattice[plan.slot] ? 'Next' : 'Now';
   const support = `Support::${when}${plan.strategy === 'event' ? 'Once' : ''}`;
   const parameters = [
     'db: &Tables',
-    ...(isRecursive ? ['round: Round'] : []),
+    ...(context.recursive.has(plan) ? ['round: Round'] : []),
     ...tables.map(parameterOf),
   ];
   const lines = [
@@ -89,7 +74,7 @@ export function emitClause(context: RoleContext, plan: ClausePlan, name: string)
     ...parameters.map((each) => `    ${each},`),
     ...block(`) -> Changes<${headType(context, plan)}>`, [
       ...tables.map((each) => `let ${each.name} = ${each.name}.read();`),
-      ...(isIdle === '' ? [] : block(`if ${isIdle}`, ['return Changes::NONE;'])),
+      ...(isIdle === null ? [] : block(`if ${isIdle}`, ['return Changes::NONE;'])),
       ...block(
         `db.${target}.derive(&db.context, ${plan.index}, ${support}, |join|`,
         [...body, 'Ok(())'],
@@ -102,10 +87,30 @@ export function emitClause(context: RoleContext, plan: ClausePlan, name: string)
   return { plan, name, target, lines, faultSearch };
 }
 
-/** Statements, and the Rust condition under which they can be skipped, or `''` for none. */
+/** Statements, and the Rust condition under which they can be skipped, or null for none. */
 interface Guarded {
   readonly body: Lines;
-  readonly isIdle: string;
+  readonly isIdle: string | null;
+}
+
+/** Emits the joins of the body and of each default's `over`, within the code of the head. */
+function emitBody(main: Emission, head: HeadWriter, name: string): Guarded {
+  const { context, plan } = main;
+  const isRecursive = context.recursive.has(plan);
+  const usesDeltas = isIncremental(context, plan);
+  const evaluate = usesDeltas ? incremental : fromScratch;
+  const { idle, joins } = isRecursive ? semiNaive(main) : evaluate(main);
+  const domainJoins = plan.defaultDomains.flatMap((over, number) => {
+    const domainPlan = { ...plan, goals: evaluable([{ kind: 'match', ...over }]) };
+    return evaluate({ ...main, plan: domainPlan, found: at(head.domains ?? [], number) }).joins;
+  });
+  const { before, after } = head.around();
+  const direct = {
+    body: [...before, ...joins, ...domainJoins, ...after],
+    isIdle: idle.length === 0 ? null : idle.join(' || '),
+  };
+  const isRecomputed = plan.strategy === 'recompute' && !usesDeltas && !isRecursive;
+  return isRecomputed ? recomputed(main, name, direct) : direct;
 }
 
 /** Makes a body run only after a change, and replace the result of its previous run. */
@@ -116,13 +121,14 @@ function recomputed({ context, plan }: Emission, name: string, { body, isIdle }:
   const changes = ['db.context.is_first()', ...tables.map((each) => `${each.name}.has_changed()`)];
   const isUnchanged = `!(${changes.join(' || ')})`;
   const replace = `db.${result}.replace(join);`;
-  if (isIdle === '') return { body: [...body, replace], isIdle: isUnchanged };
+  if (isIdle === null) return { body: [...body, replace], isIdle: isUnchanged };
   return {
     body: [...block(`if !(${isIdle})`, body), replace],
     isIdle: `${isUnchanged} || (${isIdle}) && db.${result}.is_empty()`,
   };
 }
 
+/** Returns the field that receives a clause's changes, and declares it if it is new. */
 function targetOf(context: RoleContext, plan: ClausePlan, name: string): string {
   const { kind, head } = plan.clause;
   if (kind !== 'send') {
@@ -139,19 +145,18 @@ function targetOf(context: RoleContext, plan: ClausePlan, name: string): string 
 
 function constraintsOf(context: RoleContext, plan: ClausePlan): readonly Constraint[] {
   const ofAtom = ({ slot, args }: ClausePlan['defaultDomains'][number]): readonly Constraint[] =>
-    args.map((arg, column) => [
-      arg,
-      rustTypeOf(at(at(context.plan.layout.columns, slot), column).type, context.program),
-    ]);
+    args.map((expression, column) => {
+      const { type } = at(at(context.plan.layout.columns, slot), column);
+      return { expression, type: rustTypeOf(type, context.program) };
+    });
   const ofGoal = (goal: Goal): readonly Constraint[] => {
-    if (goal.kind === 'test') return [[goal.expression, null]];
+    if (goal.kind === 'test') return [{ expression: goal.expression }];
     if (goal.kind === 'match') return ofAtom(goal);
     if (goal.kind === 'absent') {
-      return [...ofAtom(goal), ...goal.tests.map((test): Constraint => [test, null])];
+      return [...ofAtom(goal), ...goal.tests.map((expression) => ({ expression }))];
     }
-    return [
-      [{ kind: 'binary', operator: '==', left: variable(goal.variable), right: goal.value }, null],
-    ];
+    const left = variable(goal.variable);
+    return [{ expression: { kind: 'binary', operator: '==', left, right: goal.value } }];
   };
   return [
     ...plan.goals.flatMap(ofGoal),
@@ -177,11 +182,8 @@ function joinAll(
 function lacksFacts({ context, plan }: Emission): readonly string[] {
   const matches = plan.goals.filter((goal) => goal.kind === 'match');
   const needed = plan.defaultDomains.length > 0 ? plan.defaultDomains : matches;
-  return [
-    ...new Set(
-      needed.map(({ slot }) => `${tableOf(context, storedSlot(context, slot)).name}.is_empty(NEW)`),
-    ),
-  ];
+  const tables = new Set(needed.map(({ slot }) => tableOf(context, storedSlot(context, slot))));
+  return Array.from(tables, ({ name }) => `${name}.is_empty(NEW)`);
 }
 
 function fromScratch(emission: Emission): Evaluation {
@@ -222,6 +224,7 @@ function incremental(emission: Emission): Evaluation {
   return { idle: [changes.map((each) => `!${each}`).join(' && ')], joins };
 }
 
+/** Emits the join for the changes of one goal. `weight` counts the derivations gained or lost. */
 function emitDeltaJoin(emission: Emission, { changed, start, steps, bounded }: DeltaJoin): Lines {
   const writer = emission.join();
   const table = tableOf(emission.context, changed.slot);

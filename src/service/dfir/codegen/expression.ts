@@ -208,6 +208,7 @@ function emitCall(
   return { text: `${path}(${texts.join(', ')})${canFail ? '?' : ''}`, canFail };
 }
 
+/** Rust has no overloading, so the kind of the first argument prefixes an overloaded name. */
 function builtinCallee(name: string, [first]: readonly Code[]): Callee {
   invariant(isBuiltin(name), 'the checker resolves every function name');
   const overload = builtins[name].signatures.length > 1 ? `${first?.type.kind.toLowerCase()}_` : '';

@@ -28,7 +28,6 @@ export function emitFlow(context: RoleContext, clauses: readonly ClauseCode[]): 
   const derived = new Set(plan.strata.flatMap(({ slots }) => slots));
   const given = [...tables.values()].filter(({ slot }) => !derived.has(slot));
   const strata = plan.strata.map((stratum) => {
-    const own = clauses.filter((each) => stratum.clauses.includes(each.plan));
     const tally = context.tallies.get(at(stratum.slots, 0));
     if (tally !== undefined) {
       return [
@@ -36,7 +35,9 @@ export function emitFlow(context: RoleContext, clauses: readonly ClauseCode[]): 
         ...indent(['// Its readers count the votes.']),
       ];
     }
-    return stratum.recursive ? emitRecursion(context, stratum, own) : emitRelation(context, own);
+    const inStratum = clauses.filter((clause) => stratum.clauses.includes(clause.plan));
+    if (stratum.recursive) return emitRecursion(context, stratum, inStratum);
+    return emitRelation(context, inStratum);
   });
   const ofKind = (kind: string): readonly ClauseCode[] =>
     clauses.filter((each) => each.plan.clause.kind === kind);
@@ -217,17 +218,20 @@ function emitLoops(names: RecursionNames, roundBody: Lines): Lines {
   ];
 }
 
+/** Emits what passes facts to the next tick: the `next` clauses, and the views of `stable`. */
 function emitCarry(context: RoleContext, clauses: readonly ClauseCode[]): Lines {
   const { plan, tables } = context;
-  const flags = plan.clauses.filter(
-    (each) =>
-      each.clause.kind === 'next' && !context.clauses.includes(each) && tables.has(each.slot),
+  // A persistence clause has no code, because it is a flag of its table.
+  const withoutCode = plan.clauses.filter((clause) => !context.clauses.includes(clause));
+  const persisting = withoutCode.filter(
+    ({ clause, slot }) => clause.kind === 'next' && tables.has(slot),
   );
+  const withoutLattice = clauses.filter((clause) => !plan.isLattice[clause.plan.slot]);
   const lattices = [...tables.values()].flatMap(({ name, next }) => {
     if (next === null) return [];
-    const own = clauses.filter(({ target }) => target === next);
+    const writers = clauses.filter(({ target }) => target === next);
     return [
-      ...emitRelation(context, own),
+      ...emitRelation(context, writers),
       `${next} -> for_each(|facts| db.${name}.unmerged.mirror(facts));`,
     ];
   });
@@ -237,13 +241,13 @@ function emitCarry(context: RoleContext, clauses: readonly ClauseCode[]): Lines 
     return [`${eachTick} -> for_each(|_| db.${view}.mirror(#${source}));`];
   });
   return [
-    ...flags.flatMap((each) => [
+    ...persisting.flatMap((each) => [
       sourceComment(context, each, '//'),
       ...indent(['// See `Kind::Persisted`.']),
     ]),
-    ...clauses
-      .filter((each) => !plan.isLattice[each.plan.slot])
-      .flatMap((each) => emitSink(context, each, `_ = db.${each.target}.apply(changes)`)),
+    ...withoutLattice.flatMap((each) =>
+      emitSink(context, each, `_ = db.${each.target}.apply(changes)`),
+    ),
     ...lattices,
     ...mirrors,
   ];

@@ -129,7 +129,7 @@ export class Functions {
     const program = this.#program;
     const { variables, text } = this.#parameters(columns);
     const types = new Map(Array.from(variables, ([each, { type }]) => [each, type]));
-    const typing = new Typing(program, [[body, this.#typeOf(result)]], types);
+    const typing = new Typing(program, [{ expression: body, type: this.#typeOf(result) }], types);
     const code = emitExpression(body, { program, typing, variables, callee: this.callee });
     const returned = printRustType(this.#typeOf(result));
     const value = code.canFail ? `Ok(${owned(code)})` : owned(code);
@@ -162,25 +162,27 @@ export class Functions {
 
   /** Emits the condition that a place holds a value of the type, or null if its Rust type says so. */
   #isValid(type: Type, place: string): string | null {
-    const each = (items: string, inner: Type): string | null => {
+    const everyItem = (iterator: string, inner: Type): string | null => {
       const test = this.#isValid(inner, '(*item)');
-      return test && `${place}.0.${items}().all(|item| ${test})`;
+      return test === null ? null : `${place}.0.${iterator}().all(|item| ${test})`;
     };
-    const all = (tests: readonly (string | null)[]): string | null =>
-      tests.filter((test) => test !== null).join(' && ') || null;
+    const all = (tests: readonly (string | null)[]): string | null => {
+      const needed = tests.filter((test) => test !== null);
+      return needed.length === 0 ? null : needed.join(' && ');
+    };
     if (type.kind === 'int') return `int::is_valid(${place})`;
     if (type.kind === 'opaque') return `${place}.is_valid()`;
     if (type.kind === 'id')
       return `${place}.0 < ${memberCount(this.#program, type.role, 2 ** 32 - 1)}`;
-    if (type.kind === 'list') return each('iter', type.item);
+    if (type.kind === 'list') return everyItem('iter', type.item);
     if (type.kind === 'tuple') {
       const { items } = type;
       return all(items.map((item, at) => this.#isValid(item, place + itemPath(at, items.length))));
     }
     if (type.kind !== 'lattice' || type.lattice.kind === 'or') return null;
     const { lattice } = type;
-    if (lattice.kind === 'set') return each('iter', lattice.of);
+    if (lattice.kind === 'set') return everyItem('iter', lattice.of);
     if (lattice.kind !== 'map') return this.#isValid(elementOf(lattice, this.#program), place);
-    return all([each('keys', lattice.key), each('values', latticeType(lattice.value))]);
+    return all([everyItem('keys', lattice.key), everyItem('values', latticeType(lattice.value))]);
   }
 }

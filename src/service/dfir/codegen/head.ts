@@ -8,7 +8,7 @@ import type { Expression } from '../../../language/ir/expression.ts';
 import { type Code, itemOf, owned } from './expression.ts';
 import { type JoinWriter, rowCode } from './join-writer.ts';
 import { isIncremental, type RoleContext, tableOf } from './role-context.ts';
-import { block, itemPath, type Lines, tuple } from './rust-source.ts';
+import { block, itemPath, type Lines, tuple, tupleType } from './rust-source.ts';
 import {
   type Constraint,
   itemTypes,
@@ -42,13 +42,13 @@ function columnsOf(context: RoleContext, { clause, slot }: ClausePlan): readonly
 }
 
 /** Emits a head fact from its columns. A message is a pair of destination and fact. */
-function factOf({ clause }: ClausePlan, columns: readonly string[], isType = false): string {
-  if (clause.kind !== 'send') return tuple(columns, isType);
-  return tuple([at(columns, 0), tuple(columns.slice(1), isType)]);
+function factOf({ clause }: ClausePlan, columns: readonly string[], emitTuple = tuple): string {
+  if (clause.kind !== 'send') return emitTuple(columns);
+  return emitTuple([at(columns, 0), emitTuple(columns.slice(1))]);
 }
 
 export function headType(context: RoleContext, plan: ClausePlan): string {
-  return factOf(plan, columnsOf(context, plan).map(printRustType), true);
+  return factOf(plan, columnsOf(context, plan).map(printRustType), tupleType);
 }
 
 function isExtremum(part: HeadPart): part is Aggregate {
@@ -66,19 +66,26 @@ function expressionOf({ head }: ClausePlan, part: HeadPart): Expression {
 
 /** Returns the types that the head's columns require of its expressions. */
 export function headConstraints(context: RoleContext, plan: ClausePlan): readonly Constraint[] {
-  const columns = [...columnsOf(context, plan)];
-  return plan.head.parts.flatMap((part, number): readonly Constraint[] => {
-    const types = columns.splice(0, isExtremum(part) ? part.width : 1);
+  const columns = columnsOf(context, plan);
+  const constraints: Constraint[] = [];
+  let column = 0;
+  for (const [number, part] of plan.head.parts.entries()) {
+    const width = isExtremum(part) ? part.width : 1;
+    const types = columns.slice(column, column + width);
+    column += width;
     const result = types.length === 1 ? at(types, 0) : typeNamed('tuple', ...types);
-    const name = part.kind === 'aggregate' ? part.aggregate : part.kind;
-    const item = name === 'collect' ? at(itemTypes(result), 0) : result;
+    constraints.push({ expression: expressionOf(plan, part), type: operandType(part, result) });
     const fallback = plan.head.fallbacks.find((each) => each.part === number)?.row.at(-1);
-    const own: Constraint = [
-      expressionOf(plan, part),
-      ['count', 'sum', 'index'].includes(name) ? null : item,
-    ];
-    return fallback === undefined ? [own] : [own, [fallback, result]];
-  });
+    if (fallback !== undefined) constraints.push({ expression: fallback, type: result });
+  }
+  return constraints;
+}
+
+/** Returns the type of a part's expression, if the type of its result determines that. */
+function operandType(part: HeadPart, result: RustType): RustType | undefined {
+  const name = part.kind === 'aggregate' ? part.aggregate : part.kind;
+  if (name === 'count' || name === 'sum' || name === 'index') return undefined;
+  return name === 'collect' ? at(itemTypes(result), 0) : result;
 }
 
 /** `name` is that of the clause's function. */
@@ -89,12 +96,13 @@ export function headWriter(context: RoleContext, plan: ClausePlan, name: string)
 
 function plainHead(context: RoleContext, plan: ClausePlan): HeadWriter {
   const table = plan.clause.kind === 'next' ? tableOf(context, plan.slot) : null;
-  const own = plan.goals.find(
+  // A `next` clause that repeats a fact of its own relation keeps that row, and does not copy it.
+  const repeated = plan.goals.find(
     (goal) => goal.kind === 'match' && goal.slot === plan.slot && repeatsGoal(plan, goal),
   );
   return {
     found: (writer, weight) => {
-      const row = own?.kind === 'match' ? writer.rows.get(own.args) : undefined;
+      const row = repeated?.kind === 'match' ? writer.rows.get(repeated.args) : undefined;
       // A recomputed clause must remember its facts, and not their positions.
       if (row !== undefined && table?.isLattice === false && plan.strategy !== 'recompute') {
         return writer.text([`join.keep(&${table.name}, ${row}, ${weight});`]);
@@ -115,7 +123,8 @@ function rankedHead(plan: ClausePlan): HeadWriter {
   return {
     found: (writer) => {
       const key = tuple(plain.map((part) => owned(writer.value(expressionOf(plan, part)))));
-      return writer.text([`ranks.push(${owned(writer.value(packed(ranked)))}, ${key});`]);
+      const order = owned(writer.value(packed(ranked)));
+      return writer.text([`ranks.push(${order}, ${key});`]);
     },
     around: () => ({
       before: ['let mut ranks = Ranks::default();'],
@@ -175,7 +184,7 @@ class AggregateHead implements HeadWriter {
     const bags = this.#bagTypes.map((type) =>
       this.#isCounter ? 'i32' : `Bag<${printRustType(type)}>`,
     );
-    const types = [rowType(this.#keyTypes), tuple(bags, true), headType(context, this.#plan)];
+    const types = [rowType(this.#keyTypes), tupleType(bags), headType(context, this.#plan)];
     context.fields.push(`${field}: Groups<${types.join(', ')}> = Groups::default();`);
     const method = isIncremental(context, this.#plan) ? 'flush' : 'drain';
     const head = [...this.#defaults(), this.#fact((part) => this.#result(part))];
@@ -204,7 +213,7 @@ class AggregateHead implements HeadWriter {
 
   #read(number: number, method: string): Code {
     const canFail = method === 'sum';
-    // Only the form matters of a result that is not one of the values.
+    // `type` is exact only for `min` and `max`. Callers need just the form of other results.
     return {
       text: `${this.#bag(number)}.${method}()${canFail ? '?' : ''}`,
       type: at(this.#bagTypes, number),
@@ -227,8 +236,10 @@ class AggregateHead implements HeadWriter {
     const first = this.#aggregates.length;
     const isEmpty = (number: number): string => `${this.#bag(number)}.count() == 0`;
     const isOutside = fallbacks.map((_, number) => isEmpty(first + number));
-    const defaultOf = (part: Aggregate): Code =>
-      this.#read(first + fallbacks.findIndex((each) => parts[each.part] === part), 'min');
+    const defaultOf = (part: Aggregate): Code => {
+      const number = fallbacks.findIndex((fallback) => parts[fallback.part] === part);
+      return this.#read(first + number, 'min');
+    };
     return [
       `if ${isOutside.join(' || ')} { return Ok(None); }`,
       `if ${isEmpty(0)} { return ${this.#fact(defaultOf)}; }`,

@@ -134,7 +134,8 @@ export class JoinWriter {
 
   protected absent(goal: AbsentGoal, view: View): void {
     const exists = this.exists(goal, view);
-    this.require(exists.startsWith('!') ? exists.slice(1) : `!${exists}`, exists);
+    const isAbsent = exists.startsWith('!') ? exists.slice(1) : `!${exists}`;
+    this.require(isAbsent, exists);
   }
 
   /** Loops over rows, and matches each against `args`. `pattern` binds the row that it is given. */
@@ -167,7 +168,7 @@ export class JoinWriter {
     const bound = new Set(this.variables.keys());
     if (this.bounded?.args === goal.args && !goal.args.some((arg) => isKnown(arg, bound))) {
       const { column } = this.bounded;
-      const index = indexFor(table, { args: goal.args, known: [column] }, true);
+      const index = indexFor(table, { args: goal.args, known: [column], mayAdd: true });
       this.each(
         goal,
         `${table.name}.near(${view}, ${index}, ${columnReader(table, column)}, moved)`,
@@ -187,6 +188,7 @@ export class JoinWriter {
   /** Looks up a count without a table. The planner has checked that its group is bound by now. */
   #countVotes({ args }: MatchGoal, { clause: { head }, votes }: Tally): void {
     const counted = head.parts.findIndex(({ kind }) => kind !== 'plain');
+    // The variables of the group take the reader's arguments, and the counted one stays free.
     const given = new Map<string, Expression>();
     for (const [column, term] of head.row.entries()) {
       for (const name of variablesOf(term)) {
@@ -214,7 +216,7 @@ export class JoinWriter {
   #candidates(table: Table, args: readonly Expression[], view: View): string {
     const bound = new Set(this.variables.keys());
     const known = [...args.keys()].filter((column) => isKnown(at(args, column), bound));
-    const index = indexFor(table, { args, known }, this.mayAddIndexes);
+    const index = indexFor(table, { args, known, mayAdd: this.mayAddIndexes });
     if (index === null) return `${table.name}.scan(${view})`;
     const columns = at(table.indexes, index);
     const key = columns.map((column) => this.emit(at(args, column)));

@@ -8,6 +8,7 @@ import {
   canStartDeltaJoin,
   planRole,
   type RolePlan,
+  type Stratum,
   toleratesDuplicates,
 } from '../../../engine/exec/codegen/plan/role-plan.ts';
 import { solutionsDiffer } from '../../../engine/exec/codegen/plan/solutions.ts';
@@ -100,11 +101,7 @@ export function roleContext(
   const clauses = plan.clauses.filter(
     (each) => each.strategy !== 'view' && !isFlag(each) && !tallies.has(each.slot),
   );
-  const recursive = new Set(
-    plan.strata.flatMap(({ slots, clauses: its }) =>
-      its.filter(({ reads }) => reads.some((slot) => slots.includes(slot))),
-    ),
-  );
+  const recursive = new Set(plan.strata.flatMap(recursiveClauses));
   const needed = new Set([
     ...clauses.flatMap(({ slot }) => (slot === -1 ? [] : [slot])),
     ...clauses.flatMap((each) => slotsReadBy({ tallies }, each)),
@@ -112,26 +109,7 @@ export function roleContext(
     ...plan.watched,
     ...layout.sites.flatMap(({ source, slot }) => [source, slot]),
   ]);
-  const remembered = new Set([
-    ...layout.sites.map(({ source }) => source),
-    ...[...recursive].flatMap(({ reads }) => reads),
-  ]);
-  const given = new Set([
-    ...[...layout.statics, ...layout.members].map(({ slot }) => slot),
-    ...Array.from(layout.stable).flatMap(([slot, stable]) =>
-      plan.carried.has(slot) ? [stable] : [],
-    ),
-  ]);
-  const kindOf = (slot: number): Table['kind'] => {
-    if (given.has(slot)) return 'Given';
-    if (plan.isPerTick[slot] && !remembered.has(slot)) {
-      // A projection could list a fact very often.
-      const isRare = clauses.every((each) => each.slot !== slot || solutionsDiffer(each));
-      const isSite = layout.sites.some((site) => site.slot === slot);
-      return isRare && !isSite && toleratesDuplicates(plan, slot) ? 'Listed' : 'PerTick';
-    }
-    return plan.persisted.has(slot) && !plan.isLattice[slot] ? 'Persisted' : 'Derived';
-  };
+  const kindOf = tableKinds(plan, clauses, recursive);
   const names = new Names(reserved);
   const typesOf = (columns: readonly Column[]): readonly RustType[] =>
     columns.map(({ type }) => rustTypeOf(type, program));
@@ -139,9 +117,9 @@ export function roleContext(
   for (const slot of [...needed].sort((a, b) => a - b)) {
     const columns = at(layout.columns, slot);
     const isLattice = plan.isLattice[slot] === true;
-    const plain = plainColumns(columns);
     const kind = kindOf(slot);
-    const first = kind === 'Listed' ? [] : [isLattice ? plain : at(plan.keyColumns, slot)];
+    const key = isLattice ? plainColumns(columns) : at(plan.keyColumns, slot);
+    const keyIndexes = kind === 'Listed' ? [] : [key];
     const drafted = draft?.tables.get(slot);
     const name = names.take(at(layout.names, slot));
     tables.set(slot, {
@@ -152,7 +130,7 @@ export function roleContext(
       isLattice,
       next: isLattice && plan.carried.has(slot) ? names.take(`${name} next`) : null,
       kind,
-      ...(drafted === undefined ? { indexes: first, lead: null } : withLead(drafted)),
+      ...(drafted === undefined ? { indexes: keyIndexes, lead: null } : withLead(drafted)),
     });
   }
   const outboxes = new Map<string, Outbox>();
@@ -174,6 +152,37 @@ export function roleContext(
     outboxes,
     names,
     fields: [],
+  };
+}
+
+function recursiveClauses({ slots, clauses }: Stratum): readonly ClausePlan[] {
+  return clauses.filter(({ reads }) => reads.some((slot) => slots.includes(slot)));
+}
+
+/** Returns the function that chooses how the table of a slot stores its facts (`Kind` in Rust). */
+function tableKinds(
+  plan: RolePlan,
+  clauses: readonly ClausePlan[],
+  recursive: ReadonlySet<ClausePlan>,
+): (slot: number) => Table['kind'] {
+  const { layout } = plan;
+  // Timeouts and recursions need a table's facts of the previous tick.
+  const remembered = new Set([
+    ...layout.sites.map(({ source }) => source),
+    ...[...recursive].flatMap(({ reads }) => reads),
+  ]);
+  const given = new Set([...layout.statics, ...layout.members].map(({ slot }) => slot));
+  for (const [slot, stable] of layout.stable) if (plan.carried.has(slot)) given.add(stable);
+  return (slot) => {
+    if (given.has(slot)) return 'Given';
+    if (plan.isPerTick[slot] && !remembered.has(slot)) {
+      // A projection could list a fact very often.
+      const writers = clauses.filter((clause) => clause.slot === slot);
+      const hasFewCopies = writers.every((clause) => solutionsDiffer(clause));
+      const isSite = layout.sites.some((site) => site.slot === slot);
+      return hasFewCopies && !isSite && toleratesDuplicates(plan, slot) ? 'Listed' : 'PerTick';
+    }
+    return plan.persisted.has(slot) && !plan.isLattice[slot] ? 'Persisted' : 'Derived';
   };
 }
 
@@ -246,25 +255,28 @@ export function parameterOf({ name, types }: Table): string {
   return `${name}: &Relation<${rowType(types)}>`;
 }
 
-/**
- * Returns the index by which a goal with these bound columns probes a table, or null for a scan. A
- * missing index is added if `mayAdd` is true.
- */
-export function indexFor(
-  table: Table,
-  { args, known }: { readonly args: readonly Expression[]; readonly known: readonly number[] },
-  mayAdd: boolean,
-): number | null {
+/** A goal's arguments, and the columns whose values are known. `mayAdd` allows a new index. */
+interface Lookup {
+  readonly args: readonly Expression[];
+  readonly known: readonly number[];
+  readonly mayAdd: boolean;
+}
+
+/** Returns the number of the index by which a goal probes a table, or null for a scan. */
+export function indexFor(table: Table, { args, known, mayAdd }: Lookup): number | null {
   const columns =
     table.kind === 'PerTick' || table.kind === 'Listed' ? probedColumns(args, known) : known;
   if (columns.length === 0) return null;
-  const found = table.indexes.findIndex(
-    (its, number) =>
-      its.every((column) => columns.includes(column)) &&
-      ((number === 0 && table.kind !== 'Listed') || !mayAdd || its.length === columns.length),
-  );
+  const found = table.indexes.findIndex((index, number) => {
+    if (!index.every((column) => columns.includes(column))) return false;
+    // An index on only some of the columns will do if it is the key, or if none may be added.
+    const isKey = number === 0 && table.kind !== 'Listed';
+    return index.length === columns.length || isKey || !mayAdd;
+  });
   if (found !== -1) return found;
-  return mayAdd ? table.indexes.push(columns) - 1 : null;
+  if (!mayAdd) return null;
+  table.indexes.push(columns);
+  return table.indexes.length - 1;
 }
 
 /** Emits a clause and its place in the source as a comment. */

@@ -5,6 +5,7 @@ import { constantIn } from '../../../language/ir/constant.ts';
 import type { Expression } from '../../../language/ir/expression.ts';
 import type { Program, Role } from '../../../language/ir/program.ts';
 import { baseRole, roleNamed } from '../../../language/ir/schema.ts';
+import { partitionsOf } from '../../../language/ir/size.ts';
 import { printType } from '../../../language/ir/type.ts';
 import { type ClauseCode, emitClause } from './clause.ts';
 import { borrowed, type Code, emitExpression, itemOf, owned } from './expression.ts';
@@ -31,7 +32,7 @@ import {
   stringLiteral,
   tuple,
 } from './rust-source.ts';
-import { type Constraint, type RustType, rowType, Typing } from './types.ts';
+import { type RustType, rowType, Typing } from './types.ts';
 
 /** Returns the files of the role's module, by name. */
 export function emitRole(
@@ -112,15 +113,11 @@ function emitTable(context: RoleContext, table: Table): Lines {
     ];
   }
   const key = at(indexes, 0);
-  const merged = columns.map(({ type }, column) =>
-    type.kind === 'lattice'
-      ? context.functions.merge(
-          type.lattice,
-          borrowed(cell('a', column)),
-          borrowed(cell('b', column)),
-        )
-      : owned(cell('a', column)),
-  );
+  const merged = columns.map(({ type }, column) => {
+    const left = cell('a', column);
+    if (type.kind !== 'lattice') return owned(left);
+    return context.functions.merge(type.lattice, borrowed(left), borrowed(cell('b', column)));
+  });
   const declaration = (field: string, probed: readonly (readonly number[])[]): Lines => [
     `${field}: Lattice<${rowType(types)}> = Lattice::new(`,
     ...indent([
@@ -242,7 +239,10 @@ function emitAll(
   types: readonly RustType[],
   variables: ReadonlyMap<string, Code> = new Map(),
 ): { readonly text: string; readonly canFail: boolean } {
-  const constraints = expressions.map((each, number): Constraint => [each, types[number] ?? null]);
+  const constraints = expressions.map((expression, number) => ({
+    expression,
+    type: types[number],
+  }));
   const typing = new Typing(
     program,
     constraints,
@@ -299,10 +299,8 @@ function emitInitialFacts(context: RoleContext): Lines {
 
 /** Emits the partition that receives the message `row`, or `None` if it has none. */
 function emitRoute(context: RoleContext, outbox: Outbox): string {
-  const { program } = context;
   const { columns, route, to } = outbox.channel;
-  const { parts } = defined(roleNamed(program, to), 'a role');
-  const count = parts === null ? 1 : constantIn(program, parts);
+  const count = partitionsOf(context.program, to);
   if (count === 1) return 'Some(0)';
   if (route.length === 0) return 'None';
   const variables = new Map(

@@ -43,11 +43,21 @@ function escaped(text: string): string {
 /** Rust implements its standard traits for tuples of up to this many items. */
 const tupleItemsMax = 12;
 
-/** Emits a tuple. With `isType`, the items are types. A long tuple ends in a nested `More`. */
-export function tuple(items: readonly string[], isType = false): string {
-  if (items.length <= tupleItemsMax) return `(${items.join(', ')}${items.length === 1 ? ',' : ''})`;
-  const rest = tuple(items.slice(tupleItemsMax - 1), isType);
-  return tuple([...items.slice(0, tupleItemsMax - 1), isType ? `More<${rest}>` : `More(${rest})`]);
+/** Emits a tuple. A long one ends in a nested tuple, which `wrapRest` marks as a `More`. */
+function nested(items: readonly string[], wrapRest: (rest: string) => string): string {
+  if (items.length === 1) return `(${items[0]},)`;
+  if (items.length <= tupleItemsMax) return `(${items.join(', ')})`;
+  const direct = items.slice(0, tupleItemsMax - 1);
+  const rest = nested(items.slice(direct.length), wrapRest);
+  return `(${direct.join(', ')}, ${wrapRest(rest)})`;
+}
+
+export function tuple(values: readonly string[]): string {
+  return nested(values, (rest) => `More(${rest})`);
+}
+
+export function tupleType(types: readonly string[]): string {
+  return nested(types, (rest) => `More<${rest}>`);
 }
 
 /** Emits the field access for item `at` of a tuple of `size` items, such as `.2`. */

@@ -10,7 +10,7 @@ import { LIST } from '../../../language/ir/notation.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { type Lattice, latticeType, type Type } from '../../../language/ir/type.ts';
 import { elementOf } from '../../../language/ir/typing.ts';
-import { tuple } from './rust-source.ts';
+import { tupleType } from './rust-source.ts';
 
 type Constructor = 'i64' | 'bool' | 'Text' | 'Id' | 'Any' | 'tuple' | 'List' | 'Set' | 'Map';
 
@@ -56,7 +56,7 @@ export function printRustType(type: RustType): string {
 
 /** Prints the type of a fact with these columns. */
 export function rowType(columns: readonly RustType[]): string {
-  return tuple(columns.map(printRustType), true);
+  return tupleType(columns.map(printRustType));
 }
 
 /** Whether generated code passes the values by value, and not by reference. */
@@ -80,7 +80,10 @@ function unify(one: RustType, other: RustType): void {
 }
 
 /** An expression, and the type that its place requires if there is one. */
-export type Constraint = readonly [Expression, RustType | null];
+export interface Constraint {
+  readonly expression: Expression;
+  readonly type?: RustType | undefined;
+}
 
 /** The types of the expressions of one clause or function. */
 export class Typing {
@@ -98,16 +101,17 @@ export class Typing {
     this.#program = program;
     const variables = new Map(parameters);
     const solve = (): void => {
-      for (const [expression, type] of constraints) {
+      for (const { expression, type } of constraints) {
         const found = this.typeOf(expression, variables);
-        if (type !== null) unify(found, type);
+        if (type !== undefined) unify(found, type);
       }
     };
-    if (!constraints.some(([expression]) => hasEmptyLiteral(expression))) return;
+    if (!constraints.some(({ expression }) => hasEmptyLiteral(expression))) return;
     // A component or an overload may need a type that a later constraint gives.
     for (let round = 0; round <= constraints.length; round++) solve();
     this.#isFinal = true;
     solve();
+    // A `{}` that nothing constrains is a set.
     for (const type of this.#literals.values()) unify(type, typeNamed('Set', hole()));
   }
 
