@@ -29,7 +29,7 @@ import { serialize } from 'node:v8';
 import { defined } from '../src/base/assert.ts';
 import { sum } from '../src/base/collections.ts';
 import { loadProgram } from '../src/language/syntax/load.ts';
-import { median, spreadOf } from '../src/service/measure/statistics.ts';
+import { median, medianAbsoluteDeviation } from '../src/service/measure/statistics.ts';
 import {
   measureInterleaved,
   type ProcessOptions,
@@ -152,7 +152,9 @@ function rowOf(
   windows = measured.compiled.length,
 ): Row {
   const { compiled, byHand } = measured;
-  const { median: ratio, mad } = spreadOf(compiled.map((us, at) => us / (byHand[at] ?? 0)));
+  const ratios = compiled.map((us, at) => us / (byHand[at] ?? 0));
+  const ratio = median(ratios);
+  const mad = medianAbsoluteDeviation(ratios);
   const starts = Array.from({ length: compiled.length / windows }, (_, at) => {
     const [from, to] = [at * windows, (at + 1) * windows];
     return sum(compiled.slice(from, to)) / sum(byHand.slice(from, to));

@@ -47,8 +47,8 @@ interface Call {
   firstMember: number;
   member: number;
   attempts: number;
-  /** The node that got the latest attempt, or -1 while the request waits for a connection. */
-  node: number;
+  /** The node that got the latest attempt, or null while the request waits for a connection. */
+  node: number | null;
   /** The time of the next attempt. */
   dueAt: number;
 }
@@ -127,9 +127,10 @@ export class Caller {
   whyNotReady(): ClientError | null {
     const nodes = this.#options.nodes.map((node, index) => ({ ...node, index }));
     for (const role of new Set(nodes.map((node) => node.role))) {
-      const own = nodes.filter((node) => node.role === role);
-      const down = own.filter(({ index }) => !this.#connections.isOpen(index));
-      if (own.every(({ member }) => down.some((node) => node.member === member))) {
+      const ofRole = nodes.filter((node) => node.role === role);
+      const down = ofRole.filter(({ index }) => !this.#connections.isOpen(index));
+      const membersDown = new Set(down.map(({ member }) => member));
+      if (ofRole.every(({ member }) => membersDown.has(member))) {
         return this.#unreachable(down.map(({ index }) => index));
       }
     }
@@ -148,16 +149,15 @@ export class Caller {
         firstMember: 0,
         member: 0,
         attempts: 0,
-        node: -1,
+        node: null,
         dueAt: 0,
       };
       this.#cancelSweep ??= this.#clock.after(sweepMs, () => this.#sweep());
       const { range, queueMax, queueBytesMax } = this.#options;
+      const fitsInQueue =
+        this.#waiting.size < queueMax && this.#waitingBytes + request.bytes <= queueBytesMax;
       if (this.#open.size < range.count) this.#begin(call);
-      else if (
-        this.#waiting.size < queueMax &&
-        this.#waitingBytes + request.bytes <= queueBytesMax
-      ) {
+      else if (fitsInQueue) {
         this.#waiting.add(call);
         this.#waitingBytes += request.bytes;
       } else reject(this.#overloaded());
@@ -210,7 +210,7 @@ export class Caller {
   #attempt(call: Call): void {
     const { endpoint, fact } = call.request;
     const { retryMs, until, receivers } = endpoint.channel;
-    call.node = -1;
+    call.node = null;
     call.dueAt = 0;
     if (retryMs === null && until.length > 0 && this.#isConnecting()) return;
     for (let skipped = 0; skipped < choicesOf(call); skipped++) {
@@ -242,7 +242,7 @@ export class Caller {
   }
 
   #retry(call: Call): void {
-    if (call.node !== -1 && choicesOf(call) > 1) {
+    if (call.node !== null && choicesOf(call) > 1) {
       call.member = (call.member + 1) % call.request.endpoint.channel.receivers.length;
     }
     this.#attempt(call);
@@ -271,9 +271,10 @@ export class Caller {
     this.#release(call, call.attempts === 0);
   }
 
-  #release({ client }: Call, isClean: boolean): void {
+  /** Hands the client id on. `mayReuse` is false if an old message could confuse its next call. */
+  #release({ client }: Call, mayReuse: boolean): void {
     this.#open.delete(client);
-    if (isClean) this.#free.push(client);
+    if (mayReuse) this.#free.push(client);
     else this.#resting.add(client);
     // A call can end as soon as it begins, so recursion would be as deep as the queue is long.
     if (this.#isDraining || this.#waiting.size === 0) return;
@@ -292,10 +293,13 @@ export class Caller {
   }
 
   #connectionChanged(node: number, problem: string | null): void {
-    if (problem === null) this.#openedAt = this.#clock.now();
+    const hasOpened = problem === null;
+    if (hasOpened) this.#openedAt = this.#clock.now();
     for (const call of [...this.#open.values()]) {
-      const isLost = call.node === node && call.request.endpoint.channel.retryMs !== null;
-      if (problem === null ? call.node === -1 : isLost) this.#retry(call);
+      const mayRetry = call.request.endpoint.channel.retryMs !== null;
+      const maySendNow = hasOpened && call.node === null;
+      const isLost = !hasOpened && call.node === node && mayRetry;
+      if (maySendNow || isLost) this.#retry(call);
     }
     this.#options.onChange(at(this.#options.nodes, node).name, problem);
   }
@@ -311,7 +315,7 @@ export class Caller {
     for (const call of [...this.#open.values()]) {
       const isExpired = now - call.began >= call.request.timeoutMs;
       if (!isExpired && now < call.dueAt) continue;
-      isLate ||= call.node !== -1;
+      isLate ||= call.node !== null;
       if (isExpired) this.#fail(call, this.#expired(call));
       else this.#retry(call);
     }
@@ -341,7 +345,8 @@ export class Caller {
   /** The code is `unavailable`, unless all nodes have refused for a reason that will not pass. */
   #unreachable(nodes: readonly number[]): ClientError {
     const problems = nodes.map((node) => this.#connections.problemOf(node) ?? 'it is too busy');
-    const codes = problems.map((problem) => refusalCodes[problem.split(':', 1)[0] ?? '']);
+    const reasons = problems.map((problem) => problem.split(':', 1)[0] ?? '');
+    const codes = reasons.map((reason) => refusalCodes[reason]);
     const code = codes.includes(undefined) ? undefined : codes[0];
     const texts = nodes
       .slice(0, 3)

@@ -1,4 +1,5 @@
 /** The client of a service: one method that sends a request and resolves with its reply. */
+import { sum } from '../../base/collections.ts';
 import { Prng } from '../../base/prng.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import type { ClientRange } from '../wire/identity.ts';
@@ -56,6 +57,9 @@ export interface ClientStatistics {
 }
 
 const defaults = { timeoutMs: 10_000, queueMax: 10_000, queueBytesMax: 64 << 20 };
+
+/** Node.js fires a timer with a longer delay at once. */
+const timerMaxMs = 2 ** 31 - 1;
 
 /** Connects on construction, and keeps reconnecting until `close`. */
 export class Client<Typed extends Operations = Operations> {
@@ -143,15 +147,18 @@ export class Client<Typed extends Operations = Operations> {
   /** Waits until the client is ready. Rejects at the timeout, or if the nodes refuse this client. */
   ready(timeoutMs: number = this.#timeoutMs): Promise<void> {
     return new Promise((resolve, reject) => {
-      const check = (isLast = false): void => {
-        const problem = this.whyNotReady();
-        if (problem?.code === 'unavailable' && !isLast) return;
+      const settle = (problem: ClientError | null): void => {
         cancel();
         this.#watchers.delete(check);
         if (problem === null) resolve();
         else reject(problem);
       };
-      const cancel = this.#clock.after(Math.min(timeoutMs, 2 ** 31 - 1), () => check(true));
+      const check = (): void => {
+        const problem = this.whyNotReady();
+        if (problem?.code !== 'unavailable') settle(problem);
+      };
+      const delayMs = Math.min(timeoutMs, timerMaxMs);
+      const cancel = this.#clock.after(delayMs, () => settle(this.whyNotReady()));
       this.#watchers.add(check);
       check();
     });
@@ -159,7 +166,7 @@ export class Client<Typed extends Operations = Operations> {
 
   statistics(): ClientStatistics {
     const total = (of: (caller: Caller) => number): number =>
-      [...this.#callers.values()].reduce((sum, caller) => sum + of(caller), 0);
+      sum(Array.from(this.#callers.values(), of));
     return {
       inFlight: total(({ inFlight }) => inFlight),
       queued: total(({ queued }) => queued),

@@ -109,16 +109,16 @@ function rangesFor(
     throw new ClientError('configuration', 'the program has no channel from an external role');
   }
   const wanted = ids ?? { first: 0, last: allowed === null ? 1023 : idMax };
-  if (!(wanted.first >>> 0 === wanted.first && wanted.first <= wanted.last)) {
+  const startsAtNatural = wanted.first >>> 0 === wanted.first;
+  if (!(startsAtNatural && wanted.first <= wanted.last)) {
     throw new ClientError('configuration', '`ids` must be a range of natural numbers');
   }
   const ranges = roles.flatMap((role) => {
-    const own = (allowed ?? [{ role, first: 0, count: idMax + 1 }]).find(
-      (each) => each.role === role,
-    );
-    if (own === undefined) return [];
-    const first = Math.max(own.first, wanted.first);
-    const count = Math.min(own.first + own.count, Math.floor(wanted.last) + 1) - first;
+    const everyId = { first: 0, count: idMax + 1 };
+    const granted = allowed === null ? everyId : allowed.find((range) => range.role === role);
+    if (granted === undefined) return [];
+    const first = Math.max(granted.first, wanted.first);
+    const count = Math.min(granted.first + granted.count, Math.floor(wanted.last) + 1) - first;
     return count > 0 ? [{ role, first, count }] : [];
   });
   if (ranges.length > 0) return ranges;

@@ -92,8 +92,6 @@ export class NodeConnections {
   readonly #connections = new Map<number, NodeConnection>();
   #isFlushing = false;
   #onReady: (() => void) | null = null;
-  /** The distinct refusals so far, as `node: reason: detail`. */
-  readonly refusals: string[] = [];
 
   constructor(options: NodeConnectionsOptions) {
     this.#options = options;
@@ -170,10 +168,6 @@ export class NodeConnections {
         if (this.isReady) this.#onReady?.();
         onChange?.(index, problem);
       },
-      onRefused: (reason) => {
-        const text = `${name}: ${reason}`;
-        if (!this.refusals.includes(text)) this.refusals.push(text);
-      },
     });
   }
 
@@ -191,8 +185,6 @@ export class NodeConnections {
 export class ClientConnection extends NodeConnections {
   readonly #topology: Topology;
   readonly #byName: ReadonlyMap<string, MessageCodec>;
-  /** The number of requests that `send` dropped. */
-  unsent = 0;
 
   constructor(options: ClientOptions) {
     const { topology } = options;
@@ -206,16 +198,13 @@ export class ClientConnection extends NodeConnections {
   send(channel: string, member: number, fact: Fact): boolean {
     const to = this.#topology.router(channel)(member, fact);
     const codec = this.#byName.get(channel);
-    if (typeof to === 'number' && codec !== undefined && this.sendTo(to, codec, fact)) return true;
-    this.unsent += 1;
-    return false;
+    return typeof to === 'number' && codec !== undefined && this.sendTo(to, codec, fact);
   }
 }
 
 interface NodeConnectionEvents {
   readonly onFrame: (tag: number, payload: ByteReader) => void;
   readonly onChange: (problem: string | null) => void;
-  readonly onRefused: (reason: string) => void;
 }
 
 /** The connection to one node. */
@@ -310,9 +299,7 @@ class NodeConnection {
       frames.push(chunk, (tag, payload) => {
         if (tag === TAG.refused) {
           const refused = readRefused(payload);
-          const reason = `${refused.reason}: ${refused.detail}`;
-          this.#events.onRefused(reason);
-          this.abort(reason);
+          this.abort(`${refused.reason}: ${refused.detail}`);
           return false;
         }
         if (this.problem === null) this.#events.onFrame(tag, payload);
@@ -336,11 +323,12 @@ class NodeConnection {
     this.#out.reset();
     if (!this.#isClosed) this.#redialLater();
     const isUntrusted = /CERT|SIGNATURE|ISSUER|certificate/.test(error ?? '');
-    const silent =
+    const withoutError =
       this.problem === null
         ? 'it closed the connection'
         : 'it closed the connection in the handshake; check the credentials';
-    this.#setProblem(this.#abortedFor ?? (isUntrusted ? `untrusted: ${error}` : (error ?? silent)));
+    const socketProblem = isUntrusted ? `untrusted: ${error}` : error;
+    this.#setProblem(this.#abortedFor ?? socketProblem ?? withoutError);
   }
 
   #setProblem(problem: string | null): void {

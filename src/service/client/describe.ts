@@ -5,11 +5,12 @@
  * `history`. A channel that neither mentions follows a convention: its request id is the integer
  * named `id`, and it is completed by the replies whose `id` the clauses derive from that.
  */
+import { repeatUntilStable } from '../../base/collections.ts';
 import { clientFacingNodes, type Topology, wireTopology } from '../../engine/exec/topology.ts';
 import { type Atom, atomOf, type Clause } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import { type Expression, subexpressions, variablesOf } from '../../language/ir/expression.ts';
-import type { Channel, Program } from '../../language/ir/program.ts';
+import type { Channel, HistoryOperation, Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
 import { type Column, latticeType, type SourceTypes, type Type } from '../../language/ir/type.ts';
 import { elementOf } from '../../language/ir/typing.ts';
@@ -20,8 +21,10 @@ import {
   type Completion,
   type Condition,
   type Field,
+  includesPath,
   type Path,
   type RequestChannel,
+  repeatsId,
   SERVICE_SCHEMA,
   type Service,
   type ServiceChannel,
@@ -105,40 +108,20 @@ function requestOf(
   replies: readonly ServiceChannel[],
 ): RequestChannel {
   const client = senderPath(program, channel);
-  const commands = program.workload?.commands.filter(({ send }) => send.relation === channel.name);
-  const operations = program.history?.operations.filter(
-    ({ call }) => call.relation === channel.name,
-  );
-  const named = idsOf(described.columns);
-  const issued = (commands ?? []).flatMap(({ send }) => placesOf(send.args, 'id'));
-  const pairs = (operations ?? []).map(({ call, reply, key, value }) => {
-    const shared = leavesOf(call.args).flatMap(({ leaf, path }) => {
-      if (leaf.kind !== 'variable' || placesOf(reply.args, leaf.name).length === 0) return [];
-      return [{ name: leaf.name, path, isData: leaf.name === key || leaf.name === value }];
-    });
-    return { reply, shared };
+  const commands = commandsOn(program, channel);
+  const id = requestIdOf(program, channel, described.columns);
+  const historyCompletions = operationsOn(program, channel).map((operation) => {
+    const places = Object.fromEntries(echoedBy(operation).map(({ name, path }) => [name, path]));
+    return completionOf(program, operation.reply, places);
   });
-  const echoed = pairs
-    .flatMap(({ shared }) => shared)
-    .filter(({ path, isData }) => !isData && typeAt(described.columns, path)?.kind === 'int')
-    .map(({ path }) => path);
-  // The workload says best where the request id is, then the history, then the column names.
-  let declared = named;
-  if (commands?.length) declared = issued;
-  else if (operations?.length) declared = echoed;
-  // A command such as `put(me, id, id)` uses the id as data too.
-  const id = declared.find((path) => named.some(samePath(path))) ?? declared[0] ?? null;
-  let until: readonly Completion[];
-  if (commands?.length) {
-    until = commands.map((each) => completionOf(program, each.until, { me: client, id }));
-  } else if (pairs.length > 0) {
-    until = pairs.map(({ reply, shared }) => {
-      const paths = Object.fromEntries(shared.map(({ name, path }) => [name, path]));
-      return completionOf(program, reply, paths);
-    });
-  } else until = id === null ? [] : derivedReplies(program, channel, id, replies);
+  let until: readonly Completion[] = [];
+  if (commands.length > 0) {
+    until = commands.map((command) => completionOf(program, command.until, { me: client, id }));
+  } else if (historyCompletions.length > 0) until = historyCompletions;
+  else if (id !== null) until = derivedReplies(program, channel, id, replies);
+  const distinct = new Map(until.map((completion) => [JSON.stringify(completion), completion]));
   // Only the request id lets a program recognize a copy, and lets a client ignore its reply.
-  const mayRetry = channel.flags.duplicating && until.every((each) => carriesId(each, id));
+  const mayRetry = channel.flags.duplicating && until.every((reply) => repeatsId(reply, id));
   const receivers = nodes.filter(({ role }) => role === channel.to);
   const nodesOf = (member: number): readonly string[] =>
     receivers.filter((node) => node.member === member).map(({ name }) => name);
@@ -146,20 +129,44 @@ function requestOf(
     ...described,
     receivers: Array.from({ length: members(channel.to) }, (_, member) => nodesOf(member)),
     key: channel.route,
-    toAny: commands?.some(({ toAny }) => toAny === true) ?? false,
+    toAny: commands.some(({ toAny }) => toAny === true),
     client,
     id,
     retryMs: mayRetry && until.length > 0 ? (program.workload?.retryMs ?? null) : null,
-    until: [...new Map(until.map((each) => [JSON.stringify(each), each])).values()],
+    until: [...distinct.values()],
   };
 }
 
-function carriesId({ where }: Completion, id: Path | null): boolean {
-  return id !== null && where.some((each) => 'request' in each && samePath(id)(each.request));
+function commandsOn({ workload }: Program, { name }: Channel) {
+  return workload?.commands.filter(({ send }) => send.relation === name) ?? [];
 }
 
-function samePath(path: Path): (other: Path) => boolean {
-  return (other) => other.join() === path.join();
+function operationsOn({ history }: Program, { name }: Channel): readonly HistoryOperation[] {
+  return history?.operations.filter(({ call }) => call.relation === name) ?? [];
+}
+
+/** Locates the request id. The workload says best where it is, then the history, then the names. */
+function requestIdOf(program: Program, channel: Channel, columns: readonly Field[]): Path | null {
+  const commands = commandsOn(program, channel);
+  const operations = operationsOn(program, channel);
+  const named = idsOf(columns);
+  let candidates = named;
+  if (commands.length > 0) candidates = commands.flatMap(({ send }) => placesOf(send.args, 'id'));
+  else if (operations.length > 0) {
+    const echoed = operations.flatMap(echoedBy).filter(({ isData }) => !isData);
+    const paths = echoed.map(({ path }) => path);
+    candidates = paths.filter((path) => typeAt(columns, path)?.kind === 'int');
+  }
+  // A command such as `put(me, id, id)` uses the id as data too.
+  return candidates.find((path) => includesPath(named, path)) ?? candidates[0] ?? null;
+}
+
+/** Returns the variables of an operation's call that its reply repeats, with their places. */
+function echoedBy({ call, reply, key, value }: HistoryOperation) {
+  return leavesOf(call.args).flatMap(({ leaf, path }) => {
+    if (leaf.kind !== 'variable' || placesOf(reply.args, leaf.name).length === 0) return [];
+    return [{ name: leaf.name, path, isData: leaf.name === key || leaf.name === value }];
+  });
 }
 
 /** Converts a reply pattern. `places` says where the request holds the variables and `me`. */
@@ -209,21 +216,21 @@ function derivedReplies(
   id: Path,
   replies: readonly ServiceChannel[],
 ): readonly Completion[] {
-  const reached = new Set([`${channel.name} ${id[0]}`]);
   const channels = new Set(program.channels.map(({ name }) => name));
-  for (let size = 0; size < reached.size; ) {
-    size = reached.size;
+  // A column is `channel 2` or `role.relation 2`, because each role has its own relations.
+  const reached = new Set([`${channel.name} ${id[0]}`]);
+  repeatUntilStable(reached, () => {
     for (const role of program.roles) {
       const column = (relation: string, at: number): string =>
-        `${channels.has(relation) ? '' : `${role.name}.`}${relation} ${at}`;
+        channels.has(relation) ? `${relation} ${at}` : `${role.name}.${relation} ${at}`;
+      const isReached = (relation: string, at: number) => reached.has(column(relation, at));
       for (const clause of role.clauses) {
-        const isReached = (relation: string, at: number) => reached.has(column(relation, at));
         for (const at of derivedColumns(clause, isReached)) {
           reached.add(column(clause.head.relation, at));
         }
       }
     }
-  }
+  });
   return replies.flatMap(({ name, role, columns }) => {
     const at = idsOf(columns).find(([column]) => reached.has(`${name} ${column}`));
     const isReply = at !== undefined && role === channel.from;
@@ -236,25 +243,25 @@ function derivedColumns(
   { head, body }: Clause,
   isReached: (relation: string, column: number) => boolean,
 ): readonly number[] {
-  const variables = new Set(
-    body.flatMap((literal) => {
-      const atom = literal.kind === 'negated' ? null : atomOf(literal);
-      return atom?.args.filter((_, at) => isReached(atom.relation, at)).flatMap(variablesOf) ?? [];
-    }),
-  );
+  const variables = new Set<string>();
+  for (const literal of body) {
+    const atom = literal.kind === 'negated' ? null : atomOf(literal);
+    const reachedArgs = atom?.args.filter((_, at) => isReached(atom.relation, at)) ?? [];
+    for (const name of reachedArgs.flatMap(variablesOf)) variables.add(name);
+  }
   const depends = (value: Expression): boolean =>
     variablesOf(value).some((name) => variables.has(name));
-  for (let size = 0; size < variables.size; ) {
-    size = variables.size;
+  repeatUntilStable(variables, () => {
     for (const literal of body) {
       if (literal.kind === 'bind' && depends(literal.value)) variables.add(literal.variable);
     }
-  }
+  });
+  // The expressions whose values reach each column. `min<a, b>` fills one column per expression.
   const columns = head.args.flatMap((arg): (readonly Expression[])[] => {
     if (arg.kind === 'plain') return [[arg.value]];
     if (arg.kind === 'index' || arg.aggregate === 'count') return [[]];
-    const isSpread = arg.aggregate === 'min' || arg.aggregate === 'max';
-    return isSpread ? arg.of.map((each) => [each]) : [arg.of];
+    const isExtremum = arg.aggregate === 'min' || arg.aggregate === 'max';
+    return isExtremum ? arg.of.map((each) => [each]) : [arg.of];
   });
   return columns.flatMap((values, at) => (values.some(depends) ? [at] : []));
 }

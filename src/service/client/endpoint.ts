@@ -6,15 +6,17 @@ import { partitionOf } from '../../engine/exec/route.ts';
 import { compilePartitionKey } from '../../engine/exec/topology.ts';
 import { equalValues, type Fact, type Value } from '../../engine/exec/value.ts';
 import { INT, latticeType, type Type } from '../../language/ir/type.ts';
-import { ByteWriter } from '../wire/byte-writer.ts';
+import { ByteWriter, TAG_BYTES } from '../wire/byte-writer.ts';
 import { factCodec } from '../wire/fact-codec.ts';
 import { CHANNEL_0 } from '../wire/handshake.ts';
 import type { ClientCodec } from './connection.ts';
 import { ClientError } from './errors.ts';
 import {
+  type Condition,
   declarationsOf,
   type Path,
   type RequestChannel,
+  repeatsId,
   type Service,
   type ServiceChannel,
   type ValueType,
@@ -57,9 +59,7 @@ export class Endpoint {
     const { receivers, columns, key, until, id } = channel;
     this.channel = channel;
     this.codec = codecOf(service, channel);
-    this.isExact = until.every(({ where }) =>
-      where.some((each) => 'request' in each && each.request.join() === id?.join()),
-    );
+    this.isExact = until.every((completion) => repeatsId(completion, id));
     this.preferred = shared.preferred;
     this.#receivers = receivers.map((parts) =>
       parts.map((name) => service.nodes.findIndex((node) => node.name === name)),
@@ -75,8 +75,7 @@ export class Endpoint {
     const { name } = this.channel;
     const fact = factOf(this.#input, input, name);
     this.codec.codec.encode(fact, this.#scratch);
-    // The limit includes the tag.
-    const bytes = this.#scratch.at + 2;
+    const bytes = TAG_BYTES + this.#scratch.at;
     this.#scratch.reset();
     if (bytes <= requestBytesMax) return { fact, bytes };
     throw new ClientError('too-large', `${name}: ${oversizeText(bytes, requestBytesMax)}`);
@@ -99,15 +98,12 @@ export class Endpoint {
 
   /** Returns the result of `request` if this reply completes it, and null otherwise. */
   resultOf(request: Fact, channel: string, reply: Fact): object | null {
+    const holds = (condition: Condition): boolean => {
+      const expected = 'value' in condition ? condition.value : valueAt(request, condition.request);
+      return equalValues(valueAt(reply, condition.at), expected);
+    };
     const completes = this.channel.until.some(
-      (each) =>
-        each.channel === channel &&
-        each.where.every((condition) =>
-          equalValues(
-            valueAt(reply, condition.at),
-            'value' in condition ? condition.value : valueAt(request, condition.request),
-          ),
-        ),
+      (completion) => completion.channel === channel && completion.where.every(holds),
     );
     if (!completes) return null;
     const shape = defined(this.#outputs.get(channel), 'a completion names a reply channel');

@@ -27,6 +27,10 @@ export interface Field {
 /** A place in a message: the index of a column, then indexes into nested tuples and records. */
 export type Path = readonly number[];
 
+export function includesPath(paths: readonly (Path | null)[], path: Path): boolean {
+  return paths.some((other) => other?.join() === path.join());
+}
+
 /** A channel between clients and nodes. */
 export interface ServiceChannel {
   readonly name: string;
@@ -64,6 +68,18 @@ export interface Completion {
 export type Condition =
   | { readonly at: Path; readonly request: Path }
   | { readonly at: Path; readonly value: number | string | boolean };
+
+/** Returns the places at which a reply repeats one of these places of its request. */
+export function echoesOf({ where }: Completion, places: readonly (Path | null)[]): readonly Path[] {
+  return where
+    .filter((condition) => 'request' in condition && includesPath(places, condition.request))
+    .map(({ at }) => at);
+}
+
+/** Whether a reply repeats the request id, which is at the place `id` of the request. */
+export function repeatsId(completion: Completion, id: Path | null): boolean {
+  return echoesOf(completion, [id]).length > 0;
+}
 
 /** A node that receives requests or sends replies. */
 export interface ServiceNode {

@@ -14,7 +14,14 @@ import { isWellFormed } from '../../base/unicode.ts';
 import { opaqueDepthMax } from '../../engine/exec/message-limits.ts';
 import { type Fact, isTuple, makeMap, makeSet, type Value } from '../../engine/exec/value.ts';
 import { ClientError } from './errors.ts';
-import type { Completion, Field, Path, RequestChannel, Service, ValueType } from './service.ts';
+import {
+  echoesOf,
+  type Field,
+  type Path,
+  type RequestChannel,
+  type Service,
+  type ValueType,
+} from './service.ts';
 
 /** A type, in which the parts of tuples and records may be hidden from the application. */
 export type Shape =
@@ -49,17 +56,14 @@ export function outputShapes(
   service: Service,
   request: RequestChannel,
 ): ReadonlyMap<string, RecordShape> {
-  const ids = [request.client?.join(), request.id?.join()];
-  const echoed = ({ where }: Completion): readonly Path[] =>
-    where.flatMap((each) =>
-      'request' in each && ids.includes(each.request.join()) ? [each.at] : [],
-    );
-  return new Map(
-    service.replies.flatMap(({ name, columns }) => {
-      const completion = request.until.find(({ channel }) => channel === name);
-      return completion === undefined ? [] : [[name, recordShape(columns, echoed(completion))]];
-    }),
-  );
+  const shapes = new Map<string, RecordShape>();
+  for (const { name, columns } of service.replies) {
+    const completion = request.until.find(({ channel }) => channel === name);
+    if (completion === undefined) continue;
+    const hidden = echoesOf(completion, [request.client, request.id]);
+    shapes.set(name, recordShape(columns, hidden));
+  }
+  return shapes;
 }
 
 export function isVisible({ kind }: Shape): boolean {
@@ -86,11 +90,7 @@ function partShape(type: ValueType, at: number, hiddenInWhole: readonly Path[]):
 }
 
 /** Checks the input of a request and converts it. Hidden places get 0. Throws `ClientError`. */
-export function factOf(shape: RecordShape, data: unknown, channel: string): Value[] {
-  return fieldsOf(shape, data, channel);
-}
-
-function fieldsOf({ fields }: RecordShape, data: unknown, place: string): Value[] {
+export function factOf({ fields }: RecordShape, data: unknown, place: string): Value[] {
   if (!isObject(data)) throw mismatch(place, 'an object', data);
   for (const name of Object.keys(data)) {
     if (fields.some((field) => field.name === name && isVisible(field.type))) continue;
@@ -108,6 +108,7 @@ function toValue(shape: Shape, data: unknown, place: string): Value {
     case 'hidden':
       return placeholder(shape.type);
     case 'int':
+      // Adding 0 turns -0 into 0.
       if (Number.isSafeInteger(data)) return (data as number) + 0;
       throw mismatch(place, 'an integer of magnitude below 2^53', data);
     case 'id':
@@ -126,9 +127,10 @@ function toValue(shape: Shape, data: unknown, place: string): Value {
     case 'opaque':
       return opaqueOf(data, place, 0);
     case 'record':
-      return padded(fieldsOf(shape, data, place), 0);
+      return padded(factOf(shape, data, place), 0);
     case 'tuple': {
       const items = arrayOf(data, place, shape.items.filter(isVisible).length);
+      // Only the visible items have a position in the data.
       let at = -1;
       return shape.items.map((item) => {
         if (isVisible(item)) at += 1;
@@ -137,13 +139,11 @@ function toValue(shape: Shape, data: unknown, place: string): Value {
     }
     case 'list':
     case 'set': {
-      const items = itemsOf(data, place, (item, at) => toValue(shape.item, item, at));
+      const items = itemsOf(data, place, converterOf(shape.item));
       return shape.kind === 'set' ? makeSet(items) : items;
     }
     case 'map':
-      return mapOf(data, place, (part, at, isKey) =>
-        toValue(isKey ? shape.key : shape.value, part, at),
-      );
+      return mapOf(data, place, converterOf(shape.key), converterOf(shape.value));
   }
 }
 
@@ -159,13 +159,20 @@ function opaqueOf(data: unknown, place: string, depth: number): Value {
   if (isObject(data) && Object.keys(data).length === 1) {
     const { set, map } = data;
     if (set !== undefined) return makeSet(itemsOf(set, `${place}.set`, inner));
-    if (map !== undefined) return mapOf(map, `${place}.map`, inner);
+    if (map !== undefined) return mapOf(map, `${place}.map`, inner, inner);
   }
   const expected = 'a boolean, an integer, a string, an array, {"set": [..]} or {"map": [..]}';
   throw mismatch(place, expected, data);
 }
 
-function itemsOf<T>(data: unknown, place: string, item: (data: unknown, at: string) => T): T[] {
+/** Checks and converts the data at a place, such as `put.v[2]`. */
+type Converter<T = Value> = (data: unknown, place: string) => T;
+
+function converterOf(shape: Shape): Converter {
+  return (data, place) => toValue(shape, data, place);
+}
+
+function itemsOf<T>(data: unknown, place: string, item: Converter<T>): T[] {
   // Unlike `map`, `from` visits the holes of a sparse array.
   return Array.from(arrayOf(data, place), (each, at) => item(each, `${place}[${at}]`));
 }
@@ -173,13 +180,15 @@ function itemsOf<T>(data: unknown, place: string, item: (data: unknown, at: stri
 function mapOf(
   data: unknown,
   place: string,
-  part: (data: unknown, at: string, isKey: boolean) => Value,
+  convertKey: Converter,
+  convertValue: Converter,
 ): Value {
   const entries = itemsOf(data, place, (entry, at): [Value, Value] => {
     const [key, value] = arrayOf(entry, at, 2);
-    return [part(key, `${at}[0]`, true), part(value, `${at}[1]`, false)];
+    return [convertKey(key, `${at}[0]`), convertValue(value, `${at}[1]`)];
   });
   const map = makeMap(entries);
+  // The empty map is represented by the empty set.
   if (map.kind === 'set' || map.entries.length === entries.length) return map;
   throw new ClientError('invalid-value', `${place} has two entries with the same key`);
 }

@@ -2,10 +2,12 @@
  * The HTTP/JSON gateway (docs/clients.md). `POST /v1/CHANNEL` is one call of the client library,
  * which also validates the input.
  */
+
 import { isUtf8 } from 'node:buffer';
 import { timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
+import { at } from '../../base/assert.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { requestBytesMax } from '../../engine/exec/message-limits.ts';
 import type { CallOptions, Client } from '../client/client.ts';
@@ -83,20 +85,22 @@ export async function startGateway(
   if (bound.kind === 'err') return err({ kind: 'listen', reason: bound.error });
   const stop = async (): Promise<void> => {
     routes.isStopping = true;
-    const within = (ms: number, event: Promise<unknown>): Promise<unknown> =>
-      new Promise((resolve) => {
-        const cancel = systemClock.after(ms, () => resolve(null));
-        void event.then(cancel).then(resolve);
-      });
     const closed = new Promise((resolve) => server.close(resolve));
-    await within(limits.drainMs, closed);
+    await waitAtMost(limits.drainMs, closed);
     // This rejects the calls that are left, whose responses then get a moment to leave.
     client.close();
-    await within(100, closed);
+    await waitAtMost(100, closed);
     server.closeAllConnections();
     log.info({}, 'stopped');
   };
   return ok({ address: bound.value.address, stop });
+}
+
+function waitAtMost(ms: number, event: Promise<unknown>): Promise<void> {
+  return new Promise((resolve) => {
+    const cancel = systemClock.after(ms, resolve);
+    void event.then(cancel).then(resolve);
+  });
 }
 
 /** One HTTP request. `channel` is empty unless the path names one. */
@@ -153,6 +157,7 @@ class Routes {
     if (header === undefined || header.slice(0, 7).toLowerCase() !== 'bearer ') return false;
     const given = Buffer.from(header.slice(7), 'latin1');
     const isSameLength = given.length === this.#token.length;
+    // The comparison needs equal lengths. It runs in any case, so that its time reveals nothing.
     return timingSafeEqual(isSameLength ? given : this.#token, this.#token) && isSameLength;
   }
 
@@ -183,9 +188,10 @@ class Routes {
     });
     request.on('error', release);
     request.on('end', () => {
-      const body = chunks && (chunks.length === 1 ? chunks[0] : Buffer.concat(chunks));
+      if (chunks === null) return;
+      const body = chunks.length === 1 ? at(chunks, 0) : Buffer.concat(chunks);
       release();
-      if (body) onBody(body);
+      onBody(body);
     });
   }
 
@@ -226,12 +232,8 @@ class Routes {
     } else {
       const notReady = () => (this.isStopping ? 'stopping' : client.whyNotReady()?.message);
       const problem = path === '/readyz' ? notReady() : undefined;
-      this.#write(
-        response,
-        problem ? 503 : 200,
-        'text/plain; charset=utf-8',
-        `${problem ?? 'ok'}\n`,
-      );
+      const status = problem ? 503 : 200;
+      this.#write(response, status, 'text/plain; charset=utf-8', `${problem ?? 'ok'}\n`);
     }
   }
 

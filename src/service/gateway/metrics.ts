@@ -1,6 +1,8 @@
 /** The Prometheus metrics of a gateway. */
-import { AggregatorRegistry, Counter, Gauge, Histogram, Registry } from 'prom-client';
+
+import { AggregatorRegistry, Counter, Histogram, Registry } from 'prom-client';
 import type { ClientStatistics } from '../client/client.ts';
+import { cpuUs, sampledMetrics } from '../runtime/metrics.ts';
 
 /** The metrics of other processes, as `Registry.getMetricsAsJSON` returns them. */
 export type MoreMetrics = () => Promise<readonly object[]>;
@@ -29,31 +31,23 @@ export class GatewayMetrics {
       buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
       registers,
     });
-    const sampled = (name: string, help: string, read: () => number): void => {
-      const Kind = name.endsWith('_total') ? Counter : Gauge;
-      const collect = (): void => {
-        metric.reset();
-        metric.inc(read());
-      };
-      const metric = new Kind({ name, help, registers, collect });
-    };
+    const { counter, gauge } = sampledMetrics(this.#registry);
     const of = (field: keyof ClientStatistics) => (): number => statistics()[field];
-    sampled('compart_gateway_requests_in_flight', 'Requests that await a reply.', of('inFlight'));
-    sampled('compart_gateway_requests_queued', 'Requests that await a client id.', of('queued'));
-    sampled('compart_gateway_retries_total', 'Requests that were sent again.', of('retries'));
-    sampled('compart_gateway_node_connections', 'Open connections to nodes.', of('connections'));
-    sampled('process_cpu_seconds_total', 'Total user and system CPU time spent in seconds.', () => {
-      const { user, system } = process.cpuUsage();
-      return (user + system) / 1e6;
-    });
-    sampled('process_resident_memory_bytes', 'Resident memory size in bytes.', () =>
+    gauge('compart_gateway_requests_in_flight', 'Requests that await a reply.', of('inFlight'));
+    gauge('compart_gateway_requests_queued', 'Requests that await a client id.', of('queued'));
+    counter('compart_gateway_retries_total', 'Requests that were sent again.', of('retries'));
+    gauge('compart_gateway_node_connections', 'Open connections to nodes.', of('connections'));
+    const cpuHelp = 'Total user and system CPU time spent in seconds.';
+    counter('process_cpu_seconds_total', cpuHelp, () => cpuUs() / 1e6);
+    gauge('process_resident_memory_bytes', 'Resident memory size in bytes.', () =>
       process.memoryUsage.rss(),
     );
   }
 
   record(channel: string, status: number, elapsedMs: number): void {
     const counts = this.#counts.get(channel) ?? new Map<number, number>();
-    this.#counts.set(channel, counts.set(status, (counts.get(status) ?? 0) + 1));
+    counts.set(status, (counts.get(status) ?? 0) + 1);
+    this.#counts.set(channel, counts);
     if (channel !== '') this.#duration.observe({ channel }, elapsedMs / 1000);
   }
 

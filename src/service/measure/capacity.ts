@@ -156,8 +156,8 @@ class Run {
     const { measuresLatency, share } = this.#settings;
     for (const [name, program] of this.#programs) await this.#start(name, program);
     for (const index of this.systems.keys()) await this.#warmUp(index);
-    const trials = this.trials.flatMap(({ unthrottled }) => unthrottled ?? []);
-    this.share = share ?? Math.min(...trials.map((each) => shareFor(each, this.#host.cores)));
+    const warmups = this.trials.flatMap(({ unthrottled }) => unthrottled ?? []);
+    this.share = share ?? Math.min(...warmups.map((window) => shareFor(window, this.#host.cores)));
     for (const system of this.systems) this.#throttle(system);
     if (share === null) for (const index of this.systems.keys()) await this.#lowerShare(index);
     if (measuresLatency) await this.#sweep();
@@ -194,13 +194,15 @@ class Run {
 
   /** Runs a program unthrottled, with more clients in each window until the latency is reached. */
   async #warmUp(index: number): Promise<void> {
-    const [system, trial] = [at(this.systems, index), at(this.trials, index)];
+    const system = at(this.systems, index);
+    const trial = at(this.trials, index);
     const { warmupMs, measuresLatency } = this.#settings;
     this.#step(`warm up ${system.name}`, warmupMs + (measuresLatency ? unloadedMs : 0));
     await targetLeader(system);
     const until = systemClock.now() + warmupMs;
     const commands = warmupCommands * entryPartitions(system.program);
-    let [clients, answered] = [Math.min(64, this.#settings.clients ?? 64), 0];
+    let clients = Math.min(64, this.#settings.clients ?? 64);
+    let answered = 0;
     do {
       const window = await this.#window(system, clients, 0, warmupWindowMs);
       trial.unthrottled = window;
@@ -230,8 +232,9 @@ class Run {
 
   /** Applies Little's law to the expected real commands per second. */
   #clientsFor(throughput: number): number {
-    const enough = 2 ** Math.round(Math.log2(Math.max(1, (throughput * latencyMs) / 1000)));
-    return this.#settings.clients ?? Math.min(clientsMax, Math.max(16, enough));
+    const inFlight = Math.max(1, (throughput * latencyMs) / 1000);
+    const powerOfTwo = 2 ** Math.round(Math.log2(inFlight));
+    return this.#settings.clients ?? Math.min(clientsMax, Math.max(16, powerOfTwo));
   }
 
   #saturatingClients(index: number): number {
@@ -240,11 +243,13 @@ class Run {
   }
 
   #throttle(system: SystemUnderTest): void {
-    const limited = this.#host.limit?.(system, this.share) ?? null;
-    const share = limited === null && this.share < 1 ? this.share : null;
-    this.#dilate(system, { share, timeFactor: 1 / (limited ?? this.share) });
+    const hostShare = this.#host.limit?.(system, this.share) ?? null;
+    const needsThrottle = hostShare === null && this.share < 1;
+    const timeFactor = 1 / (hostShare ?? this.share);
+    this.#dilate(system, { share: needsThrottle ? this.share : null, timeFactor });
   }
 
+  /** Slows the clocks of the processes and of their clients alike. */
   #dilate({ supervisor, load, program }: SystemUnderTest, setting: ThrottleSetting): void {
     supervisor.throttle(setting);
     load.setRetryPolicy(retryPolicyOf(program, setting.timeFactor));
@@ -278,7 +283,7 @@ class Run {
   async #rounds(): Promise<void> {
     const { rounds, windowMs, budgetMs } = this.#settings;
     const order = [...this.systems.entries()];
-    for (let round = 1; round <= rounds; round++, order.reverse()) {
+    for (let round = 1; round <= rounds; round++) {
       const endMs = systemClock.now() - this.#began + order.length * this.#roundMs + checkMs;
       if (round > 3 && endMs > budgetMs) return;
       for (const [index, system] of order) {
@@ -286,6 +291,7 @@ class Run {
         const clients = this.#saturatingClients(index);
         at(this.trials, index).windows.push(await this.#window(system, clients, rampMs, windowMs));
       }
+      order.reverse();
     }
   }
 

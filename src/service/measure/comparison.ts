@@ -86,7 +86,7 @@ export function compare({ trials, share }: CapacityRun, cores: number): Comparis
   );
   const disturbances = found.flatMap(({ obstacles }) => obstacles);
   const verdict = disturbances.length > 0 ? 'inconclusive' : verdictOf(interval);
-  const spread =
+  const whyUnclear =
     interval === null
       ? 'one round gives no interval'
       : 'the rounds differ too much; use more --repeats or a quieter machine';
@@ -99,7 +99,8 @@ export function compare({ trials, share }: CapacityRun, cores: number): Comparis
       throughput: optimized.throughput / original.throughput,
     },
     sides,
-    obstacles: verdict === 'inconclusive' && disturbances.length === 0 ? [spread] : disturbances,
+    obstacles:
+      verdict === 'inconclusive' && disturbances.length === 0 ? [whyUnclear] : disturbances,
     notes: found.flatMap(({ notes }) => notes),
   };
 }
@@ -118,7 +119,8 @@ function observationsOf(
   { saturation }: Measured,
   cores: number,
 ): Pick<Comparison, 'obstacles' | 'notes'> {
-  const [obstacles, notes]: [string[], string[]] = [[], []];
+  const obstacles: string[] = [];
+  const notes: string[] = [];
   const name = nouns[side];
   const typical = (of: (window: WindowMetrics) => number): number => median(windows.map(of));
   if (windows.some(({ commands }) => commands === 0)) {

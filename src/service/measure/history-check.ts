@@ -4,7 +4,7 @@
  * replies must agree. On a `bag` channel, a member must also reply at most once per attempt.
  */
 import { groupBy } from '../../base/collections.ts';
-import { compareNumbers, sorted } from '../../base/order.ts';
+import { sortedBy } from '../../base/order.ts';
 import {
   type ClientEvent,
   type ClientOperation,
@@ -63,14 +63,8 @@ export function checkLaterHistory(
   const earlier: ClientEvent[] = [];
   let problem: string | null = null;
   for (const [key, group] of groupBy(recorded, (event) => event.key)) {
-    const own = new Set(group.flatMap(({ f, value }) => (f === 'write' ? [value] : [])));
-    const firstWrite = group.find(({ f }) => f === 'write');
-    const unwritten = firstWrite === undefined ? group.length : group.indexOf(firstWrite);
-    const [value = null, ...later] = group.flatMap((event, at) => {
-      const isRead = event.f === 'read' && event.type === 'ok';
-      return isRead && (at < unwritten || !own.has(event.value)) ? [event.value] : [];
-    });
-    const foreign = later.find((each) => each !== null && each !== value);
+    const [value = null, ...later] = valuesFromElsewhere(group);
+    const foreign = later.find((other) => other !== null && other !== value);
     if (foreign !== undefined) {
       problem ??= `key ${key} changed to ${foreign}, which this run did not write; the check needs its keys to itself`;
     }
@@ -97,22 +91,32 @@ function lostWrites(operations: readonly ClientOperation[]): number {
   for (const group of groupBy(operations, ({ key }) => key).values()) {
     const writes = group.filter(({ f }) => f === 'write');
     const byValue = new Map(writes.map((write) => [write.value, write]));
-    const done = sorted(
-      writes.filter(({ returned }) => returned !== null),
-      (a, b) => compareNumbers(a.returned ?? 0, b.returned ?? 0),
-    );
+    const acknowledged = writes.filter(({ returned }) => returned !== null);
+    const done = sortedBy(acknowledged, ({ returned }) => returned ?? 0);
     const newest = latestInvokedByPrefix(done);
     for (const read of group) {
       if (read.f !== 'read') continue;
       const before = countBefore(done, read.invoked);
       const latest = newest[before - 1];
       if (latest === undefined) continue;
-      const seen = byValue.get(read.value);
-      const isStale = read.value === null || (seen?.returned ?? latest.invoked) < latest.invoked;
-      if (isStale) lost.add(latest);
+      const sourceReturned = byValue.get(read.value)?.returned ?? Number.POSITIVE_INFINITY;
+      if (read.value === null || sourceReturned < latest.invoked) lost.add(latest);
     }
   }
   return lost.size;
+}
+
+/** Returns the results of the reads of one key that no write of this run explains, in order. */
+function valuesFromElsewhere(events: readonly ClientEvent[]): readonly ClientEvent['value'][] {
+  const writes = events.filter(({ f }) => f === 'write');
+  const written = new Set(writes.map(({ value }) => value));
+  const values: ClientEvent['value'][] = [];
+  let hasWritten = false;
+  for (const { f, type, value } of events) {
+    if (f === 'write') hasWritten = true;
+    else if (type === 'ok' && (!hasWritten || !written.has(value))) values.push(value);
+  }
+  return values;
 }
 
 /** For each prefix of `done`, returns the write that was invoked last. */

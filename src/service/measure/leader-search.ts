@@ -2,8 +2,8 @@
  * Finds the member that clients should send to. In a leader-based protocol the other members
  * forward commands to the leader, and the clients of a busy system would already have found it.
  */
+import { sum } from '../../base/collections.ts';
 import { baseRole } from '../../language/ir/schema.ts';
-import type { NodeView } from '../runtime/supervisor/state.ts';
 import { readNodes, type SystemUnderTest } from './system-under-test.ts';
 
 const trialCommands = 12;
@@ -19,20 +19,20 @@ export async function targetLeader(system: SystemUnderTest): Promise<void> {
   const members = supervisor.topology.members(to);
   if (members < 2) return;
   const base = baseRole(program, to);
-  const isOther = ({ identity }: NodeView, member: number): boolean =>
-    baseRole(program, identity.role) === base && identity.member !== member;
+  const sentByOthers = async (member: number): Promise<number> => {
+    const others = (await readNodes(system)).filter(
+      ({ identity }) => baseRole(program, identity.role) === base && identity.member !== member,
+    );
+    return sum(others.map(({ status }) => status?.counters.sent ?? 0));
+  };
   let best = { member: 0, sent: Number.POSITIVE_INFINITY };
   for (let member = 0; member < members; member++) {
     load.setTarget(member);
-    const before = sentBy((await readNodes(system)).filter((node) => isOther(node, member)));
+    const before = await sentByOthers(member);
     load.start({ kind: 'closed', clients: 1, commands: trialCommands });
     if (!(await load.drain())) return;
-    const after = sentBy((await readNodes(system)).filter((node) => isOther(node, member)));
+    const after = await sentByOthers(member);
     if (after - before < best.sent) best = { member, sent: after - before };
   }
   load.setTarget(best.member);
-}
-
-function sentBy(nodes: readonly NodeView[]): number {
-  return nodes.reduce((sum, { status }) => sum + (status?.counters.sent ?? 0), 0);
 }

@@ -45,10 +45,6 @@ export class LoadChild {
     this.#send({ kind: 'start', ...settings });
   }
 
-  get pid(): number | null {
-    return this.#process.pid ?? null;
-  }
-
   /** The reason why the process failed or exited, or null while it is running. */
   get failure(): string | null {
     return this.#failure;

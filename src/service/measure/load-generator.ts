@@ -27,8 +27,8 @@ export interface LoadGeneratorOptions {
   readonly retryPolicy: RetryPolicy;
   readonly prng: Prng;
   readonly now: () => number;
-  /** Returns false if the request could not be sent. */
-  readonly send: (channel: string, member: number, fact: Fact) => boolean;
+  /** May drop the request, which is then retried or times out. */
+  readonly send: (channel: string, member: number, fact: Fact) => void;
   readonly recorder: Recorder | null;
   /**
    * Set for a deployment with a past: the first client's id, and the source of request ids. New
@@ -71,7 +71,6 @@ export class LoadGenerator {
     answered: 0,
     retried: 0,
     timedOut: 0,
-    unsent: 0,
     duplicated: 0,
     contradictory: 0,
     stray: 0,
@@ -158,7 +157,7 @@ export class LoadGenerator {
     for (const client of this.#clients) {
       const { open } = client;
       if (open === null) continue;
-      this.#watch(open);
+      this.#updateDueAt(open);
       if (now - open.issuedAt > timeoutMs) {
         this.#totals.timedOut += 1;
         this.#close(client, open, 'info');
@@ -182,7 +181,7 @@ export class LoadGenerator {
     };
   }
 
-  #watch({ issuedAt }: Request): void {
+  #updateDueAt({ issuedAt }: Request): void {
     const { retryMs, timeoutMs } = this.#retryPolicy;
     this.#dueAt = Math.min(this.#dueAt, issuedAt + Math.min(retryMs ?? timeoutMs, timeoutMs));
   }
@@ -220,7 +219,7 @@ export class LoadGenerator {
     const member = command.member ?? this.#target % Math.max(1, command.members);
     const open = { command, issuedAt, sentAt: 0, member, attempts: 1, answer: null, repliedBy: [] };
     client.open = open;
-    this.#watch(open);
+    this.#updateDueAt(open);
     this.#open += 1;
     this.#totals.issued += 1;
     this.#options.recorder?.invoked(command, issuedAt);
@@ -230,7 +229,7 @@ export class LoadGenerator {
   #send(open: Request): void {
     const { send, now } = this.#options;
     open.sentAt = now();
-    if (!send(open.command.channel, open.member, open.command.fact)) this.#totals.unsent += 1;
+    send(open.command.channel, open.member, open.command.fact);
   }
 
   #close(client: Client, request: Request, type: 'ok' | 'info'): void {
@@ -260,8 +259,9 @@ export class LoadGenerator {
       this.#totals.duplicated += 1;
     }
     if (answer === null) request.answer = fact;
-    else if (!equalFacts(answer, fact) && !(attempts > 1 && this.#isRead(command))) {
-      this.#totals.contradictory += 1;
+    else if (!equalValues(answer, fact)) {
+      const isRetriedRead = attempts > 1 && this.#isRead(command);
+      if (!isRetriedRead) this.#totals.contradictory += 1;
     }
   }
 
@@ -269,8 +269,4 @@ export class LoadGenerator {
     const operations = this.#options.program.history?.operations ?? [];
     return operations.some(({ kind, call }) => kind === 'read' && call.relation === channel);
   }
-}
-
-function equalFacts(a: Fact, b: Fact): boolean {
-  return a.length === b.length && a.every((value, at) => equalValues(value, b[at] ?? ''));
 }

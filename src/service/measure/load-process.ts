@@ -18,7 +18,7 @@ import { dialer, systemClock, wallClockMs } from '../wire/sockets.ts';
 import type { Address } from '../wire/stream.ts';
 import { checkHistory, checkLaterHistory } from './history-check.ts';
 import { LoadGenerator } from './load-generator.ts';
-import type { FromLoad, Load, LoadControl, StartLoad, ToLoad } from './load-protocol.ts';
+import type { FromLoad, LoadControl, StartLoad, ToLoad } from './load-protocol.ts';
 import { Recorder } from './recorder.ts';
 
 export const LOAD_ENTRY: string = fileURLToPath(import.meta.url);
@@ -41,7 +41,7 @@ interface Running {
   readonly generator: LoadGenerator;
   readonly connection: ClientConnection;
   readonly recorder: Recorder | null;
-  load: Load | null;
+  isLoadEndless: boolean;
   /** True while the parent waits for the outstanding commands to finish. */
   isDraining: boolean;
 }
@@ -101,7 +101,7 @@ async function start(settings: StartLoad): Promise<void> {
     generator,
     connection,
     recorder,
-    load: null,
+    isLoadEndless: false,
     isDraining: false,
   };
   poll(running);
@@ -135,13 +135,18 @@ function check({ recorder, generator: { totals }, isDeployed }: Running, file: s
     isDeployed && recorded !== null
       ? checkLaterHistory(recorded, totals)
       : { events: recorded ?? [], verdict: checkHistory(recorded, totals) };
-  const kept = verdict.verdict === 'linearizable' ? [] : events;
-  if (kept.length > 0) makeFolder(dirname(file));
-  for (let at = 0; at < kept.length; at += eventsPerWrite) {
-    const lines = kept.slice(at, at + eventsPerWrite).map((each) => `${JSON.stringify(each)}\n`);
+  if (verdict.verdict !== 'linearizable' && events.length > 0) writeHistory(file, events);
+  sendToParent({ kind: 'checked', verdict });
+}
+
+function writeHistory(file: string, events: readonly object[]): void {
+  makeFolder(dirname(file));
+  for (let at = 0; at < events.length; at += eventsPerWrite) {
+    const lines = events
+      .slice(at, at + eventsPerWrite)
+      .map((event) => `${JSON.stringify(event)}\n`);
     appendFileSync(file, lines.join(''), { flag: at === 0 ? 'w' : 'a' });
   }
-  sendToParent({ kind: 'checked', verdict });
 }
 
 function sendReading({ generator, connection, topology }: Running): void {
@@ -178,7 +183,7 @@ function handleControl(state: Running, message: LoadControl): void {
       state.generator.setTarget(message.member);
       break;
     case 'load':
-      state.load = message.load;
+      state.isLoadEndless = message.load.kind === 'closed' && message.load.commands === null;
       state.generator.start(message.load);
       break;
     case 'read':
@@ -189,14 +194,10 @@ function handleControl(state: Running, message: LoadControl): void {
       break;
     case 'drain':
       // A finite load runs to completion. Only an endless one is stopped.
-      if (isEndless(state.load)) state.generator.pause();
+      if (state.isLoadEndless) state.generator.pause();
       state.isDraining = true;
       break;
   }
-}
-
-function isEndless(load: Load | null): boolean {
-  return load?.kind === 'closed' && load.commands === null;
 }
 
 function fail(thrown: unknown): void {

@@ -126,8 +126,6 @@ export interface LoadTotals {
   readonly answered: number;
   readonly retried: number;
   readonly timedOut: number;
-  /** Requests that could not be sent, because the node was unreachable or not reading. */
-  readonly unsent: number;
   /** Replies from one member to one request, beyond one per attempt. */
   readonly duplicated: number;
   /** Replies that differ from the first reply to the same request. */

@@ -72,7 +72,7 @@ function textOf(value: Value | undefined): string | null {
 
 /**
  * Maps `""`, 0 and false to null, because a read of an unwritten key may return the zero value of
- * its type.
+ * its type. `f` is the text of false.
  */
 function nullIfZeroValue(value: string | null): string | null {
   return value === '' || value === '0' || value === 'f' ? null : value;

@@ -37,13 +37,12 @@ export function restartMember(
   domain: FaultDomain,
   images: ReadonlyMap<string, Image>,
 ): Result<ReadonlyMap<string, Image>, string> {
-  const processes = new Map(
-    domain.nodes.map((index) => {
-      const { name, role, member } = defined(topology.nodes[index], 'a domain lists nodes');
-      const evaluator = new CompiledEvaluator(codeOf(role), member, images.get(name) ?? null);
-      return [index, { name, evaluator }];
-    }),
-  );
+  const processes = new Map<number, { name: string; evaluator: CompiledEvaluator }>();
+  for (const index of domain.nodes) {
+    const { name, role, member } = defined(topology.nodes[index], 'a domain lists nodes');
+    const evaluator = new CompiledEvaluator(codeOf(role), member, images.get(name) ?? null);
+    processes.set(index, { name, evaluator });
+  }
   let batches: readonly Batch[] = domain.nodes.map((to) => ({ to, inputs: [] }));
   for (let hops = 0; batches.length > 0; hops++) {
     if (hops === hopsMax) return err('its processes keep sending each other messages');

@@ -3,6 +3,7 @@
 import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { parseJson } from '../../base/json-document.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { type Topology, type TopologyNode, wireTopology } from '../../engine/exec/topology.ts';
@@ -11,8 +12,8 @@ import { loadProgram } from '../../language/syntax/load.ts';
 import { lockHolder } from '../runtime/folder-lock.ts';
 import { type Disk, folderDisk } from '../runtime/log/disk.ts';
 import { recover } from '../runtime/log/recovery.ts';
-import type { Lineage } from '../runtime/volume.ts';
 import {
+  type Lineage,
   lacksLife,
   PROGRAM_FILE,
   readVolume,
@@ -64,9 +65,11 @@ export function openSource(folder: string): Result<Source, Refusal> {
     if (volume.kind === 'err') return refuse('environment', volume.error);
     if (volume.value === null) continue;
     const node = { disk, volume: volume.value, stamp };
-    const conflict = [...nodes.values()].map((other) => conflictOf(node, other)).find(Boolean);
-    if (conflict)
+    for (const other of nodes.values()) {
+      const conflict = conflictOf(node, other);
+      if (conflict === null) continue;
       return refuse('input', `${conflict}; keep only the current folders of one deployment`);
+    }
     nodes.set(volume.value.node, node);
   }
   const [first] = nodes.values();
@@ -166,7 +169,8 @@ function readLineage({ disk, volume }: NodeFolder): Result<Lineage, Refusal> {
     return loaded.kind === 'ok' ? loaded.value.program : null;
   };
   const record = programRecord.safeParse(readJson(disk, PROGRAM_FILE)).data;
-  const [program, original] = [record?.ir, record?.original].map((text) => load(text ?? ''));
+  const program = record && load(record.ir);
+  const original = record && load(record.original);
   if (record && program && original && planHash(program) === volume.plan) {
     return ok({ program, original, steps: record.steps });
   }
@@ -177,12 +181,9 @@ function readLineage({ disk, volume }: NodeFolder): Result<Lineage, Refusal> {
 }
 
 function readJson(disk: Disk, file: string): unknown {
-  const text = disk.list().includes(file) ? disk.read(file).toString() : '';
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
+  if (!disk.list().includes(file)) return null;
+  const parsed = parseJson(disk.read(file).toString());
+  return parsed.kind === 'ok' ? parsed.value : null;
 }
 
 function readImage(source: Source, topology: Topology, node: TopologyNode): Result<Image, Refusal> {

@@ -20,10 +20,10 @@ import {
   wireTopology,
 } from '../../engine/exec/topology.ts';
 import { type Fact, keyOfFact } from '../../engine/exec/value.ts';
-import { constantIn } from '../../language/ir/constant.ts';
 import { keyExpression } from '../../language/ir/partition-key.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
+import { partitionsOf } from '../../language/ir/size.ts';
 import type { Lineage } from '../runtime/volume.ts';
 import { planHash } from '../wire/plan-hash.ts';
 import { type Image, restartMember } from './restart.ts';
@@ -187,6 +187,7 @@ interface Share {
 /** The durable state of the original, by `shareName`. */
 type OriginalState = ReadonlyMap<string, Share>;
 
+/** A store without a key has the partitions of the original, which otherwise has only one. */
 function shareName({ origin, key }: OriginalStore, node: TopologyNode): string {
   const { role, relation } = origin;
   return `${relation} of ${role}:${node.member}/${key === null ? node.part : 0}`;
@@ -204,7 +205,9 @@ function gather(source: Side, images: Images): Result<OriginalState, string> {
   for (const [node, store] of originalStores(source)) {
     const facts = defined(images.get(node.name)?.[store.index], 'the source is complete');
     const place = placement(source, store);
-    if (store.key?.length !== 0 && facts.some((fact) => place(fact, node) !== node.part)) {
+    // With an empty key, a fact may be in any partition.
+    const isCheckable = store.key === null || store.key.length > 0;
+    if (isCheckable && facts.some((fact) => place(fact, node) !== node.part)) {
       return err(
         `${node.name} holds facts of \`${store.relation.name}\` that belong to another partition; check that --functions is the file that the source ran with, and that clients followed the plan's routes`,
       );
@@ -269,23 +272,22 @@ function placement(
 }
 
 function holderOf({ program }: Side, { role }: OriginalStore): Holder {
-  const parts = roleNamed(program, role)?.parts ?? null;
-  return { role, partitions: parts === null ? 1 : constantIn(program, parts) };
+  return { role, partitions: partitionsOf(program, role) };
 }
 
 function summary(source: Side, target: Side, state: OriginalState): readonly CarriedRelation[] {
-  return source.original.roles.flatMap(({ name: role, relations }) =>
-    relations.flatMap(({ name: relation, durable }) => {
-      if (!durable) return [];
-      const isThis = (origin: Origin): boolean =>
-        origin.role === role && origin.relation === relation;
-      const holders = (side: Side): readonly Holder[] =>
-        side.stores.flatMap((store) =>
-          store.kind === 'original' && isThis(store.origin) ? holderOf(side, store) : [],
-        );
-      const shares = [...state.values()].filter(({ origin }) => isThis(origin));
-      const facts = sum(shares.map((share) => share.facts.size));
-      return { role, relation, facts, from: holders(source), to: holders(target) };
-    }),
+  const carried = (role: string, relation: string): CarriedRelation => {
+    const isThis = (origin: Origin): boolean =>
+      origin.role === role && origin.relation === relation;
+    const holders = (side: Side): readonly Holder[] => {
+      const stores = side.stores.filter((store) => store.kind === 'original');
+      return stores.filter(({ origin }) => isThis(origin)).map((store) => holderOf(side, store));
+    };
+    const shares = [...state.values()].filter(({ origin }) => isThis(origin));
+    const facts = sum(shares.map((share) => share.facts.size));
+    return { role, relation, facts, from: holders(source), to: holders(target) };
+  };
+  return source.original.roles.flatMap((role) =>
+    role.relations.filter(({ durable }) => durable).map(({ name }) => carried(role.name, name)),
   );
 }

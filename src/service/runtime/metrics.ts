@@ -31,7 +31,9 @@ const totals: Readonly<Record<Total, readonly [string, string]>> = {
   cutOff: ['connections_cut_off', 'Connections closed because the peer stopped reading.'],
 };
 
-const gauges: readonly (readonly [string, string, (status: NodeStatus) => number])[] = [
+type GaugeRow = readonly [name: string, help: string, read: (status: NodeStatus) => number];
+
+const gauges: readonly GaugeRow[] = [
   ['ready', 'Whether the node can serve.', ({ waitsFor }) => Number(waitsFor === null)],
   ['incarnation', "The incarnation of the node's member.", ({ incarnation }) => incarnation],
   ['inbox_messages', 'Inputs that wait for admission or for a tick.', ({ inbox }) => inbox],
@@ -58,20 +60,7 @@ export function nodeMetrics(node: string, status: () => NodeStatus): NodeMetrics
   const registry = new Registry();
   registry.setDefaultLabels({ node });
   const registers = [registry];
-  const counter = (name: string, help: string, read: () => number): void => {
-    const metric: Counter = new Counter({
-      name,
-      help,
-      registers,
-      collect: () => {
-        metric.reset();
-        metric.inc(read());
-      },
-    });
-  };
-  const gauge = (name: string, help: string, read: () => number): void => {
-    const metric: Gauge = new Gauge({ name, help, registers, collect: () => metric.set(read()) });
-  };
+  const { counter, gauge } = sampledMetrics(registry);
   for (const [key, [name, help]] of Object.entries(totals)) {
     counter(`compart_${name}_total`, help, () => status().counters[key as Total]);
   }
@@ -107,6 +96,25 @@ export function nodeMetrics(node: string, status: () => NodeStatus): NodeMetrics
   return { registry, timings, server: serve(registry, status) };
 }
 
+type AddMetric = (name: string, help: string, read: () => number) => void;
+
+/** Returns the functions that add a metric whose value is read at each scrape. */
+export function sampledMetrics(registry: Registry): { counter: AddMetric; gauge: AddMetric } {
+  const registers = [registry];
+  return {
+    counter: (name, help, read) => {
+      const collect = (): void => {
+        metric.reset();
+        metric.inc(read());
+      };
+      const metric = new Counter({ name, help, registers, collect });
+    },
+    gauge: (name, help, read) => {
+      const metric: Gauge = new Gauge({ name, help, registers, collect: () => metric.set(read()) });
+    },
+  };
+}
+
 /** Adds the time at which the certificate expires, since nothing renews it. */
 export function addExpiry(registry: Registry, { cert }: Credentials): void {
   const name = 'compart_certificate_expiry_timestamp_seconds';
@@ -128,14 +136,11 @@ function serve(registry: Registry, status: () => NodeStatus): Server {
     const [path] = url.split('?');
     if (path === '/metrics') reply(200, await registry.metrics(), registry.contentType);
     else if (path === '/healthz') reply(200, 'ok\n');
-    else if (path !== '/readyz') reply(404, 'the paths are /metrics, /healthz and /readyz\n');
-    else {
+    else if (path === '/readyz') {
       const { waitsFor } = status();
-      reply(
-        waitsFor === null ? 200 : 503,
-        waitsFor === null ? 'ok\n' : `waiting for ${waitsFor}\n`,
-      );
-    }
+      if (waitsFor === null) reply(200, 'ok\n');
+      else reply(503, `waiting for ${waitsFor}\n`);
+    } else reply(404, 'the paths are /metrics, /healthz and /readyz\n');
   });
   // Strangers must not use up the file descriptors that the log and the peers need.
   server.maxConnections = 256;

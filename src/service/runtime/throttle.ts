@@ -60,10 +60,13 @@ export class Throttle {
   charge(): number {
     const { share } = this.#setting;
     if (share === null) return 0;
-    const [now, cpuMs] = [this.#real.now(), this.#cpuMs()];
+    const now = this.#real.now();
+    const cpuMs = this.#cpuMs();
     const usedMs = cpuMs - this.#chargedMs;
     this.#chargedMs = cpuMs;
-    this.#coveredAt = Math.max(this.#coveredAt, now - usedMs - creditMs) + usedMs / share;
-    return this.#coveredAt - now < pauseMinMs ? 0 : this.#coveredAt - now;
+    const earliestStart = now - usedMs - creditMs;
+    this.#coveredAt = Math.max(this.#coveredAt, earliestStart) + usedMs / share;
+    const pauseMs = this.#coveredAt - now;
+    return pauseMs < pauseMinMs ? 0 : pauseMs;
   }
 }

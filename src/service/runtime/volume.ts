@@ -121,6 +121,7 @@ export function readVolume(disk: Disk): Result<VolumeRecord | null, string> {
   const text = disk.read(VOLUME_FILE).toString();
   try {
     const record: VolumeRecord = JSON.parse(text);
+    // A new record serves as the schema. Its null fields may have any type.
     const hasFields = Object.entries(newVolume('', '')).every(
       ([name, value]) =>
         value === null || typeof record[name as keyof VolumeRecord] === typeof value,

@@ -10,6 +10,7 @@ import { EncodeFault } from './wire-fault.ts';
 
 /** Size in bytes of the length prefix of a frame. */
 export const FRAME_HEADER = 4;
+export const TAG_BYTES = 2;
 export const FRAGMENT = 9;
 const initialBytes = 1 << 12;
 
@@ -35,7 +36,7 @@ export class ByteWriter {
 
   /** Starts a frame, and returns its offset for `endFrame`. */
   beginFrame(tag: number): number {
-    const start = this.claim(6);
+    const start = this.claim(FRAME_HEADER + TAG_BYTES);
     this.view.setUint16(start + FRAME_HEADER, tag, true);
     return start;
   }
@@ -54,9 +55,11 @@ export class ByteWriter {
     this.at = start;
     if (length > messageBytesMax) throw new EncodeFault(oversizeText(length, messageBytesMax));
     const whole = Buffer.from(this.bytes.subarray(start + FRAME_HEADER).subarray(0, length));
-    for (let at = 2; at < length; at += bytesMax - 2) {
-      const end = at + bytesMax - 2;
-      const piece = this.beginFrame(end < length ? FRAGMENT : whole.readUInt16LE(0));
+    const tag = whole.readUInt16LE(0);
+    const pieceBytes = bytesMax - TAG_BYTES;
+    for (let at = TAG_BYTES; at < length; at += pieceBytes) {
+      const end = at + pieceBytes;
+      const piece = this.beginFrame(end < length ? FRAGMENT : tag);
       this.raw(whole.subarray(at, end));
       this.endFrame(piece, bytesMax);
     }

@@ -7,8 +7,7 @@
  */
 import type { Fact } from '../../engine/exec/value.ts';
 import type { Program } from '../../language/ir/program.ts';
-import type { Column, Type } from '../../language/ir/type.ts';
-import { latticeType } from '../../language/ir/type.ts';
+import { type Column, latticeType, type Type } from '../../language/ir/type.ts';
 import { elementOf } from '../../language/ir/typing.ts';
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';

@@ -6,7 +6,7 @@
 
 import { messageBytesMax } from '../../engine/exec/message-limits.ts';
 import { ByteReader } from './byte-reader.ts';
-import { ByteWriter, FRAGMENT, FRAME_HEADER } from './byte-writer.ts';
+import { ByteWriter, FRAGMENT, FRAME_HEADER, TAG_BYTES } from './byte-writer.ts';
 import { WireFault } from './wire-fault.ts';
 
 const emptyBuffer = Buffer.alloc(0);
@@ -60,14 +60,14 @@ export class FrameReader {
     let start = 0;
     while (bytes.length - start >= FRAME_HEADER) {
       const length = view.getUint32(start, true);
-      if (length < 2) throw new WireFault('truncated');
+      if (length < TAG_BYTES) throw new WireFault('truncated');
       if (length > this.bytesMax) throw new WireFault('frame-length');
       const end = start + FRAME_HEADER + length;
       if (end > bytes.length) {
         this.#bufferRest(bytes, start, FRAME_HEADER + length);
         return;
       }
-      reader.at = start + FRAME_HEADER + 2;
+      reader.at = start + FRAME_HEADER + TAG_BYTES;
       reader.end = end;
       this.frames += 1;
       const tag = view.getUint16(start + FRAME_HEADER, true);
@@ -82,7 +82,8 @@ export class FrameReader {
   #join(tag: number): ByteReader | null {
     const { bytes, at, end } = this.#reader;
     const fragments = this.#fragments ?? new ByteWriter();
-    if (2 + fragments.at + end - at > this.joinedBytesMax) throw new WireFault('frame-length');
+    const joinedBytes = TAG_BYTES + fragments.at + (end - at);
+    if (joinedBytes > this.joinedBytesMax) throw new WireFault('frame-length');
     fragments.raw(bytes.subarray(at, end));
     this.#fragments = tag === FRAGMENT ? fragments : null;
     if (tag === FRAGMENT) return null;

@@ -2,10 +2,11 @@
  * The control frames of the wire protocol (ADR 7).
  *
  * The connecting side sends `hello`. The node replies with `welcome`, or with `refused` and closes
- * the connection. Either side may also send `refused` later. These three frames carry JSON of at most `handshakeBytesMax` bytes. Between
- * nodes, `resume` and `ack` then carry sequence numbers of reliable messages. `signals.ts` has the
- * other control frames.
+ * the connection. Either side may also send `refused` later. These three frames carry JSON of at
+ * most `handshakeBytesMax` bytes. Between nodes, `resume` and `ack` then carry sequence numbers of
+ * reliable messages. `signals.ts` has the other control frames.
  */
+import { parseJson } from '../../base/json-document.ts';
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import { WireFault } from './wire-fault.ts';
@@ -125,14 +126,15 @@ export function readSequence(from: ByteReader): number {
 /** Decodes a hello. Like all readers in this module, throws `WireFault` on malformed input. */
 export function readHello(payload: ByteReader): Hello {
   const body = readJson(payload);
-  const from = fieldOf(body, 'from');
+  const { from } = body;
   if (!isRecord(from)) throw new WireFault('bad-value');
+  const { kind } = from;
   return {
     compart: naturalField(body, 'compart'),
     plan: stringField(body, 'plan'),
     to: stringField(body, 'to'),
     from:
-      fieldOf(from, 'kind') === 'node'
+      kind === 'node'
         ? {
             kind: 'node',
             role: stringField(from, 'role'),
@@ -162,7 +164,8 @@ export function readRefused(payload: ByteReader): Refused {
 }
 
 function processOf(body: JsonObject): ProcessIdentity {
-  const earlierLives = fieldOf(body, 'earlierLives') ?? [];
+  const { earlierLives: given, restartsAlone } = body;
+  const earlierLives = given ?? [];
   if (!Array.isArray(earlierLives) || !earlierLives.every(Number.isSafeInteger)) {
     throw new WireFault('bad-value');
   }
@@ -171,33 +174,24 @@ function processOf(body: JsonObject): ProcessIdentity {
     incarnation: naturalField(body, 'incarnation'),
     life: naturalField(body, 'life'),
     volume: stringField(body, 'volume'),
-    restartsAlone: fieldOf(body, 'restartsAlone') === true,
+    restartsAlone: restartsAlone === true,
   };
 }
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
 function readJson({ bytes, at, end }: ByteReader): JsonObject {
-  let body: unknown;
-  try {
-    body = JSON.parse(bytes.toString('utf8', at, end));
-  } catch {
-    throw new WireFault('bad-value');
-  }
-  if (!isRecord(body)) throw new WireFault('bad-value');
-  return body;
+  const body = parseJson(bytes.toString('utf8', at, end));
+  if (body.kind === 'err' || !isRecord(body.value)) throw new WireFault('bad-value');
+  return body.value;
 }
 
 function isRecord(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function fieldOf(body: JsonObject, field: string): unknown {
-  return body[field];
-}
-
 function naturalField(body: JsonObject, field: string): number {
-  const value = fieldOf(body, field);
+  const value = body[field];
   if (typeof value !== 'number' || !Number.isSafeInteger(value) || value < 0) {
     throw new WireFault('bad-value');
   }
@@ -205,7 +199,7 @@ function naturalField(body: JsonObject, field: string): number {
 }
 
 function stringField(body: JsonObject, field: string): string {
-  const value = fieldOf(body, field);
+  const value = body[field];
   if (typeof value !== 'string' || value.length > 1024) throw new WireFault('bad-value');
   return value;
 }

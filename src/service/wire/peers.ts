@@ -1,4 +1,5 @@
 /** The peers file, which tells nodes, clients and benchmarks where each node listens. */
+import { jsonText, valueAt } from '../../base/json-document.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { type Address, printAddress } from './stream.ts';
 
@@ -33,24 +34,22 @@ export function parsePeers(text: string, names: readonly string[]): Result<Peers
   } catch (thrown) {
     return err(`it is not JSON (${thrown instanceof Error ? thrown.message : thrown})`);
   }
-  if (fieldOf(document, 'schema') !== PEERS_SCHEMA) {
+  if (valueAt(document, ['schema']) !== PEERS_SCHEMA) {
     const example = `{"schema": "${PEERS_SCHEMA}", "nodes": {"${names[0]}": {"address": "HOST:PORT"}}}`;
     return err(`it must have the form ${example}`);
   }
-  const nodes = fieldOf(document, 'nodes');
-  const missing = names.filter((name) => fieldOf(nodes, name) === undefined);
+  const missing = names.filter((name) => valueAt(document, ['nodes', name]) === undefined);
   if (missing.length > 0) return err(`"nodes" has no entry for ${missing.join(', ')}`);
   const peers = new Map<string, PeerEntry>();
   for (const name of names) {
-    const entry = fieldOf(nodes, name);
-    const [address, metrics] = ['address', 'metrics'].map((field) => {
-      const value = fieldOf(entry, field);
-      return value === undefined ? undefined : parseAddress(typeof value === 'string' ? value : '');
-    });
-    if (address === undefined || address === null || metrics === null) {
-      return err(`"${metrics === null ? 'metrics' : 'address'}" of ${name} must be HOST:PORT`);
+    const metricsField = valueAt(document, ['nodes', name, 'metrics']);
+    const metrics = addressIn(metricsField);
+    if (metrics === null && metricsField !== undefined) {
+      return err(`"metrics" of ${name} must be HOST:PORT`);
     }
-    peers.set(name, { address, metrics: metrics ?? null });
+    const address = addressIn(valueAt(document, ['nodes', name, 'address']));
+    if (address === null) return err(`"address" of ${name} must be HOST:PORT`);
+    peers.set(name, { address, metrics });
   }
   return ok(peers);
 }
@@ -63,10 +62,9 @@ export function printPeers(peers: Peers): string {
       ...(metrics === null ? {} : { metrics: printAddress(metrics) }),
     },
   ]);
-  return `${JSON.stringify({ schema: PEERS_SCHEMA, nodes: Object.fromEntries(entries) }, null, 2)}\n`;
+  return jsonText({ schema: PEERS_SCHEMA, nodes: Object.fromEntries(entries) });
 }
 
-function fieldOf(value: unknown, field: string): unknown {
-  const has = typeof value === 'object' && value !== null && Object.hasOwn(value, field);
-  return has ? (value as Readonly<Record<string, unknown>>)[field] : undefined;
+function addressIn(field: unknown): Address | null {
+  return typeof field === 'string' ? parseAddress(field) : null;
 }

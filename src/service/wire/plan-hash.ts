@@ -22,6 +22,7 @@ export function planHash(program: Program): string {
     history: null,
     workload: null,
   });
+  // Only the parameters that the remaining text mentions count.
   const words = new Set(text.match(/\w+/g));
   const used = program.parameters.filter(({ name }) => words.has(name));
   return sha256([text, ...used.map(({ name, value }) => `${name} = ${value}`)].join('\n'));

@@ -125,11 +125,14 @@ function secureServer(credentials: Credentials, options: ListenOptions, accept: 
   server.on('connection', (socket: Socket) => {
     const key = keyOf(socket);
     pending.set(key, socket);
-    socket.once('close', () => pending.get(key) === socket && pending.delete(key));
-    if (pending.size <= options.handshakesMax) return;
-    const [[oldestKey, oldest] = [key, socket]] = pending;
-    pending.delete(oldestKey);
-    oldest.destroy();
+    socket.once('close', () => {
+      if (pending.get(key) === socket) pending.delete(key);
+    });
+    for (const [oldestKey, oldest] of pending) {
+      if (pending.size <= options.handshakesMax) break;
+      pending.delete(oldestKey);
+      oldest.destroy();
+    }
   });
   server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
     socket.destroy();

@@ -65,6 +65,7 @@ export function getBool(from: ByteReader): boolean {
 export function putString(to: ByteWriter, value: Value | undefined): void {
   if (typeof value !== 'string') throw new EncodeFault('expected a string');
   const { length } = value;
+  // A short ASCII string is copied directly. Its length is a varint of one byte.
   if (length < 0x80) {
     to.ensure(length + 1);
     const { bytes } = to;
@@ -171,22 +172,22 @@ export function getSet(from: ByteReader, item: Get): SetValue {
 }
 
 /** The empty map is represented by the empty set. */
-export function putMap(to: ByteWriter, value: Value | undefined, key: Put, of: Put): void {
+export function putMap(to: ByteWriter, value: Value | undefined, putKey: Put, putValue: Put): void {
   if (typeof value !== 'object' || isTuple(value) || !isMapLike(value)) {
     throw new EncodeFault('expected a map');
   }
   const entries = value.kind === 'map' ? value.entries : [];
   to.varint(entries.length);
-  for (const [k, v] of entries) {
-    key(to, k);
-    of(to, v);
+  for (const [key, entryValue] of entries) {
+    putKey(to, key);
+    putValue(to, entryValue);
   }
 }
 
-export function getMap(from: ByteReader, key: Get, of: Get): SetValue | MapValue {
+export function getMap(from: ByteReader, getKey: Get, getValue: Get): SetValue | MapValue {
   const count = from.count();
   const entries: (readonly [Value, Value])[] = [];
-  for (let at = 0; at < count; at++) entries.push([key(from), of(from)]);
+  for (let at = 0; at < count; at++) entries.push([getKey(from), getValue(from)]);
   for (let at = 1; at < count; at++) {
     checkAscending((entries[at - 1] as readonly Value[])[0], (entries[at] as readonly Value[])[0]);
   }

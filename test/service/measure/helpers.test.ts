@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { findCpuHierarchy } from '../../../bench/capacity/cgroups.ts';
 import { LatencyHistogram } from '../../../src/service/measure/latency-histogram.ts';
-import { spreadOf } from '../../../src/service/measure/statistics.ts';
+import { median, medianAbsoluteDeviation } from '../../../src/service/measure/statistics.ts';
 
 test('a histogram keeps three digits over six orders of magnitude and resets when read', () => {
   const histogram = new LatencyHistogram();
@@ -15,10 +15,10 @@ test('a histogram keeps three digits over six orders of magnitude and resets whe
   expect(histogram.take()).toBeNull();
 });
 
-test('a spread has the median, the extremes and the median absolute deviation', () => {
-  expect(spreadOf([5, 1, 9, 3])).toEqual({ median: 4, min: 1, max: 9, mad: 2 });
-  expect(spreadOf([7])).toEqual({ median: 7, min: 7, max: 7, mad: 0 });
-  expect(spreadOf([])).toEqual({ median: 0, min: 0, max: 0, mad: 0 });
+test('samples have a median and a median absolute deviation', () => {
+  const samples = [[5, 1, 9, 3], [7], []];
+  expect(samples.map(median)).toEqual([4, 7, 0]);
+  expect(samples.map(medianAbsoluteDeviation)).toEqual([2, 0, 0]);
 });
 
 test('the CPU controller is found in cgroup v1, in v2, and when both are mounted', () => {

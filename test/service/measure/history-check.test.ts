@@ -8,7 +8,6 @@ const none = {
   answered: 0,
   retried: 0,
   timedOut: 0,
-  unsent: 0,
   duplicated: 0,
   contradictory: 0,
   stray: 0,

@@ -6,6 +6,7 @@
  * after a failed fsync. The process stops, and the next start copies whatever is readable into a
  * new snapshot.
  */
+
 import { ok, type Result } from '../../../base/result.ts';
 import type { DiskChange } from '../../../engine/exec/node-state.ts';
 import type { Fact } from '../../../engine/exec/value.ts';
@@ -22,6 +23,7 @@ import {
   writeImage,
   writeTick,
 } from './log-files.ts';
+import { RECORD_HEADER } from './record.ts';
 import { recover } from './recovery.ts';
 
 /**
@@ -102,10 +104,7 @@ export class DurableLog {
       // Recovery may have read data that was never flushed, so write all of it again.
       const bytes = encodeSnapshot(options, image);
       const name = fileName('snapshot', tick);
-      const file = disk.create(`${name}.tmp`);
-      file.appendBlocking(bytes);
-      if (options.durability !== 'none') file.syncBlocking();
-      file.close();
+      writeDraft(options, name, bytes);
       disk.rename(`${name}.tmp`, name);
       snapshotBytes = bytes.length;
     }
@@ -154,6 +153,7 @@ export class DurableLog {
     const to = this.#pending;
     if (this.#pendingTicks === 0) {
       this.#recordStart = beginRecord(to);
+      // A record starts with the number of its first tick, and the count that `#seal` fills in.
       to.f64(this.#appended + 1);
       to.u32(0);
     }
@@ -169,12 +169,10 @@ export class DurableLog {
    */
   commit(): void {
     if (this.#isBroken || this.#isFlushing) return;
-    const { durability } = this.#options;
-    if (durability === 'group') void this.#flushAsync();
+    if (this.#options.durability === 'group') void this.#flushAsync();
     else {
-      const until = durability === 'each' ? 'sync' : 'written';
-      if (this.#pendingTicks > 0) this.#flushBlocking(until);
-      if (this.#needsSnapshot()) this.#snapshotBlocking(until);
+      if (this.#pendingTicks > 0) this.#flushBlocking();
+      if (this.#needsSnapshot()) this.#snapshotBlocking();
     }
   }
 
@@ -192,12 +190,12 @@ export class DurableLog {
     else finish();
   }
 
-  #flushBlocking(until: 'sync' | 'written'): void {
+  #flushBlocking(): void {
     if (this.#isBroken) return;
     try {
       const bytes = this.#seal();
       this.#file.appendBlocking(bytes);
-      if (until === 'sync') this.#file.syncBlocking();
+      if (this.#options.durability !== 'none') this.#file.syncBlocking();
       this.#fileBytes += bytes.length;
       this.#pending.reset();
       this.#pendingTicks = 0;
@@ -233,7 +231,7 @@ export class DurableLog {
   /** Finishes and returns the record that holds all pending ticks. */
   #seal(): Buffer {
     const { view, bytes, at } = this.#pending;
-    const countAt = this.#recordStart + 12 + 8;
+    const countAt = this.#recordStart + RECORD_HEADER + Float64Array.BYTES_PER_ELEMENT;
     view.setUint32(countAt, this.#pendingTicks, true);
     endRecord(this.#pending, this.#recordStart);
     return bytes.subarray(0, at);
@@ -265,23 +263,16 @@ export class DurableLog {
     this.#installSnapshot(name, tick, bytes.length);
   }
 
-  #snapshotBlocking(until: 'sync' | 'written'): void {
+  #snapshotBlocking(): void {
     if (this.#isBroken) return;
     try {
-      this.#writeSnapshot(until);
+      const bytes = encodeSnapshot(this.#options, this.#events?.image() ?? []);
+      const name = fileName('snapshot', this.#appended);
+      writeDraft(this.#options, name, bytes);
+      this.#installSnapshot(name, this.#appended, bytes.length);
     } catch (thrown) {
       this.#fail(thrown);
     }
-  }
-
-  #writeSnapshot(until: 'sync' | 'written'): void {
-    const bytes = encodeSnapshot(this.#options, this.#events?.image() ?? []);
-    const name = fileName('snapshot', this.#appended);
-    const file = this.#options.disk.create(`${name}.tmp`);
-    file.appendBlocking(bytes);
-    if (until === 'sync') file.syncBlocking();
-    file.close();
-    this.#installSnapshot(name, this.#appended, bytes.length);
   }
 
   #installSnapshot(name: string, tick: number, bytes: number): void {
@@ -311,6 +302,14 @@ export class DurableLog {
     this.#isBroken = true;
     this.#events?.onFailed(thrown instanceof Error ? thrown.message : String(thrown));
   }
+}
+
+/** Writes `name.tmp`, which the caller renames. */
+function writeDraft({ disk, durability }: LogOptions, name: string, bytes: Buffer): void {
+  const file = disk.create(`${name}.tmp`);
+  file.appendBlocking(bytes);
+  if (durability !== 'none') file.syncBlocking();
+  file.close();
 }
 
 /** Returns the contents of a snapshot file. */

@@ -44,12 +44,8 @@ export function recover(
     .sort((a, b) => a.tick - b.tick);
   const snapshot = files.findLast(({ kind }) => kind === 'snapshot') ?? null;
   const logs = files.filter(({ kind }) => kind === 'log');
-  // A log is created after its snapshot, and is removed only once the next log exists.
-  const [oldest] = logs;
-  if (oldest === undefined ? snapshot !== null : oldest.tick > (snapshot?.tick ?? 0)) {
-    const missing = oldest
-      ? fileName('snapshot', oldest.tick)
-      : fileName('log', snapshot?.tick ?? 0);
+  const missing = missingFile(snapshot, logs[0]);
+  if (missing !== null) {
     return err(`${disk.name}/${missing} is missing; restore the folder from a copy`);
   }
   const recovery: Recovery = { disk, owner, codecs, image: codecs.map(() => new Map()), tick: 0 };
@@ -68,6 +64,12 @@ export function recover(
   return ok({ image, tick: recovery.tick, truncated });
 }
 
+/** A log is created after its snapshot, and is removed only once the next log exists. */
+function missingFile(snapshot: LogFile | null, oldestLog: LogFile | undefined): string | null {
+  if (oldestLog === undefined) return snapshot === null ? null : fileName('log', snapshot.tick);
+  return oldestLog.tick > (snapshot?.tick ?? 0) ? fileName('snapshot', oldestLog.tick) : null;
+}
+
 interface Recovery {
   readonly disk: Disk;
   readonly owner: LogOwner;
@@ -79,16 +81,12 @@ interface Recovery {
 function readSnapshot(recovery: Recovery, file: LogFile): Result<null, string> {
   const scan = scanFile(recovery, file);
   if (scan.kind === 'err') return scan;
-  const [, payload] = scan.value?.payloads ?? [];
-  const { end } = scan.value ?? { end: { kind: 'whole' } };
+  const { payloads, end }: Scan = scan.value ?? { payloads: [], end: { kind: 'whole' } };
+  const [_header, payload] = payloads;
   // A snapshot is renamed only after it is durable, so it cannot be torn.
   if (payload === undefined || end.kind !== 'whole') {
-    return corruptionError(
-      recovery,
-      file,
-      end.kind === 'whole' ? 0 : end.at,
-      'the snapshot is damaged',
-    );
+    const at = end.kind === 'whole' ? 0 : end.at;
+    return corruptionError(recovery, file, at, 'the snapshot is damaged');
   }
   try {
     for (const [at, facts] of readImage(payload, recovery.codecs).entries()) {
@@ -116,12 +114,8 @@ function readLog(
   const { payloads, end } = scan.value;
   if (end.kind === 'corrupt') return corruptionError(recovery, file, end.at, end.reason);
   if (end.kind === 'torn' && !isLast) {
-    return corruptionError(
-      recovery,
-      file,
-      end.at,
-      'the record is truncated, but another log follows',
-    );
+    const reason = 'the record is truncated, but another log follows';
+    return corruptionError(recovery, file, end.at, reason);
   }
   for (const payload of payloads.slice(1)) {
     const applied = replayRecord(recovery, file, payload);
@@ -178,12 +172,8 @@ function scanFile(recovery: Recovery, file: LogFile): Result<Scan | null, string
 
 function decodingError(recovery: Recovery, file: LogFile, thrown: unknown): Result<never, string> {
   if (!(thrown instanceof WireFault)) throw thrown;
-  return corruptionError(
-    recovery,
-    file,
-    0,
-    `a record has a valid checksum but cannot be decoded (${thrown.problem})`,
-  );
+  const reason = `a record has a valid checksum but cannot be decoded (${thrown.problem})`;
+  return corruptionError(recovery, file, 0, reason);
 }
 
 function corruptionError(

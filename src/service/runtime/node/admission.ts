@@ -75,7 +75,8 @@ export class Admission {
     }
     const { clock, topology } = this.#options;
     const isLossy = topology.channels.get(request.channel)?.channel.flags.lossy === true;
-    const retryMs = (isLossy ? topology.program.workload?.retryMs : null) ?? Infinity;
+    const clientRetryMs = topology.program.workload?.retryMs ?? Infinity;
+    const retryMs = isLossy ? clientRetryMs : Infinity;
     // After half of the retry time, the reply would come too late to prevent a second copy.
     this.#waiting.push({ request, bytes, staleAt: clock.now() + retryMs / 2 });
     this.#waitingBytes += bytes;
@@ -98,7 +99,8 @@ export class Admission {
       cancel();
       // The quota grows only as far as the deployment has shown that it can serve.
       const growthMax = isServing ? clamp(limits.admissionMs / fillMs, 1, 2) : 1;
-      this.#adapt(clamp(limits.admissionMs / (clock.now() - began), 0.5, growthMax));
+      const tookMs = clock.now() - began;
+      this.#adapt(clamp(limits.admissionMs / tookMs, 0.5, growthMax));
     };
     const cancel = clock.after(patience * limits.admissionMs, () => finish(false));
     this.#isMeasuring = true;

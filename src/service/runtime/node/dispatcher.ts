@@ -98,6 +98,7 @@ export class Dispatcher {
     }
   }
 
+  /** Sends the message at `#at`, or a run that starts there. Returns why it cannot, or null. */
   #sendNext(outbox: readonly Outgoing[]): string | null {
     const { identity, batching, links, clients } = this.#options;
     const { channel, destination, fact } = outbox[this.#at] as Outgoing;
@@ -138,17 +139,20 @@ export class Dispatcher {
     width: number,
   ): boolean {
     const options = { client: null, bytesMax: this.#options.limits.frameBytesMax };
+    const isBroadcastRun = width > 1;
     const filled = this.#filled;
     for (; this.#at < outbox.length; this.#at += width) {
       const { channel, destination, fact } = outbox[this.#at] as Outgoing;
       if (channel !== codec.name) break;
+      // A run consists only of broadcasts, or only of single messages.
       const isShared = broadcastLanes !== null && isBroadcast(outbox, this.#at, channel, members);
-      if (isShared !== width > 1) break;
+      if (isShared !== isBroadcastRun) break;
       const to = router(destination, fact);
       const lane = typeof to === 'number' ? lanes[to] : undefined;
       if (lane === undefined) break;
       writeMessage(lane.frames, codec, fact, options);
-      if (lane.count++ === 0) filled.push(lane);
+      if (lane.count === 0) filled.push(lane);
+      lane.count += 1;
     }
     const isSent = filled.length > 0;
     this.#emptyLanes();
@@ -196,11 +200,12 @@ function routeOf(
   const receivers = topology.nodes.filter(({ role }) => role === to);
   const lanesTo = (group: (node: TopologyNode) => readonly TopologyNode[]): (Lane | undefined)[] =>
     topology.nodes.map((node) => {
-      const its = node.role === to ? group(node).flatMap(({ index }) => links[index] ?? []) : [];
-      if (its.length === 0) return undefined;
+      if (node.role !== to) return undefined;
+      const groupLinks = group(node).flatMap(({ index }) => links[index] ?? []);
+      if (groupLinks.length === 0) return undefined;
       const frames = buffers[node.index] ?? new ByteWriter();
       buffers[node.index] = frames;
-      return { frames, count: 0, links: its };
+      return { frames, count: 0, links: groupLinks };
     });
   // False if this node is one of the receivers.
   const hasAllLinks = receivers.every(({ index }) => links[index] !== null);

@@ -197,13 +197,11 @@ export class CompiledEvaluator implements BatchEvaluator {
     inputs: readonly NodeInput[],
     progress: Progress,
   ): RuntimeFault | null {
-    const [first, second] = inputs;
+    const [first] = inputs;
     if (first === undefined || this.code.limits.onFault === 'stop') return fault;
-    if (second === undefined) {
-      report(
-        [{ ...fault, message: `${fault.message}, so ${describeInput(first)} was discarded` }],
-        progress,
-      );
+    if (inputs.length === 1) {
+      const message = `${fault.message}, so ${describeInput(first)} was discarded`;
+      report([{ ...fault, message }], progress);
       // This reloads the state, and fails if the input was not the cause.
       return this.#settle([], progress);
     }

@@ -173,7 +173,8 @@ export class Membership {
 
   /** Returns false if the peer has restarted since the member was assembled. */
   #pin(peer: TopologyNode, life: number): boolean {
-    if (this.#isAssembled && (this.#pinned.get(peer.index) ?? life) !== life) {
+    const pinnedLife = this.#pinned.get(peer.index);
+    if (this.#isAssembled && pinnedLife !== undefined && pinnedLife !== life) {
       this.#options.onSiblingRestarted(peer);
       return false;
     }
@@ -203,8 +204,7 @@ export class Membership {
     }
     this.#latest.set(peer.index, life);
     if (known?.life === life || !isDurable(topology, peer)) return null;
-    return volume.update({ peers: { ...peers, [peer.name]: { volume: id, life } } })
-      ? null
-      : notReady;
+    const isRecorded = volume.update({ peers: { ...peers, [peer.name]: { volume: id, life } } });
+    return isRecorded ? null : notReady;
   }
 }

@@ -34,7 +34,7 @@ import { MemberLease } from './member-lease.ts';
 import { Membership, type VolumeStore } from './membership.ts';
 import { Queue } from './queue.ts';
 import { Timers } from './timers.ts';
-import { type OnWaveDone, Waves } from './waves.ts';
+import { membersAmong, type OnWaveDone, Waves } from './waves.ts';
 
 /** The reason why a node ended itself. `host.ts` decides what follows. */
 export type EndReason =
@@ -122,7 +122,7 @@ export class Node {
   #addresses: readonly (Address | null)[] | null = null;
   #isDialing = false;
   /** True once the node has waited `connectMs` for its links. */
-  #isImpatient = false;
+  #hasWaitedForLinks = false;
   #hasEvaluatedInput = false;
   /** The time at which the current flush began, or null. */
   #flushBegan: number | null = null;
@@ -297,12 +297,7 @@ export class Node {
     if (this.#phase === 'waiting') return 'its links to open';
     if (this.#sizer.isBehind(this.#inbox.size, clock.now())) return 'its backlog to clear';
     const away = topology.nodes.filter(({ index }) => this.#links[index]?.isOpen === false);
-    const scarce = away.find(({ role }) => {
-      const members = new Set(
-        away.filter((each) => each.role === role).map(({ member }) => member),
-      );
-      return 2 * members.size > topology.members(role);
-    });
+    const scarce = away.find(({ role }) => 2 * membersAmong(away, role) > topology.members(role));
     return scarce === undefined ? null : `half of the members of ${scarce.role}`;
   }
 
@@ -322,11 +317,11 @@ export class Node {
       for (const peer of topology.nodes) this.#dial(peer);
       this.#lease.start();
       clock.after(limits.connectMs, () => {
-        this.#isImpatient = true;
+        this.#hasWaitedForLinks = true;
         this.#advance();
       });
     }
-    if (!membership.hasJoined || !(this.#isImpatient || this.#isConnected())) return;
+    if (!membership.hasJoined || !(this.#hasWaitedForLinks || this.#isConnected())) return;
     this.#phase = 'running';
     logger.info({ incarnation: membership.self.incarnation }, 'running');
     // The initial facts hold in this tick.
@@ -368,11 +363,13 @@ export class Node {
   }
 
   #handleSignal(signal: Ping | Probe, reply: (reply: Reply) => void): void {
-    if (signal.kind === 'ping') this.#membership.handlePing();
-    const isRunning =
-      signal.kind === 'ping' ? this.#lease.handlePing(signal) : !this.#lease.isPaused;
-    if (isRunning) reply({ kind: 'pong' });
-    if (signal.kind === 'ping') return;
+    if (signal.kind === 'ping') {
+      this.#membership.handlePing();
+      const isRunning = this.#lease.handlePing(signal);
+      if (isRunning) reply({ kind: 'pong' });
+      return;
+    }
+    if (!this.#lease.isPaused) reply({ kind: 'pong' });
     this.#probe(signal, (hasReplied) => reply({ ...signal, kind: 'echo', hasReplied }));
   }
 
@@ -383,6 +380,7 @@ export class Node {
     this.#schedule();
   }
 
+  /** Calls the markers that are due, or queues them behind the messages that wait for the log. */
   #passMarkers(): void {
     for (let next = this.#markers.first; next !== undefined; next = this.#markers.first) {
       if (next.inputs > this.#inbox.taken) return;
@@ -429,11 +427,8 @@ export class Node {
     const isUnbatched = this.#options.batching === 'none';
     const { clock, timings } = this.#options;
     const size = isUnbatched ? 1 : this.#sizer.next(this.#inbox.size);
-    for (
-      let batches = isUnbatched ? unbatchedMax : 1;
-      batches > 0 && this.#inbox.size > 0;
-      batches--
-    ) {
+    const batchesMax = isUnbatched ? unbatchedMax : 1;
+    for (let batches = 0; batches < batchesMax && this.#inbox.size > 0; batches++) {
       const batch = this.#inbox.take(size);
       this.#count(batch);
       const began = clock.now();
@@ -555,6 +550,7 @@ export class Node {
       return;
     }
     // The inbox and the log drain without help from any peer, so pausing all peers cannot deadlock.
+    // `waiting` is a multiple of the high-water mark.
     const waiting = Math.max(
       (this.#inbox.size + this.#held.length) / limits.inboxHigh,
       (log?.log.pendingBytes ?? 0) / limits.logHighBytes,

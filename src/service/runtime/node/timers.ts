@@ -5,11 +5,13 @@
  * 1.5 periods. Without this jitter, nodes that start together would stay in lockstep, and two
  * proposers would always stand for election at once.
  */
+
 import type { Prng } from '../../../base/prng.ts';
 import type { NodeCode } from '../../../engine/exec/node-code.ts';
 import { type Fact, keyOfFact } from '../../../engine/exec/value.ts';
 import type { Clock } from '../../wire/stream.ts';
 import type { ArmedFact } from './evaluator.ts';
+import { Queue } from './queue.ts';
 
 export interface TimerEvents {
   readonly onTimer: (timer: string) => void;
@@ -28,11 +30,8 @@ interface Timeout {
 /** The pending timeouts of one `after D since r`. */
 interface Site {
   readonly delayMs: number;
-  /**
-   * Sorted by due time, because all entries have the same delay. Entries before `next` are done.
-   */
-  queue: Timeout[];
-  next: number;
+  /** Sorted by due time, because all entries have the same delay. */
+  readonly queue: Queue<Timeout>;
   /**
    * The latest due time by fact key. It identifies stale queue entries of a fact that was armed
    * again.
@@ -57,8 +56,7 @@ export class Timers {
     this.#code = code;
     this.#sites = code.sites.map(({ delayMs }) => ({
       delayMs,
-      queue: [],
-      next: 0,
+      queue: new Queue(),
       due: new Map(),
       cancel: null,
     }));
@@ -98,18 +96,14 @@ export class Timers {
     if (this.#isStopped) return;
     const now = this.#clock.now();
     const expired: ArmedFact[] = [];
-    let timeout = site.queue[site.next];
+    let timeout = site.queue.first;
     while (timeout !== undefined && timeout.due <= now) {
       if (site.due.get(timeout.key) === timeout.due) {
         site.due.delete(timeout.key);
         expired.push({ site: at, fact: timeout.fact });
       }
-      site.next += 1;
-      timeout = site.queue[site.next];
-    }
-    if (site.next * 2 >= site.queue.length) {
-      site.queue = site.queue.slice(site.next);
-      site.next = 0;
+      site.queue.shift();
+      timeout = site.queue.first;
     }
     if (timeout !== undefined) {
       const remainingMs = Math.max(1, timeout.due - now);

@@ -54,10 +54,12 @@ export class Waves {
    */
   handleProbe(probe: Probe, onDone: OnWaveDone): void {
     const known = this.#waves.get(probe.origin);
-    const order = known === undefined ? 1 : compareWaves(probe, known.first);
-    const wave = known === undefined || order > 0 ? this.#spread(probe, known) : known;
+    const isNewer = known === undefined || compareWaves(probe, known.first) > 0;
+    const wave = isNewer ? this.#spread(probe, known) : known;
+    const isOutdated = compareWaves(probe, wave.first) < 0;
     // A probe from further along may have come round a cycle, and would wait for itself.
-    if (order < 0 || probe.depth > wave.first.depth || isDone(wave)) onDone(wave.hasReplied);
+    const mayHaveCycled = probe.depth > wave.first.depth;
+    if (isOutdated || mayHaveCycled || isDone(wave)) onDone(wave.hasReplied);
     else wave.onDone.push(onDone);
   }
 
@@ -105,9 +107,14 @@ function compareWaves(a: WaveId, b: WaveId): number {
   return a.life - b.life || a.number - b.number;
 }
 
+/** Whether at least half of the awaited members of each role have answered. */
 function isDone({ awaited, unanswered }: Wave): boolean {
   const late = [...unanswered];
-  const members = (nodes: readonly TopologyNode[], role: string): number =>
-    new Set(nodes.filter((node) => node.role === role).map(({ member }) => member)).size;
-  return late.every(({ role }) => 2 * members(late, role) <= members(awaited, role));
+  return late.every(({ role }) => 2 * membersAmong(late, role) <= membersAmong(awaited, role));
+}
+
+/** Counts the members of a role to which at least one of the nodes belongs. */
+export function membersAmong(nodes: readonly TopologyNode[], role: string): number {
+  const ofRole = nodes.filter((node) => node.role === role);
+  return new Set(ofRole.map(({ member }) => member)).size;
 }

@@ -1,8 +1,10 @@
 /** The supervisor's handle on one node process, with its IPC channel. */
+
 import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
+import { parseJson } from '../../../base/json-document.ts';
 import { controlLine, type FromNode, type ToNode } from '../control.ts';
 import { NODE_ENTRY, NODE_FLAG } from '../node-process.ts';
 
@@ -49,8 +51,10 @@ export class NodeChild {
     const { binary, logFile } = options;
     const log = openSync(logFile, 'a', 0o600);
     try {
-      [this.#process, this.send] =
+      const started =
         binary === null ? forkNode(options, log, events) : spawnBinary(binary, log, events);
+      this.#process = started.child;
+      this.send = started.send;
     } finally {
       closeSync(log);
     }
@@ -79,7 +83,7 @@ export class NodeChild {
 }
 
 /** A process, and the function that sends to it. Sending to a dead process does nothing. */
-type Started = readonly [ChildProcess, (message: ToNode) => void];
+type Started = { readonly child: ChildProcess; readonly send: (message: ToNode) => void };
 
 function forkNode({ entry, execArgv }: ChildOptions, log: number, events: ChildEvents): Started {
   // With this variable, Node.js parses all root certificates at start-up. Nodes use none.
@@ -91,7 +95,7 @@ function forkNode({ entry, execArgv }: ChildOptions, log: number, events: ChildE
     execArgv: [...collectorFlags, ...(execArgv ?? process.execArgv)],
   });
   child.on('message', (message) => events.onMessage(message as FromNode));
-  return [child, (message) => child.connected && child.send(message, () => undefined)];
+  return { child, send: (message) => child.connected && child.send(message, () => undefined) };
 }
 
 /** The messages are JSON lines on file descriptor 3, so that external functions may print. */
@@ -101,18 +105,10 @@ function spawnBinary(binary: string, log: number, events: ChildEvents): Started 
   createInterface({ input: socket })
     .on('error', () => undefined)
     .on('line', (line) => {
-      const message = parseLine(line);
-      if (message !== null) events.onMessage(message);
+      // A process that was killed while it wrote leaves an incomplete line.
+      const message = parseJson(line);
+      if (message.kind === 'ok') events.onMessage(message.value as FromNode);
     });
   socket.on('error', () => undefined);
-  return [child, (message) => socket.write(controlLine(message))];
-}
-
-/** Returns null for the incomplete line of a process that was killed while it wrote. */
-function parseLine(line: string): FromNode | null {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return null;
-  }
+  return { child, send: (message) => socket.write(controlLine(message)) };
 }

@@ -6,6 +6,7 @@
 
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { jsonText, valueAt } from '../../../base/json-document.ts';
 import type { Topology, TopologyNode } from '../../../engine/exec/topology.ts';
 import { fileNameOf } from '../../wire/identity.ts';
 import { printPeers } from '../../wire/peers.ts';
@@ -78,7 +79,7 @@ export class DeploymentFolder {
       address === null ? [] : [[identity.name, { address, metrics }] as const],
     );
     return (
-      this.#replace(DOCUMENT, `${JSON.stringify(document, null, 2)}\n`) ??
+      this.#replace(DOCUMENT, jsonText(document)) ??
       this.#replace('peers.json', printPeers(new Map(peers)))
     );
   }
@@ -99,13 +100,6 @@ export class DeploymentFolder {
   }
 }
 
-interface JsonObject {
-  readonly plan?: unknown;
-  readonly nodes?: unknown;
-  readonly name?: unknown;
-  readonly kept?: unknown;
-}
-
 /** Returns the empty set if the file is missing, is malformed, or belongs to another plan. */
 function readNodesWithData(file: string, plan: string): ReadonlySet<string> {
   let document: unknown;
@@ -114,13 +108,8 @@ function readNodesWithData(file: string, plan: string): ReadonlySet<string> {
   } catch {
     return new Set();
   }
-  if (!isRecord(document) || document.plan !== plan || !Array.isArray(document.nodes)) {
-    return new Set();
-  }
-  const nodes = document.nodes.filter(isRecord).filter(({ kept }) => kept === true);
-  return new Set(nodes.map(({ name }) => String(name)));
-}
-
-function isRecord(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null;
+  const nodes = valueAt(document, ['nodes']);
+  if (valueAt(document, ['plan']) !== plan || !Array.isArray(nodes)) return new Set();
+  const withData = nodes.filter((node) => valueAt(node, ['kept']) === true);
+  return new Set(withData.map(({ name }) => String(name)));
 }

@@ -16,7 +16,7 @@ import type { Credentials } from '../../wire/identity.ts';
 import { planHash } from '../../wire/plan-hash.ts';
 import { dialer, systemClock, wallClockMs } from '../../wire/sockets.ts';
 import type { Address, Dial } from '../../wire/stream.ts';
-import type { FromNode, MetricObject } from '../control.ts';
+import type { FromNode, MetricObject, ProcessStatus } from '../control.ts';
 import type { NodeFailure } from '../serve-node.ts';
 import type { ThrottleSetting } from '../throttle.ts';
 import { type ProgramRecord, programRecord } from '../volume.ts';
@@ -159,7 +159,9 @@ export class Supervisor {
       if (record.phase !== 'up') return [];
       return new Promise<readonly MetricObject[]>((resolve) => {
         this.#schedule(metricsWaitMs, () => resolve([]));
-        if (record.onMetrics.push(resolve) === 1) record.child?.send({ kind: 'metrics' });
+        const isRequested = record.onMetrics.length > 0;
+        record.onMetrics.push(resolve);
+        if (!isRequested) record.child?.send({ kind: 'metrics' });
       });
     });
     return (await Promise.all(replies)).flat();
@@ -197,13 +199,10 @@ export class Supervisor {
         each.credentials = await authority.issueNode(each.identity.name);
       for (const [name, ids] of defaultClients(topology, clients))
         await authority.issueClient(name, ids);
-      const all = topology.program.roles
-        .filter(({ external }) => external)
-        .map(({ name }) => ({
-          role: name,
-          first: 0,
-          count: memberCount(topology.program, name, clients),
-        }));
+      const externals = topology.program.roles.filter(({ external }) => external);
+      const all = externals.map(({ name: role }) => {
+        return { role, first: 0, count: memberCount(topology.program, role, clients) };
+      });
       if (all.length > 0) this.#credentials = await authority.issueClient(null, all);
       this.#dial = dialer(this.#credentials);
     } catch (thrown) {
@@ -302,18 +301,9 @@ export class Supervisor {
       case 'listening':
         this.#handleListening(record, message);
         break;
-      case 'status': {
-        const { faults, lastFault: latest, flushes } = message.status.counters;
-        const known = record.status?.counters.faults ?? 0;
-        if (latest !== null && known === 0) this.#emit('fault', record, latest);
-        if (latest !== null) {
-          record.faults = { count: (record.faults?.count ?? 0) + faults - known, latest };
-        }
-        record.status = message.status;
-        record.wasReady ||= message.status.connected && message.status.waitsFor === null;
-        if (flushes > 0) this.#markHasData(record);
+      case 'status':
+        this.#handleStatus(record, message.status);
         break;
-      }
       case 'metrics':
         for (const call of record.onMetrics.splice(0)) call(message.metrics);
         break;
@@ -336,6 +326,19 @@ export class Supervisor {
     if (record.hasData) return;
     record.hasData = true;
     this.#publish();
+  }
+
+  #handleStatus(record: NodeRecord, status: ProcessStatus): void {
+    const { faults, lastFault, flushes } = status.counters;
+    if (lastFault !== null) {
+      // A process counts from 0, but the record spans all processes of the node.
+      const reported = record.status?.counters.faults ?? 0;
+      if (reported === 0) this.#emit('fault', record, lastFault);
+      record.faults = { count: (record.faults?.count ?? 0) + faults - reported, latest: lastFault };
+    }
+    record.status = status;
+    record.wasReady ||= status.connected && status.waitsFor === null;
+    if (flushes > 0) this.#markHasData(record);
   }
 
   #handleListening(

@@ -66,8 +66,9 @@ export class ClientPort {
   housekeep(nowMs: number): void {
     const { queueHighBytes, stallMs, onSlow } = this.#options;
     const queued = this.#stream.queued();
-    if (queued <= queueHighBytes || this.#written - queued !== this.#drained) {
-      this.#drained = this.#written - queued;
+    const drained = this.#written - queued;
+    if (queued <= queueHighBytes || drained !== this.#drained) {
+      this.#drained = drained;
       this.#drainedAt = nowMs;
     } else if (nowMs - this.#drainedAt > stallMs) onSlow();
   }

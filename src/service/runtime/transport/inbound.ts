@@ -4,13 +4,17 @@
  * side.
  *
  * A peer may speak only as the node or the clients that its certificate names, and only on the
- * channels that the program gives them (ADR 34). A peer that violates the wire protocol is disconnected, counted and logged. Other connections are
- * not affected.
+ * channels that the program gives them (ADR 34). A peer that violates the wire protocol is
+ * disconnected, counted and logged. Other connections are not affected.
  */
 
 import { messageBytesMax, requestBytesMax } from '../../../engine/exec/message-limits.ts';
-import type { Topology, TopologyChannel, TopologyNode } from '../../../engine/exec/topology.ts';
-import { hubOf } from '../../../engine/exec/topology.ts';
+import {
+  hubOf,
+  type Topology,
+  type TopologyChannel,
+  type TopologyNode,
+} from '../../../engine/exec/topology.ts';
 import type { Fact } from '../../../engine/exec/value.ts';
 import type { ByteReader } from '../../wire/byte-reader.ts';
 import { ByteWriter } from '../../wire/byte-writer.ts';
@@ -349,8 +353,8 @@ export class InboundConnections {
   #resume(sender: Sender, first: number): void {
     // After this node restarts, the sender continues with the first message that it never sent to
     // the old process.
-    const isFresh = sender.received === 0;
-    if (first !== sender.received + 1 && !(isFresh && first > 0)) throw new WireFault('bad-value');
+    const maySkipAhead = sender.received === 0 && first > 0;
+    if (first !== sender.received + 1 && !maySkipAhead) throw new WireFault('bad-value');
     sender.received = first - 1;
     sender.acknowledged = sender.received;
   }

@@ -277,7 +277,8 @@ export class Link {
         }
         if (tag === TAG.refused) {
           const refused = readRefused(payload);
-          this.#report(`${refused.reason}: ${refused.detail}`, refused.reason === 'not-ready');
+          const level = refused.reason === 'not-ready' ? 'info' : 'warn';
+          this.#report(`${refused.reason}: ${refused.detail}`, level);
           this.#stream?.close();
           this.#options.onRefused(refused);
           return false;
@@ -292,7 +293,7 @@ export class Link {
     } catch (thrown) {
       if (!(thrown instanceof WireFault)) throw thrown;
       this.#options.counters.malformed += 1;
-      this.#report(`malformed input: ${thrown.problem}`, false);
+      this.#report(`malformed input: ${thrown.problem}`, 'warn');
       this.#stream?.close();
     }
   }
@@ -304,11 +305,11 @@ export class Link {
   }
 
   /** Logs why the link is down, once for each new reason. */
-  #report(problem: string, isExpected: boolean): void {
+  #report(problem: string, level: 'info' | 'warn'): void {
     if (problem === this.#problem) return;
     this.#problem = problem;
     const { logger, to } = this.#options;
-    logger[isExpected ? 'info' : 'warn']({ peer: to, problem }, 'a link is down');
+    logger[level]({ peer: to, problem }, 'a link is down');
   }
 
   /** Returns true if the link is now open. */
@@ -318,7 +319,7 @@ export class Link {
     const refused = checkWelcome(welcome);
     if (this.#state === 'closed') return false;
     if (refused !== null) {
-      this.#report(`${refused.reason}: ${refused.detail}`, false);
+      this.#report(`${refused.reason}: ${refused.detail}`, 'warn');
       const reply = new ByteWriter();
       writeJsonFrame(reply, TAG.refused, refused);
       this.#stream?.write(reply.written());
@@ -355,7 +356,7 @@ export class Link {
     this.#out.reset();
     if (this.#state === 'closed') return;
     const wasOpen = this.#state === 'open';
-    if (problem !== undefined) this.#report(problem, problem === 'ECONNREFUSED');
+    if (problem !== undefined) this.#report(problem, problem === 'ECONNREFUSED' ? 'info' : 'warn');
     this.#state = 'waiting';
     const { clock, limits, prng } = this.#options;
     const delayMs = redialDelayMs(limits, this.#attempts, prng);

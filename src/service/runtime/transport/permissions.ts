@@ -35,7 +35,8 @@ export function nodePermissions(
         const isAligned = args.slice(0, column).every(({ kind }) => kind === 'plain');
         return isAligned && arg?.kind === 'plain' && arg.value.kind === 'me';
       });
-    const senderPaths = channel.info.channel.columns.flatMap((_, at) => (isMe(at) ? [[at]] : []));
+    const senderColumns = [...channel.info.channel.columns.keys()].filter(isMe);
+    const senderPaths = senderColumns.map((column) => [column]);
     return { channel, senderPaths, first: from.member, count: 1 };
   });
 }

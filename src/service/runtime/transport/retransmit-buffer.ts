@@ -83,8 +83,11 @@ export class RetransmitBuffer {
 /** Returns the bytes that follow the first `frames` frames. Fragments do not count. */
 function skipFrames(bytes: Buffer, frames: number): Buffer {
   let at = 0;
-  for (let count = 0; count < frames; at += FRAME_HEADER + bytes.readUInt32LE(at)) {
-    if (bytes.readUInt16LE(at + FRAME_HEADER) !== FRAGMENT) count += 1;
+  let skipped = 0;
+  while (skipped < frames) {
+    const tag = bytes.readUInt16LE(at + FRAME_HEADER);
+    if (tag !== FRAGMENT) skipped += 1;
+    at += FRAME_HEADER + bytes.readUInt32LE(at);
   }
   return bytes.subarray(at);
 }

@@ -57,7 +57,6 @@ export class Clients extends EventEmitter {
     const hidden = {
       retried: 0,
       timedOut: 0,
-      unsent: 0,
       duplicated: 0,
       contradictory: 0,
       stray: 0,
