@@ -6,12 +6,11 @@
 import { at } from '../../base/assert.ts';
 import { type AggregateName, type Clause, widthOf } from '../../language/ir/clause.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
-import { coerce, uninterpreted } from '../prove/encode/sorts.ts';
+import { coerce, precedes, uninterpreted } from '../prove/encode/sorts.ts';
 import * as smt from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
 import { intSort, type Sort, sortKey } from '../smt/sort.ts';
 import { type AggregateInput, headSorts, isInRange } from './clause.ts';
-import { precedes } from './execution.ts';
 import { all, arbitrary, type Fact, type FactSet, isSubset, some } from './logic.ts';
 import type { Proof } from './proof.ts';
 import { type Contents, type Derivation, pick, Tick, union } from './tick.ts';
@@ -35,12 +34,17 @@ interface Fold extends AggregateInput {
   readonly groupSorts: readonly Sort[];
 }
 
+type Values = Omit<Fold, 'operator'>;
 type Results = (group: Fact) => Fact;
+
+interface Evaluated extends Fold {
+  readonly results: Results;
+}
 
 /** The aggregates of one argument. Each count and sum is related to all earlier ones. */
 export class Aggregates {
   readonly #proof: Proof;
-  readonly #earlier: (readonly [Fold, Results])[] = [];
+  readonly #earlier: Evaluated[] = [];
 
   constructor(proof: Proof) {
     this.#proof = proof;
@@ -50,28 +54,30 @@ export class Aggregates {
   results(fold: Fold): Results {
     const { operator } = fold;
     const isTotal = operator === 'count' || operator === 'sum';
-    const named =
-      (name: string): Results =>
+    const resultSorts = isTotal ? [intSort] : fold.sorts;
+    const resultsIn =
+      (symbol: string): Results =>
       (group) =>
-        (isTotal ? [intSort] : fold.sorts).map((sort, index) =>
-          uninterpreted(name, [smt.integer(index), ...group], sort),
+        resultSorts.map((sort, index) =>
+          uninterpreted(symbol, [smt.integer(index), ...group], sort),
         );
     const kindOf = (each: Fold): string => [each.operator, ...each.sorts.map(sortKey)].join();
-    const peers = this.#earlier.filter(([other]) => kindOf(other) === kindOf(fold));
-    const axiom = (name: string): Formula =>
-      isTotal
-        ? smt.and([
-            hasTotal(fold, named(name)),
-            ...peers.map((peer) => comparesTotals([fold, named(name)], peer)),
-          ])
-        : isBest(operator, fold, named(name));
-    const results = named(this.#proof.declare(`the ${operator}`, axiom));
-    this.#earlier.push([fold, results]);
+    const peers = this.#earlier.filter((other) => kindOf(other) === kindOf(fold));
+    const symbol = this.#proof.declare(`the ${operator}`, (name) => {
+      const results = resultsIn(name);
+      if (!isTotal) return isBest(operator, fold, results);
+      const comparesTo = (peer: Evaluated) => comparesTotals({ ...fold, results }, peer);
+      return smt.and([hasTotal(fold, results), ...peers.map(comparesTo)]);
+    });
+    const results = resultsIn(symbol);
+    this.#earlier.push({ ...fold, results });
     return results;
   }
 }
 
-function isBest(operator: 'min' | 'max', { groupSorts, sorts, holds }: Fold, best: Results) {
+/** States that `best` gives the best value of each group that has a value. */
+export function isBest(operator: 'min' | 'max', values: Values, best: Results): Formula {
+  const { groupSorts, sorts, holds } = values;
   return all(groupSorts, (group) =>
     all(sorts, (value) =>
       smt.implies(
@@ -90,13 +96,10 @@ function hasTotal({ groupSorts, sorts, holds }: Fold, total: Results): Formula {
 }
 
 /** States that equal sets have equal totals, and that a subset has no larger count. */
-function comparesTotals(
-  [one, totalOfOne]: readonly [Fold, Results],
-  [other, totalOfOther]: readonly [Fold, Results],
-): Formula {
+function comparesTotals(one: Evaluated, other: Evaluated): Formula {
   return all(one.groupSorts, (first) =>
     all(other.groupSorts, (second) => {
-      const [left, right] = [at(totalOfOne(first), 0), at(totalOfOther(second), 0)];
+      const [left, right] = [at(one.results(first), 0), at(other.results(second), 0)];
       const inOne: FactSet = (value) => one.holds(first, value);
       const inOther: FactSet = (value) => other.holds(second, value);
       const within = isSubset(one.sorts, inOne, inOther);
@@ -110,6 +113,16 @@ function comparesTotals(
       ]);
     }),
   );
+}
+
+/** Returns the columns that hold sums, among the `width` columns of the clause's facts. */
+function sumColumns({ head }: Clause, width: number): readonly number[] {
+  const isSum = head.args.flatMap((arg) =>
+    Array<boolean>(widthOf(arg)).fill(arg.kind === 'aggregate' && arg.aggregate === 'sum'),
+  );
+  // A message has its destination before the arguments of the head.
+  const offset = width - isSum.length;
+  return [...isSum.keys()].filter((index) => isSum[index]).map((index) => offset + index);
 }
 
 function isOperator(name: AggregateName): name is Operator {
@@ -154,15 +167,11 @@ export class AggregatingTick extends Tick {
   /** A clause also faults if one of its sums is out of range. */
   override faults(clauses: readonly Clause[] = this.role.clauses): readonly Formula[] {
     return clauses.map((clause) => {
-      const isSum = clause.head.args.flatMap((arg) =>
-        Array<boolean>(widthOf(arg)).fill(arg.kind === 'aggregate' && arg.aggregate === 'sum'),
-      );
       const sorts = headSorts(this, clause);
-      const sums = [...isSum.keys()].filter((index) => isSum[index] && this.isPlain(clause));
-      const offset = sorts.length - isSum.length;
+      const sums = this.isPlain(clause) ? sumColumns(clause, sorts.length) : [];
       return smt.or([
         ...super.faults([clause]),
-        ...sums.map((index) => overflows(sorts, union([this.derivation(clause)]), offset + index)),
+        ...sums.map((column) => overflows(sorts, union([this.derivation(clause)]), column)),
       ]);
     });
   }
@@ -172,11 +181,12 @@ export class AggregatingTick extends Tick {
     if (derivation.kind === 'plain' || !this.isPlain(clause)) return derivation;
     const { groupColumns, groups, inputs } = derivation.aggregation;
     const groupSorts = pick(headSorts(this, clause), groupColumns);
-    const results = clause.head.args
-      .flatMap((arg) =>
-        arg.kind === 'aggregate' && isOperator(arg.aggregate) ? arg.aggregate : [],
-      )
-      .map((operator, i) => this.#aggregates.results({ ...at(inputs, i), operator, groupSorts }));
+    const operators = clause.head.args.flatMap((arg) =>
+      arg.kind === 'aggregate' && isOperator(arg.aggregate) ? arg.aggregate : [],
+    );
+    const results = operators.map((operator, index) =>
+      this.#aggregates.results({ ...at(inputs, index), operator, groupSorts }),
+    );
     const facts: FactSet = (fact) => {
       const group = pick(fact, groupColumns);
       const values = results.flatMap((each) => each(group));

@@ -18,7 +18,7 @@ import type {
 import { loadProgram } from '../../language/syntax/load.ts';
 import type { Solver } from '../smt/solver.ts';
 import { withInheritedDependencies } from './dependencies.ts';
-import type { StepCertificate } from './proof.ts';
+import { type StepCertificate, withoutChecks } from './proof.ts';
 import { certifyStep } from './step.ts';
 import { parseWitness, type Witness } from './witness.ts';
 
@@ -46,18 +46,18 @@ export function linksOf({ program, trace, ir }: Chain): readonly Link[] {
     return mapErr(loaded, (all) => all.find((each) => each.severity === 'error')?.message ?? '');
   };
   const steps = trace.length === 0 ? [{ witness: unchanged, ir }] : trace;
+  const links: Link[] = [];
   let before = load(program.text, program.parameters);
-  return steps.map(({ witness, ir }) => {
-    const loaded = load(ir, {});
+  for (const step of steps) {
+    let after = load(step.ir, {});
     // A text that does not load refutes its step, so what follows it does not matter.
-    const after =
-      loaded.kind === 'ok' && before.kind === 'ok'
-        ? ok(withInheritedDependencies(before.value, loaded.value))
-        : loaded;
-    const link = { before, after, witness };
+    if (before.kind === 'ok' && after.kind === 'ok') {
+      after = ok(withInheritedDependencies(before.value, after.value));
+    }
+    links.push({ before, after, witness: step.witness });
     before = after;
-    return link;
-  });
+  }
+  return links;
 }
 
 /** Parses a witness. One that is nested too deeply overflows the stack, and is invalid too. */
@@ -75,26 +75,23 @@ export async function certifyLink(
   solver: Solver,
   signal?: AbortSignal,
 ): Promise<StepCertificate> {
-  const without = (status: StepCertificate['status'], problem: string): StepCertificate => ({
-    status,
-    checks: [],
-    assumptions: [],
-    problems: [problem],
-  });
   const parsed = readWitness(witness);
-  if (parsed.kind === 'err') return without('refuted', `the witness is invalid: ${parsed.error}`);
-  if (after.kind === 'err') return without('refuted', `its text does not load: ${after.error}`);
-  if (before.kind === 'err') return without('uncertified', 'the text before it does not load');
+  if (parsed.kind === 'err')
+    return withoutChecks('refuted', `the witness is invalid: ${parsed.error}`);
+  if (after.kind === 'err')
+    return withoutChecks('refuted', `its text does not load: ${after.error}`);
+  if (before.kind === 'err')
+    return withoutChecks('uncertified', 'the text before it does not load');
   const isAborted = (): boolean => signal?.aborted === true;
   const interrupted = 'the check was interrupted';
-  if (isAborted()) return without('uncertified', interrupted);
+  if (isAborted()) return withoutChecks('uncertified', interrupted);
   try {
     const found = await certifyStep(before.value, after.value, parsed.value, solver, signal);
     // The checker cannot tell a query that was cut short from one that has no proof.
     if (found.status !== 'uncertified' || !isAborted()) return found;
     return { ...found, problems: [interrupted] };
   } catch (thrown) {
-    return without('uncertified', `the checker failed: ${String(thrown)}`);
+    return withoutChecks('uncertified', `the checker failed: ${String(thrown)}`);
   }
 }
 

@@ -90,29 +90,37 @@ export function aggregationOf(scope: Scope, clause: Clause, read: Reader): Aggre
   // An index ranks all values of the tick, so there is one group.
   const isRanked = clause.head.args.some((arg) => arg.kind === 'index');
   const group = isRanked ? [] : plain;
-  const input = (of: Body, values: readonly Expression[]): AggregateInput => ({
-    sorts: values.map((value) => of.sortOf(value)),
-    holds: (key, value) => of.yields([...group, ...values], [...key, ...value]),
+  const input = (source: Body, values: readonly Expression[]): AggregateInput => ({
+    sorts: values.map((value) => source.sortOf(value)),
+    holds: (key, value) => source.yields([...group, ...values], [...key, ...value]),
   });
-  const sources: Body[] = [];
-  const inputs = clause.head.args.flatMap((arg) => {
-    if (arg.kind === 'plain') return [];
-    const values = input(body, isRanked ? [...plain, ...arg.of] : arg.of);
-    if (arg.kind === 'index' || arg.fallback === null) return [values];
+  const inputs: AggregateInput[] = [];
+  const overBodies: Body[] = [];
+  for (const arg of clause.head.args) {
+    if (arg.kind === 'plain') continue;
+    inputs.push(input(body, isRanked ? [...plain, ...arg.of] : arg.of));
+    if (arg.kind === 'index' || arg.fallback === null) continue;
     const over = new Body(scope, [{ kind: 'atom', atom: arg.fallback.over }], read);
-    sources.push(over);
-    return [values, input(over, [arg.fallback.value])];
-  });
+    overBodies.push(over);
+    inputs.push(input(over, [arg.fallback.value]));
+  }
+  // With a default, the groups come from the relation after `over`.
+  const groupSources = overBodies.length > 0 ? overBodies : [body];
   const operators = clause.head.args.map((arg) =>
     arg.kind === 'aggregate' ? [arg.aggregate, arg.fallback !== null] : arg.kind,
   );
   return {
     shape: JSON.stringify([operators, inputs.map(({ sorts }) => sorts.map(sortKey))]),
     groupColumns: isRanked ? [] : [...columns.keys()].filter((index) => columns[index] !== null),
-    groups: (key) =>
-      smt.or((sources.length > 0 ? sources : [body]).map((of) => of.yields(group, key))),
+    groups: (key) => smt.or(groupSources.map((source) => source.yields(group, key))),
     inputs,
   };
+}
+
+/** Returns the shape of an aggregation whose head has other operators, but the same inputs. */
+export function withOperators(shape: string, change: (operators: unknown[]) => unknown[]): string {
+  const [operators, inputs] = JSON.parse(shape) as [unknown[], unknown];
+  return JSON.stringify([change(operators), inputs]);
 }
 
 /**
@@ -177,7 +185,7 @@ type AtomLiteral = Extract<Literal, { readonly atom: Atom }>;
 
 /** The values of parameters. A number of partitions stays symbolic, so a proof holds for any. */
 const constantsOf = memoized(({ parameters, roles }: Program): Valuation => {
-  const counts = roles.map(({ parts }) => (parts?.kind === 'parameter' ? parts.name : ''));
+  const counts = roles.flatMap(({ parts }) => (parts?.kind === 'parameter' ? parts.name : []));
   const fixed = parameters.filter(({ name }) => !counts.includes(name));
   return new Map(fixed.map(({ name, value }) => [name, smt.integer(value)]));
 });
@@ -287,13 +295,14 @@ class Body {
     return smt.or(causes);
   }
 
+  /** States that `body` holds for some values of the variables that are not `known`. */
   #solution(known: Valuation, body: (valuation: Valuation) => Formula): Formula {
     const unknown = [...this.#variables].filter(([name]) => !known.has(name));
-    return some(
-      unknown.map(([, sort]) => sort),
-      (values) =>
-        body(new Map([...known, ...unknown.map(([name], i) => [name, at(values, i)] as const)])),
-    );
+    const sorts = unknown.map(([, sort]) => sort);
+    return some(sorts, (values) => {
+      const chosen = unknown.map(([name], index) => [name, at(values, index)] as const);
+      return body(new Map([...known, ...chosen]));
+    });
   }
 
   /** States that the literal is not false, given which of its operands are undefined. */

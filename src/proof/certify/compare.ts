@@ -19,7 +19,14 @@ import { intSort, type Sort } from '../smt/sort.ts';
 import { type Aggregation, messageSorts } from './clause.ts';
 import { all, type Fact, type FactSet, mentions, someInteger } from './logic.ts';
 import { type Claim, covered, demand, type Premise, type Proof } from './proof.ts';
-import { type Derivation, isCarried, relationNamed, type Tick, union } from './tick.ts';
+import {
+  type Derivation,
+  hasInitialFacts,
+  isCarried,
+  relationNamed,
+  type Tick,
+  union,
+} from './tick.ts';
 
 /** A value for each partition of a role. An unpartitioned role ignores the argument. */
 export type PerPartition<T> = (partition: Term) => T;
@@ -63,13 +70,10 @@ export function derivationsOf(
   kind: ClauseKind,
   name: string,
 ): readonly PerPartition<Derivation>[] {
-  return tick(PARTITION)
+  const clauses = tick(PARTITION)
     .derivations(kind, name)
-    .map(
-      ({ clause }) =>
-        (partition) =>
-          tick(partition).derivation(clause),
-    );
+    .map(({ clause }) => clause);
+  return clauses.map((clause) => (partition) => tick(partition).derivation(clause));
 }
 
 /** Shows that a process holds its share of a relation, in this tick and in the next one. */
@@ -102,7 +106,7 @@ export function sameRelation(
   }
   const sorts = original.sorts(name);
   demand(
-    initial(original, name) === '[]' ||
+    !hasInitialFacts(original.role, name) ||
       share === null ||
       sameTerm(all(sorts, share(PARTITION)), truth),
     `every partition would hold the initial facts of \`${name}\``,
@@ -146,8 +150,8 @@ export function sameMessages(
     images.filter((image) => !image(PARTITION).isEvent),
     `the clauses that send \`${channel}\` without an event do not correspond`,
   );
-  for (const [one, image] of pairs) {
-    sameFacts(comparison, { ...common, originals: [one], images: [image] });
+  for (const { old, image } of pairs) {
+    sameFacts(comparison, { ...common, originals: [old], images: [image] });
   }
 }
 
@@ -166,8 +170,8 @@ export function sameFacts(comparison: Comparison, counterparts: Counterparts): v
   );
   const goal = and([
     agree(sorts, expected, actual, share),
-    ...pairs.map(([one, image]) => {
-      const wanted = aggregationIn(one);
+    ...pairs.map(({ old, image }) => {
+      const wanted = aggregationIn(old);
       const found: PerPartition<Aggregation> = (partition) => aggregationIn(image(partition));
       demand(found(PARTITION).shape === wanted.shape, `an aggregate changed: ${title}`);
       return sameAggregation(sorts, wanted, found, share);
@@ -184,11 +188,12 @@ export function sameFacts(comparison: Comparison, counterparts: Counterparts): v
   });
 }
 
+/** States that each partition derives its share. Without shares, any may derive a fact. */
 function agree(sorts: readonly Sort[], expected: FactSet, actual: Share, share: Share | null) {
   return all(sorts, (fact) => {
-    const own = actual(PARTITION)(fact);
-    if (share !== null) return iff(own, and([expected(fact), share(PARTITION)(fact)]));
-    if (!mentions(own, [PARTITION])) return iff(own, expected(fact));
+    const isDerived = actual(PARTITION)(fact);
+    if (share !== null) return iff(isDerived, and([expected(fact), share(PARTITION)(fact)]));
+    if (!mentions(isDerived, [PARTITION])) return iff(isDerived, expected(fact));
     return iff(
       someInteger((partition) => actual(partition)(fact)),
       expected(fact),
@@ -204,31 +209,39 @@ function sameAggregation(
 ): Formula {
   const { groupColumns } = wanted;
   const groupSorts = groupColumns.map((column) => at(sorts, column));
-  const results = sorts.map((sort, index) => variable(`result ${index}`, sort));
-  const groupShare: Share | null =
-    share &&
-    ((partition) => (group: Fact) => {
-      const fact = results.map((result, index) => group[groupColumns.indexOf(index)] ?? result);
-      const isOwn = share(partition)(fact);
-      covered(!mentions(isOwn, results), 'a key uses the result of an aggregate');
-      return isOwn;
-    });
-  const own = found(PARTITION);
+  const groupShare = share === null ? null : shareOfGroups(sorts, groupColumns, share);
+  const image = found(PARTITION);
   const sameInputsOf = (group: Fact): readonly Formula[] =>
     wanted.inputs.map(({ sorts: valueSorts, holds }, index) => {
-      const ownInput = at(own.inputs, index);
-      return all(valueSorts, (value) => iff(ownInput.holds(group, value), holds(group, value)));
+      const imageInput = at(image.inputs, index);
+      return all(valueSorts, (value) => iff(imageInput.holds(group, value), holds(group, value)));
     });
   const sameInputs = all(groupSorts, (group) =>
-    implies(own.groups(group), and(sameInputsOf(group))),
+    implies(image.groups(group), and(sameInputsOf(group))),
   );
   const groups: Share = (partition) => found(partition).groups;
   return and([agree(groupSorts, wanted.groups, groups, groupShare), sameInputs]);
 }
 
+/** Returns the groups of an aggregate that each partition holds, whatever their results are. */
+function shareOfGroups(sorts: readonly Sort[], columns: readonly number[], share: Share): Share {
+  const results = sorts.map((sort, index) => variable(`result ${index}`, sort));
+  return (partition) => (group) => {
+    const fact = results.map((result, index) => group[columns.indexOf(index)] ?? result);
+    const isOwn = share(partition)(fact);
+    covered(!mentions(isOwn, results), 'a key uses the result of an aggregate');
+    return isOwn;
+  };
+}
+
 function aggregationIn(derivation: Derivation): Aggregation {
   demand(derivation.kind === 'aggregate', 'an aggregate has no counterpart');
   return derivation.aggregation;
+}
+
+interface Pair {
+  readonly old: Derivation;
+  readonly image: PerPartition<Derivation>;
 }
 
 /**
@@ -239,25 +252,25 @@ function pairUp(
   originals: readonly Derivation[],
   images: readonly PerPartition<Derivation>[],
   problem: string,
-): readonly (readonly [Derivation, PerPartition<Derivation>])[] {
+): readonly Pair[] {
   demand(originals.length === images.length, problem);
-  const words = ({ clause }: Derivation): readonly string[] => printClause(clause).split(/\s+/);
-  const candidates = originals.flatMap((one) =>
-    images.map((image) => {
-      const [left, right] = [words(one), words(image(PARTITION))];
-      const shared = left.filter((word) => right.includes(word)).length;
-      const isEqual = left.join() === right.join();
-      return { one, image, score: isEqual ? 2 : shared / (left.length + right.length) };
-    }),
+  const candidates = originals.flatMap((old) =>
+    images.map((image) => ({ old, image, score: similarity(old, image(PARTITION)) })),
   );
-  const used = new Set<unknown>();
-  return candidates
-    .toSorted((a, b) => b.score - a.score)
-    .flatMap(({ one, image }) => {
-      if (used.has(one) || used.has(image)) return [];
-      used.add(one).add(image);
-      return [[one, image] as const];
-    });
+  const pairs: Pair[] = [];
+  for (const { old, image } of candidates.toSorted((a, b) => b.score - a.score)) {
+    const isTaken = pairs.some((pair) => pair.old === old || pair.image === image);
+    if (!isTaken) pairs.push({ old, image });
+  }
+  return pairs;
+}
+
+/** Scores two clauses by the share of words that they have in common. Equal texts score highest. */
+function similarity(one: Derivation, other: Derivation): number {
+  const left = printClause(one.clause).split(/\s+/);
+  const right = printClause(other.clause).split(/\s+/);
+  if (left.join() === right.join()) return 2;
+  return left.filter((word) => right.includes(word)).length / (left.length + right.length);
 }
 
 /** Shows that a process faults only in a tick in which the original faults too. */

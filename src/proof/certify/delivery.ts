@@ -54,6 +54,7 @@ export function simulatesDetour(
   const [early, late] =
     detour.at === 'receiver' ? [channel.flags, detour.flags] : [detour.flags, channel.flags];
 
+  /** The simulation relation between the numbers of copies in flight in the two programs. */
   const related = (original: Term, plan: Term, sent: Formula): Formula =>
     and([
       atMost(zero, original),
@@ -62,6 +63,7 @@ export function simulatesDetour(
       // Progress: a message that the original must deliver is still on its way in the plan.
       or([boolean(lossy), implies(less(zero, original), less(zero, plan))]),
     ]);
+  // In the plan, a copy passes two stages: the channel and the detour, in the order of `at`.
   const becomes = (a: Term, b: Term): Formula => and([equal(firstNext, a), equal(secondNext, b)]);
   const takes = (stage: Term): Formula => and([atMost(one, batch), atMost(batch, stage)]);
   const more = (count: Term): Term => add([count, one]);

@@ -12,16 +12,23 @@ import { now } from '../../language/ir/build.ts';
 import { type Clause, namesReadBy } from '../../language/ir/clause.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import { hasLattice } from '../../language/ir/type.ts';
-import { less, uninterpreted } from '../prove/encode/sorts.ts';
+import { uninterpreted } from '../prove/encode/sorts.ts';
 import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { intSort, type Sort } from '../smt/sort.ts';
+import { isBest } from './aggregates.ts';
 import { type Aggregation, headSorts, type Source } from './clause.ts';
 import { all, arbitrary, type Fact, type FactSet, hasSorts, some } from './logic.ts';
 import { demand, type Proof } from './proof.ts';
 import { clausesOf, type Derivation, isCarried, relationNamed, Tick } from './tick.ts';
 
 export const nothing: FactSet = () => smt.falsity;
+
+/** Returns the arbitrary facts of a relation that a tick starts with. */
+export const kept = (name: string): FactSet => arbitrary(`kept ${name}`);
+
+/** Returns an arbitrary batch of a channel or timer. */
+export const received = (name: string): FactSet => arbitrary(`received ${name}`);
 
 /** What a tick starts with. */
 export interface Situation {
@@ -101,11 +108,9 @@ export class Execution {
 
   /** Returns the sets that a relation counts. Its only clause must be a `count`. */
   counted(name: string): CountedSet {
-    const [only, ...others] = this.tick.derivations('now', name);
-    demand(
-      only?.kind === 'aggregate' && others.length === 0 && operatorOf(only.clause) === 'count',
-      `\`${name}\` is not a count`,
-    );
+    const only = onlyCount(this.tick, name);
+    demand(only !== null, `\`${name}\` is not a count`);
+    // Evaluating the count records its sets.
     this.#result(only);
     return defined(this.#counts.get(only.clause), 'a count has its sets');
   }
@@ -159,6 +164,7 @@ export class Execution {
     return known;
   }
 
+  /** Defines the results of `count`, `min` and `max` by axioms. Other results are arbitrary. */
   #aggregate(clause: Clause, { groupColumns, groups, inputs }: Aggregation): FactSet {
     const sorts = headSorts(this.tick, clause);
     const groupSorts = groupColumns.map((column) => at(sorts, column));
@@ -171,12 +177,12 @@ export class Execution {
       const sizeIn = (name: string) => (group: Fact) => uninterpreted(name, group, intSort);
       const isInhabited = (name: string, group: Fact): Formula =>
         smt.less(smt.integer(0), sizeIn(name)(group));
-      const name = this.#proof.declare(hint, (own) =>
+      const name = this.#proof.declare(hint, (symbol) =>
         all(groupSorts, (group) =>
           smt.and([
-            smt.atMost(smt.integer(0), sizeIn(own)(group)),
+            smt.atMost(smt.integer(0), sizeIn(symbol)(group)),
             smt.iff(
-              isInhabited(own, group),
+              isInhabited(symbol, group),
               some(values.sorts, (value) => values.holds(group, value)),
             ),
           ]),
@@ -195,15 +201,8 @@ export class Execution {
         values.sorts.map((sort, index) =>
           uninterpreted(name, [smt.integer(index), ...group], sort),
         );
-      const name = this.#proof.declare(hint, (own) =>
-        all(groupSorts, (group) =>
-          all(values.sorts, (value) => {
-            const best = bestIn(own, group);
-            const isBetter = operator === 'min' ? precedes(value, best) : precedes(best, value);
-            const isBest = smt.and([values.holds(group, best), smt.not(isBetter)]);
-            return smt.implies(values.holds(group, value), isBest);
-          }),
-        ),
+      const name = this.#proof.declare(hint, (symbol) =>
+        isBest(operator, { ...values, groupSorts }, (group) => bestIn(symbol, group)),
       );
       return (fact) => {
         const [group, result] = [groupOf(fact), resultOf(fact)];
@@ -225,18 +224,17 @@ export function operatorOf({ head }: Clause): string {
   return only?.kind === 'aggregate' && others.length === 0 ? only.aggregate : 'other';
 }
 
-/** Compares two tuples lexicographically. */
-export function precedes([first, ...rest]: Fact, [other, ...others]: Fact): Formula {
-  if (first === undefined || other === undefined) return smt.falsity;
-  const isLess = first.sort.kind === 'int' ? smt.less(first, other) : less(first, other);
-  return smt.or([isLess, smt.and([smt.equal(first, other), precedes(rest, others)])]);
+/** Returns the derivation of a relation whose only clause is a `count`, and otherwise null. */
+function onlyCount(tick: Tick, name: string): Extract<Derivation, { kind: 'aggregate' }> | null {
+  const [only, ...others] = tick.derivations('now', name);
+  if (only?.kind !== 'aggregate' || others.length > 0) return null;
+  return operatorOf(only.clause) === 'count' ? only : null;
 }
 
 /** Relates the counts that a relation has in two ticks, if it is defined by one `count`. */
 export function countLemmas(one: Execution, other: Execution, name: string): readonly Formula[] {
-  const [only, ...others] = one.tick.derivations('now', name);
-  if (only?.kind !== 'aggregate' || others.length > 0 || operatorOf(only.clause) !== 'count')
-    return [];
+  const only = onlyCount(one.tick, name);
+  if (only === null) return [];
   const groups = only.aggregation.groupColumns.map((column) => at(one.tick.sorts(name), column));
   const [first, second] = [one.counted(name), other.counted(name)];
   return [subsetLemma(groups, first, second), subsetLemma(groups, second, first)];

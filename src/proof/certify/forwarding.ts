@@ -26,6 +26,7 @@ import { covered, demand } from './proof.ts';
 import { type Accounted, addedChannels, cutOf, oldChannel, type Step } from './rewrite.ts';
 import { arbitraryTick, clausesOf, type Derivation, sentBy, Tick, union } from './tick.ts';
 
+/** The largest role, in clauses, whose simulation relation the solver gets as hypotheses. */
 const NAMED_CLAUSES_MAX = 40;
 
 /** The argument for a relay: the staying process passes its inputs on to the moved one. */
@@ -99,13 +100,14 @@ export function tail(step: Step): Accounted {
     });
   });
   back.handlesFactsAlone();
-  const faults = senders.flatMap(({ forward, facts }) =>
-    moved.clauses.map((clause) =>
-      some(sortsOf(forward.columns), (fact) =>
-        and([facts(fact), ...back.withFact(forward, fact).faults([clause])]),
-      ),
-    ),
-  );
+  const faults: Formula[] = [];
+  for (const { forward, facts } of senders) {
+    for (const clause of moved.clauses) {
+      const causesFault: FactSet = (fact) =>
+        and([facts(fact), ...back.withFact(forward, fact).faults([clause])]);
+      faults.push(some(sortsOf(forward.columns), causesFault));
+    }
+  }
   noNewFaults(related, moved.name, faults);
 
   const isOld = (name: string): boolean => forwards.every((forward) => forward.name !== name);
@@ -114,24 +116,26 @@ export function tail(step: Step): Accounted {
     const channel = oldChannel(step, name);
     const direct = derivationsOf(() => front, 'send', name);
     // A forwarding clause and a moved clause together stand for one clause of the original.
-    const paths = senders.flatMap(({ forward, sender, facts }) =>
-      clausesOf(moved, 'send', name)
-        .filter((clause) => namesReadBy(clause).includes(forward.name))
-        .map((clause) => {
-          const composed: Derivation = {
-            ...back.withBatch(forward, facts).derivation(clause),
-            isEvent: sender.isEvent,
-            clause: { ...clause, body: [...sender.clause.body, ...clause.body] },
-          };
-          return { forward, composed };
-        }),
-    );
-    sameMessages(related, name, [...direct, ...paths.map((path) => () => path.composed)]);
+    const composed: PerPartition<Derivation>[] = [];
+    const detours = new Set<Channel>();
+    for (const { forward, sender, facts } of senders) {
+      for (const clause of clausesOf(moved, 'send', name)) {
+        if (!namesReadBy(clause).includes(forward.name)) continue;
+        const derivation: Derivation = {
+          ...back.withBatch(forward, facts).derivation(clause),
+          isEvent: sender.isEvent,
+          clause: { ...clause, body: [...sender.clause.body, ...clause.body] },
+        };
+        composed.push(() => derivation);
+        detours.add(forward);
+      }
+    }
+    sameMessages(related, name, [...direct, ...composed]);
     const repeats = hidesRepeats(before, channel);
-    for (const { flags } of new Set(paths.map(({ forward }) => forward))) {
+    for (const { flags } of detours) {
       simulatesDetour(proof, before, channel, { at: 'sender', flags, repeats });
     }
-    if (paths.length > 0 && !repeats) back.sendsOnce(name, direct);
+    if (composed.length > 0 && !repeats) back.sendsOnce(name, direct);
   }
   return { roles: [role.name], channels: forwards.map(({ name }) => name) };
 }

@@ -30,11 +30,12 @@ export function checkFrame(step: Step, accounted: Accounted): void {
     for (const image of imagesOf(step, role)) {
       checkMembers(step, role, image, accounted);
       const other = owners.get(image);
-      demand(
-        other === undefined ||
-          (other !== role.name && isAccounted && accounted.roles.includes(other)),
-        `\`${image.name}\` replaces two roles`,
-      );
+      const isFused =
+        other !== undefined &&
+        other !== role.name &&
+        isAccounted &&
+        accounted.roles.includes(other);
+      demand(other === undefined || isFused, `\`${image.name}\` replaces two roles`);
       owners.set(image, role.name);
     }
     if (!isAccounted) checkUnchanged(step, role, accounted);
@@ -79,10 +80,9 @@ function checkSpecification({ before, after }: Step, accounted: Accounted): void
   const isCut = before.roles.length < after.roles.length || accounted.partitioned !== undefined;
   for (const invariant of before.invariants) {
     const kept = after.invariants.find(({ name }) => name === invariant.name);
+    const mayBeDropped = isCut && invariant.scope === 'now';
     demand(
-      kept === undefined
-        ? isCut && invariant.scope === 'now'
-        : canonicalJson(kept) === canonicalJson(invariant),
+      kept === undefined ? mayBeDropped : canonicalJson(kept) === canonicalJson(invariant),
       `the invariant \`${invariant.name}\` is not kept`,
     );
   }

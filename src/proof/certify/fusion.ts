@@ -13,7 +13,7 @@ import { partitionsOf } from '../../language/ir/size.ts';
 import { product } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
-import { clausesOf, sentBy } from './tick.ts';
+import { clausesOf, hasDelays, sentBy } from './tick.ts';
 
 /** The argument for fusing two roles. The channels that the step removes become relations. */
 export function fusion(step: Step, firstName: string, secondName: string): Accounted {
@@ -27,8 +27,7 @@ export function fusion(step: Step, firstName: string, secondName: string): Accou
   // After a tick whose flush is lost, a member takes only its own messages.
   const inputs = [...inboundChannels(before, second.name), ...second.timers];
   const hasOtherInput =
-    inputs.some((input) => local.every(({ name }) => name !== input.name)) ||
-    second.clauses.some(({ body }) => body.some(({ kind }) => kind === 'expired'));
+    inputs.some((input) => local.every(({ name }) => name !== input.name)) || hasDelays(second);
   covered(
     !hasOtherInput || first.relations.every(({ durable }) => !durable),
     `\`${second.name}\` could take input in a tick whose flush \`${first.name}\` loses`,

@@ -15,10 +15,10 @@ import type { Channel, Program, Role } from '../../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
 import { hasLattice } from '../../language/ir/type.ts';
 import { coerce } from '../prove/encode/sorts.ts';
-import { and, equal, implies, variable } from '../smt/build.ts';
+import { and, equal, implies } from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
 import { columnFunction, headSorts } from './clause.ts';
-import { all, type FactSet, mentions } from './logic.ts';
+import { all, arbitraryFact, type FactSet, mentions } from './logic.ts';
 import { mayDerive } from './product.ts';
 import type { Claim, Premise } from './proof.ts';
 import {
@@ -85,13 +85,15 @@ export class InferredPremises {
     const { of } = columnFunction({ program: this.#program, role }, relation, names, [value]);
     const holds: FactSet = (fact) =>
       equal(at(fact, column), coerce(at(of(fact), 0), at(fact, column).sort));
-    const any = tick.sorts(relation).map((sort, index) => variable(`column ${index}`, sort));
-    const merged = any.filter((_, index) => at(columns, index).type.kind === 'lattice');
+    const { fact, merged } = arbitraryFact(columns);
     const travels = relationNamed(role, relation) === undefined;
-    return mentions(holds(any), travels ? [...merged, tick.me] : merged) ? null : holds;
+    return mentions(holds(fact), travels ? [...merged, tick.me] : merged) ? null : holds;
   }
 
-  /** Each initial fact satisfies the equation, and so does each fact that a clause derives. */
+  /**
+   * Each initial fact satisfies the equation, and so does each fact that a clause derives. The
+   * function is memoized, because `Proof` recognizes by identity an induction that it has checked.
+   */
   readonly #equationStep = memoized((equation: ColumnEquation) => (): readonly Claim[] => {
     const reader = this.#anyTick(equation.role);
     const holds = this.#satisfying(reader, equation);
@@ -184,14 +186,14 @@ function sourcesOf({ clauses, initial }: Role, name: string): readonly Clause[] 
 
 /** Returns the sets of facts that the role's clauses read under this name. */
 function readings(tick: Tick, relation: string): readonly FactSet[] {
-  const earlier = tick.role.clauses
-    .flatMap(({ body }) => body)
-    .flatMap((literal) => {
-      if (literal.kind !== 'stable' && literal.kind !== 'expired') return [];
-      const delayMs = literal.kind === 'expired' ? constantIn(tick.program, literal.delayMs) : 0;
-      return literal.atom.relation === relation ? { kind: literal.kind, relation, delayMs } : [];
-    });
-  return [tick.facts(relation), ...earlier.map((source) => tick.read(source))];
+  const sets = [tick.facts(relation)];
+  for (const literal of tick.role.clauses.flatMap(({ body }) => body)) {
+    if (literal.kind !== 'stable' && literal.kind !== 'expired') continue;
+    if (literal.atom.relation !== relation) continue;
+    const delayMs = literal.kind === 'expired' ? constantIn(tick.program, literal.delayMs) : 0;
+    sets.push(tick.read({ kind: literal.kind, relation, delayMs }));
+  }
+  return sets;
 }
 
 function equationText(tick: Tick, { relation, column, value }: ColumnEquation): string {

@@ -11,7 +11,7 @@ import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { intSort, type Sort, sortKey } from '../smt/sort.ts';
 import { messageSorts } from './clause.ts';
-import { type CountedSet, Execution, subsetLemma } from './execution.ts';
+import { type CountedSet, Execution, kept, received, subsetLemma } from './execution.ts';
 import { all, arbitrary, type Fact, type FactSet, hasSorts, isSubset, some } from './logic.ts';
 import { covered, demand } from './proof.ts';
 import type { Step } from './rewrite.ts';
@@ -21,8 +21,6 @@ import type { JournalNames } from './witness.ts';
 const { and, atMost, equal, iff, implies, integer, less, not, or } = smt;
 
 const sortsKey = (sorts: readonly Sort[]): string => sorts.map(sortKey).join();
-const kept = (name: string): FactSet => arbitrary(`kept ${name}`);
-const received = (name: string): FactSet => arbitrary(`received ${name}`);
 
 /** One end of the journal, in a tick in which the original's relations are arbitrary. */
 class End {
@@ -33,7 +31,10 @@ class End {
   readonly #counter: string;
   readonly #generated: Role['clauses'];
 
-  /** `durable` starts with the counter. Only it and `buffers` may outlive a tick. */
+  /**
+   * `bare` is the role without its generated clauses. `durable` starts with the counter. Only it
+   * and `buffers` may outlive a tick.
+   */
   constructor(
     step: Step,
     role: Role,

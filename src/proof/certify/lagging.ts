@@ -17,9 +17,9 @@ import { inboundChannels } from '../../language/ir/schema.ts';
 import { hasLattice } from '../../language/ir/type.ts';
 import { and, implies, not, or, truth } from '../smt/build.ts';
 import { Aggregates, AggregatingTick } from './aggregates.ts';
-import { headSorts, isAggregating } from './clause.ts';
+import { headSorts, isAggregating, type Source } from './clause.ts';
 import { buffered, hidesRepeats, simulatesDetour } from './delivery.ts';
-import { all, arbitrary } from './logic.ts';
+import { all, arbitrary, either, type FactSet } from './logic.ts';
 import { equivalent, mayDerive } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, addedChannels, cutOf, oldChannel, type Step } from './rewrite.ts';
@@ -51,7 +51,7 @@ export function lagging(step: Step): Accounted {
   const forwards = addedChannels(step, [staying, moved]);
   const joined = join(step.after, role, [staying, moved], forwards);
   for (const name of joined.late) unwatched(step, name);
-  isMonotonic(step, joined);
+  claimMonotonic(step, joined);
   equivalent({ ...step, after: joined.program }, role, joined.role);
   for (const clause of joined.role.clauses.filter(({ kind }) => kind === 'send')) {
     if (moved.clauses.includes(clause) || reads(clause, joined.late)) {
@@ -80,16 +80,19 @@ function join(
     const readers = deriving.filter((each) => namesReadBy(each).includes(name));
     return readers.map(({ head }) => head.relation);
   });
-  // Persisting a relation that grows anyway changes nothing. `isMonotonic` shows that it does.
+  // Persisting a relation that grows anyway changes nothing. `claimMonotonic` shows that it does.
   const isAdded = (clause: Clause): boolean =>
     isPersist(clause) &&
     late.has(clause.head.relation) &&
     !persists(original, clause.head.relation);
+  const usedRelations = (process: Role) =>
+    process.relations.filter(({ name }) => usesRelation(process, name));
+  const readTimers = (process: Role) => process.timers.filter(({ name }) => isRead(process, name));
   const statics = processes.flatMap((each) => each.statics);
   const role: Role = {
     ...staying,
-    relations: processes.flatMap((of) => of.relations.filter(({ name }) => usesRelation(of, name))),
-    timers: processes.flatMap((of) => of.timers.filter(({ name }) => isRead(of, name))),
+    relations: processes.flatMap(usedRelations),
+    timers: processes.flatMap(readTimers),
     statics: [...new Map(statics.map((each) => [JSON.stringify(each), each])).values()],
     initial: processes.flatMap((each) => each.initial),
     clauses: [...local.filter((each) => !isAdded(each)), ...arrivals],
@@ -139,24 +142,12 @@ function arrivalsOf({ name, flags, columns }: Channel, clauses: readonly Clause[
 }
 
 /** Shows that a late clause derives only more, and still faults, when its inputs have grown. */
-function isMonotonic({ proof }: Step, joined: Joined): void {
+function claimMonotonic({ proof }: Step, joined: Joined): void {
   const { role, late, kept } = joined;
   const aggregates = new Aggregates(proof);
-  const tick = (label: string): AggregatingTick =>
-    new AggregatingTick(
-      joined,
-      ({ kind, relation, delayMs }) => {
-        if (kind === 'atom' && isFunction(relation)) return null;
-        const own = arbitrary(`${label} ${kind} ${delayMs} ${relation}`);
-        const grows = kind === 'atom' ? growing.has(relation) : persists(role, relation);
-        if (!grows || kind === 'expired') return own;
-        const old = arbitrary(`earlier ${kind} ${delayMs} ${relation}`);
-        return (fact) => or([old(fact), own(fact)]);
-      },
-      aggregates,
-    );
-  const [earlier, later] = [tick('earlier'), tick('later')];
-  const isFunction = (name: string): boolean => earlier.isView(name) && !kept.has(name);
+  const definitions = new AggregatingTick(joined, () => null, aggregates);
+  /** A function is a view that the plan does not persist. It is replaced by its definition. */
+  const isFunction = (name: string): boolean => definitions.isView(name) && !kept.has(name);
   const deriving = (name: string): readonly Clause[] =>
     persists(role, name) ? [] : [...clausesOf(role, 'now', name), ...clausesOf(role, 'next', name)];
   const observers = role.clauses.filter((each) => reads(each, late) && !isPersist(each));
@@ -173,9 +164,24 @@ function isMonotonic({ proof }: Step, joined: Joined): void {
     const startsEmpty = !durable && !hasInitialFacts(role, name);
     covered(startsEmpty || persists(role, name), `\`${name}\` may lose its first facts`);
   }
-  for (const clause of new Set([...observers, ...[...growing].flatMap(deriving)])) {
-    const derives = (of: AggregatingTick) => union([of.derivation(clause)]);
-    const faults = (of: AggregatingTick) => or(of.faults([clause]));
+  /** Every source is arbitrary, but one that grows contains its facts of the earlier tick. */
+  const contentsIn = (label: string, { kind, relation, delayMs }: Source): FactSet | null => {
+    if (kind === 'atom' && isFunction(relation)) return null;
+    const facts = arbitrary(`${label} ${kind} ${delayMs} ${relation}`);
+    const grows = kind === 'atom' ? growing.has(relation) : persists(role, relation);
+    if (!grows || kind === 'expired') return facts;
+    return either(arbitrary(`earlier ${kind} ${delayMs} ${relation}`), facts);
+  };
+  const earlier = new AggregatingTick(
+    joined,
+    (source) => contentsIn('earlier', source),
+    aggregates,
+  );
+  const later = new AggregatingTick(joined, (source) => contentsIn('later', source), aggregates);
+  const derivingGrowth = [...growing].flatMap(deriving);
+  for (const clause of new Set([...observers, ...derivingGrowth])) {
+    const derives = (tick: Tick) => union([tick.derivation(clause)]);
+    const faults = (tick: Tick) => or(tick.faults([clause]));
     proof.claim({
       lemma: 'monotonic',
       title: `\`${printClause(clause)}\` loses no result when its inputs grow`,

@@ -63,9 +63,19 @@ export function isSameSet(sorts: readonly Sort[], one: FactSet, other: FactSet):
   return all(sorts, (fact) => iff(one(fact), other(fact)));
 }
 
+export function either(one: FactSet, other: FactSet): FactSet {
+  return (fact) => or([one(fact), other(fact)]);
+}
+
 /** Returns an arbitrary set of facts. Equal names give equal sets. */
 export function arbitrary(name: string): FactSet {
   return (fact) => uninterpreted(name, fact, boolSort);
+}
+
+/** Returns a fact of free variables, and those of its variables that are in lattice columns. */
+export function arbitraryFact(columns: readonly Column[]): { fact: Fact; merged: Fact } {
+  const fact = sortsOf(columns).map((sort, index) => variable(`column ${index}`, sort));
+  return { fact, merged: fact.filter((_, index) => at(columns, index).type.kind === 'lattice') };
 }
 
 export function sortsOf(columns: readonly Column[]): readonly Sort[] {
@@ -98,7 +108,7 @@ const freeNamesOf = memoized(({ operator, args }: Compound): ReadonlySet<string>
 /**
  * Returns a formula that is satisfiable exactly if the given one is, by replacing its outer
  * existential quantifiers with constants. The cases of a disjunction share their constants, so the
- * solver instantiates its hypotheses once for all of them.
+ * solver instantiates its hypotheses once for all of them. `used` counts the constants by sort.
  */
 export function skolemize(formula: Formula, used: Map<string, number> = new Map()): Formula {
   if (formula.kind !== 'compound' || !formula.isQuantified) return formula;
@@ -118,15 +128,14 @@ export function skolemize(formula: Formula, used: Map<string, number> = new Map(
   if (parts.length > 1) return and(parts.map((part) => skolemize(part, used)));
   const cases = disjuncts(formula);
   if (cases.length === 1) return formula;
-  const outer = new Map(used);
-  return or(
-    cases.map((each) => {
-      const own = new Map(outer);
-      const skolemized = skolemize(each, own);
-      for (const [sort, count] of own) used.set(sort, Math.max(count, used.get(sort) ?? 0));
-      return skolemized;
-    }),
-  );
+  const usedBefore = new Map(used);
+  const skolemized: Formula[] = [];
+  for (const disjunct of cases) {
+    const usedInCase = new Map(usedBefore);
+    skolemized.push(skolemize(disjunct, usedInCase));
+    for (const [sort, count] of usedInCase) used.set(sort, Math.max(count, used.get(sort) ?? 0));
+  }
+  return or(skolemized);
 }
 
 /** Returns a formula that is equivalent to the existential quantification of `body`. */
@@ -136,16 +145,12 @@ function quantify(variables: readonly Variable[], body: Formula): Formula {
   const cases = disjuncts(body);
   if (cases.length > 1) return or(cases.map((each) => quantify(used, each)));
   const parts = conjuncts(body);
-  for (const part of parts) {
-    if (!is(part, 'equal')) continue;
-    for (const [one, other] of [part.args, part.args.toReversed()]) {
-      const solved = used.find(({ name }) => one?.kind === 'variable' && one.name === name);
-      if (solved === undefined || other === undefined || mentions(other, [solved])) continue;
-      return quantify(
-        used,
-        replace(and(parts), (name) => (name === solved.name ? other : undefined)),
-      );
-    }
+  const solution = findSolution(used, parts);
+  if (solution !== null) {
+    const solved = replace(and(parts), (name) =>
+      name === solution.name ? solution.value : undefined,
+    );
+    return quantify(used, solved);
   }
   const inside = parts.filter((part) => mentions(part, used));
   const outside = parts.filter((part) => !inside.includes(part));
@@ -158,8 +163,22 @@ function quantify(variables: readonly Variable[], body: Formula): Formula {
   return or(disjuncts(split).map((each) => quantify(used, and([each, ...rest]))));
 }
 
+/** Finds an equation that gives one of the variables a value in which it does not occur. */
+function findSolution(variables: readonly Variable[], parts: readonly Formula[]) {
+  for (const part of parts) {
+    if (!is(part, 'equal')) continue;
+    for (const [side, value] of [part.args, part.args.toReversed()]) {
+      const solved = variables.find(({ name }) => side?.kind === 'variable' && side.name === name);
+      if (solved === undefined || value === undefined || mentions(value, [solved])) continue;
+      return { name: solved.name, value };
+    }
+  }
+  return null;
+}
+
 /** Joins a conjunct's quantifier to the outer one, so that one trigger can bind all variables. */
 function merge(outer: readonly Variable[], parts: readonly Formula[], nested: Compound): Formula {
+  // The inner variables continue the outer numbering, whose names are `x<depth>.<index>`.
   const [prefix] = at(outer, 0).name.split('.');
   const first = 1 + Math.max(...outer.map(({ name }) => Number(name.split('.')[1])));
   const inner = 'variables' in nested.operator ? nested.operator.variables : [];
@@ -188,12 +207,12 @@ function isWorthSplitting(
   const isSolved = (each: Formula): boolean =>
     is(each, 'equal') &&
     each.args.some((arg) => arg.kind === 'variable' && mentions(arg, variables));
-  const own = variables.filter((each) =>
+  const onlyInPart = variables.filter((each) =>
     parts.every((other) => other === part || !mentions(other, [each])),
   );
   return (
     cases.every((each) => conjuncts(each).some(isSolved)) ||
-    own.some((each) => cases.some((one) => !mentions(one, [each])))
+    onlyInPart.some((bound) => cases.some((disjunct) => !mentions(disjunct, [bound])))
   );
 }
 
@@ -213,8 +232,9 @@ function disjuncts(formula: Formula): readonly Formula[] {
 /** Returns formulas whose conjunction is equivalent to the formula. */
 function conjuncts(formula: Formula): readonly Formula[] {
   if (is(formula, 'and')) return formula.args.flatMap(conjuncts);
-  const operand = is(formula, 'not') ? at(formula.args, 0) : formula;
-  if (operand === formula || !(is(operand, 'or') || is(operand, 'implies'))) return [formula];
+  if (!is(formula, 'not')) return [formula];
+  const operand = at(formula.args, 0);
+  if (!is(operand, 'or') && !is(operand, 'implies')) return [formula];
   return disjuncts(operand).map(not).flatMap(conjuncts);
 }
 
@@ -224,7 +244,8 @@ function is(term: Term, kind: Operator['kind']): term is Compound & { readonly i
 
 /** Replaces free variables, by name. No quantifier of the term may bind a variable of their values. */
 export function replace(term: Term, valueFor: (name: string) => Term | undefined): Term {
-  if (term.kind !== 'compound') return (term.kind === 'variable' && valueFor(term.name)) || term;
+  if (term.kind === 'variable') return valueFor(term.name) ?? term;
+  if (term.kind !== 'compound') return term;
   const free = freeNames(term);
   if (![...free].some(valueFor)) return term;
   const { operator, args, sort } = term;

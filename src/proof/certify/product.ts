@@ -10,7 +10,7 @@
 import { at, defined } from '../../base/assert.ts';
 import type { Expression } from '../../language/ir/expression.ts';
 import { type Keys, keyExpression } from '../../language/ir/partition-key.ts';
-import type { Role } from '../../language/ir/program.ts';
+import type { Relation, Role } from '../../language/ir/program.ts';
 import { channelNamed, inboundChannels } from '../../language/ir/schema.ts';
 import { uninterpreted } from '../prove/encode/sorts.ts';
 import { and, boolean, equal, falsity, implies, not, variable } from '../smt/build.ts';
@@ -32,7 +32,7 @@ import {
   sameTypes,
 } from './compare.ts';
 import { hidesRepeats } from './delivery.ts';
-import { all, type Fact, type FactSet, mentions } from './logic.ts';
+import { all, arbitraryFact, type Fact, type FactSet, mentions } from './logic.ts';
 import { hasDisk } from './own-messages.ts';
 import { demand } from './proof.ts';
 import { storesRepeats } from './redundancy.ts';
@@ -113,22 +113,24 @@ export function keysOf(
 ): ReadonlyMap<string, Key> {
   const scope = new Tick(after, role, () => null);
   const found = new Map<string, Key>();
-  const listed = (name: string) => (names: readonly string[]) =>
-    (Object.hasOwn(keys, name) ? (keys[name] ?? []) : []).map((term) => keyExpression(term, names));
-  const keyOf = (name: string, route: (names: readonly string[]) => readonly Expression[]) => {
+  const listed = (name: string): readonly Expression[] => {
+    const names = scope.columns(name).map((column) => column.name);
+    const terms = Object.hasOwn(keys, name) ? (keys[name] ?? []) : [];
+    return terms.map((term) => keyExpression(term, names));
+  };
+  const keyOf = (name: string, route: readonly Expression[]) => {
     const columns = scope.columns(name);
     const names = columns.map((column) => column.name);
-    const key = columnFunction(scope, name, names, route(names));
-    const any = scope.sorts(name).map((sort, index) => variable(`column ${index}`, sort));
-    const merged = any.filter((_, index) => at(columns, index).type.kind === 'lattice');
-    const isMerged = key.of(any).some((term) => mentions(term, merged));
+    const key = columnFunction(scope, name, names, route);
+    const { fact, merged } = arbitraryFact(columns);
+    const isMerged = key.of(fact).some((term) => mentions(term, merged));
     demand(!isMerged, `the key of \`${name}\` uses a lattice column`);
     return key;
   };
   for (const name of inputs) {
     const channel = defined(channelNamed(after, name), 'an input is a channel');
     // A single partition has no routes, and any key will do.
-    const key = keyOf(name, role.parts === null ? listed(name) : () => channel.route);
+    const key = keyOf(name, role.parts === null ? listed(name) : channel.route);
     if (isRead(role, name)) {
       demand(!channel.flags.ordered, `\`${name}\` is ordered, but has several receivers`);
       found.set(name, key.of);
@@ -136,12 +138,10 @@ export function keysOf(
     proof.claim({
       lemma: 'routes',
       title: `the route of \`${name}\` is defined for every message`,
-      goal: all(scope.sorts(name), (fact) =>
-        implies(
-          and(fact.filter(({ sort }) => sort.kind === 'int').map(isInRange)),
-          not(key.isUndefined(fact)),
-        ),
-      ),
+      goal: all(scope.sorts(name), (fact) => {
+        const integers = fact.filter(({ sort }) => sort.kind === 'int');
+        return implies(and(integers.map(isInRange)), not(key.isUndefined(fact)));
+      }),
       // A sender may never produce the values for which the route is undefined.
       isSufficient: true,
     });
@@ -171,7 +171,8 @@ export function relatedTicks(
     const named = new Map<string, FactSet>();
     return (partition) => {
       const tick: Tick = new Tick(after, process.role, (source) => {
-        const supplied = source.kind === 'atom' && process.supplies?.(source.relation, original);
+        const supplied =
+          source.kind === 'atom' ? process.supplies?.(source.relation, original) : null;
         if (supplied) return supplied;
         const name = process.originals?.get(source.relation) ?? source.relation;
         const isRelation = relationNamed(process.role, source.relation) !== undefined;
@@ -188,11 +189,11 @@ export function relatedTicks(
         const share = process.share === undefined ? everything : process.share(name);
         demand(share !== null, `\`${name}\` has no partitioning key`);
         const facts = original.read({ ...source, relation: name });
-        const own = (fact: Fact) => and([facts(fact), share(partition)(fact)]);
-        if (process.isNamed !== true || process.share !== undefined) return own;
+        const held: FactSet = (fact) => and([facts(fact), share(partition)(fact)]);
+        if (process.isNamed !== true || process.share !== undefined) return held;
         const key = `${label}${source.kind} ${source.delayMs} ${source.relation}`;
         const hint = `${source.relation} at ${process.role.name}`;
-        const set = named.get(key) ?? proof.define(hint, original.sorts(name), own);
+        const set = named.get(key) ?? proof.define(hint, original.sorts(name), held);
         named.set(key, set);
         return set;
       });
@@ -206,7 +207,7 @@ export function relatedTicks(
 function holderOf({ role, originals }: Process, name: string): string | undefined {
   return role.relations
     .map((relation) => relation.name)
-    .find((own) => (originals?.get(own) ?? own) === name && usesRelation(role, own));
+    .find((local) => (originals?.get(local) ?? local) === name && usesRelation(role, local));
 }
 
 /**
@@ -219,29 +220,9 @@ export function sameState(
   except: readonly string[] = [],
 ): void {
   const { original, ticks } = related;
-  for (const { name, durable } of original.role.relations) {
-    if (!usesRelation(original.role, name) || except.includes(name)) continue;
-    const holders = processes.flatMap((process, index) => {
-      const own = holderOf(process, name);
-      return own === undefined ? [] : [{ process, own, tick: at(ticks, index) }];
-    });
-    demand(holders.length > 0 || !durable, `\`${name}\` is no longer written to disk`);
-    const isUnread = holders.every(({ process, own }) => !isRead(process.role, own));
-    if (holders.length > 0 && isUnread && holders.every(({ own }) => own === name)) {
-      const images = holders.map(({ tick }) => tick);
-      // The original's clauses may still read it, in which case it must be complete at one process.
-      if (!isRead(original.role, name)) {
-        sameRelation(related, name, images, null);
-        continue;
-      }
-    }
-    for (const { process, own, tick } of holders) {
-      const share = process.share === undefined ? everything : process.share(name);
-      demand(share !== null || isUnread, `\`${name}\` has no partitioning key`);
-      sameRelation(related, name, [tick], share, own);
-    }
-    const isCopied = holders.length > 1 && (durable || expires(original.role, name));
-    demand(!isCopied, `several processes have the disk or the delays of \`${name}\``);
+  for (const relation of original.role.relations) {
+    if (!usesRelation(original.role, relation.name) || except.includes(relation.name)) continue;
+    holdersAgree(related, processes, relation);
   }
   for (const [index, process] of processes.entries()) {
     const tick = at(ticks, index)(PARTITION);
@@ -261,6 +242,36 @@ export function sameState(
     ticks.map((tick) => tick(PARTITION)),
     isPartitioned,
   );
+}
+
+/** Compares a relation of the original with its counterparts in the processes that hold it. */
+function holdersAgree(
+  related: RelatedTicks,
+  processes: readonly Process[],
+  { name, durable }: Relation,
+): void {
+  const { original, ticks } = related;
+  const holders = processes.flatMap((process, index) => {
+    const localName = holderOf(process, name);
+    return localName === undefined ? [] : [{ process, localName, tick: at(ticks, index) }];
+  });
+  demand(holders.length > 0 || !durable, `\`${name}\` is no longer written to disk`);
+  if (holders.length === 0) return;
+  const isUnread = holders.every(({ process, localName }) => !isRead(process.role, localName));
+  const keepsName = holders.every(({ localName }) => localName === name);
+  // If neither program reads the relation, it does not matter which process derives a fact.
+  if (isUnread && keepsName && !isRead(original.role, name)) {
+    const images = holders.map(({ tick }) => tick);
+    sameRelation(related, name, images, null);
+    return;
+  }
+  for (const { process, localName, tick } of holders) {
+    const share = process.share === undefined ? everything : process.share(name);
+    demand(share !== null || isUnread, `\`${name}\` has no partitioning key`);
+    sameRelation(related, name, [tick], share, localName);
+  }
+  const isCopied = holders.length > 1 && (durable || expires(original.role, name));
+  demand(!isCopied, `several processes have the disk or the delays of \`${name}\``);
 }
 
 /** Shows that one process sends the original's messages on all channels but `except`. */
@@ -326,16 +337,13 @@ function returnsToSender(
   const isOwn = channelNamed(step.after, channel)?.to === role.name ? share?.(channel) : null;
   if (isOwn == null || !hasDisk(role)) return;
   const { me } = new Tick(step.after, role, () => null);
+  const sorts = messageSorts({ program: step.after }, channel).slice(1);
+  const staysHere = (image: PerPartition<Derivation>, fact: Fact): Formula =>
+    implies(mayDerive(image(PARTITION), [me, ...fact]), isOwn(PARTITION)(fact));
   step.proof.claim({
     lemma: 'crash',
     title: `a \`${channel}\` message to the own member stays on its partition`,
-    goal: all(messageSorts({ program: step.after }, channel).slice(1), (fact) =>
-      and(
-        images.map((image) =>
-          implies(mayDerive(image(PARTITION), [me, ...fact]), isOwn(PARTITION)(fact)),
-        ),
-      ),
-    ),
+    goal: all(sorts, (fact) => and(images.map((image) => staysHere(image, fact)))),
     isSufficient: true,
   });
 }
@@ -346,15 +354,16 @@ function returnsToSender(
  */
 function oneSender(step: Step, role: Role, processes: readonly Process[], channel: string) {
   const sorts = messageSorts({ program: step.before }, channel);
-  const related = ['', 'later '].map((label) => relatedTicks(step, role, processes, label));
-  const [earlier = [], later = []] = related.map(({ ticks }) =>
-    ticks.flatMap((tick, process) => {
-      const images = derivationsOf(tick, 'send', channel);
-      return images
+  const earlierTicks = relatedTicks(step, role, processes);
+  const laterTicks = relatedTicks(step, role, processes, 'later ');
+  const withoutEvent = ({ ticks }: RelatedTicks) =>
+    ticks.flatMap((tick, process) =>
+      derivationsOf(tick, 'send', channel)
         .filter((image) => !image(PARTITION).isEvent)
-        .map((image) => ({ process, image }));
-    }),
-  );
+        .map((image) => ({ process, image })),
+    );
+  const earlier = withoutEvent(earlierTicks);
+  const later = withoutEvent(laterTicks);
   const goal = all(sorts, (message) => {
     const cases: Formula[] = [];
     for (const first of earlier) {
@@ -375,7 +384,7 @@ function oneSender(step: Step, role: Role, processes: readonly Process[], channe
     lemma: 'one-sender',
     title: `two processes never send the same \`${channel}\` message`,
     goal,
-    premises: () => related.flatMap(({ premises = [] }) => premises),
+    premises: () => [earlierTicks, laterTicks].flatMap(({ premises = [] }) => premises),
     // The receiver may ignore duplicates.
     isSufficient: true,
   });

@@ -32,6 +32,11 @@ export interface StepCertificate {
   readonly problems: readonly string[];
 }
 
+/** Returns the certificate of a step that failed before the solver was asked. */
+export function withoutChecks(status: StepCertificate['status'], problem: string): StepCertificate {
+  return { status, checks: [], assumptions: [], problems: [problem] };
+}
+
 export interface Check {
   readonly obligation: Obligation;
   readonly verdict: 'proved' | 'refuted' | 'unknown';
@@ -53,10 +58,14 @@ export function covered(condition: unknown, problem: string): asserts condition 
   if (!condition) throw new NotCovered(problem);
 }
 
-/** A fact that a proof may use if it fails without it. */
-export interface Premise {
+/** A formula with a sentence that says what it means. */
+export interface Statement {
   readonly text: string;
   readonly formula: Formula;
+}
+
+/** A fact that a proof may use if it fails without it. */
+export interface Premise extends Statement {
   /**
    * `known` follows from the program's text, `inductive` from `induction`, and `assumed`
    * is declared in the program. `open` is none of these.
@@ -73,7 +82,7 @@ export interface Claim {
   readonly title: string;
   readonly goal: Formula;
   /** The induction hypotheses and the description of the transition. */
-  readonly given?: readonly Pick<Premise, 'text' | 'formula'>[];
+  readonly given?: readonly Statement[];
   readonly premises?: () => readonly Premise[];
   /** The conjuncts of the goal. They are checked one by one if the whole goal is not proved. */
   readonly parts?: readonly Claim[];
@@ -147,12 +156,12 @@ export class Proof {
     const check = (claim: Claim) => this.#check(claim, rule, solver, signal);
     const checkAll = async (claims: readonly Claim[]): Promise<readonly Checked[]> => {
       const wholes = await Promise.all(claims.map(check));
-      const isDone = (each: Checked): boolean =>
-        each.check.verdict === 'proved' || each.claim.parts === undefined;
-      const done = wholes.filter(isDone);
-      const parts = wholes
-        .filter((each) => !isDone(each))
-        .flatMap(({ claim }) => claim.parts ?? []);
+      const done: Checked[] = [];
+      const parts: Claim[] = [];
+      for (const whole of wholes) {
+        if (whole.check.verdict === 'proved' || whole.claim.parts === undefined) done.push(whole);
+        else parts.push(...whole.claim.parts);
+      }
       for (const part of parts) {
         // A false claim often exhausts the solver's budget, and one refutation is enough.
         if (done.some(refutes) || signal?.aborted === true)
@@ -182,8 +191,8 @@ export class Proof {
         if (standing === 'assumed') this.assume(text);
         if (standing === 'open') this.leaveOpen(`not proved: ${text}`);
       }
+      if (check.verdict === 'proved') continue;
       if (check.verdict === 'unknown') this.leaveOpen(`no answer from the solver: ${claim.title}`);
-      else if (check.verdict === 'proved') continue;
       else if (claim.isSufficient === true) this.leaveOpen(`not proved: ${claim.title}`);
       else refuted.push(`refuted: ${claim.title}`);
     }
@@ -224,15 +233,16 @@ export class Proof {
     const { lemma, title, given = [] } = claim;
     const goal = not(skolemize(not(claim.goal)));
     const stated = [...premises, ...given];
-    const hypotheses = [
-      ...stated,
-      ...this.#background([goal, ...stated.map(({ formula }) => formula)]),
-    ].map(({ text, formula }, index): Hypothesis => ({ name: `${index}`, text, formula }));
+    const axioms = this.#background([goal, ...stated.map(({ formula }) => formula)]);
+    // Hypotheses are named by position, so `#check` finds a premise in a core by its index.
+    const hypotheses = [...stated, ...axioms].map(
+      ({ text, formula }, index): Hypothesis => ({ name: `${index}`, text, formula }),
+    );
     return obligation({ rule, lemma, title, hypotheses, goal, show: [] });
   }
 
   /** Returns the axioms of the symbols that the formulas mention, directly or through axioms. */
-  #background(formulas: readonly Formula[]): readonly Pick<Premise, 'text' | 'formula'>[] {
+  #background(formulas: readonly Formula[]): readonly Statement[] {
     const found = new Map<string, Formula>();
     const strings = new Map<string, Term>();
     const pending = [...formulas];

@@ -7,10 +7,11 @@ import { namesReadBy } from '../../language/ir/clause.ts';
 import type { Channel } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
 import { hasLattice } from '../../language/ir/type.ts';
-import { and, equalAll, or } from '../smt/build.ts';
+import { and, equalAll } from '../smt/build.ts';
+import type { Formula } from '../smt/formula.ts';
 import { isAggregating } from './clause.ts';
 import { nothing } from './execution.ts';
-import { arbitrary, type FactSet, some, sortsOf } from './logic.ts';
+import { arbitrary, either, type Fact, type FactSet, some, sortsOf } from './logic.ts';
 import { type Accounted, internalRole, onlyImageOf, type Step } from './rewrite.ts';
 import { type Absorbed, plainFacts, Thinning } from './thinning.ts';
 import { clausesOf, Tick } from './tick.ts';
@@ -35,31 +36,33 @@ function ignoresRepeats(step: Step, { name, to, columns }: Channel): void {
   const role = internalRole(step, to);
   const [batch, received] = [arbitrary(`batch ${name}`), arbitrary(`received ${name}`)];
   const repeated: FactSet = (fact) => and([received(fact), arbitrary(`repeated ${name}`)(fact)]);
-  const either =
-    (one: FactSet, other: FactSet): FactSet =>
-    (fact) =>
-      or([one(fact), other(fact)]);
   const ticks = new Thinning(step, role, {
     batch: { channel: name, original: either(batch, repeated), plan: batch },
   });
-  const derivedFrom =
-    (messages: FactSet, relation: string): FactSet =>
-    (fact) =>
-      some(sortsOf(columns), (message) => {
-        const alone = new Tick(step.before, role, (source) => {
-          if (source.relation === name) return (each) => equalAll(each, message);
-          return ticks.unfolded.has(source.relation) ? null : nothing;
-        });
-        const derivations = (['now', 'next'] as const)
-          .flatMap((kind) => alone.derivations(kind, relation))
-          .filter(({ clause }) => ticks.differs(clause));
-        return and([messages(message), plainFacts(derivations)(fact)]);
-      });
-  const absorbed = role.relations.map(({ name: relation }): [string, Absorbed] => [
-    relation,
-    { now: derivedFrom(received, relation), next: derivedFrom(either(received, batch), relation) },
-  ]);
-  ticks.compare(new Map(absorbed));
+  /** Returns the facts that the clauses derive for a relation from one message alone. */
+  const resultsOf = (message: Fact, relation: string): FactSet => {
+    const alone = new Tick(step.before, role, (source) => {
+      if (source.relation === name) return (other) => equalAll(other, message);
+      return ticks.unfolded.has(source.relation) ? null : nothing;
+    });
+    const derivations = [
+      ...alone.derivations('now', relation),
+      ...alone.derivations('next', relation),
+    ];
+    return plainFacts(derivations.filter(({ clause }) => ticks.differs(clause)));
+  };
+  const absorbed = new Map<string, Absorbed>();
+  for (const { name: relation } of role.relations) {
+    const derivedFrom = (messages: FactSet, fact: Fact): Formula =>
+      some(sortsOf(columns), (message) =>
+        and([messages(message), resultsOf(message, relation)(fact)]),
+      );
+    absorbed.set(relation, {
+      now: (fact) => derivedFrom(received, fact),
+      next: (fact) => derivedFrom(either(received, batch), fact),
+    });
+  }
+  ticks.compare(absorbed);
 }
 
 /**

@@ -30,11 +30,11 @@ import {
 } from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { intSort } from '../smt/sort.ts';
-import { messageSorts } from './clause.ts';
+import { messageSorts, withOperators } from './clause.ts';
 import { everything, sameFacts, sameTypes } from './compare.ts';
 import { claimLatticeLaws } from './lattice-laws.ts';
 import { all, arbitrary, type Fact, type FactSet, some, someInteger } from './logic.ts';
-import { type Claim, covered, demand } from './proof.ts';
+import { covered, demand, type Statement } from './proof.ts';
 import { type Accounted, addedChannels, onlyImageOf, type Step } from './rewrite.ts';
 import { type Derivation, pick, relationNamed, Tick, union } from './tick.ts';
 import type { GossipNames, Replicated } from './witness.ts';
@@ -50,7 +50,7 @@ interface Replicas {
   /** The original's tick with the requests and the state of one replica. */
   readonly original: (replica: Term) => Tick;
   readonly exists: (replica: Term) => Formula;
-  readonly given: NonNullable<Claim['given']>;
+  readonly given: readonly Statement[];
 }
 
 export function replicated(step: Step, names: Replicated): Accounted {
@@ -150,18 +150,18 @@ function checkDeclarations(step: Step, store: Store, image: Role, names: Replica
       `\`${gossip}\` does not carry the facts of \`${of}\` without loss`,
     );
   }
-  const { facts: rows = [], columns = [] } =
-    image.statics.find(({ name }) => name === names.table) ?? {};
+  const table = image.statics.find(({ name }) => name === names.table);
+  const rows = table?.facts ?? [];
   demand(
     isNew(names.table) &&
       !fresh.includes(names.table) &&
-      sameTypes(columns, withReplica([])) &&
+      sameTypes(table?.columns ?? [], withReplica([])) &&
       rows.length === names.replicas &&
       rows.every((row, index) => canonicalJson(row) === canonicalJson([int(index)])),
     `\`${names.table}\` does not list ${names.replicas} replicas`,
   );
   const indexed = new Set([...fresh, ...store.relations.map(({ name }) => name)]);
-  const rest = (each: Role): string =>
+  const outsideStore = (each: Role): string =>
     canonicalJson({
       ...each,
       relations: each.relations.filter(({ name }) => !indexed.has(name)),
@@ -170,7 +170,10 @@ function checkDeclarations(step: Step, store: Store, image: Role, names: Replica
         .filter((clause) => !isOfStore(clause, store, indexed))
         .map((clause) => ({ ...clause, id: '', written: '' })),
     });
-  demand(rest(role) === rest(image), `\`${role.name}\` changed outside the replicated store`);
+  demand(
+    outsideStore(role) === outsideStore(image),
+    `\`${role.name}\` changed outside the replicated store`,
+  );
   return indexed;
 }
 
@@ -259,24 +262,23 @@ function sameAtReplicas(
 
 /** Restricts a derivation to the facts whose first column is `REPLICA`, and removes that column. */
 function atReplica(derivation: Derivation): Derivation {
-  const own = (fact: Fact): Fact => [REPLICA, ...fact];
+  const withReplica = (fact: Fact): Fact => [REPLICA, ...fact];
   if (derivation.kind === 'plain')
-    return { ...derivation, facts: (fact) => derivation.facts(own(fact)) };
+    return { ...derivation, facts: (fact) => derivation.facts(withReplica(fact)) };
   const { shape, groupColumns, groups, inputs } = derivation.aggregation;
   demand(
     groupColumns[0] === 0,
     `\`${derivation.clause.head.relation}\` aggregates across replicas`,
   );
-  const [operators, sorts] = JSON.parse(shape) as [unknown[], unknown];
   return {
     ...derivation,
     aggregation: {
-      shape: JSON.stringify([operators.slice(1), sorts]),
+      shape: withOperators(shape, (operators) => operators.slice(1)),
       groupColumns: groupColumns.slice(1).map((column) => column - 1),
-      groups: (group) => groups(own(group)),
+      groups: (group) => groups(withReplica(group)),
       inputs: inputs.map((input) => ({
         ...input,
-        holds: (group, value) => input.holds(own(group), value),
+        holds: (group, value) => input.holds(withReplica(group), value),
       })),
     },
   };

@@ -14,11 +14,12 @@ import { partitionsOf } from '../../language/ir/size.ts';
 import { hasLattice } from '../../language/ir/type.ts';
 import { and, boolean, equal, equalAll, iff, implies, not, or } from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
-import { headSorts } from './clause.ts';
+import type { Sort } from '../smt/sort.ts';
+import { headSorts, type Source } from './clause.ts';
 import { sameTypes } from './compare.ts';
-import { Execution, nothing, type Situation } from './execution.ts';
-import { all, arbitrary, type FactSet, isSubset, some } from './logic.ts';
-import { covered, demand } from './proof.ts';
+import { Execution, kept, nothing, received, type Situation } from './execution.ts';
+import { all, arbitrary, either, type FactSet, isSameSet, isSubset, some } from './logic.ts';
+import { covered, demand, type Statement } from './proof.ts';
 import {
   type Accounted,
   addedChannels,
@@ -36,145 +37,247 @@ interface ClausePair {
   readonly rewritten: Clause;
 }
 
+/** How the clauses of the two roles correspond. */
+interface MatchedClauses {
+  /** The original's clauses that store a message in the shared relation. */
+  readonly stores: readonly Clause[];
+  /** The plan's clauses that replace them. */
+  readonly generated: readonly Clause[];
+  /** All other clauses. The plan's version reads `ready` in place of the channel. */
+  readonly pairs: readonly ClausePair[];
+}
+
+/** The facts that the role has sent on `raise` before this tick. */
+const requested = arbitrary('requested');
+
 export function slowPath(step: Step, witness: SlowPath): Accounted {
-  const { before, after, proof } = step;
-  const { channel, shared, ready, waiting, raise, order } = witness;
   const role = internalRole(step, witness.role);
   const image = onlyImageOf(step, role);
   checkDeclarations(step, witness, role, image);
-  const { stores, generated, pairs } = matchClauses(witness, role, image);
+  const clauses = matchClauses(witness, role, image);
+  const obligations = new Obligations(step, witness, clauses, ticksOf(step, witness, role, image));
+  obligations.messagesAreHandledOrWait();
+  obligations.requestsReleaseMessages();
+  obligations.requestsStayJustified();
+  obligations.nothingIsReadyWithoutInput();
+  obligations.readersAgree();
+  return { roles: [role.name], channels: [witness.raise] };
+}
 
-  const kept = (name: string): FactSet => arbitrary(`kept ${name}`);
-  const received = (name: string): FactSet => arbitrary(`received ${name}`);
-  const run = (program: Program, of: Role, label: string, situation: Partial<Situation>) =>
-    new Execution(proof, program, of, {
+interface Ticks {
+  /** An arbitrary tick of the plan. */
+  readonly plan: Execution;
+  /** The original's tick from the same state, which receives the messages that are ready. */
+  readonly original: Execution;
+  /** The plan's tick from the same state, without input. */
+  readonly earlier: Execution;
+  /** The tick after `plan`, without input. */
+  readonly idle: Execution;
+  /** The first tick after a crash that follows `plan`. */
+  readonly restart: Execution;
+}
+
+function ticksOf(step: Step, { channel, ready }: SlowPath, role: Role, image: Role): Ticks {
+  const expiries =
+    (prefix: string) =>
+    ({ kind, relation, delayMs }: Source): FactSet | null =>
+      kind === 'expired' ? arbitrary(`${prefix}${delayMs} since ${relation}`) : null;
+  const planTick = (label: string, situation: Partial<Situation>): Execution =>
+    new Execution(step.proof, step.after, image, {
       label,
       kept,
       input: () => nothing,
-      override: ({ kind, relation, delayMs }) =>
-        kind === 'expired' ? arbitrary(`${label} ${delayMs} since ${relation}`) : null,
+      override: expiries(`${label} `),
       ...situation,
     });
-  const anyTick: Partial<Situation> = {
-    initializes: (name) => arbitrary(`initializes ${name}`)([]),
-    override: ({ kind, relation, delayMs }) =>
-      kind === 'expired' ? arbitrary(`${delayMs} since ${relation}`) : null,
+  const inBothPrograms = {
+    kept,
+    initializes: (name: string) => arbitrary(`initializes ${name}`)([]),
+    override: expiries(''),
   };
-  const plan = run(after, image, 'plan', { ...anyTick, input: received });
-  const original = run(before, role, 'original', {
-    ...anyTick,
-    input: (name) => (name === channel ? plan.facts(ready) : received(name)),
-  });
-  const earlier = run(after, image, 'earlier', {});
-  const idle = run(after, image, 'idle', { kept: (name) => plan.next(name) });
-  const restart = run(after, image, 'restart', {
-    kept: (name) => (isDurable(image, name) ? plan.next(name) : nothing),
-    initializes: (name) => boolean(!isDurable(image, name)),
-  });
-
-  const [messageSorts, factSorts] = [plan.tick.sorts(channel), plan.tick.sorts(shared)];
-  /** The shared facts that the original derives from these messages. */
-  const raisedBy = (messages: FactSet): FactSet => {
-    const tick = new Tick(before, role, () => messages);
-    return union(stores.map((clause) => tick.derivation(clause)));
+  const plan = planTick('plan', { ...inBothPrograms, input: received });
+  return {
+    plan,
+    original: new Execution(step.proof, step.before, role, {
+      ...inBothPrograms,
+      label: 'original',
+      input: (name) => (name === channel ? plan.facts(ready) : received(name)),
+    }),
+    earlier: planTick('earlier', {}),
+    idle: planTick('idle', { kept: (name) => plan.next(name) }),
+    restart: planTick('restart', {
+      kept: (name) => (isDurable(image, name) ? plan.next(name) : nothing),
+      initializes: (name) => boolean(!isDurable(image, name)),
+    }),
   };
-  const requested = arbitrary('requested');
-  const requests = plan.union(plan.tick.derivations('send', raise));
-  const requestsNow: FactSet = (fact) => requests([plan.tick.me, ...fact]);
-  /** The invariant: a requested fact has a waiting message, or raising it changes nothing. */
-  const isJustified = (facts: FactSet, messages: FactSet, state: Execution): Formula =>
-    all(factSorts, (fact) =>
-      implies(
-        facts(fact),
-        or([raisedBy(messages)(fact), dominatedBy(factSorts, order, state.facts(shared))(fact)]),
-      ),
-    );
-  const given = [
-    { text: 'each request is justified', formula: isJustified(requested, kept(waiting), earlier) },
-    {
-      text: 'only requests that were sent arrive',
-      formula: isSubset(factSorts, received(raise), requested),
-    },
-  ];
-  const claim = (lemma: string, title: string, goal: Formula, lemmas: typeof given = []): void =>
-    // The counterexample may start in a state that no run reaches.
-    proof.claim({ lemma, title, goal, given: [...given, ...lemmas], isSufficient: true });
+}
 
-  const isPending: FactSet = (each) => or([received(channel)(each), kept(waiting)(each)]);
-  const isReady = plan.facts(ready);
-  claim(
-    'in-flight',
-    `each \`${channel}\` message is either handled or keeps waiting`,
-    all(messageSorts, (each) =>
+/** The claims about one tick of the plan. A request is a message on `raise`. */
+class Obligations {
+  readonly #step: Step;
+  readonly #witness: SlowPath;
+  readonly #clauses: MatchedClauses;
+  readonly #ticks: Ticks;
+  readonly #messageSorts: readonly Sort[];
+  readonly #factSorts: readonly Sort[];
+  /** The messages that arrive in this tick or were waiting before it. */
+  readonly #isPending: FactSet;
+  /** The requests of this tick, each with its destination. */
+  readonly #requests: FactSet;
+  /** The facts that this tick requests from its own member. */
+  readonly #requestedNow: FactSet;
+  /** The induction hypotheses. */
+  readonly #given: readonly Statement[];
+
+  constructor(step: Step, witness: SlowPath, clauses: MatchedClauses, ticks: Ticks) {
+    const { channel, shared, waiting, raise } = witness;
+    const { plan, earlier } = ticks;
+    this.#step = step;
+    this.#witness = witness;
+    this.#clauses = clauses;
+    this.#ticks = ticks;
+    this.#messageSorts = plan.tick.sorts(channel);
+    this.#factSorts = plan.tick.sorts(shared);
+    this.#isPending = either(received(channel), kept(waiting));
+    this.#requests = plan.union(plan.tick.derivations('send', raise));
+    this.#requestedNow = (fact) => this.#requests([plan.tick.me, ...fact]);
+    const areJustified = this.#areJustified(requested, kept(waiting), earlier);
+    const wereSent = isSubset(this.#factSorts, received(raise), requested);
+    this.#given = [
+      { text: 'each request is justified', formula: areJustified },
+      { text: 'only requests that were sent arrive', formula: wereSent },
+    ];
+  }
+
+  messagesAreHandledOrWait(): void {
+    const { channel, ready, waiting } = this.#witness;
+    const { plan } = this.#ticks;
+    const isPending = this.#isPending;
+    const isReady = plan.facts(ready);
+    const goal = all(this.#messageSorts, (message) =>
       and([
-        implies(isReady(each), isPending(each)),
-        iff(plan.next(waiting)(each), and([isPending(each), not(isReady(each))])),
+        implies(isReady(message), isPending(message)),
+        iff(plan.next(waiting)(message), and([isPending(message), not(isReady(message))])),
       ]),
-    ),
-  );
-  claim(
-    'in-flight',
-    `a message that starts to wait sends \`${raise}\` to its own member, which releases it`,
-    and([
-      all(headSorts(plan.tick, at(clausesOf(image, 'send', raise), 0)), (request) =>
-        implies(requests(request), equal(at(request, 0), plan.tick.me)),
-      ),
-      all(messageSorts, (each) => {
-        const needs = raisedBy((other) => equalAll(other, each));
-        const isAmong = (facts: FactSet): Formula =>
-          some(factSorts, (fact) => and([needs(fact), facts(fact)]));
-        return and([
-          implies(and([received(channel)(each), not(isReady(each))]), isAmong(requestsNow)),
-          implies(and([isPending(each), isAmong(received(raise))]), isReady(each)),
-        ]);
-      }),
-    ]),
-  );
-  claim(
-    'state',
-    `each \`${raise}\` message has a waiting message, or can no longer change \`${shared}\``,
-    isJustified((fact) => or([requested(fact), requestsNow(fact)]), plan.next(waiting), idle),
-  );
-  claim(
-    'tick',
-    `no \`${channel}\` message becomes ready in a tick without input`,
-    not(some(messageSorts, (each) => or([idle.facts(ready)(each), restart.facts(ready)(each)]))),
-  );
-
-  // Only the shared relation may differ, so its readers are the only clauses to compare.
-  const differing = order.ranked.length === 0 ? [] : [shared, ...garbageOf(before, role, shared)];
-  const observers = pairs.filter(({ old }) => differing.some((name) => readsNow(old, name)));
-  const results = (tick: Execution, clause: Clause): FactSet =>
-    tick.union([tick.tick.derivation(clause)]);
-  const inPlan = plan.facts(shared);
-  const inOriginal = original.facts(shared);
-  const agree = ({ old, rewritten }: ClausePair): Formula =>
-    all(headSorts(original.tick, old), (fact) =>
-      iff(results(original, old)(fact), results(plan, rewritten)(fact)),
     );
-  const faults = (tick: Execution, clauses: readonly Clause[]) => or(tick.tick.faults(clauses));
-  const isDominated = (facts: FactSet, by: FactSet): Formula =>
-    isSubset(factSorts, facts, dominatedBy(factSorts, order, by));
-  const haveSameBest = [isDominated(inPlan, inOriginal), isDominated(inOriginal, inPlan)];
-  for (const goal of haveSameBest) {
-    claim('tick', `\`${shared}\` has the same best facts as in the original`, goal);
+    this.#claim(
+      'in-flight',
+      `each \`${channel}\` message is either handled or keeps waiting`,
+      goal,
+    );
   }
-  const lemmas = haveSameBest.map((formula) => ({ text: 'the best facts agree', formula }));
-  for (const pair of observers) {
-    const { kind, head } = pair.old;
-    if (kind === 'now' && differing.includes(head.relation)) continue;
-    const title = `\`${head.relation}\` gets the same facts from \`${shared}\``;
-    claim('tick', title, agree(pair), lemmas);
+
+  requestsReleaseMessages(): void {
+    const { channel, ready, raise } = this.#witness;
+    const { plan } = this.#ticks;
+    const isReady = plan.facts(ready);
+    const sender = at(clausesOf(plan.tick.role, 'send', raise), 0);
+    const stayInMember = all(headSorts(plan.tick, sender), (request) =>
+      implies(this.#requests(request), equal(at(request, 0), plan.tick.me)),
+    );
+    const releaseMessages = all(this.#messageSorts, (message) => {
+      const needed = this.#raisedBy((other) => equalAll(other, message));
+      const needsOneOf = (facts: FactSet): Formula =>
+        some(this.#factSorts, (fact) => and([needed(fact), facts(fact)]));
+      const startsToWait = and([received(channel)(message), not(isReady(message))]);
+      const sendsRequest = implies(startsToWait, needsOneOf(this.#requestedNow));
+      const getsRequest = and([this.#isPending(message), needsOneOf(received(raise))]);
+      return and([sendsRequest, implies(getsRequest, isReady(message))]);
+    });
+    this.#claim(
+      'in-flight',
+      `a message that starts to wait sends \`${raise}\` to its own member, which releases it`,
+      and([stayInMember, releaseMessages]),
+    );
   }
-  claim(
-    'faults',
-    `\`${image.name}\` divides by zero or overflows only where the original does`,
-    implies(
-      faults(plan, [...generated, ...observers.map(({ rewritten }) => rewritten)]),
-      faults(original, [...stores, ...observers.map(({ old }) => old)]),
-    ),
-  );
-  return { roles: [role.name], channels: [raise] };
+
+  requestsStayJustified(): void {
+    const { shared, waiting, raise } = this.#witness;
+    const { plan, idle } = this.#ticks;
+    this.#claim(
+      'state',
+      `each \`${raise}\` message has a waiting message, or can no longer change \`${shared}\``,
+      this.#areJustified(either(requested, this.#requestedNow), plan.next(waiting), idle),
+    );
+  }
+
+  nothingIsReadyWithoutInput(): void {
+    const { channel, ready } = this.#witness;
+    const { idle, restart } = this.#ticks;
+    const becomesReady: FactSet = (message) =>
+      or([idle.facts(ready)(message), restart.facts(ready)(message)]);
+    this.#claim(
+      'tick',
+      `no \`${channel}\` message becomes ready in a tick without input`,
+      not(some(this.#messageSorts, becomesReady)),
+    );
+  }
+
+  /** Only the shared relation may differ, so its readers are the only clauses to compare. */
+  readersAgree(): void {
+    const { shared, order } = this.#witness;
+    const { stores, generated, pairs } = this.#clauses;
+    const { plan, original } = this.#ticks;
+    const differing =
+      order.ranked.length === 0 ? [] : [shared, ...garbageOf(original.tick, shared)];
+    const readers = pairs.filter(({ old }) => differing.some((name) => readsNow(old, name)));
+    const lemmas = this.#bestFactsAgree();
+    for (const { old, rewritten } of readers) {
+      const { relation } = old.head;
+      if (old.kind === 'now' && differing.includes(relation)) continue;
+      const sorts = headSorts(original.tick, old);
+      const goal = isSameSet(sorts, resultsOf(original, old), resultsOf(plan, rewritten));
+      this.#claim('tick', `\`${relation}\` gets the same facts from \`${shared}\``, goal, lemmas);
+    }
+    const planClauses = [...generated, ...readers.map(({ rewritten }) => rewritten)];
+    const originalClauses = [...stores, ...readers.map(({ old }) => old)];
+    this.#claim(
+      'faults',
+      `\`${plan.tick.role.name}\` divides by zero or overflows only where the original does`,
+      implies(or(plan.tick.faults(planClauses)), or(original.tick.faults(originalClauses))),
+    );
+  }
+
+  /** Claims that the shared facts of each program dominate the other's, and returns both claims. */
+  #bestFactsAgree(): readonly Statement[] {
+    const { shared, order } = this.#witness;
+    const inPlan = this.#ticks.plan.facts(shared);
+    const inOriginal = this.#ticks.original.facts(shared);
+    const isDominated = (facts: FactSet, by: FactSet): Formula =>
+      isSubset(this.#factSorts, facts, dominatedBy(this.#factSorts, order, by));
+    const goals = [isDominated(inPlan, inOriginal), isDominated(inOriginal, inPlan)];
+    for (const goal of goals) {
+      this.#claim('tick', `\`${shared}\` has the same best facts as in the original`, goal);
+    }
+    return goals.map((formula) => ({ text: 'the best facts agree', formula }));
+  }
+
+  /** Returns the shared facts that the original derives from these messages. */
+  #raisedBy(messages: FactSet): FactSet {
+    const { program, role } = this.#ticks.original.tick;
+    const tick = new Tick(program, role, () => messages);
+    return union(this.#clauses.stores.map((clause) => tick.derivation(clause)));
+  }
+
+  /** The invariant: a requested fact has a waiting message, or raising it changes nothing. */
+  #areJustified(facts: FactSet, waiting: FactSet, state: Execution): Formula {
+    const { shared, order } = this.#witness;
+    return isSubset(this.#factSorts, facts, (fact) => {
+      const hasMessage = this.#raisedBy(waiting)(fact);
+      const changesNothing = dominatedBy(this.#factSorts, order, state.facts(shared))(fact);
+      return or([hasMessage, changesNothing]);
+    });
+  }
+
+  #claim(lemma: string, title: string, goal: Formula, lemmas: readonly Statement[] = []): void {
+    const given = [...this.#given, ...lemmas];
+    // The counterexample may start in a state that no run reaches.
+    this.#step.proof.claim({ lemma, title, goal, given, isSufficient: true });
+  }
+}
+
+function resultsOf(run: Execution, clause: Clause): FactSet {
+  return run.union([run.tick.derivation(clause)]);
 }
 
 /** Checks whether a clause depends on the facts of this tick, as opposed to those on disk. */
@@ -184,9 +287,9 @@ function readsNow(clause: Clause, name: string): boolean {
 }
 
 /** Returns the views that only tell the relation which facts to drop, as `until` defines one. */
-function garbageOf(program: Program, role: Role, shared: string): readonly string[] {
+function garbageOf(tick: Tick, shared: string): readonly string[] {
+  const { program, role } = tick;
   const keeping = clausesOf(role, 'next', shared);
-  const tick = new Tick(program, role, () => null);
   return role.relations
     .filter(
       ({ name, durable, dependencies }) =>
@@ -269,18 +372,13 @@ function checkDeclarations(step: Step, witness: SlowPath, role: Role, image: Rol
   );
 }
 
-/**
- * Pairs the clauses that both roles have, with `ready` in place of the channel. The others are the
- * original's clauses that store a message in the shared relation, and the generated ones.
- */
 function matchClauses(
   { channel, shared, ready, waiting, raise }: SlowPath,
   role: Role,
   image: Role,
-) {
+): MatchedClauses {
   const stores = clausesOf(role, 'now', shared).filter(
-    ({ body: [only, ...more] }) =>
-      only?.kind === 'atom' && only.atom.relation === channel && more.length === 0,
+    ({ body }) => body.length === 1 && body.every(isAtomOf(channel)),
   );
   const generated = image.clauses.filter(
     (clause) =>

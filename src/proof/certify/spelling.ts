@@ -10,7 +10,7 @@ import type { Role } from '../../language/ir/program.ts';
 import { hasLattice } from '../../language/ir/type.ts';
 import { and, falsity, iff, not, or } from '../smt/build.ts';
 import { messageSorts } from './clause.ts';
-import { countLemmas, Execution, nothing, type Situation } from './execution.ts';
+import { countLemmas, Execution, kept, nothing, type Situation } from './execution.ts';
 import { all, arbitrary, type FactSet } from './logic.ts';
 import { equivalent, relatedTicks, sameOutputs, sameState } from './product.ts';
 import { covered, demand } from './proof.ts';
@@ -45,9 +45,9 @@ export function triggered(step: Step, { role: name, channel, record }: Triggered
   /** The plan's tick, which has the original's facts. Its own views are unfolded. */
   const imageOf = ({ tick }: Execution, recorded: FactSet): Tick =>
     new Tick(step.after, image, (source) => {
-      if (source.relation !== record) {
-        const isNew =
-          relationNamed(image, source.relation) && !relationNamed(role, source.relation);
+      const { relation } = source;
+      if (relation !== record) {
+        const isNew = relationNamed(image, relation) && !relationNamed(role, relation);
         return isNew ? null : tick.read(source);
       }
       covered(source.kind === 'atom', `a delay reads \`${record}\``);
@@ -74,7 +74,7 @@ export function triggered(step: Step, { role: name, channel, record }: Triggered
   const run = (label: string, situation: Partial<Situation>): Execution =>
     new Execution(step.proof, step.before, role, {
       label,
-      kept: (relation) => arbitrary(`kept ${relation}`),
+      kept,
       input: (input) => arbitrary(`${label} receives ${input}`),
       initializes: (relation) => arbitrary(`initializes ${relation}`)([]),
       override: ({ kind, relation, delayMs }) =>
@@ -82,7 +82,7 @@ export function triggered(step: Step, { role: name, channel, record }: Triggered
       ...situation,
     });
   const restored = (relation: string): FactSet =>
-    isDurable(role, relation) ? arbitrary(`kept ${relation}`) : nothing;
+    isDurable(role, relation) ? kept(relation) : nothing;
   compare('after a start', null, run('first', { kept: restored, input: () => nothing }));
   const earlier = run('earlier', {});
   const later = run('later', { kept: (each) => earlier.next(each), initializes: () => falsity });

@@ -19,7 +19,7 @@ import { journal } from './journal.ts';
 import { lagging } from './lagging.ts';
 import { ownMessagesStay } from './own-messages.ts';
 import { partition, split } from './product.ts';
-import { Mismatch, NotCovered, Proof, type StepCertificate } from './proof.ts';
+import { Mismatch, NotCovered, Proof, type StepCertificate, withoutChecks } from './proof.ts';
 import { protocol } from './protocol/argument.ts';
 import { derivedOnce } from './redundancy.ts';
 import { replicated } from './replication.ts';
@@ -46,17 +46,11 @@ export async function certifyStep(
     checkFrame(step, argue(step));
     return await proof.discharge(witness.argument.kind, solver, signal);
   } catch (error) {
-    const failed = (status: StepCertificate['status'], problem: string): StepCertificate => ({
-      status,
-      checks: [],
-      assumptions: [],
-      problems: [problem],
-    });
-    if (error instanceof Mismatch) return failed('refuted', error.message);
-    if (error instanceof NotCovered) return failed('uncertified', error.message);
+    if (error instanceof Mismatch) return withoutChecks('refuted', error.message);
+    if (error instanceof NotCovered) return withoutChecks('uncertified', error.message);
     // The witness names columns or relations that do not fit the programs.
     if (error instanceof InvariantError) {
-      return failed('refuted', `the witness does not fit the programs (${error.message})`);
+      return withoutChecks('refuted', `the witness does not fit the programs (${error.message})`);
     }
     throw error;
   }

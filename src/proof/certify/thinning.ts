@@ -28,7 +28,7 @@ import {
 } from './compare.ts';
 import { nothing } from './execution.ts';
 import { all, arbitrary, type Fact, type FactSet, isSubset, some } from './logic.ts';
-import { type Claim, covered, demand } from './proof.ts';
+import { covered, demand, type Statement } from './proof.ts';
 import { demandedMessages, type Step } from './rewrite.ts';
 import { clausesOf, type Derivation, relationNamed, sentBy, Tick, union } from './tick.ts';
 import type { Order, Orders } from './witness.ts';
@@ -60,7 +60,7 @@ export class Thinning {
   readonly #step: Step;
   readonly #difference: Difference;
   readonly #orders: ReadonlyMap<string, Order>;
-  readonly #given: NonNullable<Claim['given']>[number][] = [];
+  readonly #given: Statement[] = [];
 
   constructor(step: Step, role: Role, difference: Difference) {
     const { image = role, batch, record } = difference;
@@ -183,13 +183,12 @@ export class Thinning {
       const dominated = this.#dominatedBy(name, plan.facts(name));
       this.#given.push({
         text: `the plan has a \`${name}\` fact that is as good as each of the original's`,
-        formula: all(original.sorts(name), (fact) =>
-          implies(original.facts(name)(fact), dominated(fact)),
-        ),
+        formula: isSubset(original.sorts(name), original.facts(name), dominated),
       });
     }
   }
 
+  /** Shows that the plan derives no new fact, and omits only dominated or absorbed ones. */
   #keeps(name: string, kind: ClauseKind, absorbed: FactSet = nothing): void {
     const { original, plan } = this;
     const [originals, images] = [original.derivations(kind, name), plan.derivations(kind, name)];

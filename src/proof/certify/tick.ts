@@ -71,6 +71,7 @@ export class Tick {
     if (table !== undefined) {
       // A table is named after its rows, so that equal tables of different roles are one set.
       const rows = JSON.stringify([table.facts, table.columns.map(({ type }) => type)]);
+      // Rows that mention `me` differ from member to member, so the name includes the owner.
       const owner = rows.includes('"me"') ? baseRole(this.program, this.role.name) : '';
       return arbitrary(`table ${sha256(`${rows}${owner}`).slice(0, 32)}`);
     }
@@ -159,6 +160,7 @@ export class Tick {
     });
   }
 
+  /** Returns what the clauses imply: a view's facts, or the key of a lattice or an aggregate. */
   #definition(name: string, facts: FactSet, sorts: readonly Sort[]): readonly Premise[] {
     const text = `the clauses of \`${name}\``;
     const derivations = this.derivations('now', name);

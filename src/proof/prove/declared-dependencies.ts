@@ -9,6 +9,7 @@
  * A refuted induction step is not a violating run, because its starting state may be unreachable.
  */
 
+import { at } from '../../base/assert.ts';
 import { componentOfRole } from '../../language/analysis/component.ts';
 import { determines, inferDependencies } from '../../language/analysis/dependencies/inference.ts';
 import { now } from '../../language/ir/build.ts';
@@ -64,6 +65,9 @@ interface Declared {
   readonly from: 'clauses' | 'outside';
 }
 
+const noLemma =
+  'no lemma covers a lattice column on the left side, or a channel with two sending roles';
+
 /** Checks every declared dependency, and returns the results in program order. */
 export async function checkDeclaredDependencies(
   program: Program,
@@ -82,19 +86,26 @@ export async function checkDeclaredDependencies(
   while (kept.length > 0) {
     const dropped = open.filter((each) => !kept.includes(each));
     const assumed = withoutDeclarations(program, dropped);
-    const attempts = kept.map((each) => ({ each, obligations: obligationsOf(assumed, each) }));
+    const attempts = kept.map((declared) => ({
+      declared,
+      obligations: obligationsOf(assumed, declared),
+    }));
     const verdicts = await verdictsOf(
       attempts.flatMap(({ obligations }) => obligations ?? []),
       solver,
       signal,
     );
     kept = [];
-    for (const { each, obligations } of attempts) {
-      const failed = obligations?.find((one) => verdicts.get(one)?.kind !== 'proved');
-      if (obligations !== null && failed === undefined) {
-        kept.push(each);
-        standing.set(each, { ...checkedDependency(each, 'proved'), obligations });
-      } else standing.set(each, unproved(each, failed, failed && verdicts.get(failed)));
+    for (const { declared, obligations } of attempts) {
+      const failed = obligations?.find((each) => verdicts.get(each)?.kind !== 'proved');
+      if (obligations === null) {
+        standing.set(declared, { ...checkedDependency(declared, 'monitored'), reason: noLemma });
+      } else if (failed !== undefined) {
+        standing.set(declared, unproved(declared, failed, verdicts.get(failed)));
+      } else {
+        kept.push(declared);
+        standing.set(declared, { ...checkedDependency(declared, 'proved'), obligations });
+      }
     }
     if (kept.length === attempts.length) break;
   }
@@ -125,8 +136,8 @@ function withoutSolver(program: Program, declared: Declared): DependencyStatus |
   const { from, to } = indicesOf(declared);
   // A dependency of a channel must hold across all ticks.
   const scope = role.relations.some((each) => each.name === relation) ? 'tick' : 'ever';
-  const at = { role: role.name, relation, scope } as const;
-  return determines(inferDependencies(program, 'environment'), at, from, to) ? 'inferred' : null;
+  const place = { role: role.name, relation, scope } as const;
+  return determines(inferDependencies(program, 'environment'), place, from, to) ? 'inferred' : null;
 }
 
 function indicesOf({ columns, dependency }: Declared): Shape {
@@ -214,12 +225,7 @@ async function verdictsOf(
   signal: AbortSignal | undefined,
 ): Promise<ReadonlyMap<Obligation, Verdict>> {
   const verdicts = await solver.checkMany(obligations, signal === undefined ? {} : { signal });
-  return new Map(
-    obligations.flatMap((obligation, index) => {
-      const verdict = verdicts[index];
-      return verdict === undefined ? [] : [[obligation, verdict] as const];
-    }),
-  );
+  return new Map(obligations.map((obligation, index) => [obligation, at(verdicts, index)]));
 }
 
 function checkedDependency(declared: Declared, standing: DependencyStatus): CheckedDependency {
@@ -240,17 +246,10 @@ function checkedDependency(declared: Declared, standing: DependencyStatus): Chec
 
 function unproved(
   declared: Declared,
-  failed: Obligation | undefined,
+  failed: Obligation,
   verdict: Verdict | undefined,
 ): CheckedDependency {
   const base = checkedDependency(declared, 'monitored');
-  if (failed === undefined) {
-    return {
-      ...base,
-      reason:
-        'no lemma covers a lattice column on the left side, or a channel with two sending roles',
-    };
-  }
   if (verdict?.kind !== 'refuted') {
     const why = verdict === undefined ? 'not asked' : describeVerdict(verdict);
     return { ...base, reason: `${failed.title}: ${why}`, obligations: [failed] };

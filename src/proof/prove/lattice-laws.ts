@@ -7,17 +7,16 @@
  * If a merge calls an external function, its laws cannot be proved and are reported as assumptions.
  */
 
-import { volatile } from '../../language/ir/build.ts';
-import type { Clause } from '../../language/ir/clause.ts';
+import { now, volatile } from '../../language/ir/build.ts';
 import { callsIn, type Expression, variable } from '../../language/ir/expression.ts';
-import type { LatticeDeclaration, Program, Role } from '../../language/ir/program.ts';
+import type { LatticeDeclaration, Program } from '../../language/ir/program.ts';
 import type { Lattice, Type } from '../../language/ir/type.ts';
 import * as smt from '../smt/build.ts';
 import type { Term, Variable } from '../smt/formula.ts';
 import { type Obligation, obligation } from '../smt/obligation.ts';
 import type { Sort } from '../smt/sort.ts';
 import { substitute, substitution } from '../smt/substitute.ts';
-import { encodeClause } from './encode/clause.ts';
+import { encodeClause, syntheticRole } from './encode/clause.ts';
 import { orderAxioms } from './encode/order-axioms.ts';
 import { sortOf } from './encode/sorts.ts';
 
@@ -75,30 +74,9 @@ function mergeTerm(program: Program, { element, parameters, merge }: LatticeDecl
   const columns = [left, right].map((name) => ({ name, type: element }));
   const pair = volatile('pair', columns);
   const whole = { ...pair, name: 'merged', columns: [{ name: 'value', type: element }] };
-  const role: Role = {
-    name: 'merge',
-    external: false,
-    size: null,
-    of: null,
-    parts: null,
-    relations: [pair, whole],
-    statics: [],
-    timers: [],
-    initial: [],
-    clauses: [],
-  };
-  const clause: Clause = {
-    id: 'merge',
-    kind: 'now',
-    head: { relation: 'merged', args: [{ kind: 'plain', value: merge }], destination: null },
-    body: [
-      {
-        kind: 'atom',
-        atom: { relation: 'pair', args: [variable(left), variable(right)], at: null },
-      },
-    ],
-    written: 'clause',
-  };
+  const role = syntheticRole('merge', [pair, whole]);
+  const atom = { relation: 'pair', args: [variable(left), variable(right)], at: null };
+  const clause = now('merged', [merge], [{ kind: 'atom', atom }], 'merge');
   const [term] = encodeClause({ program, role }, clause, () => []).head.args;
   return term ?? smt.truth;
 }

@@ -41,14 +41,14 @@ export function fromFinding(found: Finding, program: Program | null = null): Con
     case 'fails':
       return no(found.reasons.map((each) => each.text));
     case 'open': {
-      const encoded = found.questions.map((each) => ({
-        each,
-        obligations: program === null ? null : obligationsFor(program, each),
-      }));
-      const unencodable = encoded.filter(({ obligations }) => obligations === null);
-      if (unencodable.length > 0)
-        return no(unencodable.map(({ each }) => `not shown: ${each.text}`));
-      const obligations = encoded.flatMap((each) => each.obligations ?? []);
+      const obligations: Obligation[] = [];
+      const notShown: string[] = [];
+      for (const question of found.questions) {
+        const encoded = program === null ? null : obligationsFor(program, question);
+        if (encoded === null) notShown.push(`not shown: ${question.text}`);
+        else obligations.push(...encoded);
+      }
+      if (notShown.length > 0) return no(notShown);
       return { kind: 'ask', obligations };
     }
   }
@@ -58,30 +58,25 @@ function no(reasons: readonly string[]): ConditionResult {
   return { kind: 'no', reason: [...new Set(reasons)].join('; '), counterexample: [] };
 }
 
-/** Returns obligations that together prove a question, or null if it cannot be encoded. */
-export function obligationsFor(program: Program, question: Question): readonly Obligation[] | null {
-  const component = componentOfRole(program, question.role);
-  const dependencies = dependenciesIn(component);
-  const encode: Encode = (clause) => encodeClause(component, clause, dependencies);
-  return deletionObligations(component, question, encode);
-}
-
 type Encode = (clause: Clause) => smt.Clause;
 
-/** Returns one obligation for each pair of a deletion condition and a read of the relation. */
-function deletionObligations(
-  component: Component,
-  { relation, clauses }: Question,
-  encode: Encode,
-): Obligation[] | null {
+/**
+ * Returns obligations that together prove a question, or null if it cannot be encoded. There is one
+ * for each pair of a deletion condition and a read of the relation.
+ */
+export function obligationsFor(program: Program, question: Question): readonly Obligation[] | null {
+  const { role, relation, clauses } = question;
+  const component = componentOfRole(program, role);
+  const dependencies = dependenciesIn(component);
+  const encode: Encode = (clause) => encodeClause(component, clause, dependencies);
   const keeper = component.clauses.find((clause) => clauses.includes(clause.id));
   if (keeper === undefined) return null;
   const alternatives = deletionConditions(component, keeper, encode);
-  const own = privateGuards(component, keeper);
+  const guards = privateGuards(component, keeper);
   const readers = component.clauses.filter(
     (clause) =>
       persistenceOf(clause)?.relation !== relation &&
-      !own.has(clause.head.relation) &&
+      !guards.has(clause.head.relation) &&
       readsOf(component, clause).some((read) => read.relation === relation),
   );
   const isUnsupported = ({ body, head }: Clause): boolean =>
@@ -123,13 +118,13 @@ function deletionConditions(
   if (persistence?.kind !== 'guarded') return null;
   const kept = keeper.body.filter((literal) => !persistence.guards.includes(literal));
   const binds = persistence.guards.filter((literal) => literal.kind === 'bind');
+  const encodeWith = (literal: Literal) =>
+    encode({ ...keeper, body: [...kept, ...binds, literal] });
   const alternatives: smt.Clause[] = [];
   for (const guard of persistence.guards) {
     if (guard.kind === 'bind') continue;
-    const holds = failing(guard);
-    if (holds === null) return null;
-    const given = encode({ ...keeper, body: [...kept, ...binds, holds] });
     if (guard.kind === 'condition') {
+      const given = encodeWith(guard);
       const conditions = given.conditions.map(({ formula, text }) => ({
         formula: not(formula),
         text: `not ${text}`,
@@ -137,27 +132,18 @@ function deletionConditions(
       alternatives.push({ ...given, conditions });
       continue;
     }
-    const name = guard.kind === 'negated' ? guard.atom.relation : '';
+    if (guard.kind !== 'negated') return null;
+    const given = encodeWith({ kind: 'atom', atom: guard.atom });
+    const name = guard.atom.relation;
     const definingClauses = derivations(component).get(name) ?? [];
     const canUnfold =
       !inflationaryRelations(component).has(name) &&
       definingClauses.every((clause) => clause.kind === 'now' && !isAggregating(clause));
-    const unfolded = canUnfold
-      ? unfold(given, new Set([name]), definingClauses.map(encode))
-      : [given];
+    const unfolded = canUnfold ? unfold(given, name, definingClauses.map(encode)) : [given];
     if (unfolded === null) return null;
     alternatives.push(...unfolded);
   }
   return alternatives;
-}
-
-/**
- * Returns the positive atom of a negated guard. A condition is returned as is, for the caller to
- * negate. Other guards give null.
- */
-function failing(guard: Literal): Literal | null {
-  if (guard.kind === 'condition') return guard;
-  return guard.kind === 'negated' ? { kind: 'atom', atom: guard.atom } : null;
 }
 
 /**
@@ -173,6 +159,7 @@ function privateGuards(component: Component, keeper: Clause): ReadonlySet<string
   return new Set(guards.filter((name) => name !== relation && isPrivate(name)));
 }
 
+/** A crash resets volatile relations, so only durable ones keep growing beside a durable one. */
 function driftsOf(component: Component, durable: boolean): ReadonlyMap<string, readonly Drift[]> {
   const entries = [...inflationaryRelations(component)].filter(
     ([name]) => !durable || isDurable(component, name),

@@ -96,11 +96,11 @@ export function not(formula: Formula): Formula {
 }
 
 export function and(formulas: readonly Formula[]): Formula {
-  return connect('and', formulas, false);
+  return connect('and', formulas);
 }
 
 export function or(formulas: readonly Formula[]): Formula {
-  return connect('or', formulas, true);
+  return connect('or', formulas);
 }
 
 export function implies(premise: Formula, conclusion: Formula): Formula {
@@ -181,11 +181,10 @@ function compound(operator: Operator, args: readonly Term[], sort: Sort): Compou
   return hashCons({ kind: 'compound', operator, args, sort, hash, isQuantified });
 }
 
-/**
- * Builds a flat conjunction or disjunction without duplicates. `absorbing` is the constant that
- * decides it.
- */
-function connect(kind: 'and' | 'or', formulas: readonly Formula[], absorbing: boolean): Formula {
+/** Builds a flat conjunction or disjunction without duplicates. */
+function connect(kind: 'and' | 'or', formulas: readonly Formula[]): Formula {
+  // True decides a disjunction, and false decides a conjunction.
+  const absorbing = kind === 'or';
   const parts: Formula[] = [];
   for (const formula of formulas) {
     for (const part of isOperator(formula, kind) ? formula.args : [formula]) {

@@ -120,14 +120,16 @@ export function sameOperator(
 export function distinctTerms(terms: readonly Term[]): readonly Term[] {
   if (terms.length < 2) return terms;
   const byHash = new Map<number, Term[]>();
-  return terms.filter((term) => {
+  const distinct: Term[] = [];
+  for (const term of terms) {
     const hash = termHash(term);
     const known = byHash.get(hash);
+    if (known?.some((each) => sameTerm(each, term))) continue;
     if (known === undefined) byHash.set(hash, [term]);
-    else if (known.some((each) => sameTerm(each, term))) return false;
     else known.push(term);
-    return true;
-  });
+    distinct.push(term);
+  }
+  return distinct;
 }
 
 function termHash(term: Term): number {

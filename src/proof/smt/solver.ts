@@ -113,8 +113,8 @@ async function checkWithStrategy(
 ): Promise<Verdict> {
   // Instantiation tends to find a proof quickly or to diverge, so each strategy gets part of the
   // budget.
-  const parts = instantiates === 'deep' ? 2 : 4;
-  const rlimit = instantiates === null ? context.rlimit : context.rlimit / parts;
+  const divisor = instantiates === 'deep' ? 2 : 4;
+  const rlimit = instantiates === null ? context.rlimit : context.rlimit / divisor;
   const job: Job = {
     script: smtScript(obligation, { withCore: true, rlimit, instantiates }),
     onSat: valuesQuery(obligation),

@@ -104,17 +104,17 @@ function memberOf(layout: Layout): Member {
       ...sumRelations(barrier, 'moved'),
     ],
   };
-  const own = { staying: layout.relationsAt('staying'), moved: layout.relationsAt('moved') };
+  const originals = { staying: layout.relationsAt('staying'), moved: layout.relationsAt('moved') };
   for (const side of ['staying', 'moved'] as const) {
     const role = cut[side];
     for (const name of determined[side]) {
       demand(
-        relationNamed(role, name) && !own[side].includes(name),
+        relationNamed(role, name) && !originals[side].includes(name),
         `\`${name}\` is not generated`,
       );
     }
     for (const { name, durable, columns } of role.relations) {
-      if (own[side].includes(name) || !usesRelation(role, name)) continue;
+      if (originals[side].includes(name) || !usesRelation(role, name)) continue;
       covered(
         !durable && !hasInitialFacts(role, name),
         `the generated \`${name}\` is durable or has initial facts`,
@@ -140,7 +140,7 @@ function memberOf(layout: Layout): Member {
       parts?.kind === 'parameter'
         ? smt.variable(parts.name, intSort)
         : smt.integer(partitionsOf(step.after, cut.moved.name)),
-    isControl: (side, relation) => ![...own[side], ...determined[side]].includes(relation),
+    isControl: (side, relation) => ![...originals[side], ...determined[side]].includes(relation),
   };
 }
 
@@ -200,6 +200,7 @@ function messagesAgree(
   }
 
   const hasSums = originals.some(readsSum);
+  // The rest is about messages that the plan may send late, or from several processes.
   if (moved.length === 0 && !hasSums) return;
   const isOnlySender = stream?.acknowledgements === null && staying.length === 0;
   const repeats = hidesRepeats(step.before, channel);
@@ -209,12 +210,8 @@ function messagesAgree(
   } else {
     // A single process that follows the original's ticks keeps the order of their messages.
     const flags = { ...channel.flags, ordered: channel.flags.ordered && !isOnlySender };
-    simulatesDetour(
-      step.proof,
-      step.before,
-      { ...channel, flags },
-      { at: 'sender', flags: buffered, repeats },
-    );
+    const detour = { at: 'sender', flags: buffered, repeats } as const;
+    simulatesDetour(step.proof, step.before, { ...channel, flags }, detour);
   }
   if (repeats) return;
   covered(

@@ -14,6 +14,7 @@ import type { Formula, Term } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
 import { type CountedSet, subsetLemma } from '../execution.ts';
 import { all, allIntegers, type Fact, type FactSet, some, someInteger } from '../logic.ts';
+import type { Statement } from '../proof.ts';
 import type { BarrierNames } from '../witness.ts';
 import { barrierVariable } from './barrier.ts';
 import type { Bound, Hints } from './induction.ts';
@@ -22,7 +23,6 @@ import {
   isPartition,
   type Member,
   pendingInputs,
-  type Statement,
   settling,
   sortsIn,
   type Transition,

@@ -83,13 +83,14 @@ export function barrierSpecification(
 }
 
 /** States that the clauses of `relation` derive 0 from the other relations of the tick. */
-function isSeeded(tick: Tick, relation: string, own: FactSet = nothing): Formula {
-  return derivedFrom(tick, relation, own)([ONLY]);
+function isSeeded(tick: Tick, relation: string): Formula {
+  return derivedFrom(tick, relation, nothing)([ONLY]);
 }
 
-function derivedFrom(tick: Tick, relation: string, own: FactSet): FactSet {
+/** Returns what the clauses of a recursive relation derive in one step from its facts `known`. */
+function derivedFrom(tick: Tick, relation: string, known: FactSet): FactSet {
   const cut = new Tick(tick.program, tick.role, (source) =>
-    source.kind === 'atom' && source.relation === relation ? own : tick.read(source),
+    source.kind === 'atom' && source.relation === relation ? known : tick.read(source),
   );
   return union(cut.derivations('now', relation));
 }
@@ -101,15 +102,15 @@ function derivedFrom(tick: Tick, relation: string, own: FactSet): FactSet {
 function enumeratesPartitions(member: Member, relation: string): void {
   const { after, proof } = member.step;
   const tick = new Tick(after, member.roles.staying, (source) => arbitrary(JSON.stringify(source)));
-  const own = tick.facts(relation);
+  const known = tick.facts(relation);
   proof.claim({
     lemma: 'protocol',
     title: `\`${relation}\` enumerates the partitions`,
     goal: allIntegers((number) => {
-      const isDerived = derivedFrom(tick, relation, own)([number]);
+      const isDerived = derivedFrom(tick, relation, known)([number]);
       const isFirst = and([smt.equal(number, ONLY), isSeeded(tick, relation)]);
       const previous = smt.subtract(number, smt.integer(1));
-      const isSuccessor = and([own([previous]), smt.less(number, member.partitions)]);
+      const isSuccessor = and([known([previous]), smt.less(number, member.partitions)]);
       const isKept = union(tick.derivations('next', relation))([number]);
       return and([iff(isDerived, or([isFirst, isSuccessor])), not(isKept)]);
     }),
@@ -215,7 +216,7 @@ function reportsShares(
   return sums.map(({ shares, size }, index) => {
     const sorts = transition.sorts(shares);
     const counted = transition.counted(size, sorts);
-    const own: CountedSet = {
+    const ofPartition: CountedSet = {
       sorts: counted.sorts,
       holds: (_, share) => counted.holds([], share),
       size: () => counted.size([]),
@@ -224,7 +225,7 @@ function reportsShares(
       iff(counted.holds([], share), transition.holds(shares, ...share)),
     );
     return {
-      ...transition.assign(barrierVariable.shares(index), [intSort], isOwn, own),
+      ...transition.assign(barrierVariable.shares(index), [intSort], isOwn, ofPartition),
       requirements: [{ text: `\`${size}\` counts \`${shares}\``, formula }],
     };
   });

@@ -6,7 +6,7 @@ import * as smt from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
 import { noNewFaults, PARTITION } from '../compare.ts';
-import { Execution } from '../execution.ts';
+import { Execution, kept, received } from '../execution.ts';
 import { all, arbitrary, type FactSet } from '../logic.ts';
 import { covered } from '../proof.ts';
 import type { StreamNames } from '../witness.ts';
@@ -65,11 +65,10 @@ function numbersGrowByOne(member: Member, side: Side, stream: StreamNames): void
   const { proof, after } = member.step;
   const { last } = stream;
   const stored = stream.acknowledgements?.open ?? last;
-  const kept = (name: string): FactSet => arbitrary(`kept ${name}`);
   const run = new Execution(proof, after, member.roles[side], {
     label: 'sender',
     kept,
-    input: (name) => arbitrary(`received ${name}`),
+    input: received,
     override: ({ kind, relation, delayMs }) =>
       kind === 'atom' && member.isControl(side, relation)
         ? null

@@ -11,12 +11,13 @@ import { type Formula, sameTerm, type Term } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
 import { all, allIntegers, arbitrary, type FactSet, hasSorts, sortsOf } from '../logic.ts';
 import { partitionOf } from '../product.ts';
+import type { Statement } from '../proof.ts';
 import {
+  type Batch,
   type Effect,
   isPartition,
   type Member,
   type Specification,
-  type Statement,
   Transition,
 } from './member.ts';
 import { fifo, network, type SendOrder } from './network.ts';
@@ -97,50 +98,45 @@ class Induction {
   /** Every tick of a component meets the specifications and preserves the invariants. */
   steps(side: Side): void {
     const { step, roles, channels } = this.#member;
-    const { transition, effects, after, common, specific } = this.#tick(side, false);
+    const { transition, effects, after, common, specific } = this.#tick(side, 'any input');
     const tick = `a tick of \`${roles[side].name}\``;
     const everything = [...common, ...specific.flat()];
-    const claim = (
-      lemma: string,
-      title: string,
-      given: readonly Statement[],
-      prefix: string,
-      parts: readonly Statement[],
-    ): void =>
-      step.proof.claimAll(
-        { lemma, title: `${tick} ${title}`, given },
-        parts
-          .filter((part) => !given.some(({ formula }) => sameTerm(formula, part.formula)))
-          .map(({ text, formula }) => ({
-            title: `${prefix} ${tick}, ${text}`,
-            goal: formula,
-            given: everything,
-          })),
-      );
+    /** Returns the goals that are not given. A goal that is checked alone gets all hypotheses. */
+    const partsOf = (when: string, goals: readonly Statement[], given: readonly Statement[]) =>
+      goals
+        .filter((goal) => !given.some(({ formula }) => sameTerm(formula, goal.formula)))
+        .map(({ text, formula }) => ({
+          title: `${when}, ${text}`,
+          goal: formula,
+          given: everything,
+        }));
     const permits = new Map(effects.flatMap((each) => each.permits ?? []));
-    claim('protocol', 'meets the specification of the protocol', everything, 'in', [
-      ...effects.flatMap((each) => each.requirements),
-      ...channels.map(({ name }) => ({
-        text: `\`${name}\` is sent only when the protocol advances`,
-        formula: smt.implies(transition.sendsOn(name), permits.get(name) ?? smt.falsity),
-      })),
-    ]);
+    const permitted = channels.map(({ name }) => ({
+      text: `\`${name}\` is sent only when the protocol advances`,
+      formula: smt.implies(transition.sendsOn(name), permits.get(name) ?? smt.falsity),
+    }));
+    const requirements = [...effects.flatMap((each) => each.requirements), ...permitted];
+    const title = `${tick} meets the specification of the protocol`;
+    step.proof.claimAll(
+      { lemma: 'protocol', title, given: everything },
+      partsOf(`in ${tick}`, requirements, everything),
+    );
     for (const [index, { name, bounds, invariants }] of this.#hints.entries()) {
       const given = [...common, ...at(specific, index)];
       const bounded = bounds(after).map(({ variable, sorts, holds }) => ({
         text: `\`${variable}\` stays within its bounds`,
         formula: all(sorts, (fact) => smt.implies(after.set(variable)(fact), holds(fact))),
       }));
-      claim('invariant', `preserves the invariants of ${name}`, given, 'after', [
-        ...bounded,
-        ...invariants(after),
-      ]);
+      step.proof.claimAll(
+        { lemma: 'invariant', title: `${tick} preserves the invariants of ${name}`, given },
+        partsOf(`after ${tick}`, [...bounded, ...invariants(after)], given),
+      );
     }
   }
 
   /** A tick without input changes the generated relations exactly if it has ticks left to go. */
   settles(side: Side): void {
-    const { transition, after, common, specific } = this.#tick(side, true);
+    const { transition, after, common, specific } = this.#tick(side, 'no input');
     const { partition, before } = transition;
     const staysSame = (name: string): Formula =>
       all(transition.sorts(name), (fact) => {
@@ -190,22 +186,19 @@ class Induction {
   }
 
   /** Returns a tick, with the hypotheses that all hints share and those of each. */
-  #tick(side: Side, isIdle: boolean) {
+  #tick(side: Side, batch: Batch) {
     const member = this.#member;
-    const transition = new Transition(member, side, isIdle, this.#state, this.#specifications);
+    const transition = new Transition(member, side, batch, this.#state, this.#specifications);
     const repeating = this.#specifications.flatMap((each) => each.repeating ?? []);
     const orders = this.#hints.flatMap((each) => each.orders);
-    const effects = [
-      ...member.channels.flatMap((channel): readonly Effect[] => {
-        if (repeating.includes(channel.name)) return [network(transition, channel, true)];
-        const order = orders.find((each) => each.channel === channel.name);
-        return [
-          network(transition, channel, false),
-          ...(order === undefined ? [] : [fifo(transition, channel, order)]),
-        ];
-      }),
-      ...this.#specifications.map((each) => each.effect(transition)),
-    ];
+    const effects: Effect[] = [];
+    for (const channel of member.channels) {
+      const isRepeating = repeating.includes(channel.name);
+      effects.push(network(transition, channel, isRepeating));
+      const order = orders.find((each) => each.channel === channel.name);
+      if (order !== undefined && !isRepeating) effects.push(fifo(transition, channel, order));
+    }
+    effects.push(...this.#specifications.map((each) => each.effect(transition)));
     const kept = transition
       .carried()
       .map((name) => transition.local(variableFor.kept(side, name), transition.run.next(name)));
@@ -243,6 +236,7 @@ function boundedState(hints: readonly Hints[]): State {
       ]),
     (name) => (group) => uninterpreted(`size of ${name}`, group, intSort),
   );
+  // The bounds are built from the state, which reads the list while it is still empty.
   const bounds: Bound[] = [];
   bounds.push(...hints.flatMap((each) => each.bounds(state)));
   return state;

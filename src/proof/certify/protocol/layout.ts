@@ -3,7 +3,6 @@
  * relation of which process holds which facts of the original's tick.
  */
 
-import type { Role } from '../../../language/ir/program.ts';
 import { channelNamed, inboundChannels } from '../../../language/ir/schema.ts';
 import { and, equalAll, truth } from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
@@ -68,12 +67,9 @@ export class Layout {
 
     for (const side of ['staying', 'moved'] as const) {
       const readsInputs = side === 'staying' || (barrier === null && isUpstream);
-      for (const name of [
-        ...this.relationsAt(side),
-        ...(readsInputs ? this.#inputsAt(side) : []),
-      ]) {
-        const counterpart = { ...whole, of: name, isKeyed: side === 'moved' };
-        this.#counterparts[side].set(name, counterpart);
+      const inputs = readsInputs ? this.#inputsAt(side) : [];
+      for (const name of [...this.relationsAt(side), ...inputs]) {
+        this.#counterparts[side].set(name, { ...whole, of: name, isKeyed: side === 'moved' });
       }
     }
     for (const { of, delta, applied } of stream?.crossings ?? []) {
@@ -95,7 +91,8 @@ export class Layout {
       this.#add('moved', now, of, { kind: source, isSeed: kind !== 'input' });
       if (kind !== 'input') continue;
       // An input that passes through a buffer must not be read directly as well.
-      demand(this.#counterparts.staying.delete(of), `\`${of}\` has two buffers`);
+      demand(this.#counterparts.staying.has(of), `\`${of}\` has two buffers`);
+      this.#counterparts.staying.delete(of);
       this.#add('staying', taken, of);
     }
     for (const { of, now } of gates) {
@@ -109,7 +106,7 @@ export class Layout {
 
   /** Records that a generated relation stands for a source of the original. */
   #add(side: Side, name: string, of: string, how: Partial<Counterpart> = {}): void {
-    demand(relationNamed(this.role(side), name), `\`${name}\` is not a relation`);
+    demand(relationNamed(this.cut[side], name), `\`${name}\` is not a relation`);
     demand(!this.#counterparts[side].has(name), `\`${name}\` has two meanings`);
     this.#counterparts[side].set(name, { ...whole, of, ...how });
   }
@@ -118,21 +115,16 @@ export class Layout {
   #inputsAt(side: Side): readonly string[] {
     const { before, after } = this.step;
     const old = inboundChannels(before, this.cut.role.name).map(({ name }) => name);
-    const channels = inboundChannels(after, this.role(side).name);
-    return [...channels.filter(({ name }) => old.includes(name)), ...this.role(side).timers].map(
-      ({ name }) => name,
-    );
-  }
-
-  role(side: Side): Role {
-    return this.cut[side];
+    const role = this.cut[side];
+    const channels = inboundChannels(after, role.name).filter(({ name }) => old.includes(name));
+    return [...channels, ...role.timers].map(({ name }) => name);
   }
 
   /** Returns the original's relations that a component has under their own names. */
   relationsAt(side: Side): readonly string[] {
-    return this.role(side)
-      .relations.map(({ name }) => name)
-      .filter((name) => usesRelation(this.cut.role, name) && usesRelation(this.role(side), name))
+    return this.cut[side].relations
+      .map(({ name }) => name)
+      .filter((name) => usesRelation(this.cut.role, name) && usesRelation(this.cut[side], name))
       .filter((name) => !this.isAssembled(name));
   }
 
@@ -158,22 +150,17 @@ export class Layout {
   /** Returns an arbitrary tick of the original, and the components' ticks that correspond to it. */
   ticks(label = ''): Ticks {
     const { before, after, proof } = this.step;
-    const shared = Object.values(this.#counterparts).flatMap((each) =>
-      [...each.values()].map(({ of }) => of),
-    );
-    const sums = this.barrier?.sums.map(({ of }) => of) ?? [];
-    const original = arbitraryTick(
-      before,
-      this.cut.role,
-      (name) => [...shared, ...sums].includes(name),
-      label,
-    );
+    const { staying, moved } = this.#counterparts;
+    const sources = [...staying.values(), ...moved.values(), ...(this.barrier?.sums ?? [])];
+    const isShared = (name: string): boolean => sources.some(({ of }) => of === name);
+    const original = arbitraryTick(before, this.cut.role, isShared, label);
     const isFirst = arbitrary(`${label}is the first tick`)([]);
     const tickOf = (side: Side, partition: Term | null): Tick => {
-      const tick: Tick = new Tick(after, this.role(side), (source) => {
+      const tick: Tick = new Tick(after, this.cut[side], (source) => {
         const { relation, kind, delayMs } = source;
-        if (side === 'moved' && kind === 'atom' && relation === this.barrier?.process.started)
-          return () => truth;
+        // `waitsForFirstRound` covers the ticks of a partition that has not started.
+        const isStarted = kind === 'atom' && relation === this.barrier?.process.started;
+        if (side === 'moved' && isStarted) return () => truth;
         const found = this.#counterparts[side].get(relation);
         // Only a relation that kept its name has the original's disk and delays.
         if (found === undefined || (kind !== 'atom' && found.of !== relation)) {

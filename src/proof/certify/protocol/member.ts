@@ -17,15 +17,10 @@ import { PARTITION } from '../compare.ts';
 import { type CountedSet, Execution, nothing } from '../execution.ts';
 import { all, arbitrary, type Fact, type FactSet, isSubset, some } from '../logic.ts';
 import { partitionOf } from '../product.ts';
+import type { Statement } from '../proof.ts';
 import type { Step } from '../rewrite.ts';
 import { type Derivation, hasDelays, isCarried, relationNamed, Tick } from '../tick.ts';
 import { ONLY, type Side, type State, type Update } from './state.ts';
-
-/** A formula with a sentence that says what it means. */
-export interface Statement {
-  readonly text: string;
-  readonly formula: Formula;
-}
 
 /** The processes and the internal channels of a member. */
 export interface Member {
@@ -66,7 +61,9 @@ export function isPartition(number: Term): Formula {
   return arbitrary('is a partition')([number]);
 }
 
-/** One tick of a process, with any batch or, if it is idle, with none. */
+export type Batch = 'any input' | 'no input';
+
+/** One tick of a process. */
 export class Transition {
   readonly member: Member;
   readonly side: Side;
@@ -81,12 +78,13 @@ export class Transition {
   constructor(
     member: Member,
     side: Side,
-    isIdle: boolean,
+    batch: Batch,
     before: State,
     specifications: readonly Specification[],
   ) {
     const { proof, after } = member.step;
     const role = member.roles[side];
+    const isIdle = batch === 'no input';
     this.member = member;
     this.side = side;
     this.#label = isIdle ? `idle ${side}` : side;
@@ -169,9 +167,9 @@ export class Transition {
   /** Assigns a finite set to the groups of a variable for which `condition` holds. */
   assign(name: string, groups: readonly Sort[], condition: FactSet, value: CountedSet): Update {
     const sizeIn = (symbol: string) => (group: Fact) => uninterpreted(symbol, group, intSort);
-    const symbol = this.member.step.proof.declare(`${this.#label} next size of ${name}`, (own) =>
+    const symbol = this.member.step.proof.declare(`${this.#label} next size of ${name}`, (next) =>
       all(groups, (group) => {
-        const is = (size: Term): Formula => smt.equal(sizeIn(own)(group), size);
+        const is = (size: Term): Formula => smt.equal(sizeIn(next)(group), size);
         return smt.ite(condition(group), is(value.size(group)), is(this.before.sizes(name)(group)));
       }),
     );
@@ -185,15 +183,11 @@ export class Transition {
 
   /** Changes this process's part of a variable whose first column is the partition. */
   local(name: string, value: FactSet): readonly [string, FactSet] {
-    return [
-      name,
-      (fact) =>
-        smt.ite(
-          smt.equal(at(fact, 0), this.partition),
-          value(fact.slice(1)),
-          this.before.set(name)(fact),
-        ),
-    ];
+    const updated: FactSet = (fact) => {
+      const isOwn = smt.equal(at(fact, 0), this.partition);
+      return smt.ite(isOwn, value(fact.slice(1)), this.before.set(name)(fact));
+    };
+    return [name, updated];
   }
 
   /** Returns the generated relations that this process carries from tick to tick. */

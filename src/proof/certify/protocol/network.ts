@@ -19,7 +19,7 @@ export interface SendOrder {
   readonly precedes: (first: Fact, second: Fact) => Formula;
 }
 
-/** Returns what a tick does to the messages of one internal channel. */
+/** Returns a tick's effect on a channel. `isRepeating` allows equal messages in flight. */
 export function network(transition: Transition, channel: Channel, isRepeating: boolean): Effect {
   const { side, before, run } = transition;
   const { name, flags } = channel;

@@ -11,8 +11,8 @@ import { and, boolean, implies, not, or } from '../../smt/build.ts';
 import type { Formula } from '../../smt/formula.ts';
 import { headSorts, messageSorts } from '../clause.ts';
 import { hidesRepeats } from '../delivery.ts';
-import { countLemmas, Execution, nothing } from '../execution.ts';
-import { all, arbitrary, type FactSet, isSameSet, some } from '../logic.ts';
+import { countLemmas, Execution, kept, nothing, received } from '../execution.ts';
+import { all, arbitrary, type FactSet, isSameSet, isSubset, some } from '../logic.ts';
 import { mayDerive } from '../product.ts';
 import type { Premise } from '../proof.ts';
 import { oldChannel } from '../rewrite.ts';
@@ -25,8 +25,8 @@ function roundTick(layout: Layout): Execution {
   const { step, cut } = layout;
   return new Execution(step.proof, step.before, cut.role, {
     label: 'round',
-    kept: (name) => arbitrary(`kept ${name}`),
-    input: (name) => (layout.isMoved(name) ? nothing : arbitrary(`received ${name}`)),
+    kept,
+    input: (name) => (layout.isMoved(name) ? nothing : received(name)),
     initializes: (name) => arbitrary(`initializes ${relationNamed(cut.role, name)?.durable}`)([]),
     override: ({ kind, relation }) =>
       kind === 'expired' ? arbitrary(`expired ${relation}`) : null,
@@ -81,7 +81,7 @@ export function recovers(layout: Layout, barrier: BarrierNames): void {
     } else if (barrier.recoveryTicks === 0) {
       claim(
         `a round does not change \`${name}\` on disk`,
-        same(round, name, round.next(name), arbitrary(`kept ${name}`)),
+        same(round, name, round.next(name), kept(name)),
       );
     }
   }
@@ -96,18 +96,21 @@ function catchesUp(layout: Layout, barrier: BarrierNames, round: Execution): voi
   const claim = claimsOf(layout);
   const durable = role.relations.filter((each) => each.durable).map(({ name }) => name);
   const partitioned = durable.filter((name) => layout.isMoved(name));
-  const nextTick = (label: string, isRestart: boolean, kept: (name: string) => FactSet) =>
+  type State = (name: string) => FactSet;
+  const nextTick = (label: string, state: State): Execution =>
+    new Execution(proof, step.before, role, { label, kept: state, input: () => nothing });
+  const restart = (label: string, disk: State): Execution =>
     new Execution(proof, step.before, role, {
       label,
-      kept: (name) => (isRestart && !durable.includes(name) ? nothing : kept(name)),
+      kept: (name) => (durable.includes(name) ? disk(name) : nothing),
       input: () => nothing,
-      initializes: (name) => boolean(isRestart && !durable.includes(name)),
+      initializes: (name) => boolean(!durable.includes(name)),
     });
-  const idle = nextTick('idle', false, (name) => round.next(name));
-  const intact = nextTick('restart', true, (name) => round.next(name));
+  const idle = nextTick('idle', (name) => round.next(name));
+  const intact = restart('restart', (name) => round.next(name));
   // In a torn restart, the partitions' disks lack the round and the coordinator's disk has it.
-  const torn = nextTick('torn restart', true, (name) =>
-    partitioned.includes(name) ? arbitrary(`kept ${name}`) : round.next(name),
+  const torn = restart('torn restart', (name) =>
+    partitioned.includes(name) ? kept(name) : round.next(name),
   );
   for (const name of durable.filter((each) => isCarried(role, each))) {
     const staysSameIn = (run: Execution) => same(run, name, run.next(name), round.next(name));
@@ -119,7 +122,7 @@ function catchesUp(layout: Layout, barrier: BarrierNames, round: Execution): voi
   const beforeCrash = isLonger ? [round, idle] : [round];
   // After the first tick, both disks are those of the round, as the claims above and below show.
   const second = (first: Execution, label: string): Execution =>
-    nextTick(label, false, (name) => (durable.includes(name) ? round : first).next(name));
+    nextTick(label, (name) => (durable.includes(name) ? round : first).next(name));
   const intactTicks = isLonger ? [intact, second(intact, 'after a restart')] : [intact];
   const tornTicks = isLonger ? [torn, second(torn, 'after a torn restart')] : [torn];
   const lastIntact = at(intactTicks, intactTicks.length - 1);
@@ -181,14 +184,11 @@ function sendsAlike(
     const sets = byClause(runs);
     return (message) => or(sets.map((set) => set(message)));
   };
+  const sorts = messageSorts({ program: step.before }, name);
   const within = (runs: readonly Execution[], allowed: FactSet): readonly Formula[] =>
-    byClause(runs).map((set) =>
-      all(messageSorts({ program: step.before }, name), (message) =>
-        implies(set(message), allowed(message)),
-      ),
-    );
+    byClause(runs).map((set) => isSubset(sorts, set, allowed));
   // The plan may have crashed before the round's second tick, and so lost its messages.
-  const mayBeLost = channel.flags.lossy ? [] : within(beforeCrash.slice(1), nothing);
+  const noneCanBeLost = channel.flags.lossy ? [] : within(beforeCrash.slice(1), nothing);
   // Where a repeat is visible, it also matters in which tick a clause derives a message.
   const areSame = mayRepeat
     ? [
@@ -199,7 +199,7 @@ function sendsAlike(
         const intact = at(intactTicks, index);
         return [...within([intact], sends([torn])), ...within([torn], sends([intact]))];
       });
-  return [...areSame, ...mayBeLost];
+  return [...areSame, ...noneCanBeLost];
 }
 
 function faultsIn(runs: readonly Execution[]): Formula {

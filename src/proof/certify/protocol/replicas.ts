@@ -34,6 +34,7 @@ export function replicasAgree({ copies, diskCopies }: BarrierNames, ticks: Ticks
     now: readonly Derivation[],
     seed: FactSet | null,
   ): void => {
+    // The seed is compared as if one more clause of the original derived it in the first tick.
     const head = { relation: of, args: [], destination: null };
     const clause = { id: of, kind: 'now', head, body: [], written: 'clause' } as const;
     const seeds: readonly Derivation[] =
@@ -102,9 +103,7 @@ export function droppedInputsAreAbsorbed(
         `the coordinator cannot tell whether \`${of}\` changes \`${relation}\``,
       );
       const derived = union([alone.derivation(clause)]);
-      return all(original.sorts(relation), (fact) =>
-        implies(derived(fact), original.facts(relation)(fact)),
-      );
+      return isSubset(original.sorts(relation), derived, original.facts(relation));
     });
     proof.claim({
       lemma: 'rounds',
@@ -135,12 +134,12 @@ export function waitsForFirstRound(layout: Layout, barrier: BarrierNames, member
     if (isCompared(relation)) return held(relation);
     return inputs.includes(relation) ? nothing : arbitrary(`generated ${relation}`);
   });
-  const own = moved.clauses.filter(({ kind, head }) =>
+  const compared = moved.clauses.filter(({ kind, head }) =>
     kind === 'send'
       ? !member.channels.some(({ name }) => name === head.relation)
       : isCompared(head.relation),
   );
-  const derivesNothingNew = own.map((clause): Formula => {
+  const derivesNothingNew = compared.map((clause): Formula => {
     const derivation = tick.derivation(clause);
     const old =
       clause.kind === 'send' || derivation.kind !== 'plain' ? nothing : held(clause.head.relation);
@@ -149,17 +148,12 @@ export function waitsForFirstRound(layout: Layout, barrier: BarrierNames, member
   const keepsDisk = moved.relations
     .filter(({ name, durable }) => durable && isCarried(moved, name))
     .map(({ name }) =>
-      all(tick.sorts(name), (fact) =>
-        implies(held(name)(fact), union(tick.derivations('next', name))(fact)),
-      ),
+      isSubset(tick.sorts(name), held(name), union(tick.derivations('next', name))),
     );
+  const mayFault = compared.filter(({ head }) => head.relation !== counter?.counted);
   proof.claim({
     lemma: 'initial',
     title: `\`${moved.name}\` only keeps its disk until it has applied the first round`,
-    goal: and([
-      ...derivesNothingNew,
-      ...keepsDisk,
-      not(or(tick.faults(own.filter(({ head }) => head.relation !== counter?.counted)))),
-    ]),
+    goal: and([...derivesNothingNew, ...keepsDisk, not(or(tick.faults(mayFault)))]),
   });
 }

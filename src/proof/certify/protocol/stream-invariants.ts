@@ -17,9 +17,10 @@ import {
   some,
   someInteger,
 } from '../logic.ts';
+import type { Statement } from '../proof.ts';
 import { isInOnePlace } from './barrier-invariants.ts';
 import type { Bound, Hints } from './induction.ts';
-import { credit, isPartition, type Member, type Statement, sortsIn } from './member.ts';
+import { credit, isPartition, type Member, sortsIn } from './member.ts';
 import type { SendOrder } from './network.ts';
 import { ONLY, type State, variableFor } from './state.ts';
 import { type Acknowledgements, forBatches, type Stream, streamVariable } from './stream.ts';

@@ -8,10 +8,10 @@ import { type Clause, namesReadBy } from '../../../language/ir/clause.ts';
 import * as smt from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
 import { intSort } from '../../smt/sort.ts';
-import { type Aggregation, messageSorts } from '../clause.ts';
+import { type Aggregation, messageSorts, withOperators } from '../clause.ts';
 import { OTHER_PARTITION, PARTITION } from '../compare.ts';
-import { Execution, nothing, operatorOf } from '../execution.ts';
-import { all, arbitrary, type Fact, type FactSet, isSameSet, some, someInteger } from '../logic.ts';
+import { Execution, kept, nothing, operatorOf } from '../execution.ts';
+import { all, type Fact, type FactSet, isSameSet, some, someInteger } from '../logic.ts';
 import { NO_PARTITION } from '../product.ts';
 import { covered, demand } from '../proof.ts';
 import {
@@ -29,6 +29,9 @@ import { behavesAs } from './registers.ts';
 import type { Side } from './state.ts';
 
 const { and, equal, iff, implies, not, or } = smt;
+
+/** Stands for the tick number of a fact without columns, which only a wrong witness can name. */
+const NO_NUMBER = PARTITION;
 
 type Sum = BarrierNames['sums'][number];
 
@@ -67,7 +70,7 @@ export function sumsAgree(layout: Layout, barrier: BarrierNames, ticks: Ticks): 
     if (gathers === undefined) sharesAddUp(ticks, sum, ends);
     isTransient(layout, sum.trigger);
     behavesAs(proof, moved, sum.shares, 'collects the shares of a round', {
-      now: ([number = PARTITION, ...fact]) =>
+      now: ([number = NO_NUMBER, ...fact]) =>
         and([
           gathers === undefined ? smt.truth : moved.facts(counters.process.counts)([]),
           moved.facts(counters.process.number)([number]),
@@ -80,7 +83,7 @@ export function sumsAgree(layout: Layout, barrier: BarrierNames, ticks: Ticks): 
   for (const { of, copy, isStable } of snapshots) {
     const source = original.read({ kind: isStable ? 'stable' : 'atom', relation: of, delayMs: 0 });
     behavesAs(proof, staying, copy, `records \`${of}\` in each tick of a round that has sums`, {
-      now: ([number = PARTITION, ...fact]) =>
+      now: ([number = NO_NUMBER, ...fact]) =>
         and([
           staying.facts(counters.coordinator.counts)([]),
           staying.facts(counters.coordinator.number)([number]),
@@ -92,11 +95,7 @@ export function sumsAgree(layout: Layout, barrier: BarrierNames, ticks: Ticks): 
 
   const gathered = sums
     .filter(({ gathers }) => gathers !== undefined)
-    .map((sum) =>
-      aggregatesGathered(layout, ticks, sum, ends, (number) =>
-        recordedTick(barrier, ticks, number, sum),
-      ),
-    );
+    .map((sum) => aggregatesGathered(layout, barrier, ticks, sum, ends));
   return [...sumMessagesAgree(barrier, ticks, ends), ...gathered];
 }
 
@@ -272,7 +271,7 @@ function sharesAddUp(ticks: Ticks, { of, trigger, total, received }: Sum, ends: 
   proof.claim({
     lemma: 'protocol',
     title: `\`${total}\` combines one share of each partition when a round ends`,
-    goal: all([intSort, ...groupSorts], ([number = PARTITION, ...group]) =>
+    goal: all([intSort, ...groupSorts], ([number = NO_NUMBER, ...group]) =>
       all(at(combined.inputs, 0).sorts, (value) => {
         const fact = group.toSpliced(resultColumn, 0, at(value, 0));
         const isShare: FactSet = (partition) =>
@@ -295,16 +294,20 @@ function sharesAddUp(ticks: Ticks, { of, trigger, total, received }: Sum, ends: 
  */
 function aggregatesGathered(
   layout: Layout,
-  { proof, original, staying }: Ticks,
-  { of, trigger, total, gathers = '' }: Sum,
+  barrier: BarrierNames,
+  ticks: Ticks,
+  sum: Sum,
   ends: Formula,
-  recorded: (number: Term) => Tick,
 ): Clause {
+  const { proof, original, staying } = ticks;
+  const { of, trigger, total, gathers = '' } = sum;
+  const recorded = (number: Term): Tick => recordedTick(barrier, ticks, number, sum);
   demand(layout.relationsAt('moved').includes(gathers), `\`${gathers}\` is not partitioned`);
   const [whole, combined] = [aggregateOf(original, of), aggregateOf(staying, total)];
+  const withTickColumn = withOperators(whole.shape, (operators) => ['plain', ...operators]);
   demand(
-    combined.shape === withTickColumn(whole.shape) &&
-      !layout.barrier?.sums.some((each) => namesReadBy(whole.clause).includes(each.of)),
+    combined.shape === withTickColumn &&
+      !barrier.sums.some((each) => namesReadBy(whole.clause).includes(each.of)),
     `\`${total}\` is not the aggregate of \`${of}\``,
   );
   const groupSorts = whole.groupColumns.map((column) => at(original.sorts(of), column));
@@ -317,7 +320,7 @@ function aggregatesGathered(
     ),
     premises: () => original.premises(namesReadBy(whole.clause)),
   });
-  const sameInTick: FactSet = ([number = PARTITION, ...group]) => {
+  const sameInTick: FactSet = ([number = NO_NUMBER, ...group]) => {
     const wanted = aggregateOf(recorded(number), of);
     return and([
       iff(combined.groups([number, ...group]), wanted.groups(group)),
@@ -354,19 +357,12 @@ function aggregatesGathered(
   return combined.clause;
 }
 
-/** Returns the shape of an aggregation with one more plain column in front. */
-function withTickColumn(shape: string): string {
-  const [operators, inputs] = JSON.parse(shape) as [readonly unknown[], unknown];
-  return JSON.stringify([['plain', ...operators], inputs]);
-}
-
 /** Shows that a replicated relation is empty while the coordinator is settled, between rounds. */
 function isTransient(layout: Layout, trigger: string): void {
   const { step, cut, barrier } = layout;
   const replicated = barrier?.copies.map(({ of }) => of) ?? [];
   const isInput = barrier?.payloads.some(({ kind, of }) => kind === 'input' && of === trigger);
   demand(isInput === true || replicated.includes(trigger), `\`${trigger}\` is not replicated`);
-  const kept = (name: string): FactSet => arbitrary(`kept ${name}`);
   const run = new Execution(step.proof, step.before, cut.role, {
     label: 'settled',
     kept,

@@ -5,6 +5,7 @@
  */
 
 import { assertNever, defined } from '../../../base/assert.ts';
+import { componentRole, now } from '../../../language/ir/build.ts';
 import type { Atom, Clause, HeadArgument } from '../../../language/ir/clause.ts';
 import {
   type Expression,
@@ -12,7 +13,7 @@ import {
 } from '../../../language/ir/expression.ts';
 import { keyColumn } from '../../../language/ir/partition-key.ts';
 import { printExpression } from '../../../language/ir/print/expression.ts';
-import type { Program, Role } from '../../../language/ir/program.ts';
+import type { Program, Relation, Role } from '../../../language/ir/program.ts';
 import {
   isStatic,
   type Visible,
@@ -26,12 +27,17 @@ import type { Term, Variable } from '../../smt/formula.ts';
 import { boolSort, intSort, namedSort, type Sort, sameSort, tupleSort } from '../../smt/sort.ts';
 import { splitDefault } from './aggregate-default.ts';
 import * as clauses from './relational.ts';
-import { coerce, less, operandSort, sortOf, uninterpreted } from './sorts.ts';
+import { coerce, isBelow, less, operandSort, sortOf, uninterpreted } from './sorts.ts';
 
 /** The program and role in which names are resolved. */
 export interface Scope {
   readonly program: Program;
   readonly role: Role;
+}
+
+/** Returns a role that only declares relations, as the scope of synthetic clauses. */
+export function syntheticRole(name: string, relations: readonly Relation[]): Role {
+  return { ...componentRole(name, name, []), of: null, relations };
 }
 
 /** Returns the dependencies of a relation that may be assumed within one state, by column index. */
@@ -67,14 +73,7 @@ export function encodeColumnFunction(scope: Scope, relation: string, of: Express
   const width = visibleIn(scope.program, scope.role).get(relation)?.columns.length ?? 0;
   const args = Array.from({ length: width }, (_, index) => keyColumn(index));
   const atom: Atom = { relation, args, at: null };
-  const clause: Clause = {
-    id: relation,
-    kind: 'now',
-    head: { relation, args: [], destination: null },
-    body: [{ kind: 'atom', atom }],
-    written: 'clause',
-  };
-  return new Encoder(scope, clause, () => []).term(of);
+  return encodeExpression(scope, of, [{ kind: 'atom', atom }]);
 }
 
 /** Encodes an expression. `body` supplies the types of its variables. */
@@ -84,9 +83,7 @@ export function encodeExpression(scope: Scope, of: Expression, body: Clause['bod
 
 /** Returns a function that encodes expressions over the variables of `body`. */
 export function expressionEncoder(scope: Scope, body: Clause['body']): (of: Expression) => Term {
-  const head = { relation: '', args: [], destination: null };
-  const clause: Clause = { id: '', kind: 'now', head, body, written: 'clause' };
-  const encoder = new Encoder(scope, clause, () => []);
+  const encoder = new Encoder(scope, now('', [], body), () => []);
   return (of) => encoder.term(of);
 }
 
@@ -139,11 +136,11 @@ class Encoder {
           break;
         case 'condition':
           conditions.push({
-            formula: coerce(this.#term(literal.expression), boolSort),
+            formula: coerce(this.term(literal.expression), boolSort),
             text: printExpression(literal.expression),
           });
           break;
-        // `#term` substitutes the value for the bound variable.
+        // `term` substitutes the value for the bound variable.
         case 'bind':
           break;
         default:
@@ -170,12 +167,8 @@ class Encoder {
     );
     if (fallback === undefined) return [this.clause()];
     const over = this.#atom(fallback.over);
-    const value = this.#term(fallback.value);
+    const value = this.term(fallback.value);
     return splitDefault(this.clause(), over, [value]);
-  }
-
-  term(of: Expression): Term {
-    return this.#term(of);
   }
 
   #relation(name: string): clauses.Relation {
@@ -216,7 +209,7 @@ class Encoder {
   }
 
   #argument(arg: Expression, relation: clauses.Relation, index: number): Term {
-    return coerce(this.#term(arg), defined(relation.columns[index], 'checked arity').sort);
+    return coerce(this.term(arg), defined(relation.columns[index], 'checked arity').sort);
   }
 
   /**
@@ -226,7 +219,7 @@ class Encoder {
   #head(): clauses.Atom {
     const { head } = this.#clause;
     const relation = this.#relation(head.relation);
-    const group = head.args.flatMap((arg) => (arg.kind === 'plain' ? [this.#term(arg.value)] : []));
+    const group = head.args.flatMap((arg) => (arg.kind === 'plain' ? [this.term(arg.value)] : []));
     const args: Term[] = [];
     for (const arg of head.args) {
       if (arg.kind === 'plain') {
@@ -239,7 +232,7 @@ class Encoder {
         return this.#fresh(column.sort);
       });
       const operator = arg.kind === 'index' ? 'index' : arg.aggregate;
-      const of = arg.of.map((each) => this.#term(each));
+      const of = arg.of.map((each) => this.term(each));
       this.#aggregates.push({ operator, of, group: arg.kind === 'index' ? [] : group, results });
       args.push(...results);
     }
@@ -271,11 +264,11 @@ class Encoder {
     return created;
   }
 
-  #term(expression: Expression): Term {
+  term(expression: Expression): Term {
     switch (expression.kind) {
       case 'variable': {
         const bound = this.#binds.get(expression.name);
-        if (bound !== undefined) return this.#term(this.#unfolded(bound));
+        if (bound !== undefined) return this.term(this.#unfolded(bound));
         const type = defined(this.#types.get(expression.name), 'checked clauses bind variables');
         return this.#variable(expression.name, sortOf(type));
       }
@@ -291,23 +284,23 @@ class Encoder {
         return smt.variable('me', namedSort(this.#scope.role.of ?? this.#scope.role.name));
       case 'unary':
         return expression.operator === '!'
-          ? smt.not(coerce(this.#term(expression.operand), boolSort))
-          : smt.scale(-1, coerce(this.#term(expression.operand), intSort));
+          ? smt.not(coerce(this.term(expression.operand), boolSort))
+          : smt.scale(-1, coerce(this.term(expression.operand), intSort));
       case 'binary':
         return this.#binary(expression);
       case 'if': {
-        const then = this.#term(expression.then);
-        const otherwise = coerce(this.#term(expression.otherwise), then.sort);
-        return smt.ite(coerce(this.#term(expression.condition), boolSort), then, otherwise);
+        const then = this.term(expression.then);
+        const otherwise = coerce(this.term(expression.otherwise), then.sort);
+        return smt.ite(coerce(this.term(expression.condition), boolSort), then, otherwise);
       }
       case 'call':
         return this.#call(expression);
       case 'tuple': {
-        const items = expression.items.map((item) => this.#term(item));
+        const items = expression.items.map((item) => this.term(item));
         return smt.tuple(tupleSort(items.map((item) => item.sort)), items);
       }
       case 'component': {
-        const whole = this.#term(expression.of);
+        const whole = this.term(expression.of);
         if (whole.sort.kind !== 'datatype') {
           return this.#opaque(`component/${expression.index}`, [expression.of], expression);
         }
@@ -334,9 +327,9 @@ class Encoder {
   #binary(expression: Extract<Expression, { kind: 'binary' }>): Term {
     const { operator } = expression;
     const wanted = operandSort(operator);
-    const first = this.#term(expression.left);
+    const first = this.term(expression.left);
     const left = coerce(first, wanted ?? first.sort);
-    const right = coerce(this.#term(expression.right), left.sort);
+    const right = coerce(this.term(expression.right), left.sort);
     const integers = left.sort.kind === 'int' && right.sort.kind === 'int';
     switch (operator) {
       case '==':
@@ -388,22 +381,22 @@ class Encoder {
         const arg = args[index];
         return arg === undefined ? [] : [[parameter.name, arg] as const];
       });
-      const value = this.#term(replaceVariables(declared.body, new Map(given)));
+      const value = this.term(replaceVariables(declared.body, new Map(given)));
       return coerce(value, sortOf(declared.result));
     }
     if (declared !== undefined || (name !== 'min' && name !== 'max')) {
       return this.#opaque(name, args, expression);
     }
-    const [left, right] = args.map((arg) => this.#term(arg));
+    const [left, right] = args.map((arg) => this.term(arg));
     if (left === undefined || right === undefined || !sameSort(left.sort, right.sort)) {
       return this.#opaque(name, args, expression);
     }
-    const isLess = left.sort.kind === 'int' ? smt.less(left, right) : less(left, right);
+    const isLess = isBelow(left, right);
     return name === 'min' ? smt.ite(isLess, left, right) : smt.ite(isLess, right, left);
   }
 
   #opaque(name: string, args: readonly Expression[], whole: Expression): Term {
-    const terms = args.map((arg) => this.#term(arg));
+    const terms = args.map((arg) => this.term(arg));
     return uninterpreted(name, terms, this.#resultSort(whole, terms));
   }
 

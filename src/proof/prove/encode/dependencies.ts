@@ -33,14 +33,14 @@ export function dependenciesIn(component: Component): DependenciesOf {
     const ever = new Set(shapesOf(inferred, role.name, relation, 'ever').map(keyOf));
     const holdsEver = ({ from, to }: Shape): boolean =>
       to.every((column) => from.includes(column) || ever.has(keyOf({ from, to: [column] })));
-    const own = written.map((each) => ({ ...each, ever: holdsEver(each) }));
+    const declared = written.map((each) => ({ ...each, ever: holdsEver(each) }));
     const covered = new Set(
-      own.flatMap(({ from, to }) => to.map((column) => keyOf({ from, to: [column] }))),
+      declared.flatMap(({ from, to }) => to.map((column) => keyOf({ from, to: [column] }))),
     );
     const others = shapesOf(inferred, role.name, relation, 'tick')
       .filter((each) => !covered.has(keyOf(each)))
       .map((each) => ({ ...each, ever: ever.has(keyOf(each)) }));
-    return [...own, ...others];
+    return [...declared, ...others];
   }
 }
 

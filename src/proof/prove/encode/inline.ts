@@ -27,29 +27,25 @@ function inlineAtom(clause: Clause, index: number, definition: Clause): Clause {
   };
 }
 
+/** The limit on the number of unfolded clauses, and on the number of atoms in each. */
+const sizeMax = 32;
+
 /**
- * Unfolds all positive atoms of the relations in `through`, using `definitions`, which must contain
- * all of their clauses. Returns null if the number of clauses or the length of a body exceeds
- * `limit`, as it does for a recursive relation.
+ * Unfolds all positive atoms of a relation, using `definitions`, which must be all of its clauses.
+ * Returns null if the result exceeds `sizeMax`, as it does for a recursive relation.
  */
 export function unfold(
   clause: Clause,
-  through: ReadonlySet<string>,
+  name: string,
   definitions: readonly Clause[],
-  limit: number = 32,
 ): readonly Clause[] | null {
   const done: Clause[] = [];
   const work = [clause];
   for (let next = work.pop(); next !== undefined; next = work.pop()) {
-    const current = next;
-    const index = current.body.findIndex(({ relation }) => through.has(relation.name));
-    if (index === -1) done.push(current);
-    else {
-      const read = current.body[index]?.relation.name;
-      const alternatives = definitions.filter(({ head }) => head.relation.name === read);
-      work.push(...alternatives.map((definition) => inlineAtom(current, index, definition)));
-    }
-    if (work.length + done.length > limit || current.body.length > limit) return null;
+    const index = next.body.findIndex(({ relation }) => relation.name === name);
+    if (index === -1) done.push(next);
+    else for (const definition of definitions) work.push(inlineAtom(next, index, definition));
+    if (work.length + done.length > sizeMax || next.body.length > sizeMax) return null;
   }
   return done;
 }

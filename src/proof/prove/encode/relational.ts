@@ -4,14 +4,14 @@
  * constants of the obligation, and are renamed in each copy.
  */
 
-import { defined, invariant } from '../../../base/assert.ts';
+import { at, defined, invariant } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/collections.ts';
 import type { FoldName } from '../../../language/ir/clause.ts';
 import { and, equal, equalAll, implies, not, variable } from '../../smt/build.ts';
 import type { Formula, Term, Variable } from '../../smt/formula.ts';
 import type { Hypothesis, ShownTerm } from '../../smt/obligation.ts';
 import { type Sort, sameSort } from '../../smt/sort.ts';
-import { type Substitution, substitute, substitution } from '../../smt/substitute.ts';
+import { substitute, substitution } from '../../smt/substitute.ts';
 
 export interface Column {
   readonly name: string;
@@ -96,9 +96,7 @@ export function relation(
 export function atom(of: Relation, args: readonly Term[]): Atom {
   invariant(
     args.length === of.columns.length &&
-      args.every((arg, i) =>
-        sameSort(arg.sort, defined(of.columns[i], 'the lists have the same length').sort),
-      ),
+      args.every((arg, index) => sameSort(arg.sort, at(of.columns, index).sort)),
     `${of.name} takes one argument per column, of that column's sort`,
   );
   return { relation: of, args };
@@ -110,29 +108,20 @@ export function atom(of: Relation, args: readonly Term[]): Atom {
 export function copyClause(clause: Clause, copy: string): Clause {
   const renamed = (from: Variable): Variable => variable(`${from.name}.${copy}`, from.sort);
   const renaming = substitution(clause.variables.map((from) => [from, renamed(from)]));
-  return mapClause(clause, renaming, clause.variables.map(renamed));
-}
-
-/** Applies a substitution to a clause. `variables` are the variables of the result. */
-export function mapClause(
-  clause: Clause,
-  replacements: Substitution,
-  variables: readonly Variable[],
-): Clause {
   const all = (terms: readonly Term[]): readonly Term[] =>
-    terms.map((term) => substitute(term, replacements));
+    terms.map((term) => substitute(term, renaming));
   const mapAtom = ({ relation: of, args }: Atom): Atom => ({ relation: of, args: all(args) });
   return {
     ...clause,
-    variables,
+    variables: clause.variables.map(renamed),
     head: mapAtom(clause.head),
     body: clause.body.map(mapAtom),
     negated: clause.negated.map(({ relation: of, args }) => ({
       relation: of,
-      args: args.map((arg) => (arg === null ? null : substitute(arg, replacements))),
+      args: args.map((arg) => (arg === null ? null : substitute(arg, renaming))),
     })),
     conditions: clause.conditions.map(({ formula, text }) => ({
-      formula: substitute(formula, replacements),
+      formula: substitute(formula, renaming),
       text,
     })),
     aggregates: clause.aggregates.map((aggregate) => ({
@@ -140,7 +129,7 @@ export function mapClause(
       of: all(aggregate.of),
       group: all(aggregate.group),
       results: aggregate.results.map((result) => {
-        const image = substitute(result, replacements);
+        const image = substitute(result, renaming);
         invariant(image.kind === 'variable', 'results of aggregates are renamed to variables');
         return image;
       }),
@@ -231,18 +220,24 @@ export function showAtoms(
   atoms: readonly (Atom | NegatedAtom)[],
   prefix: string,
 ): readonly ShownTerm[] {
-  return atoms.flatMap(({ relation: of, args }, number) =>
-    args.flatMap((term, index) =>
-      term === null
-        ? []
-        : [{ label: [prefix, number, of.name, of.columns.length, index].join('\t'), term }],
-    ),
-  );
+  const shown: ShownTerm[] = [];
+  for (const [position, { relation, args }] of atoms.entries()) {
+    for (const [column, term] of args.entries()) {
+      const label = [prefix, position, relation.name, relation.columns.length, column].join('\t');
+      if (term !== null) shown.push({ label, term });
+    }
+  }
+  return shown;
 }
 
 export interface NamedFormula {
   readonly name: string;
   readonly formula: Formula;
+}
+
+/** Names the formulas `name, 0`, `name, 1` and so on. */
+export function numbered(name: string, formulas: readonly Formula[]): readonly NamedFormula[] {
+  return formulas.map((formula, index) => ({ name: `${name}, ${index}`, formula }));
 }
 
 /**
@@ -264,11 +259,8 @@ export function pairs<T>(items: readonly T[]): readonly (readonly [T, T])[] {
 }
 
 function matches(present: Atom, absent: NegatedAtom): Formula {
-  return and(
-    absent.args.flatMap((arg, index) =>
-      arg === null
-        ? []
-        : [equal(defined(present.args[index], 'the lists have the same length'), arg)],
-    ),
+  const equations = absent.args.flatMap((arg, index) =>
+    arg === null ? [] : [equal(at(present.args, index), arg)],
   );
+  return and(equations);
 }

@@ -66,3 +66,19 @@ export const ORDER = 'is less than';
 export function less(left: Term, right: Term): Formula {
   return uninterpreted(ORDER, [left, right], boolSort);
 }
+
+/** Compares two values of any one sort. */
+export function isBelow(left: Term, right: Term): Formula {
+  return left.sort.kind === 'int' ? smt.less(left, right) : less(left, right);
+}
+
+/** Compares two tuples lexicographically. */
+export function precedes(left: readonly Term[], right: readonly Term[]): Formula {
+  const [first, ...rest] = left;
+  const [other, ...others] = right;
+  if (first === undefined || other === undefined) return smt.falsity;
+  return smt.or([
+    isBelow(first, other),
+    smt.and([smt.equal(first, other), precedes(rest, others)]),
+  ]);
+}

@@ -53,12 +53,11 @@ export function casesOf(
   });
 }
 
-/**
- * A fact of the history. `of` is the index of the premise that it is, or that was derived from it.
- */
+/** A fact of the history. */
 interface Fact {
   readonly atom: Atom;
-  readonly of: number;
+  /** The index of the premise that this fact is, or that was derived from it. */
+  readonly premise: number;
   readonly isEarlier: boolean;
 }
 
@@ -80,9 +79,9 @@ export interface Assumptions {
 export function obligationOf(found: Case, { proved, assumed }: Assumptions): Obligation | null {
   const { claim, derivations, given, conclusion } = found;
   const facts = derivations
-    .flatMap(({ head, body }, of): readonly Fact[] => [
-      { atom: head, of, isEarlier: false },
-      ...body.map((atom) => ({ atom, of, isEarlier: true })),
+    .flatMap(({ head, body }, premise): readonly Fact[] => [
+      { atom: head, premise, isEarlier: false },
+      ...body.map((atom) => ({ atom, premise, isEarlier: true })),
     ])
     .flatMap(withFlushedSource);
   const possible: ConditionalFact[] = facts.map(({ atom }) => ({ atom, if: truth }));
@@ -161,11 +160,13 @@ export function cartesianProduct<T>(lists: readonly (readonly T[])[]): readonly 
  * Checks the multiset order: at least one premise is replaced by earlier facts, and each other
  * premise is used at most once.
  */
-function areEarlier(chosen: readonly Fact[], width: number): boolean {
-  const kept = chosen.filter((fact) => !fact.isEarlier).map(({ of }) => of);
-  const replaced = chosen.filter((fact) => fact.isEarlier).map(({ of }) => of);
+function areEarlier(chosen: readonly Fact[], premiseCount: number): boolean {
+  const kept = chosen.filter((fact) => !fact.isEarlier).map(({ premise }) => premise);
+  const replaced = chosen.filter((fact) => fact.isEarlier).map(({ premise }) => premise);
   const isOnce = new Set(kept).size === kept.length;
-  return isOnce && kept.length < width && replaced.every((of) => !kept.includes(of));
+  return (
+    isOnce && kept.length < premiseCount && replaced.every((premise) => !kept.includes(premise))
+  );
 }
 
 /** Returns one formula for each way to match the conclusion against the possible facts. */

@@ -8,7 +8,7 @@
  */
 
 import { assertNever } from '../../../base/assert.ts';
-import { plain } from '../../../language/ir/build.ts';
+import { now, plain } from '../../../language/ir/build.ts';
 import type { Atom, Clause, Head, HeadArgument, Literal } from '../../../language/ir/clause.ts';
 import {
   type Expression,
@@ -20,7 +20,7 @@ import { expandBody } from '../../../language/ir/pattern.ts';
 import type { Invariant, Program, Relation, Role } from '../../../language/ir/program.ts';
 import { baseRole, type Visible, visibleIn } from '../../../language/ir/schema.ts';
 import { type Column, printType } from '../../../language/ir/type.ts';
-import type { Scope } from '../encode/clause.ts';
+import { type Scope, syntheticRole } from '../encode/clause.ts';
 
 export interface History {
   /** A synthetic role with all relations and channels of the program, used to encode clauses. */
@@ -37,7 +37,7 @@ export interface History {
 
 /** These cannot clash with names of the program. */
 const node = '@';
-const emptyHead = '=>';
+export const emptyHead = '=>';
 
 const stablePrefix = 'stable ';
 
@@ -78,32 +78,18 @@ export function historyOf(program: Program): History {
     }
   }
   for (const [name, { columns }] of relations) {
-    const held = relations.get(stableName(name));
-    if (held !== undefined) add(flushClause(name, columns.length));
+    if (relations.has(stableName(name))) add(flushClause(name, columns.length));
   }
   for (const role of program.roles) {
     const translator = new HistoryTranslator(program, role, (name) => nameOf(role, name));
     for (const clause of role.clauses)
       if (clause.written === 'clause') add(translator.clause(clause));
     for (const { relation, args } of role.initial) {
-      const head = { relation, args: args.map(plain), destination: null };
-      const id = `init ${relation}`;
-      add(translator.clause({ id, kind: 'now', head, body: [], written: 'clause' }));
+      add(translator.clause(now(relation, args, [], `init ${relation}`)));
     }
   }
   relations.set(emptyHead, { name: emptyHead, columns: [], dependencies: [], durable: false });
-  const role: Role = {
-    name: 'history',
-    external: false,
-    size: null,
-    of: null,
-    parts: null,
-    relations: [...relations.values()],
-    statics: [],
-    timers: [],
-    initial: [],
-    clauses: [],
-  };
+  const role = syntheticRole('history', [...relations.values()]);
   const scope = { program: { ...program, channels: [] }, role };
   const messages = new Set(program.channels.map(({ name }) => name));
   return { scope, clauses, clientKeys: clientKeysOf(program), messages, nameOf };
@@ -136,6 +122,7 @@ function clientKeysOf({ channels, roles }: Program): History['clientKeys'] {
       const keys = dependencies.filter(
         ({ from, to }) => new Set([...from, ...to]).size === names.length,
       );
+      // Column 0 of a history fact is the node.
       return [name, keys.map(({ from }) => from.map((column) => names.indexOf(column) + 1))];
     }),
   );
@@ -144,13 +131,8 @@ function clientKeysOf({ channels, roles }: Program): History['clientKeys'] {
 /** Builds the clause that derives a `stable` fact from the fact itself. */
 function flushClause(relation: string, width: number): Clause {
   const args = Array.from({ length: width }, (_, at) => variable(`x${at}`));
-  return {
-    id: `flush of ${relation}`,
-    kind: 'now',
-    head: { relation: stableName(relation), args: args.map(plain), destination: null },
-    body: [{ kind: 'atom', atom: { relation, args, at: null } }],
-    written: 'clause',
-  };
+  const held: Literal = { kind: 'atom', atom: { relation, args, at: null } };
+  return now(stableName(relation), args, [held], `flush of ${relation}`);
 }
 
 /** Translates the clauses of a role to history clauses, in which the first column is the node. */
@@ -233,27 +215,32 @@ function meAsVariable(expression: Expression): Expression {
  * conclusion.
  */
 export function asClauses(
-  { program, role }: Scope,
+  scope: Scope,
   { name, body, conclusion }: Invariant,
 ): { readonly premise: Clause; readonly whole: Clause } {
-  const columns = (relation: string): readonly string[] =>
-    visibleIn(program, role)
-      .get(relation)
-      ?.columns.map((column) => column.name) ?? [];
-  const parameters = new Set(program.parameters.map((parameter) => parameter.name));
   const located = (literal: Literal): Literal => {
     if (literal.kind === 'condition' || literal.kind === 'bind') return literal;
     const { relation, args, at } = literal.atom;
-    const isRole = program.roles.some((each) => each.name === relation);
+    const isRole = scope.program.roles.some((each) => each.name === relation);
     const atom: Atom = { relation, args: isRole ? args : [at ?? WILDCARD, ...args], at: null };
     return literal.kind === 'stable' ? stableLiteral(atom) : { kind: 'atom', atom };
   };
-  const head: Head = { relation: emptyHead, args: [], destination: null };
-  const clause = (literals: readonly Literal[]): Clause => {
-    const written: Clause = { id: name, kind: 'now', head, body: literals, written: 'clause' };
-    return { ...written, body: expandBody(written, columns, parameters) };
-  };
+  const clause = (literals: readonly Literal[]) => headlessClause(scope, name, literals);
   // Expand the premise first, so that its variables do not depend on the conclusion.
   const premise = clause(body.map(located));
   return { premise, whole: clause([...premise.body, ...conclusion.map(located)]) };
+}
+
+/** Returns a clause with an empty head, whose body is the literals with their patterns expanded. */
+export function headlessClause(
+  { program, role }: Scope,
+  id: string,
+  literals: readonly Literal[],
+): Clause {
+  const visible = visibleIn(program, role);
+  const columns = (relation: string) =>
+    visible.get(relation)?.columns.map(({ name }) => name) ?? [];
+  const parameters = new Set(program.parameters.map(({ name }) => name));
+  const clause = now(emptyHead, [], literals, id);
+  return { ...clause, body: expandBody(clause, columns, parameters) };
 }

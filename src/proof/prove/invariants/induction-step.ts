@@ -21,7 +21,7 @@ import {
 import { type Formula, type Term, termKey } from '../../smt/formula.ts';
 import { namedSort, sortKey } from '../../smt/sort.ts';
 import { substitute, substitution } from '../../smt/substitute.ts';
-import type { Atom, NamedFormula, Relation } from '../encode/relational.ts';
+import { type Atom, type NamedFormula, numbered, type Relation } from '../encode/relational.ts';
 import { uninterpreted } from '../encode/sorts.ts';
 import { isIn, setSort, sizeOf, subsetAxioms } from './cardinality.ts';
 import { Matcher } from './claim.ts';
@@ -130,13 +130,9 @@ export function countingAxioms(
     return forAllOf({ variables: group }, implies(hasSize(until), hasSize(before)));
   });
   const contents = used.flatMap((until) => membershipAxioms(counted, until, hasSize(until)));
-  const sets = subsetAxioms(element.sort);
   return [
-    ...[...contents, ...triggers].map((formula, at) => ({
-      name: `${countedName(counted, 'ever')}, ${at}`,
-      formula,
-    })),
-    ...sets.map((formula, at) => ({ name: `sets of ${sortKey(element.sort)}, ${at}`, formula })),
+    ...numbered(countedName(counted, 'ever'), [...contents, ...triggers]),
+    ...numbered(`sets of ${sortKey(element.sort)}`, subsetAxioms(element.sort)),
   ];
 }
 
@@ -257,10 +253,8 @@ export class InductionStep {
       laws.push(implies(and([left, not(startsEmpty), not(isRolledBack)]), kept));
       laws.push(implies(and([before.kept(name, args), not(startsEmpty), isRolledBack]), kept));
     }
-    return laws.map((law, at) => ({
-      name: `${name} from tick to tick, ${at}`,
-      formula: forall(args, law),
-    }));
+    const closed = laws.map((law) => forall(args, law));
+    return numbered(`${name} from tick to tick`, closed);
   }
 
   /** States how the current tick extends the history of a relation. */
@@ -298,10 +292,8 @@ export class InductionStep {
     laws: readonly Formula[],
   ): readonly NamedFormula[] {
     const variables = columnVariables(relation);
-    return laws.map((formula, at) => ({
-      name: `history of ${relation.name} ${when}, ${at}`,
-      formula: forAllOf({ variables }, formula),
-    }));
+    const closed = laws.map((law) => forAllOf({ variables }, law));
+    return numbered(`history of ${relation.name} ${when}`, closed);
   }
 
   /** States that the facts which a tick holds or sends are in the history from then on. */
@@ -314,6 +306,7 @@ export class InductionStep {
     return implies(producer.happens(tick, all), historyFact(until, { relation, args: all }));
   }
 
+  /** States that a message which arrives in a tick was sent within the horizon. */
   #arrives(relation: Relation, tick: Tick, until: Horizon): Formula {
     const { name } = relation;
     if (!this.role.channels.has(name)) return truth;

@@ -5,11 +5,17 @@
 
 import { reachable } from '../../../base/graph.ts';
 import { atomOf } from '../../../language/ir/clause.ts';
-import { and, equal, forall, implies, or, variable } from '../../smt/build.ts';
-import { type Formula, termKey } from '../../smt/formula.ts';
+import { and, equal, forall, implies, or, truth, variable } from '../../smt/build.ts';
+import { type Formula, type Term, termKey, type Variable } from '../../smt/formula.ts';
 import { substitute } from '../../smt/substitute.ts';
 import { encodeClauses } from '../encode/clause.ts';
-import type { Atom, Clause, NamedFormula, Relation } from '../encode/relational.ts';
+import {
+  type Atom,
+  type Clause,
+  type NamedFormula,
+  numbered,
+  type Relation,
+} from '../encode/relational.ts';
 import { uninterpreted } from '../encode/sorts.ts';
 import { elementOf, isIn, setSort, sizeOf } from './cardinality.ts';
 import { extremumSubstitution } from './claim.ts';
@@ -62,48 +68,45 @@ export class Origins {
       encodeClauses(history.scope, clause, () => []),
     );
     const args = columnVariables(relation);
-    const body = ({ body: atoms, conditions }: Clause): Formula =>
-      and([
-        ...atoms.filter((atom) => this.names.has(atom.relation.name)).map(holds),
-        ...conditions.map(({ formula }) => formula),
-      ]);
+    const fact = holds({ relation, args });
+    const alternatives: Formula[] = [];
     const laws: Formula[] = [];
-    const alternatives = clauses.map((clause) => {
+    for (const clause of clauses) {
+      const covered = clause.body.filter((atom) => this.names.has(atom.relation.name));
+      const body = and([...covered.map(holds), ...clause.conditions.map(({ formula }) => formula)]);
       const picked = extremumSubstitution(clause.aggregates);
-      const derived = derivationFormula(
-        clause,
-        body(clause),
-        clause.head.args.map((arg) => substitute(arg, picked)),
-        args,
-      );
-      const [only, ...others] = clause.aggregates;
-      if (only?.operator !== 'count' || others.length > 0) return derived;
-      // The set that was counted when the fact first held. It is empty if another clause derived
-      // the fact.
-      const element = elementOf(only.of);
-      const counted = uninterpreted(`counted for ${clause.name}`, args, setSort(element.sort));
-      const isCount = new Set(only.results.map(termKey));
-      const at = clause.head.args.findIndex((arg) => isCount.has(termKey(arg)));
-      const any = variable('any', element.sort);
-      const group = clause.head.args.filter((_, index) => index !== at);
-      const groupOfAny = args.filter((_, index) => index !== at);
-      const isCounted = and([holds({ relation, args }), isIn(any, counted)]);
-      const isDerived = derivationFormula(
-        clause,
-        body(clause),
-        [...group, element],
-        [...groupOfAny, any],
-      );
-      laws.push(forall([any, ...args], implies(isCounted, isDerived)));
-      const count = args[at];
-      return count === undefined ? derived : and([derived, equal(count, sizeOf(counted))]);
-    });
-    const from = forall(args, implies(holds({ relation, args }), or(alternatives)));
-    return [from, ...laws].map((formula, at) => ({
-      name: `origin of ${relation.name}, ${at}`,
-      formula,
-    }));
+      const head = clause.head.args.map((arg) => substitute(arg, picked));
+      const derived = derivationFormula(clause, body, head, args);
+      const count = countOrigin(clause, body, fact, args);
+      alternatives.push(count === null ? derived : and([derived, count.isSize]));
+      if (count !== null) laws.push(count.elementsAreDerived);
+    }
+    const hasOrigin = forall(args, implies(fact, or(alternatives)));
+    return numbered(`origin of ${relation.name}`, [hasOrigin, ...laws]);
   }
+}
+
+/**
+ * Describes the set that a clause counted when `fact`, whose columns are `args`, first held. It is
+ * empty if another clause derived the fact. Returns null unless the only aggregate is a `count`.
+ */
+function countOrigin(clause: Clause, body: Formula, fact: Formula, args: readonly Variable[]) {
+  const [only, ...others] = clause.aggregates;
+  if (only?.operator !== 'count' || others.length > 0) return null;
+  const element = elementOf(only.of);
+  const counted = uninterpreted(`counted for ${clause.name}`, args, setSort(element.sort));
+  const results = new Set(only.results.map(termKey));
+  const countColumn = clause.head.args.findIndex((arg) => results.has(termKey(arg)));
+  const groupOf = (terms: readonly Term[]) => terms.filter((_, column) => column !== countColumn);
+  const any = variable('any', element.sort);
+  const isCounted = and([fact, isIn(any, counted)]);
+  const patterns = [...groupOf(clause.head.args), element];
+  const isDerived = derivationFormula(clause, body, patterns, [...groupOf(args), any]);
+  const count = args[countColumn];
+  return {
+    isSize: count === undefined ? truth : equal(count, sizeOf(counted)),
+    elementsAreDerived: forall([any, ...args], implies(isCounted, isDerived)),
+  };
 }
 
 function readBy({ clauses }: History, head: string): readonly string[] {

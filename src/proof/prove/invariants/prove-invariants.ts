@@ -137,19 +137,20 @@ class Search {
   async #attempt(root: Claim): Promise<ProvedInvariant | null> {
     const taken = new Map([[claimKey(root), root]]);
     const answered: ObligationResult[] = [];
-    for (const [text, claim] of taken) {
-      const states = await this.#casesOf(text, claim);
+    // The loop also visits the hypotheses that it adds.
+    for (const [key, claim] of taken) {
+      const states = await this.#casesOf(key, claim);
       if (this.#cases.size > claimsMax || this.#isAborted()) return null;
       for (const state of states) {
         const answer = state.alone.isProved ? state.alone : await this.#findHypothesis(state);
         if (this.#isAborted()) return null;
         if (answer === null) {
-          this.#dead.add(text);
+          this.#dead.add(key);
           return null;
         }
         if (answer.answered !== null) answered.push(answer.answered);
-        const reason = state.alone.isProved ? undefined : state.candidates?.[0];
-        if (reason !== undefined) taken.set(claimKey(reason), reason);
+        const hypothesis = state.alone.isProved ? undefined : state.candidates?.[0];
+        if (hypothesis !== undefined) taken.set(claimKey(hypothesis), hypothesis);
       }
     }
     const [, ...others] = taken.values();
@@ -160,20 +161,23 @@ class Search {
   async #findHypothesis(state: CaseState): Promise<CaseResult | null> {
     state.candidates ??= auxiliaryClaims(state.found);
     for (;;) {
-      const [reason] = state.candidates;
-      if (reason === undefined) return null;
-      if (!this.#dead.has(claimKey(reason))) {
-        const usable = { proved: this.#context.proved, assumed: [reason] };
-        state.withCandidate ??= (await this.#check([obligationOf(state.found, usable)]))[0] ?? null;
-        if (state.withCandidate?.isProved === true) return state.withCandidate;
+      const [candidate] = state.candidates;
+      if (candidate === undefined) return null;
+      if (!this.#dead.has(claimKey(candidate))) {
+        if (state.withCandidate === null) {
+          const usable = { proved: this.#context.proved, assumed: [candidate] };
+          const [result] = await this.#check([obligationOf(state.found, usable)]);
+          state.withCandidate = defined(result, 'an answer for each case');
+        }
+        if (state.withCandidate.isProved) return state.withCandidate;
       }
       state.candidates = state.candidates.slice(1);
       state.withCandidate = null;
     }
   }
 
-  async #casesOf(text: string, claim: Claim): Promise<readonly CaseState[]> {
-    const known = this.#cases.get(text);
+  async #casesOf(key: string, claim: Claim): Promise<readonly CaseState[]> {
+    const known = this.#cases.get(key);
     if (known !== undefined) return known;
     const { history, proved } = this.#context;
     const cases = casesOf(claim, (relation, copy) => derivationsOf(history, relation, copy));
@@ -184,7 +188,7 @@ class Search {
       const answer = defined(alone[at], 'an answer for each case');
       return { found, alone: answer, candidates: null, withCandidate: null };
     });
-    this.#cases.set(text, states);
+    this.#cases.set(key, states);
     return states;
   }
 

@@ -4,6 +4,7 @@
  * invariant, and to `ever r(..)` in a single-tick invariant.
  */
 
+import { volatile } from '../../../language/ir/build.ts';
 import {
   atomOf,
   type Clause,
@@ -11,16 +12,14 @@ import {
   type Literal,
 } from '../../../language/ir/clause.ts';
 import { type Expression, int, ME, WILDCARD } from '../../../language/ir/expression.ts';
-import { expandBody } from '../../../language/ir/pattern.ts';
 import type { Invariant, Relation } from '../../../language/ir/program.ts';
-import { visibleIn } from '../../../language/ir/schema.ts';
 import { variable as smtVariable } from '../../smt/build.ts';
 import { freeVariables, type Term, termKey, type Variable } from '../../smt/formula.ts';
 import { intSort } from '../../smt/sort.ts';
 import { encodeClause, encodeExpression, type Scope } from '../encode/clause.ts';
 import type { Atom, Clause as Encoded } from '../encode/relational.ts';
 import { elementOf } from './cardinality.ts';
-import { type History, stableName } from './history.ts';
+import { emptyHead, type History, headlessClause, stableName } from './history.ts';
 
 /**
  * An implication from premise to conclusion. Variables that occur only in the conclusion are
@@ -58,7 +57,6 @@ export interface CountedFacts {
 /** These cannot clash with names of the program. */
 const everPrefix = 'ever ';
 const neverPrefix = 'never ';
-const headName = '=>';
 
 /** Returns the history name of an `ever` atom, or null for an atom about the current tick. */
 export function everName(name: string): string | null {
@@ -72,7 +70,6 @@ export function statementOf(
   invariant: Invariant,
 ): Statement {
   const { name, body, conclusion, counted } = invariant;
-  const emptyHead: Relation = { name: headName, columns: [], dependencies: [], durable: false };
   const past = history.scope.role.relations
     .filter((each) => each.columns.length > 0)
     .flatMap((each): readonly Relation[] =>
@@ -80,13 +77,8 @@ export function statementOf(
     );
   const scope = {
     program,
-    role: { ...role, relations: [...role.relations, ...past, emptyHead] },
+    role: { ...role, relations: [...role.relations, ...past, volatile(emptyHead, [])] },
   };
-  const columns = (relation: string): readonly string[] =>
-    visibleIn(program, scope.role)
-      .get(relation)
-      ?.columns.map((column) => column.name) ?? [];
-  const parameters = new Set(program.parameters.map((parameter) => parameter.name));
   const isMembers = (relation: string): boolean =>
     program.roles.some((each) => each.name === relation);
   const located = (literals: readonly Literal[], when: Invariant['scope']): readonly Literal[] =>
@@ -94,9 +86,8 @@ export function statementOf(
       isMembers(atomOf(literal)?.relation ?? '') ? [literal] : locate(literal, when),
     );
   const written = (literals: readonly Literal[]): Clause => {
-    const head = { relation: headName, args: [], destination: null };
-    const clause: Clause = { id: name, kind: 'now', head, body: literals, written: 'clause' };
-    return { ...clause, body: expandBody(clause, columns, parameters).map(neverAsPositive) };
+    const clause = headlessClause(scope, name, literals);
+    return { ...clause, body: clause.body.map(neverAsPositive) };
   };
   const premise = located(body, invariant.scope);
   const whole = [...premise, ...located(conclusion, invariant.scope)];
@@ -155,10 +146,9 @@ function countedFacts(
     ...facts.never.flatMap(({ atom }) => atom.args),
     ...facts.conditions.map(({ formula }) => formula),
   ].flatMap(freeVariables);
-  const isOuter = new Set(outer.map(termKey));
-  const group = new Map(
-    named.flatMap((each) => (isOuter.has(termKey(each)) ? [[termKey(each), each] as const] : [])),
-  );
+  const outerKeys = new Set(outer.map(termKey));
+  const group = new Map<string, Variable>();
+  for (const each of named) if (outerKeys.has(termKey(each))) group.set(termKey(each), each);
   return {
     number: smtVariable(variable, intSort),
     element,
@@ -210,39 +200,36 @@ function isHere(at: Expression): Literal {
  */
 export function splitConclusion(statement: Statement): readonly Statement[] {
   const { variables, body, conditions } = statement.conclusion;
-  const own = new Set(variables.map(termKey));
-  const pieces = [
-    ...body.map((atom) => ({
-      body: [atom],
-      conditions: [],
-      open: atom.args.flatMap(freeVariables),
-    })),
-    ...conditions.map((condition) => ({
-      body: [],
-      conditions: [condition],
-      open: freeVariables(condition.formula),
-    })),
-  ];
-  const groups: { keys: Set<string>; pieces: typeof pieces }[] = [];
-  for (const piece of pieces) {
-    const keys = new Set(piece.open.map(termKey).filter((key) => own.has(key)));
-    const overlapping = groups.filter((group) => [...keys].some((key) => group.keys.has(key)));
-    for (const group of overlapping) groups.splice(groups.indexOf(group), 1);
-    groups.push({
-      keys: new Set([...keys, ...overlapping.flatMap((group) => [...group.keys])]),
-      pieces: [...overlapping.flatMap((group) => group.pieces), piece],
-    });
+  const existentials = new Set(variables.map(termKey));
+  const existentialsIn = (terms: readonly Term[]): readonly string[] => {
+    const keys = terms.flatMap(freeVariables).map(termKey);
+    return keys.filter((key) => existentials.has(key));
+  };
+  let groups: readonly LiteralGroup[] = [];
+  /** Adds a literal, and merges it with the groups that share a variable with it. */
+  const add = (literal: LiteralGroup): void => {
+    const overlaps = ({ keys }: LiteralGroup) => keys.some((key) => literal.keys.includes(key));
+    const parts = [...groups.filter(overlaps), literal];
+    const merged = {
+      keys: parts.flatMap((part) => part.keys),
+      body: parts.flatMap((part) => part.body),
+      conditions: parts.flatMap((part) => part.conditions),
+    };
+    groups = [...groups.filter((group) => !overlaps(group)), merged];
+  };
+  for (const atom of body) add({ keys: existentialsIn(atom.args), body: [atom], conditions: [] });
+  for (const condition of conditions) {
+    add({ keys: existentialsIn([condition.formula]), body: [], conditions: [condition] });
   }
-  return groups.map((group) => ({
-    ...statement,
-    conclusion: {
-      never: [],
-      variables: variables.filter((each: Variable) => group.keys.has(termKey(each))),
-      body: group.pieces.flatMap((piece) => piece.body),
-      negated: [],
-      conditions: group.pieces.flatMap((piece) => piece.conditions),
-    },
-  }));
+  return groups.map(({ keys, ...literals }) => {
+    const used = variables.filter((each) => keys.includes(termKey(each)));
+    return { ...statement, conclusion: { ...literals, variables: used, never: [], negated: [] } };
+  });
+}
+
+/** Literals of a conclusion, with the `termKey` of each existential variable in them. */
+interface LiteralGroup extends Pick<Conjunction, 'body' | 'conditions'> {
+  readonly keys: readonly string[];
 }
 
 /** Returns the history relations that a statement mentions. */

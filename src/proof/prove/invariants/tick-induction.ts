@@ -49,6 +49,7 @@ export interface TickProof {
 /** An invariant to prove. An invariant about a single tick has one candidate per role. */
 interface Candidate {
   readonly invariant: Invariant;
+  /** The ticks of the role that the invariant is about, or null for a whole-run invariant. */
   readonly step: InductionStep | null;
   readonly statement: Statement;
 }
@@ -70,19 +71,16 @@ export async function proveByTicks(
   const search = new Search(induction, solver, signal);
   await search.run();
   const all = [...program.invariants, ...program.lemmas];
-  const found = all.flatMap((invariant) => {
-    const proofs = induction.candidates
-      .filter((each) => each.invariant === invariant)
-      .map((each) => search.proved.get(each));
-    if (proofs.length === 0 || proofs.includes(undefined)) return [];
-    const answered = proofs.flatMap((each) => each ?? []);
+  const found = new Map<Invariant, TickProof>();
+  for (const invariant of all) {
+    const candidates = induction.candidates.filter((each) => each.invariant === invariant);
+    if (candidates.length === 0 || !candidates.every((each) => search.proved.has(each))) continue;
+    const answered = candidates.flatMap((each) => search.proved.get(each) ?? []);
     const used = new Set(answered.flatMap(usedBy));
-    const restsOn = all
-      .filter((each) => each !== invariant && used.has(hypothesisOf(each)))
-      .map(({ name }) => name);
-    return [[invariant, { restsOn, answered }] as const];
-  });
-  return new Map(found);
+    const others = all.filter((other) => other !== invariant && used.has(hypothesisOf(other)));
+    found.set(invariant, { restsOn: others.map(({ name }) => name), answered });
+  }
+  return found;
 }
 
 /** Builds the obligations of each proof strategy. */
@@ -98,17 +96,18 @@ class Induction {
     const roles = program.roles
       .filter(({ external }) => !external)
       .map((role) => new RoleClauses(program, role));
-    const [first] = roles;
-    const statements = [...program.invariants, ...program.lemmas].flatMap((invariant) => {
+    const statements: { invariant: Invariant; role: RoleClauses | null; statement: Statement }[] =
+      [];
+    for (const invariant of [...program.invariants, ...program.lemmas]) {
       const subjects =
         invariant.scope === 'now' ? roles.filter((role) => role.canEvaluate(invariant)) : [null];
-      return subjects.flatMap((role) => {
-        const scope = (role ?? first)?.scope;
-        return scope === undefined
-          ? []
-          : [{ invariant, role, statement: statementOf(scope, history, invariant) }];
-      });
-    });
+      for (const role of subjects) {
+        // A whole-run invariant reads only the history, so the scope of any role will do.
+        const scope = (role ?? roles[0])?.scope;
+        if (scope === undefined) continue;
+        statements.push({ invariant, role, statement: statementOf(scope, history, invariant) });
+      }
+    }
     const mentioned = statements.flatMap(({ statement }) => historyNames(statement));
     const kept = roles.flatMap((role) => role.carriedNames(history));
     this.#program = program;
@@ -347,14 +346,14 @@ class Search {
 
   /** Proves the largest set of open candidates that is inductive as a whole. */
   async #proveTogether(): Promise<void> {
-    let left = this.#open;
+    let remaining = this.#open;
     const proofs = new Map<Candidate, readonly ObligationResult[]>();
     const before = new Set(this.proved.keys());
-    while (left.some((each) => !proofs.has(each))) {
-      const open = left.filter((each) => !proofs.has(each));
+    while (remaining.some((each) => !proofs.has(each))) {
+      const open = remaining.filter((each) => !proofs.has(each));
       const answers = await Promise.all(
         open.map((each) =>
-          this.#tryStrategy(each, [...before, ...left], (assumed) =>
+          this.#tryStrategy(each, [...before, ...remaining], (assumed) =>
             this.#induction.byStep(each, assumed, before),
           ),
         ),
@@ -367,7 +366,7 @@ class Search {
       }
       // Keep a proof only if its unsat cores use no failed candidate.
       const isFailed = ({ invariant }: Candidate): boolean => failed.has(hypothesisOf(invariant));
-      left = left.filter((each) => !isFailed(each));
+      remaining = remaining.filter((each) => !isFailed(each));
       for (const [each, answered] of proofs) {
         const usesFailed = answered.flatMap(usedBy).some((name) => failed.has(name));
         if (isFailed(each) || usesFailed) proofs.delete(each);

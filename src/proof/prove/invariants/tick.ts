@@ -32,15 +32,16 @@ import {
 } from '../../smt/formula.ts';
 import { boolSort, intSort } from '../../smt/sort.ts';
 import { substitute, substitution } from '../../smt/substitute.ts';
-import type {
-  Aggregate,
-  Atom,
-  Clause,
-  NamedFormula,
-  NegatedAtom,
-  Relation,
+import {
+  type Aggregate,
+  type Atom,
+  type Clause,
+  type NamedFormula,
+  type NegatedAtom,
+  numbered,
+  type Relation,
 } from '../encode/relational.ts';
-import { less as lessValue, uninterpreted } from '../encode/sorts.ts';
+import { precedes, uninterpreted } from '../encode/sorts.ts';
 import { elementOf, isIn, setSort, sizeOf } from './cardinality.ts';
 import { Matcher } from './claim.ts';
 import type { RoleClause, RoleClauses } from './role-clauses.ts';
@@ -187,19 +188,17 @@ export class Tick {
           : this.#result(clause, args),
       ),
     ];
-    const held = isKept ? [implies(this.kept(name, args), fact)] : [];
-    return [
-      { name: `${this.#label} ${name}`, formula: forall(args, implies(fact, or(alternatives))) },
-      ...held.map((each) => ({
-        name: `${this.#label} ${name}, kept`,
-        formula: forall(args, each),
-      })),
-      ...initial.map((each, at) => ({
-        name: `${this.#label} ${name}, initial ${at}`,
-        formula: implies(starts, this.holds(name, each.args)),
-      })),
-      ...clauses.flatMap((clause) => this.#derives(clause)),
-    ];
+    const label = `${this.#label} ${name}`;
+    const axioms = [{ name: label, formula: forall(args, implies(fact, or(alternatives))) }];
+    if (isKept) {
+      const formula = forall(args, implies(this.kept(name, args), fact));
+      axioms.push({ name: `${label}, kept`, formula });
+    }
+    for (const [index, initialFact] of initial.entries()) {
+      const formula = implies(starts, this.holds(name, initialFact.args));
+      axioms.push({ name: `${label}, initial ${index}`, formula });
+    }
+    return [...axioms, ...clauses.flatMap((clause) => this.#derives(clause))];
   }
 
   /** Returns the axioms that define the facts which this tick leaves for the next one. */
@@ -232,6 +231,7 @@ export class Tick {
     return predicate(`${this.#label} result of ${clause.name}`, args);
   }
 
+  /** Returns the axioms by which the clause's body implies its head. */
   #derives(clause: RoleClause): readonly NamedFormula[] {
     const { head, aggregates } = clause;
     const name = `${this.#label} ${clause.name}`;
@@ -241,28 +241,25 @@ export class Tick {
     // direction.
     if (this.#role.isRecursive(clause)) return [];
     if (only === undefined) {
-      const derives = implies(body, this.holds(head.relation.name, head.args));
+      const derived = this.holds(head.relation.name, head.args);
+      const derives = implies(body, derived);
       // For a broadcast, add an instance with one named destination. E-matching would otherwise
       // need an existing term for a member.
       const given = new Set(freeVariables(body).map(termKey));
       const addressed = clause.variables.filter((each) => !given.has(termKey(each)));
-      const one = substitution(
+      const toSomebody = substitution(
         addressed.map((each) => [each, variable('somebody', each.sort)] as const),
       );
-      const derived = this.holds(head.relation.name, head.args);
       return [
         forAllOf(clause, derives),
-        forAllOf(clause, substitute(derives, one)),
-        substitute(this.#joined(clause, derived), one),
+        forAllOf(clause, substitute(derives, toSomebody)),
+        substitute(this.#joined(clause, derived), toSomebody),
       ].map((formula) => ({ name, formula }));
     }
     const args = columnVariables(head.relation);
     const given = implies(this.#result(clause, args), this.holds(head.relation.name, args));
     const laws = others.length === 0 ? this.#aggregateAxioms(clause, only) : [];
-    return [forall(args, given), ...laws].map((formula, at) => ({
-      name: `${name}, ${at}`,
-      formula,
-    }));
+    return numbered(name, [forall(args, given), ...laws]);
   }
 
   /**
@@ -276,6 +273,7 @@ export class Tick {
     return this.#join(body, new Set(), clause, implies(rest, derived));
   }
 
+  /** Quantifies each variable at the first atom that has it. `known` holds those already bound. */
   #join(
     [first, ...others]: readonly Atom[],
     known: ReadonlySet<string>,
@@ -394,13 +392,4 @@ export class Tick {
       ],
     };
   }
-}
-
-/** Compares two tuples lexicographically. */
-function precedes(left: readonly Term[], right: readonly Term[]): Formula {
-  const [first, ...rest] = left;
-  const [other, ...others] = right;
-  if (first === undefined || other === undefined) return falsity;
-  const isLess = first.sort.kind === 'int' ? less(first, other) : lessValue(first, other);
-  return or([isLess, and([equal(first, other), precedes(rest, others)])]);
 }

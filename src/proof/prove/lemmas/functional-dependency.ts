@@ -35,9 +35,9 @@ export interface FunctionalDependencyLemma {
 
 export function functionalDependency(lemma: FunctionalDependencyLemma): readonly Obligation[] {
   const { clauses, initial = [] } = lemma;
-  const first = [...initial, ...clauses.filter(({ kind }) => kind === 'now')];
+  const inFirstTick = [...initial, ...clauses.filter(({ kind }) => kind === 'now')];
   const clausePairs = [
-    ...initial.flatMap((one, at) => first.slice(at).map((other) => [one, other] as const)),
+    ...initial.flatMap((one, at) => inFirstTick.slice(at).map((other) => [one, other] as const)),
     ...clauses.flatMap((one, at) => clauses.slice(at).map((other) => [one, other] as const)),
   ];
   return clausePairs.map(([one, other]) => dependencyOfPair(lemma, one, other));
@@ -107,6 +107,6 @@ function factsOfTwoStates(left: Clause, right: Clause): readonly Hypothesis[] {
       dependencies: atom.relation.dependencies.filter((each) => each.ever === true),
     },
   }));
-  const each = [left, right].flatMap(({ body }) => fdInstances(body));
-  return [...each, ...fdInstances(constants), ...fdInstances(acrossTicks)];
+  const withinOneBody = [left, right].flatMap(({ body }) => fdInstances(body));
+  return [...withinOneBody, ...fdInstances(constants), ...fdInstances(acrossTicks)];
 }

@@ -33,7 +33,7 @@ const definedLengthMin = 40;
 function printDefinitions(formulas: readonly Formula[], names: Names): readonly string[] {
   const seen = new Set<Compound>();
   const repeated = new Set<Compound>();
-  const inner: Compound[] = [];
+  const innermostFirst: Compound[] = [];
   const walk = (term: Term): void => {
     if (term.kind !== 'compound') return;
     if (seen.has(term)) {
@@ -42,10 +42,10 @@ function printDefinitions(formulas: readonly Formula[], names: Names): readonly 
     }
     seen.add(term);
     if (term.operator.kind !== 'forall' && term.operator.kind !== 'exists') term.args.forEach(walk);
-    inner.push(term);
+    innermostFirst.push(term);
   };
   formulas.forEach(walk);
-  return inner.flatMap((term) => {
+  return innermostFirst.flatMap((term) => {
     if (!repeated.has(term)) return [];
     const text = printCompound(term, names);
     if (text.length < definedLengthMin) return [];

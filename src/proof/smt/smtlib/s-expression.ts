@@ -5,10 +5,13 @@
 
 export type SExpression = string | readonly SExpression[];
 
+/** Matches a parenthesis, a `|symbol|`, a string, a plain word, or a quote that is never closed. */
+const tokenPattern = /\(|\)|\|[^|]*\||"(?:[^"]|"")*"|[^\s()|"]+|[|"]/g;
+
 /** Parses all expressions of a text. Returns null if parentheses or quotes are unbalanced. */
 export function parseSExpressions(text: string): readonly SExpression[] | null {
   const open: SExpression[][] = [[]];
-  for (const [token] of text.matchAll(/\(|\)|\|[^|]*\||"(?:[^"]|"")*"|[^\s()|"]+|[|"]/g)) {
+  for (const [token] of text.matchAll(tokenPattern)) {
     if (token === '|' || token === '"') return null;
     if (token === '(') open.push([]);
     else if (token === ')') {
