@@ -71,7 +71,10 @@ export function storageOf(lineage: Lineage): Result<Storage, string> {
   const unproved: string[] = [];
   for (const [at, step] of steps.entries()) {
     const witness = parseWitness(step.witness);
-    if (witness.kind === 'err') return err(`step ${at + 1} is invalid: ${witness.error}`);
+    if (witness.kind === 'err') {
+      const advice = 'migrate with the version of compart that made the plan';
+      return err(`this version cannot read step ${at + 1} (${witness.error}); ${advice}`);
+    }
     tracked = [...tracked.map((each) => follow(each, witness.value)), ...added(witness.value)];
     if (witness.value.argument.kind === 'none') unproved.push(`${step.rule} (${step.summary})`);
   }

@@ -260,7 +260,7 @@ describe('in Chromium', integration, () => {
     writeFileSync('hostile.json', JSON.stringify({ ...plan, trace, blocked, frontier, program }));
     await cli('explore', 'hostile.json', '--with', 'verdict.json', '--out', 'hostile.html');
     await open('hostile.html');
-    await see(/plan was edited/, page.locator('header'));
+    await see(/does not match its certificate/, page.locator('header'));
     for (const view of views) {
       await show(view);
       expect(await page.locator('#page :is(img, script)').count(), view).toBe(0);

@@ -55,7 +55,7 @@ export async function migrateCommand(
   if (edit !== null) {
     return refused({
       kind: 'input',
-      message: `${file} was edited: ${edit}; optimize the program again`,
+      message: `${file} does not match its certificate: ${edit}; optimize the program again`,
     });
   }
   // A journal may hold a command that faults. The deployment would have skipped that, too (ADR 32).

@@ -53,9 +53,9 @@ export async function traceCommand(
   return EXIT.no;
 }
 
-/** Withdraws the recorded results of an edited plan, which are about other texts. */
+/** Withdraws the recorded results of a plan that was edited, or made by another version. */
 function withoutCertificate(document: PlanDocument): PlanDocument {
-  const open = ['the plan was changed after this step was checked'];
+  const open = ['the plan does not match its certificate'];
   return {
     ...document,
     certificate: { ...document.certificate, verdict: 'partial' },

@@ -121,7 +121,7 @@ function Verdict({ plan, shown }: { plan: PlanDocument; shown: ExplorerDocument 
       </h1>
       {edit !== null && (
         <p class="tag bad">
-          <Prose text={`✕ The plan was edited, so its certificate does not apply: ${edit}`} />
+          <Prose text={`✕ The plan does not match its certificate: ${edit}`} />
         </p>
       )}
       {brokenDependencies !== undefined && (
