@@ -65,7 +65,9 @@ const runtimeEdge = [
   'src/service/measure/load-process.ts',
 ];
 
-/** Sources of nondeterminism, and the files that may use each. */
+const printers = ['src/tools/cli/', 'bench/'];
+
+/** Effects and sources of nondeterminism, and the files that may use each. */
 const banned: readonly { readonly use: string; readonly allowed: readonly string[] }[] = [
   { use: 'Math.random', allowed: [] },
   { use: '.localeCompare', allowed: [] },
@@ -100,16 +102,17 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
     use: 'process.argv',
     allowed: ['src/tools/cli/', 'src/tools/api/verify-worker.ts', 'bench/', ...runtimeEdge],
   },
+  { use: 'process.stdout', allowed: [...printers, 'test/'] },
+  { use: 'process.stderr', allowed: [...printers, 'test/'] },
+  { use: 'globalThis.console', allowed: printers },
 ];
-
-const consoleUsers = ['src/tools/cli/', 'bench/'];
 
 /** Entry points, which no other source file imports. */
 const publicEntries = ['src/index.ts', 'src/service/client/index.ts', 'src/egraph/index.ts'];
 const entries = [...publicEntries, 'src/tools/cli/main.ts', 'src/tools/explorer/page/main.tsx'];
 
 const sources = ['src', 'rules', 'cost-models']
-  .flatMap((folder) => filesUnder(folder, ['.ts', '.tsx', '.mjs']))
+  .flatMap((folder) => filesUnder(folder, ['.ts', '.tsx', '.mts', '.cts', '.js', '.mjs']))
   .map(readFacts);
 const testsAndBenchmarks = ['test', 'bench']
   .flatMap((folder) => filesUnder(folder, ['.ts']))
@@ -118,15 +121,20 @@ const testsAndBenchmarks = ['test', 'bench']
 const isUnder = (path: string, prefixes: readonly string[]): boolean =>
   prefixes.some((prefix) => path.startsWith(prefix));
 
+const isCode = (path: string): boolean => /\.[cm]?[jt]sx?$/.test(path);
+
 const projectFolders = ['src/', 'rules/', 'cost-models/', 'test/', 'bench/'];
 
-function layerViolations({ path, imports }: SourceFacts): readonly string[] {
+function layerViolations({ path, imports, started }: SourceFacts): readonly string[] {
   if (path === 'src/index.ts') return [];
   const rules = importRules.filter(({ scope }) => path.startsWith(scope));
   if (rules.length === 0) return [`${path} is in no area`];
   const isAllowed = (target: string): boolean =>
     rules.every(({ scope, allowed }) => isUnder(target, [scope, ...allowed]));
-  return imports
+  // An area may start any of its own files, such as the command line from the library.
+  const ownArea = areas.filter((area) => path.startsWith(area));
+  const startedElsewhere = started.filter((target) => isCode(target) && !isUnder(target, ownArea));
+  return [...imports, ...startedElsewhere]
     .filter((target) => isUnder(target, projectFolders) && !isAllowed(target))
     .map((target) => `${path} imports ${target}`);
 }
@@ -158,7 +166,7 @@ function ownershipViolations({ path, imports }: SourceFacts): readonly string[] 
 
 function bannedUses({ path, uses }: SourceFacts): readonly string[] {
   const faults = banned.filter(({ use, allowed }) => uses.includes(use) && !isUnder(path, allowed));
-  const prints = uses.filter((use) => use.startsWith('console.') && !isUnder(path, consoleUsers));
+  const prints = uses.filter((use) => use.startsWith('console.') && !isUnder(path, printers));
   return [...faults.map(({ use }) => use), ...prints].map((use) => `${path} uses ${use}`);
 }
 
@@ -398,6 +406,10 @@ test('each check detects a violation', () => {
   expect(layerViolations(sibling)).toEqual([
     'src/language/ir/a.ts imports src/language/syntax/parser.ts',
   ]);
+  const starter = factsOf('src/service/wire/a.ts', "new URL('../../tools/b.ts', import.meta.url);");
+  expect(layerViolations(starter)).toEqual(['src/service/wire/a.ts imports src/tools/b.ts']);
+  const printer = factsOf('src/base/a.ts', "process.stdout.write('a');");
+  expect(bannedUses(printer)).toEqual(['src/base/a.ts uses process.stdout']);
   const named = (path: string) => factsOf(path, '');
   expect(deadFiles([bad, named('src/engine/exec/worker.mjs'), named('src/index.ts')])).toEqual([
     bad.path,
