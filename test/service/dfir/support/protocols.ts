@@ -1,18 +1,29 @@
-/** Both engines do the same in every tick of every shipped protocol and of its plan. */
+/** Compares the two engines, tick by tick, on a shipped protocol and on its plan. */
 
-import { expect, test } from 'vitest';
-import { Prng } from '../../../src/base/prng.ts';
-import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
-import { optimize } from '../../../src/index.ts';
-import type { EvaluatorFactory, TickOutcome } from '../../../src/service/runtime/node/evaluator.ts';
-import { FaultyCluster } from '../../engine/exec/support/faulty-cluster.ts';
-import { programOf, shipped, shippedNames, shippedSource } from '../../support/protocols.ts';
-import { integration } from '../../support/tiers.ts';
-import { expectSameEffects } from './support/compare.ts';
-import { addRandomRuns } from './support/random-inputs.ts';
-import { type Case, Script } from './support/scripts.ts';
+import { expect } from 'vitest';
+import { Prng } from '../../../../src/base/prng.ts';
+import type { NodeInput } from '../../../../src/engine/exec/node-state.ts';
+import { optimize } from '../../../../src/index.ts';
+import type {
+  EvaluatorFactory,
+  TickOutcome,
+} from '../../../../src/service/runtime/node/evaluator.ts';
+import { FaultyCluster } from '../../../engine/exec/support/faulty-cluster.ts';
+import { programOf, shipped, shippedSource } from '../../../support/protocols.ts';
+import { expectSameEffects } from './compare.ts';
+import { addRandomRuns } from './random-inputs.ts';
+import { type Case, Script } from './scripts.ts';
 
-const seed = 1;
+/** The protocols for consensus and atomic commit. The other shipped protocols are stores. */
+export const agreementProtocols: readonly string[] = [
+  '2pc',
+  '2pc-recovery',
+  'paxos',
+  'raft',
+  'voting',
+];
+
+export const seed = 1;
 const clients = 3;
 
 /** Records each process. It delays some inputs, so that ticks have batches of several. */
@@ -41,7 +52,7 @@ function recorder(its: Case, prng: Prng): EvaluatorFactory {
   };
 }
 
-test.for(shippedNames())(`%s and its plan (seed ${seed})`, integration, async (name) => {
+export async function expectEnginesToAgree(name: string): Promise<void> {
   const prng = Prng.fromSeed(seed);
   const optimized = await optimize(shippedSource(name));
   if (optimized.kind === 'err') throw new Error(`${name} has no plan`);
@@ -59,4 +70,4 @@ test.for(shippedNames())(`%s and its plan (seed ${seed})`, integration, async (n
     addRandomRuns(its, 10, prng);
   }
   expect(await expectSameEffects(cases)).toBeGreaterThan(500);
-});
+}
