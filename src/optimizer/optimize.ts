@@ -42,7 +42,7 @@ import type { StepCertificate } from '../proof/certify/proof.ts';
 import { certifyStep } from '../proof/certify/step.ts';
 import { createSolver, type Solver } from '../proof/smt/solver.ts';
 import { advise } from './advice/advise.ts';
-import { type TrialContext } from './advice/trials.ts';
+import type { TrialContext } from './advice/trials.ts';
 import { documentOf } from './extract/build-document.ts';
 import { predictClientRouting } from './extract/client-routing.ts';
 import type { CostModel } from './extract/cost-model.ts';

@@ -2,8 +2,8 @@
 
 import { readsOf } from '../../../src/language/analysis/component.ts';
 import { type Atom, presentAtoms } from '../../../src/language/ir/clause.ts';
-import { type Expression } from '../../../src/language/ir/expression.ts';
-import { type Policy } from '../../../src/optimizer/rewrite/language.ts';
+import type { Expression } from '../../../src/language/ir/expression.ts';
+import type { Policy } from '../../../src/optimizer/rewrite/language.ts';
 import {
   type Condition,
   type Examples,

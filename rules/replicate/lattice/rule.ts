@@ -1,6 +1,6 @@
 /** The whole-program pass `replicate/lattice`. */
 
-import { type Clause } from '../../../src/language/ir/clause.ts';
+import type { Clause } from '../../../src/language/ir/clause.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import { relationsIn } from '../../../src/language/ir/schema.ts';
 import { isStale, type Store, storesOf } from '../../../src/language/ir/stale.ts';
