@@ -21,7 +21,7 @@ import {
 import { printLiteral } from '../../language/ir/print/clause.ts';
 import { printExpression } from '../../language/ir/print/expression.ts';
 import type { Invariant, Program } from '../../language/ir/program.ts';
-import { type ExpressionScope, frameOf } from '../exec/closures/expression.ts';
+import type { ExpressionScope } from '../exec/closures/expression.ts';
 import {
   type Action,
   compileJoin,
@@ -457,7 +457,8 @@ function compileConclusion(
   const join = compileJoin({ ...query, scope: makeScope(table) }, found);
   return (row, slots, me) => {
     holds = false;
-    join({ ...frameOf([...row], me), slots, budget: Number.POSITIVE_INFINITY });
+    const budget = Number.POSITIVE_INFINITY;
+    join({ me, slots, delta: EMPTY, variables: [...row], emit: () => undefined, budget });
     return holds;
   };
 }

@@ -114,7 +114,8 @@ function valuesFromElsewhere(events: readonly ClientEvent[]): readonly ClientEve
   let hasWritten = false;
   for (const { f, type, value } of events) {
     if (f === 'write') hasWritten = true;
-    else if (type === 'ok' && (!hasWritten || !written.has(value))) values.push(value);
+    const isExplained = hasWritten && written.has(value);
+    if (f === 'read' && type === 'ok' && !isExplained) values.push(value);
   }
   return values;
 }
