@@ -1,5 +1,6 @@
 /** Connects the ends of channels, and accounts for the pipeline at each end. */
 
+import { defined } from '../../../base/assert.ts';
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { type Expression, subexpressions, variablesOf } from '../../../language/ir/expression.ts';
 import type { Origin } from '../importer.ts';
@@ -34,6 +35,9 @@ export interface Channel {
   readonly origin: Origin;
 }
 
+/** What an end does. It is also the key of the end's mapping in the wiring file. */
+type Direction = 'send' | 'receive';
+
 /** `programs` holds the items of each role that is not external. */
 export function readChannels(
   wiring: Wiring,
@@ -42,37 +46,14 @@ export function readChannels(
 ): readonly Channel[] {
   const channels: Channel[] = [];
   for (const [name, written] of Object.entries(wiring.channels)) {
-    const path = ['channels', name];
-    const endAt = (key: 'from' | 'to', pipeline: 'send' | 'receive'): End | undefined => {
-      const [role = '', relation = name] = written[key].split('.');
-      const origin = wiring.valueAt([...path, key]);
-      const roles = Object.keys(wiring.roles);
-      if (!roles.includes(role)) {
-        diagnostics.push(report('DD0011', origin, { kind: 'role', name: role, known: roles }));
-        return undefined;
-      }
-      const items = programs.get(role);
-      const kinds = key === 'to' ? (['async', 'input'] as const) : (['async'] as const);
-      const ends = declarationsOf(items ?? [], ...kinds);
-      const declaration = ends.find((each) => each.relation === relation);
-      if (items !== undefined && declaration === undefined) {
-        const known = ends.map((each) => each.relation);
-        const kind = `channel end of \`${role}\` named`;
-        diagnostics.push(report('DD0011', origin, { kind, name: relation, known }));
-        return undefined;
-      }
-      const scope = { wiring, path: [...path, pipeline], diagnostics };
-      const mapping = readMapping(written[pipeline], declaration, pipeline, scope);
-      return { role, relation, declaration, mapping };
-    };
-    const from = endAt('from', 'send');
-    const to = endAt('to', 'receive');
+    const from = readEnd(name, 'send', wiring, programs, diagnostics);
+    const to = readEnd(name, 'receive', wiring, programs, diagnostics);
     if (from === undefined || to === undefined) continue;
-    const origin = wiring.keyAt(path);
-    const rival =
-      from.declaration && channels.find((each) => each.from.declaration === from.declaration);
-    if (rival !== undefined) {
-      const problem = `\`${from.role}.${from.relation}\` already sends on \`${rival.name}\``;
+    const origin = wiring.keyAt(['channels', name]);
+    const withSameSender =
+      from.declaration && channels.find((other) => other.from.declaration === from.declaration);
+    if (withSameSender !== undefined) {
+      const problem = `\`${from.role}.${from.relation}\` already sends on \`${withSameSender.name}\``;
       const help = ['an `.async` sends to one role; declare a second one for another receiver'];
       diagnostics.push(report('DD0010', origin, { problem, help }));
     }
@@ -80,6 +61,38 @@ export function readChannels(
     channels.push({ name, from, to, columns, declare, origin });
   }
   return channels;
+}
+
+/** Reads `ROLE` or `ROLE.RELATION`. Returns undefined after reporting an unknown name. */
+function readEnd(
+  channel: string,
+  direction: Direction,
+  wiring: Wiring,
+  programs: ReadonlyMap<string, readonly Item[]>,
+  diagnostics: Diagnostic[],
+): End | undefined {
+  const written = defined(wiring.channels[channel], 'a channel of the wiring file');
+  const side = direction === 'send' ? 'from' : 'to';
+  const [role = '', relation = channel] = written[side].split('.');
+  const origin = wiring.valueAt(['channels', channel, side]);
+  const roles = Object.keys(wiring.roles);
+  if (!roles.includes(role)) {
+    diagnostics.push(report('DD0011', origin, { kind: 'role', name: role, known: roles }));
+    return undefined;
+  }
+  const items = programs.get(role);
+  const kinds = direction === 'receive' ? (['async', 'input'] as const) : (['async'] as const);
+  const ends = declarationsOf(items ?? [], ...kinds);
+  const declaration = ends.find((end) => end.relation === relation);
+  if (items !== undefined && declaration === undefined) {
+    const known = ends.map((end) => end.relation);
+    const kind = `channel end of \`${role}\` named`;
+    diagnostics.push(report('DD0011', origin, { kind, name: relation, known }));
+    return undefined;
+  }
+  const entry = { wiring, path: ['channels', channel, direction], diagnostics };
+  const mapping = readMapping(written[direction], declaration, { channel, direction }, entry);
+  return { role, relation, declaration, mapping };
 }
 
 const mappingForms = {
@@ -90,51 +103,61 @@ const mappingForms = {
 /** `(left) -> (right)`, and optionally `when test`. */
 const mappingSyntax = /^\((.*?)\) *-> *\((.*?)\)(?: +when (.*))?$/s;
 
-/** Returns undefined if facts pass unchanged, or after reporting an error. */
+/**
+ * `written` is a mapping that replaces the Rust pipeline, `same` if facts pass unchanged, or
+ * missing. Returns undefined unless it is a valid mapping.
+ */
 function readMapping(
   written: string | undefined,
   declaration: Declaration | undefined,
-  key: 'send' | 'receive',
-  scope: Entry,
+  { channel, direction }: { readonly channel: string; readonly direction: Direction },
+  entry: Entry,
 ): Mapping | undefined {
-  const { wiring, path, diagnostics } = scope;
+  const { wiring, path, diagnostics } = entry;
   const origin = wiring.valueAt(path);
   const malformed = (problem: string, help: string): undefined => {
     diagnostics.push(report('DD0010', origin, { problem, help: [help] }));
   };
   if (declaration === undefined) {
     if (written === undefined) return undefined;
-    return malformed('an external role has no pipeline', `remove \`${key}\``);
+    return malformed('an external role has no pipeline', `remove \`${direction}\``);
   }
-  const pipeline = key === 'send' ? declaration.sink : declaration.source;
+  const pipeline = direction === 'send' ? declaration.sink : declaration.source;
   const name = declaration.relation;
   if (isNull(pipeline)) {
-    return malformed(
-      `\`${name}\` cannot ${key}: its pipeline is \`null\``,
-      'check `from` and `to`',
-    );
+    const problem = `\`${name}\` cannot ${direction}: its pipeline is \`null\``;
+    return malformed(problem, 'check `from` and `to`');
   }
   const impurity = impurityOf(pipeline);
-  const form = mappingForms[key];
-  if (written === undefined || written === 'same' || written.includes(UNKNOWN)) {
-    if (impurity !== undefined) {
-      diagnostics.push(report('DD0005', pipeline?.origin, { name, impurity, key: form }));
-    } else if (written !== 'same' && !isTransparent(pipeline)) {
-      const what = `what this pipeline of \`${name}\` computes`;
-      const help = `in the channel \`${String(path[1])}\`, write \`${key}: same\` if it only encodes or decodes, or else a mapping such as ${form}`;
-      diagnostics.push(report('DD0012', pipeline?.origin, { what, help }));
-    }
+  const form = mappingForms[direction];
+  // An entry that still holds the mark of a draft counts as missing.
+  const isMissing = written === undefined || written.includes(UNKNOWN);
+  if (impurity !== undefined && (isMissing || written === 'same')) {
+    // An impure pipeline is an error unless a mapping replaces it.
+    diagnostics.push(report('DD0005', pipeline?.origin, { name, impurity, form }));
+    return undefined;
+  }
+  if (written === 'same') return undefined;
+  if (isMissing) {
+    if (isTransparent(pipeline)) return undefined;
+    const what = `what this pipeline of \`${name}\` computes`;
+    const help = `in the channel \`${channel}\`, write \`${direction}: same\` if it only encodes or decodes, or else a mapping such as ${form}`;
+    diagnostics.push(report('DD0012', pipeline?.origin, { what, help }));
     return undefined;
   }
   const [, left, right, test] = mappingSyntax.exec(written.trim()) ?? [];
   if (left === undefined)
     return malformed(`\`${written}\` is no mapping`, `write \`same\` or ${form}`);
-  const from = readExpression(`[${left}]`, scope, 'any');
+  // Each side is parsed as a list, because a list can have one item and a tuple cannot.
+  const from = readExpression(`[${left}]`, entry, 'any');
   if (from === undefined) return undefined;
-  const to = readExpression(`[${right}]`, scope, variablesOf(from));
-  if (impurity !== undefined)
+  const variables = variablesOf(from);
+  const to = readExpression(`[${right}]`, entry, variables);
+  if (impurity !== undefined) {
+    // This is a warning: the mapping is pure, so it differs from the pipeline that it replaces.
     diagnostics.push(report('DD0022', pipeline?.origin, { name, impurity }));
+  }
   if (to === undefined) return undefined;
-  const guard = test === undefined ? undefined : readExpression(test, scope, variablesOf(from));
+  const guard = test === undefined ? undefined : readExpression(test, entry, variables);
   return { from: subexpressions(from), to: subexpressions(to), test: guard, origin };
 }

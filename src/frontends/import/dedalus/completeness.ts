@@ -80,9 +80,9 @@ function wireInput(role: Unwired, declaration: Declaration, scope: Scope): Input
   const impurity = impurityOf(pipeline);
   // A timer may read the clock to schedule itself, since its facts have no columns.
   if (impurity !== undefined && !(impurity === 'clock' && input?.kind === 'timer')) {
-    const key = `\`${name}: none\` and \`rules\` that derive it`;
+    const form = `\`${name}: none\` and \`rules\` that derive it`;
     const code = input?.kind === 'none' ? 'DD0022' : 'DD0005';
-    scope.diagnostics.push(report(code, pipeline?.origin, { name, impurity, key }));
+    scope.diagnostics.push(report(code, pipeline?.origin, { name, impurity, form }));
   } else if (written === undefined) {
     const help = `add it to the \`inputs\` of \`${role.name}\` as ${inputForms}; or let a channel end in it`;
     scope.diagnostics.push(report('DD0012', origin, { what: `what \`${name}\` holds`, help }));

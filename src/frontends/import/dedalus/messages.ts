@@ -12,7 +12,7 @@ type Table = {
   readonly DD0002: { readonly files: readonly string[] };
   readonly DD0003: { readonly name: string; readonly known: readonly string[] };
   readonly DD0004: { readonly what: string; readonly why: string; readonly instead: string };
-  readonly DD0005: { readonly name: string; readonly impurity: Impurity; readonly key: string };
+  readonly DD0005: { readonly name: string; readonly impurity: Impurity; readonly form: string };
   readonly DD0010: { readonly problem: string; readonly help: readonly string[] };
   readonly DD0011: {
     readonly kind: string;
@@ -72,10 +72,10 @@ const messages = defineMessages<Table>()({
   },
   DD0005: {
     title: 'a pipeline that is no function of each fact',
-    render: ({ name, impurity, key }) => ({
+    render: ({ name, impurity, form }) => ({
       message: `\`${name}\` cannot be imported: its pipeline ${effects[impurity]}`,
       notes: [{ message: 'a tick depends only on its messages, its timers and stored facts' }],
-      help: [alternatives[impurity], `then replace the pipeline in the wiring file, with ${key}`],
+      help: [alternatives[impurity], `then replace the pipeline in the wiring file, with ${form}`],
     }),
   },
   DD0010: {

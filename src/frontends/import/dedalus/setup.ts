@@ -33,6 +33,8 @@ const portName = /"\w+\$(\w+)(?:\$(\w+))?"/;
 const neutralStage = /->map\(\|(\w+)\|\(\1,\)\)|->persist(?:::<[^>]*>)?\(\)/g;
 /** A variable, a field or a call without arguments, such as `ports.keys.len()`. */
 const operand = /[a-z_]\w*(?:\.\w+)*(?:\(\))?/g;
+/** The most `let` bindings that a value is followed through, since a binding may name itself. */
+const depthMax = 8;
 
 export function lowerCamel(text: string): string {
   const [first = 'x', ...rest] = text.split(/[^A-Za-z\d]+/).filter((word) => word !== '');
@@ -86,7 +88,8 @@ export class Setup {
     if (rest.replace(neutralStage, '') !== '') return UNKNOWN;
     const name = simplify(items);
     const list = simplify(this.#bindings.get(name) ?? name);
-    const port = /^\w+\.keys$/.test(list) ? this.#portOf(list) : undefined;
+    const isKeysOfPort = /^\w+\.keys$/.test(list);
+    const port = isKeysOfPort ? this.#portOf(list) : undefined;
     if (port !== undefined) return `members ${names.roleAt(port)}`;
     // `for index in 0..limit { name.push(value); }`
     const pushLoop = String.raw`for (\w+) in 0\.\.([^{]+)\{${name}\.push\(([^;]*)\);\}`;
@@ -95,7 +98,8 @@ export class Setup {
       const [, index = '', limit = '', value = ''] = loop;
       return `${this.#value(value, names, [index])} for ${index} < ${this.#value(limit, names)}`;
     }
-    if (!/^(vec!)?\[/.test(list)) return UNKNOWN;
+    const isListLiteral = list.startsWith('[') || list.startsWith('vec![');
+    if (!isListLiteral) return UNKNOWN;
     const rows = splitList(bracketed(list, list.indexOf('['))).map((row) => {
       const cells = row.startsWith('(') ? splitList(bracketed(row, 0)) : [row];
       return cells.map((cell) => this.#value(cell, names));
@@ -108,12 +112,13 @@ export class Setup {
     const code = simplify(rust);
     const isArithmetic = /^[\d+\-*/%()]*$/.test(code.replace(operand, ''));
     const callsWithArguments = /\w\([^)]/.test(code);
-    if (depth > 8 || !isArithmetic || callsWithArguments) return UNKNOWN;
+    if (depth > depthMax || !isArithmetic || callsWithArguments) return UNKNOWN;
     const spaced = code.replace(/[+\-*/%]/g, ' $& ');
     const text = spaced.replace(operand, (name) => {
       if (variables.includes(name)) return name;
       const port = name.endsWith('.len()') ? this.#portOf(name) : undefined;
       if (port !== undefined) return names.sizeOf(names.roleAt(port));
+      // A field such as `config.f` is a setting. One named `index` is taken to be the member's own.
       const [, setting] = /^\w+\.(\w+)$/.exec(name) ?? [];
       if (setting !== undefined)
         return /(^|_)index$/.test(setting) ? 'me' : names.setting(lowerCamel(setting));

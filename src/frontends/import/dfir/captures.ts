@@ -6,7 +6,7 @@
 import { didYouMean } from '../../../base/suggest.ts';
 import { assumption, Refusal, refuse } from './messages.ts';
 import type { Path } from './paths.ts';
-import { descendants, type Node, optional } from './rust/syntax.ts';
+import { descendants, isCapitalized, type Node, optional } from './rust/syntax.ts';
 import { membersOf, type Role, type Round, type System, sizeOf } from './system.ts';
 import { apply, atom, binary, constant, ME, type Term, test, variable } from './terms.ts';
 import { ANY, INT, NATURAL, STRING, type Type } from './types.ts';
@@ -83,7 +83,8 @@ function fieldType(owner: Type, field: string): Type {
 /** True if a name is a definition or an import, and so is not a variable. */
 function isItem({ crate }: System, name: string, at: Node): boolean {
   const { items, rest } = crate.resolve([name], at);
-  return /^[A-Z]|^(drop|identity)$/.test(name) || items.length > 0 || rest.length > 1;
+  const isLibraryFunction = name === 'drop' || name === 'identity';
+  return isCapitalized(name) || isLibraryFunction || items.length > 0 || rest.length > 1;
 }
 
 /** True if a `let mut` is used before the flow, so that its initializer may be out of date. */
@@ -106,6 +107,11 @@ function evaluated({ evaluate, round }: Surroundings, initializer: Node): Value 
 
 const ownIdentifier =
   /^((self|my|own|local|this|node|replica|server|member)_)?(id|index|idx|name)$/;
+const ownAddress = /^(self|my|own|local|this)_|^(addr|address|me)$/;
+const ringNeighbor = /peer|neighbo|next|other/;
+const duration = /interval|period|timeout|_ms$/;
+const quantity = /^(num|n)_|_count$/;
+const guessedDurationMs = 100;
 
 /** Guesses the value of a captured variable from its declared type, or else from its name. */
 function guess(around: Surroundings, name: string, declared: Type, at: Node): Setting {
@@ -122,13 +128,11 @@ function guess(around: Surroundings, name: string, declared: Type, at: Node): Se
     case 'optional address':
       return { seed: target };
     case 'address':
-      if (/^(self|my|own|local|this)_|^(addr|address|me)$/.test(name)) return { own: 'address' };
-      return target === role.name && /peer|neighbo|next|other/.test(name)
-        ? { next: target }
-        : { first: target };
+      if (ownAddress.test(name)) return { own: 'address' };
+      return target === role.name && ringNeighbor.test(name) ? { next: target } : { first: target };
     case 'int':
       if (isOwn) return { own: 'index' };
-      return /interval|period|timeout|_ms$/.test(name) ? 100 : 1;
+      return duration.test(name) ? guessedDurationMs : 1;
     default:
       if (isOwn && declared.kind === 'string') return { own: 'name' };
       refuse(
@@ -143,6 +147,7 @@ function guess(around: Surroundings, name: string, declared: Type, at: Node): Se
 function kindOf(type: Type): string | undefined {
   if (type.kind === 'any' || type.kind === 'opaque') return undefined;
   if ('item' in type && type.item.kind === 'address') return 'addresses';
+  // The second variant of an `Option` is `Some`.
   const content = type.kind === 'enum' ? type.variants[1]?.fields.get('0') : undefined;
   return content?.kind === 'address' ? 'optional address' : type.kind;
 }
@@ -159,11 +164,12 @@ function kindByName({ system, role, iterated }: Surroundings, name: string, at: 
   const roles = system.roles.map((each) => each.name);
   const commonNouns = 'addr|address|peer|server|replica|member|node|neighbou?r|leader|seed';
   const nouns = [commonNouns, ...roles].join('|');
-  if (/^(num|n)_|_count$/.test(name)) return 'int';
-  if (new RegExp(`(${nouns})(e?s|_list)$`).test(name) && !name.endsWith('address'))
-    return 'addresses';
+  if (quantity.test(name)) return 'int';
+  const namesOneNode = new RegExp(`(${nouns})$`).test(name);
+  const namesSeveral = new RegExp(`(${nouns})(e?s|_list)$`).test(name) && !name.endsWith('address');
+  if (namesSeveral) return 'addresses';
   const isIterated = isStreamed(role, iterated, at);
-  if (new RegExp(`(${nouns})$`).test(name)) return isIterated ? 'optional address' : 'address';
+  if (namesOneNode) return isIterated ? 'optional address' : 'address';
   return isIterated ? 'unknown' : 'int';
 }
 

@@ -67,6 +67,7 @@ export interface Block {
 }
 
 const flowMacro = /^(dfir|hydroflow)_syntax(_\w+)?$/;
+const flowMacroCall = /_syntax\w*!/;
 
 /** Adds the definitions of a file to `crate`, and returns its flows. */
 export function readFile(source: Source, parse: Parse, crate: Crate): readonly Block[] {
@@ -92,11 +93,11 @@ export function readFile(source: Source, parse: Parse, crate: Crate): readonly B
   };
   visit(root, stem, []);
   // A bare file has the statements of a flow at its top level, without a macro around them.
-  const code = source.text.replace(/\/\/.*/g, '');
+  const withoutComments = source.text.replace(/\/\/.*/g, '');
   const hasStatements = !root.children.every(isDeclaration) && source.text.includes('->');
-  const isBare = hasStatements && !/_syntax\w*!/.test(code);
+  const isBare = hasStatements && !flowMacroCall.test(withoutComments);
   if (!isBare) {
-    crate.add(/_syntax\w*!/.test(source.text) ? checked(root) : root);
+    crate.add(flowMacroCall.test(source.text) ? checked(root) : root);
     return blocks;
   }
   const wrapped = parseRange(parse, source, { start: 0, end: source.text.length }, 'm!{', '\n}');
@@ -142,7 +143,7 @@ function parseFlow(tree: Node, parse: Parse, crate: Crate): Graph {
   return builder.graph();
 }
 
-/** A bare file may have Rust items between its statements. */
+/** A bare file may have Rust items between its statements. `ǂ` is a `#` (see `SINGLETON`). */
 function isItem([first]: readonly Node[]): boolean {
   return /^(#!?|ǂ|pub|use|enum|struct|fn|impl|const|type|mod)$/.test(first?.text ?? '');
 }

@@ -12,7 +12,7 @@ import { claimGlobal } from './names.ts';
 import { formerNames } from './operators.ts';
 import { assembleProgram } from './program.ts';
 import { Crate } from './rust/crate.ts';
-import { loadParser, type Parse } from './rust/syntax.ts';
+import { isCapitalized, loadParser, type Parse } from './rust/syntax.ts';
 import type { Role, System } from './system.ts';
 import { translate } from './translate.ts';
 import { CLIENT } from './types.ts';
@@ -90,14 +90,17 @@ function translateFiles(
   };
 }
 
+/** The name in `mod name`, `crate::name` or `super::{name, ..}`. */
+const moduleReference = /\b(?:mod\s+|(?:crate|super)::\{?\s*)(\w+)/g;
+
 /** Reads the modules that the given files refer to, if they are in the same folder. */
 function modulesOf({ files, readBeside }: ImportInput): readonly Source[] {
   const found = new Map(files.map((file) => [file.name, file]));
   for (const file of found.values()) {
-    const references = file.text.matchAll(/\b(?:mod\s+|(?:crate|super)::\{?\s*)(\w+)/g);
+    const references = file.text.matchAll(moduleReference);
     // A capitalized name is not a module, but an item at the root of the crate.
     const names = [...references].flatMap(([, name = '']) =>
-      /^[A-Z]/.test(name) ? ['main', 'lib'] : [name],
+      isCapitalized(name) ? ['main', 'lib'] : [name],
     );
     for (const name of names) {
       const module = readBeside?.(file, `${name}.rs`);
@@ -115,6 +118,7 @@ function rolesOf(
 ): readonly Role[] {
   const keys = new Set<string>();
   const named = blocks.map((block) => {
+    // A role is named after the function around its flow: `run_server` gives `server`.
     const hint = block.name.replace(/^(run|make|build|create|start)_|_(flow|main)$/g, '');
     const isGeneric = /^(main|lib|flow|<stdin>|-)$/.test(hint);
     return { block, key: claimGlobal(isGeneric ? 'node' : hint, keys) };
@@ -142,16 +146,17 @@ function rolesOf(
   return roles;
 }
 
+/** Operators whose names show that a flow was written for an early version of Hydroflow. */
+const earlyOperator = /^(merge|group_by|next_tick|recv_\w+)$/;
+const operatorWithState = /^(cross_)?join$|_keyed$|^unique$/;
+
 /** Gives the operators their current names. */
 function modernized(flow: Flow, wiring: Wiring, warnings: Diagnostic[]): Flow {
-  const isOld = flow.operators.some(({ kind }) =>
-    /^(merge|group_by|next_tick|recv_\w+)$/.test(kind),
-  );
+  const isOld = flow.operators.some(({ kind }) => earlyOperator.test(kind));
   for (const operator of flow.operators)
     operator.kind = formerNames.get(operator.kind) ?? operator.kind;
   const withoutLifetime = flow.operators.find(
-    ({ kind, lifetimes }) =>
-      /^(cross_)?join$|_keyed$|^unique$/.test(kind) && lifetimes.length === 0,
+    ({ kind, lifetimes }) => operatorWithState.test(kind) && lifetimes.length === 0,
   );
   if (isOld && withoutLifetime !== undefined && wiring.persistence === undefined) {
     const message = "an operator without a lifetime is taken to be `'tick`";
@@ -162,7 +167,7 @@ function modernized(flow: Flow, wiring: Wiring, warnings: Diagnostic[]): Flow {
   return flow;
 }
 
-/** Drops repeated diagnostics. An assumption, or a remark on printing or overflow, is said once. */
+/** Drops repeated diagnostics. An assumption (DF0004) or a general remark is said only once. */
 function distinct(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const first = new Map<string, Diagnostic>();
   for (const diagnostic of diagnostics) {

@@ -12,6 +12,7 @@ const builtIn = [
 
 /** Returns an identifier like `hint` that is neither a keyword nor taken, and marks it as taken. */
 function claim(hint: string, taken: Set<string>, keywords: readonly string[]): string {
+  // `r#type` becomes `type`, `a-b` becomes `a_b`, and `2pc` becomes `_2pc`.
   const plain = hint.replace(/^r#/, '').replace(/\W/g, '_').replace(/^\d/, '_$&');
   const isReserved = keywords.includes(plain) || plain === '_';
   return claimName(isReserved ? `${plain}_` : plain, taken);

@@ -1,6 +1,6 @@
 /** The types of the values in a flow, and the inference of those that the source leaves open. */
 
-/** A tuple (whose name is empty), a struct, or one variant of an enum. */
+/** A tuple (whose `name` is empty), a struct (whose `variant` is empty), or an enum's variant. */
 export interface ProductType {
   readonly kind: 'product';
   readonly name: string;

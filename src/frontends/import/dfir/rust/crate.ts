@@ -19,6 +19,7 @@ import {
   checked,
   child,
   descendants,
+  isCapitalized,
   lastName,
   type Node,
   operand,
@@ -71,7 +72,8 @@ export class Crate {
 
   #addType(item: Node, name: string): void {
     // Flows that talk to each other may each have a copy of their message type.
-    const shape = (node: Node): string => node.text.replace(/\bpub\b(\(\w+\))?|\/\/.*|[\s,]/g, '');
+    const visibilityOrLayout = /\bpub\b(\(\w+\))?|\/\/.*|[\s,]/g;
+    const shape = (node: Node): string => node.text.replace(visibilityOrLayout, '');
     const twin = [...this.#types].find(([, other]) => shape(other) === shape(item))?.[0];
     const unique = twin ?? unusedName(name, new Set(this.#types.keys()));
     if (twin === undefined) this.#types.set(unique, item);
@@ -167,7 +169,8 @@ export class Crate {
     if (node.type === 'bracketed_type') return inner(operand(node));
     if (node.type === 'array_type') return { kind: 'list', item: inner(child(node, 'element')) };
     if (/^(tuple|unit)_type$/.test(node.type)) return tupleType(operands(node).map(inner));
-    if (!/identifier$|^primitive_type$|^generic_type/.test(node.type)) return ANY;
+    const isNamedType = /identifier$|^primitive_type$|^generic_type/.test(node.type);
+    if (!isNamedType) return ANY;
     const args = operands(optional(node, 'type_arguments')).filter((a) => a.type !== 'lifetime');
     return this.typeAtPath(segments(node), args.map(inner), node, generics, depth);
   }
@@ -237,7 +240,7 @@ export class Crate {
       const type = variants.find(({ variant }) => variant === name);
       return type && { type, whole };
     };
-    if (!/^[A-Z]/.test(name)) return undefined;
+    if (!isCapitalized(name)) return undefined;
     const item = unambiguous(items, at);
     if (item !== undefined && rest.length === 1) {
       return variantIn(this.#typeOf(this.#typeNames.get(item) ?? '', item, [], 0));

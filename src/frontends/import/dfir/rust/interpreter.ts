@@ -41,6 +41,9 @@ import {
   checked,
   child,
   descendants,
+  integerTypeName,
+  isCapitalized,
+  isMutableBorrow,
   lastName,
   type Node,
   operand,
@@ -302,7 +305,7 @@ export class Interpreter {
 
   /** Evaluates an expression that a name is bound to, which is a reference if it is a `&mut`. */
   #argument(node: Node, scope: Scope): Place {
-    if (node.type === 'reference_expression' && /^&\s*mut\b/.test(node.text)) {
+    if (isMutableBorrow(node)) {
       return { ...this.#place(operand(node), scope), borrowed: true };
     }
     const named = lookUp(scope, node.text);
@@ -314,7 +317,7 @@ export class Interpreter {
     if (isDereference || node.type === 'parenthesized_expression') {
       return this.#place(operand(node), scope);
     }
-    if (!/^(identifier|self|field_expression)$/.test(node.type)) {
+    if (!['identifier', 'self', 'field_expression'].includes(node.type)) {
       return readOnly(this.evaluate(node, scope));
     }
     const [root = ''] = node.text.split(/\s*\./);
@@ -376,7 +379,8 @@ export class Interpreter {
         return this.#enter(checked(item), args, scopeIn(undefined));
       return this.#library(owner, full, node, args);
     };
-    if (item !== undefined || /^[a-z_]/.test(name)) return { kind: 'function', call };
+    const isFunctionName = /^[a-z_]/.test(name);
+    if (item !== undefined || isFunctionName) return { kind: 'function', call };
     return libraryConstant(full.slice(-2)) ?? undefinedType(node);
   }
 
@@ -398,9 +402,11 @@ export class Interpreter {
     }
     const result = callLibrary(this.#context, owner, name, values, node);
     if (result !== undefined) return result;
-    if (/^(new|from|default)/.test(name)) unsupported(node, `\`${node.text}\``);
+    const isConstructor = /^(new|from|default)/.test(name);
+    if (isConstructor) unsupported(node, `\`${node.text}\``);
     // `Result::unwrap` and `cmp::max` are methods of their first argument.
-    const isMethod = /^[A-Z]|^([ui](\d+|size)|str|bool|cmp)$/.test(ownerName);
+    const isPrimitive = integerTypeName.test(ownerName) || ['str', 'bool'].includes(ownerName);
+    const isMethod = isCapitalized(ownerName) || isPrimitive || ownerName === 'cmp';
     const isBareExtreme = path.length === 1 && (name === 'max' || name === 'min');
     if (first === undefined || !(isMethod || isBareExtreme)) undefinedType(node);
     return this.#method(name, first, others, ANY, node);
@@ -429,6 +435,7 @@ export class Interpreter {
     refuseVarying(`.${method.text}`, method);
     const isChannel = /^(unbounded_|try_)?send$/.test(method.text) && !lookUp(scope, receiver.text);
     if (method.text === 'give' || isChannel) {
+      // The target is the last name of the receiver, such as `out` in `self.out`.
       const target = receiver.text.replace(/.*\W/s, '');
       this.#context.path.effects.push({ target, value: args()[0]?.get() ?? UNIT, at: method });
       return isChannel ? tuple([UNIT], 'Result', 'Ok') : UNIT;
@@ -573,6 +580,7 @@ export class Interpreter {
       return context.path.holds(truth(claim, node)) ? UNIT : panic(context, node);
     }
     if (name === 'format') {
+      // A key is a variable or a position. Positions count from the argument after the template.
       return formatted(operand(list()), (key) =>
         /^\d/.test(key)
           ? argument(Number(key) + 1)

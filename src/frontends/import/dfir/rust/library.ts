@@ -17,7 +17,7 @@ import {
 import type { Context } from './context.ts';
 import { displayed } from './methods.ts';
 import { operate } from './operations.ts';
-import { type Node, operands } from './syntax.ts';
+import { integerTypeName, type Node, operands } from './syntax.ts';
 
 /** Refuses a call, given as a path such as `Utc::now` or `.elapsed`, whose result varies. */
 export function refuseVarying(path: string, at: Node): void {
@@ -68,7 +68,8 @@ export function callLibrary(
   if (name === 'identity') return first;
   if (name === 'drop') return UNIT;
   if (name === 'with_capacity') return defaultOf(owner, at);
-  if (!/^(new|from)(_from|_iter)?$/.test(name) || owner.kind === 'opaque') return undefined;
+  const isConstructor = /^(new|from)(_from|_iter)?$/.test(name);
+  if (!isConstructor || owner.kind === 'opaque') return undefined;
   const wraps = !['product', 'enum', 'address'].includes(owner.kind);
   if (second === undefined) return wraps ? conform(first, owner, at) : undefined;
   if (owner.kind === 'lex') return lattice('lex', conform(tuple(args), owner.item, at), at);
@@ -78,9 +79,10 @@ export function callLibrary(
 
 /** Returns `u32::MAX` and its like. Limits beyond our integers are clamped. */
 export function libraryConstant([owner = '', name]: readonly string[]): Value | undefined {
-  const [, sign, width] = /^([ui])(\d+|size)$/.exec(owner) ?? [];
+  const [, sign, width] = integerTypeName.exec(owner) ?? [];
   if (sign === undefined || (name !== 'MAX' && name !== 'MIN')) return undefined;
-  const range = 2 ** ((Number(width) || 64) - (sign === 'i' ? 1 : 0));
+  const bits = width === 'size' ? 64 : Number(width);
+  const range = 2 ** (bits - (sign === 'i' ? 1 : 0));
   if (name === 'MAX') return literal(Math.min(range - 1, LARGEST));
   return literal(sign === 'u' ? 0 : -Math.min(range, LARGEST));
 }
@@ -88,7 +90,8 @@ export function libraryConstant([owner = '', name]: readonly string[]): Value | 
 export function literalAt(node: Node): Value {
   if (node.type === 'boolean_literal') return literal(node.text === 'true');
   if (/^(string|char|raw_string)_literal$/.test(node.type)) return literal(textOf(node));
-  const value = Number(node.text.replace(/[_\s]|[ui](\d+|size)$/g, ''));
+  const separatorOrTypeSuffix = /[_\s]|[ui](\d+|size)$/g;
+  const value = Number(node.text.replace(separatorOrTypeSuffix, ''));
   if (node.type !== 'float_literal' && Number.isSafeInteger(value)) return literal(value);
   const why = 'our numbers are integers of magnitude below 2^53';
   refuse(node, `the number ${node.text}`, why, 'scale it to such an integer');
@@ -110,7 +113,8 @@ function textOf(node: Node): string {
 /** Evaluates `format!`. `argument` gets the name between the braces, or else their position. */
 export function formatted(template: Node, argument: (name: string) => Value): Value {
   let position = 0;
-  const pieces = textOf(template).split(/(\{\{|\}\}|\{[^{}]*\})/);
+  const escapedBraceOrPlaceholder = /(\{\{|\}\}|\{[^{}]*\})/;
+  const pieces = textOf(template).split(escapedBraceOrPlaceholder);
   const parts = pieces.filter(Boolean).map((piece) => {
     if (piece === '{{' || piece === '}}') return constant(piece.slice(1));
     if (!piece.startsWith('{')) return constant(piece);

@@ -44,7 +44,7 @@ import {
   type Value,
 } from '../values.ts';
 import { type Context, isScalar, panic } from './context.ts';
-import type { Node } from './syntax.ts';
+import { integerTypeName, type Node } from './syntax.ts';
 
 /** Returns a value that must be of a primitive type. */
 export function primitive(value: Value | undefined, type: Type, at: Node): Scalar {
@@ -153,7 +153,7 @@ export function merged(a: Value, b: Value, at: Node): Value {
 }
 
 export function cast(context: Context, value: Value, target: Node): Value {
-  const [, sign, width] = /^([ui])(\d+|size)$/.exec(target.text) ?? [];
+  const [, sign, width] = integerTypeName.exec(target.text) ?? [];
   if (sign === undefined) unsupported(target, `a cast to \`${target.text}\``);
   const type = sign === 'u' ? NATURAL : INT;
   if (isScalar(value, 'bool'))

@@ -40,7 +40,8 @@ export function matchPattern(matcher: Matcher, pattern: Node, place: Place): Ter
     case 'or_pattern':
       return matchAlternatives(matcher, pattern, place);
     case 'range_pattern': {
-      const upper = /\.\.[=.]/.test(pattern.text) ? '<=' : '<';
+      const isInclusive = pattern.text.includes('..=') || pattern.text.includes('...');
+      const upper = isInclusive ? '<=' : '<';
       const ends = operands(pattern).map((end) => {
         const op = end.field === 'left' ? '>=' : upper;
         return compare(context, op, place.get(), evaluate(end), end);
@@ -91,6 +92,7 @@ function matchStructure(matcher: Matcher, pattern: Node, place: Place): Term {
   const hasComma = pattern.children.some(({ type }) => type === ',');
   const isParenthesized = path === undefined && parts.length === 1 && !hasComma;
   if (isParenthesized) return matchPattern(matcher, operand(pattern), place);
+  // A capitalized name is a constant or a variant, and any other name binds a variable.
   if (pattern.type === 'identifier' && !/^[A-Z]/.test(pattern.text)) {
     return bind(matcher, pattern.text, place);
   }

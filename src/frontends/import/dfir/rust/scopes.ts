@@ -3,7 +3,7 @@
 import { basename, dirname, parse as parsePath } from 'node:path';
 import type { Source, Span } from '../../../../base/source.ts';
 import { refuse } from '../messages.ts';
-import { child, type Node, operands, optional, segments } from './syntax.ts';
+import { child, integerTypeName, type Node, operands, optional, segments } from './syntax.ts';
 
 /** A module or a block. */
 interface Scope {
@@ -116,7 +116,7 @@ export class Scopes {
   /** A binary refers to the library of its package by the name of the package. */
   #inPackage(path: readonly string[], from: Scope, isPrefix: boolean): Target {
     const [first = '', name, ...rest] = path;
-    const mayBePackage = /^[a-z]/.test(first) && !/^[ui](\d+|size)$/.test(first);
+    const mayBePackage = /^[a-z]/.test(first) && !integerTypeName.test(first);
     if (name === undefined || !mayBePackage) return { items: [], rest: path };
     const library = this.#file(/^lib$/, from);
     let found = library && this.#lookUp(library, name, isPrefix || rest.length > 0);

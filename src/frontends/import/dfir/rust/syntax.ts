@@ -165,9 +165,23 @@ export function segments(path: Node): readonly string[] {
     const scope = optional(path, 'path');
     return [...(scope === undefined ? [] : segments(scope)), child(path, 'name').text];
   }
-  return /^generic_|^bracketed_type$/.test(path.type) ? segments(operand(path)) : [path.text];
+  const wrapsPath = path.type.startsWith('generic_') || path.type === 'bracketed_type';
+  return wrapsPath ? segments(operand(path)) : [path.text];
 }
 
 export function lastName(path: Node): string {
   return segments(path).at(-1) ?? '';
 }
+
+/** True for the expression `&mut x`. */
+export function isMutableBorrow({ type, text }: Node): boolean {
+  return type === 'reference_expression' && /^&\s*mut\b/.test(text);
+}
+
+/** By Rust's convention, types, variants and constants are capitalized, and other names are not. */
+export function isCapitalized(name: string): boolean {
+  return /^[A-Z]/.test(name);
+}
+
+/** Matches `u32`, `isize` and their like. The groups are the letter for the sign and the width. */
+export const integerTypeName: RegExp = /^([ui])(\d+|size)$/;
