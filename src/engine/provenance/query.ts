@@ -10,6 +10,7 @@ import { counted } from '../../base/counted.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Span } from '../../base/source.ts';
+import type { Program } from '../../language/ir/program.ts';
 import { baseRole, roleNamed } from '../../language/ir/schema.ts';
 import {
   BOOL,
@@ -65,18 +66,7 @@ export function parseQuery(
     const expected = 'the name of a channel or relation';
     return err([queryMessages.report('PV0001', span, { expected, form: 'name@node(..)' })]);
   }
-  const { channels, roles } = topology.program;
-  const declared: readonly Declared[] = [
-    ...channels.map((each) => ({ ...each, role: each.to, isChannel: true })),
-    ...roles.flatMap(({ name: role, relations, statics, timers }) =>
-      [...relations, ...statics, ...timers].map((each) => ({
-        columns: [],
-        ...each,
-        role,
-        isChannel: false,
-      })),
-    ),
-  ];
+  const declared = declarationsIn(topology.program);
   const name = text.slice(span.start, span.end);
   const targets: Target[] = [];
   const known = [...new Set(declared.map((each) => each.name))];
@@ -95,6 +85,20 @@ export function parseQuery(
   return targets.length > 0 ? ok({ text: text.trim(), targets }) : err([furthest]);
 }
 
+function declarationsIn({ channels, roles }: Program): readonly Declared[] {
+  const declared: Declared[] = [];
+  for (const { name, columns, to } of channels) {
+    declared.push({ name, columns, role: to, isChannel: true });
+  }
+  for (const { name: role, relations, statics, timers } of roles) {
+    for (const { name, columns } of [...relations, ...statics]) {
+      declared.push({ name, columns, role, isChannel: false });
+    }
+    for (const { name } of timers) declared.push({ name, columns: [], role, isChannel: false });
+  }
+  return declared;
+}
+
 /** Unwinds the parser to `parseQuery`. */
 class Refusal extends Error {
   readonly diagnostic: Diagnostic;
@@ -111,10 +115,18 @@ interface Scope {
   readonly declared: Declared;
 }
 
+/** Matches every record with these fields. A tuple has at least two items, so a 0 pads it. */
+function wildcardRow(fields: readonly string[]): Pattern[] {
+  const row: Pattern[] = fields.map(() => null);
+  while (row.length < 2) row.push(0);
+  return row;
+}
+
 class FactParser {
   readonly #text: string;
   readonly #tokens: Tokens;
   readonly #scope: Scope;
+  /** The index of the next token. `parseQuery` has read the first one, which is the name. */
   #next = 1;
 
   constructor(text: string, tokens: Tokens, scope: Scope) {
@@ -123,6 +135,7 @@ class FactParser {
     this.#scope = scope;
   }
 
+  /** Reads `name@node(..)` or `name(..)@node`. A part that is left out matches everything. */
   target(): Target {
     const { topology, declared } = this.#scope;
     const { name, columns, role, isChannel } = declared;
@@ -132,16 +145,20 @@ class FactParser {
           member,
         }))
       : topology.nodes.filter((node) => node.role === role);
-    const before = this.#nodes(all);
+    const nodesBeforeRow = this.#nodes(all);
     const row = this.#accept('(')
       ? this.#items(columns.map(({ type }) => type))
       : columns.map(() => null);
-    const nodes = before ?? this.#nodes(all) ?? all.map((node) => node.name);
+    const nodes = nodesBeforeRow ?? this.#nodes(all) ?? all.map((node) => node.name);
     this.#take('end', 'the end of the fact');
     return { name, row, isChannel, nodes, isEverywhere: nodes.length === all.length };
   }
 
-  /** Reads `@node`. A role or member of the original names all processes that a plan gives it. */
+  /**
+   * Reads `@node`, or returns null if no `@` follows. A node is written as a process
+   * (`acceptor:1/0`), a member (`acceptor:1` or `1`), a role (`acceptor`), or `_` for all. A role
+   * or member of the original names all processes that a plan gives it.
+   */
   #nodes(all: readonly { name: string; member: number }[]): readonly string[] | null {
     if (!this.#accept('@')) return null;
     const { topology, declared } = this.#scope;
@@ -150,10 +167,11 @@ class FactParser {
     for (const mark of [':', '/'] as const)
       if (this.#accept(mark)) name += mark + this.#take('int', 'a number');
     const roles = [declared.role, baseRole(topology.program, declared.role)];
-    const isNamed = ({ name: nodeName, member }: (typeof all)[number]): boolean =>
-      ['_', nodeName, `${member}`].includes(name) ||
-      roles.some((role) => name === role || name === `${role}:${member}`);
-    const chosen = all.filter(isNamed);
+    const chosen = all.filter((node) => {
+      const members = roles.map((role) => `${role}:${node.member}`);
+      const spellings = [node.name, ...members, `${node.member}`, ...roles, '_'];
+      return spellings.includes(name);
+    });
     if (chosen.length > 0) return chosen.map((node) => node.name);
     const what = `a node that ${declared.isChannel ? 'receives' : 'has'} \`${declared.name}\``;
     const known = all.map((node) => node.name);
@@ -172,7 +190,10 @@ class FactParser {
   }
 
   #pattern(type: Type): Pattern {
-    if (this.#word === '_' && this.#accept('name')) return null;
+    if (this.#isAtName('_')) {
+      this.#take('name');
+      return null;
+    }
     const expected = `a value of type \`${printType(type)}\``;
     switch (type.kind) {
       case 'int':
@@ -244,37 +265,45 @@ class FactParser {
         if (name === variant || name === `${type}.${variant}`) meanings.add(index);
       }
     }
-    const [value, other] = meanings;
-    if (other !== undefined) this.#fail(`the name of an enum before \`.${name}\``, first);
+    const isAmbiguous = meanings.size > 1;
+    if (isAmbiguous) this.#fail(`the name of an enum before \`.${name}\``, first);
+    const [value] = meanings;
     return value ?? this.#fail(expected, first);
   }
 
+  /** Reads `role:1` or `1`. A role with one member may also be written as `role`. */
   #member(role: string): number {
     const first = this.#next;
     const count = this.#scope.topology.members(role);
     const expected = `a member such as \`${role}:0\``;
-    const hasRole = this.#word === role && this.#accept('name');
-    const isRoleAlone = hasRole && !this.#accept(':');
-    if (isRoleAlone) return count === 1 ? 0 : this.#fail(expected, first);
+    if (this.#isAtName(role)) {
+      this.#take('name');
+      if (this.#kind !== ':') return count === 1 ? 0 : this.#fail(expected, first);
+      this.#take(':');
+    }
     const member = Number(this.#take('int', expected));
     if (member < count) return member;
     const known = Array.from({ length: count }, (_, each) => `${role}:${each}`);
     return this.#unknown(first, `a member of \`${role}\` in this run`, known);
   }
 
-  /** Reads `Name {field: value, ..}`. Fields that are left out are wildcards. */
+  /**
+   * Reads `Name {field: value, ..}` as a tuple of `types`. Fields that are left out are wildcards.
+   * The name may be left out if only one record has the width of the tuple.
+   */
   #record(types: readonly Type[], expected: string): Row {
-    const fitting = [...this.#scope.types.records].filter(
-      ([name, { length }]) =>
-        Math.max(2, length) === types.length && (this.#kind === '{' || name === this.#word),
-    );
-    if (fitting.length > 1) this.#fail('the name of the record');
-    const [, declared] = fitting[0] ?? this.#fail(expected);
-    const fields = declared.map(({ name }) => name);
+    const isNameLeftOut = this.#kind === '{';
+    const candidates: (readonly string[])[] = [];
+    for (const [name, columns] of this.#scope.types.records) {
+      const fieldNames = columns.map((column) => column.name);
+      const hasWidth = wildcardRow(fieldNames).length === types.length;
+      if (hasWidth && (isNameLeftOut || name === this.#word)) candidates.push(fieldNames);
+    }
+    if (candidates.length > 1) this.#fail('the name of the record');
+    const fields = candidates[0] ?? this.#fail(expected);
     this.#accept('name');
     this.#take('{');
-    // A record with one field is padded with a 0.
-    const row = types.map((_, index): Pattern => (index < fields.length ? null : 0));
+    const row = wildcardRow(fields);
     this.#list('}', () => {
       const index = fields.indexOf(this.#take('name', 'a field'));
       if (index < 0) this.#unknown(this.#next - 1, 'a field of the record', fields);
@@ -302,6 +331,11 @@ class FactParser {
     return this.#text.slice(start, end);
   }
 
+  #isAtName(name: string): boolean {
+    return this.#kind === 'name' && this.#word === name;
+  }
+
+  /** Consumes the next token if it is of this kind, and returns whether it was. */
   #accept(kind: TokenKind): boolean {
     const isNext = this.#kind === kind;
     if (isNext) this.#next++;
