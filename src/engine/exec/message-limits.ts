@@ -38,6 +38,7 @@ export function oversizeFault(
   for (const [at, { type }] of channel.columns.entries()) {
     bytes += encodedBytes(fact[at] as Value, type, program);
   }
+  // Most messages are within the lower limit, which saves looking up their sender.
   if (bytes <= requestBytesMax) return null;
   const bytesMax = roleNamed(program, channel.from)?.external ? requestBytesMax : messageBytesMax;
   if (bytes <= bytesMax) return null;
@@ -53,23 +54,24 @@ export function oversizeText(bytes: number, bytesMax: number): string {
 function encodedBytes(value: Value, type: Type, program: Program): number {
   if (type.kind === 'opaque') return opaqueBytes(value);
   if (type.kind === 'id') return 4;
-  const sizeAs =
-    (of: Type) =>
-    (item: Value): number =>
-      encodedBytes(item, of, program);
-  if (type.kind === 'list') return listBytes(value as Fact, sizeAs(type.item));
+  if (type.kind === 'list') return typedListBytes(value as Fact, type.item, program);
   if (type.kind === 'tuple') {
-    const sizes = type.items.map((item, at) => sizeAs(item)((value as Fact)[at] as Value));
+    const items = value as Fact;
+    const sizes = type.items.map((item, at) => encodedBytes(items[at] as Value, item, program));
     // The empty tuple takes one byte.
     return Math.max(1, sum(sizes));
   }
   if (type.kind !== 'lattice') return scalarBytes(value as number | boolean | string);
   const { lattice } = type;
   if (lattice.kind === 'or') return 1;
-  if (lattice.kind === 'set') return listBytes(itemsOf(value), sizeAs(lattice.of));
-  if (lattice.kind !== 'map') return sizeAs(elementOf(lattice, program))(value);
+  if (lattice.kind === 'set') return typedListBytes(itemsOf(value), lattice.of, program);
+  if (lattice.kind !== 'map') return encodedBytes(value, elementOf(lattice, program), program);
   const entry: Type = { kind: 'tuple', items: [lattice.key, latticeType(lattice.value)] };
-  return listBytes(entriesOf(value), sizeAs(entry));
+  return typedListBytes(entriesOf(value), entry, program);
+}
+
+function typedListBytes(items: readonly Value[], itemType: Type, program: Program): number {
+  return listBytes(items, (item) => encodedBytes(item, itemType, program));
 }
 
 /** An opaque value has a tag byte before each of its parts. A boolean is only a tag. */
@@ -91,7 +93,8 @@ function listBytes<T>(items: readonly T[], sizeOf: (item: T) => number): number 
   return items.reduce((bytes, item) => bytes + sizeOf(item), countBytes(items.length));
 }
 
-/** A count takes one byte for every 7 bits. */
+/** A count takes one byte for every 7 bits. With `| 1`, the count 0 has one bit too. */
 function countBytes(count: number): number {
-  return Math.ceil((32 - Math.clz32(count | 1)) / 7);
+  const bits = 32 - Math.clz32(count | 1);
+  return Math.ceil(bits / 7);
 }

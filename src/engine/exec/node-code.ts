@@ -14,13 +14,16 @@ export interface InitialCode {
   readonly fact: (me: number) => Fact;
 }
 
+/** A *slot* is the index of a set of facts in a process, such as a relation (layout.ts). */
 export interface NodeCode {
   readonly role: string;
   /** By slot: the name in the program, for messages and observers. */
   readonly names: readonly string[];
   /** The number of relations. They occupy the first slots, in declaration order. */
   readonly relationCount: number;
+  /** By slot: how facts with the same key merge, or null if there is no lattice column. */
   readonly merging: readonly (Merging | null)[];
+  /** The slot of each channel that the role receives, by name. */
   readonly channels: ReadonlyMap<string, number>;
   /** The channels that come from an external role. */
   readonly requests: ReadonlySet<string>;
@@ -36,13 +39,14 @@ export interface NodeCode {
     /** Whether a `:+` clause derives it. If not, each tick writes the facts that it derives. */
     readonly carried: boolean;
   }[];
+  /** The timers of the `after D since r` literals. An expiry names one by its index. */
   readonly sites: readonly ExpirySite[];
   readonly initial: readonly InitialCode[];
-  /** The number of send clauses over state. Each has an entry in `NodeState.held`. */
+  /** The number of send clauses without an event. `NodeState.held` has what each last derived. */
   readonly heldCount: number;
   /** The ids of the send clauses. */
   readonly sends: readonly string[];
-  /** The id of the first send clause with an event, or null. A `never-settles` fault names it. */
+  /** The first send clause with an event, or null. A `never-settles` fault blames its id. */
   readonly eventSendClause: string | null;
   /** The slots that `:+` clauses derive. */
   readonly carried: ReadonlySet<number>;
@@ -52,6 +56,7 @@ export interface NodeCode {
   readonly isEventClause: readonly boolean[];
   /** By slot: whether its facts last for one tick only. */
   readonly isEvent: readonly boolean[];
+  /** Whether the code counts the facts that each clause derives, which makes it slower. */
   readonly measure: boolean;
   readonly limits: ExecLimits;
   /** Creates the kernel of one member. */
@@ -62,14 +67,14 @@ export interface NodeCode {
   readonly persists: readonly { readonly slot: number; readonly index: number }[];
   /** The slots of the stable views that are materialized. */
   readonly watched: ReadonlySet<number>;
-  /** Faster code with the same states, for once all `slots` are carried (latches.ts), or null. */
+  /** Faster code for a process whose latches in `slots` are all set (latches.ts), or null. */
   readonly latched: { readonly slots: readonly number[]; readonly compile: () => NodeCode } | null;
 }
 
 /**
  * Limits that turn a diverging program into a `RuntimeFault`. The simulator, the model checker and
  * the runtime use the same ones. They leave room for a replica that catches up: it may need a tick
- * for each missed slot, and a recursion may cover a whole relation.
+ * for each log entry that it missed, and a recursion may cover a whole relation.
  */
 export interface ExecLimits {
   /** The number of facts that one recursive stratum may derive in a tick. */

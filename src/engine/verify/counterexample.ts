@@ -131,22 +131,25 @@ function diagramEventOf(
     return { at: labels[0] ?? '', from: [], text: `${labels.join(', ')} ${verb}` };
   }
   const at = system.place(move.process).label;
+  // `sends` holds the commands that clients send in this step, not what the process sends.
   const clients = sends.map((send) => `client:${system.clients.send(send).command.client}`);
-  const from = [...clients, ...move.inputs.flatMap((input) => senders.get(input) ?? [])];
-  const sent = newMessages(before, next);
-  for (const input of sent) senders.set(input, at);
-  const took = move.inputs.map((input) => printInput(system, input));
-  const parts = [`${at} takes ${took.join(' and ')}`];
-  if (sends.length > 0) parts[0] += ` from ${[...new Set(clients)].join(' and ')}`;
+  // The diagram draws an arrow from each client and each other process whose message is taken.
+  const inputSenders = move.inputs.flatMap((input) => senders.get(input) ?? []);
+  const from = [...new Set([...clients, ...inputSenders])].filter((name) => name !== at);
+  const newInputs = newMessages(before, next);
+  for (const input of newInputs) senders.set(input, at);
+  const taken = move.inputs.map((input) => printInput(system, input)).join(' and ');
+  const fromClients = clients.length > 0 ? ` from ${[...new Set(clients)].join(' and ')}` : '';
+  const parts = [`${at} takes ${taken}${fromClients}`];
   if (move.duplicated !== noDuplicate) parts.push('leaves a duplicate in flight');
   if (move.crash !== null) {
     parts.push(move.crash.how === 'stop' ? 'stops in mid-step' : 'crashes in mid-step');
   }
   parts.push(...newOutputs(before, next).map((output) => system.clients.printOutput(output)));
-  for (const input of sent) {
+  for (const input of newInputs) {
     parts.push(`sends ${printInput(system, input)} to ${placeOf(system, input)}`);
   }
-  return { at, from: [...new Set(from)].filter((name) => name !== at), text: parts.join(', ') };
+  return { at, from, text: parts.join(', ') };
 }
 
 function placeOf(system: System, input: number): string {

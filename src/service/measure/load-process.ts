@@ -57,8 +57,9 @@ async function start(settings: StartLoad): Promise<void> {
   const { program, retryPolicy, token, deployed } = settings;
   const functions = await importFunctions(settings.functionsFile);
   const topology = wireTopology(program, functions);
-  const send = program.workload?.commands[0]?.send;
-  const role = program.channels.find(({ name }) => name === send?.relation)?.from;
+  // The clients are the role that sends the first command of the workload.
+  const requestChannel = program.workload?.commands[0]?.send.relation;
+  const role = program.channels.find(({ name }) => name === requestChannel)?.from;
   if (role === undefined) {
     sendToParent({ kind: 'failed', message: 'the program declares no workload' });
     return;
@@ -82,9 +83,12 @@ async function start(settings: StartLoad): Promise<void> {
     prng: prng.split(),
     defer: settings.single ? null : setImmediate,
   });
+  // A deployment may remember the request ids of earlier runs, so new ones come from the clock.
+  const nextId = idsFromClock(() => Math.floor(wallClockMs()));
   const generator = new LoadGenerator({
     program,
     members: topology.members,
+    // The processes of one member form one fault domain.
     memberOf: (node) => defined(topology.nodes[node], 'a node of the topology').domain,
     clients: count,
     retryPolicy,
@@ -92,7 +96,7 @@ async function start(settings: StartLoad): Promise<void> {
     now: systemClock.now,
     send: (channel, member, fact) => connection.send(channel, member, fact),
     recorder,
-    deployed: deployed && { ...deployed, nextId: idsFromClock(() => Math.floor(wallClockMs())) },
+    deployed: deployed && { ...deployed, nextId },
   });
   const isDeployed = deployed !== undefined;
   running = {
@@ -106,6 +110,7 @@ async function start(settings: StartLoad): Promise<void> {
   };
   poll(running);
   reportProgress(running);
+  // Some nodes of a deployment may be down, so the wait for its connections has a time limit.
   await new Promise<void>((resolve) => {
     void connection.ready().then(resolve);
     if (isDeployed) systemClock.after(connectMs, resolve);
@@ -129,8 +134,11 @@ function reportProgress(state: Running): void {
   systemClock.after(progressMs, () => reportProgress(state));
 }
 
-function check({ recorder, generator: { totals }, isDeployed }: Running, file: string): void {
+/** Checks the recorded history, and writes it to `file` unless it is linearizable. */
+function check({ recorder, generator, isDeployed }: Running, file: string): void {
+  const { totals } = generator;
   const recorded = recorder?.events ?? null;
+  // A deployment may hold data of earlier runs, which `checkLaterHistory` adds as first writes.
   const { events, verdict } =
     isDeployed && recorded !== null
       ? checkLaterHistory(recorded, totals)

@@ -182,15 +182,16 @@ class LoadRun {
     this.#cluster = new Cluster(deployment);
     this.#clients = new Clients(program, { clients, commands }, Prng.fromSeed(options.seed));
     this.#retryUs = retryMs === null ? null : retryMs * 1000;
+    // `startCounting` replaces this counter, so it needs no sizes of relations.
     this.counter = new LoadCounter(deployment, () => []);
   }
 
   startCounting(): void {
-    this.counter = new LoadCounter(this.#cluster.deployment, ({ index, code }) =>
+    const carriedSizes = ({ index, code }: Process): readonly number[] =>
       Array.from({ length: code.relationCount }, (_, slot) =>
         code.carried.has(slot) ? this.#cluster.machine(index).carriedCount(slot) : 0,
-      ),
-    );
+      );
+    this.counter = new LoadCounter(this.#cluster.deployment, carriedSizes);
     this.paths = [];
     this.#probe?.startCounting();
   }
@@ -245,21 +246,25 @@ class LoadRun {
       yield* this.#fireUntil(due);
       const client = this.#issued % this.#clientCount;
       const id = this.#issued++;
-      const answered = this.#clients.answered;
+      const answeredBefore = this.#clients.answered;
       const message = this.#clients.issue(client, this.#events.now);
+      // The workload has no command to issue, so all commands count as unanswered.
       if (message === null) return { issued: count, answered: 0 };
       yield* this.#post(message);
-      if (!(yield* this.#awaitAnswer(answered, client, id))) break;
+      const isAnswered = yield* this.#awaitAnswer(answeredBefore, client, id);
+      if (!isAnswered) break;
     }
     return { issued: count, answered: answeredSoFar() };
   }
 
   /** Fires timers and retries until the command is answered. Returns false if it never is. */
-  *#awaitAnswer(answered: number, client: number, command: number): TimeSliced<boolean> {
+  *#awaitAnswer(answeredBefore: number, client: number, command: number): TimeSliced<boolean> {
     if (this.#retryUs !== null)
       this.#events.after(this.#retryUs, { kind: 'retry', client, command });
-    for (let fired = 0; this.#clients.answered === answered; fired++) {
-      if (fired >= this.#options.limits.timersMax || !(yield* this.#fireNext())) return false;
+    for (let fired = 0; this.#clients.answered === answeredBefore; fired++) {
+      if (fired >= this.#options.limits.timersMax) return false;
+      const hasFired = yield* this.#fireNext();
+      if (!hasFired) return false;
     }
     return true;
   }
@@ -269,7 +274,8 @@ class LoadRun {
     const mark = { kind: 'heal' } as const;
     this.#events.at(time, mark);
     while (this.#events.peek() !== mark) {
-      if (!(yield* this.#fireNext())) return;
+      const hasFired = yield* this.#fireNext();
+      if (!hasFired) return;
     }
     this.#events.next();
   }
@@ -282,7 +288,9 @@ class LoadRun {
       const { process, timer } = event;
       const { code } = this.#cluster.process(process);
       this.#react(process, [{ kind: 'timer', timer }], null);
-      this.#events.after((code.timers.get(timer)?.periodMs ?? 0) * 1000 + 1, event);
+      const periodUs = (code.timers.get(timer)?.periodMs ?? 0) * 1000;
+      // With the extra microsecond, the clock advances whatever the period is.
+      this.#events.after(periodUs + 1, event);
     } else if (event.kind === 'expiry') {
       const { process, site, fact } = event;
       this.#armed.delete(`${process} ${site} ${keyOfFact(fact)}`);
@@ -339,10 +347,10 @@ class LoadRun {
 
   #answer(sent: InFlightMessage['sent'], client: number, cause: CausalChain): void {
     const { name } = sent.channel;
-    if (!this.#clients.receive(client, name, sent.fact, this.#events.now)) return;
-    // A chain that began with a timer is not the command's critical path.
-    if (cause.channels.length < 2) return;
-    this.paths.push({ hops: cause.channels.length, ...cause });
+    const isAnswer = this.#clients.receive(client, name, sent.fact, this.#events.now);
+    const hops = cause.channels.length;
+    // A critical path has at least a request and an answer. A chain from a timer is empty.
+    if (isAnswer && hops >= 2) this.paths.push({ hops, ...cause });
   }
 
   #react(index: number, inputs: readonly NodeInput[], cause: CausalChain | null): void {
@@ -361,7 +369,7 @@ class LoadRun {
       return;
     }
     this.counter.recordTicks(process, ticks);
-    this.#probe?.repeat(index, inputs, ticks.length, sum(ticks.flatMap(derivedIn)));
+    this.#probe?.repeat(index, inputs, ticks.length, derivedFactCount(ticks));
     let flushed = 0;
     for (const tick of ticks) {
       for (const sent of tick.sent) {
@@ -386,8 +394,8 @@ class LoadRun {
   }
 }
 
-function derivedIn({ stats }: TickOutput): readonly number[] {
-  return stats?.derived ?? [];
+function derivedFactCount(ticks: readonly TickOutput[]): number {
+  return sum(ticks.flatMap(({ stats }) => stats?.derived ?? []));
 }
 
 function extendChain(

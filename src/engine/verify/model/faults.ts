@@ -35,6 +35,7 @@ export function faultAssignments(
   options: FaultOptions,
 ): readonly FaultAssignment[] {
   const none = { duplicates: 0, losses: 0, crash: null };
+  // The assignment `none` has no duplicate and no crash. It still allows the losses of the scope.
   const found: FaultAssignment[] = [{ ...none, name: 'none', losses: options.losses }];
   if (options.duplicates > 0) {
     found.push({ ...none, name: 'duplicate', duplicates: options.duplicates });
@@ -47,10 +48,14 @@ export function faultAssignments(
       found.push({ ...none, name, crash: { origin, target: { processes, how } } });
     };
     const all = ofMember.map((each) => each.process);
+    // These processes may restart while the rest of their member keeps running.
     const alone = ofMember.filter(
       ({ place }) => options.incarnations === 'separate' || place.durable,
     );
+    // An origin has the form `acceptor 1`, which reports write as `acceptor:1`.
     const label = origin.replace(' ', ':');
+    // A process that cannot restart alone takes its whole member with it. A member with one
+    // process gets only this restart, because that of its process would be the same.
     const restartsAsWhole = all.length === 1 || alone.length < all.length;
     if (restartsAsWhole) crash(all, 'restart', `restart of ${label}`);
     if (all.length > 1) {
@@ -128,6 +133,7 @@ export function lostOutputs(
   assignment: FaultAssignment,
 ): (output: number) => boolean {
   if (assignment.crash === null) return () => false;
+  // An origin is a role and the index of a member, such as `acceptor 1`.
   const [role] = assignment.crash.origin.split(' ');
   const { program } = system.engine;
   const lossy = program.channels.filter(

@@ -79,7 +79,9 @@ export class MemberLease {
     const wasPaused = this.isPaused;
     this.#unanswered.delete(node);
     this.#updateExpiry();
-    if (!wasPaused || this.isPaused) return;
+    const hasResumed = wasPaused && !this.isPaused;
+    if (!hasResumed) return;
+    // The siblings stay paused until a ping tells them otherwise.
     this.#ping();
     this.#options.onRenewed();
   }
@@ -104,6 +106,8 @@ export class MemberLease {
   }
 
   #updateExpiry(): void {
-    this.#expiresAt = Math.min(...this.#unanswered.values()) + this.#options.limits.pongMs;
+    // If every ping is answered, the minimum is infinite and the lease does not expire.
+    const oldestPingAt = Math.min(...this.#unanswered.values());
+    this.#expiresAt = oldestPingAt + this.#options.limits.pongMs;
   }
 }

@@ -16,16 +16,17 @@ export function certificateLines(
   { verbose }: { readonly verbose: boolean },
 ): readonly string[] {
   const { trace, certificate } = document;
-  const unchanged =
+  // A plan without steps has no proof to report, unless even that plan is not certified.
+  const proofWithoutSteps =
     certificate.verdict === 'certified' ? [] : ['the printed plan is not certified'];
-  const open = trace.flatMap(({ rule, open }, at) =>
+  const openObligations = trace.flatMap(({ rule, open }, at) =>
     open.map((text) => `step ${at + 1}, ${rule}: ${text}`),
   );
   const limited = (lines: readonly string[]): readonly string[] =>
     verbose ? lines : limitLines(lines, linesMax);
   return [
-    ...field('Proof', trace.length === 0 ? unchanged : [proofText(document)], columns),
-    ...limited(field('Not proved', open, columns)),
+    ...field('Proof', trace.length === 0 ? proofWithoutSteps : [proofText(document)], columns),
+    ...limited(field('Not proved', openObligations, columns)),
     ...limited(field('Assumes', certificate.assumptions, columns)),
   ];
 }

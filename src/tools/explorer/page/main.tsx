@@ -46,9 +46,7 @@ function Page({ document: initial, playground }: PageData) {
   const names = (Object.keys(titles) as ViewName[]).filter(
     (name) => name !== 'playground' || playground !== null,
   );
-  const firstWithoutPlan = shown.runs.length > 0 ? 'runs' : names.at(-1);
-  const first = plan === null ? firstWithoutPlan : 'plan';
-  const view = names.find((name) => name === route.view) ?? first ?? 'plan';
+  const view = names.find((name) => name === route.view) ?? defaultView(shown, names);
   useEffect(() => {
     document.title = [titles[view], plan?.program.name, 'compart'].filter(Boolean).join(' · ');
     scrollTo(0, 0);
@@ -90,6 +88,13 @@ function Page({ document: initial, playground }: PageData) {
   );
 }
 
+/** The view for an address that names none. The last of `names` is the playground, if it exists. */
+function defaultView({ plan, runs }: ExplorerDocument, names: readonly ViewName[]): ViewName {
+  if (plan !== null) return 'plan';
+  if (runs.length > 0) return 'runs';
+  return names.at(-1) ?? 'plan';
+}
+
 function View(props: RunViewProps & { name: ViewName }) {
   const { name, shown, argument } = props;
   const { plan, egraph, bench } = shown;
@@ -111,8 +116,9 @@ function View(props: RunViewProps & { name: ViewName }) {
 function Verdict({ plan, shown }: { plan: PlanDocument; shown: ExplorerDocument }) {
   const { edit, bench } = shown;
   const { program, trace, certificate, cost, search, brokenDependencies } = plan;
-  const isSound = edit === null && brokenDependencies === undefined;
-  const isCertified = isSound && certificate.verdict === 'certified';
+  // The proof does not cover a plan that was edited, or one whose declared dependencies are false.
+  const proofApplies = edit === null && brokenDependencies === undefined;
+  const isCertified = proofApplies && certificate.verdict === 'certified';
   const assumed = certificate.assumptions.length;
   return (
     <div class="verdict">
@@ -127,7 +133,7 @@ function Verdict({ plan, shown }: { plan: PlanDocument; shown: ExplorerDocument 
       {brokenDependencies !== undefined && (
         <p class="tag bad">✕ Do not deploy this plan: a run violated a declared dependency</p>
       )}
-      {isSound && trace.length > 0 && (
+      {proofApplies && trace.length > 0 && (
         <a class={`tag ${isCertified ? 'good' : 'bad'}`} href="#trace">
           {isCertified ? '✓' : '!'} {proofText(plan)}
           {assumed > 0 && `; ${counted(assumed, 'assumption')}`}
@@ -135,14 +141,12 @@ function Verdict({ plan, shown }: { plan: PlanDocument; shown: ExplorerDocument 
       )}
       <p class="faint">
         Predicted by the cost model <code>{cost.model}</code>
-        {bench === null
-          ? ', not measured'
-          : [
-              '. ',
-              <a href="#benchmark">
-                Measured: {bench.ratio.capacity.toFixed(2)}x, {bench.verdict}
-              </a>,
-            ]}
+        {bench === null ? ', not measured' : '. '}
+        {bench !== null && (
+          <a href="#benchmark">
+            Measured: {bench.ratio.capacity.toFixed(2)}x, {bench.verdict}
+          </a>
+        )}
         {search.stop !== 'saturated' && `. The search stopped early (${search.stop})`}
       </p>
     </div>
