@@ -10,7 +10,7 @@ export const upstream = 'decouple/asymmetric';
 export const keyed = 'decouple/asymmetric-partitioned';
 export const partial = 'partition/partial';
 export const sealing = 'partition/sealing';
-export const names = [follower, upstream, keyed, partial, sealing];
+export const names: readonly string[] = [follower, upstream, keyed, partial, sealing];
 
 export function example(name: string): string {
   const rule = ruleNamed(name);
@@ -55,17 +55,18 @@ export const cells = 'relation cell(k: KEY, x: int)  cell(k, x) :- put(_, k, x) 
 export const reads = 'answer@c(k, x) :~ get(c, k), cell(k, x)';
 export const ranks = `relation raised(n: int)  raised(n) :- raise(_, n)  persist raised
   total@c(n, m) :~ raise(c, n), raised(m)`;
-export const ranked = `${ranks}  ${cells}  ${reads}, raised(x)`;
-export const sized = `${cells}  relation size(n: int, c: client)
+export const ranked: string = `${ranks}  ${cells}  ${reads}, raised(x)`;
+export const sized: string = `${cells}  relation size(n: int, c: client)
   size(count<k>, c) :- raise(c, _), cell(k, _)`;
-export const alarms = `${cells}  ${reads}  relation alarm(x: int)  relation alarms(x: int)
+export const alarms: string = `${cells}  ${reads}  relation alarm(x: int)  relation alarms(x: int)
   alarms(x) :- alarm(x)  persist alarms  level@c(x) :~ ask(c), alarms(x)`;
 
-export const collectsGarbage = program(
+export const collectsGarbage: string = program(
   `durable ${ranks}  durable ${cells}(k, x) until raised(x)  ${reads}, !raised(x)`,
 );
-export const gathering = program(`${cells}  weight(sum<x, k>) :- raise(_, _), cell(k, x), x > 0
+export const gathering: string =
+  program(`${cells}  weight(sum<x, k>) :- raise(_, _), cell(k, x), x > 0
   level@c(n) :~ raise(c, _), weight(n)  level@c(0) :~ raise(c, _), !weight(_)  ${reads}`);
-export const delayedAlarms = program(`${alarms}  alarm(x) :- after 5 since cell(_, x)`);
-export const beating = program(`${cells}  timer beat every 9  level@c(k) :~ put(c, k, _)
+export const delayedAlarms: string = program(`${alarms}  alarm(x) :- after 5 since cell(_, x)`);
+export const beating: string = program(`${cells}  timer beat every 9  level@c(k) :~ put(c, k, _)
   answer@c(k, x) :~ beat(), cell(k, x), client(c)`);
