@@ -97,6 +97,10 @@ export interface Role {
    * `route`.
    */
   readonly parts: Expression | null;
+  /** `sequential`: each process takes one input per tick, and settles before the next. */
+  readonly sequential?: true;
+  /** `replicated by LOG`. The expansion removes it, so a program that runs never has it. */
+  readonly log?: string;
   readonly relations: readonly Relation[];
   readonly statics: readonly StaticRelation[];
   readonly timers: readonly Timer[];
@@ -115,6 +119,11 @@ export interface ChannelFlags {
   readonly bag: boolean;
   /** An output to clients may be computed from state that misses recent writes (ADR 41). */
   readonly stale?: true;
+  /**
+   * The receiver gets a request at most once, and a retry gets the stored reply. The expansion
+   * removes it, so a program that runs never has it.
+   */
+  readonly once?: true;
 }
 
 export interface Channel {

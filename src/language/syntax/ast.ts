@@ -100,13 +100,36 @@ export interface RoleItem {
   readonly size: Expression | null;
   readonly of: Name | null;
   readonly parts: Expression | null;
+  readonly sequential: boolean;
+  /** The name after `replicated by`. */
+  readonly log: Name | null;
   readonly statements: readonly Statement[];
   /** The span of `role .. {`, or of the whole declaration if it has no block. */
   readonly header: Span;
   readonly span: Span;
 }
 
-export type FlagName = 'reliable' | 'lossy' | 'duplicating' | 'ordered' | 'bag' | 'stale';
+/** `log name<T> { .. }`. Its declarations have a namespace of their own. */
+export interface LogItem {
+  readonly kind: 'log';
+  readonly name: Name;
+  /** The type parameter. */
+  readonly payload: Name;
+  readonly items: readonly Item[];
+  readonly header: Span;
+  readonly span: Span;
+}
+
+/** `replicate all by LOG tolerating F`, which is also what `--log` and `--tolerate` add. */
+export interface ReplicateItem {
+  readonly kind: 'replicate';
+  /** The name of a log, or the path of a file that declares one. */
+  readonly log: (Name & { readonly isPath: boolean }) | null;
+  readonly tolerated: number | null;
+  readonly span: Span;
+}
+
+export type FlagName = 'reliable' | 'lossy' | 'duplicating' | 'ordered' | 'bag' | 'stale' | 'once';
 
 export interface ChannelItem {
   readonly kind: 'channel';
@@ -183,6 +206,8 @@ export type Item =
   | FunctionItem
   | LatticeItem
   | RoleItem
+  | LogItem
+  | ReplicateItem
   | ChannelItem
   | InvariantItem
   | HistoryItem
@@ -192,6 +217,8 @@ export interface RelationStatement {
   readonly kind: 'relation';
   readonly name: Name;
   readonly durable: boolean;
+  /** `port name(..)`: a relation that a log shares with the replica. */
+  readonly isPort?: true;
   readonly columns: readonly SurfaceColumn[];
   readonly dependencies: readonly SurfaceDependency[];
   readonly span: Span;

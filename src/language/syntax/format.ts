@@ -47,6 +47,7 @@ import type {
   ParameterItem,
   PersistStatement,
   RelationStatement,
+  ReplicateItem,
   RoleItem,
   Statement,
   StaticStatement,
@@ -85,6 +86,11 @@ function writeItem(item: Item, layout: Layout): void {
       if (item.external) writer.write(item.span, [roleLine(item)], 0);
       else writeRole(item, layout);
       break;
+    case 'log':
+      writer.open(item.header, [`log ${item.name.text}<${item.payload.text}> {`], 0);
+      for (const inner of item.items) writeItem(inner, layout);
+      writer.close(item.span, '}', 0);
+      break;
     case 'type':
       writeType(item, layout);
       break;
@@ -111,6 +117,7 @@ function writeItem(item: Item, layout: Layout): void {
 
 type PlainItem =
   | ImportItem
+  | ReplicateItem
   | ParameterItem
   | FunctionItem
   | LatticeItem
@@ -121,6 +128,7 @@ function itemPieces(item: PlainItem): Pieces {
   return match(item)
     .with({ kind: 'parameter' }, ({ name, definition }) => parameterPieces(name.text, definition))
     .with({ kind: 'import' }, ({ path }) => [`import ${JSON.stringify(path.text)}`])
+    .with({ kind: 'replicate' }, (each) => [replicateText(each)])
     .with({ kind: 'function' }, ({ name, parameters, result, body, cost, dependencies }) =>
       functionPieces({
         name: name.text,
@@ -149,6 +157,13 @@ function itemPieces(item: PlainItem): Pieces {
       implicationPieces(kind, { ...implication, name: name.text }),
     )
     .exhaustive();
+}
+
+/** Prints `replicate all by LOG tolerating F`. */
+export function replicateText({ log, tolerated }: ReplicateItem): string {
+  const name = log?.isPath === true ? JSON.stringify(log.text) : log?.text;
+  const by = name === undefined ? '' : ` by ${name}`;
+  return `replicate all${by}${tolerated === null ? '' : ` tolerating ${tolerated}`}`;
 }
 
 /**
@@ -181,8 +196,8 @@ function writeType({ name, definition, span }: TypeItem, { writer }: Layout): vo
 }
 
 function roleLine(role: RoleItem): string {
-  const { name, size, of, parts, external } = role;
-  return roleHeader({ name: name.text, size, of: of?.text ?? null, parts, external });
+  const { name, of, log } = role;
+  return roleHeader({ ...role, name: name.text, of: of?.text ?? null, log: log?.text });
 }
 
 function writeRole(role: RoleItem, layout: Layout): void {
@@ -201,9 +216,9 @@ type PlainStatement = RelationStatement | TimerStatement | InitStatement | Persi
 
 function statementPieces(statement: PlainStatement): Pieces {
   return match(statement)
-    .with({ kind: 'relation' }, ({ name, durable, columns, dependencies }) =>
+    .with({ kind: 'relation' }, ({ name, durable, isPort, columns, dependencies }) =>
       relationPieces({
-        kind: durable ? 'durable relation' : 'relation',
+        kind: isPort ? 'port' : relationKind(durable),
         name: name.text,
         columns: columns.map(columnText),
         dependencies: dependencies.map(dependencyText),
@@ -215,6 +230,10 @@ function statementPieces(statement: PlainStatement): Pieces {
       args === null ? [`persist ${name.text}`] : persistPieces(name.text, args, until),
     )
     .exhaustive();
+}
+
+function relationKind(durable: boolean): 'durable relation' | 'relation' {
+  return durable ? 'durable relation' : 'relation';
 }
 
 function writeStatic(statement: StaticStatement, layout: Layout): void {

@@ -37,7 +37,12 @@ export interface ProgramSpans {
 
 /** A program without errors, with its source and warnings. */
 export interface Checked {
+  /** The flat program that runs, in which `once` and `replicated by` are expanded. */
   readonly program: Program;
+  /** The flat program without replication. It is `program` if nothing is replicated. */
+  readonly specification: Program;
+  /** The program before any expansion. It is `program` if there is nothing to expand. */
+  readonly written: Program;
   /** The text that all spans refer to. It includes the imported files; see `locationOf`. */
   readonly source: Source;
   readonly spans: ProgramSpans;
@@ -101,7 +106,15 @@ export function checkLinked(
     enums,
     lattices: new Map(written.lattices.map(({ name, element }) => [name, element])),
   };
-  const loaded = ok({ program: expanded, source, spans, types, warnings: ordered });
+  const loaded = ok({
+    program: expanded,
+    specification: expanded,
+    written: expanded,
+    source,
+    spans,
+    types,
+    warnings: ordered,
+  });
   return { loaded, scope, typed };
 }
 

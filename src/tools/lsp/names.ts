@@ -103,6 +103,8 @@ class Indexer {
     if ('name' in item) this.#declare(item.kind, item.name, item.span, null);
     switch (item.kind) {
       case 'import':
+      case 'log':
+      case 'replicate':
         break;
       case 'parameter':
         this.#expressions([item.definition]);

@@ -324,6 +324,8 @@ const { CompletionItemKind: Item, SymbolKind: Outline } = lsp;
 /** The icon of each kind of name, in completions and in the outline. */
 const icons: Record<Completion['kind'], { item: lsp.CompletionItemKind; symbol: lsp.SymbolKind }> =
   {
+    log: { item: Item.Module, symbol: Outline.Module },
+    replicate: { item: Item.Keyword, symbol: Outline.Key },
     role: { item: Item.Class, symbol: Outline.Class },
     channel: { item: Item.Event, symbol: Outline.Event },
     timer: { item: Item.Event, symbol: Outline.Event },

@@ -58,6 +58,8 @@ export interface RoleText {
   readonly of: string | null;
   readonly parts: Expression | null;
   readonly external: boolean;
+  readonly sequential?: boolean;
+  readonly log?: string | undefined;
 }
 
 /** Prints a role declaration up to and including `{` or `external`. */
@@ -65,7 +67,10 @@ export function roleHeader(role: RoleText): string {
   const size = role.size === null ? '' : `[${printExpression(role.size)}]`;
   const of = role.of === null ? '' : ` of ${role.of}`;
   const parts = role.parts === null ? '' : ` parts ${printExpression(role.parts)}`;
-  return `role ${role.name}${size}${of}${parts} ${role.external ? 'external' : '{'}`;
+  const sequential = role.sequential === true ? ' sequential' : '';
+  const log = role.log === undefined ? '' : ` replicated by ${role.log}`;
+  const end = role.external ? 'external' : '{';
+  return `role ${role.name}${size}${of}${parts}${sequential}${log} ${end}`;
 }
 
 export interface ChannelText {
@@ -91,7 +96,7 @@ export function channelPieces(channel: ChannelText): Pieces {
 }
 
 export interface RelationText {
-  readonly kind: 'relation' | 'durable relation' | 'static';
+  readonly kind: 'relation' | 'durable relation' | 'static' | 'port';
   readonly name: string;
   readonly columns: readonly ColumnText[];
   readonly dependencies: readonly DependencyText[];

@@ -129,7 +129,7 @@ function printedChannel(channel: Channel): Pieces {
 
 function flagTexts(flags: ChannelFlags): readonly string[] {
   const { lossy, duplicating } = flags;
-  const others = (['ordered', 'bag', 'stale'] as const).filter((flag) => flags[flag]);
+  const others = (['ordered', 'bag', 'stale', 'once'] as const).filter((flag) => flags[flag]);
   // A channel has both faults by default, so that needs no word.
   if (lossy && duplicating) return others;
   if (lossy) return ['lossy', ...others];

@@ -189,6 +189,7 @@ function lowerChannel(item: ChannelItem, lowering: Lowering): Channel {
       ordered: has('ordered'),
       bag: has('bag'),
       ...(has('stale') ? { stale: true } : {}),
+      ...(has('once') ? { once: true } : {}),
     },
     route: resolveAll(item.route, shadowing(own, lowering.names)),
   };

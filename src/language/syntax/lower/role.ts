@@ -44,6 +44,8 @@ export function lowerRole(item: RoleItem, lowering: Lowering): Role {
     size: item.size === null ? null : resolveExpression(item.size, names),
     of: item.of?.text ?? null,
     parts: item.parts === null ? null : resolveExpression(item.parts, names),
+    ...(item.sequential && { sequential: true }),
+    ...(item.log !== null && { log: item.log.text }),
     ...draft,
   };
   names.spans.set(role, item.header);

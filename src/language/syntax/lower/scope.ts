@@ -92,6 +92,8 @@ export function collectScope(ast: Ast): {
         add(invariants, item);
         break;
       case 'import':
+      case 'log':
+      case 'replicate':
       case 'history':
       case 'workload':
         break;

@@ -217,9 +217,14 @@ export class Cursor {
     }
   }
 
-  /** Recovers from an error by skipping to the next top-level declaration. */
-  skipToItem(): void {
-    while (this.kind() !== 'end') {
+  /**
+   * Recovers from an error in the declaration that began at token `began`. Skips to the next
+   * declaration, or to the `}` of the enclosing log.
+   */
+  skipToItem(began: number): void {
+    const enclosing = [...this.#closers].filter(([open, close]) => open < began && close > began);
+    const ends = new Set(enclosing.map(([, close]) => close));
+    while (this.kind() !== 'end' && !ends.has(this.index)) {
       if (this.startsLine() && isItemStart(this)) return;
       this.advance();
     }

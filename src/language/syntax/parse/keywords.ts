@@ -9,6 +9,8 @@ export const itemWords = [
   'function',
   'lattice',
   'role',
+  'log',
+  'replicate',
   'channel',
   'invariant',
   'eventually',
@@ -21,6 +23,7 @@ export const itemWords = [
 export const statementWords = [
   'relation',
   'durable',
+  'port',
   'static',
   'timer',
   'init',
@@ -41,14 +44,15 @@ export const expressionWords: ReadonlySet<string> = new Set([
   'after',
 ]);
 
+/** The tokens after one of these words tell a declaration from a name. */
+const contextualWords = ['import', 'enum', 'eventually', 'log', 'replicate', 'port'];
+
 /**
  * Words that cannot be declared as names. Clauses have no terminator, so such a name would make the
  * start of the next clause or declaration ambiguous.
  */
 export const reservedWords: ReadonlySet<string> = new Set([
-  // The tokens after these three tell a declaration from a name.
-  ...itemWords.filter((word) => !['import', 'enum', 'eventually'].includes(word)),
-  ...statementWords,
+  ...[...itemWords, ...statementWords].filter((word) => !contextualWords.includes(word)),
   ...expressionWords,
   'key',
   'fd',

@@ -13,7 +13,10 @@ import type {
   ImportItem,
   Item,
   LatticeItem,
+  LogItem,
+  Name,
   ParameterItem,
+  ReplicateItem,
   RoleItem,
   TypeItem,
 } from '../ast.ts';
@@ -44,8 +47,20 @@ export function parse(source: Source, file: Span = { start: 0, end: source.text.
   const text = source.text.slice(0, file.end);
   const tokens = lex(text, file.start);
   const c = new Cursor(text, tokens);
+  const items = parseItems(c, 'end');
+  return {
+    items,
+    spans: c.spans,
+    comments: tokens.comments,
+    unparsedNames: c.unparsedNames,
+    diagnostics: [...tokens.diagnostics, ...c.diagnostics],
+  };
+}
+
+/** Parses declarations up to the end of the file, or up to the `}` of a log. */
+function parseItems(c: Cursor, closer: 'end' | '}'): readonly Item[] {
   const items: Item[] = [];
-  while (c.kind() !== 'end') {
+  while (c.kind() !== 'end' && c.kind() !== closer) {
     const before = c.index;
     const declared = c.kind(1) === 'name' ? c.word(1) : null;
     const item = parseItem(c);
@@ -56,15 +71,9 @@ export function parse(source: Source, file: Span = { start: 0, end: source.text.
     if (declared !== null) c.unparsedNames.add(declared);
     if (c.index === before) c.advance();
     c.nesting = 0;
-    c.skipToItem();
+    c.skipToItem(before);
   }
-  return {
-    items,
-    spans: c.spans,
-    comments: tokens.comments,
-    unparsedNames: c.unparsedNames,
-    diagnostics: [...tokens.diagnostics, ...c.diagnostics],
-  };
+  return items;
 }
 
 function parseItem(c: Cursor): Item | null {
@@ -83,6 +92,10 @@ function parseItem(c: Cursor): Item | null {
       return parseLattice(c);
     case 'role':
       return parseRole(c);
+    case 'log':
+      return parseLog(c);
+    case 'replicate':
+      return parseReplicate(c);
     case 'channel':
       return parseChannel(c);
     case 'invariant':
@@ -110,6 +123,8 @@ function strayItem(c: Cursor): null {
     c.advance();
     if (found === 'import') return c.unexpected('a path in quotes', 'write `import "common.ir"`');
     if (found === 'enum') return c.unexpected('a name and `{`', 'write `enum Name { A, B }`');
+    if (found === 'log') return c.unexpected('a name and `<`', 'write `log name<T> { .. }`');
+    if (found === 'replicate') return c.unexpected('`all`', 'write `replicate all by paxos`');
     if (found === 'eventually') {
       return c.unexpected('a name and `:`', 'write `eventually name: body => conclusion`');
     }
@@ -122,9 +137,13 @@ function strayItem(c: Cursor): null {
 function parseImport(c: Cursor): ImportItem {
   const start = c.start();
   c.advance();
+  return { kind: 'import', path: parsePath(c), span: c.spanFrom(start) };
+}
+
+function parsePath(c: Cursor): Name {
   const path = { text: decodeString(c.word()) ?? '', span: c.currentSpan() };
   c.advance();
-  return { kind: 'import', path, span: c.spanFrom(start) };
+  return path;
 }
 
 function parseParameter(c: Cursor): ParameterItem | null {
@@ -218,12 +237,18 @@ function parseRole(c: Cursor): RoleItem | null {
   if (of === null) return null;
   const parts = c.acceptWord('parts') ? parseExpression(c) : undefined;
   if (parts === null) return null;
-  const external = c.acceptWord('external');
+  const sequential = c.acceptWord('sequential');
+  const isReplicated = c.acceptWord('replicated');
+  if (isReplicated && !c.expectWord('by')) return null;
+  const log = isReplicated ? c.name('the name of a log, such as `paxos`') : null;
+  if (isReplicated && log === null) return null;
+  const external = !sequential && !isReplicated && c.acceptWord('external');
   const opened = c.currentSpan();
   if (external && c.kind() === '{') {
     return c.report(syntaxMessages.report('IR0501', opened, { role: name.text }));
   }
-  if (!external && !c.expect('{', '`{` or `external`')) return null;
+  const expected = sequential || isReplicated ? '`{`' : '`{` or `external`';
+  if (!external && !c.expect('{', expected)) return null;
   const header = c.spanFrom(start);
   const statements = external ? [] : parseStatements(c, name.text, opened);
   return {
@@ -233,10 +258,47 @@ function parseRole(c: Cursor): RoleItem | null {
     size,
     of: of ?? null,
     parts: parts ?? null,
+    sequential,
+    log,
     statements,
     header,
     span: c.spanFrom(start),
   };
+}
+
+function parseLog(c: Cursor): LogItem | null {
+  const start = c.start();
+  c.advance();
+  const name = c.declaredName('a log');
+  if (name === null || !c.expect('<')) return null;
+  const payload = c.declaredName('a type');
+  if (payload === null || !c.expect('>')) return null;
+  const opened = c.currentSpan();
+  if (!c.expect('{')) return null;
+  const header = c.spanFrom(start);
+  const items = c.descend(() => parseItems(c, '}'));
+  if (items === null) return null;
+  close(c, '}', `the log \`${name.text}\``, opened);
+  return { kind: 'log', name, payload, items, header, span: c.spanFrom(start) };
+}
+
+function parseReplicate(c: Cursor): ReplicateItem | null {
+  const start = c.start();
+  c.advance();
+  c.advance();
+  let log: ReplicateItem['log'] = null;
+  if (c.acceptWord('by')) {
+    const isPath = c.kind() === 'string';
+    const name = isPath ? parsePath(c) : c.name('the name of a log, or a path in quotes');
+    if (name === null) return null;
+    log = { ...name, isPath };
+  }
+  let tolerated: number | null = null;
+  if (c.acceptWord('tolerating')) {
+    tolerated = Number(c.word());
+    if (!c.expect('int', 'the number of members that may fail')) return null;
+  }
+  return { kind: 'replicate', log, tolerated, span: c.spanFrom(start) };
 }
 
 function parseChannel(c: Cursor): ChannelItem | null {
@@ -266,6 +328,7 @@ export const flagNames: readonly FlagName[] = [
   'ordered',
   'bag',
   'stale',
+  'once',
 ];
 
 function parseChannelOptions(c: Cursor): ChannelOptions | null {

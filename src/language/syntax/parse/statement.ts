@@ -75,7 +75,8 @@ function endsStatement(c: Cursor, statement: Statement): boolean {
 
 /** Returns the name that the upcoming statement declares, in case it fails to parse. */
 function declaredAhead(c: Cursor): string | null {
-  if (c.isWord('relation') || c.isWord('static') || c.isWord('timer')) return c.word(1);
+  const declares = ['relation', 'port', 'static', 'timer'].some((word) => c.isWord(word));
+  if (declares && c.kind(1) === 'name') return c.word(1);
   if (c.isWord('durable')) return c.word(2);
   // The head of a clause may be the only declaration of its relation.
   return c.kind(1) === '(' && c.atClause() ? c.word() : null;
@@ -87,6 +88,7 @@ function parseStatement(c: Cursor): Statement | null {
     switch (c.word()) {
       case 'relation':
       case 'durable':
+      case 'port':
         return parseRelation(c);
       case 'static':
         return parseStatic(c);
@@ -104,15 +106,25 @@ function parseStatement(c: Cursor): Statement | null {
 
 function parseRelation(c: Cursor): Statement | null {
   const start = c.start();
-  const durable = c.acceptWord('durable');
-  if (!c.expectWord('relation')) return null;
+  const isPort = c.acceptWord('port');
+  const durable = !isPort && c.acceptWord('durable');
+  if (!isPort && !c.expectWord('relation')) return null;
   const name = c.declaredName('a relation');
   if (name === null) return null;
   const columns = parseColumns(c);
   if (columns === null) return null;
   const dependencies = parseDependencies(c);
   if (dependencies === null) return null;
-  return { kind: 'relation', name, durable, columns, dependencies, span: c.spanFrom(start) };
+  const span = c.spanFrom(start);
+  return {
+    kind: 'relation',
+    name,
+    durable,
+    ...(isPort && { isPort }),
+    columns,
+    dependencies,
+    span,
+  };
 }
 
 function parseStatic(c: Cursor): StaticStatement | null {

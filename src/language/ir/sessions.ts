@@ -1,0 +1,37 @@
+/**
+ * Finds the channels that the expansion of `once` adds for clients (docs/language.md#once). They
+ * are known by their names, so that the text of a plan needs no further declaration.
+ */
+
+import type { Channel, Program } from './program.ts';
+import { baseRole, channelNamed } from './schema.ts';
+
+/** The names of the channels. If several roles have sessions, each adds its own suffix. */
+export const sessionChannelNames = {
+  open: 'session_open',
+  opened: 'session_opened',
+  error: 'session_error',
+} as const;
+
+export interface SessionChannels {
+  /** `(c, id)`: asks for a block of request ids. `id` is a nonce. */
+  readonly open: Channel;
+  /** `(id, first, count)`: hands out the request ids `first` to `first + count - 1`. */
+  readonly opened: Channel;
+  /** `(id, reason)`: rejects the request `id` as `"expired"` or as a `"fault"`. */
+  readonly error: Channel;
+}
+
+/** Returns the session channels of the role that receives a request, or null if it has none. */
+export function sessionOf(program: Program, request: Channel): SessionChannels | null {
+  const receiver = baseRole(program, request.to);
+  for (const open of program.channels) {
+    if (open.from !== request.from || baseRole(program, open.to) !== receiver) continue;
+    if (!open.name.startsWith(sessionChannelNames.open)) continue;
+    const suffix = open.name.slice(sessionChannelNames.open.length);
+    const opened = channelNamed(program, sessionChannelNames.opened + suffix);
+    const error = channelNamed(program, sessionChannelNames.error + suffix);
+    if (opened !== undefined && error !== undefined) return { open, opened, error };
+  }
+  return null;
+}
