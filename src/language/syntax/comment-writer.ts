@@ -6,10 +6,13 @@
  */
 
 import type { Span } from '../../base/source.ts';
+import { fill, type Pieces } from '../ir/print/layout.ts';
 import type { Comment } from './parse/lexer.ts';
 
 export class CommentWriter {
   readonly text: string;
+  /** The number of spaces before each further line, in addition to its own indentation. */
+  margin = 0;
   readonly #comments: readonly Comment[];
   readonly #lines: string[] = [];
   /** The index of the next comment to write. */
@@ -28,7 +31,7 @@ export class CommentWriter {
    */
   write(span: Span, lines: readonly string[], indent: number): void {
     this.writeCommentsBefore(span, indent);
-    this.#lines.push(...lines);
+    for (const line of lines) this.#push(line);
     this.#lastEnd = span.end;
     this.#writeTrailingComment();
   }
@@ -49,7 +52,7 @@ export class CommentWriter {
   close(block: Span, line: string, indent: number): void {
     this.writeCommentsBefore({ start: block.end - 1, end: block.end - 1 }, indent);
     if (this.#lines.at(-1) === '') this.#lines.pop();
-    this.#lines.push(line);
+    this.#push(line);
     this.#lastEnd = block.end;
     this.#writeTrailingComment();
   }
@@ -62,7 +65,7 @@ export class CommentWriter {
       // A comment from inside the element moves directly before it.
       const offset = Math.min(comment.span.start, span.start);
       this.#keepBlankLine(offset);
-      this.#lines.push(' '.repeat(indent) + comment.text);
+      this.#push(' '.repeat(indent) + comment.text);
       this.#lastEnd = Math.min(comment.span.end, span.start);
       this.#next += 1;
     }
@@ -83,6 +86,15 @@ export class CommentWriter {
     this.writeCommentsBefore({ start: this.text.length, end: this.text.length }, 0);
     while (this.#lines.at(-1) === '') this.#lines.pop();
     return this.#lines.length === 0 ? '' : `${this.#lines.join('\n')}\n`;
+  }
+
+  /** Breaks pieces into lines that fit beside the margin. */
+  fill(pieces: Pieces, indent: number): readonly string[] {
+    return fill(pieces, this.margin + indent).map((line) => line.slice(this.margin));
+  }
+
+  #push(line: string): void {
+    this.#lines.push(' '.repeat(this.margin) + line);
   }
 
   /** Writes one blank line if the source has any between the last element and `start`. */

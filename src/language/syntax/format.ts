@@ -32,7 +32,7 @@ import {
   roleHeader,
   timerPieces,
 } from '../ir/print/declaration.ts';
-import { fill, type Pieces, withSuffix } from '../ir/print/layout.ts';
+import { type Pieces, withSuffix } from '../ir/print/layout.ts';
 import { implicationPieces } from '../ir/print/program.ts';
 import type {
   Ast,
@@ -88,8 +88,10 @@ function writeItem(item: Item, layout: Layout): void {
       break;
     case 'log':
       writer.open(item.header, [`log ${item.name.text}<${item.payload.text}> {`], 0);
+      writer.margin += 2;
       for (const inner of item.items) writeItem(inner, layout);
-      writer.close(item.span, '}', 0);
+      writer.margin -= 2;
+      writer.close(item.span, '}', 2);
       break;
     case 'type':
       writeType(item, layout);
@@ -101,17 +103,18 @@ function writeItem(item: Item, layout: Layout): void {
         const text = { call: printAtom(call), reply: printAtom(reply) };
         const names = { key: key.text, value: value.text };
         const pieces = operationPieces({ kind: operation.kind, ...text, ...names });
-        writer.write(operation.span, fill(pieces, 2), 2);
+        writer.write(operation.span, writer.fill(pieces, 2), 2);
       }
       writer.close(item.span, '}', 2);
       break;
     case 'workload':
       writer.open(item.header, ['workload {'], 0);
-      for (const entry of item.entries) writer.write(entry.span, fill(entryPieces(entry), 2), 2);
+      for (const entry of item.entries)
+        writer.write(entry.span, writer.fill(entryPieces(entry), 2), 2);
       writer.close(item.span, '}', 2);
       break;
     default:
-      writer.write(item.span, fill(itemPieces(item), 0), 0);
+      writer.write(item.span, writer.fill(itemPieces(item), 0), 0);
   }
 }
 
@@ -183,7 +186,7 @@ function writeType({ name, definition, span }: TypeItem, { writer }: Layout): vo
           text: columnText(field),
           span: cover(field.name.span, field.type.span),
         }));
-  const lines = fill([header, `${members.map(({ text }) => text).join(', ')} }`], 0);
+  const lines = writer.fill([header, `${members.map(({ text }) => text).join(', ')} }`], 0);
   if (lines.length === 1 && !writer.hasCommentBetween(definition.opened.end, span.end)) {
     writer.write(span, lines, 0);
     return;
@@ -209,7 +212,7 @@ function writeRole(role: RoleItem, layout: Layout): void {
 function writeStatement(statement: Statement, layout: Layout): void {
   if (statement.kind === 'clause') writeClause(statement, layout);
   else if (statement.kind === 'static') writeStatic(statement, layout);
-  else layout.writer.write(statement.span, fill(statementPieces(statement), 2), 2);
+  else layout.writer.write(statement.span, layout.writer.fill(statementPieces(statement), 2), 2);
 }
 
 type PlainStatement = RelationStatement | TimerStatement | InitStatement | PersistStatement;
@@ -243,7 +246,7 @@ function writeStatic(statement: StaticStatement, layout: Layout): void {
     columns: statement.columns.map(columnText),
     dependencies: statement.dependencies.map(dependencyText),
   });
-  layout.writer.open(statement.header, fill([...head, '{'], 2), 2);
+  layout.writer.open(statement.header, layout.writer.fill([...head, '{'], 2), 2);
   for (const [index, fact] of statement.facts.entries()) {
     const comma = index === statement.facts.length - 1 ? '' : ',';
     layout.writer.write(fact.span, [`    ${factText(fact.args)}${comma}`], 4);
@@ -258,7 +261,7 @@ function writeClause(statement: ClauseStatement, layout: Layout): void {
   const first = ast.spans.get(body[0] ?? head) ?? span;
   const headEnd = ast.spans.get(head)?.end ?? span.start;
   if (!writer.hasCommentBetween(headEnd, span.end)) {
-    writer.write(span, fill(rulePieces(head, operator, body), 2), 2);
+    writer.write(span, writer.fill(rulePieces(head, operator, body), 2), 2);
     return;
   }
   const symbol = clauseOperators[operator];
@@ -274,7 +277,7 @@ function writeClause(statement: ClauseStatement, layout: Layout): void {
 function writeLiteral(literal: Literal, isLast: boolean, clause: Span, layout: Layout): void {
   const span = layout.ast.spans.get(literal) ?? clause;
   const pieces = isLast ? literalPieces(literal) : withSuffix(literalPieces(literal), ',');
-  layout.writer.writeInside(span, fill(pieces, 4), 4);
+  layout.writer.writeInside(span, layout.writer.fill(pieces, 4), 4);
 }
 
 function entryPieces(entry: WorkloadEntry): Pieces {

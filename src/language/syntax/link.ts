@@ -1,34 +1,38 @@
 /**
- * Resolves imports by appending each imported file to the program's text, once (ADR 25). Linking a
- * linked text reads nothing, so a plan that holds this text is self-contained.
+ * Resolves imports by appending each imported file to the program's text, once (ADR 25). The files
+ * of logs and templates that the program uses are appended too. Linking a linked text reads nothing,
+ * so a plan that holds this text is self-contained.
  */
 
 import { posix } from 'node:path';
+import { at, defined } from '../../base/assert.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { stronglyConnected } from '../../base/graph.ts';
 import { filesOf, pathBeside, withFile } from '../../base/linked-source.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source, Span } from '../../base/source.ts';
 import { nearestName } from '../../base/suggest.ts';
-import type { Ast, Name } from './ast.ts';
+import type { TemplateName } from '../replication/expand.ts';
+import type { Ast, Item, LogItem, Name, ReplicateItem } from './ast.ts';
 import { syntaxMessages } from './messages.ts';
 import { parse } from './parse/parser.ts';
+import { logRequests, OPTIONS_FILE, templatesFor } from './services.ts';
 
 /**
  * Returns the text of an imported file. `path` is relative to the folder of the main file, unless
  * it is absolute. A failure may list the names in the same folder, from which a spelling is
  * suggested.
  */
-export type ImportReader = (
-  path: string,
-) => Result<string, { readonly reason: string; readonly siblings?: readonly string[] }>;
+export type ImportReader = (path: string) => Result<string, ReadFailure>;
+
+type ReadFailure = { readonly reason: string; readonly siblings?: readonly string[] };
 
 /** Returns the linked text. Fails if an import is missing or cyclic. */
 export function linkImports(
   source: Source,
   read: ImportReader,
 ): Result<Source, readonly Diagnostic[]> {
-  if (!source.text.includes('import')) return ok(source);
+  if (!/import|once|replicate|log/.test(source.text)) return ok(source);
   const linked = parseWithImports(source, read);
   return linked.errors.length === 0 ? ok(linked.source) : err(linked.errors);
 }
@@ -43,42 +47,139 @@ interface Edge {
   readonly span: Span;
 }
 
-/** A linked text, and the declarations of all its files as one tree. */
+/** A linked text, and its declarations. */
 export interface Linked {
   readonly source: Source;
+  /** The declarations of the main file and its imports, and the spans and errors of all files. */
   readonly ast: Ast;
-  /** Empty unless an import is missing or cyclic. It then includes the syntax errors. */
+  /** The logs that the program declares or uses, each with the declarations that it imports. */
+  readonly logs: readonly LogItem[];
+  /** The name of the log in the file that `replicate all by "PATH"` names, if any. */
+  readonly logInFile: string | null;
+  readonly templates: ReadonlyMap<TemplateName, readonly Item[]>;
+  /** Empty unless a file is missing or an import is cyclic. It then includes the syntax errors. */
   readonly errors: readonly Diagnostic[];
 }
 
 /** Links and parses the files that can be read. */
 export function parseWithImports(main: Source, read: ImportReader): Linked {
-  let source = main;
-  const trees: Ast[] = [];
-  const edges: Edge[] = [];
-  const errors: Diagnostic[] = [];
-  const mainPath = posix.basename(main.name);
-  // Each file is parsed alone, so that an unfinished declaration cannot continue in the next one.
-  // The list of files grows as imports are appended.
-  for (let file = filesOf(source)[0]; file !== undefined; file = filesOf(source)[trees.length]) {
-    const tree = parse(source, file);
-    trees.push(tree);
-    for (const item of tree.items) {
-      if (item.kind !== 'import') continue;
-      const path = pathBeside(file.path, item.path.text);
-      const isLinked = filesOf(source).some((each) => each.path === path);
-      const to = !isLinked && path === mainPath ? MAIN : path;
-      edges.push({ from: file.path, to, span: item.path.span });
-      if (isLinked || to === MAIN) continue;
-      const text = read(path);
-      if (text.kind === 'ok') source = withFile(source, path, text.value);
-      else errors.push(unreadable(item.path, text.error));
-    }
+  const linker = new Linker(main, read);
+  const roots = filesOf(main).filter(({ path }) => path === MAIN || path === OPTIONS_FILE);
+  const declarations = linker.withImports(roots.flatMap(({ path }) => linker.itemsOf(path)));
+  const items = declarations.map(({ item }) => item);
+
+  const logs = declarations.flatMap((each) => linker.logOf(each) ?? []);
+  let logInFile: string | null = null;
+  for (const request of logRequests(items)) {
+    const declares = ({ name }: LogItem): boolean => name.text === request.text;
+    const log = (request.isPath ? undefined : logs.find(declares)) ?? linker.findLog(request);
+    if (log === null) continue;
+    if (request.isPath) logInFile = log.name.text;
+    if (!logs.some(({ span }) => span === log.span)) logs.push(log);
   }
+  const templates = new Map<TemplateName, readonly Item[]>();
+  for (const [name, span] of templatesFor(items)) {
+    const path = `std/${name}.ir`;
+    const failure = linker.link(path);
+    if (failure === null)
+      templates.set(
+        name,
+        linker.itemsOf(path).map(({ item }) => item),
+      );
+    else linker.errors.push(unreadable({ text: path, span }, failure));
+  }
+
+  const { source, trees, edges, errors, mainPath } = linker;
   errors.push(...cycles(edges, mainPath));
-  const ast = merged(trees);
+  const ast = { ...merged([...trees.values()]), items };
   if (errors.length > 0) errors.push(...ast.diagnostics);
-  return { source, ast, errors: inLinkedText(errors, source) };
+  return { source, ast, logs, logInFile, templates, errors: inLinkedText(errors, source) };
+}
+
+/** A declaration, with the path of its file. */
+interface Located {
+  readonly item: Item;
+  readonly path: string;
+}
+
+class Linker {
+  source: Source;
+  readonly mainPath: string;
+  readonly trees = new Map<string, Ast>();
+  readonly edges: Edge[] = [];
+  readonly errors: Diagnostic[] = [];
+  readonly #read: ImportReader;
+
+  constructor(main: Source, read: ImportReader) {
+    this.source = main;
+    this.mainPath = posix.basename(main.name);
+    this.#read = read;
+  }
+
+  /** Appends a file unless the text has it. Returns null, or why it cannot be read. */
+  link(path: string): ReadFailure | null {
+    if (this.#isLinked(path)) return null;
+    const text = this.#read(path);
+    if (text.kind === 'err') return text.error;
+    this.source = withFile(this.source, path, text.value);
+    return null;
+  }
+
+  /** Each file is parsed alone, so that an unfinished declaration cannot continue in the next. */
+  itemsOf(path: string): readonly Located[] {
+    const file = defined(
+      filesOf(this.source).find((each) => each.path === path),
+      'linked',
+    );
+    const tree = this.trees.get(path) ?? parse(this.source, file);
+    this.trees.set(path, tree);
+    return tree.items.map((item) => ({ item, path }));
+  }
+
+  /** Adds the declarations of the files that are imported, directly or not, breadth first. */
+  withImports(start: readonly Located[]): readonly Located[] {
+    const all = [...start];
+    const included = new Set([MAIN, ...start.map(({ path }) => path)]);
+    // The list grows while it is read.
+    for (const { item, path: from } of all) {
+      if (item.kind !== 'import') continue;
+      const path = pathBeside(from, item.path.text);
+      const to = !this.#isLinked(path) && path === this.mainPath ? MAIN : path;
+      this.edges.push({ from, to, span: item.path.span });
+      if (included.has(to)) continue;
+      const failure = this.link(to);
+      if (failure !== null) {
+        this.errors.push(unreadable(item.path, failure));
+        continue;
+      }
+      included.add(to);
+      for (const each of this.itemsOf(to)) all.push(each);
+    }
+    return all;
+  }
+
+  /** Returns a log with the declarations that it imports, or null for any other declaration. */
+  logOf({ item, path }: Located): LogItem | null {
+    if (item.kind !== 'log') return null;
+    const inner = this.withImports(item.items.map((each) => ({ item: each, path })));
+    return { ...item, items: inner.map((each) => each.item) };
+  }
+
+  /** Finds a log by its name, in the file of that name, or as the only log of a file. */
+  findLog({ text, span, isPath }: NonNullable<ReplicateItem['log']>): LogItem | null {
+    const path = pathBeside(MAIN, isPath ? text : `${text}.ir`);
+    const failure = this.link(path);
+    const fits = ({ item }: Located) => item.kind === 'log' && (isPath || item.name.text === text);
+    const found = failure === null ? this.itemsOf(path).filter(fits) : [];
+    if (found.length === 1) return this.logOf(at(found, 0));
+    const parameters = { name: isPath ? null : text, path, unreadable: failure?.reason ?? null };
+    this.errors.push(syntaxMessages.report('IR0802', span, parameters));
+    return null;
+  }
+
+  #isLinked(path: string): boolean {
+    return filesOf(this.source).some((each) => each.path === path);
+  }
 }
 
 /**
@@ -95,7 +196,7 @@ export function inLinkedText(
 
 function unreadable(
   { text: path, span }: Name,
-  { reason, siblings = [] }: { readonly reason: string; readonly siblings?: readonly string[] },
+  { reason, siblings = [] }: ReadFailure,
 ): Diagnostic {
   const name = posix.basename(path);
   const near = nearestName(name.includes('.') ? name : `${name}.ir`, siblings);

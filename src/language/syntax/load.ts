@@ -1,38 +1,33 @@
-/** The entry point of the front end: parses, lowers and checks a source text. */
+/** The entry point of the front end: parses, checks and expands a source text. */
 
 import { at } from '../../base/assert.ts';
 import { type Diagnostic, hasErrors, inSourceOrder } from '../../base/diagnostic.ts';
 import { filesOf } from '../../base/linked-source.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import type { Source, Span } from '../../base/source.ts';
+import type { Source } from '../../base/source.ts';
+import { namesIn } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
 import type { SourceTypes } from '../ir/type.ts';
 import { validateProgram } from '../ir/validate.ts';
+import { type Expanded, expand, type Library } from '../replication/expand.ts';
+import type { LogItem } from './ast.ts';
 import type { TypeListener } from './check/context.ts';
-import { checkProgram } from './check/program.ts';
+import { portsIn } from './check/log.ts';
+import { checkServices, withAllReplicated } from './check/services.ts';
 import { type ImportReader, inLinkedText, type Linked, parseWithImports } from './link.ts';
-import { expandPatterns } from './lower/expand-patterns.ts';
-import { lower } from './lower/program.ts';
-import { collectScope, type Scope } from './lower/scope.ts';
+import type { Scope } from './lower/scope.ts';
+import { syntaxMessages } from './messages.ts';
+import { checkModules, moduleParameters, parametersIn } from './modules.ts';
+import { replicateAll } from './services.ts';
+import { checkUnit, type ProgramSpans, type Unit } from './unit.ts';
+
+export type { ProgramSpans };
 
 export interface LoadOptions {
   /** Values that override the definitions of parameters (`--set f=2`). */
   readonly set?: Readonly<Record<string, number>>;
   /** Supplies the imported files that the text does not include yet. */
   readonly readImport?: ImportReader;
-}
-
-/**
- * Source spans of a program's elements. Each lookup returns undefined if the element has no span.
- */
-export interface ProgramSpans {
-  readonly clause: (id: string) => Span | undefined;
-  readonly role: (name: string) => Span | undefined;
-  readonly relation: (role: string, name: string) => Span | undefined;
-  readonly channel: (name: string) => Span | undefined;
-  readonly invariant: (name: string) => Span | undefined;
-  /** Looks up any IR node by identity: an atom, a literal, an expression or a declaration. */
-  readonly node: (node: object) => Span | undefined;
 }
 
 /** A program without errors, with its source and warnings. */
@@ -43,8 +38,11 @@ export interface Checked {
   readonly specification: Program;
   /** The program before any expansion. It is `program` if there is nothing to expand. */
   readonly written: Program;
+  /** The logs and templates that the program declares or uses. */
+  readonly library: Library;
   /** The text that all spans refer to. It includes the imported files; see `locationOf`. */
   readonly source: Source;
+  /** The spans of the elements of `program`. */
   readonly spans: ProgramSpans;
   readonly types: SourceTypes;
   readonly warnings: readonly Diagnostic[];
@@ -66,74 +64,88 @@ export interface Inspection {
   readonly scope: Scope;
   /** The program with its records and enums, and with the types of its undeclared relations. */
   readonly typed: Program;
+  readonly logs: ReadonlyMap<LogItem, Unit>;
 }
 
-/** Lowers and checks a parsed program. */
+/** Checks and expands a parsed program. */
 export function checkLinked(
-  { source, ast }: Linked,
+  linked: Linked,
   set: Readonly<Record<string, number>>,
   onType?: TypeListener,
 ): Inspection {
-  const { scope, diagnostics } = collectScope(ast);
-  const { program: written, lowering } = lower(source, ast, scope, set);
-  const spans = spansOf(lowering.declarations, lowering.names.spans);
-  const reported = [...ast.diagnostics, ...diagnostics, ...lowering.diagnostics];
-  const isErrorFree = reported.length === 0;
-  const checked = checkProgram({ program: written, lowering, isErrorFree, onType });
-  const { program, typed, diagnostics: found } = checked;
+  const { source, ast } = linked;
+  const own = parametersIn(ast.items);
+  const foreign = moduleParameters(linked);
+  const ownSettings = Object.entries(set).filter(
+    ([name]) => own.includes(name) || !foreign.has(name),
+  );
+  const main = checkUnit(source, ast, Object.fromEntries(ownSettings), onType);
+  const words =
+    main.program === null || foreign.size === 0 ? new Set<string>() : namesIn(main.program);
+  const { library, logs, diagnostics } = checkModules(linked, set, words, onType);
+
+  const all = replicateAll(ast.items);
+  const log = linked.logInFile ?? all?.log?.text ?? null;
+  const written =
+    main.program && (all === null ? main.program : withAllReplicated(main.program, log));
+  const found = [
+    ...ast.diagnostics,
+    ...main.diagnostics,
+    ...diagnostics,
+    ...(written === null ? [] : checkServices(written, main, all)),
+    ...portsIn(ast.items).map(({ statement }) =>
+      syntaxMessages.report('IR0809', statement.span, { what: 'a port', where: 'outside' }),
+    ),
+  ];
   // A program need not use every function and parameter of a file that it imports.
   const mainEnd = at(filesOf(source), 0).end;
   const relevant = found.filter(
     ({ code, span }) => code !== 'IR0704' || (span?.start ?? 0) < mainEnd,
   );
-  const ordered = inLinkedText(inSourceOrder([...reported, ...relevant]), source);
-  if (hasErrors(ordered)) return { loaded: err(ordered), scope, typed };
-  const { spans: nodes } = lowering.names;
-  const expanded = expandPatterns(program, (from, to) => {
-    const span = nodes.get(from);
-    if (span !== undefined) nodes.set(to, span);
-  });
-  validateProgram(expanded);
-  const enums = new Map<string, readonly string[]>();
-  for (const [name, item] of scope.types) {
-    if (item.kind !== 'type' || item.definition?.kind !== 'enum') continue;
-    const variants = item.definition.variants.map(({ text }) => text);
-    enums.set(name, variants);
-  }
-  const types: SourceTypes = {
-    channels: new Map(written.channels.map(({ name, columns }) => [name, columns])),
-    records: lowering.types.records,
-    enums,
-    lattices: new Map(written.lattices.map(({ name, element }) => [name, element])),
+  const warnings = inLinkedText(inSourceOrder(relevant), source);
+  const known = { scope: main.scope, typed: main.typed, logs };
+  if (written === null || hasErrors(warnings) || linked.errors.length > 0)
+    return { ...known, loaded: err(warnings) };
+  const programs = expansionsOf(written, library, main.spans);
+  return {
+    ...known,
+    loaded: ok({ ...programs, written, library, source, types: main.types, warnings }),
   };
-  const loaded = ok({
-    program: expanded,
-    specification: expanded,
-    written: expanded,
-    source,
-    spans,
-    types,
-    warnings: ordered,
-  });
-  return { loaded, scope, typed };
 }
 
 const noImports: ImportReader = () => err({ reason: 'this text is loaded without other files' });
 
-function spansOf(
-  declarations: ReadonlyMap<string, Span>,
-  nodes: ReadonlyMap<object, Span>,
-): ProgramSpans {
-  const local = (role: string, name: string): Span | undefined =>
-    declarations.get(`relation ${role} ${name}`) ??
-    declarations.get(`static ${role} ${name}`) ??
-    declarations.get(`timer ${role} ${name}`);
+function expansionsOf(
+  written: Program,
+  library: Library,
+  spans: ProgramSpans,
+): Pick<Checked, 'program' | 'specification' | 'spans'> {
+  if (library.templates.size === 0) return { program: written, specification: written, spans };
+  const expanded = expand(written, library, { replicates: true });
+  const { program } = expanded;
+  validateProgram(program);
+  const isReplicated = written.roles.some(({ log }) => log !== undefined);
+  const specification = isReplicated
+    ? expand(written, library, { replicates: false }).program
+    : program;
+  return { program, specification, spans: spansAfter(expanded, spans) };
+}
+
+/** A generated clause or relation has the span of the role or channel that it was generated for. */
+function spansAfter({ clauseOrigins, declarations }: Expanded, spans: ProgramSpans): ProgramSpans {
+  const role = (name: string) => spans.role(name) ?? declarations.get(name);
+  const channel = (name: string) => spans.channel(name) ?? declarations.get(name);
   return {
-    clause: (id) => declarations.get(`clause ${id}`),
-    role: (name) => declarations.get(`role ${name}`),
-    relation: local,
-    channel: (name) => declarations.get(`channel ${name}`),
-    invariant: (name) => declarations.get(`invariant ${name}`),
-    node: (node) => nodes.get(node),
+    clause: (id) => {
+      const origin = clauseOrigins.get(id);
+      return typeof origin === 'string'
+        ? (spans.clause(origin) ?? role(origin) ?? channel(origin))
+        : origin;
+    },
+    role,
+    channel,
+    relation: (owner, name) => spans.relation(owner, name) ?? declarations.get(name),
+    invariant: (name) => spans.invariant(name) ?? declarations.get(name),
+    node: spans.node,
   };
 }

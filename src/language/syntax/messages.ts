@@ -7,6 +7,7 @@ import { defineMessages, type Messages } from '../../base/diagnostic.ts';
 import { type GrammarTable, grammarMessages } from './messages/grammar.ts';
 import { type NameTable, nameMessages } from './messages/name.ts';
 import { type PlacementTable, placementMessages } from './messages/placement.ts';
+import { type ReplicationTable, replicationMessages } from './messages/replication.ts';
 import { type SpecificationTable, specificationMessages } from './messages/specification.ts';
 import { type TimeTable, timeMessages } from './messages/time.ts';
 import { type TypeTable, typeMessages } from './messages/type.ts';
@@ -16,7 +17,8 @@ export type SyntaxTable = GrammarTable &
   TypeTable &
   TimeTable &
   PlacementTable &
-  SpecificationTable;
+  SpecificationTable &
+  ReplicationTable;
 
 export const syntaxMessages: Messages<SyntaxTable> = defineMessages<SyntaxTable>()({
   ...grammarMessages,
@@ -25,4 +27,5 @@ export const syntaxMessages: Messages<SyntaxTable> = defineMessages<SyntaxTable>
   ...timeMessages,
   ...placementMessages,
   ...specificationMessages,
+  ...replicationMessages,
 });

@@ -1,0 +1,82 @@
+/**
+ * The payload of a log: a tagged union of the messages that a replicated role receives.
+ *
+ * The language has no union types, so a command is a tuple of the channel's number and fields.
+ * Channels share fields of the same type, and fill those that they do not need with a constant. A
+ * type without constants, such as an id, is wrapped in a list if some channel must leave it empty.
+ */
+
+import { at } from '../../base/assert.ts';
+import { binary, call, is } from '../ir/build.ts';
+import type { Literal } from '../ir/clause.ts';
+import { type Expression, int } from '../ir/expression.ts';
+import { LIST } from '../ir/notation.ts';
+import type { Channel } from '../ir/program.ts';
+import { INT, printType, type Type } from '../ir/type.ts';
+
+export interface CommandLayout {
+  readonly type: Type;
+  /** Builds the command for a message of the channel with this index. */
+  readonly pack: (channel: number, columns: readonly Expression[]) => Expression;
+  /** Returns the test that a command is a message of the channel, and its columns. */
+  readonly unpack: (
+    channel: number,
+    command: Expression,
+  ) => { readonly test: Literal; readonly columns: readonly Expression[] };
+}
+
+export function commandLayout(channels: readonly Channel[]): CommandLayout {
+  const fields: Type[] = [];
+  /** The field of each column, by channel. */
+  const places = channels.map(({ columns }) => {
+    const used: number[] = [];
+    for (const { type } of columns) {
+      const fits = (field: Type, index: number) =>
+        printType(field) === printType(type) && !used.includes(index);
+      if (!fields.some(fits)) fields.push(type);
+      used.push(fields.findIndex(fits));
+    }
+    return used;
+  });
+  // A tuple has at least two items.
+  if (fields.length === 0) fields.push(INT);
+  const isWrapped = (field: number): boolean =>
+    fillerOf(at(fields, field)) === null && places.some((used) => !used.includes(field));
+  const types = fields.map(
+    (item, field): Type => (isWrapped(field) ? { kind: 'list', item } : item),
+  );
+  return {
+    type: { kind: 'tuple', items: [INT, ...types] },
+    pack: (channel, columns) => {
+      const items = fields.map((type, field) => {
+        const value = columns[at(places, channel).indexOf(field)];
+        if (value === undefined) return fillerOf(type) ?? call(LIST);
+        return isWrapped(field) ? call(LIST, value) : value;
+      });
+      return { kind: 'tuple', items: [int(channel), ...items] };
+    },
+    unpack: (channel, command) => {
+      const item = (index: number): Expression => ({ kind: 'component', of: command, index });
+      const columns = at(places, channel).map((field) =>
+        isWrapped(field) ? call('single', item(field + 1)) : item(field + 1),
+      );
+      return { test: is(binary(item(0), '==', int(channel))), columns };
+    },
+  };
+}
+
+/** Returns a small constant of the type, or null if it has none. */
+function fillerOf(type: Type): Expression | null {
+  switch (type.kind) {
+    case 'int':
+      return int(0);
+    case 'bool':
+      return { kind: 'bool', value: false };
+    case 'string':
+      return { kind: 'string', value: '' };
+    case 'list':
+      return call(LIST);
+    default:
+      return null;
+  }
+}

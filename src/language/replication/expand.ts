@@ -1,0 +1,121 @@
+/**
+ * Expands `once` and `replicated by` to the flat IR (ADR 45).
+ *
+ * The layers wrap a role from the inside out, and each sees the one before as an ordinary role:
+ *
+ *     role -> trial of faults -> sessions -> delays through the log -> replica and log
+ */
+
+import { defined } from '../../base/assert.ts';
+import type { Span } from '../../base/source.ts';
+import { withoutCapture } from '../ir/names.ts';
+import type { Program, Role } from '../ir/program.ts';
+import { sessionChannelNames } from '../ir/sessions.ts';
+import { Expansion, type Module } from './expansion.ts';
+import { addSessions, onceChannels } from './once.ts';
+import type { Log } from './ports.ts';
+import { addReplica, asOneMember } from './replicate.ts';
+import { simplify } from './simplify.ts';
+import { isCarried, settlesAtOnce, withoutDisk } from './state.ts';
+import { delaysAsInputs, timersAsDelays } from './timers.ts';
+import { addTrial } from './trial.ts';
+
+/** The files in `protocols/std` that the expansion instantiates. */
+export type TemplateName = 'sessions' | 'delays' | 'replica';
+
+/** The modules that a program uses. */
+export interface Library {
+  readonly logs: ReadonlyMap<string, Log>;
+  readonly templates: ReadonlyMap<TemplateName, Module>;
+}
+
+export interface Expanded {
+  readonly program: Program;
+  /** The id or name in the written program that a clause comes from, or the span in a module. */
+  readonly clauseOrigins: ReadonlyMap<string, string | Span>;
+  /** The spans of the declarations that come from modules, by name. */
+  readonly declarations: ReadonlyMap<string, Span>;
+}
+
+/** Expands a program that has passed `checkServices`. Without `replicates`, only `once` is expanded. */
+export function expand(
+  written: Program,
+  library: Library,
+  { replicates }: { replicates: boolean },
+): Expanded {
+  const expansion = startExpansion(written, library);
+  const template = (name: TemplateName): Module => defined(library.templates.get(name), 'linked');
+  const withSessions = written.roles.filter(({ name }) => onceChannels(written, name).length > 0);
+  const replicated = written.roles.filter(({ log }) => replicates && log !== undefined);
+  const suffixOf = (role: Role): string => (withSessions.length > 1 ? `_${role.name}` : '');
+
+  for (const role of withSessions.filter((each) => !replicated.includes(each))) {
+    const isDurable = role.relations.some(({ durable }) => durable);
+    const options = { suffix: suffixOf(role), isDurable, waitsForDisk: isDurable };
+    addSessions(expansion, role.name, template('sessions'), options);
+  }
+  for (const { name } of replicated) expansion.program = asOneMember(expansion.program, name);
+  for (const role of replicated) {
+    const { name } = role;
+    withoutDisk(expansion, name);
+    const isPaced = !settlesAtOnce(expansion.program, expansion.role(name));
+    addTrial(expansion, name, sessionChannelNames.error + suffixOf(role));
+    timersAsDelays(expansion, name);
+    // From here on, `durable` marks the replicated state. The templates mark theirs likewise.
+    expansion.change(name, (old) => ({
+      relations: old.relations.map((each) => ({ ...each, durable: isCarried(old, each.name) })),
+    }));
+    const options = { suffix: suffixOf(role), isDurable: true, waitsForDisk: false };
+    const sessions = withSessions.includes(role)
+      ? addSessions(expansion, name, template('sessions'), options)
+      : null;
+    delaysAsInputs(expansion, name, template('delays'));
+    expansion.program = withoutAnnotation(expansion.program, name);
+    addReplica(expansion, name, {
+      log: defined(library.logs.get(role.log ?? ''), 'the checker has resolved the log'),
+      template: template('replica'),
+      isPaced,
+      isQualified: replicated.length > 1,
+      silent: sessions?.('silent') ?? null,
+    });
+  }
+  // Lemmas describe the clauses as they were written.
+  const roles = expansion.program.roles.map(
+    ({ log, ...role }): Role => (log === undefined ? role : { ...role, sequential: true }),
+  );
+  expansion.program = { ...expansion.program, roles, lemmas: [] };
+  return finishExpansion(expansion);
+}
+
+/** The replica paces the role, so the process may take several inputs in a tick. */
+function withoutAnnotation(program: Program, name: string): Program {
+  const roles = program.roles.map((role): Role => {
+    const { sequential: _, log: __, ...plain } = role;
+    return role.name === name ? plain : role;
+  });
+  return { ...program, roles };
+}
+
+export function startExpansion(written: Program, { logs, templates }: Library): Expansion {
+  const modules = [...logs.values(), ...templates.values()];
+  const parameters = modules.flatMap(({ parameterNames }) => [...parameterNames.values()]);
+  return new Expansion(
+    written,
+    new Set([...parameters, ...written.parameters.map(({ name }) => name)]),
+  );
+}
+
+/** Simplifies the program, and numbers its clauses as the front end would number its text. */
+export function finishExpansion({ program, added, spans }: Expansion): Expanded {
+  const simplified = withoutCapture(simplify(program, added));
+  const clauseOrigins = new Map<string, string | Span>();
+  const roles = simplified.roles.map((role) => {
+    const clauses = role.clauses.map((clause, index) => {
+      const id = `${role.name}.${index + 1}`;
+      clauseOrigins.set(id, spans.get(clause.id) ?? clause.id);
+      return { ...clause, id };
+    });
+    return { ...role, clauses };
+  });
+  return { program: { ...simplified, roles }, clauseOrigins, declarations: spans };
+}

@@ -1,0 +1,215 @@
+/** A program under expansion, to which modules are added. It tracks names and source spans. */
+
+import { defined } from '../../base/assert.ts';
+import type { Span } from '../../base/source.ts';
+import { claimName, unusedName } from '../../base/unused-name.ts';
+import { volatile } from '../ir/build.ts';
+import { type Clause, namesReadBy } from '../ir/clause.ts';
+import { changeRole } from '../ir/edit.ts';
+import type { Expression } from '../ir/expression.ts';
+import type { Program, Role } from '../ir/program.ts';
+import { roleNamed } from '../ir/schema.ts';
+import type { Column, Type } from '../ir/type.ts';
+import {
+  type ClauseMap,
+  mapClause,
+  mapInvariant,
+  type Renaming,
+  renameExpression,
+  renameModule,
+} from './rewrite.ts';
+import { namesOf, type Row, withRows } from './rows.ts';
+
+/** A log or a template: a program that was checked on its own. */
+export interface Module {
+  readonly program: Program;
+  /** The name of each parameter in the expanded program. All instances share the parameters. */
+  readonly parameterNames: ReadonlyMap<string, string>;
+  /** Returns the span of a clause by its id, or of a declaration by its name. */
+  readonly spanOf: (idOrName: string) => Span | undefined;
+}
+
+/** What the names of a module stand for in one instance. */
+export interface Binding {
+  /** Names that the program has already. The module's declarations of them are dropped. */
+  readonly existing?: Readonly<Record<string, string>>;
+  /** The preferred names of new declarations. By default they keep the module's names. */
+  readonly hint?: (name: string) => string;
+  readonly types?: Readonly<Record<string, Type>>;
+  readonly constants?: Readonly<Record<string, Expression>>;
+  /** The schemas of each row type. `copyName` gives the names of the copies. */
+  readonly rows?: Readonly<Record<string, readonly Row[]>>;
+}
+
+/** Returns the name that a declaration of the module has in the program. */
+export type Instance = (name: string) => string;
+
+export class Expansion {
+  program: Program;
+  /** The spans of what was added, by clause id or by name. Several clauses may share an id. */
+  readonly spans: Map<string, Span> = new Map();
+  /** The names of the added declarations, which may be simplified away. */
+  readonly added: Set<string> = new Set();
+  readonly #taken: Set<string>;
+  readonly #parameters: ReadonlySet<string>;
+  #instances = 0;
+
+  /** `parameters` are those of the program and of all modules. No variable may have their names. */
+  constructor(written: Program, parameters: ReadonlySet<string>) {
+    this.program = written;
+    this.#taken = new Set(declaredNames(written));
+    this.#parameters = parameters;
+  }
+
+  role(name: string): Role {
+    return defined(roleNamed(this.program, name), 'an expanded role exists');
+  }
+
+  change(role: string, change: (role: Role) => Partial<Role>): void {
+    this.program = changeRole(this.program, role, (old) => ({ ...old, ...change(old) }));
+  }
+
+  /** Adds generated clauses. They get the id of `origin`, a role or channel, and so its span. */
+  addClauses(role: string, generated: readonly Clause[], origin: string = role): void {
+    const added = generated.map((clause) => ({ ...clause, id: origin }));
+    this.change(role, ({ clauses }) => ({ clauses: [...clauses, ...added] }));
+  }
+
+  /** Makes the role, and the invariants about single ticks, read `relation` instead of `input`. */
+  readInstead(role: string, input: string, relation: string): void {
+    const map: ClauseMap = {
+      expression: (same) => same,
+      relation: (name) => (name === input ? relation : name),
+    };
+    const redirected = (clause: Clause): Clause => {
+      if (!namesReadBy(clause).includes(input)) return clause;
+      const { head, body } = mapClause(clause, map);
+      return { ...clause, head: { ...head, relation: clause.head.relation }, body };
+    };
+    this.change(role, ({ clauses }) => ({ clauses: clauses.map(redirected) }));
+    const invariants = this.program.invariants.map((each) =>
+      each.scope === 'now' ? mapInvariant(each, map) : each,
+    );
+    this.program = { ...this.program, invariants };
+  }
+
+  /** Returns a name that nothing else has. */
+  claim(hint: string): string {
+    const name = claimName(hint, this.#taken);
+    this.added.add(name);
+    return name;
+  }
+
+  /** Declares a new volatile relation, and returns its name. */
+  addRelation(role: string, hint: string, columns: readonly Column[]): string {
+    const name = this.claim(hint);
+    this.change(role, ({ relations }) => ({ relations: [...relations, volatile(name, columns)] }));
+    return name;
+  }
+
+  /** Adds an instance of a module. A role that exists already gets the module's statements. */
+  instantiate(module: Module, binding: Binding): Instance {
+    const { existing = {}, types = {}, constants = {}, rows = {} } = binding;
+    let generic = module.program;
+    for (const [type, schemas] of Object.entries(rows)) generic = withRows(generic, type, schemas);
+    const names = this.#namesFor(generic, module, binding);
+    const renaming: Renaming = {
+      name: (name) => names.get(name) ?? name,
+      variable: (name) =>
+        this.#parameters.has(name) ? unusedName(`${name}_`, this.#parameters) : name,
+      parameter: (name) =>
+        new Map(Object.entries(constants)).get(name) ?? {
+          kind: 'parameter',
+          name: module.parameterNames.get(name) ?? name,
+        },
+      types: new Map(Object.entries(types)),
+    };
+    const parameters = generic.parameters
+      .filter(({ name }) => !Object.hasOwn(constants, name))
+      .map(({ name, definition, value }) => ({
+        name: module.parameterNames.get(name) ?? name,
+        definition: renameExpression(definition, renaming),
+        value,
+      }));
+    const isNew = ({ name }: { readonly name: string }): boolean => !Object.hasOwn(existing, name);
+    const roles = generic.roles.map((role) => ({
+      ...role,
+      relations: role.relations.filter(isNew),
+    }));
+    const channels = generic.channels.filter(isNew);
+    const renamed = renameModule({ ...generic, parameters, roles, channels }, renaming);
+    this.#merge(this.#withSpans(renamed, module));
+    return renaming.name;
+  }
+
+  #namesFor(generic: Program, module: Module, binding: Binding): ReadonlyMap<string, string> {
+    const names = new Map(Object.entries(binding.existing ?? {}));
+    // The user's module of functions implements an external function under its declared name.
+    for (const { name, body } of generic.functions) if (body === null) names.set(name, name);
+    for (const name of declaredNames(generic)) {
+      if (names.has(name)) continue;
+      const [declared = name] = name.split('/');
+      const hint = name.replace('/', '_');
+      const claimed = this.claim(binding.hint?.(hint) ?? hint);
+      names.set(name, claimed);
+      const span = module.spanOf(declared);
+      if (span !== undefined) this.spans.set(claimed, span);
+    }
+    return names;
+  }
+
+  /** Gives the clauses ids that no other instance has, and records their spans. */
+  #withSpans(instance: Program, module: Module): Program {
+    this.#instances += 1;
+    const located = (clause: Clause): Clause => {
+      const id = `${this.#instances}/${clause.id}`;
+      this.spans.set(id, defined(module.spanOf(clause.id), 'source clauses have a span'));
+      return { ...clause, id };
+    };
+    const roles = instance.roles.map((role) => ({ ...role, clauses: role.clauses.map(located) }));
+    return { ...instance, roles };
+  }
+
+  #merge(instance: Program): void {
+    const { program } = this;
+    const union = <T extends { readonly name: string }>(old: readonly T[], added: readonly T[]) => {
+      const known = new Set(namesOf(old));
+      return [...old, ...added.filter(({ name }) => !known.has(name))];
+    };
+    const merged = (old: Role): Role => {
+      const added = roleNamed(instance, old.name);
+      if (added === undefined) return old;
+      return {
+        ...old,
+        ...(added.size !== null && { size: added.size }),
+        ...(added.sequential && { sequential: true }),
+        relations: [...old.relations, ...added.relations],
+        statics: [...old.statics, ...added.statics],
+        timers: [...old.timers, ...added.timers],
+        initial: [...old.initial, ...added.initial],
+        clauses: [...old.clauses, ...added.clauses],
+      };
+    };
+    this.program = {
+      ...program,
+      parameters: union(program.parameters, instance.parameters),
+      opaqueTypes: [...program.opaqueTypes, ...instance.opaqueTypes],
+      functions: union(program.functions, instance.functions),
+      lattices: union(program.lattices, instance.lattices),
+      roles: union(program.roles.map(merged), instance.roles),
+      channels: union(program.channels, instance.channels),
+      invariants: [...program.invariants, ...instance.invariants],
+    };
+  }
+}
+
+/**
+ * Returns the names of all declarations except parameters. An invariant can read the relations of
+ * any role, so even those must differ between modules.
+ */
+function declaredNames(program: Program): readonly string[] {
+  const { roles, channels, functions, lattices, invariants, opaqueTypes } = program;
+  const locals = roles.flatMap((role) => [...role.relations, ...role.statics, ...role.timers]);
+  const named = [...roles, ...channels, ...locals, ...functions, ...lattices, ...invariants];
+  return [...namesOf(named), ...opaqueTypes];
+}

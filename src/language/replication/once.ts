@@ -1,0 +1,131 @@
+/** Expands the `once` channels of a role with the template `std/sessions.ir`. */
+
+import { at, defined } from '../../base/assert.ts';
+import { unusedName } from '../../base/unused-name.ts';
+import { plain } from '../ir/build.ts';
+import type { Clause } from '../ir/clause.ts';
+import { int } from '../ir/expression.ts';
+import type { Channel, Program } from '../ir/program.ts';
+import { channelNamed, inboundChannels, outboundChannels } from '../ir/schema.ts';
+import { sessionChannelNames } from '../ir/sessions.ts';
+import type { Expansion, Instance, Module } from './expansion.ts';
+import { copyName, namesOf, type Row } from './rows.ts';
+
+/** A channel that answers a request. `id` is the index of the request id, or -1 if it has none. */
+export interface Reply {
+  readonly channel: Channel;
+  readonly id: number;
+}
+
+/**
+ * Returns the replies to a `once` request: the messages that the workload awaits. If the workload
+ * does not issue the request, they are the messages to the client with a column named like its id.
+ */
+export function repliesTo(program: Program, request: Channel): readonly Reply[] {
+  const commands = program.workload?.commands ?? [];
+  const issued = commands.filter(({ send }) => send.relation === request.name);
+  if (issued.length > 0) {
+    return issued.map(({ until }) => ({
+      channel: defined(channelNamed(program, until.relation), 'the checker has resolved the reply'),
+      id: until.args.findIndex((arg) => arg.kind === 'variable' && arg.name === 'id'),
+    }));
+  }
+  const idName = at(request.columns, 1).name;
+  return outboundChannels(program, request.to).flatMap((channel) => {
+    const id = channel.columns.findIndex(
+      ({ name, type }) => name === idName && type.kind === 'int',
+    );
+    return channel.to === request.from && id !== -1 ? [{ channel, id }] : [];
+  });
+}
+
+export function onceChannels(program: Program, role: string): readonly Channel[] {
+  return inboundChannels(program, role).filter(({ flags }) => flags.once === true);
+}
+
+export interface SessionOptions {
+  /** Is appended to the names of the session channels. */
+  readonly suffix: string;
+  /** True if the role's own disk makes it durable, so that a reply must wait for the flush. */
+  readonly waitsForDisk: boolean;
+  /** False if the role forgets its state in a restart. It then forgets its sessions too. */
+  readonly isDurable: boolean;
+}
+
+/** Makes the role read each request at most once, and store its replies. */
+export function addSessions(
+  expansion: Expansion,
+  role: string,
+  template: Module,
+  { suffix, waitsForDisk, isDurable }: SessionOptions,
+): Instance {
+  const requests = onceChannels(expansion.program, role);
+  const client = at(requests, 0).from;
+  const replies = new Map<string, Row>();
+  for (const { channel, id } of requests.flatMap((each) => repliesTo(expansion.program, each))) {
+    replies.set(channel.name, { name: channel.name, columns: channel.columns, key: [id] });
+  }
+  // A rejection is stored like a reply, so that a retry gets the same answer.
+  const error = sessionChannelNames.error + suffix;
+  const rejects = expansion.role(role).clauses.some(({ head }) => head.relation === error);
+  const { columns } = defined(
+    channelNamed(template.program, sessionChannelNames.error),
+    'declared',
+  );
+  if (rejects) replies.set(error, { name: error, columns, key: [0] });
+
+  const existing: Record<string, string> = { server: role, client };
+  for (const request of requests) {
+    const accepted = expansion.addRelation(role, `new_${request.name}`, request.columns);
+    expansion.readInstead(role, request.name, accepted);
+    existing[copyName('arrived', request)] = request.name;
+    existing[copyName('accepted', request)] = accepted;
+  }
+  for (const reply of replies.values()) {
+    existing[copyName('replied', reply)] = divertSends(expansion, role, reply, client);
+    existing[copyName('reply', reply)] = reply.name;
+  }
+  const before = new Set(expansion.role(role).relations);
+  const sessionNames: readonly string[] = Object.values(sessionChannelNames);
+  const instance = expansion.instantiate(template, {
+    existing,
+    hint: (name) => (sessionNames.includes(name) ? name + suffix : name),
+    constants: { waitsForDisk: int(waitsForDisk ? 1 : 0) },
+    rows: {
+      Request: requests.map(({ name, columns }) => ({ name, columns: columns.slice(2), key: [] })),
+      Reply: [...replies.values()],
+    },
+  });
+  expansion.change(role, ({ relations }) => ({
+    sequential: true,
+    relations: relations.map((each) =>
+      before.has(each) ? each : { ...each, durable: each.durable && isDurable },
+    ),
+  }));
+  const channels = expansion.program.channels.map((channel) => {
+    const { once: _, ...flags } = channel.flags;
+    return requests.includes(channel) ? { ...channel, flags } : channel;
+  });
+  expansion.program = { ...expansion.program, channels };
+  return instance;
+}
+
+/** Makes the role derive a relation `(client, ..columns)` instead of sending. Returns its name. */
+function divertSends(expansion: Expansion, role: string, reply: Row, client: string): string {
+  const receiver = {
+    name: unusedName('to', new Set(namesOf(reply.columns))),
+    type: { kind: 'id', role: client },
+  } as const;
+  const relation = expansion.addRelation(role, `replied_${reply.name}`, [
+    receiver,
+    ...reply.columns,
+  ]);
+  const diverted = (clause: Clause): Clause => {
+    const { relation: channel, args, destination } = clause.head;
+    if (channel !== reply.name || destination === null) return clause;
+    const head = { relation, args: [plain(destination), ...args], destination: null };
+    return { ...clause, kind: 'now', head };
+  };
+  expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(diverted) }));
+  return relation;
+}

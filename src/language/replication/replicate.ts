@@ -1,0 +1,147 @@
+/**
+ * Replicates a role over a log, with the template `std/replica.ir`.
+ *
+ * The role's clauses stay as they are, and run at each member of the log's host role. Its inbound
+ * channels end at the log's entry role instead, which proposes each message as a command. The
+ * replica turns the commands back into facts that the role reads in place of the channels.
+ */
+
+import { claimName } from '../../base/unused-name.ts';
+import { binary, call, holds, is, lacks, now, variables } from '../ir/build.ts';
+import { atomsOf, type Clause } from '../ir/clause.ts';
+import { mapClauses } from '../ir/edit.ts';
+import { type Expression, int, variable, WILDCARD } from '../ir/expression.ts';
+import { variablesOfClause } from '../ir/names.ts';
+import type { Channel, Program } from '../ir/program.ts';
+import { inboundChannels } from '../ir/schema.ts';
+import { commandLayout } from './command.ts';
+import type { Expansion, Module } from './expansion.ts';
+import { addLog, type Log } from './ports.ts';
+import { bottomUp, mapClause } from './rewrite.ts';
+import { copyName, namesOf } from './rows.ts';
+import { rowOf } from './state.ts';
+
+/** The retry interval of clients whose workload names none. A log may lose what is proposed. */
+const defaultRetryMs = 500;
+
+export interface ReplicaOptions {
+  readonly log: Log;
+  readonly template: Module;
+  /** True if the role can need several ticks for one command. */
+  readonly isPaced: boolean;
+  /** True if the program has several groups, whose names must then tell them apart. */
+  readonly isQualified: boolean;
+  /** The relation that keeps the role's replies from being sent, or null. */
+  readonly silent: string | null;
+}
+
+/** Replicates a role that has no timers or delays, and whose durable relations are its state. */
+export function addReplica(expansion: Expansion, role: string, options: ReplicaOptions): void {
+  const { log, template, isPaced, isQualified, silent } = options;
+  const inputs = inboundChannels(expansion.program, role);
+  const layout = commandLayout(inputs);
+  const state = expansion
+    .role(role)
+    .relations.filter(({ durable }) => durable)
+    .map(rowOf);
+  const restore = expansion.addRelation(role, 'restore', []);
+  keepInMemory(expansion, role, new Set(namesOf(state)), restore);
+  const commands = inputs.map((channel) => {
+    const relation = expansion.addRelation(role, `run_${channel.name}`, channel.columns);
+    expansion.readInstead(role, channel.name, relation);
+    return { channel, relation };
+  });
+
+  const group = addLog(expansion, log, { role, payload: layout.type, isQualified });
+  const replica = expansion.instantiate(template, {
+    existing: {
+      replica: role,
+      restore,
+      ...group.hostPorts,
+      ...(silent !== null && { silent }),
+      ...Object.fromEntries(state.map((row) => [copyName('live', row), row.name])),
+    },
+    types: { Command: layout.type },
+    constants: { groupSize: expansion.role(role).size ?? int(1), isPaced: int(isPaced ? 1 : 0) },
+    rows: { Row: state },
+  });
+
+  const command = variable('x');
+  for (const [index, { channel, relation }] of commands.entries()) {
+    const args = variables(namesOf(channel.columns));
+    const proposal = now(group.propose, [layout.pack(index, args)], [holds(channel.name, args)]);
+    expansion.addClauses(group.entry, [proposal], channel.name);
+    const { test, columns } = layout.unpack(index, command);
+    const executes = holds(replica('execute'), [command, WILDCARD]);
+    expansion.addClauses(role, [now(relation, columns, [executes, test])], channel.name);
+  }
+  expansion.program = redirected(expansion.program, inputs, group.entry);
+}
+
+/** Makes the state volatile, and lets the replica replace it in a tick in which `restore` holds. */
+function keepInMemory(
+  expansion: Expansion,
+  role: string,
+  state: ReadonlySet<string>,
+  restore: string,
+): void {
+  const guarded = (clause: Clause): Clause => {
+    if (clause.kind !== 'next' || !state.has(clause.head.relation)) return clause;
+    return { ...clause, body: [...clause.body, lacks(restore, [])], written: 'clause' };
+  };
+  expansion.change(role, ({ relations, clauses }) => ({
+    relations: relations.map((relation) => ({ ...relation, durable: false })),
+    clauses: clauses.map(guarded),
+  }));
+}
+
+/** Makes the channels end at the entry role. A role sends to all its members, and a client to one. */
+function redirected(program: Program, inputs: readonly Channel[], entry: string): Program {
+  const names = new Set(namesOf(inputs));
+  const toAll = (clause: Clause): Clause => {
+    if (clause.kind !== 'send' || !names.has(clause.head.relation)) return clause;
+    const member = variable(claimName('member', new Set(variablesOfClause(clause))));
+    const body = [...clause.body, holds(entry, [member])];
+    return { ...clause, head: { ...clause.head, destination: member }, body };
+  };
+  const { workload } = program;
+  const commands = workload?.commands.map((each) =>
+    names.has(each.send.relation) ? { ...each, to: entry } : each,
+  );
+  return {
+    ...mapClauses(program, toAll),
+    channels: program.channels.map((each) =>
+      names.has(each.name) ? { ...each, to: entry } : each,
+    ),
+    workload: workload && {
+      ...workload,
+      commands: commands ?? [],
+      retryMs: workload.retryMs ?? defaultRetryMs,
+    },
+  };
+}
+
+/**
+ * Makes the program go on seeing one member of a role that is about to get several. That member is
+ * the first, both in the role's list of members and as its own `me`.
+ */
+export function asOneMember(program: Program, role: string): Program {
+  const isFirst = (member: Expression) => is(binary(call('ordinal', member), '==', int(0)));
+  return mapClauses(program, (clause, owner) => {
+    const listed = atomsOf(clause).filter(({ relation }) => relation === role);
+    const members = listed.flatMap(({ args }) => args.filter(({ kind }) => kind === 'variable'));
+    const self = variable(claimName('self', new Set(variablesOfClause(clause))));
+    let usesSelf = false;
+    const withoutMe = (each: Expression): Expression => {
+      if (each.kind !== 'me' || owner.name !== role) return each;
+      usesSelf = true;
+      return self;
+    };
+    const { head, body } = mapClause(clause, { expression: (of) => bottomUp(of, withoutMe) });
+    const added = [
+      ...members.map(isFirst),
+      ...(usesSelf ? [holds(role, [self]), isFirst(self)] : []),
+    ];
+    return added.length === 0 ? clause : { ...clause, head, body: [...body, ...added] };
+  });
+}

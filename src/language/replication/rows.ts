@@ -1,0 +1,143 @@
+/**
+ * Copies the generic part of a template once for each of several schemas.
+ *
+ * A relation or channel is generic if it has a column of a row type, and a clause is generic if it
+ * mentions one. In a copy, the schema's columns take the place of that column, so that the engine
+ * sees ordinary flat relations. A variable of the row type becomes one variable per column. In an
+ * expression it stands for the tuple of these, and `keyOf(x)` for the tuple of the key columns.
+ */
+
+import { at } from '../../base/assert.ts';
+import { plain } from '../ir/build.ts';
+import {
+  type Atom,
+  atomsOf,
+  type Clause,
+  type HeadArgument,
+  type Literal,
+  namesReadBy,
+} from '../ir/clause.ts';
+import { type Expression, int, mapSubexpressions, variable, WILDCARD } from '../ir/expression.ts';
+import { distinctNames, variablesOfClause } from '../ir/names.ts';
+import type { Dependency, Program, Relation } from '../ir/program.ts';
+import type { Column } from '../ir/type.ts';
+import { mapClause } from './rewrite.ts';
+
+/** One schema for a row type. */
+export interface Row {
+  /** The name of the relation or channel that has this schema. Copies are named after it. */
+  readonly name: string;
+  readonly columns: readonly Column[];
+  /** The indices of the columns that `keyOf` returns, and that `key (x)` declares a key. */
+  readonly key: readonly number[];
+}
+
+/** Returns the name of a generic declaration's copy. No program can declare this name. */
+export function copyName(generic: string, row: Pick<Row, 'name'>): string {
+  return `${generic}/${row.name}`;
+}
+
+/** Replaces the generic parts for `type` by copies. The parameter `table` numbers the copies. */
+export function withRows(template: Program, type: string, rows: readonly Row[]): Program {
+  const declarations = [...template.channels, ...template.roles.flatMap((role) => role.relations)];
+  /** The index of the row column in each generic declaration. */
+  const places = new Map<string, number>();
+  for (const { name, columns } of declarations) {
+    const place = columns.findIndex(
+      (each) => each.type.kind === 'opaque' && each.type.name === type,
+    );
+    if (place !== -1) places.set(name, place);
+  }
+  const tables = <T extends Table>(declared: T): readonly T[] => {
+    const place = places.get(declared.name);
+    return place === undefined ? [declared] : rows.map((row) => copyTable(declared, place, row));
+  };
+  const clauses = (clause: Clause): readonly Clause[] => {
+    const isGeneric = [clause.head.relation, ...namesReadBy(clause)].some((name) =>
+      places.has(name),
+    );
+    return isGeneric ? rows.map((row, table) => copyClause(clause, places, row, table)) : [clause];
+  };
+  return {
+    ...template,
+    opaqueTypes: template.opaqueTypes.filter((name) => name !== type),
+    functions: template.functions.filter(({ name }) => name !== 'keyOf'),
+    channels: template.channels.flatMap(tables),
+    roles: template.roles.map((role) => ({
+      ...role,
+      relations: role.relations.flatMap(tables),
+      clauses: role.clauses.flatMap(clauses),
+    })),
+  };
+}
+
+type Table = Pick<Relation, 'name' | 'columns' | 'dependencies'>;
+
+/** Templates declare only keys, so each dependency of the copy determines all its columns. */
+function copyTable<T extends Table>(generic: T, place: number, row: Row): T {
+  const rowColumn = at(generic.columns, place).name;
+  const others = generic.columns.map(({ name }) => name).toSpliced(place, 1);
+  const names = distinctNames(namesOf(row.columns), others);
+  const spliced = row.columns.map((column, index) => ({ ...column, name: at(names, index) }));
+  const columns = generic.columns.toSpliced(place, 1, ...spliced);
+  const keyNames = row.key.map((index) => at(names, index));
+  const keyOf = ({ from }: Dependency): Dependency => ({
+    from: from.flatMap((name) => (name === rowColumn ? keyNames : [name])),
+    to: namesOf(columns),
+  });
+  const dependencies = generic.dependencies
+    .map(keyOf)
+    .filter(({ from, to }) => from.length < to.length);
+  return { ...generic, name: copyName(generic.name, row), columns, dependencies };
+}
+
+function copyClause(
+  clause: Clause,
+  places: ReadonlyMap<string, number>,
+  row: Row,
+  table: number,
+): Clause {
+  // A generic clause of a template has at most one variable of the row type.
+  const rowArguments = atomsOf(clause).map(
+    ({ relation, args }) => args[places.get(relation) ?? -1],
+  );
+  const rowVariable = rowArguments.find((arg) => arg?.kind === 'variable')?.name;
+  const isRow = (of: Expression): boolean => of.kind === 'variable' && of.name === rowVariable;
+  const others = variablesOfClause(clause).filter((name) => name !== rowVariable);
+  const values = distinctNames(namesOf(row.columns), others).map(variable);
+  const spread = (of: Expression): readonly Expression[] => (isRow(of) ? values : [of]);
+
+  const atom = (generic: Atom): Atom => {
+    const place = places.get(generic.relation);
+    if (place === undefined) return generic;
+    const spliced = isRow(at(generic.args, place)) ? values : values.map(() => WILDCARD);
+    return { ...generic, args: generic.args.toSpliced(place, 1, ...spliced) };
+  };
+  const literal = (each: Literal): Literal =>
+    'atom' in each ? { ...each, atom: atom(each.atom) } : each;
+  const argument = (arg: HeadArgument): readonly HeadArgument[] =>
+    arg.kind === 'plain' ? spread(arg.value).map(plain) : [{ ...arg, of: arg.of.flatMap(spread) }];
+  // The spliced variables are in place by now, and one of them may have the row's name.
+  const placed = new Set<Expression>(values);
+  const expression = (of: Expression): Expression => {
+    if (placed.has(of)) return of;
+    if (isRow(of)) return tupleOf(values);
+    if (of.kind === 'parameter' && of.name === 'table') return int(table);
+    const isKey = of.kind === 'call' && of.function === 'keyOf';
+    return isKey
+      ? tupleOf(row.key.map((index) => at(values, index)))
+      : mapSubexpressions(of, expression);
+  };
+  const head = { ...clause.head, args: clause.head.args.flatMap(argument) };
+  const relation = (name: string): string => (places.has(name) ? copyName(name, row) : name);
+  return mapClause({ ...clause, head, body: clause.body.map(literal) }, { expression, relation });
+}
+
+/** Builds a tuple. The language has no tuples of fewer than two items, so those are plain values. */
+export function tupleOf(items: readonly Expression[]): Expression {
+  return items.length >= 2 ? { kind: 'tuple', items } : (items[0] ?? int(0));
+}
+
+export function namesOf(declarations: readonly { readonly name: string }[]): string[] {
+  return declarations.map(({ name }) => name);
+}

@@ -1,0 +1,60 @@
+/** Makes the timers and delays of a replicated role fire through its log (`std/delays.ir`). */
+
+import { canonicalJson } from '../../base/digest.ts';
+import { atom, binary, holds, lacks, next, now, volatile } from '../ir/build.ts';
+import type { Clause, Literal } from '../ir/clause.ts';
+import { int, variable, WILDCARD } from '../ir/expression.ts';
+import { INT } from '../ir/type.ts';
+import type { Expansion, Module } from './expansion.ts';
+import { copyName } from './rows.ts';
+import { relationOf, rowOf } from './state.ts';
+
+/** Replaces each periodic timer by a delay on a round number, which its expiry increments. */
+export function timersAsDelays(expansion: Expansion, role: string): void {
+  const { timers } = expansion.role(role);
+  for (const { name, periodMs } of timers) {
+    const round = expansion.addRelation(role, `round_${name}`, [{ name: 'n', type: INT }]);
+    expansion.change(role, ({ relations, initial }) => ({
+      relations: [...relations, volatile(name, [])],
+      initial: [...initial, { relation: round, args: [int(0)] }],
+    }));
+    const n = variable('n');
+    expansion.addClauses(role, [
+      now(name, [], [{ kind: 'expired', delayMs: periodMs, atom: atom(round, [WILDCARD]) }]),
+      next(round, [binary(n, '+', int(1))], [holds(name, []), holds(round, [n])]),
+      next(round, [n], [holds(round, [n]), lacks(name, [])]),
+    ]);
+  }
+  expansion.change(role, () => ({ timers: [] }));
+}
+
+type Delay = Extract<Literal, { readonly kind: 'expired' }>;
+
+/** Replaces each `after .. since r(..)` by a relation that an entry of the log derives. */
+export function delaysAsInputs(expansion: Expansion, role: string, template: Module): void {
+  const keyOf = ({ delayMs, atom }: Delay): string => canonicalJson([delayMs, atom.relation]);
+  const literals = expansion.role(role).clauses.flatMap(({ body }) => body);
+  const delays = new Map(
+    literals.filter((each) => each.kind === 'expired').map((each) => [keyOf(each), each]),
+  );
+  for (const [key, { delayMs, atom }] of delays) {
+    const row = rowOf(relationOf(expansion.role(role), atom.relation));
+    const expires = expansion.addRelation(role, `expires_${row.name}`, row.columns);
+    const replaced = (each: Literal): Literal =>
+      each.kind === 'expired' && keyOf(each) === key ? holds(expires, each.atom.args) : each;
+    const withoutDelay = (clause: Clause): Clause => ({
+      ...clause,
+      body: clause.body.map(replaced),
+    });
+    expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(withoutDelay) }));
+    expansion.instantiate(template, {
+      existing: {
+        server: role,
+        [copyName('timed', row)]: row.name,
+        [copyName('expires', row)]: expires,
+      },
+      constants: { delayMs },
+      rows: { Row: [row] },
+    });
+  }
+}

@@ -1,0 +1,162 @@
+/**
+ * Rejects an input that would fault, before the role sees it.
+ *
+ * A copy of the clauses that lead from the inputs to partial operations runs first, as a trial. It
+ * tests each operation with `defined`, so it never faults itself. The role gets the input only if
+ * the trial finds no faulty valuation (docs/language.md#partial-operations). A role without partial
+ * operations needs no trial.
+ */
+
+import { defined } from '../../base/assert.ts';
+import { reachable } from '../../base/graph.ts';
+import { claimName } from '../../base/unused-name.ts';
+import { binary, call, holds, is, lacks, now, send, variables, wildcardsFor } from '../ir/build.ts';
+import { type Clause, expressionsIn, type Literal, namesReadBy } from '../ir/clause.ts';
+import { type Expression, substitute, variable } from '../ir/expression.ts';
+import { variablesOfClause } from '../ir/names.ts';
+import { undefinedCase } from '../ir/partial-operations.ts';
+import { headExpressions } from '../ir/pattern.ts';
+import type { Program } from '../ir/program.ts';
+import { inboundChannels, visibleIn } from '../ir/schema.ts';
+import type { Expansion } from './expansion.ts';
+import { mapClause } from './rewrite.ts';
+import { namesOf, tupleOf } from './rows.ts';
+import { separateCarried } from './state.ts';
+
+/** Adds the trial. A rejected `once` request is answered on the channel `error`. */
+export function addTrial(expansion: Expansion, role: string, error: string): void {
+  const { program } = expansion;
+  const channels = inboundChannels(program, role);
+  const inputs = namesOf([...channels, ...expansion.role(role).timers]);
+  const { partial, tried } = sliceOf(program, expansion.role(role).clauses, inputs);
+  if (partial.length === 0) return;
+  const visible = visibleIn(program, expansion.role(role));
+  const columnsOf = (name: string) => defined(visible.get(name), 'a clause reads it').columns;
+
+  // The trial needs the facts that a relation carries into the tick without those that it derives.
+  const derived = [...tried].filter((name) => !inputs.includes(name));
+  for (const name of derived) separateCarried(expansion, role, name);
+  const copies = new Map(
+    derived.map((name) => [name, expansion.addRelation(role, `trial_${name}`, columnsOf(name))]),
+  );
+  const inTrial = (clause: Clause): Clause =>
+    mapClause(clause, { expression: (same) => same, relation: (name) => copies.get(name) ?? name });
+  const faulty = expansion.addRelation(role, 'faulty', []);
+  const sources = expansion
+    .role(role)
+    .clauses.filter(({ kind, head }) => kind === 'now' && copies.has(head.relation))
+    .filter(hasNoDelay);
+  const trial = [
+    ...sources.map((clause) => withoutFaults(program, inTrial(clause))),
+    ...partial.flatMap((clause) => faultsOf(program, inTrial(clause), faulty)),
+  ];
+
+  const gates: Clause[] = [];
+  for (const input of inputs.filter((name) => tried.has(name))) {
+    const columns = columnsOf(input);
+    const args = variables(namesOf(columns));
+    const admitted = expansion.addRelation(role, `safe_${input}`, columns);
+    expansion.readInstead(role, input, admitted);
+    gates.push(now(admitted, args, [holds(input, args), lacks(faulty, [])]));
+    if (!channels.some(({ name, flags }) => name === input && flags.once === true)) continue;
+    const [client, id] = [variable('c'), variable('id')];
+    const request = holds(input, [client, id, ...wildcardsFor(columns.slice(2))]);
+    const reason: Expression = { kind: 'string', value: 'fault' };
+    gates.push(send(error, client, [id, reason], [request, holds(faulty, [])]));
+  }
+  expansion.change(role, ({ clauses }) => ({ clauses: [...clauses, ...trial] }));
+  expansion.addClauses(role, gates);
+}
+
+/**
+ * Returns the clauses whose partial operations depend on an input of the same tick, and the inputs
+ * and relations on the way to them.
+ */
+function sliceOf(program: Program, all: readonly Clause[], inputs: readonly string[]) {
+  const clauses = all.filter(hasNoDelay);
+  const deductive = clauses.filter(({ kind }) => kind === 'now');
+  const readers = (name: string) =>
+    deductive.filter((clause) => namesReadBy(clause).includes(name));
+  const affected = reachable(inputs, (name) => readers(name).map(({ head }) => head.relation));
+  const affectedReads = (clause: Clause) =>
+    namesReadBy(clause).filter((name) => affected.has(name));
+  const partial = clauses.filter(
+    (clause) => affectedReads(clause).length > 0 && partialIn(program, clause).length > 0,
+  );
+  const tried = reachable(partial.flatMap(affectedReads), (name) =>
+    deductive.filter(({ head }) => head.relation === name).flatMap(affectedReads),
+  );
+  return { partial, tried };
+}
+
+/** An expiry has a tick of its own, so a clause with a delay never fires in the tick of an input. */
+function hasNoDelay({ body }: Clause): boolean {
+  return body.every(({ kind }) => kind !== 'expired');
+}
+
+function partialIn(program: Program, { head, body }: Clause): readonly Expression[] {
+  const all = [...body.flatMap(expressionsIn), ...headExpressions(head)];
+  return all.filter((each) => undefinedCase(program, each) !== null);
+}
+
+const isDefined = (operands: readonly Expression[]): Expression =>
+  call('defined', tupleOf(operands));
+const not = (operand: Expression): Expression => ({ kind: 'unary', operator: '!', operand });
+
+/** Returns a clause that derives the same facts, and skips each faulty valuation. */
+function withoutFaults(program: Program, clause: Clause): Clause {
+  const { flat, operations } = flattened(program, clause);
+  if (operations.length === 0) return clause;
+  return { ...flat, body: [...flat.body, is(isDefined(operations))] };
+}
+
+/** Returns clauses that derive `faulty()` if the clause has a faulty valuation. */
+function faultsOf(program: Program, clause: Clause, faulty: string): readonly Clause[] {
+  const { flat, operations } = flattened(program, clause);
+  // No literal is false: each is true, or has an undefined operand.
+  let bodies: readonly (readonly Literal[])[] = [[]];
+  for (const literal of flat.body) {
+    const partial = expressionsIn(literal).filter((each) => undefinedCase(program, each) !== null);
+    const ways = partial.length === 0 ? [[literal]] : notFalse(literal, isDefined(partial));
+    bodies = bodies.flatMap((body) => ways.map((way) => [...body, ...way]));
+  }
+  const fails = is(not(isDefined(operations)));
+  return bodies.map((body) => now(faulty, [], [...body, fails], clause.id));
+}
+
+/** Returns the ways in which a literal with partial operands is not false. */
+function notFalse(literal: Literal, hasOperands: Expression): readonly (readonly Literal[])[] {
+  if (literal.kind !== 'condition') return [[is(not(hasOperands))], [is(hasOperands), literal]];
+  return [[is(binary(not(hasOperands), '||', literal.expression))]];
+}
+
+/**
+ * Substitutes the bindings of a clause, and moves partial arguments of positive atoms into
+ * conditions. Returns it with its partial operations, which include those of unused bindings.
+ */
+function flattened(program: Program, clause: Clause) {
+  const bindings = new Map<string, Expression>();
+  for (const each of clause.body) if (each.kind === 'bind') bindings.set(each.variable, each.value);
+  const expression = (of: Expression): Expression => {
+    // Bindings have no cycle, so each round resolves at least one more of them.
+    let resolved = of;
+    for (const _ of bindings) resolved = substitute(resolved, bindings);
+    return resolved;
+  };
+  const body = clause.body.filter(({ kind }) => kind !== 'bind');
+  const substituted = mapClause({ ...clause, body }, { expression });
+  const taken = new Set(variablesOfClause(clause));
+  const equations: Literal[] = [];
+  const matched = (arg: Expression): Expression => {
+    if (undefinedCase(program, arg) === null) return arg;
+    const value = variable(claimName('value', taken));
+    equations.push(is(binary(value, '==', arg)));
+    return value;
+  };
+  const literals = substituted.body.map((literal): Literal => {
+    if (!('atom' in literal) || literal.kind === 'negated') return literal;
+    return { ...literal, atom: { ...literal.atom, args: literal.atom.args.map(matched) } };
+  });
+  const flat: Clause = { ...substituted, body: [...literals, ...equations] };
+  return { flat, operations: partialIn(program, clause).map(expression) };
+}
