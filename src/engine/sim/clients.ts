@@ -4,10 +4,11 @@
  */
 import { Prng } from '../../base/prng.ts';
 import type { Program } from '../../language/ir/program.ts';
+import type { Rejection } from '../../language/ir/sessions.ts';
 import { memberCount } from '../exec/topology.ts';
 import type { Fact } from '../exec/value.ts';
 import type { ClientEvent } from './history.ts';
-import { type Command, drawCommand } from './workload.ts';
+import { type Command, drawCommand, rejectionOf } from './workload.ts';
 
 export interface ClientOptions {
   readonly clients: number;
@@ -43,6 +44,8 @@ export class Clients {
   readonly #history: ClientEvent[] = [];
   #issued = 0;
   #answered = 0;
+  /** The answered commands whose answer was `session_error`. */
+  readonly rejected: Record<Rejection, number> = { expired: 0, fault: 0 };
 
   constructor(program: Program, options: ClientOptions, prng: Prng) {
     this.#program = program;
@@ -133,7 +136,9 @@ export class Clients {
       command: isAnswer && pending !== undefined ? pending.command.id : null,
       attempt: pending?.attempt ?? 0,
     });
-    if (!isAnswer) return false;
+    if (pending === undefined || !isAnswer) return false;
+    const rejection = rejectionOf(this.#program, pending.command, channel, fact);
+    if (rejection !== null) this.rejected[rejection] += 1;
     this.#pending.delete(client);
     this.#answered += 1;
     return true;

@@ -6,6 +6,7 @@
 import { runToCompletion, type TimeSliced } from '../../base/time-slice.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { eventualProperties, safetyProperties } from '../../language/ir/schema.ts';
+import type { Rejection } from '../../language/ir/sessions.ts';
 import type { RuntimeFault } from '../exec/fault.ts';
 import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Machine } from '../exec/machine.ts';
@@ -149,6 +150,8 @@ export interface SimulationResult {
     readonly answered: number;
     readonly simulatedUs: number;
   };
+  /** The answered commands whose answer was `session_error`, by reason. */
+  readonly rejected: Readonly<Record<Rejection, number>>;
   /** Ids of commands that were sent and never answered. */
   readonly unanswered: readonly number[];
   /** The first violation of each violated invariant or eventual property. */
@@ -294,6 +297,7 @@ export function* simulateTimeSliced(
       answered: simulator.clients.answered,
       simulatedUs: simulator.now,
     },
+    rejected: simulator.clients.rejected,
     unanswered: simulator.clients.unanswered(),
     fault,
     trace,

@@ -22,6 +22,7 @@ import { FaultFilter, type FaultName, type FaultRates } from './faults.ts';
 import type { InputLog } from './input-log.ts';
 import { Network } from './network.ts';
 import { Trace } from './trace.ts';
+import { retryMsOf } from './workload.ts';
 
 export interface SimulatorOptions {
   readonly seed: number;
@@ -439,7 +440,7 @@ export class Simulator {
     const from = { name: `${channel.from}:${client}`, domain: null, incarnation: 0 };
     this.#transmit(channel, fact, address, from);
     this.#observer.onSend(channel.name, destination, fact);
-    const retryMs = program.workload?.retryMs ?? null;
+    const retryMs = retryMsOf(program);
     if (retryMs === null) return;
     this.#events.after(retryMs * 1000, { kind: 'retry', client, command });
   }

@@ -12,6 +12,13 @@ import type { Expression } from '../../language/ir/expression.ts';
 import { LIST } from '../../language/ir/notation.ts';
 import type { Program, WorkloadCommand } from '../../language/ir/program.ts';
 import { channelNamed } from '../../language/ir/schema.ts';
+import {
+  type Rejection,
+  type SessionChannels,
+  sessionChannelNames,
+  sessionOf,
+  sessionRetryMs,
+} from '../../language/ir/sessions.ts';
 import type { Type } from '../../language/ir/type.ts';
 import { equalValues, type Fact, type Value } from '../exec/value.ts';
 
@@ -25,6 +32,7 @@ export interface Command {
   readonly members: number;
   /** The member that gets the first attempt, or null for the one that the client uses anyway. */
   readonly member: number | null;
+  /** Recognizes the declared reply, and the `session_error` that rejects the command. */
   readonly isAnswer: (channel: string, fact: Fact) => boolean;
 }
 
@@ -61,15 +69,54 @@ export function drawKey(keys: number, zipf: number | undefined, prng: Prng): num
   }
 }
 
+/** Returns the retry interval of the workload's clients. They always retry `once` requests. */
+export function retryMsOf(program: Program): number | null {
+  const { workload } = program;
+  if (workload === null) return null;
+  const isOnce = ({ send }: WorkloadCommand) => sessionOfRequest(program, send.relation) !== null;
+  return workload.retryMs ?? (workload.commands.every(isOnce) ? sessionRetryMs : null);
+}
+
+/** Like `sessionOf`, for the name of a channel. */
+export function sessionOfRequest(program: Program, request: string): SessionChannels | null {
+  return sessionOf(program, defined(channelNamed(program, request), 'a declared channel'));
+}
+
+/** Returns the reason if the reply is a `session_error` for this request, and null otherwise. */
+export function rejectionOf(
+  program: Program,
+  request: Pick<Command, 'channel' | 'fact'>,
+  channel: string,
+  reply: Fact,
+): Rejection | null {
+  // The first test spares most replies the search for the session.
+  if (!channel.startsWith(sessionChannelNames.error)) return null;
+  if (sessionOfRequest(program, request.channel)?.error.name !== channel) return null;
+  const [, requestId] = request.fact;
+  const [id, reason] = reply;
+  return id === requestId ? (reason as Rejection) : null;
+}
+
+/** What a command does, apart from who sends it and when. */
+export interface Choice {
+  readonly kind: WorkloadCommand;
+  readonly key: number;
+}
+
 /** Draws a command by weight, with its key. Returns null if the workload has no commands. */
 export function drawCommand(program: Program, draw: DrawContext): Command | null {
-  const { workload } = program;
+  const choice = drawChoice(program, draw.prng);
+  return choice === null ? null : commandOf(program, choice, draw);
+}
+
+/** The first half of `drawCommand`, for a client whose request id depends on the channel. */
+export function drawChoice({ workload }: Program, prng: Prng): Choice | null {
   if (workload === null) return null;
   const total = sum(workload.commands.map(({ weight }) => weight));
   if (total === 0) return null;
-  const kind = commandAt(workload.commands, draw.prng.below(total));
-  const key = drawKey(Math.max(workload.keys, 1), workload.zipf, draw.prng);
-  return commandOf(program, kind, draw, key);
+  const kind = commandAt(workload.commands, prng.below(total));
+  const key = drawKey(Math.max(workload.keys, 1), workload.zipf, prng);
+  return { kind, key };
 }
 
 /** Returns the command that covers `position` when the weights are laid end to end. */
@@ -92,15 +139,10 @@ export function commandOn(
   draw: DrawContext,
 ): Command | null {
   const kind = program.workload?.commands.find(({ send }) => send.relation === channel);
-  return kind === undefined ? null : commandOf(program, kind, draw, key);
+  return kind === undefined ? null : commandOf(program, { kind, key }, draw);
 }
 
-function commandOf(
-  program: Program,
-  kind: WorkloadCommand,
-  draw: DrawContext,
-  key: number,
-): Command {
+export function commandOf(program: Program, { kind, key }: Choice, draw: DrawContext): Command {
   const { send, until } = kind;
   const types = columnTypes(program, send);
   const fact = send.args.map((arg, index) =>
@@ -120,10 +162,11 @@ function commandOf(
     members,
     member: kind.toAny === true ? draw.prng.below(members) : null,
     isAnswer: (channel, answer) =>
-      channel === until.relation &&
-      expected.every(
-        (value, index) => value === null || equalValues(value, answer[index] as Value),
-      ),
+      channel === until.relation
+        ? expected.every(
+            (value, index) => value === null || equalValues(value, answer[index] as Value),
+          )
+        : rejectionOf(program, { channel: send.relation, fact }, channel, answer) !== null,
   };
 }
 

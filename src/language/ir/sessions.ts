@@ -13,6 +13,12 @@ export const sessionChannelNames = {
   error: 'session_error',
 } as const;
 
+/** The time after which a `once` request is sent again if the workload has no `retry`. */
+export const sessionRetryMs = 500;
+
+/** Why a request got `session_error`. It may have taken effect only if it expired. */
+export type Rejection = 'expired' | 'fault';
+
 export interface SessionChannels {
   /** `(c, id)`: asks for a block of request ids. `id` is a nonce. */
   readonly open: Channel;

@@ -4,22 +4,29 @@
  * Programs assume that each client has one request outstanding and that its request ids increase.
  * A call therefore borrows one of a range of client ids, or waits for one. If the program allows it,
  * the same request goes to the next member whenever its reply is late or its connection breaks.
+ * A `once` request takes its id from a session, and keeps its client id while it waits for one.
  */
-import { at } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
-import type { Fact } from '../../engine/exec/value.ts';
+import type { Fact, Value } from '../../engine/exec/value.ts';
 import type { ClientRange } from '../wire/identity.ts';
 import type { Clock } from '../wire/stream.ts';
 import { NodeConnections, type NodeConnectionsOptions } from './connection.ts';
 import type { Endpoint, Prepared } from './endpoint.ts';
 import { ClientError, type ClientErrorCode } from './errors.ts';
-import type { ServiceNode } from './service.ts';
+import { RequestIds } from './request-ids.ts';
+import type { ServiceNode, Session } from './service.ts';
+
+interface CompiledSession extends Omit<Session, 'open'> {
+  readonly open: Endpoint;
+}
 
 export interface CallerOptions {
   readonly range: ClientRange;
   readonly nodes: readonly ServiceNode[];
   readonly connections: Omit<NodeConnectionsOptions, keyof ClientRange | 'onAnswer' | 'onChange'>;
   readonly nextId: () => number;
+  readonly sessions: readonly CompiledSession[];
   /** The most calls, and the most bytes of them, that may wait for a client id. */
   readonly queueMax: number;
   readonly queueBytesMax: number;
@@ -42,6 +49,8 @@ interface Call {
   readonly resolve: (result: object | undefined) => void;
   readonly reject: (error: ClientError) => void;
   client: number;
+  /** The request id, or null while the call waits for one. */
+  id: number | null;
   partition: number;
   /** The member that was chosen first, and the one that got the latest attempt or gets the next. */
   firstMember: number;
@@ -82,6 +91,8 @@ export class Caller {
   readonly #clock: Clock;
   readonly #prng: Prng;
   readonly #connections: NodeConnections;
+  /** By the position of the session. */
+  readonly #requestIds: readonly RequestIds[];
   /** The calls that have a client id, by that id. */
   readonly #open = new Map<number, Call>();
   readonly #waiting = new Set<Call>();
@@ -103,6 +114,7 @@ export class Caller {
     this.#options = options;
     this.#clock = options.connections.clock;
     this.#prng = options.connections.prng;
+    this.#requestIds = options.sessions.map(({ open }) => this.#requestIdsFrom(open));
     this.#connections = new NodeConnections({
       ...options.connections,
       ...options.range,
@@ -145,6 +157,7 @@ export class Caller {
         resolve,
         reject,
         client: -1,
+        id: null,
         partition: 0,
         firstMember: 0,
         member: 0,
@@ -178,21 +191,51 @@ export class Caller {
     this.#waiting.clear();
   }
 
+  /** Opening a session is no request of its client, so it borrows no client id. */
+  #requestIdsFrom(open: Endpoint): RequestIds {
+    return new RequestIds({
+      members: open.channel.receivers.length,
+      retryMs: defined(open.channel.retryMs, 'opening a session is retried'),
+      firstMember: () => open.preferred.member,
+      drawNonce: () => this.#prng.below(2 ** 48),
+      send: (member, nonce) => {
+        const fact: Value[] = [];
+        const partition = open.complete(fact, this.#options.range.first, nonce) ?? 0;
+        const isSent = this.#connections.sendTo(open.nodeOf(member, partition), open.codec, fact);
+        if (isSent) this.#silentSince ??= this.#clock.now();
+        return isSent;
+      },
+    });
+  }
+
   #begin(call: Call): void {
-    const { endpoint, fact, member } = call.request;
-    const { channel, preferred } = endpoint;
     call.client = this.#takeId();
     this.#open.set(call.client, call);
-    const partition = endpoint.complete(fact, call.client, this.#options.nextId());
+    this.#number(call);
+  }
+
+  /** Gives the call its request id and sends it, or leaves it to wait for a block of ids. */
+  #number(call: Call): void {
+    const { endpoint, fact, member } = call.request;
+    const { channel, preferred } = endpoint;
+    call.member =
+      member ?? (channel.toAny ? this.#prng.below(channel.receivers.length) : preferred.member);
+    call.firstMember = call.member;
+    call.id =
+      channel.session === undefined
+        ? this.#options.nextId()
+        : at(this.#requestIds, channel.session).take(this.#clock.now());
+    if (call.id === null) {
+      this.#failIfRefused(call);
+      return;
+    }
+    const partition = endpoint.complete(fact, call.client, call.id);
     if (partition === null) {
       const message = `the partition key of ${channel.name} is undefined for this input`;
       this.#fail(call, new ClientError('invalid-value', message));
       return;
     }
     call.partition = partition;
-    call.member =
-      member ?? (channel.toAny ? this.#prng.below(channel.receivers.length) : preferred.member);
-    call.firstMember = call.member;
     this.#attempt(call);
   }
 
@@ -227,7 +270,10 @@ export class Caller {
       else this.#silentSince ??= this.#clock.now();
       return;
     }
-    if (call.attempts > 0) return;
+    if (call.attempts === 0) this.#failIfRefused(call);
+  }
+
+  #failIfRefused(call: Call): void {
     const error = this.#unreachable(this.#candidates(call));
     if (error.code !== 'unavailable') this.#fail(call, error);
   }
@@ -242,6 +288,10 @@ export class Caller {
   }
 
   #retry(call: Call): void {
+    if (call.id === null) {
+      this.#number(call);
+      return;
+    }
     if (call.node !== null && choicesOf(call) > 1) {
       call.member = (call.member + 1) % call.request.endpoint.channel.receivers.length;
     }
@@ -252,13 +302,44 @@ export class Caller {
     const call = this.#open.get(client);
     const isSent = call !== undefined && call.attempts > 0;
     const result = isSent ? call.request.endpoint.resultOf(call.request.fact, channel, fact) : null;
-    if (call === undefined || result === null) {
-      this.#options.onUnmatched(channel, fact);
+    if (call !== undefined && result !== null) {
+      this.#noteReply(call);
+      this.#succeed(call, result);
       return;
     }
+    const session = this.#options.sessions.findIndex(
+      ({ opened, error }) => channel === opened || channel === error,
+    );
+    if (session === -1) this.#options.onUnmatched(channel, fact);
+    else if (channel === at(this.#options.sessions, session).opened) this.#opened(session, fact);
+    else if (call?.request.endpoint.channel.session === session)
+      this.#rejected(call, session, fact);
+  }
+
+  #noteReply(call: Call): void {
     this.#silentSince = null;
     if (call.member !== call.firstMember) call.request.endpoint.preferred.member = call.member;
-    this.#succeed(call, result);
+  }
+
+  #opened(session: number, fact: Fact): void {
+    if (!at(this.#requestIds, session).receive(fact, this.#clock.now())) return;
+    this.#silentSince = null;
+    for (const call of [...this.#open.values()]) if (call.id === null) this.#number(call);
+  }
+
+  /** Handles `session_error`, which may also answer a late copy of an earlier request. */
+  #rejected(call: Call, session: number, [id, reason]: Fact): void {
+    if (call.id === null || call.id !== id) return;
+    this.#noteReply(call);
+    const { name } = call.request.endpoint.channel;
+    if (reason === 'fault') {
+      call.reject(new ClientError('fault', `${name} faulted in the service, and changed nothing`));
+    } else {
+      at(this.#requestIds, session).expire(call.id);
+      const message = `the session of ${name} has expired; the request may have taken effect`;
+      call.reject(new ClientError('expired', message));
+    }
+    this.#release(call, call.request.endpoint.isExact);
   }
 
   #succeed(call: Call, result: object | undefined): void {
@@ -295,9 +376,10 @@ export class Caller {
   #connectionChanged(node: number, problem: string | null): void {
     const hasOpened = problem === null;
     if (hasOpened) this.#openedAt = this.#clock.now();
+    for (const ids of this.#requestIds) ids.hurry();
     for (const call of [...this.#open.values()]) {
       const mayRetry = call.request.endpoint.channel.retryMs !== null;
-      const maySendNow = hasOpened && call.node === null;
+      const maySendNow = call.id === null || (hasOpened && call.node === null);
       const isLost = !hasOpened && call.node === node && mayRetry;
       if (maySendNow || isLost) this.#retry(call);
     }
@@ -313,10 +395,10 @@ export class Caller {
     }
     let isLate = false;
     for (const call of [...this.#open.values()]) {
-      const isExpired = now - call.began >= call.request.timeoutMs;
-      if (!isExpired && now < call.dueAt) continue;
-      isLate ||= call.node !== null;
-      if (isExpired) this.#fail(call, this.#expired(call));
+      const isOver = now - call.began >= call.request.timeoutMs;
+      if (!isOver && now < call.dueAt) continue;
+      isLate ||= call.node !== null || call.id === null;
+      if (isOver) this.#fail(call, this.#timedOut(call));
       else this.#retry(call);
     }
     if (isLate && now - (this.#silentSince ?? now) > silenceMs) {
@@ -327,9 +409,14 @@ export class Caller {
     this.#cancelSweep = isIdle ? null : this.#clock.after(sweepMs, () => this.#sweep());
   }
 
-  #expired(call: Call): ClientError {
-    if (call.attempts === 0) return this.#unreachable(this.#candidates(call));
+  #timedOut(call: Call): ClientError {
     const { endpoint, timeoutMs } = call.request;
+    const candidates = this.#candidates(call);
+    if (call.id === null && candidates.some((node) => this.#connections.isOpen(node))) {
+      const message = `no session was opened in ${timeoutMs} ms, so the request was not sent`;
+      return new ClientError('unavailable', message);
+    }
+    if (call.attempts === 0) return this.#unreachable(candidates);
     const tries = call.attempts === 1 ? '' : ` and ${call.attempts} attempts`;
     const message = `${endpoint.channel.name} got no reply after ${timeoutMs} ms${tries}`;
     return new ClientError('timeout', `${message}; it may or may not take effect`);

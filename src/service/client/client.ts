@@ -8,7 +8,7 @@ import type { Address, Clock, Dial } from '../wire/stream.ts';
 import { Caller } from './caller.ts';
 import { codecOf, Endpoint } from './endpoint.ts';
 import { ClientError } from './errors.ts';
-import type { Operations, Service } from './service.ts';
+import type { Operations, RequestChannel, Service } from './service.ts';
 import { dataOf, quoted } from './shape.ts';
 
 /** The settings that have defaults. */
@@ -33,7 +33,7 @@ export interface ClientEnvironment {
   readonly dial: Dial;
   readonly clock: Clock;
   readonly defer: (call: () => void) => void;
-  /** Returns a request id that is larger than all that these clients have ever used. */
+  /** For requests without a session: returns an id above all that these clients have ever used. */
   readonly nextId: () => number;
   /** Tells this process from any other that uses the same client ids. */
   readonly token: string;
@@ -78,13 +78,18 @@ export class Client<Typed extends Operations = Operations> {
     this.#clock = clock;
     this.#timeoutMs = settings.timeoutMs ?? defaults.timeoutMs;
     const preferences = new Map<string, { member: number }>();
-    for (const channel of service.requests) {
+    const endpointOf = (channel: RequestChannel): Endpoint => {
       // Channels to the same nodes learn from each other's failovers.
       const receivers = channel.receivers.join();
       const preferred = preferences.get(receivers) ?? { member: 0 };
       preferences.set(receivers, preferred);
-      this.#endpoints.set(channel.name, new Endpoint(service, channel, { functions, preferred }));
-    }
+      return new Endpoint(service, channel, { functions, preferred });
+    };
+    for (const channel of service.requests) this.#endpoints.set(channel.name, endpointOf(channel));
+    const sessions = (service.sessions ?? []).map((each) => ({
+      ...each,
+      open: endpointOf(each.open),
+    }));
     const addresses = service.nodes.map(({ name }) => addressOf(name));
     const connections = {
       plan: service.plan,
@@ -104,6 +109,7 @@ export class Client<Typed extends Operations = Operations> {
         nodes: service.nodes,
         connections,
         nextId,
+        sessions,
         queueMax: settings.queueMax ?? defaults.queueMax,
         queueBytesMax: defaults.queueBytesMax,
         onUnmatched: (channel, fact) => {

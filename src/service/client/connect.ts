@@ -26,7 +26,7 @@ export interface ConnectOptions extends ClientSettings {
    * of the credentials, or the first 1024 without credentials.
    */
   readonly ids?: { readonly first: number; readonly last: number };
-  /** Replaces the clock as the source of request ids, which must increase across restarts. */
+  /** Replaces the clock as the source of ids for requests without a session. They must increase. */
   readonly nextId?: () => number;
 }
 

@@ -12,6 +12,7 @@ import { constantIn } from '../../language/ir/constant.ts';
 import { type Expression, subexpressions, variablesOf } from '../../language/ir/expression.ts';
 import type { Channel, HistoryOperation, Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
+import { type SessionChannels, sessionOf, sessionRetryMs } from '../../language/ir/sessions.ts';
 import { type Column, latticeType, type SourceTypes, type Type } from '../../language/ir/type.ts';
 import { elementOf } from '../../language/ir/typing.ts';
 import { CHANNEL_0 } from '../wire/handshake.ts';
@@ -28,6 +29,7 @@ import {
   SERVICE_SCHEMA,
   type Service,
   type ServiceChannel,
+  type Session,
   type ValueType,
 } from './service.ts';
 
@@ -44,24 +46,50 @@ export function describeService(program: Program, source?: SourceTypes): Service
     role,
     columns: fieldsOf(source?.channels.get(channel.name) ?? channel.columns, topology, source),
   });
-  const replies = program.channels
-    .filter(({ from, to }) => isExternal(to) && !isExternal(from))
-    .map((channel) => channelOf(channel, channel.to));
-  const requests = program.channels
-    .filter(({ from, to }) => isExternal(from) && !isExternal(to))
-    .map((channel) => requestOf(topology, channel, channelOf(channel, channel.from), replies));
-  const keys = requests.flatMap(({ key }) => key);
+  const outputs = program.channels.filter(({ from, to }) => isExternal(to) && !isExternal(from));
+  const inputs = program.channels.filter(({ from, to }) => isExternal(from) && !isExternal(to));
+  const sessions = inputs.flatMap((channel) => {
+    const session = sessionOf(program, channel);
+    return session?.open === channel ? [session] : [];
+  });
+  const describe = (channel: Channel, completing: readonly Channel[]): RequestChannel => {
+    const candidates = completing.map((reply) => channelOf(reply, reply.to));
+    return requestOf(topology, channel, channelOf(channel, channel.from), candidates);
+  };
+  const ofSessions = sessions.flatMap(({ open, opened, error }) => [open, opened, error]);
+  const isOwn = (channel: Channel): boolean => !ofSessions.includes(channel);
+  const retryMs = program.workload?.retryMs ?? sessionRetryMs;
+  const requests = inputs.filter(isOwn).map((channel): RequestChannel => {
+    const request = describe(channel, outputs.filter(isOwn));
+    const session = sessions.findIndex(({ error }) => mayReject(program, request, error));
+    return session === -1 ? request : { ...request, retryMs, session };
+  });
+  const describeSession = ({ open, opened, error }: SessionChannels): Session => ({
+    open: { ...describe(open, [opened]), retryMs },
+    opened: opened.name,
+    error: error.name,
+  });
+  const keys = inputs.flatMap(({ route }) => route);
   return {
     schema: SERVICE_SCHEMA,
     name: program.name.replace(/\.plan$/, ''),
     plan: planHash(program),
     nodes: clientFacingNodes(topology).map(({ name, role, member }) => ({ name, role, member })),
     requests,
-    replies,
+    replies: outputs.map((channel) => channelOf(channel, channel.to)),
+    ...(sessions.length > 0 && { sessions: sessions.map(describeSession) }),
     ...(keys.every(({ kind }) => kind === 'variable')
       ? {}
       : { declarations: declarationsFor(program, keys) }),
   };
+}
+
+/**
+ * Whether a session guards the request, which then is `once`. The role of the session may have
+ * other requests too, and their ids never reach its `error` channel.
+ */
+function mayReject(program: Program, { name, id }: RequestChannel, error: Channel): boolean {
+  return id !== null && columnsReachedBy(program, name, id).has(`${error.name} 0`);
 }
 
 function fieldsOf(columns: readonly Column[], topology: Topology, source?: SourceTypes): Field[] {
@@ -209,16 +237,28 @@ function typeAt(fields: readonly Field[], path: Path): ValueType | undefined {
   return path.reduce(partOf, { kind: 'record', name: '', fields });
 }
 
-/** Follows the column of the request id through the clauses, and returns the replies it reaches. */
+/** Returns the replies that the request id reaches. */
 function derivedReplies(
   program: Program,
   channel: Channel,
   id: Path,
   replies: readonly ServiceChannel[],
 ): readonly Completion[] {
+  const reached = columnsReachedBy(program, channel.name, id);
+  return replies.flatMap(({ name, role, columns }) => {
+    const at = idsOf(columns).find(([column]) => reached.has(`${name} ${column}`));
+    const isReply = at !== undefined && role === channel.from;
+    return isReply ? [{ channel: name, where: [{ at, request: id }] }] : [];
+  });
+}
+
+/**
+ * Follows the column of a request's id through the clauses. A column is `channel 2` or
+ * `role.relation 2`, because each role has its own relations.
+ */
+function columnsReachedBy(program: Program, request: string, id: Path): ReadonlySet<string> {
   const channels = new Set(program.channels.map(({ name }) => name));
-  // A column is `channel 2` or `role.relation 2`, because each role has its own relations.
-  const reached = new Set([`${channel.name} ${id[0]}`]);
+  const reached = new Set([`${request} ${id[0]}`]);
   repeatUntilStable(reached, () => {
     for (const role of program.roles) {
       const column = (relation: string, at: number): string =>
@@ -231,11 +271,7 @@ function derivedReplies(
       }
     }
   });
-  return replies.flatMap(({ name, role, columns }) => {
-    const at = idsOf(columns).find(([column]) => reached.has(`${name} ${column}`));
-    const isReply = at !== undefined && role === channel.from;
-    return isReply ? [{ channel: name, where: [{ at, request: id }] }] : [];
-  });
+  return reached;
 }
 
 /** Returns the columns of the head whose values depend on a reached column of the body. */

@@ -1,6 +1,6 @@
 /** The ways in which a call can fail. */
 
-/** After every error but `timeout` and `interrupted`, the request is known not to have been sent. */
+/** After every error but `timeout`, `interrupted` and `expired`, the request has had no effect. */
 export type ClientErrorCode =
   /** The program has no such request channel. */
   | 'unknown-channel'
@@ -20,6 +20,10 @@ export type ClientErrorCode =
   | 'timeout'
   /** The request was sent, and the client was closed. It may or may not take effect. */
   | 'interrupted'
+  /** The service has forgotten the session. The request may have taken effect, but not from now on. */
+  | 'expired'
+  /** The command faulted in the service, as by a division by zero, and changed nothing. */
+  | 'fault'
   /** The options of the client are wrong. */
   | 'configuration';
 
@@ -34,6 +38,6 @@ export class ClientError extends Error {
 
   /** True if the request may have taken effect, or may still do so. */
   get isOutcomeUnknown(): boolean {
-    return this.code === 'timeout' || this.code === 'interrupted';
+    return this.code === 'timeout' || this.code === 'interrupted' || this.code === 'expired';
   }
 }

@@ -56,6 +56,16 @@ export interface RequestChannel extends ServiceChannel {
   readonly retryMs: number | null;
   /** The replies that complete a request. A channel without any is one-way. */
   readonly until: readonly Completion[];
+  /** Present for a `once` request: the position of its session in `Service.sessions`. */
+  readonly session?: number;
+}
+
+/** The channels with which a client gets request ids, and learns that a request was rejected. */
+export interface Session {
+  readonly open: RequestChannel;
+  /** The names of two of the service's replies. */
+  readonly opened: string;
+  readonly error: string;
 }
 
 /** A reply on `channel` completes a request if all of its conditions hold. */
@@ -99,6 +109,8 @@ export interface Service<Typed extends Operations = Operations> {
   readonly nodes: readonly ServiceNode[];
   readonly requests: readonly RequestChannel[];
   readonly replies: readonly ServiceChannel[];
+  /** Absent if the program has no `once` request. */
+  readonly sessions?: readonly Session[];
   /** What computed partition keys may refer to. Absent if every key consists of columns. */
   readonly declarations?: Pick<Program, 'parameters' | 'functions' | 'lattices' | 'roles'>;
   /** Never present. It carries the types that `emit --target client` writes. */

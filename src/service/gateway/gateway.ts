@@ -250,7 +250,7 @@ class Routes {
     const status = errorStatus[code];
     if (status === 429 || status === 503) response.setHeader('retry-after', '1');
     // Other messages can quote the input, which does not belong in a log.
-    const isLogged = status === 401 || status === 403 || status >= 429;
+    const isLogged = [401, 403, 410].includes(status) || status >= 422;
     const now = systemClock.now();
     if (isLogged && now - (this.#loggedAt.get(code) ?? -Infinity) >= limits.logMs) {
       this.#loggedAt.set(code, now);

@@ -11,7 +11,7 @@ export type GatewayErrorCode =
   | 'method-not-allowed'
   | 'internal';
 
-/** The HTTP status of each error. Only after 500 and 504 may the request have taken effect. */
+/** The HTTP status of each error. Only after 410, 500 and 504 may the request have taken effect. */
 export const errorStatus: Readonly<Record<GatewayErrorCode, number>> = {
   'invalid-json': 400,
   'invalid-value': 400,
@@ -20,7 +20,9 @@ export const errorStatus: Readonly<Record<GatewayErrorCode, number>> = {
   'not-found': 404,
   'unknown-channel': 404,
   'method-not-allowed': 405,
+  expired: 410,
   'too-large': 413,
+  fault: 422,
   overloaded: 429,
   internal: 500,
   configuration: 500,
@@ -35,12 +37,17 @@ const errorMeanings: Readonly<Record<number, string>> = {
   400: 'The request does not match the schema.',
   401: 'The bearer token is missing or wrong.',
   403: "The gateway's credentials do not allow this request.",
+  410: 'The session has expired. The request may have taken effect, and will not from now on.',
   413: 'The request is too large.',
+  422: 'The command faulted in the service, and changed nothing.',
   429: 'Too many requests are waiting. This one was not sent.',
   502: 'The deployment runs another plan than the gateway. The request was not sent.',
   503: 'No node could be reached. The request was not sent.',
   504: 'No reply came in time. The request may or may not take effect.',
 };
+
+/** The statuses that only a `once` request can get. */
+const sessionStatuses = [errorStatus.expired, errorStatus.fault].map(String);
 
 type Schema = Readonly<Record<string, unknown>>;
 
@@ -81,7 +88,10 @@ export function openApiDocument(service: Service): Schema {
 }
 
 function operationOf(service: Service, request: RequestChannel): Schema {
-  const { name, receivers, retryMs } = request;
+  const { name, receivers, retryMs, session } = request;
+  const statuses = Object.keys(errorMeanings).filter(
+    (status) => session !== undefined || !sessionStatuses.includes(status),
+  );
   const outputs = [...outputShapes(service, request)];
   const replies = outputs.map(([channel]) => `\`${channel}\``).join(' or ');
   const schemas = outputs.map(([channel, shape]) =>
@@ -114,10 +124,7 @@ function operationOf(service: Service, request: RequestChannel): Schema {
     responses: {
       ...success,
       ...Object.fromEntries(
-        Object.keys(errorMeanings).map((status) => [
-          status,
-          { $ref: `#/components/responses/Error${status}` },
-        ]),
+        statuses.map((status) => [status, { $ref: `#/components/responses/Error${status}` }]),
       ),
     },
   };

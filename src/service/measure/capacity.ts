@@ -9,6 +9,7 @@
 
 import { join } from 'node:path';
 import { at } from '../../base/assert.ts';
+import { retryMsOf } from '../../engine/sim/workload.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
 import { partitionsOf } from '../../language/ir/size.ts';
@@ -313,8 +314,8 @@ function entryPartitions(program: Program): number {
   return Math.max(1, ...requests.map(({ to }) => partitionsOf(program, to)));
 }
 
-function retryPolicyOf({ workload }: Program, timeFactor: number): RetryPolicy {
-  const retryMs = workload?.retryMs ?? null;
+function retryPolicyOf(program: Program, timeFactor: number): RetryPolicy {
+  const retryMs = retryMsOf(program);
   return {
     retryMs: retryMs === null ? null : retryMs * timeFactor,
     timeoutMs: Math.max(timeoutMs.real, timeoutMs.slowed * timeFactor),

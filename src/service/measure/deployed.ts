@@ -2,6 +2,8 @@
 import { randomUUID } from 'node:crypto';
 import { groupBy } from '../../base/collections.ts';
 import { clientFacingNodes, type Topology } from '../../engine/exec/topology.ts';
+import { retryMsOf } from '../../engine/sim/workload.ts';
+import type { Rejection } from '../../language/ir/sessions.ts';
 import type { ClientRange, Credentials } from '../wire/identity.ts';
 import type { Peers } from '../wire/peers.ts';
 import { planHash } from '../wire/plan-hash.ts';
@@ -46,6 +48,8 @@ export interface DeployedMeasurement {
   /** Requests that were resent, and commands that were given up, in the window or after it. */
   readonly retried: number;
   readonly timedOut: number;
+  /** The commands of the whole run that got `session_error`, by reason. */
+  readonly rejected: Readonly<Record<Rejection, number>>;
   readonly generatorCores: number;
   readonly nodes: readonly DeployedNode[];
   /** By node: why the load generator was not connected to it at the end of the window. */
@@ -82,8 +86,9 @@ export async function measureDeployed(
     seed: settings.seed,
     token: randomUUID(),
     single: false,
-    retryPolicy: { retryMs: program.workload?.retryMs ?? null, timeoutMs },
+    retryPolicy: { retryMs: retryMsOf(program), timeoutMs },
     records: true,
+    opensSessions: true,
     deployed: { firstClient: ids.first },
   });
   signal.addEventListener('abort', () => load.kill());
@@ -106,7 +111,7 @@ async function probe(load: LoadChild, topology: Topology): Promise<void> {
     await load.drain();
   }
   const { totals, disconnected } = await read(load);
-  if (totals.answered > 0) return;
+  if (totals.answered + totals.fault > 0) return;
   const what = isCutOff
     ? 'no node accepts a connection'
     : `the deployment did not answer a command in ${timeoutMs / 1000} s`;
@@ -165,6 +170,7 @@ async function measure(load: LoadChild, settings: DeployedSettings): Promise<Dep
     latencyMs: last.latency,
     retried: totals.retried - first.totals.retried,
     timedOut: totals.timedOut - first.totals.timedOut,
+    rejected: load.rejected,
     generatorCores: (last.cpuUs - first.cpuUs) / 1000 / ms,
     nodes: meters.map(({ name, meter }) => nodeOf(name, meter, commands)),
     disconnected: last.disconnected,

@@ -23,7 +23,7 @@ export function checkHistory(
 ): HistoryVerdict {
   const { answered, issued, duplicated, contradictory } = totals;
   const shared = { commands: answered, duplicated: duplicated + contradictory };
-  const unanswered = issued - answered;
+  const unanswered = issued - answered - totals.expired - totals.fault;
   if (events === null) {
     const common = { ...shared, lost: unanswered };
     if (contradictory > 0 || duplicated > 0) {

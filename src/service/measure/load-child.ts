@@ -1,5 +1,6 @@
 /** The parent's handle on a load generator process (`load-process.ts`). */
 import { type ChildProcess, fork } from 'node:child_process';
+import type { Rejection } from '../../language/ir/sessions.ts';
 import { LOAD_ENTRY, LOAD_ROLE } from './load-process.ts';
 import type {
   FromLoad,
@@ -32,6 +33,8 @@ export class LoadChild {
   #exitListeners: (() => void)[] = [];
   answered = 0;
   retried = 0;
+  /** As of the latest reading. */
+  rejected: Readonly<Record<Rejection, number>> = { expired: 0, fault: 0 };
 
   constructor({ execArgv, ...settings }: LoadChildOptions) {
     this.#process = fork(LOAD_ENTRY, [LOAD_ROLE], {
@@ -79,6 +82,7 @@ export class LoadChild {
     const { totals } = reply.reading;
     this.answered = totals.answered;
     this.retried = totals.retried;
+    this.rejected = { expired: totals.expired, fault: totals.fault };
     return reply.reading;
   }
 

@@ -1,21 +1,25 @@
 /**
  * Logical clients that send a program's workload in a closed loop. Each client has at most one
  * outstanding command and retries it with the same request id. The first reply completes the
- * command, and later replies are compared with it.
+ * command, and later replies are compared with it. A `session_error` ends a command too.
  */
 import type { Prng } from '../../base/prng.ts';
 import { equalValues, type Fact } from '../../engine/exec/value.ts';
 import {
+  type Choice,
   type Command,
-  commandOn,
-  type DrawContext,
-  drawCommand,
+  commandOf,
+  drawChoice,
+  rejectionOf,
+  sessionOfRequest,
 } from '../../engine/sim/workload.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { channelNamed } from '../../language/ir/schema.ts';
+import { sessionRetryMs } from '../../language/ir/sessions.ts';
+import { RequestIds } from '../client/request-ids.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 import type { Load, LoadReading, RetryPolicy } from './load-protocol.ts';
-import type { Recorder } from './recorder.ts';
+import type { OutcomeType, Recorder } from './recorder.ts';
 
 export interface LoadGeneratorOptions {
   readonly program: Program;
@@ -27,14 +31,19 @@ export interface LoadGeneratorOptions {
   readonly retryPolicy: RetryPolicy;
   readonly prng: Prng;
   readonly now: () => number;
-  /** May drop the request, which is then retried or times out. */
-  readonly send: (channel: string, member: number, fact: Fact) => void;
+  /** Returns false if it drops the request, which is then retried or times out. */
+  readonly send: (channel: string, member: number, fact: Fact) => boolean;
   readonly recorder: Recorder | null;
   /**
    * Set for a deployment with a past: the first client's id, and the source of request ids. New
    * commands then go to the member that last answered a retry, because another may be down.
    */
   readonly deployed?: { readonly firstClient: number; readonly nextId: () => number } | undefined;
+  /**
+   * If set, `once` requests take their ids from sessions, which are opened with these nonces.
+   * Otherwise ids count from 0, which only a new deployment accepts.
+   */
+  readonly drawNonce?: (() => number) | undefined;
 }
 
 interface Request {
@@ -65,12 +74,18 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 export class LoadGenerator {
   readonly #options: LoadGeneratorOptions;
   readonly #clients: readonly Client[];
+  /** By request channel, and by the channel of `session_opened`. */
+  readonly #requestIds = new Map<string, RequestIds>();
+  /** The clients whose next command waits for a block of request ids, and since when. */
+  readonly #waiting = new Map<Client, { readonly choice: Choice; readonly since: number }>();
   readonly #latency = new LatencyHistogram();
   readonly #totals: Mutable<LoadReading['totals']> = {
     issued: 0,
     answered: 0,
     retried: 0,
     timedOut: 0,
+    expired: 0,
+    fault: 0,
     duplicated: 0,
     contradictory: 0,
     stray: 0,
@@ -90,11 +105,13 @@ export class LoadGenerator {
     this.#clients = Array.from({ length: options.clients }, (_, number) => {
       return { number, open: null, recent: [] };
     });
+    for (const { send } of options.program.workload?.commands ?? [])
+      this.#addSession(send.relation);
   }
 
   /** True if no command is outstanding and the load will issue no more. */
   get isDrained(): boolean {
-    return this.#open === 0 && this.#remaining <= 0;
+    return this.#open === 0 && this.#waiting.size === 0 && this.#remaining <= 0;
   }
 
   get totals(): LoadReading['totals'] {
@@ -128,6 +145,7 @@ export class LoadGenerator {
   pause(): void {
     this.#load = null;
     this.#remaining = 0;
+    this.#waiting.clear();
   }
 
   /** Handles a reply that process `node` sent to client `number`. */
@@ -138,9 +156,11 @@ export class LoadGenerator {
     if (client === undefined) this.#totals.stray += 1;
     else if (open?.command.isAnswer(channel, fact) === true) {
       open.repliedBy.push(member);
-      open.answer = fact;
       if (open.attempts > 1 && this.#options.deployed !== undefined) this.#target = open.member;
-      this.#close(client, open, 'ok');
+      this.#close(client, open, this.#outcomeOf(open, channel, fact));
+    } else if (this.#requestIds.has(channel)) {
+      this.#requestIds.get(channel)?.receive(fact, this.#options.now());
+      this.#resume();
     } else {
       const earlier = client.recent.find(({ command }) => command.isAnswer(channel, fact));
       if (earlier === undefined) this.#totals.stray += 1;
@@ -150,6 +170,7 @@ export class LoadGenerator {
 
   /** Retries or abandons overdue requests. Call it every few milliseconds. */
   poll(): void {
+    this.#resume();
     const { retryMs, timeoutMs } = this.#retryPolicy;
     const now = this.#options.now();
     if (now < this.#dueAt) return;
@@ -190,32 +211,77 @@ export class LoadGenerator {
     const isActive = this.#load?.kind === 'closed' && client.number < this.#load.clients;
     if (!isActive || this.#remaining <= 0) return;
     this.#remaining -= 1;
-    const command = drawCommand(this.#options.program, this.#drawContext(client));
-    if (command !== null) this.#issue(client, command);
-  }
-
-  #drawContext({ number }: Client): DrawContext {
-    const { prng, members, deployed } = this.#options;
-    const id = deployed?.nextId() ?? this.#totals.issued;
-    return { client: number + (deployed?.firstClient ?? 0), id, prng, members };
+    const choice = drawChoice(this.#options.program, this.#options.prng);
+    if (choice !== null) this.#begin(client, choice);
   }
 
   /** Reads all keys concurrently, with one free client per key. Workloads have few keys. */
   #audit(): void {
-    const { program } = this.#options;
-    const reads = (program.history?.operations ?? []).filter(({ kind }) => kind === 'read');
-    const channel = reads[0]?.call.relation;
-    if (channel === undefined) return;
+    const { history, workload } = this.#options.program;
+    const read = history?.operations.find(({ kind }) => kind === 'read');
+    const kind = workload?.commands.find(({ send }) => send.relation === read?.call.relation);
+    if (kind === undefined) return;
     const free = this.#clients.filter(({ open }) => open === null);
-    const keys = Math.min(program.workload?.keys ?? 0, free.length);
-    for (const [key, client] of free.slice(0, keys).entries()) {
-      const command = commandOn(program, channel, key, this.#drawContext(client));
-      if (command !== null) this.#issue(client, command);
+    for (const [key, client] of free.slice(0, workload?.keys).entries()) {
+      this.#begin(client, { kind, key });
     }
   }
 
-  #issue(client: Client, command: Command): void {
-    const issuedAt = this.#options.now();
+  #addSession(request: string): void {
+    const { program, members, send, deployed, drawNonce } = this.#options;
+    const session = sessionOfRequest(program, request);
+    if (session === null || drawNonce === undefined) return;
+    const { open, opened } = session;
+    const ids =
+      this.#requestIds.get(opened.name) ??
+      new RequestIds({
+        members: members(open.to),
+        retryMs: this.#retryPolicy.retryMs ?? sessionRetryMs,
+        firstMember: () => this.#target,
+        drawNonce,
+        send: (member, nonce) => send(open.name, member, [deployed?.firstClient ?? 0, nonce]),
+      });
+    this.#requestIds.set(opened.name, ids).set(request, ids);
+  }
+
+  /** Issues the command, or makes it wait for a request id. `since` is when it began to wait. */
+  #begin(client: Client, choice: Choice, since?: number): void {
+    const { program, prng, members, deployed } = this.#options;
+    const now = this.#options.now();
+    const ids = this.#requestIds.get(choice.kind.send.relation);
+    const id = ids === undefined ? (deployed?.nextId() ?? this.#totals.issued) : ids.take(now);
+    if (id === null) {
+      this.#waiting.set(client, { choice, since: since ?? now });
+      return;
+    }
+    const draw = { client: client.number + (deployed?.firstClient ?? 0), id, prng, members };
+    this.#issue(client, commandOf(program, choice, draw), now);
+  }
+
+  /** Issues or abandons the commands that wait for a request id. */
+  #resume(): void {
+    for (const [client, { choice, since }] of [...this.#waiting]) {
+      this.#waiting.delete(client);
+      if (this.#options.now() - since > this.#retryPolicy.timeoutMs) {
+        this.#totals.timedOut += 1;
+        this.#next(client);
+      } else this.#begin(client, choice, since);
+    }
+  }
+
+  /** Takes note of the first reply to a request. An expired request may have taken effect. */
+  #outcomeOf(request: Request, channel: string, fact: Fact): OutcomeType {
+    const { command } = request;
+    const rejection = rejectionOf(this.#options.program, command, channel, fact);
+    if (rejection !== 'expired') request.answer = fact;
+    if (rejection === null) return 'ok';
+    this.#totals[rejection] += 1;
+    if (rejection === 'fault') return 'fail';
+    this.#requestIds.get(command.channel)?.expire(command.id);
+    return 'info';
+  }
+
+  #issue(client: Client, command: Command, issuedAt: number): void {
     const member = command.member ?? this.#target % Math.max(1, command.members);
     const open = { command, issuedAt, sentAt: 0, member, attempts: 1, answer: null, repliedBy: [] };
     client.open = open;
@@ -232,13 +298,18 @@ export class LoadGenerator {
     send(open.command.channel, open.member, open.command.fact);
   }
 
-  #close(client: Client, request: Request, type: 'ok' | 'info'): void {
+  #close(client: Client, request: Request, type: OutcomeType): void {
     const now = this.#options.now();
     client.open = null;
     this.#open -= 1;
     client.recent.unshift(request);
     if (client.recent.length > recentMax) client.recent.pop();
-    this.#options.recorder?.closed(request.command, type, request.answer, now);
+    this.#options.recorder?.closed(
+      request.command,
+      type,
+      type === 'ok' ? request.answer : null,
+      now,
+    );
     if (type === 'ok') {
       this.#totals.answered += 1;
       this.#latency.record(now - request.issuedAt);
@@ -253,6 +324,8 @@ export class LoadGenerator {
    */
   #checkLateReply(request: Request, member: number, channel: string, fact: Fact): void {
     const { repliedBy, attempts, answer, command } = request;
+    // A late copy of a request expires once its client has sent the next one.
+    if (rejectionOf(this.#options.program, command, channel, fact) === 'expired') return;
     repliedBy.push(member);
     const isRepeated = repliedBy.filter((each) => each === member).length > attempts;
     if (isRepeated && channelNamed(this.#options.program, channel)?.flags.bag === true) {

@@ -3,6 +3,7 @@
  * and exits when its parent disconnects.
  */
 
+import { randomInt } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -97,6 +98,7 @@ async function start(settings: StartLoad): Promise<void> {
     send: (channel, member, fact) => connection.send(channel, member, fact),
     recorder,
     deployed: deployed && { ...deployed, nextId },
+    drawNonce: settings.opensSessions ? () => randomInt(2 ** 47) : undefined,
   });
   const isDeployed = deployed !== undefined;
   running = {

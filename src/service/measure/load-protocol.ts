@@ -4,6 +4,7 @@
  */
 
 import type { Program } from '../../language/ir/program.ts';
+import type { Rejection } from '../../language/ir/sessions.ts';
 import type { Credentials } from '../wire/identity.ts';
 import type { Address } from '../wire/stream.ts';
 
@@ -34,6 +35,8 @@ export interface StartLoad {
   readonly retryPolicy: RetryPolicy;
   /** True if the generator keeps its reads and writes for a later `check`. */
   readonly records: boolean;
+  /** True if the deployment may have been used before, so that `once` requests need a session. */
+  readonly opensSessions: boolean;
   /**
    * Set for a deployment that the benchmark did not start. It may hold data and request ids of
    * earlier runs, and some of its nodes may be down. Otherwise the clients start at 0.
@@ -120,8 +123,11 @@ export interface HistoryVerdict {
   readonly problem: string | null;
 }
 
-/** Counters since the load generator started. */
-export interface LoadTotals {
+/**
+ * Counters since the load generator started. `expired` and `fault` count the commands that got
+ * `session_error`, which are not among the answered ones.
+ */
+export interface LoadTotals extends Readonly<Record<Rejection, number>> {
   readonly issued: number;
   readonly answered: number;
   readonly retried: number;

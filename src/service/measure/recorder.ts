@@ -1,6 +1,6 @@
 /**
  * Records the reads and writes of a load generator in event order, for programs with a `history`
- * block. An event has `process` (the logical client), `type` (invoke, ok or info), `f` (the
+ * block. An event has `process` (the logical client), `type` (invoke, ok, fail or info), `f` (the
  * operation), `key`, `value` and `time` (in microseconds), as in Jepsen's histories.
  */
 import { type Fact, keyOfValue, type Value } from '../../engine/exec/value.ts';
@@ -8,7 +8,7 @@ import type { Command } from '../../engine/sim/workload.ts';
 import type { ClientEvent } from '../../engine/verify/history/client-history.ts';
 import type { HistoryOperation, Program } from '../../language/ir/program.ts';
 
-export type OutcomeType = 'ok' | 'info';
+export type OutcomeType = 'ok' | 'fail' | 'info';
 
 export class Recorder {
   readonly events: (ClientEvent & { readonly time: number })[] = [];

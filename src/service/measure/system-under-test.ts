@@ -58,6 +58,7 @@ export async function startSystem(
     single: deployment.batching === 'none',
     retryPolicy,
     records,
+    opensSessions: false,
     ...(deployment.execArgv === null ? {} : { execArgv: deployment.execArgv }),
   });
   signal?.addEventListener('abort', () => load.kill());

@@ -97,6 +97,8 @@ export interface SimulationDocument
   readonly brokenDependencies: readonly BrokenDependencyText[];
   /** Present if the program declares eventual properties. */
   readonly eventually?: Simulation['eventually'];
+  /** Present if a command was rejected. */
+  readonly rejected?: Simulation['rejected'];
   readonly linearizable?: LinearizabilityVerdict['kind'];
   /** Present with `--events`. */
   readonly events?: Simulation['lastEvents'];
@@ -123,6 +125,7 @@ export function simulationDocument(
     ...(result.eventually.length > 0 && { eventually: result.eventually }),
     brokenDependencies: result.brokenDependencies.map(describeBrokenDependency),
     ...(linearizable && { linearizable: isUnchecked ? 'unknown' : linearizable.kind }),
+    ...(result.rejected.expired + result.rejected.fault > 0 && { rejected: result.rejected }),
     unanswered,
     fault,
     history: result.history,

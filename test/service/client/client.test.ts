@@ -1,10 +1,7 @@
 /** The client library against scripted nodes, in virtual time. */
 import { expect, test } from 'vitest';
-import type { ClientSettings } from '../../../src/service/client/client.ts';
 import { idsFromClock } from '../../../src/service/client/connect.ts';
-import type { ClientError } from '../../../src/service/client/errors.ts';
-import { TestClock } from '../runtime/support/memory-network.ts';
-import { card, directoryText, ScriptedNodes } from './support.ts';
+import { card, directoryText, scriptedClient } from './support.ts';
 
 const program = (workload: string, reply = 'id'): string => `
 role client external
@@ -16,36 +13,8 @@ workload { issue put(me, id, bytes(1)) ${workload.replace('UNTIL', `until done($
 const retrying = program('to server UNTIL retry 500');
 const once = program('to server UNTIL');
 
-function setUp(
-  text: string,
-  ids = 4,
-  settings: ClientSettings = {},
-  before = (_: ScriptedNodes) => {},
-) {
-  const clock = new TestClock();
-  const nodes = new ScriptedNodes(text, clock);
-  before(nodes);
-  const client = nodes.client(ids, settings);
-  clock.advance(1);
-  const pass = async (ms: number): Promise<void> => {
-    clock.advance(ms);
-    await new Promise(setImmediate);
-  };
-  /** Starts a call. Its `outcome` is the result or the error's code, once there is one. */
-  const call = (...args: Parameters<typeof client.call>) => {
-    const state = { outcome: 'pending' as unknown, message: '' };
-    client.call(...args).then(
-      (outcome) => Object.assign(state, { outcome }),
-      ({ code, message }: ClientError) => Object.assign(state, { outcome: code, message }),
-    );
-    return state;
-  };
-  const sent = (): string[] => nodes.received.splice(0).map(({ node, fact }) => `${node} ${fact}`);
-  return { nodes, client, pass, call, sent };
-}
-
 test('each client id has one request outstanding, and further calls wait or are rejected', async () => {
-  const { nodes, client, pass, call, sent } = setUp(retrying, 2, { queueMax: 1 });
+  const { nodes, client, pass, call, sent } = scriptedClient(retrying, 2, { queueMax: 1 });
   const calls = ['a', 'b', 'c', 'd'].map((v) => call('put', { v }));
   await pass(1);
   expect(sent()).toEqual(['server:0 10,1,a', 'server:0 11,2,b']);
@@ -59,7 +28,7 @@ test('each client id has one request outstanding, and further calls wait or are 
 });
 
 test('a late reply sends the same request to the next member, which is then remembered', async () => {
-  const { nodes, pass, call, sent } = setUp(retrying);
+  const { nodes, pass, call, sent } = scriptedClient(retrying);
   nodes.onRequest = ({ node, fact }) =>
     node === 'server:2' && nodes.reply(fact[0], 'done', [fact[1]]);
   const first = call('put', { v: 'a' });
@@ -76,7 +45,7 @@ test('a late reply sends the same request to the next member, which is then reme
 });
 
 test('a large request waits longer before it is repeated', async () => {
-  const { nodes, pass, call } = setUp(retrying);
+  const { nodes, pass, call } = scriptedClient(retrying);
   call('put', { v: 'x'.repeat(600_000) });
   await pass(1400);
   expect(nodes.received).toHaveLength(1);
@@ -85,7 +54,7 @@ test('a large request waits longer before it is repeated', async () => {
 });
 
 test('a broken connection fails over at once, and a member that is down is skipped', async () => {
-  const { nodes, pass, call, sent } = setUp(retrying);
+  const { nodes, pass, call, sent } = scriptedClient(retrying);
   nodes.kill('server:1');
   call('put', { v: 'a' });
   await pass(1);
@@ -95,7 +64,7 @@ test('a broken connection fails over at once, and a member that is down is skipp
 });
 
 test('without `retry`, a request is sent once, and only to member 0', async () => {
-  const { nodes, pass, call, sent } = setUp(once);
+  const { nodes, pass, call, sent } = scriptedClient(once);
   const lost = call('put', { v: 'a' });
   await pass(1);
   nodes.kill('server:0');
@@ -113,7 +82,9 @@ test('without `retry`, a request is sent once, and only to member 0', async () =
 });
 
 test('a request that cannot be repeated waits for nodes that are about to connect', async () => {
-  const { nodes, pass, call, sent } = setUp(once, 4, {}, ({ down }) => down.add('server:2'));
+  const { nodes, pass, call, sent } = scriptedClient(once, 4, {}, ({ down }) =>
+    down.add('server:2'),
+  );
   call('put', { v: 'a' });
   await pass(100);
   expect(sent()).toEqual([]);
@@ -123,7 +94,7 @@ test('a request that cannot be repeated waits for nodes that are about to connec
 });
 
 test('`to any` spreads requests, and `member` pins one', async () => {
-  const { pass, call, sent } = setUp(program('to any server UNTIL retry 500'), 30);
+  const { pass, call, sent } = scriptedClient(program('to any server UNTIL retry 500'), 30);
   const pinned = call('put', { v: 'pinned' }, { member: 1, timeoutMs: 1200 });
   await pass(1300);
   expect(sent()).toEqual(Array(3).fill('server:1 10,1,pinned'));
@@ -137,7 +108,7 @@ test('`to any` spreads requests, and `member` pins one', async () => {
 });
 
 test('if replies carry no request id, client ids take turns', async () => {
-  const { nodes, pass, call, sent } = setUp(program('to server UNTIL retry 500', '_'), 2);
+  const { nodes, pass, call, sent } = scriptedClient(program('to server UNTIL retry 500', '_'), 2);
   nodes.onRequest = ({ fact }) => nodes.reply(fact[0], 'done', [0]);
   for (const v of ['a', 'b', 'c']) {
     call('put', { v });
@@ -147,7 +118,9 @@ test('if replies carry no request id, client ids take turns', async () => {
 });
 
 test('connections are replaced after a stuck handshake, and after seconds without replies', async () => {
-  const { nodes, client, pass, call } = setUp(retrying, 4, {}, ({ mute }) => mute.add('server:0'));
+  const { nodes, client, pass, call } = scriptedClient(retrying, 4, {}, ({ mute }) =>
+    mute.add('server:0'),
+  );
   nodes.mute.clear();
   await pass(5100);
   expect([nodes.dials, client.statistics().connections]).toEqual([4, 3]);
@@ -161,7 +134,7 @@ test.each([
   ['plan-hash', 'mismatch'],
   ['clients-taken', 'pending'],
 ] as const)('the refusal %s makes a call %s', async (reason, outcome) => {
-  const { pass, call } = setUp(retrying, 4, {}, (nodes) => {
+  const { pass, call } = scriptedClient(retrying, 4, {}, (nodes) => {
     nodes.refusal = { reason, detail: 'because' };
   });
   const refused = call('put', { v: 'a' });
@@ -172,7 +145,9 @@ test.each([
 });
 
 test('closing tells sent requests from unsent ones, and stops dialing', async () => {
-  const { nodes, client, pass, call } = setUp(retrying, 1, {}, ({ down }) => down.add('server:2'));
+  const { nodes, client, pass, call } = scriptedClient(retrying, 1, {}, ({ down }) =>
+    down.add('server:2'),
+  );
   const calls = [call('put', { v: 'a' }), call('put', { v: 'b' })];
   client.close();
   const { dials } = nodes;
@@ -185,7 +160,7 @@ test('closing tells sent requests from unsent ones, and stops dialing', async ()
 test('values of every type make the round trip, and keys select partitions', async () => {
   const messages: unknown[] = [];
   const onMessage = (...message: unknown[]): void => void messages.push(message);
-  const { nodes, pass, call } = setUp(directoryText, 1, { onMessage });
+  const { nodes, pass, call } = scriptedClient(directoryText, 1, { onMessage });
   nodes.onRequest = ({ channel, fact: [first, second, third] }) => {
     const [from, id] = Array.isArray(first) ? first : [];
     if (channel === 'echo') nodes.reply(from, 'echoed', [id, second]);
@@ -216,7 +191,7 @@ test('values of every type make the round trip, and keys select partitions', asy
 });
 
 test('bad input is rejected with its place, and nothing is sent', async () => {
-  const { pass, call, sent } = setUp(directoryText);
+  const { pass, call, sent } = scriptedClient(directoryText);
   const echo = (change: object) => call('echo', { t: { name: 'x' }, card: { ...card, ...change } });
   const calls = [
     call('put', { name: 'a' }),

@@ -7,6 +7,7 @@ import type { Fact } from '../../../src/engine/exec/value.ts';
 import { type Checked, loadProgram } from '../../../src/language/syntax/load.ts';
 import { Client, type ClientSettings } from '../../../src/service/client/client.ts';
 import { describeService } from '../../../src/service/client/describe.ts';
+import type { ClientError } from '../../../src/service/client/errors.ts';
 import type { Service } from '../../../src/service/client/service.ts';
 import { ByteWriter } from '../../../src/service/wire/byte-writer.ts';
 import { FrameReader } from '../../../src/service/wire/frame-reader.ts';
@@ -23,6 +24,7 @@ import {
 } from '../../../src/service/wire/program-codecs.ts';
 import type { Clock, Dial } from '../../../src/service/wire/stream.ts';
 import { root } from '../../support/files.ts';
+import { TestClock } from '../runtime/support/memory-network.ts';
 
 export const directoryFile: string = join(root, 'test/data/runtime/directory.ir');
 export const directoryText: string = readFileSync(directoryFile, 'utf8');
@@ -166,4 +168,42 @@ export class ScriptedNodes {
     } else writeJsonFrame(frame, TAG.refused, this.refusal);
     connection.write(frame);
   }
+}
+
+export interface ScriptedClient {
+  readonly nodes: ScriptedNodes;
+  readonly client: Client;
+  readonly pass: (ms: number) => Promise<void>;
+  /** Starts a call. Its `outcome` is the result or the error's code, once there is one. */
+  readonly call: (...args: Parameters<Client['call']>) => { outcome: unknown; message: string };
+  /** Takes the requests that the nodes have received. */
+  readonly sent: () => string[];
+}
+
+/** A client of scripted nodes in virtual time. `before` prepares the nodes. */
+export function scriptedClient(
+  text: string,
+  ids: number = 4,
+  settings: ClientSettings = {},
+  before: (nodes: ScriptedNodes) => void = () => {},
+): ScriptedClient {
+  const clock = new TestClock();
+  const nodes = new ScriptedNodes(text, clock);
+  before(nodes);
+  const client = nodes.client(ids, settings);
+  clock.advance(1);
+  const pass = async (ms: number): Promise<void> => {
+    clock.advance(ms);
+    await new Promise(setImmediate);
+  };
+  const call = (...args: Parameters<typeof client.call>) => {
+    const state = { outcome: 'pending' as unknown, message: '' };
+    client.call(...args).then(
+      (outcome) => Object.assign(state, { outcome }),
+      ({ code, message }: ClientError) => Object.assign(state, { outcome: code, message }),
+    );
+    return state;
+  };
+  const sent = (): string[] => nodes.received.splice(0).map(({ node, fact }) => `${node} ${fact}`);
+  return { nodes, client, pass, call, sent };
 }

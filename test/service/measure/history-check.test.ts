@@ -8,6 +8,8 @@ const none = {
   answered: 0,
   retried: 0,
   timedOut: 0,
+  expired: 0,
+  fault: 0,
   duplicated: 0,
   contradictory: 0,
   stray: 0,

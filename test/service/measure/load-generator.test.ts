@@ -45,6 +45,7 @@ function setUp(
     readonly retryMs?: number | null;
     readonly timeoutMs?: number;
     readonly text?: string;
+    readonly drawNonce?: () => number;
   } = {},
 ): {
   readonly generator: LoadGenerator;
@@ -69,6 +70,7 @@ function setUp(
     retryPolicy: { retryMs: options.retryMs ?? null, timeoutMs: options.timeoutMs ?? 10_000 },
     prng: Prng.fromSeed(1),
     now: () => now,
+    drawNonce: options.drawNonce,
     send: (channel, member, fact) => {
       sent.push({ client: Number(fact[0]), id: Number(fact[1]), member, at: now, channel });
       return true;
@@ -219,4 +221,66 @@ test('a retried read may return a newer value, but the replies to a write must a
   }
   expect(generator.totals).toMatchObject({ answered: 64, contradictory: writes });
   expect(Math.min(writes, 64 - writes)).toBeGreaterThan(10);
+});
+
+const withSessions = text
+  .replace(
+    'role server[2] {',
+    'role server[2] {\n  session_opened@c(id, 0, 0) :~ session_open(c, id)\n  session_error@c(id, "") :~ put(c, id, _, _)',
+  )
+  .concat(`
+channel session_open(c: client, id: int): client -> server
+channel session_opened(id: int, first: int, count: int): server -> client
+channel session_error(id: int, reason: string): server -> client`);
+
+function withSession() {
+  let nonce = 70;
+  const load = setUp({ text: withSessions, retryMs: 100, drawNonce: () => ++nonce });
+  const taken = () =>
+    load.sent.splice(0).map(({ channel, client, id, member }) => {
+      return channel === 'session_open' ? `open ${id} at ${member}` : `${client} ${id}`;
+    });
+  return { ...load, taken };
+}
+
+test('commands wait for a block of request ids, and never leave the blocks', () => {
+  const { generator, advance, taken } = withSession();
+  generator.start({ kind: 'closed', clients: 2, commands: null });
+  advance(100);
+  generator.receive(0, 'session_opened', [5, 100, 2], 0);
+  expect(taken()).toEqual(['open 71 at 0', 'open 71 at 1']);
+  generator.receive(0, 'session_opened', [71, 500, 2], 0);
+  expect(taken()).toEqual(['0 500', 'open 72 at 0', '1 501']);
+  generator.receive(1, 'done', [501, ''], 0);
+  expect(taken()).toEqual([]);
+  generator.receive(0, 'session_opened', [72, 900, 100], 0);
+  expect(taken()).toEqual(['1 900']);
+  expect(generator.totals).toMatchObject({ issued: 3, answered: 1, stray: 0 });
+});
+
+test('a load drains if no session can be opened', () => {
+  const { generator, advance } = withSession();
+  generator.start({ kind: 'closed', clients: 1, commands: 1 });
+  advance(10_000);
+  expect(generator.isDrained).toBe(false);
+  advance(1);
+  expect([generator.isDrained, generator.totals.timedOut]).toEqual([true, 1]);
+});
+
+test('`session_error` ends a command, and is no contradiction if it answers a late copy', () => {
+  const { generator, recorder, taken } = withSession();
+  generator.start({ kind: 'closed', clients: 1, commands: null });
+  generator.receive(0, 'session_opened', [71, 500, 100], 0);
+  generator.receive(0, 'done', [500, ''], 0);
+  generator.receive(0, 'session_error', [500, 'expired'], 0);
+  generator.receive(0, 'session_error', [501, 'fault'], 0);
+  generator.receive(0, 'session_error', [502, 'expired'], 0);
+  generator.receive(0, 'done', [502, ''], 0);
+  expect(taken()).toEqual(['open 71 at 0', '0 500', '0 501', '0 502', 'open 72 at 0']);
+  expect(generator.totals).toMatchObject({ answered: 1, fault: 1, expired: 1, contradictory: 0 });
+  const ends = recorder.events.filter(({ type }) => type !== 'invoke');
+  expect(ends.map(({ type }) => type)).toEqual(['ok', 'fail', 'info']);
+  // A command that faulted must never take effect.
+  generator.receive(0, 'done', [501, ''], 0);
+  expect(generator.totals.contradictory).toBe(1);
 });

@@ -31,6 +31,7 @@ import {
 } from '../dependency-monitor.ts';
 import { type Deployment, deployTimeSliced, type Process } from '../deployment.ts';
 import { EventQueue } from '../event-queue.ts';
+import { retryMsOf } from '../workload.ts';
 import { FastPathProbe } from './fast-path-probe.ts';
 import { LoadCounter } from './load-counter.ts';
 
@@ -172,7 +173,7 @@ class LoadRun {
   constructor(deployment: Deployment, probe: FastPathProbe | null, options: LoadOptions) {
     const { program, clients } = deployment;
     const commands = Number.POSITIVE_INFINITY;
-    const retryMs = program.workload?.retryMs ?? null;
+    const retryMs = retryMsOf(program);
     this.#options = options;
     this.#probe = probe;
     this.#dependencies = new DependencyMonitor(program, (broken) =>

@@ -9,6 +9,7 @@
 
 import type { Program } from '../../../language/ir/program.ts';
 import { equalValues, type Value } from '../../exec/value.ts';
+import { rejectionOf } from '../../sim/workload.ts';
 import type { ClientInterface, ClientOutput } from './client-interface.ts';
 import type { ClientCommand, CommandSet } from './command-set.ts';
 import type { GlobalState } from './global-state.ts';
@@ -82,8 +83,8 @@ function orderOf(
  * Returns a predicate for the response to a command. Null means that the workload has no such
  * command, so clients do not wait for it.
  */
-function answerTo({ workload }: Program, command: ClientCommand): IsAnswer | null {
-  const kind = workload?.commands.find(({ send }) => send.relation === command.channel);
+function answerTo(program: Program, command: ClientCommand): IsAnswer | null {
+  const kind = program.workload?.commands.find(({ send }) => send.relation === command.channel);
   if (kind === undefined) return null;
   const { send, until } = kind;
   // The value of each column of the response, or undefined if any value will do.
@@ -95,8 +96,11 @@ function answerTo({ workload }: Program, command: ClientCommand): IsAnswer | nul
     );
     return column < 0 ? undefined : command.fact[column];
   });
-  return ({ channel, client, fact }) =>
-    channel === until.relation &&
-    client === command.client &&
-    expected.every((value, at) => value === undefined || equalValues(value, fact[at] as Value));
+  return ({ channel, client, fact }) => {
+    if (client !== command.client) return false;
+    if (channel !== until.relation) return rejectionOf(program, command, channel, fact) !== null;
+    return expected.every(
+      (value, at) => value === undefined || equalValues(value, fact[at] as Value),
+    );
+  };
 }

@@ -10,6 +10,7 @@ import { evaluateInteger, parameterValues } from '../../../language/ir/constant.
 import type { Expression } from '../../../language/ir/expression.ts';
 import { LIST } from '../../../language/ir/notation.ts';
 import type { Channel, Program, WorkloadCommand } from '../../../language/ir/program.ts';
+import { sessionOf } from '../../../language/ir/sessions.ts';
 import type { Type } from '../../../language/ir/type.ts';
 import { memberCount } from '../../exec/topology.ts';
 import { type Fact, keyOfFact, type Value } from '../../exec/value.ts';
@@ -54,7 +55,8 @@ interface Template {
 /**
  * Enumerates every multiset of templates up to the given size, on one key and on different keys.
  * Smaller sets come first, so that the first counterexample is small. A set is omitted if its
- * generated commands break a dependency of their channel.
+ * generated commands break a dependency of their channel. `session_open` is only sent alone,
+ * because it does not affect the small request ids of the other commands.
  */
 export function commandSetsOf(program: Program, options: CommandSetOptions): readonly CommandSet[] {
   const { workload } = program;
@@ -79,8 +81,9 @@ export function commandSetsOf(program: Program, options: CommandSetOptions): rea
     return [{ commands: onDistinctKeys, retries }];
   }
   const commandSets = new Map<string, CommandSet>();
+  const requests = all.filter(({ channel }) => sessionOf(program, channel)?.open !== channel);
   for (let size = 1; size <= options.commands; size++) {
-    for (const templates of multisets(all, size)) {
+    for (const templates of multisets(size === 1 ? all : requests, size)) {
       for (const keys of keyChoices(size, Math.min(options.keys, workload?.keys ?? options.keys))) {
         const commands = templates.map((template, id) => drawn(template, id, at(keys, id)));
         const name = commands.map(

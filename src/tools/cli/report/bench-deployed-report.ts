@@ -6,7 +6,7 @@ import { microseconds, milliseconds, rate } from '../../../base/figures.ts';
 import { historyText } from '../../../service/measure/bench-document.ts';
 import { type DeployedMeasurement, describeProblems } from '../../../service/measure/deployed.ts';
 import type { Stream } from '../terminal/terminal.ts';
-import { field, limitLines, verdictLines } from './common.ts';
+import { field, limitLines, rejectedTexts, verdictLines } from './common.ts';
 
 const tones = { ok: 'good', unknown: 'undecided', violated: 'bad' } as const;
 
@@ -47,6 +47,7 @@ export function deployedReport(
     `${counted(measured.clients, 'client')} for ${measured.seconds.toFixed(1)} s: ${counted(measured.commands, 'command')}, ${grouped(retried)} retried, ${grouped(timedOut)} given up`,
     `the load generator used ${(100 * measured.generatorCores).toFixed(0)} % of a core`,
   );
+  add('Rejected', ...rejectedTexts(measured.rejected));
   if (latencyMs !== null) {
     add('Latency', `${milliseconds(latencyMs.p50)} median, ${milliseconds(latencyMs.p99)} at 99 %`);
   }

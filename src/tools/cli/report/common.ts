@@ -9,6 +9,7 @@
 import { counted, grouped } from '../../../base/counted.ts';
 import type { StopReason } from '../../../base/search-record.ts';
 import type { EventualOutcome } from '../../../engine/sim/eventual-monitor.ts';
+import type { Rejection } from '../../../language/ir/sessions.ts';
 import { describeConflict } from '../../../language/plan/describe.ts';
 import type { BrokenDependencyText } from '../../../language/plan/document.ts';
 import { labelled, wrap } from '../terminal/layout.ts';
@@ -118,4 +119,12 @@ export function eventualTexts(
         : `${name} is not checked in ${grouped(unchecked)} of ${counted(checked + unchecked, 'run')}, which did not become quiescent`,
     ),
   ];
+}
+
+/** Returns one line for each reason for which commands got `session_error`. */
+export function rejectedTexts({ expired, fault }: Readonly<Record<Rejection, number>>): string[] {
+  const texts: string[] = [];
+  if (expired > 0) texts.push(`${counted(expired, 'command')} of an expired session`);
+  if (fault > 0) texts.push(`${counted(fault, 'command')} that faulted and changed nothing`);
+  return texts;
 }

@@ -12,6 +12,7 @@ import {
   eventualTexts,
   field,
   invariantTexts,
+  rejectedTexts,
   reportStream,
   type Tone,
   textOf,
@@ -46,6 +47,7 @@ export function simulationReport(view: SimulationView, output: Stream): string {
     'Commands',
     `${grouped(figures.issued)} issued, ${grouped(figures.answered)} answered in ${(figures.simulatedUs / 1000).toFixed(1)} ms of simulated time`,
   );
+  add('Rejected', ...rejectedTexts(result.rejected));
   if (result.unanswered.length > 0) add('Pending', pendingText(view));
   add(
     'Messages',

@@ -57,6 +57,8 @@ export class Clients extends EventEmitter {
     const hidden = {
       retried: 0,
       timedOut: 0,
+      expired: 0,
+      fault: 0,
       duplicated: 0,
       contradictory: 0,
       stray: 0,

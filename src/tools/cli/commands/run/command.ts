@@ -16,6 +16,7 @@ import { obtainBinaries } from '../../input/dfir-engine.ts';
 import { readDeployable } from '../../input/read-program.ts';
 import { timestamp } from '../../input/saved-runs.ts';
 import { commandMessages } from '../../messages.ts';
+import { rejectedTexts } from '../../report/common.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -190,13 +191,20 @@ function finish(
   const answered = load?.answered() ?? 0;
   if (flags.json) {
     const { durability, batching } = options.deployment;
-    const counts = { clients: options.load, answered, retried: load?.retried() ?? 0 };
+    const counts = {
+      clients: options.load,
+      answered,
+      retried: load?.retried() ?? 0,
+      ...load?.rejected(),
+    };
     const settings = { program: program.name, engine: flags.engine, durability, batching };
     const outcome = { folder, events, failures, killed, seconds, load: load && counts };
     out.write(runDocument({ ...settings, ...outcome }, supervisor.nodes));
   } else {
     const answers = load === null ? '' : `, ${answered} commands answered`;
     out.write(`stopped after ${seconds.toFixed(1)} s${answers}\n`);
+    const rejected = load === null ? [] : rejectedTexts(load.rejected());
+    for (const text of rejected) out.write(`rejected: ${text}\n`);
   }
   if (killed.length > 0) err.write(`killed, since they did not stop: ${killed.join(', ')}\n`);
   for (const { message } of failures) err.write(`error: ${message}\n`);

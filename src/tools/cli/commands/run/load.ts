@@ -2,6 +2,7 @@
  * Generates the program's workload for `run --load`, with closed-loop clients in a child process.
  */
 
+import { retryMsOf } from '../../../../engine/sim/workload.ts';
 import { LoadChild } from '../../../../service/measure/load-child.ts';
 import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
 import { systemClock } from '../../../../service/wire/sockets.ts';
@@ -9,6 +10,8 @@ import { systemClock } from '../../../../service/wire/sockets.ts';
 export interface RunLoad {
   readonly answered: () => number;
   readonly retried: () => number;
+  /** Up to date only after `close`. */
+  readonly rejected: () => LoadChild['rejected'];
   /** Waits briefly for outstanding commands, then stops the clients. */
   readonly close: () => Promise<void>;
 }
@@ -48,8 +51,9 @@ export async function startLoad(
     seed,
     token: `load ${seed}`,
     single: batching === 'none',
-    retryPolicy: { retryMs: program.workload.retryMs, timeoutMs },
+    retryPolicy: { retryMs: retryMsOf(program), timeoutMs },
     records: false,
+    opensSessions: true,
   });
   let refresh: ReturnType<typeof setInterval> | undefined;
   let isStarted = false;
@@ -68,6 +72,7 @@ export async function startLoad(
   return {
     answered: () => load.answered,
     retried: () => load.retried,
+    rejected: () => load.rejected,
     close: async () => {
       clearInterval(refresh);
       if (!isStarted) return load.kill();
