@@ -18,7 +18,7 @@ import { localHost } from '../src/tools/cli/terminal/measurement-host.ts';
 
 /** Reads a program, or the rewritten program of a plan. Throws if that fails. */
 export async function programIn(file: string): Promise<Program> {
-  const read = await readPlanOrProgram(file);
+  const read = await readPlanOrProgram(file, {});
   if (read.kind === 'err') throw new Error(`${file} cannot be read`);
   const loaded =
     read.value.kind === 'plan' ? ok(read.value.plan) : loadBounded(read.value.source, {});

@@ -44,6 +44,7 @@ export { renderDiagnostics } from './base/diagnostic-text.ts';
 export { printProgram } from './language/ir/print/program.ts';
 export { readPlan, writePlan } from './language/plan/codec.ts';
 export { format } from './language/syntax/format.ts';
+export { withReplication } from './language/syntax/services.ts';
 export type { StepCertificate } from './proof/certify/proof.ts';
 export { certifyStep as certify } from './proof/certify/step.ts';
 export { parseWitness, type Witness } from './proof/certify/witness.ts';

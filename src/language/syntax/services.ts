@@ -14,19 +14,20 @@ export const OPTIONS_FILE = '<options>';
 
 /** What `--tolerate` and `--log` say. `log` is a name, or a path if it ends with `.ir`. */
 export interface ReplicationOptions {
-  readonly tolerate?: number | undefined;
-  readonly log?: string | undefined;
+  readonly tolerate?: number | null;
+  readonly log?: string | null;
 }
 
 /**
  * Appends the declaration `replicate all ..` that the options stand for. The text then says all
  * that a plan needs. A path is relative to the program's folder. Link the result again.
  */
-export function withReplication(source: Source, { tolerate, log }: ReplicationOptions): Source {
-  if (tolerate === undefined && log === undefined) return source;
+export function withReplication(source: Source, options: ReplicationOptions): Source {
+  const { tolerate = null, log = null } = options;
+  if (tolerate === null && log === null) return source;
   const span = { start: 0, end: 0 };
-  const named = log === undefined ? null : { text: log, span, isPath: log.endsWith('.ir') };
-  const text = replicateText({ kind: 'replicate', log: named, tolerated: tolerate ?? null, span });
+  const named = log === null ? null : { text: log, span, isPath: log.endsWith('.ir') };
+  const text = replicateText({ kind: 'replicate', log: named, tolerated: tolerate, span });
   return withFile(source, OPTIONS_FILE, `${text}\n`);
 }
 

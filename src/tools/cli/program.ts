@@ -14,6 +14,7 @@ import { defineRun } from './commands/run/options.ts';
 import type { Context } from './context.ts';
 import type { ExitStatus } from './exit-status.ts';
 import { engineOption } from './options/engine.ts';
+import { addReplicationOptions, type ReplicationFlags } from './options/replication.ts';
 import {
   functionsOption,
   limitTicksOption,
@@ -35,9 +36,17 @@ const exitText = `Exit status: 0 yes, 1 the answer is no, 2 invalid input, 3 unk
 failed, 70 internal error, 130/143 interrupted`;
 
 /** Builds the command-line parser. The command that runs stores its exit status in `outcome`. */
-export function commandProgram(context: Context, outcome: Outcome): Command {
-  const { out, err } = context.terminal;
+export function commandProgram(
+  environment: Omit<Context, 'replication'>,
+  outcome: Outcome,
+): Command {
+  const { out, err } = environment.terminal;
+  const context = { ...environment, replication: {} };
   const program = new Command('optimize');
+  program.hook('preAction', (_, command) => {
+    const { tolerate, log } = command.opts<ReplicationFlags>();
+    context.replication = { tolerate, log };
+  });
   program
     .description('Rewrites a distributed protocol into a faster or cheaper deployment.')
     .usage('[options] <program>\n       optimize <command> [options]')
@@ -95,6 +104,8 @@ export function commandProgram(context: Context, outcome: Outcome): Command {
   const help = new Command('help').argument('[command]').description('print the help of a command');
   program.addHelpCommand(help.helpGroup('Inspect and check:'));
   for (const command of program.commands) {
+    const hasSettings = command.options.some(({ long }) => long === '--set');
+    if (hasSettings || command.name() === 'emit') addReplicationOptions(command);
     command
       .copyInheritedSettings(program)
       .addHelpText('after', `\n${reflow(exitText, widthOf(out))}`);

@@ -2,7 +2,6 @@
 
 import { CommanderError } from 'commander';
 import type { Diagnostic } from '../../base/diagnostic.ts';
-import type { Context } from './context.ts';
 import { EXIT, type ExitStatus } from './exit-status.ts';
 import { inputError, reportFailure } from './failure.ts';
 import { locate, shippedNames } from './input/files.ts';
@@ -12,8 +11,7 @@ import type { Terminal } from './terminal/terminal.ts';
 
 export async function runCli(argv: readonly string[], terminal: Terminal): Promise<ExitStatus> {
   const outcome: Outcome = { status: EXIT.yes };
-  const context: Context = { terminal, argv };
-  const program = commandProgram(context, outcome);
+  const program = commandProgram({ terminal, argv }, outcome);
   const known = [...program.commands.map((command) => command.name()), 'help'];
   const words = resolveCommand(argv, known);
   if (words.kind === 'none') {

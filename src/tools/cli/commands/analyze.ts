@@ -13,7 +13,8 @@ import {
   reportFailure,
   showDiagnostics,
 } from '../failure.ts';
-import { noteShipped, readProgramText } from '../input/files.ts';
+import { noteShipped } from '../input/files.ts';
+import { readProgramText } from '../input/program-text.ts';
 import { oneOf, optional, readSettings } from '../options/values.ts';
 import { type Columns, roleDetails } from '../report/analyze-details.ts';
 import { analyzeReport } from '../report/analyze-report.ts';
@@ -30,14 +31,14 @@ export interface AnalyzeFlags {
 }
 
 export async function analyzeCommand(
-  { terminal }: Context,
+  { terminal, replication }: Context,
   file: string,
   flags: AnalyzeFlags,
 ): Promise<ExitStatus> {
   const fail = (failure: Failure): ExitStatus => reportFailure(terminal, failure, flags.json);
   const set = readSettings(flags.set);
   if (set.kind === 'err') return fail(inputError(...set.error));
-  const text = await readProgramText(file, 'analyze');
+  const text = await readProgramText(file, 'analyze', replication);
   if (text.kind === 'err') return fail(text.error);
   const { source, isShipped } = text.value;
   if (isShipped) noteShipped(terminal, file);

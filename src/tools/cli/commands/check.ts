@@ -10,7 +10,8 @@ import { checkLattices } from '../../api/load.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { inputError, reportFailure, showDiagnostics } from '../failure.ts';
-import { noteShipped, readProgramText } from '../input/files.ts';
+import { noteShipped } from '../input/files.ts';
+import { readProgramText } from '../input/program-text.ts';
 import { readSettings } from '../options/values.ts';
 import { wrap } from '../terminal/layout.ts';
 
@@ -26,7 +27,7 @@ interface CheckedFile {
 }
 
 export async function checkCommand(
-  { terminal }: Context,
+  { terminal, replication }: Context,
   files: readonly string[],
   flags: CheckFlags,
 ): Promise<ExitStatus> {
@@ -39,7 +40,7 @@ export async function checkCommand(
     checked.push({ file: source.name, ok, diagnostics: diagnosticsJson(diagnostics, source) });
   };
   for (const file of files) {
-    const text = await readProgramText(file, 'check');
+    const text = await readProgramText(file, 'check', replication);
     if (text.kind === 'err') {
       showDiagnostics(terminal.err, text.error.diagnostics, text.error.source);
       const diagnostics = diagnosticsJson(text.error.diagnostics, text.error.source ?? undefined);

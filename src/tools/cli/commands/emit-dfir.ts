@@ -65,10 +65,10 @@ export function describePlan({ document, program, original }: LoadedPlan): Descr
 }
 
 async function readDescribed(
-  { terminal }: Context,
+  { terminal, replication }: Context,
   file: string,
 ): Promise<Result<Described, Failure>> {
-  const read = await readPlanOrProgram(file);
+  const read = await readPlanOrProgram(file, replication);
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') return ok(describePlan(read.value.plan));
   if (read.value.isShipped) noteShipped(terminal, file);

@@ -71,7 +71,7 @@ export async function emitCommand(
     const text = target === 'client' ? printClient(service) : printService(service);
     return deliver(context, flags, `${service.name}.${extensions[target]}`, text);
   }
-  const plan = await readPlanOnly(file, 'emit');
+  const plan = await readPlanOnly(file, 'emit', context.replication);
   if (plan.kind === 'err') return reportFailure(terminal, plan.error, false);
   if (isDeployment) {
     const report = await emitDeployment(target, plan.value, flags, terminal.out);

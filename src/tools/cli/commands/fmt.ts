@@ -6,7 +6,8 @@ import { format } from '../../../language/syntax/format.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, reportFailure, sourceError } from '../failure.ts';
-import { noteShipped, readProgramFile, writeAtomically } from '../input/files.ts';
+import { noteShipped, writeAtomically } from '../input/files.ts';
+import { readProgramFile } from '../input/program-text.ts';
 
 export interface FmtFlags {
   readonly check: boolean;

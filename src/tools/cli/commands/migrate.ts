@@ -12,6 +12,7 @@ import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, printError, reportFailure } from '../failure.ts';
 import { readDeployable } from '../input/read-program.ts';
+import { replicationWords } from '../options/replication.ts';
 import { readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
 import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
 import { describeSystemError } from '../system-error.ts';
@@ -72,11 +73,12 @@ export async function migrateCommand(
   }
   if (result.kind === 'err') return refused(result.error);
   const document = { schema: MIGRATION_SCHEMA, from, to, ...result.value };
-  terminal.out.write(json ? jsonText(document) : report(result.value, file, flags, terminal.out));
+  const input = [file, ...replicationWords(context.replication)].join(' ');
+  terminal.out.write(json ? jsonText(document) : report(result.value, input, flags, terminal.out));
   return EXIT.yes;
 }
 
-function report(migration: Migration, file: string, flags: MigrateFlags, output: Stream): string {
+function report(migration: Migration, input: string, flags: MigrateFlags, output: Stream): string {
   const stream = reportStream(output);
   const { relations, disks, completed, lostMessages, wasDone } = migration;
   const facts = counted(sum(relations.map((each) => each.facts)), 'fact');
@@ -99,7 +101,7 @@ function report(migration: Migration, file: string, flags: MigrateFlags, output:
     const messages = counted(lostMessages, 'waiting message');
     add('Not carried', `${messages} without any effect, which a crash may lose too`);
   }
-  add('Next', `optimize run ${file} --folder ${flags.to}`);
+  add('Next', `optimize run ${input} --folder ${flags.to}`);
   return textOf(lines);
 }
 

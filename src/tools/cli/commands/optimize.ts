@@ -10,7 +10,8 @@ import { pageText } from '../../explorer/html.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { reportFailure } from '../failure.ts';
-import { checkWritable, noteShipped, readProgramText, writeAtomically } from '../input/files.ts';
+import { checkWritable, noteShipped, writeAtomically } from '../input/files.ts';
+import { readProgramText } from '../input/program-text.ts';
 import { saveRun } from '../input/saved-runs.ts';
 import { type JobResult, runJob } from '../optimizer-job.ts';
 import { type JobFlags, readJob } from '../options/optimizer.ts';
@@ -31,7 +32,7 @@ export async function optimizeCommand(
   const { terminal } = context;
   const job = await readJob(flags);
   if (job.kind === 'err') return reportFailure(terminal, job.error, flags.json);
-  const text = await readProgramText(file, 'optimize');
+  const text = await readProgramText(file, 'optimize', context.replication);
   if (text.kind === 'err') return reportFailure(terminal, text.error, flags.json);
   if (text.value.isShipped) noteShipped(terminal, file);
   if (flags.out !== undefined) {

@@ -20,6 +20,7 @@ import { errorDocument, type Failure, inputError, loadFailure, reportFailure } f
 import { checkWritable, noteShipped } from '../input/files.ts';
 import { rejectPlanFlags } from '../input/obtain-plan.ts';
 import { readPlanOrProgram } from '../input/read-plan.ts';
+import { replicationWords } from '../options/replication.ts';
 import { readScope, type ScopeFlags, withSends } from '../options/scope.ts';
 import { allParsed, readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
 import { verifyReport } from '../report/verify-report.ts';
@@ -55,10 +56,11 @@ const workersMax = 64;
 const seedsPerRound = defaultVerifyOptions.seeds / defaultVerifyOptions.comparedSeeds;
 
 export async function verifyCommand(
-  { terminal }: Context,
+  context: Context,
   file: string,
   flags: VerifyFlags,
 ): Promise<ExitStatus> {
+  const { terminal } = context;
   const defaultStates = flags.exhaustive ? exhaustiveStates : quickStates;
   const defaultWorkers = Math.min(availableParallelism(), workersMax);
   const parsed = allParsed({
@@ -74,7 +76,7 @@ export async function verifyCommand(
   const { seeds, seed, states, workers, bounds, functions } = parsed.value;
   const writable = flags.svg === undefined ? null : checkWritable(flags.svg, file);
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
-  const read = await readSubject(terminal, file, flags.set, functions);
+  const read = await readSubject(context, file, flags.set, functions);
   if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
   const { original, plan, name } = read.value;
   const missing = missingFunctions(plan, functions);
@@ -103,8 +105,9 @@ export async function verifyCommand(
   const { result } = outcome;
   if (flags.json) terminal.out.write(jsonText(result));
   else {
+    const settings = flags.set.map((each) => `--set ${each}`);
     const subject = {
-      input: [file, ...flags.set.map((each) => `--set ${each}`)].join(' '),
+      input: [file, ...settings, ...replicationWords(context.replication)].join(' '),
       original: original.name,
       isProgram: original === plan,
       verbose: flags.verbose,
@@ -142,14 +145,14 @@ interface Subject {
 }
 
 async function readSubject(
-  terminal: Context['terminal'],
+  { terminal, replication }: Context,
   file: string,
   settings: readonly string[],
   functions: ExternalFunctions,
 ): Promise<Result<Subject, Failure>> {
   const set = readSettings(settings);
   if (set.kind === 'err') return err(inputError(...set.error));
-  const read = await readPlanOrProgram(file, 'to-verify');
+  const read = await readPlanOrProgram(file, replication, 'to-verify');
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') {
     const { file: name, original, program } = read.value.plan;

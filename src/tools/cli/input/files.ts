@@ -15,10 +15,10 @@ import { readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { err, ok, type Result } from '../../../base/result.ts';
 import type { Source } from '../../../base/source.ts';
-import { attempt, importsBeside } from '../../api/import-files.ts';
+import { attempt } from '../../api/import-files.ts';
 import { shippedFolders } from '../../api/shipped-folder.ts';
 import { EXIT } from '../exit-status.ts';
-import { type Failure, inputError, sourceError } from '../failure.ts';
+import { type Failure, inputError } from '../failure.ts';
 import { commandMessages } from '../messages.ts';
 import { describeSystemError } from '../system-error.ts';
 import { wrap } from '../terminal/layout.ts';
@@ -57,39 +57,6 @@ export async function readText(name: string): Promise<Result<InputText, Failure>
   }
   const isShipped = path !== name;
   return decoded(bytes, { name, path, isShipped });
-}
-
-/** Reads a program with the files that it imports. `command` appears in errors. */
-export async function readProgramText(
-  name: string,
-  command: string,
-): Promise<Result<InputText, Failure>> {
-  const text = await readProgramFile(name, command);
-  return text.kind === 'err' ? text : withImports(text.value);
-}
-
-/** Appends the imported files to a program's text, so that later steps read no files. */
-export async function withImports(text: InputText): Promise<Result<InputText, Failure>> {
-  // The help also loads this file, and must not wait for the parser.
-  const { linkImports } = await import('../../../language/syntax/link.ts');
-  const linked = linkImports(text.source, importsBeside(text.path ?? '.'));
-  if (linked.kind === 'err') return err(sourceError(linked.error, text.source));
-  return ok({ ...text, source: linked.value });
-}
-
-/** Like `readText`, but rejects JSON documents such as plans. `command` appears in the error. */
-export async function readProgramFile(
-  name: string,
-  command: string,
-): Promise<Result<InputText, Failure>> {
-  const text = await readText(name);
-  if (text.kind === 'err' || !isDocument(text.value.source.text)) return text;
-  return err(inputError(commandMessages.report('CF0020', undefined, { file: name, command })));
-}
-
-/** Detects a JSON object. No program begins with a brace. */
-function isDocument(text: string): boolean {
-  return /^\uFEFF?\s*\{\s*"/.test(text);
 }
 
 /** Resolves a name to an existing path, or returns null. */

@@ -28,7 +28,7 @@ export async function obtainPlan(
   { set, machines, functions, model, routeClients = false }: PlanFlags,
   defaultModel?: string,
 ): Promise<Result<ObtainedPlan, Failure>> {
-  const read = await readPlanOrProgram(file);
+  const read = await readPlanOrProgram(file, context.replication);
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') {
     const fixed = rejectPlanFlags(file, set, machines);

@@ -8,7 +8,9 @@ import { readPlan } from '../../../language/plan/codec.ts';
 import { type LoadedPlan, loadPlan } from '../../api/load.ts';
 import { type Failure, inputError, loadFailure } from '../failure.ts';
 import { commandMessages } from '../messages.ts';
-import { exists, isDirectory, readText, withImports } from './files.ts';
+import { type ReplicationFlags, replicationWords } from '../options/replication.ts';
+import { exists, isDirectory, readText } from './files.ts';
+import { withImports } from './program-text.ts';
 import { latestPlan, runsFolder } from './saved-runs.ts';
 
 export type PlanOrProgram =
@@ -18,6 +20,7 @@ export type PlanOrProgram =
 /** `name` is a file, the folder of a saved run, or `latest` for the most recently saved run. */
 export async function readPlanOrProgram(
   name: string,
+  replication: ReplicationFlags,
   use: PlanUse = 'trusted',
 ): Promise<Result<PlanOrProgram, Failure>> {
   const file = planFile(name);
@@ -29,9 +32,14 @@ export async function readPlanOrProgram(
   const { source, isShipped } = text.value;
   const isJson = file.endsWith('.json') || /^\s*[{[]/.test(source.text);
   if (!isJson) {
-    const linked = await withImports(text.value);
+    const linked = await withImports(text.value, replication);
     if (linked.kind === 'err') return linked;
     return ok({ kind: 'program', source: linked.value.source, isShipped });
+  }
+  const flag = replicationWords(replication).join(' ');
+  if (flag !== '') {
+    const parameters = { file: name, what: 'replication', flag };
+    return err(inputError(commandMessages.report('CF0018', undefined, parameters)));
   }
   const document = readPlan(source.text, source.name);
   if (document.kind === 'err') return err(inputError(...document.error));
@@ -43,9 +51,9 @@ export async function readPlanOrProgram(
 export async function readPlanOnly(
   name: string,
   command: string,
-  use: PlanUse = 'trusted',
+  replication: ReplicationFlags,
 ): Promise<Result<LoadedPlan, Failure>> {
-  const read = await readPlanOrProgram(name, use);
+  const read = await readPlanOrProgram(name, replication);
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') return ok(read.value.plan);
   return err(inputError(commandMessages.report('CF0009', undefined, { file: name, command })));

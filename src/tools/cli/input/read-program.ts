@@ -59,12 +59,12 @@ export async function readAsProgram(
 
 /** Like `readAsProgram`, and also returns the rest of `Loaded`. */
 export async function readWithTypes(
-  { terminal }: Context,
+  { terminal, replication }: Context,
   file: string,
   set: Readonly<Record<string, number>>,
   functions: ExternalFunctions = {},
 ): Promise<Result<Loaded, Failure>> {
-  const read = await readPlanOrProgram(file);
+  const read = await readPlanOrProgram(file, replication);
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') {
     const { plan } = read.value;
