@@ -47,6 +47,8 @@ const implementations: Readonly<Record<BuiltinName, Implementation>> = {
   min: (a, b) => (compareValues(a, b) <= 0 ? a : b),
   max: (a, b) => (compareValues(a, b) >= 0 ? a : b),
   ordinal: (member) => member,
+  // The evaluators catch the failure of the operand. An operand that arrives here has a value.
+  defined: () => true,
 };
 
 /** Repeated doubling would otherwise exhaust the memory long before any limit on facts. */

@@ -35,6 +35,7 @@ export function isTotal(
     case 'if':
       return of(expression.condition) && of(expression.then) && of(expression.otherwise);
     case 'call':
+      if (expression.function === 'defined') return true;
       return isTotalFunction(expression.function) && expression.args.every(of);
     case 'set':
     case 'map':

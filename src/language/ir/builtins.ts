@@ -64,6 +64,7 @@ export const builtinNames = [
   'min',
   'max',
   'ordinal',
+  'defined',
 ] as const;
 
 export type BuiltinName = (typeof builtinNames)[number];
@@ -181,6 +182,11 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
     signatures: [signature({ member: 'id' }, 'int')],
     dependencies: [{ from: ['result'], to: ['member'] }],
     doc: 'The index of a member within its role, counted from 0.',
+  },
+  defined: {
+    signatures: [signature({ value: 'T' }, 'bool')],
+    dependencies: [],
+    doc: 'True if evaluating `value` raises no fault. It is never undefined itself.',
   },
 };
 

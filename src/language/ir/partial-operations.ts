@@ -17,6 +17,7 @@ export function undefinedCase(
   of: Expression,
   isTotalExtern: (name: string) => boolean = () => false,
 ): string | null {
+  if (isCallOf('defined', of)) return null;
   for (const each of subexpressions(of)) {
     const found = undefinedCase(program, each, isTotalExtern);
     if (found !== null) return found;

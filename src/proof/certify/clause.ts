@@ -20,6 +20,7 @@ import {
   subexpressions,
   WILDCARD,
 } from '../../language/ir/expression.ts';
+import { isCallOf } from '../../language/ir/notation.ts';
 import { keyColumn } from '../../language/ir/partition-key.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { channelNamed, visibleIn } from '../../language/ir/schema.ts';
@@ -264,6 +265,7 @@ class Body {
       const bound = this.#bindings.get(value.name);
       return bound === undefined ? smt.falsity : inner(bound);
     }
+    if (isCallOf('defined', value)) return smt.falsity;
     if (value.kind === 'if') {
       const branch = smt.ite(
         term(value.condition, boolSort),

@@ -7,7 +7,7 @@ import { assertNever, defined, invariant } from '../../../base/assert.ts';
 import type { BinaryOperator, Expression } from '../../../language/ir/expression.ts';
 import { divisor, exact, floorDivide, floorModulo, integer } from '../arithmetic.ts';
 import { EMPTY, type FactSet } from '../fact-set.ts';
-import { EvaluationAbort } from '../fault.ts';
+import { asUndefined, EvaluationAbort } from '../fault.ts';
 import {
   compareValues,
   equalValues,
@@ -87,7 +87,8 @@ export function compileExpression(expression: Expression, scope: ExpressionScope
     case 'call': {
       const apply = scope.call(expression.function);
       const args = expression.args.map(compile);
-      return (frame) => apply(args.map((arg) => arg(frame)));
+      const call: Evaluate = (frame) => apply(args.map((arg) => arg(frame)));
+      return expression.function === 'defined' ? falseIfUndefined(call) : call;
     }
     case 'tuple': {
       const items = expression.items.map(compile);
@@ -111,6 +112,17 @@ export function compileExpression(expression: Expression, scope: ExpressionScope
     default:
       return assertNever(expression);
   }
+}
+
+function falseIfUndefined(evaluate: Evaluate): Evaluate {
+  return (frame) => {
+    try {
+      return evaluate(frame);
+    } catch (thrown) {
+      asUndefined(thrown);
+      return false;
+    }
+  };
 }
 
 function compileBinary(operator: BinaryOperator, left: Evaluate, right: Evaluate): Evaluate {

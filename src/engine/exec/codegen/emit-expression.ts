@@ -3,7 +3,7 @@
  * that primitives need no run-time dispatch.
  */
 
-import { assertNever, defined, invariant } from '../../../base/assert.ts';
+import { assertNever, at, defined, invariant } from '../../../base/assert.ts';
 import { isBuiltin } from '../../../language/ir/builtins.ts';
 import { type Expression, subexpressions, variablesOf } from '../../../language/ir/expression.ts';
 import { LIST } from '../../../language/ir/notation.ts';
@@ -122,6 +122,11 @@ function write(expression: Expression, state: EmitState): string {
       return `(${of(expression.condition)} === true ? ${of(expression.then)} : ${of(expression.otherwise)})`;
     case 'call':
       if (expression.function === LIST) return `[${expression.args.map(of).join(', ')}]`;
+      if (expression.function === 'defined') {
+        // A closure in the join itself would move the variables that it captures to the heap.
+        const test = (operand: string): string => `isDefined(attempt(() => ${operand}))`;
+        return writeSplit(at(expression.args, 0), state, test);
+      }
       return context.functions.call(expression.function, expression.args.map(of));
     case 'tuple':
       return `[${expression.items.map(of).join(', ')}]`;
@@ -184,15 +189,19 @@ function writeBinary(
 
 /**
  * Moves a subexpression into its own function, so that deep nesting overflows neither the
- * JavaScript parser nor a stack frame.
+ * JavaScript parser nor a stack frame. The function returns `wrap` of the subexpression.
  */
-function writeSplit(expression: Expression, { bindings, context }: EmitState): string {
+function writeSplit(
+  expression: Expression,
+  { bindings, context }: EmitState,
+  wrap = (body: string): string => body,
+): string {
   const names = variablesOf(expression);
   const parameters = names.map((name, at) => identifier('a', at, name));
   const texts = new Map(names.map((name, at) => [name, parameters[at] ?? '']));
   const inner = { ...bindings, texts };
   const body = write(expression, { bindings: inner, context, depth: 0 });
-  const name = context.functions.split(parameters, body);
+  const name = context.functions.split(parameters, wrap(body));
   const args = names.map((each) => defined(bindings.texts.get(each), 'a bound variable'));
   return `${name}(${args.join(', ')})`;
 }

@@ -9,7 +9,9 @@ import { componentRole, now } from '../../../language/ir/build.ts';
 import type { Atom, Clause, HeadArgument } from '../../../language/ir/clause.ts';
 import {
   type Expression,
+  mapSubexpressions,
   substitute as replaceVariables,
+  WILDCARD,
 } from '../../../language/ir/expression.ts';
 import { keyColumn } from '../../../language/ir/partition-key.ts';
 import { printExpression } from '../../../language/ir/print/expression.ts';
@@ -294,7 +296,9 @@ class Encoder {
         return smt.ite(coerce(this.term(expression.condition), boolSort), then, otherwise);
       }
       case 'call':
-        return this.#call(expression);
+        return expression.function === 'defined'
+          ? this.#definedness(expression)
+          : this.#call(expression);
       case 'tuple': {
         const items = expression.items.map((item) => this.term(item));
         return smt.tuple(tupleSort(items.map((item) => item.sort)), items);
@@ -393,6 +397,21 @@ class Encoder {
     }
     const isLess = isBelow(left, right);
     return name === 'min' ? smt.ite(isLess, left, right) : smt.ite(isLess, right, left);
+  }
+
+  /**
+   * Encodes `defined(e)` as an uninterpreted predicate of the variables of `e`, one for each form of
+   * `e`. It is no function of the value: `x + 1 - 1` equals `x`, but it can overflow.
+   */
+  #definedness(test: Expression): Term {
+    const leaves: Term[] = [];
+    const formOf = (of: Expression): Expression => {
+      if (!['variable', 'parameter', 'me'].includes(of.kind)) return mapSubexpressions(of, formOf);
+      leaves.push(this.term(of));
+      return WILDCARD;
+    };
+    const form = formOf(this.#unfolded(test));
+    return uninterpreted(printExpression(form), leaves, boolSort);
   }
 
   #opaque(name: string, args: readonly Expression[], whole: Expression): Term {

@@ -1,6 +1,6 @@
 /** Emits IR expressions as Rust expressions. A partial operation leaves its scope through `?`. */
 
-import { assertNever, defined, invariant } from '../../../base/assert.ts';
+import { assertNever, at, defined, invariant } from '../../../base/assert.ts';
 import { builtins, isBuiltin } from '../../../language/ir/builtins.ts';
 import type { BinaryOperator, Expression } from '../../../language/ir/expression.ts';
 import { type Call, LIST } from '../../../language/ir/notation.ts';
@@ -164,6 +164,10 @@ export function emitExpression(expression: Expression, scope: Scope): Code {
     case 'call': {
       if (expression.function === LIST) {
         return value(`List::of([${values(expression.args).join(', ')}])`);
+      }
+      if (expression.function === 'defined') {
+        const tried = emitExpression(at(expression.args, 0), scope);
+        return value(`attempt(|| Ok(${owned(tried)})).is_ok()`);
       }
       const call = emitCall(expression, expression.args.map(of), scope);
       canFail ||= call.canFail;

@@ -16,6 +16,7 @@ import {
   subexpressions,
   variablesOf,
 } from '../../../../src/language/ir/expression.ts';
+import { isCallOf } from '../../../../src/language/ir/notation.ts';
 import type { Program } from '../../../../src/language/ir/program.ts';
 
 export type Binding = ReadonlyMap<string, Value | null>;
@@ -40,6 +41,7 @@ export function evaluate(
     return left === (expression.operator === '&&') ? of(expression.right) : left;
   }
   const operands = subexpressions(expression).map(of);
+  if (isCallOf('defined', expression)) return operands[0] !== null;
   if (!operands.every((operand) => operand !== null)) return null;
   const [a, b] = operands as [Value, Value];
   switch (expression.kind) {

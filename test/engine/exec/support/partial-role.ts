@@ -73,6 +73,7 @@ export function randomClause(prng: Prng): {
         `${unary()}(${value()} + 0)`,
         `${value()} ${pick('<', '>', '==', '!=')} ${value()}`,
         `${name()} == ${name()}`,
+        `${pick('', '!')}defined((${value()}, ${value()}))`,
         `${name()} != 0 && ${value()} > 0`,
         `${name()} == 0 || ${value()} > 1`,
       ),
