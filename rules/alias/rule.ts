@@ -62,6 +62,7 @@ export const alias: RefinementRule = refinement({
     repeatsHarmless,
     lateSendsMayBeLost,
   ],
+  keepsBatches: true,
   witness: () => ({ kind: 'tail' }),
   // Conditions without a rejected example: the moved clause only reads a new forward and sends, so
   // `redirectable`, `independent(stay, move)` and `one-delivery` hold by construction.

@@ -93,6 +93,7 @@ export const relay: RefinementRule = refinement({
     'a relayed message arrives as it would have after a longer delay on an unordered channel',
   choose: relayCuts,
   where: [redirectable, keepsOrder],
+  keepsBatches: true,
   witness: () => ({ kind: 'relay' }),
   // `redirectable` has no rejected example: every channel that clients send is relayed.
   examples,

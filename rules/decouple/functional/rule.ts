@@ -59,6 +59,7 @@ export const decoupleFunctional: RefinementRule = refinement({
     repeatsHarmless,
     lateSendsMayBeLost,
   ],
+  keepsBatches: true,
   witness: () => ({ kind: 'tail' }),
   // Conditions without a rejected example: the moved clause only reads a new forward and sends, so
   // `redirectable`, `independent(stay, move)` and `one-delivery` hold by construction.

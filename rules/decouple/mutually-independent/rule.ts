@@ -137,6 +137,7 @@ export const decoupleMutuallyIndependent: RefinementRule = refinement({
     'two components without common references, each with its own clock, process their inputs in an order that is also possible with a single clock (technical report, A.1)',
   choose: groupCuts,
   where: [redirectable, mutualIndependence, ownsState, keepsOrder, ownMessagesStay],
+  keepsBatches: true,
   witness: () => ({ kind: 'split' }),
   // Conditions without a rejected example: the matcher proposes groups with disjoint names and
   // leaves the group that clients address in place, so `redirectable`, `owns-its-state` and

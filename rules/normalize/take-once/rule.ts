@@ -40,6 +40,7 @@ export const takeOnce: PassRule = passRule({
     'deriving a fact again has no effect while it is persisted, and no consequences once it is garbage-collected for good',
   choose: proposeTakeOnce,
   where: [derivedUnwatched, plainColumns, newFactsRare, repeatsHarmless],
+  keepsBatches: true,
   witness: (match) => {
     const { role, before, deriving, derived: record } = resolveChange(match);
     const { relation } = deriving.head;

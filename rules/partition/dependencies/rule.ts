@@ -36,6 +36,7 @@ export const partitionDependencies: RefinementRule = refinement({
     'if the key functions are total and agree on all facts of every proof tree, facts that meet are on one partition, and each partition derives what the original derives from its share (technical report, B.2)',
   choose: functionPartitionings,
   where: [keyedInputs, keepsOrder, ownMessagesStay, messagesCarryKey, totalKeys, dependencyLemma],
+  keepsBatches: true,
   witness: partitionWitness,
   // `own-messages-stay` is shared with `partition/co-hashing`, and tested there.
   examples,

@@ -147,6 +147,17 @@ function rejection(condition: string, obligation: Obligation, verdict: Verdict):
   };
 }
 
+/** Rejects a rewrite of a sequential role by a rule that lacks `keepsBatches`. */
+export function regroupsInputs(role: string): Rejection {
+  return {
+    kind: 'declined',
+    condition: 'one-input-per-tick',
+    reason: `\`${role}\` is sequential, and the rewrite could put several of its inputs in one tick`,
+    verdict: 'not-applicable',
+    counterexample: [],
+  };
+}
+
 function interrupted(condition: string): Rejection {
   const reason = 'not checked: interrupted';
   return { kind: 'declined', condition, reason, verdict: 'unknown', counterexample: [] };

@@ -7,11 +7,13 @@
  */
 
 import { defined } from '../../base/assert.ts';
+import { canonicalJson } from '../../base/digest.ts';
 import { CERTIFICATE_CONDITION, type RejectedRewrite } from '../../base/search-record.ts';
 import { withoutCapture } from '../../language/ir/names.ts';
-import type { Program } from '../../language/ir/program.ts';
+import type { Program, Role } from '../../language/ir/program.ts';
+import { inboundChannels, roleNamed } from '../../language/ir/schema.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
-import { decide, type Outcome } from './decide.ts';
+import { decide, type Outcome, regroupsInputs } from './decide.ts';
 import { NO_FACTS, type ProgramFacts } from './program-facts.ts';
 import type { PassMatch, PassRule } from './rule.ts';
 
@@ -96,13 +98,32 @@ export async function normalize(base: Program, options: NormalizeOptions): Promi
   }
 }
 
-/** Asks the certificate checker about an accepted step, if that is the side condition of its pass. */
+/** Finds a sequential role that a pass changes, or whose reliable inputs it may merge. */
+function disturbedSequentialRole({ before, after }: PassMatch): Role | undefined {
+  const isChanged = (role: Role): boolean =>
+    canonicalJson(role) !== canonicalJson(roleNamed(after, role.name) ?? null);
+  const sendsReliablyTo = (sender: Role, receiver: Role): boolean =>
+    inboundChannels(before, receiver.name).some(
+      ({ name, flags }) =>
+        !flags.lossy && sender.clauses.some(({ head }) => head.relation === name),
+    );
+  return before.roles.find((role) => {
+    if (!role.sequential) return false;
+    const senders = before.roles.filter((sender) => sendsReliablyTo(sender, role));
+    return [role, ...senders].some(isChanged);
+  });
+}
+
+/** Applies the checks that all passes share to a step that its own conditions accept. */
 async function checked(
   { rule, match }: Pick<PassStep, 'rule' | 'match'>,
   outcome: Outcome,
   { solver, signal }: NormalizeOptions,
 ): Promise<Outcome> {
-  if (outcome.kind === 'declined' || rule.taken !== 'if-needed') return outcome;
+  if (outcome.kind === 'declined') return outcome;
+  const disturbed = rule.keepsBatches ? undefined : disturbedSequentialRole(match);
+  if (disturbed !== undefined) return regroupsInputs(disturbed.name);
+  if (rule.taken !== 'if-needed') return outcome;
   const { before, after, facts } = match;
   const witness = { subject: null, roles: {}, argument: rule.witness(match) };
   const certificate = await facts.certify?.(before, after, witness, solver, signal);

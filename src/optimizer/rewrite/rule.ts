@@ -153,6 +153,11 @@ export interface RefinementRule {
    * no certificate relies on it.
    */
   readonly theorem: string;
+  /**
+   * True if every process of the result takes batches that the original could take, so that the
+   * rule may rewrite a sequential role (docs/correctness.md#sequential-roles).
+   */
+  readonly keepsBatches?: true;
   /** Proposes candidates. It must be pure and yield finitely many, in a deterministic order. */
   readonly choose: (site: Site) => Iterable<Proposal>;
   readonly where: readonly Condition[];
@@ -235,6 +240,8 @@ export interface PassDefinition<Change> {
   readonly taken: 'if-cheaper' | 'if-needed' | 'on-request';
   /** True if the result depends on `facts.replicas`. The search then runs for several numbers. */
   readonly replicates?: true;
+  /** See `RefinementRule`. */
+  readonly keepsBatches?: true;
   readonly theorem: string;
   /**
    * Proposes candidates. It must be pure and yield finitely many, in a deterministic order.

@@ -17,7 +17,7 @@ import {
 import { yieldToEventLoop } from '../../base/time-slice.ts';
 import type { ClassId, NodeId } from '../../egraph/ids.ts';
 import { Saturation } from '../../egraph/saturate.ts';
-import type { Program } from '../../language/ir/program.ts';
+import type { Program, Role } from '../../language/ir/program.ts';
 import {
   type CheckedDependency,
   checkDeclaredDependencies,
@@ -25,7 +25,14 @@ import {
 import type { Solver } from '../../proof/smt/solver.ts';
 import { boundVariablesIn } from './bound-variables.ts';
 import type { ComponentView } from './component-view.ts';
-import { type Candidate, type Decided, decide, type Outcome, type Rejection } from './decide.ts';
+import {
+  type Candidate,
+  type Decided,
+  decide,
+  type Outcome,
+  type Rejection,
+  regroupsInputs,
+} from './decide.ts';
 import { type Normalized, normalize, rateAfter } from './normalize.ts';
 import type { ProgramFacts } from './program-facts.ts';
 import type {
@@ -313,8 +320,9 @@ class Search {
       if (this.#seenMatches.has(key)) continue;
       this.#seenMatches.add(key);
       const candidate = { rule, match: matchOf(this.#space, site.view, proposal) };
-      if (site.view.role.parts === null || proposal.kind === 'partition') found.push(candidate);
-      else this.#record({ ...candidate, outcome: alreadyPartitioned(site.view.role.name) });
+      const outcome = rejectionByRole(rule, proposal, site.view.role);
+      if (outcome === null) found.push(candidate);
+      else this.#record({ ...candidate, outcome });
     }
     return found;
   }
@@ -501,6 +509,13 @@ function matchKey(rule: string, site: ClassId, proposal: Proposal): string {
     proposal.relayed,
     ...(proposal.partitioning === undefined ? [] : [proposal.partitioning]),
   ]);
+}
+
+/** Returns the rejection that follows from the role's declaration alone, or null. */
+function rejectionByRole(rule: RefinementRule, proposal: Proposal, role: Role): Outcome | null {
+  if (role.sequential && !rule.keepsBatches) return regroupsInputs(role.name);
+  if (role.parts !== null && proposal.kind !== 'partition') return alreadyPartitioned(role.name);
+  return null;
 }
 
 /**

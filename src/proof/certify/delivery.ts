@@ -34,6 +34,17 @@ export function hidesRepeats(program: Program, { flags, to }: Channel): boolean 
   return roleNamed(program, to)?.external === true ? !flags.bag : flags.duplicating;
 }
 
+/**
+ * Checks that the original can match a plan that sends two equal messages as one. It must lose one
+ * of them, or receive both in one batch.
+ */
+export function checkMerging(program: Program, { name, flags, to }: Channel): void {
+  demand(
+    flags.lossy || roleNamed(program, to)?.sequential !== true,
+    `equal \`${name}\` messages may merge, but \`${to}\` takes each in a tick of its own`,
+  );
+}
+
 /** Shows that the original's channel can do whatever the channel and the detour do together. */
 export function simulatesDetour(
   proof: Proof,
@@ -42,6 +53,8 @@ export function simulatesDetour(
   detour: Detour,
 ): void {
   demand(!channel.flags.ordered, `\`${channel.name}\` is ordered, but its messages may overtake`);
+  // A detour inside a sequential receiver is sequential too (frame.ts), so it merges nothing.
+  if (detour.at === 'sender') checkMerging(program, channel);
   const { add, and, atMost, boolean, equal, implies, integer, less, or, subtract, variable } = smt;
   const [zero, one] = [integer(0), integer(1)];
   const count = (name: string): Term => variable(name, intSort);

@@ -14,6 +14,7 @@ import { equivalent } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, imagesOf, onlyImageOf, type Step } from './rewrite.ts';
 import { sentBy } from './tick.ts';
+import type { Argument } from './witness.ts';
 
 /** Checks the declarations and the roles that the argument has not accounted for. */
 export function checkFrame(step: Step, accounted: Accounted): void {
@@ -38,6 +39,7 @@ export function checkFrame(step: Step, accounted: Accounted): void {
       demand(other === undefined || isFused, `\`${image.name}\` replaces two roles`);
       owners.set(image, role.name);
     }
+    if (role.sequential) checkSequential(step, role, isAccounted);
     if (!isAccounted) checkUnchanged(step, role, accounted);
   }
   for (const { name } of [...before.channels, ...after.channels]) {
@@ -101,6 +103,31 @@ function checkMembers({ before, after }: Step, role: Role, image: Role, accounte
     accounted.partitioned === image.name ||
       partitionsOf(after, image.name) === partitionsOf(before, role.name),
     `the number of partitions of \`${image.name}\` changed`,
+  );
+}
+
+/** The arguments in which each batch of the original is the batch of one process of the plan. */
+const sameBatches: readonly Argument['kind'][] = [
+  'dead-code',
+  'triggered',
+  'derived-once',
+  'split',
+  'partition',
+  'relay',
+  'tail',
+];
+
+/** The original can match a run of the plan only if it never needs two inputs in one tick. */
+function checkSequential(step: Step, role: Role, isAccounted: boolean): void {
+  for (const { name, sequential } of imagesOf(step, role)) {
+    demand(
+      sequential === true,
+      `\`${role.name}\` is sequential, but its replacement \`${name}\` is not`,
+    );
+  }
+  covered(
+    !isAccounted || sameBatches.includes(step.witness.argument.kind),
+    `the argument may give the sequential role \`${role.name}\` several inputs in one tick`,
   );
 }
 

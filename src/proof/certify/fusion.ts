@@ -10,6 +10,7 @@ import { eventRelations, isEventClause } from '../../language/ir/events.ts';
 import type { Channel, Program, Role } from '../../language/ir/program.ts';
 import { channelNamed, inboundChannels, roleNamed, visibleIn } from '../../language/ir/schema.ts';
 import { partitionsOf } from '../../language/ir/size.ts';
+import { checkMerging } from './delivery.ts';
 import { product } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
@@ -34,7 +35,9 @@ export function fusion(step: Step, firstName: string, secondName: string): Accou
   );
   for (const channel of local) checkLocal(before, channel, first, second);
   for (const name of sentBy([first]).filter((each) => sentBy([second]).includes(each))) {
-    const { flags, to } = oldChannel(step, name);
+    const channel = oldChannel(step, name);
+    const { flags, to } = channel;
+    checkMerging(before, channel);
     covered(
       !flags.ordered && !(flags.bag && roleNamed(before, to)?.external),
       `both roles send \`${name}\`, whose order or number of messages may change`,
