@@ -65,6 +65,7 @@ export function compileRole(program: Program, role: Role, options: CompileOption
   const persists = plan.clauses.filter(({ clause }) => isPersist(clause));
   return {
     role: role.name,
+    isSequential: role.sequential === true,
     names: layout.names,
     relationCount: layout.relationCount,
     merging,

@@ -80,6 +80,7 @@ export class Machine {
 
   /** Runs one full tick with these inputs. */
   tick(inbox: readonly NodeInput[]): MachineResult {
+    invariant(inbox.length < 2 || !this.code.isSequential, 'a sequential role takes one input');
     let failed = this.#attempt(inbox);
     if (failed === null) return this.#finish(inbox);
     if (this.#pending === null) {

@@ -17,6 +17,8 @@ export interface InitialCode {
 /** A *slot* is the index of a set of facts in a process, such as a relation (layout.ts). */
 export interface NodeCode {
   readonly role: string;
+  /** Whether a tick may have only one input. Hosts must then divide their batches. */
+  readonly isSequential: boolean;
   /** By slot: the name in the program, for messages and observers. */
   readonly names: readonly string[];
   /** The number of relations. They occupy the first slots, in declaration order. */

@@ -3,8 +3,8 @@
  * Every choice that the language leaves open (delays, batches, timers, faults) is drawn from one
  * seed.
  *
- * Messages that reach a process before it wakes up form one batch. A timer fires at any time up to
- * twice its period, so that no run depends on synchronized clocks.
+ * Messages that reach a process before it wakes up form one batch, unless its role is sequential. A
+ * timer fires at any time up to twice its period, so that no run depends on synchronized clocks.
  */
 import { assertNever, defined } from '../../base/assert.ts';
 import { Prng } from '../../base/prng.ts';
@@ -394,9 +394,16 @@ export class Simulator {
   #wake(index: number, epoch: number): void {
     const status = this.#statusOf(index);
     if (epoch !== status.epoch) return;
-    const batch = takeBatch(status);
-    this.#pending -= batch.length;
-    this.#run(index, batch);
+    const inputs = takeInbox(status);
+    this.#pending -= inputs.length;
+    for (const batch of this.#batchesOf(index, inputs)) {
+      if (this.#fault === null) this.#run(index, batch);
+    }
+  }
+
+  #batchesOf(index: number, inputs: readonly NodeInput[]): readonly (readonly NodeInput[])[] {
+    const { isSequential } = this.cluster.process(index).code;
+    return isSequential ? inputs.map((input) => [input]) : [inputs];
   }
 
   #fireTimer(event: Extract<SimulationEvent, { kind: 'timer' }>): void {
@@ -479,8 +486,8 @@ export class Simulator {
     // A crash may interrupt a reaction after any tick, and the last flush may or may not survive.
     const state = this.cluster.machine(index).save();
     const lastFlush = isStaggered || this.#prng.chance(0.5) ? 'kept' : 'lost';
-    const batch = status.inbox;
-    this.#pending -= batch.length;
+    const [batch = []] = this.#batchesOf(index, status.inbox);
+    this.#pending -= status.inbox.length;
     const isInReaction = batch.length > 0 && this.#prng.chance(0.5);
     const interrupted = isInReaction ? this.#runUntilCrash(index, batch, state) : null;
     this.cluster.restartProcess(index, interrupted ?? state, lastFlush);
@@ -544,11 +551,11 @@ function initialStatus(): ProcessStatus {
 }
 
 /** Empties the inbox and returns its contents. The next input schedules a new wake-up. */
-function takeBatch(status: ProcessStatus): readonly NodeInput[] {
-  const batch = status.inbox;
+function takeInbox(status: ProcessStatus): readonly NodeInput[] {
+  const inputs = status.inbox;
   status.inbox = [];
   status.isWakeScheduled = false;
-  return batch;
+  return inputs;
 }
 
 function stopProcess(status: ProcessStatus): void {

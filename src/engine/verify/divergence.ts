@@ -375,10 +375,11 @@ class Execution {
 
   /** Executes a batch, which further waiting messages may join. */
   #take(process: number, batch: number[]): void {
-    while (this.#random.chance(this.#batchChance) && this.#deliverable(process).length > 0) {
+    const system = this.#system;
+    const batchChance = system.place(process).sequential ? 0 : this.#batchChance;
+    while (this.#random.chance(batchChance) && this.#deliverable(process).length > 0) {
       batch.push(this.#receiveAny(process));
     }
-    const system = this.#system;
     const local = at(this.state.nodes, process);
     const before = this.emitted;
     const step = system.advance(process, local, batch.toSorted(compareNumbers));

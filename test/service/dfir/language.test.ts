@@ -8,7 +8,8 @@ import type { ExternalFunctions } from '../../../src/engine/exec/functions.ts';
 import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
 import type { Value } from '../../../src/engine/exec/value.ts';
 import { hasExterns } from '../../../src/service/dfir/project.ts';
-import { codeOf, programOf } from '../../engine/exec/role-runner.ts';
+import { codeOf, message, programOf } from '../../engine/exec/role-runner.ts';
+import { dispenser } from '../../support/dispenser.ts';
 import { root } from '../../support/files.ts';
 import { codeBlocks } from '../../support/markdown.ts';
 import { integration } from '../../support/tiers.ts';
@@ -41,6 +42,20 @@ role server {
 channel ask(c: client, x: int): client -> server
 channel tell(x: int): server -> client`;
   return { name: 'many clauses', program: programOf(text), scripts: [] };
+}
+
+/** Batches of requests and of expiries for a sequential role. */
+function sequentialBatches(): Case {
+  const its: Case = { name: 'dispenser', program: programOf(dispenser('sequential')), scripts: [] };
+  const script = new Script(its, codeOf(its.program, 'counter'), { me: 0, clients: 2, disk: null });
+  const ids = [0, 1, 2];
+  script.batch([]);
+  script.batch(ids.map((id) => message('take', 0, id)));
+  script.batch(ids.map((id) => message('hold', 0, id)));
+  // The first expiry cancels the others.
+  const { ticks } = script.batch(ids.map((id) => ({ kind: 'expiry', site: 0, fact: [0, id] })));
+  expect(ticks.flatMap(({ outbox }) => outbox)).toHaveLength(1);
+  return its;
 }
 
 /** The functions of `values.rs`. */
@@ -78,7 +93,8 @@ test(
     for (const its of [...own, ...examples])
       addRandomRuns(its, 3, prng, { integers: 12, batch: 80 });
     expect(examples.length).toBeGreaterThan(15);
-    expect(await expectSameEffects([...own, ...examples])).toBeGreaterThan(50_000);
+    const cases = [...own, ...examples, sequentialBatches()];
+    expect(await expectSameEffects(cases)).toBeGreaterThan(50_000);
   },
 );
 

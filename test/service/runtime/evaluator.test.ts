@@ -4,7 +4,14 @@ import { defined } from '../../../src/base/assert.ts';
 import type { NodeCode } from '../../../src/engine/exec/node-code.ts';
 import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
 import { CompiledEvaluator } from '../../../src/service/runtime/node/evaluator.ts';
-import { codeOf, message, printOutgoing, roleOf } from '../../engine/exec/role-runner.ts';
+import {
+  codeOf,
+  message,
+  printOutgoing,
+  programOf,
+  roleOf,
+} from '../../engine/exec/role-runner.ts';
+import { dispenser } from '../../support/dispenser.ts';
 
 const program = roleOf(`
   durable relation kept(x: int)
@@ -77,4 +84,43 @@ test('a busy process drops its latch guards, and keeps its state and its sent me
     [],
     1,
   ]);
+});
+
+test('a sequential role settles after each input of a batch', () => {
+  const numbers = (flag: 'sequential' | ''): readonly unknown[] => {
+    // The recursion keeps requests off the fast path, which never batches.
+    const slow = 'down(id) :- take(_, id)  down(n - 1) :- down(n), n > 0';
+    const text = dispenser(flag).replace(
+      'drawn(c, id, n) :+',
+      `${slow}  drawn(c, id, n) :+ down(0),`,
+    );
+    const evaluator = new CompiledEvaluator(codeOf(programOf(text), 'counter'), 0, null);
+    evaluator.evaluate([]);
+    const inputs = Array.from({ length: 20 }, (_, id) => message('take', 0, id));
+    const { ticks } = evaluator.evaluate(inputs);
+    return ticks.flatMap(({ outbox }) => outbox.map(({ fact: [, number] }) => number));
+  };
+  expect(numbers('sequential')).toEqual(Array.from({ length: 20 }, (_, number) => number));
+  expect(new Set(numbers('')).size).toBeLessThan(20);
+});
+
+test('a sequential role keeps the fast path, which writes once for many inputs', () => {
+  const roles = program.roles.map((role) => ({ ...role, sequential: true }) as const);
+  const evaluator = new CompiledEvaluator(codeOf({ ...program, roles }, 'n'), 0, null);
+  evaluator.evaluate([]);
+  const { ticks } = evaluator.evaluate([1, 2, 3].map((x) => message('in', x, 0)));
+  expect(ticks.flatMap(({ changes }) => changes ?? [])).toEqual([
+    { added: [[1], [2], [3]], removed: [] },
+  ]);
+});
+
+test('an expiry is dropped if an earlier one of its batch has removed the fact', () => {
+  const code = codeOf(programOf(dispenser('sequential')), 'counter');
+  const evaluator = new CompiledEvaluator(code, 0, null);
+  evaluator.evaluate([]);
+  evaluator.evaluate([1, 2, 3].map((id) => message('hold', 0, id)));
+  const expiries = evaluator.newlyArmed().map((each) => ({ kind: 'expiry', ...each }) as const);
+  expect(expiries).toHaveLength(3);
+  const { ticks } = evaluator.evaluate(expiries);
+  expect(ticks.flatMap(({ outbox }) => outbox.map(printOutgoing))).toEqual(['rang@0(1)']);
 });

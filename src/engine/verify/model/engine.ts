@@ -35,6 +35,8 @@ export interface Place {
   /** The display name, such as `leader`, `participant:1` or `collector:0/1`. */
   readonly label: string;
   readonly timers: readonly string[];
+  /** True if every batch is a single input. */
+  readonly sequential: boolean;
   /** The inbound channels whose messages can be delivered eagerly (eager-channels.ts). */
   readonly eager: ReadonlySet<string>;
   /**
@@ -87,6 +89,7 @@ export function makeEngine(program: Program, options: EngineOptions): Engine {
       part: process.part,
       label: process.name,
       timers: role.timers.map((timer) => timer.name),
+      sequential: process.code.isSequential,
       eager: eagerChannels(program, role),
       durable: restartsAlone(program, process.code),
     };

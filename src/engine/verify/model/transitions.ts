@@ -203,7 +203,8 @@ const unbounded: Bounds = {
 
 /**
  * Returns the step in which a process consumes these pending inputs, followed by each way in which
- * `crash` can interrupt it. Returns nothing if a stream forbids the batch or timers have no effect.
+ * `crash` can interrupt it. Returns nothing if a stream or a sequential role forbids the batch, or
+ * if timers have no effect.
  */
 export function transitionsConsuming(
   system: System,
@@ -212,6 +213,7 @@ export function transitionsConsuming(
   inputs: readonly number[],
   crash: CrashTarget | null,
 ): readonly Transition[] {
+  if (inputs.length > 1 && system.place(process).sequential) return [];
   const context = chosenContext(system, state, crash);
   const batch = inputs.map((input): Waiting => {
     if (system.input(input).kind !== 'message') return { input, from: 'own', choice: null };
@@ -285,8 +287,9 @@ function waitingInputs(context: Context): ReadonlyMap<number, readonly Waiting[]
 }
 
 function takeBatches(context: Context, process: number, waiting: readonly Waiting[]): void {
-  const batchMax = context.environment.bounds.batch;
-  if (waiting.length > batchMax) context.bounded = true;
+  const { sequential } = context.system.place(process);
+  const batchMax = sequential ? 1 : context.environment.bounds.batch;
+  if (waiting.length > batchMax && !sequential) context.bounded = true;
   for (const batch of subsetsUpTo(waiting, batchMax)) {
     if (!hasCopies(batch) && isPossible(context, batch)) take(context, process, batch);
   }

@@ -230,8 +230,8 @@ class Scheduler {
   #batchWith(input: number, pending: readonly number[], sends: number[]): readonly number[] {
     const system = this.#system;
     const { batch } = this.#script.policy;
-    if (!this.#happens(batch)) return [input];
     const { process } = system.input(input);
+    if (system.place(process).sequential || !this.#happens(batch)) return [input];
     const inputs = new Set([input]);
     for (const other of pending) {
       if (system.input(other).process !== process || this.#due.get(other) === never) continue;

@@ -194,6 +194,7 @@ function emitHostLink(context: RoleContext, clauses: readonly ClauseCode[]): Lin
       method('load_statics(&self, clients: u32)', emitStatics(context)),
       method('load_initial(&self, is_restart: bool)', emitInitialFacts(context)),
       method('deliver(&self, input: &Input)', emitDelivery(context)),
+      plan.role.sequential ? block('fn is_sequential(&self) -> bool', ['true']) : [],
       block('fn is_request(&self, channel: u16) -> bool', [
         `[${requests.join(', ')}].contains(&channel)`,
       ]),

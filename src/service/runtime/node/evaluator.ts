@@ -106,7 +106,7 @@ export class CompiledEvaluator implements BatchEvaluator {
   /**
    * Evaluates inputs one at a time on the fast path where possible. An input without a fast path
    * gets a full tick of its own, so that the following inputs can use the fast path again. If that
-   * keeps happening, exponentially more inputs share each full tick.
+   * keeps happening, exponentially more inputs share each full tick, unless the role is sequential.
    */
   evaluate(inputs: readonly NodeInput[]): BatchOutcome {
     this.#specialize(inputs.length);
@@ -115,13 +115,15 @@ export class CompiledEvaluator implements BatchEvaluator {
     const { ticks, skipped } = progress;
     let fault = inputs.length === 0 ? this.#settle([], progress) : null;
     let safeTicks = 0;
+    const fullTickMax = this.code.isSequential ? 1 : inputs.length;
     for (let at = 0; at < inputs.length && fault === null; ) {
       safeTicks = ticks.length;
       const taken = machine.runFastPath(inputs, at);
       if (taken === 0) {
-        fault = this.#settle(inputs.slice(at, at + this.#fullTickSize), progress);
+        const batch = inputs.slice(at, at + this.#fullTickSize);
+        fault = this.#settle(this.#withoutCancelled(batch), progress);
         at += this.#fullTickSize;
-        this.#fullTickSize = Math.min(this.#fullTickSize * fullTickCost, inputs.length);
+        this.#fullTickSize = Math.min(this.#fullTickSize * fullTickCost, fullTickMax);
         continue;
       }
       at += taken;
@@ -137,6 +139,12 @@ export class CompiledEvaluator implements BatchEvaluator {
     }
     this.#hasLoggedTick = true;
     return { ticks, skipped, fault };
+  }
+
+  /** Drops the expiries whose facts the earlier inputs of a batch have removed. */
+  #withoutCancelled(inputs: readonly NodeInput[]): readonly NodeInput[] {
+    if (this.code.sites.length === 0) return inputs;
+    return inputs.filter((each) => each.kind !== 'expiry' || this.isArmed(each.site, each.fact));
   }
 
   /** Moves the state to the code without latch guards, once they hold and the process is busy. */

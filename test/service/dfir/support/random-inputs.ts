@@ -85,7 +85,8 @@ export function addRandomRuns(
           at(sources, prng.below(sources.length))(),
         );
         const due = script.machine.armed().filter(() => prng.chance(0.1));
-        script.tick([...inputs, ...due.map((each) => ({ kind: 'expiry', ...each }) as const)]);
+        const all = [...due.map((each) => ({ kind: 'expiry', ...each }) as const), ...inputs];
+        script.tick(code.isSequential ? all.slice(0, 1) : all);
       }
       disk = script.inspect();
     }

@@ -117,7 +117,7 @@ export class Script {
     return this.#record('tick', inputs, { ticks, armed, skipped: result.skipped, fault: null });
   }
 
-  /** Evaluates at most one input as the runtime does, until the process is settled. */
+  /** Evaluates inputs as the runtime does. Only a sequential role may get several. */
   batch(inputs: readonly NodeInput[]): Effects {
     const outcome = this.#evaluator.evaluate(inputs);
     return this.#record('batch', inputs, { ...outcome, armed: this.#evaluator.newlyArmed() });

@@ -274,7 +274,8 @@ export class AmpleSets {
 
   #ampleMessage(query: CommutativityQuery): AmpleMessage {
     const others = this.#multisets.distinct(query.others);
-    const isCrowded = others.length >= this.#options.bounds.batch;
+    const { sequential } = this.#system.place(query.process);
+    const isCrowded = !sequential && others.length >= this.#options.bounds.batch;
     return { kind: 'message', message: query.message, isCrowded, query };
   }
 

@@ -144,10 +144,14 @@ export class CommutativityChecker {
     }
   }
 
+  #batchMaxAt(process: number): number {
+    return this.#system.place(process).sequential ? 1 : this.#batchMax;
+  }
+
   /** Counts the batches that can be formed from this many inputs, as a sum of binomials. */
-  #batchesOf(inputs: number): number {
+  #batchesOf(process: number, inputs: number): number {
     let batches = 0;
-    for (let size = 1, ways = inputs; size <= this.#batchMax; size++) {
+    for (let size = 1, ways = inputs; size <= this.#batchMaxAt(process); size++) {
       batches += ways;
       ways = (ways * (inputs - size)) / (size + 1);
     }
@@ -157,7 +161,8 @@ export class CommutativityChecker {
   #exceedsLimits({ process, others }: CommutativityQuery): boolean {
     const spentMax = initialBatches + batchesPerGlobalState * this.#globalStates;
     if ((this.#spent[process] ?? 0) > spentMax) return true;
-    return this.#batchesOf(this.#multisets.distinct(others).length + 1) > batchesPerLocalState;
+    const inputs = this.#multisets.distinct(others).length + 1;
+    return this.#batchesOf(process, inputs) > batchesPerLocalState;
   }
 
   /**
@@ -191,7 +196,7 @@ export class CommutativityChecker {
     const all = [message, ...waiting].sort((a, b) => a - b);
     const batches: Batch[] = [];
     const edges: Edge<CommutativityQuery>[] = [];
-    for (const inputs of subsetsUpTo(all, this.#batchMax)) {
+    for (const inputs of subsetsUpTo(all, this.#batchMaxAt(process))) {
       this.#spent[process] = (this.#spent[process] ?? 0) + 1;
       if (isOvertaken(system, message, inputs)) continue;
       const rest = inputs.filter((input) => input !== message);

@@ -21,6 +21,11 @@ pub trait Role: State {
 
     fn deliver(&self, input: &Input);
 
+    /// Returns true if a tick may have only one input.
+    fn is_sequential(&self) -> bool {
+        false
+    }
+
     /// Returns true if a channel comes from clients.
     fn is_request(&self, channel: u16) -> bool;
 
@@ -152,6 +157,17 @@ impl Engine {
         Ok(())
     }
 
+    /// Settles after each input. An earlier input may have cancelled an expiry.
+    fn settle_each(&mut self, inputs: &[Input], outcome: &mut Outcome) -> Result<(), Fault> {
+        for &input in inputs {
+            match input {
+                Input::Expiry { site, fact } if !self.role.is_armed(site, fact) => {}
+                _ => self.settle(&[input], outcome)?,
+            }
+        }
+        Ok(())
+    }
+
     /// Repeats a failed tick with one input at a time, and discards each input that fails alone.
     fn isolate(
         &mut self,
@@ -183,7 +199,11 @@ impl Evaluator for Engine {
     /// All disk changes of a batch form one log entry. The messages of the ticks after the first
     /// change may depend on any part of it, so they count as a later tick.
     fn evaluate(&mut self, inputs: &[Input], outcome: &mut Outcome) {
-        outcome.fault = self.settle(inputs, outcome).err();
+        outcome.fault = if inputs.len() > 1 && self.role.is_sequential() {
+            self.settle_each(inputs, outcome).err()
+        } else {
+            self.settle(inputs, outcome).err()
+        };
         outcome.skipped.truncate(16);
         if outcome.fault.is_some() && self.role.context().limits.skips_faults {
             // The node restarts, and must not find the cause of the fault on disk.
