@@ -21,7 +21,7 @@ import { delaysAsInputs, timersAsDelays } from './timers.ts';
 import { addTrial } from './trial.ts';
 
 /** The files in `protocols/std` that the expansion instantiates. */
-export type TemplateName = 'sessions' | 'delays' | 'replica';
+export type TemplateName = 'sessions' | 'delays' | 'replica' | 'contract';
 
 /** The modules that a program uses. */
 export interface Library {

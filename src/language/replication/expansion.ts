@@ -176,20 +176,19 @@ export class Expansion {
       const known = new Set(namesOf(old));
       return [...old, ...added.filter(({ name }) => !known.has(name))];
     };
-    const merged = (old: Role): Role => {
-      const added = roleNamed(instance, old.name);
-      if (added === undefined) return old;
-      return {
-        ...old,
-        ...(added.size !== null && { size: added.size }),
-        ...(added.sequential && { sequential: true }),
-        relations: [...old.relations, ...added.relations],
-        statics: [...old.statics, ...added.statics],
-        timers: [...old.timers, ...added.timers],
-        initial: [...old.initial, ...added.initial],
-        clauses: [...old.clauses, ...added.clauses],
-      };
-    };
+    const joined = (old: Role, added: Role): Role => ({
+      ...old,
+      ...(added.size !== null && { size: added.size }),
+      ...(added.sequential && { sequential: true }),
+      relations: [...old.relations, ...added.relations],
+      statics: [...old.statics, ...added.statics],
+      timers: [...old.timers, ...added.timers],
+      initial: [...old.initial, ...added.initial],
+      clauses: [...old.clauses, ...added.clauses],
+    });
+    // Several roles of a module may stand for the same one.
+    const merged = (old: Role): Role =>
+      instance.roles.filter(({ name }) => name === old.name).reduce(joined, old);
     this.program = {
       ...program,
       parameters: union(program.parameters, instance.parameters),

@@ -1,6 +1,6 @@
 /** The entry point of the front end: parses, checks and expands a source text. */
 
-import { at } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import { type Diagnostic, hasErrors, inSourceOrder } from '../../base/diagnostic.ts';
 import { filesOf } from '../../base/linked-source.ts';
 import { err, ok, type Result } from '../../base/result.ts';
@@ -9,7 +9,9 @@ import { namesIn } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
 import type { SourceTypes } from '../ir/type.ts';
 import { validateProgram } from '../ir/validate.ts';
+import { contractProgram } from '../replication/contract.ts';
 import { type Expanded, expand, type Library } from '../replication/expand.ts';
+import type { Module } from '../replication/expansion.ts';
 import type { LogItem } from './ast.ts';
 import type { TypeListener } from './check/context.ts';
 import { portsIn } from './check/log.ts';
@@ -40,6 +42,8 @@ export interface Checked {
   readonly written: Program;
   /** The logs and templates that the program declares or uses. */
   readonly library: Library;
+  /** The names of the logs that the program declares, as opposed to those that it only uses. */
+  readonly declaredLogs: readonly string[];
   /** The text that all spans refer to. It includes the imported files; see `locationOf`. */
   readonly source: Source;
   /** The spans of the elements of `program`. */
@@ -88,9 +92,12 @@ export function checkLinked(
   const log = linked.logInFile ?? all?.log?.text ?? null;
   const written =
     main.program && (all === null ? main.program : withAllReplicated(main.program, log));
+  const declaredLogs = ast.items.flatMap((item) => (item.kind === 'log' ? [item.name.text] : []));
+  // A file without roles stands for the contract program of its first log.
+  const [alone] = ast.items.some(({ kind }) => kind === 'role') ? [] : declaredLogs;
   const found = [
     ...ast.diagnostics,
-    ...main.diagnostics,
+    ...main.diagnostics.filter(({ code }) => alone === undefined || code !== 'IR0112'),
     ...diagnostics,
     ...(written === null ? [] : checkServices(written, main, all)),
     ...portsIn(ast.items).map(({ statement }) =>
@@ -104,13 +111,26 @@ export function checkLinked(
   );
   const warnings = inLinkedText(inSourceOrder(relevant), source);
   const known = { scope: main.scope, typed: main.typed, logs };
-  if (written === null || hasErrors(warnings) || linked.errors.length > 0)
-    return { ...known, loaded: err(warnings) };
+  if (hasErrors(warnings) || linked.errors.length > 0) return { ...known, loaded: err(warnings) };
+  const common = { library, declaredLogs, source, types: main.types, warnings };
+  if (alone !== undefined) return { ...known, loaded: ok(contractOf(common, alone)) };
+  if (written === null) return { ...known, loaded: err(warnings) };
   const programs = expansionsOf(written, library, main.spans);
-  return {
-    ...known,
-    loaded: ok({ ...programs, written, library, source, types: main.types, warnings }),
-  };
+  return { ...known, loaded: ok({ ...common, ...programs, written }) };
+}
+
+/** Returns the program that checks one of the `declaredLogs` against the contract. */
+export function contractOf(
+  checked: Omit<Checked, 'program' | 'specification' | 'written' | 'spans'>,
+  name: string,
+): Checked {
+  const log = defined(checked.library.logs.get(name), 'the log is declared');
+  const contract = defined(checked.library.templates.get('contract'), 'a declaration links it');
+  const expanded = contractProgram(log, contract);
+  const program = { ...expanded.program, name };
+  validateProgram(program);
+  const spans = spansAfter(expanded, spansIn(log));
+  return { ...checked, program, specification: program, written: program, spans };
 }
 
 const noImports: ImportReader = () => err({ reason: 'this text is loaded without other files' });
@@ -120,7 +140,8 @@ function expansionsOf(
   library: Library,
   spans: ProgramSpans,
 ): Pick<Checked, 'program' | 'specification' | 'spans'> {
-  if (library.templates.size === 0) return { program: written, specification: written, spans };
+  const isFlat = [...library.templates.keys()].every((name) => name === 'contract');
+  if (isFlat) return { program: written, specification: written, spans };
   const expanded = expand(written, library, { replicates: true });
   const { program } = expanded;
   validateProgram(program);
@@ -148,4 +169,10 @@ function spansAfter({ clauseOrigins, declarations }: Expanded, spans: ProgramSpa
     invariant: (name) => spans.invariant(name) ?? declarations.get(name),
     node: spans.node,
   };
+}
+
+function spansIn({ spanOf }: Module): ProgramSpans {
+  const relation = (_: string, name: string) => spanOf(name);
+  const node = () => undefined;
+  return { clause: spanOf, role: spanOf, channel: spanOf, invariant: spanOf, relation, node };
 }

@@ -62,5 +62,7 @@ export function templatesFor(items: readonly Item[]): ReadonlyMap<TemplateName, 
   if (once !== undefined) templates.set('sessions', once.span);
   const [log] = logRequests(items);
   if (log !== undefined) templates.set('replica', log.span).set('delays', log.span);
+  const declared = items.find((item) => item.kind === 'log');
+  if (declared !== undefined) templates.set('contract', declared.name.span);
   return templates;
 }

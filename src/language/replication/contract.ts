@@ -1,0 +1,50 @@
+/** Builds the programs on which a log is checked against `std/contract.ir`, without a service. */
+
+import { defined } from '../../base/assert.ts';
+import { camelCase } from '../../base/unused-name.ts';
+import type { Atom } from '../ir/clause.ts';
+import { relationsIn } from '../ir/schema.ts';
+import { type Expanded, finishExpansion } from './expand.ts';
+import { Expansion, type Module } from './expansion.ts';
+import { type Log, ports } from './ports.ts';
+import { namesOf } from './rows.ts';
+
+/**
+ * Returns the log with the contract's laws and its stand-ins for clients and replicas. The laws and
+ * the log's relations keep their names. An invariant of the log that is named like a law gets the
+ * log's name as a prefix.
+ */
+export function contractProgram(log: Log, contract: Module): Expanded {
+  const laws = new Set(namesOf(contract.program.invariants));
+  const invariants = log.program.invariants.map((each) =>
+    laws.has(each.name) ? { ...each, name: camelCase(log.name, each.name) } : each,
+  );
+  const parameters = new Set(namesOf(log.program.parameters));
+  const expansion = new Expansion({ ...log.program, invariants, lemmas: [] }, parameters);
+  const isOnAbsentPort = (name: string) => Object.hasOwn(ports, name) && !log.ports.has(name);
+  const applicable = contract.program.invariants.filter(
+    (each) => !relationsIn(each).some(isOnAbsentPort),
+  );
+  const name = expansion.instantiate(
+    { ...contract, program: { ...contract.program, invariants: applicable } },
+    {
+      existing: {
+        entry: log.entry,
+        host: log.host,
+        ...Object.fromEntries([...log.ports].map((port) => [port, port])),
+      },
+      types: { Value: { kind: 'opaque', name: log.payload } },
+      constants: { f: { kind: 'parameter', name: 'f' } },
+    },
+  );
+  const renamed = (atom: Atom): Atom => ({ ...atom, relation: name(atom.relation) });
+  const workload = defined(contract.program.workload, 'the contract has a workload');
+  const commands = workload.commands.map((each) => ({
+    ...each,
+    send: renamed(each.send),
+    to: log.entry,
+    until: renamed(each.until),
+  }));
+  expansion.program = { ...expansion.program, workload: { ...workload, commands } };
+  return finishExpansion(expansion);
+}
