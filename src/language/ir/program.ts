@@ -28,6 +28,11 @@ export interface Program {
   readonly lemmas: readonly Invariant[];
   readonly history: HistorySpecification | null;
   readonly workload: Workload | null;
+  /**
+   * The program before `once` and `replicated by` were expanded, whose sequential role is the model
+   * of client histories. It is not printed. A plan has that of its original.
+   */
+  readonly written?: Program;
 }
 
 export interface Parameter {

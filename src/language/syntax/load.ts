@@ -143,11 +143,11 @@ function expansionsOf(
   const isFlat = [...library.templates.keys()].every((name) => name === 'contract');
   if (isFlat) return { program: written, specification: written, spans };
   const expanded = expand(written, library, { replicates: true });
-  const { program } = expanded;
+  const program = { ...expanded.program, written };
   validateProgram(program);
   const isReplicated = written.roles.some(({ log }) => log !== undefined);
   const specification = isReplicated
-    ? expand(written, library, { replicates: false }).program
+    ? { ...expand(written, library, { replicates: false }).program, written }
     : program;
   return { program, specification, spans: spansAfter(expanded, spans) };
 }

@@ -28,7 +28,8 @@ export function printChecked(program: Program): string {
 }
 
 /** Describes each part of a program, without what the text leaves open, such as clause ids. */
-function meaningOf({ name: _, parameters, roles, ...rest }: Program): ReadonlyMap<string, string> {
+function meaningOf(program: Program): ReadonlyMap<string, string> {
+  const { name: _, written: __, parameters, roles, ...rest } = program;
   const parts: readonly (readonly [string, unknown])[] = [
     ['parameters', parameters.map(({ name, value }) => [name, value])],
     ...roles.map((role) => {

@@ -7,11 +7,7 @@
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import type { FaultName } from '../../engine/sim/faults.ts';
 import { defaultSimulationOptions, simulate } from '../../engine/sim/simulate.ts';
-import {
-  checkLinearizable,
-  defaultLinearizabilityLimits,
-} from '../../engine/verify/history/linearizability.ts';
-import { observedOperations } from '../../engine/verify/random/observed-history.ts';
+import { checkSimulatedHistory } from '../../engine/verify/random/observed-history.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { applyReplacements } from '../../language/plan/changes.ts';
 import type { UncheckedPlan } from '../../language/plan/document.ts';
@@ -131,8 +127,7 @@ function violationsIn(
   { seed, functions }: TrialContext,
 ): readonly string[] {
   const run = simulate(program, { ...defaultSimulationOptions, seed, functions, faults });
-  const operations = program.history && observedOperations(run.history, program.history);
-  const order = operations && checkLinearizable(operations, defaultLinearizabilityLimits);
+  const order = checkSimulatedHistory(program, run, functions);
   return [
     ...run.invariants.flatMap(({ name, violation }) =>
       violation === null ? [] : [`the invariant \`${name}\``],

@@ -92,12 +92,14 @@ export function loadPlan(
   if (broken.length > 0) return err({ diagnostics: broken, source: original.value.source });
   const plan = loadField(file, 'ir', document.ir, document, {});
   if (plan.kind === 'err') return plan;
-  const programs = { original: original.value.program, plan: plan.value.program };
+  const { written } = original.value.program;
+  const program = { ...plan.value.program, ...(written && { written }) };
+  const programs = { original: original.value.program, plan: program };
   const problems = checkDocument(document, programs, file, use);
   if (problems.length > 0) return err({ diagnostics: problems, source: null });
   const { types } = original.value;
   const texts = { running: plan.value, original: original.value };
-  return ok({ document, file, texts, original: programs.original, program: programs.plan, types });
+  return ok({ document, file, texts, original: programs.original, program, types });
 }
 
 /** Loads a program embedded in a plan. Errors are located at `plan.json#ir:LINE:COLUMN`. */

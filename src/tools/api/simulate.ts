@@ -15,12 +15,8 @@ import {
   simulateTimeSliced,
 } from '../../engine/sim/simulate.ts';
 import { withFewerKeys } from '../../engine/sim/workload.ts';
-import {
-  checkLinearizable,
-  defaultLinearizabilityLimits,
-  type LinearizabilityVerdict,
-} from '../../engine/verify/history/linearizability.ts';
-import { observedOperations } from '../../engine/verify/random/observed-history.ts';
+import type { HistoryCheck } from '../../engine/verify/history/role-history.ts';
+import { checkSimulatedHistory } from '../../engine/verify/random/observed-history.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { BrokenDependencyText } from '../../language/plan/document.ts';
 
@@ -45,8 +41,8 @@ export type SimulationVerdict =
 
 export interface Simulation extends SimulationResult {
   readonly verdict: SimulationVerdict;
-  /** Null if the program has no `history` declaration. */
-  readonly linearizable: LinearizabilityVerdict | null;
+  /** Null if the program has no `history` declaration, and its clients use no `once` or replicated role. */
+  readonly linearizable: HistoryCheck | null;
 }
 
 export interface SimulateOptions extends Partial<Omit<SimulationOptions, 'limits'>> {
@@ -82,7 +78,7 @@ export async function simulateAndCheck(
     limits: { ...defaultSimulationLimits, exec, ticksMax, ...limits },
   });
   const result = await runTimeSliced(run, signal);
-  const linearizable = linearizability(program, result);
+  const linearizable = checkSimulatedHistory(program, result, options.functions);
   return { ...result, verdict: verdictOf(result, options.faults, linearizable), linearizable };
 }
 
@@ -99,7 +95,7 @@ export interface SimulationDocument
   readonly eventually?: Simulation['eventually'];
   /** Present if a command was rejected. */
   readonly rejected?: Simulation['rejected'];
-  readonly linearizable?: LinearizabilityVerdict['kind'];
+  readonly linearizable?: HistoryCheck['kind'];
   /** Present with `--events`. */
   readonly events?: Simulation['lastEvents'];
   readonly run?: RunRecord;
@@ -137,7 +133,7 @@ export function simulationDocument(
 function verdictOf(
   result: SimulationResult,
   faults: readonly string[],
-  linearizable: LinearizabilityVerdict | null,
+  linearizable: HistoryCheck | null,
 ): SimulationVerdict {
   if (result.fault !== null) return 'failed';
   const breaksInvariant = result.violations.length > 0;
@@ -152,13 +148,4 @@ function verdictOf(
   if (result.eventually.some(({ verdict }) => verdict === 'unchecked')) return 'unknown';
   if (result.unanswered.length > 0) return 'unanswered';
   return linearizable?.kind === 'unknown' ? 'unknown' : 'ok';
-}
-
-function linearizability(
-  program: Program,
-  { history }: SimulationResult,
-): LinearizabilityVerdict | null {
-  if (program.history === null) return null;
-  const operations = observedOperations(history, program.history);
-  return checkLinearizable(operations, defaultLinearizabilityLimits);
 }

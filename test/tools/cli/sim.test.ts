@@ -89,7 +89,7 @@ test('commands left unanswered by message loss are explained and are not a viola
 
 test('the report states whether registers are linearizable', async () => {
   expect((await run('sim', 'kvs.ir', '--commands', '20')).out).toMatch(
-    /^ {2}Registers +linearizable: 20 operations on \d+ keys$/m,
+    /^ {2}History +linearizable: 20 operations on \d+ keys$/m,
   );
   const register = `
 history register {
@@ -104,7 +104,7 @@ history register {
   const { status, out } = await run('sim', 'silent.ir');
   expect(status).toBe(1);
   expect(out.replace(/\s+/g, ' ')).toContain('no message was lost, and none is in flight');
-  expect(out).toContain('Registers');
+  expect(out).toContain('not linearizable: the read of');
 });
 
 test('a liveness violation shows the last events, and --events shows all', async () => {

@@ -1,9 +1,64 @@
-/** Converts the history of a simulation into the input of the linearizability checker. */
+/** Checks the history of a simulation for linearizability. */
+
+import { grouped } from '../../../base/counted.ts';
 import type { Atom } from '../../../language/ir/clause.ts';
-import type { HistorySpecification } from '../../../language/ir/program.ts';
+import type { HistorySpecification, Program } from '../../../language/ir/program.ts';
+import type { ExternalFunctions } from '../../exec/functions.ts';
 import { keyOfValue, type Value } from '../../exec/value.ts';
 import type { ClientEvent, History } from '../../sim/history.ts';
+import type { SimulationResult } from '../../sim/simulate.ts';
+import { rejectionOf } from '../../sim/workload.ts';
 import type { ClientOperation } from '../history/client-history.ts';
+import { checkLinearizable } from '../history/linearizability.ts';
+import { type Call, checkCalls, type HistoryCheck } from '../history/role-history.ts';
+import { roleModelOf } from '../history/role-model.ts';
+
+/**
+ * The model is the program's `history` block, or else its sequential role. Returns null if it has
+ * neither.
+ */
+export function checkSimulatedHistory(
+  program: Program,
+  { history, figures }: Pick<SimulationResult, 'history' | 'figures'>,
+  functions: ExternalFunctions,
+): HistoryCheck | null {
+  if (program.history !== null) return checkRegisters(observedOperations(history, program.history));
+  const model = roleModelOf(program);
+  if (model === null) return null;
+  if (model.kind === 'err') return { kind: 'unchecked', problem: model.error };
+  const { role, isDurable } = model.value;
+  if (!isDurable && figures.restarts > 0) {
+    return { kind: 'unchecked', problem: `${role.name} has state that a restart loses` };
+  }
+  return checkCalls(model.value, observedCalls(program, history), functions);
+}
+
+function checkRegisters(operations: readonly ClientOperation[]): HistoryCheck {
+  const verdict = checkLinearizable(operations);
+  if (verdict.kind === 'linearizable') return verdict;
+  if (verdict.kind === 'unknown') {
+    const problem = `key ${verdict.key} is not decided within ${grouped(verdict.workMax)} steps`;
+    return { kind: 'unknown', problem };
+  }
+  const { f, value, process } = verdict.stuck;
+  const problem = `the ${f} of ${value} at key ${verdict.key} (client and command ${process}) cannot be ordered`;
+  return { kind: 'violated', problem };
+}
+
+function observedCalls(program: Program, history: History): readonly Call[] {
+  const calls = new Map<number | null, Call>();
+  for (const [at, { kind, client, command, channel, fact }] of history.entries()) {
+    const call = calls.get(command);
+    const message = { channel, fact };
+    if (kind === 'send' && call === undefined) {
+      calls.set(command, { client, request: message, reply: null, invoked: at, returned: null });
+    } else if (kind === 'recv' && call !== undefined) {
+      const reply = rejectionOf(program, call.request, channel, fact) ?? message;
+      if (reply !== 'expired') calls.set(command, { ...call, reply, returned: at });
+    }
+  }
+  return [...calls.values()];
+}
 
 /**
  * Extracts register operations according to the program's `history` block. Each command is one

@@ -19,9 +19,9 @@ import {
 } from '../../sim/simulate.ts';
 import { withFewerKeys } from '../../sim/workload.ts';
 import { type Counterexample, type Culprit, invariantClaim } from '../counterexample.ts';
-import { checkLinearizable, defaultLinearizabilityLimits } from '../history/linearizability.ts';
+import type { HistoryCheck } from '../history/role-history.ts';
 import type { Scope } from '../model/scope.ts';
-import { observedOperations } from './observed-history.ts';
+import { checkSimulatedHistory } from './observed-history.ts';
 
 /**
  * Simulated microseconds without a response after which a command counts as unanswered. This allows
@@ -188,7 +188,7 @@ export function simulateRun(
 
 interface CheckResult {
   readonly found: Pick<RandomFinding, 'kind' | 'what' | 'claim'> | null;
-  readonly linearizable: 'linearizable' | 'violated' | 'unknown' | null;
+  readonly linearizable: HistoryCheck['kind'] | null;
 }
 
 function checkSimulation(
@@ -214,10 +214,11 @@ function checkSimulation(
   if (dependency !== null) return { ...nothing, found: dependency };
   // A truncated run is incomplete, so neither linearizability nor liveness is checked.
   if (limits.ticksMax !== null && result.stop === 'ticks') return nothing;
-  const linear = linearizability(subject.original, result);
+  const linear = checkSimulatedHistory(subject.original, result, subject.functions);
   const counted: CheckResult = { ...nothing, linearizable: linear?.kind ?? null };
   if (linear?.kind === 'violated' && !originalAlsoLosesWrites(subject, run)) {
-    return { ...violated('linearizability', linear.claim), linearizable: 'violated' };
+    const claim = `The history is not linearizable: ${linear.problem}.`;
+    return { ...violated('linearizability', claim), linearizable: 'violated' };
   }
   if (result.unanswered.length === 0 && result.stop === 'done') return counted;
   const same = simulateRun(subject.original, run, subject.functions);
@@ -251,7 +252,7 @@ export function violatesAlone(subject: RandomSubject, run: RandomRun, what: stri
     case 'fault':
       return result.fault !== null;
     case 'linearizability':
-      return linearizability(original, result)?.kind === 'violated';
+      return checkSimulatedHistory(original, result, functions)?.kind === 'violated';
     default:
       return (
         result.violations.some(({ invariant }) => what === `invariant ${invariant}`) ||
@@ -269,7 +270,7 @@ function originalAlsoLosesWrites({ original, functions }: RandomSubject, run: Ra
   if (!run.faults.some((fault) => fault === 'restart' || fault === 'crash')) return false;
   return Array.from({ length: 20 }, (_, at) => run.seed + at).some((seed) => {
     const same = simulateRun(original, { ...run, seed, keptFaults: null }, functions);
-    return linearizability(original, same)?.kind === 'violated';
+    return checkSimulatedHistory(original, same, functions)?.kind === 'violated';
   });
 }
 
@@ -279,20 +280,4 @@ function originalAlwaysAnswers({ original, functions }: RandomSubject, run: Rand
     const { stop } = simulateRun(original, { ...run, seed, keptFaults: null }, functions);
     return stop === 'done';
   });
-}
-
-type Linearizability =
-  | { readonly kind: 'linearizable' | 'unknown' }
-  | { readonly kind: 'violated'; readonly claim: string };
-
-/** Returns null if the program has no `history` block. */
-function linearizability(original: Program, result: SimulationResult): Linearizability | null {
-  const specification = original.history;
-  if (specification === null) return null;
-  const operations = observedOperations(result.history, specification);
-  const verdict = checkLinearizable(operations, defaultLinearizabilityLimits);
-  if (verdict.kind !== 'violated') return { kind: verdict.kind };
-  const { f, process, value } = verdict.stuck;
-  const claim = `The history is not linearizable: the ${f} of ${value} at key ${verdict.key} (client and command ${process}) has no linearization point.`;
-  return { kind: 'violated', claim };
 }

@@ -4,7 +4,7 @@ import { counted, grouped } from '../../../base/counted.ts';
 import { describeBrokenDependency } from '../../../engine/sim/dependency-monitor.ts';
 import { printBodyFact, type Violation } from '../../../engine/sim/invariant-monitor.ts';
 import { eventuallyHint } from '../../../engine/verify/counterexample.ts';
-import type { LinearizabilityVerdict } from '../../../engine/verify/history/linearizability.ts';
+import type { HistoryCheck } from '../../../engine/verify/history/role-history.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import type { Simulation } from '../../api/simulate.ts';
 import type { Stream } from '../terminal/terminal.ts';
@@ -65,7 +65,7 @@ export function simulationReport(view: SimulationView, output: Stream): string {
   add('Eventually', ...eventualTexts(result.eventually, result.eventually.length));
   add('Violated by', ...result.violations.map(violationText));
   add('Hint', ...result.metLate.slice(0, 1).map(eventuallyHint));
-  if (linearizable !== null) add('Registers', registersText(linearizable));
+  if (linearizable !== null) add('History', historyText(linearizable));
   const dependencies = result.brokenDependencies.map(describeBrokenDependency);
   add('Declared', ...dependencies.map(violatedDependencyText));
   if (fault !== null) add('Error', fault.message);
@@ -162,17 +162,17 @@ function whyPending({ result, faults, workload }: SimulationView): string {
     : 'retries went unanswered after these faults; a protocol may block under faults, so that is not a violation';
 }
 
-function registersText(verdict: LinearizabilityVerdict): string {
+function historyText(verdict: HistoryCheck): string {
   switch (verdict.kind) {
     case 'linearizable':
       return verdict.operations === 0
         ? 'not checked: no answered command is an operation of `history`'
         : `linearizable: ${counted(verdict.operations, 'operation')} on ${counted(verdict.keys, 'key')}`;
-    case 'violated': {
-      const { f, value, process } = verdict.stuck;
-      return `not linearizable: the ${f} of ${value} at key ${verdict.key} (client and command ${process}) cannot be ordered`;
-    }
+    case 'violated':
+      return `not linearizable: ${verdict.problem}`;
     case 'unknown':
-      return `unknown: key ${verdict.key} is not decided within ${grouped(verdict.workMax)} steps; try fewer \`--commands\` or \`--clients\``;
+      return `unknown: ${verdict.problem}; try fewer \`--commands\` or \`--clients\``;
+    case 'unchecked':
+      return `not checked for linearizability: ${verdict.problem}`;
   }
 }

@@ -1,0 +1,179 @@
+/**
+ * Checks a client history for linearizability with a sequential role as the model. The engine
+ * executes the role as it was written, so nothing of the expansion or of a plan is trusted.
+ */
+
+import { at, defined } from '../../../base/assert.ts';
+import { groupBy, sum } from '../../../base/collections.ts';
+import { grouped } from '../../../base/counted.ts';
+import { channelNamed } from '../../../language/ir/schema.ts';
+import { compileRole, defaultCompileOptions } from '../../exec/compile.ts';
+import type { ExternalFunctions } from '../../exec/functions.ts';
+import { initialState, machineOf } from '../../exec/node.ts';
+import type { NodeCode } from '../../exec/node-code.ts';
+import type { NodeInput, NodeState, Outgoing } from '../../exec/node-state.ts';
+import { SettlingWatch } from '../../exec/settling.ts';
+import { memberCount } from '../../exec/topology.ts';
+import { equalValues, type Fact, keyOfFact, printValue } from '../../exec/value.ts';
+import { defaultLinearizabilityLimits, type LinearizabilityLimits } from './linearizability.ts';
+import type { RoleModel } from './role-model.ts';
+import { failingGroup, type Interval, linearize, type Move, type Replay } from './search.ts';
+
+export interface Message {
+  readonly channel: string;
+  readonly fact: Fact;
+}
+
+/** A command, from its first attempt to its first reply. One that expired counts as unanswered. */
+export interface Call extends Interval {
+  readonly client: number;
+  readonly request: Message;
+  /** Null exactly if `returned` is. */
+  readonly reply: Message | 'fault' | null;
+}
+
+export type HistoryCheck =
+  | { readonly kind: 'linearizable'; readonly keys: number; readonly operations: number }
+  /** `unchecked` means that the program has no model for this history. */
+  | { readonly kind: 'violated' | 'unknown' | 'unchecked'; readonly problem: string };
+
+/** Checks calls, given in invocation order, to a role that started in its initial state. */
+export function checkCalls(
+  model: RoleModel,
+  calls: readonly Call[],
+  functions: ExternalFunctions,
+  { workMax }: LinearizabilityLimits = defaultLinearizabilityLimits,
+): HistoryCheck {
+  const { program, role } = model;
+  const clients = calls.reduce((count, { client }) => Math.max(count, client + 1), 1);
+  const members = (name: string): number => memberCount(program, name, clients);
+  const code = compileRole(program, role, { ...defaultCompileOptions, functions, members });
+  const groups = [...groupBy(calls, ({ request }) => model.keyOf(request.channel, request.fact))];
+  const failed = failingGroup(groups, workMax, ([, group], budget) =>
+    linearize(new RoleReplay(model, code, group), budget),
+  );
+  if (failed === null)
+    return { kind: 'linearizable', keys: groups.length, operations: calls.length };
+  const { outcome, group } = failed;
+  const subject = group[0] === '' ? 'the commands' : `the commands on key ${group[0]}`;
+  if (outcome === 'unknown') {
+    return { kind: 'unknown', problem: `${subject} are not decided in ${grouped(workMax)} steps` };
+  }
+  const writes = outcome.ordered.filter(({ request }) => !model.reads.has(request.channel));
+  const last = writes.slice(-writesShown).map((each) => callText(model, each));
+  const place = last.length === 0 ? 'in the initial state' : `after ${last.join(', then ')}`;
+  const stuck = callText(model, outcome.stuck);
+  const problem = `no order of ${subject} makes ${role.name} answer ${stuck}; the longest ends ${place}`;
+  return { kind: 'violated', problem };
+}
+
+/** The number of writes that a violation shows before the command that cannot follow them. */
+const writesShown = 3;
+
+function callText({ program }: RoleModel, { request, reply }: Call): string {
+  const print = ({ channel, fact }: Message): string => {
+    const columns = channelNamed(program, channel)?.columns ?? [];
+    return `${channel}(${fact.map((value, at) => printValue(value, columns[at]?.type)).join(', ')})`;
+  };
+  if (reply === null) return `${print(request)} with no reply`;
+  return `${print(request)} with ${reply === 'fault' ? 'a fault' : print(reply)}`;
+}
+
+/** Running the role once takes about as long as this many steps of a register, plus one per fact. */
+const workPerRun = 4;
+
+interface Configuration {
+  readonly state: NodeState;
+  /** The calls that the role has taken but not answered yet, as a lock does while it is held. */
+  readonly waiting: readonly Call[];
+}
+
+class RoleReplay implements Replay<Call> {
+  readonly moves: readonly Move<Call>[];
+  work = 0;
+  readonly #model: RoleModel;
+  readonly #code: NodeCode;
+  /** The configuration at the start, and after each call that is applied. */
+  readonly #trail: Configuration[];
+
+  constructor(model: RoleModel, code: NodeCode, calls: readonly Call[]) {
+    this.#model = model;
+    this.#code = code;
+    const fresh = initialState(code, 0);
+    this.#trail = [{ state: this.#run(fresh, [])?.state ?? fresh, waiting: [] }];
+    const undo = (): void => void this.#trail.pop();
+    this.moves = calls.map((call) => {
+      const isReadOnly = call.reply === 'fault' || model.reads.has(call.request.channel);
+      const apply = (): boolean => {
+        const next = this.#after(call, isReadOnly);
+        if (next !== null) this.#trail.push(next);
+        return next !== null;
+      };
+      // The role may keep the client and the request id, so no two calls have the same effect.
+      return { operation: call, isReadOnly, effect: String(call.invoked), apply, undo };
+    });
+  }
+
+  get owesResponse(): boolean {
+    return this.#current.waiting.length > 0;
+  }
+
+  /** The state is settled, so its disk, and what its send clauses hold, follow from these sets. */
+  encode(): string {
+    const { state, waiting } = this.#current;
+    const sets = [...state.carried, ...state.disk].map((facts) => facts.text());
+    return [...sets, ...waiting.map(({ invoked }) => invoked)].join('|');
+  }
+
+  get #current(): Configuration {
+    return at(this.#trail, this.#trail.length - 1);
+  }
+
+  /** Returns the configuration after a call, or null if the history contradicts it. */
+  #after(call: Call, isReadOnly: boolean): Configuration | null {
+    const before = this.#current;
+    if (before.waiting.some(({ returned }) => (returned ?? 0) < call.invoked)) return null;
+    const ran = this.#run(before.state, [{ kind: 'message', ...call.request }]);
+    if (call.reply === 'fault') return ran === null ? before : null;
+    if (ran === null) return null;
+    const waiting: Call[] = [];
+    for (const each of [...before.waiting, call]) {
+      if (each.reply === null || each.reply === 'fault') continue;
+      const { fact } = each.reply;
+      const answers = this.#answersIn(ran.sent, each.client, each.reply);
+      if (answers.length === 0) waiting.push(each);
+      else if (!answers.some((answer) => equalValues(answer.fact, fact))) return null;
+    }
+    if (isReadOnly && waiting.includes(call)) return null;
+    return { state: ran.state, waiting };
+  }
+
+  /** Returns the messages that the client would take for an answer in place of `reply`. */
+  #answersIn(sent: readonly Outgoing[], client: number, reply: Message): readonly Outgoing[] {
+    const commands = this.#model.program.workload?.commands ?? [];
+    const awaiting = commands.find(({ until }) => until.relation === reply.channel);
+    const { args } = defined(awaiting, 'the workload awaits the reply').until;
+    const fixed = (fact: Fact) => keyOfFact(fact.filter((_, at) => args[at]?.kind !== 'wildcard'));
+    return sent.filter(
+      ({ channel, destination, fact }) =>
+        channel === reply.channel && destination === client && fixed(fact) === fixed(reply.fact),
+    );
+  }
+
+  /** Gives the role one tick with the input, and lets it settle. Returns null if it faults. */
+  #run(from: NodeState, inbox: readonly NodeInput[]) {
+    this.work += workPerRun + sum(from.carried.map(({ size }) => size));
+    const machine = machineOf(this.#code, 0);
+    if (!machine.isAt(from)) machine.load(from);
+    const watch = new SettlingWatch(machine);
+    const sent: Outgoing[] = [];
+    for (let ticks = 0; ticks === 0 || !machine.settled; ticks++) {
+      if (ticks > 0 && watch.faultAfter(ticks) !== null) return null;
+      const result = machine.tick(ticks === 0 ? inbox : []);
+      if (result.kind === 'fault') return null;
+      sent.push(...result.outbox);
+      this.work++;
+    }
+    return { state: machine.save(), sent };
+  }
+}
