@@ -7,7 +7,7 @@ import { defined } from '../../base/assert.ts';
 import type { Channel } from '../../language/ir/program.ts';
 import type { Fact } from '../exec/value.ts';
 import type { Address } from './deployment.ts';
-import type { FaultName } from './faults.ts';
+import type { FaultName, Partition } from './faults.ts';
 
 /** A message in flight. */
 export interface Message {
@@ -27,7 +27,8 @@ export interface Message {
  * A scheduled event. `epoch` is the crash count of the process at scheduling time, so that events
  * from before a crash can be discarded. `inject` starts a crash, restart or network partition,
  * `follow` stops a process that has outlived another of its member, `restore` brings stopped
- * processes back up, as a new incarnation of `domain` if given, and `heal` ends a network partition.
+ * processes back up, as a new incarnation of `domain` if given. `cut` starts a given network
+ * partition, and `heal` ends one.
  */
 export type SimulationEvent =
   | { readonly kind: 'arrive'; readonly message: Message }
@@ -54,7 +55,7 @@ export type SimulationEvent =
       readonly processes: readonly number[];
       readonly domain: number | null;
     }
-  | { readonly kind: 'heal' };
+  | { readonly kind: 'cut' | 'heal'; readonly partition: Partition };
 
 interface ScheduledEvent {
   readonly at: number;

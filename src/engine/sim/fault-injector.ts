@@ -2,12 +2,12 @@
  * Fault injection for members: decides when crashes, restarts and network partitions occur and
  * which members they affect. Message faults are in `network.ts`.
  */
-import { defined } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
 import { restartsAlone } from '../exec/restarts-alone.ts';
 import type { FaultDomain } from '../exec/topology.ts';
 import type { Deployment } from './deployment.ts';
-import type { FaultFilter, FaultName, FaultRates } from './faults.ts';
+import type { FaultFilter, FaultName, FaultRates, Partition } from './faults.ts';
 
 /** The effects of one fault, which the simulator applies. */
 export interface InjectedFault {
@@ -20,15 +20,20 @@ export interface InjectedFault {
    * network partition.
    */
   readonly domain: number | null;
-  /** True for a network partition. */
-  readonly isolated: boolean;
-  /** Duration of the fault in microseconds, or 0 if there is no recovery. */
+  readonly partition: Partition | null;
+  /** The time until the stopped processes restart in microseconds, or 0 if they do not. */
   readonly lastsUs: number;
   /** Delay until the next fault of this kind in microseconds, or null if this is the last one. */
   readonly nextAfterUs: number | null;
 }
 
-const nodeFaults: readonly FaultName[] = ['crash', 'restart', 'part-restart', 'partition'];
+const nodeFaults: readonly FaultName[] = [
+  'crash',
+  'restart',
+  'part-restart',
+  'partition',
+  'one-way',
+];
 
 export class FaultInjector {
   readonly #deployment: Deployment;
@@ -41,8 +46,9 @@ export class FaultInjector {
   readonly #injected = new Map<FaultName, number>();
   /** Faults drawn so far by kind, including those that the filter suppressed. */
   readonly #attempted = new Map<FaultName, number>();
-  #isolated: ReadonlySet<number> = new Set();
-  #healsAt = 0;
+  /** The current network partitions, and the times at which they heal. */
+  readonly #healsAt = new Map<Partition, number>();
+  #partitions = 0;
 
   constructor(
     deployment: Deployment,
@@ -51,7 +57,7 @@ export class FaultInjector {
     prngs: { readonly faults: Prng; readonly stagger: Prng },
   ) {
     this.#candidates = deployment.domains.filter(
-      ({ role, member }) => victim === null || victim === `${role}:${member}`,
+      (domain) => victim === null || victim === nameOf(domain),
     );
     this.#deployment = deployment;
     this.#faults = faults;
@@ -70,7 +76,7 @@ export class FaultInjector {
     return {
       crashes: countOf('crash'),
       restarts: countOf('restart') + countOf('part-restart'),
-      partitions: countOf('partition'),
+      partitions: this.#partitions,
       faults: this.#faults.count,
     };
   }
@@ -83,31 +89,31 @@ export class FaultInjector {
   }
 
   /**
-   * Returns the time at which the network partition between two fault domains heals, or null if
-   * they are connected. Clients, whose domain is null, are never isolated.
+   * Returns the time from which messages pass from one fault domain to another again, or null if
+   * they pass now. Clients, whose domain is null, are never cut off.
    */
   cutUntil(from: number | null, to: number | null): number | null {
-    if (from === null || to === null) return null;
-    return this.#isolated.has(from) === this.#isolated.has(to) ? null : this.#healsAt;
+    if (from === null || to === null || this.#healsAt.size === 0) return null;
+    const { domains } = this.#deployment;
+    const [sender, receiver] = [nameOf(at(domains, from)), nameOf(at(domains, to))];
+    const cuts = [...this.#healsAt].filter(([partition]) => isCut(partition, sender, receiver));
+    return cuts.length === 0 ? null : Math.max(...cuts.map(([, healsAt]) => healsAt));
   }
 
-  isolatedName(): string {
-    const names = [...this.#isolated].map((index) => {
-      const { role, member } = defined(this.#deployment.domains[index], 'a domain');
-      return `${role}:${member}`;
-    });
-    return names.join(', ');
+  cut(partition: Partition, now: number): void {
+    this.#partitions += 1;
+    this.#healsAt.set(partition, now + partition.lastsUs);
   }
 
-  heal(): void {
-    this.#isolated = new Set();
+  heal(partition: Partition): void {
+    this.#healsAt.delete(partition);
   }
 
   /**
    * Draws a fault of the given kind. Returns null if no running member can suffer it. A fault that
    * the filter suppresses has no effect, but still schedules its successor.
    */
-  inject(fault: FaultName, now: number, isUp: (process: number) => boolean): InjectedFault | null {
+  inject(fault: FaultName, isUp: (process: number) => boolean): InjectedFault | null {
     const count = (this.#attempted.get(fault) ?? 0) + 1;
     const lastsUs = 1 + this.#prng.below(2 * this.#rates.lastsUs);
     const repeats =
@@ -119,7 +125,7 @@ export class FaultInjector {
     if (target === null) return null;
     this.#attempted.set(fault, count);
     const deaths = this.#stagger(target, lastsUs);
-    const nothing = { stop: [], survivors: [], domain: null, isolated: false, nextAfterUs };
+    const nothing = { stop: [], survivors: [], domain: null, partition: null, nextAfterUs };
     if (!this.#faults.admitNext()) return { ...nothing, lastsUs: 0 };
     this.#injected.set(fault, (this.#injected.get(fault) ?? 0) + 1);
     switch (fault) {
@@ -127,15 +133,29 @@ export class FaultInjector {
         return { ...nothing, ...deaths, domain: target.index, lastsUs: 0 };
       case 'part-restart':
         return { ...nothing, stop: [this.#prng.pick(target.nodes)], lastsUs };
-      case 'partition': {
-        const cut = running.filter(() => this.#prng.chance(0.5)).map((domain) => domain.index);
-        this.#isolated = new Set(cut.length === 0 ? [target.index] : cut);
-        this.#healsAt = now + lastsUs;
-        return { ...nothing, isolated: true, lastsUs };
+      case 'partition':
+      case 'one-way': {
+        const sides = this.#drawSides(fault, target, running);
+        return { ...nothing, partition: { ...sides, lastsUs }, lastsUs: 0 };
       }
       default:
         return { ...nothing, ...deaths, domain: target.index, lastsUs };
     }
+  }
+
+  #drawSides(
+    fault: 'partition' | 'one-way',
+    target: FaultDomain,
+    running: readonly FaultDomain[],
+  ): Omit<Partition, 'lastsUs'> {
+    const prng = this.#prng;
+    // One deaf or mute member is the hardest case for a leader, and a random half rarely is one.
+    const isAlone = fault === 'one-way' && prng.chance(0.5);
+    const half = isAlone ? [] : running.filter(() => prng.chance(0.5));
+    const members = half.length === 0 ? [target] : half;
+    const others = this.#deployment.domains.filter((domain) => !members.includes(domain));
+    const blocks = fault === 'one-way' ? prng.pick(['sending', 'receiving'] as const) : 'both';
+    return { members: members.map(nameOf), others: others.map(nameOf), blocks };
   }
 
   /**
@@ -169,4 +189,13 @@ export class FaultInjector {
   #crashesMax(): number {
     return this.#deployment.program.parameters.find(({ name }) => name === 'f')?.value ?? 1;
   }
+}
+
+function nameOf({ role, member }: FaultDomain): string {
+  return `${role}:${member}`;
+}
+
+function isCut({ members, others, blocks }: Partition, sender: string, receiver: string): boolean {
+  if (members.includes(sender) && others.includes(receiver)) return blocks !== 'receiving';
+  return others.includes(sender) && members.includes(receiver) && blocks !== 'sending';
 }

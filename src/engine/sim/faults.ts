@@ -23,9 +23,25 @@ export const faultNames = [
   'part-restart',
   /** The network temporarily splits the members into two groups. */
   'partition',
+  /** Like `partition`, but messages still pass in one direction. */
+  'one-way',
 ] as const;
 
 export type FaultName = (typeof faultNames)[number];
+
+/** A network partition between two groups of members, each named `role:number`. */
+export interface Partition {
+  readonly members: readonly string[];
+  readonly others: readonly string[];
+  /** What `members` can no longer do with respect to `others`. */
+  readonly blocks: 'both' | 'sending' | 'receiving';
+  readonly lastsUs: number;
+}
+
+/** A partition that a caller chooses, with its start in microseconds of simulated time. */
+export interface ScheduledPartition extends Partition {
+  readonly atUs: number;
+}
 
 /** Parses a list such as `loss,crash`, `none` or `all`. The error is the first unknown name. */
 export function parseFaults(list: string): Result<readonly FaultName[], string> {

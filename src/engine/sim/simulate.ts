@@ -14,7 +14,12 @@ import { defaultExecLimits, type ExecLimits } from '../exec/node-code.ts';
 import { type BrokenDependency, DependencyMonitor } from './dependency-monitor.ts';
 import { deploy, type Process } from './deployment.ts';
 import { type ClientFact, EventualMonitor, type EventualOutcome } from './eventual-monitor.ts';
-import { defaultFaultRates, type FaultName, type FaultRates } from './faults.ts';
+import {
+  defaultFaultRates,
+  type FaultName,
+  type FaultRates,
+  type ScheduledPartition,
+} from './faults.ts';
 import { eventualTraceMax, healAndCheck, relatedEvents } from './heal.ts';
 import type { History } from './history.ts';
 import type { InputLog } from './input-log.ts';
@@ -39,6 +44,8 @@ export interface SimulationOptions {
   readonly keptFaults: readonly number[] | null;
   /** The only member that may crash, restart or be isolated, as `role:number`. Null allows any. */
   readonly victim: string | null;
+  /** Network partitions that occur besides the random faults. */
+  readonly partitions: readonly ScheduledPartition[];
   readonly functions: ExternalFunctions;
   readonly rates: FaultRates;
   /**
@@ -90,6 +97,7 @@ export const defaultSimulationOptions: SimulationOptions = {
   faults: [],
   keptFaults: null,
   victim: null,
+  partitions: [],
   functions: {},
   rates: defaultFaultRates,
   incarnations: 'joint',

@@ -18,10 +18,16 @@ import { Cluster, type Reaction, type SentMessage } from './cluster.ts';
 import type { Deployment, Process } from './deployment.ts';
 import { EventQueue, type Message, type SimulationEvent } from './event-queue.ts';
 import { FaultInjector } from './fault-injector.ts';
-import { FaultFilter, type FaultName, type FaultRates } from './faults.ts';
+import {
+  FaultFilter,
+  type FaultName,
+  type FaultRates,
+  type Partition,
+  type ScheduledPartition,
+} from './faults.ts';
 import type { InputLog } from './input-log.ts';
 import { Network } from './network.ts';
-import { Trace } from './trace.ts';
+import { describePartition, Trace } from './trace.ts';
 import { retryMsOf } from './workload.ts';
 
 export interface SimulatorOptions {
@@ -33,6 +39,7 @@ export interface SimulatorOptions {
   readonly keptFaults: readonly number[] | null;
   /** The only member that may crash, restart or be isolated, as `role:number`. Null allows any. */
   readonly victim: string | null;
+  readonly partitions: readonly ScheduledPartition[];
   readonly rates: FaultRates;
   readonly incarnations: 'joint' | 'separate';
   /** The longest time that a process waits for more input before it ticks, in microseconds. */
@@ -160,6 +167,9 @@ export class Simulator {
     for (const { fault, afterUs } of this.#injector.initialSchedule()) {
       this.#events.after(afterUs, { kind: 'inject', fault });
     }
+    for (const partition of this.#options.partitions) {
+      this.#events.at(partition.atUs, { kind: 'cut', partition });
+    }
   }
 
   /** Processes the next event. Returns false if there is none, or after a runtime fault. */
@@ -176,7 +186,7 @@ export class Simulator {
    * end. From now on, only `fire` fires a timer.
    */
   windDown(): void {
-    this.#events.cancel(['issue', 'retry', 'inject', 'timer', 'expiry']);
+    this.#events.cancel(['issue', 'retry', 'inject', 'cut', 'timer', 'expiry']);
   }
 
   /** Makes the network deliver every further message once and in order. */
@@ -237,9 +247,12 @@ export class Simulator {
         if (event.domain !== null) this.cluster.newIncarnation(event.domain);
         this.#restore(event.processes);
         break;
+      case 'cut':
+        this.#cut(event.partition);
+        break;
       case 'heal':
-        this.trace.add({ kind: 'heal', at: now, node: this.#injector.isolatedName() });
-        this.#injector.heal();
+        this.trace.add({ kind: 'heal', at: now, ...describePartition(event.partition) });
+        this.#injector.heal(event.partition);
         break;
       default:
         assertNever(event);
@@ -454,7 +467,7 @@ export class Simulator {
 
   #injectFault(fault: FaultName): void {
     const isUp = (process: number): boolean => this.#statusOf(process).up;
-    const injected = this.#injector.inject(fault, this.now, isUp);
+    const injected = this.#injector.inject(fault, isUp);
     if (injected === null) return;
     const isStaggered = injected.survivors.length > 0;
     const restartsSeparately = isStaggered && this.#options.incarnations === 'separate';
@@ -462,16 +475,20 @@ export class Simulator {
     for (const process of injected.stop) this.#stop(process, { isStaggered });
     for (const { process, forUs } of followers)
       this.#events.after(forUs, { kind: 'follow', process });
-    if (injected.isolated) {
-      this.trace.add({ kind: 'isolate', at: this.now, node: this.#injector.isolatedName() });
-      this.#events.after(injected.lastsUs, { kind: 'heal' });
-    } else if (injected.lastsUs > 0) {
+    if (injected.partition !== null) this.#cut(injected.partition);
+    if (injected.lastsUs > 0) {
       const processes = [...injected.stop, ...followers.map(({ process }) => process)];
       const domain = restartsSeparately ? null : injected.domain;
       this.#events.after(injected.lastsUs, { kind: 'restore', processes, domain });
     }
     if (injected.nextAfterUs !== null)
       this.#events.after(injected.nextAfterUs, { kind: 'inject', fault });
+  }
+
+  #cut(partition: Partition): void {
+    this.#injector.cut(partition, this.now);
+    this.trace.add({ kind: 'isolate', at: this.now, ...describePartition(partition) });
+    this.#events.after(partition.lastsUs, { kind: 'heal', partition });
   }
 
   /**

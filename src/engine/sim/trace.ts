@@ -3,6 +3,7 @@
 import type { Column } from '../../language/ir/type.ts';
 import type { Fact } from '../exec/value.ts';
 import { printValue } from '../exec/value.ts';
+import type { Partition } from './faults.ts';
 
 /**
  * Why a message was lost: the network dropped it, a partition cut its link, its receiver was down,
@@ -44,7 +45,20 @@ export type TraceEvent =
       readonly kind: 'crash' | 'restart' | 'isolate' | 'heal';
       readonly at: number;
       readonly node: string;
+      /** What a one-way partition blocks, such as `send to acceptor:0`. */
+      readonly blocked?: string;
     };
+
+/** Returns the fields of the events with which a partition starts and ends. */
+export function describePartition({ members, others, blocks }: Partition): {
+  readonly node: string;
+  readonly blocked?: string;
+} {
+  const node = members.join(', ');
+  if (blocks === 'both') return { node };
+  const verb = blocks === 'sending' ? 'send to' : 'receive from';
+  return { node, blocked: `${verb} ${others.join(', ')}` };
+}
 
 /** A bounded buffer of the last `max` events of a run. */
 export class Trace {
@@ -96,8 +110,10 @@ export function printTraceEvent(
     case 'restart':
       return `${time}  ${event.node} restarts`;
     case 'isolate':
+      if (event.blocked !== undefined) return `${time}  ${event.node} cannot ${event.blocked}`;
       return `${time}  ${event.node} is isolated`;
     case 'heal':
+      if (event.blocked !== undefined) return `${time}  ${event.node} can ${event.blocked} again`;
       return `${time}  ${event.node} is reachable again`;
   }
 }

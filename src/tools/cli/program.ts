@@ -535,7 +535,7 @@ Also exits with 1 if the fact of --why is missing, or that of --why-not is not.`
     .option('--seed <n>', 'seed of the run', '0')
     .option(
       '--faults <list>',
-      'loss, duplicate, reorder, crash, restart, part-restart, partition, all',
+      'loss, duplicate, reorder, crash, restart, part-restart, partition, one-way, all',
       'none',
     )
     .option('--clients <n>', 'concurrent clients')

@@ -1,7 +1,8 @@
 /** Crashes, restarts, network partitions and fault domains in the simulator. */
 
 import { readFileSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { at } from '../../../src/base/assert.ts';
 import { restartsAlone } from '../../../src/engine/exec/restarts-alone.ts';
 import { defaultDeployOptions, deploy } from '../../../src/engine/sim/deployment.ts';
 import { defaultFaultRates, type FaultName } from '../../../src/engine/sim/faults.ts';
@@ -10,6 +11,7 @@ import {
   type SimulationResult,
   simulate,
 } from '../../../src/engine/sim/simulate.ts';
+import { printTraceEvent } from '../../../src/engine/sim/trace.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import { soak } from '../../support/tiers.ts';
 import { programOf } from '../exec/role-runner.ts';
@@ -266,6 +268,58 @@ test('a mutant whose other processes do not reset is caught', () => {
   const seeds = [0, 1, 2, 3];
   expect(seeds.filter((seed) => isTorn('joint', seed))).toEqual([]);
   expect(seeds.filter((seed) => isTorn('separate', seed))).not.toEqual([]);
+});
+
+describe('one-way partitions', () => {
+  const greeting = programOf(`
+    role client external
+    role peer[3] {
+      hello@p(me) :~ greet(_, _), peer(p), p != me
+      done@c(id) :~ greet(c, id)
+      relation heard(p: peer)
+      heard(p) :- hello(p)
+    }
+    channel greet(c: client, id: int): client -> peer
+    channel done(id: int): peer -> client
+    channel hello(p: peer): peer -> peer
+    workload { issue greet(me, id) to any peer until done(id) }`);
+  const limits = { ...defaultSimulationOptions.limits, traceMax: 100_000 };
+  const base = { ...defaultSimulationOptions, commands: 600, rates, limits };
+
+  /** Returns the lost `hello` messages as sender, receiver and time. */
+  const lossesOf = ({ lastEvents }: SimulationResult) =>
+    lastEvents.flatMap((event) =>
+      event.kind === 'lost'
+        ? [{ link: `peer:${event.fact[0]} -> ${event.node}`, at: event.at }]
+        : [],
+    );
+
+  test.each([
+    ['sending', ['peer:0 -> peer:1']],
+    ['receiving', ['peer:1 -> peer:0']],
+    ['both', ['peer:0 -> peer:1', 'peer:1 -> peer:0']],
+  ] as const)('a chosen cut that blocks %s holds for its time only', (blocks, links) => {
+    const cut = { members: ['peer:0'], others: ['peer:1'], blocks, atUs: 50_000, lastsUs: 50_000 };
+    const result = simulate(greeting, { ...base, partitions: [cut] });
+    const losses = lossesOf(result);
+    expect(new Set(losses.map(({ link }) => link))).toEqual(new Set(links));
+    expect(losses.filter(({ at }) => at < 50_000 || at > 100_000)).toEqual([]);
+    expect(result.figures.simulatedUs).toBeGreaterThan(150_000);
+  });
+
+  test('a random cut never blocks both directions of a link (seed 0)', () => {
+    const result = simulate(greeting, { ...base, faults: ['one-way'] });
+    const starts = result.lastEvents.filter(({ kind }) => kind === 'isolate');
+    expect(printTraceEvent(at(starts, 0), () => [])).toMatch(/cannot (send to|receive from) peer/);
+    const losses = lossesOf(result);
+    expect(losses).not.toEqual([]);
+    for (const [index, start] of starts.entries()) {
+      const end = starts[index + 1]?.at ?? Number.POSITIVE_INFINITY;
+      const links = losses.filter(({ at }) => start.at <= at && at < end).map(({ link }) => link);
+      const reversed = links.map((link) => link.split(' -> ').reverse().join(' -> '));
+      expect(links.filter((link) => reversed.includes(link))).toEqual([]);
+    }
+  });
 });
 
 test('a network partition heals, and a crashed member stays down', () => {

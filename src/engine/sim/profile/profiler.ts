@@ -272,7 +272,7 @@ class LoadRun {
 
   *#fireUntil(time: number): TimeSliced<void> {
     // A marker event advances the clock to `time`. It is never processed, so its kind is arbitrary.
-    const mark = { kind: 'heal' } as const;
+    const mark = { kind: 'follow', process: 0 } as const;
     this.#events.at(time, mark);
     while (this.#events.peek() !== mark) {
       const hasFired = yield* this.#fireNext();

@@ -130,7 +130,8 @@ const thorough: RunLimits = { ticksMax: null, care: 'thorough' };
 export function isInScope(fault: FaultName, { losses, duplicates, crashes }: Scope): boolean {
   if (fault === 'reorder') return true;
   if (fault === 'duplicate') return duplicates > 0;
-  return (fault === 'loss' || fault === 'partition' ? losses : crashes) > 0;
+  const isLoss = fault === 'loss' || fault === 'partition' || fault === 'one-way';
+  return (isLoss ? losses : crashes) > 0;
 }
 
 /** Runs one simulated task. The outcome depends only on the arguments. */

@@ -52,7 +52,7 @@ const mixes: readonly (readonly FaultName[])[] = [
   ['reorder', 'duplicate'],
   ['loss', 'duplicate', 'reorder'],
   ['loss', 'duplicate', 'reorder', 'restart', 'part-restart'],
-  ['loss', 'duplicate', 'reorder', 'crash', 'partition'],
+  ['loss', 'duplicate', 'reorder', 'crash', 'partition', 'one-way'],
 ];
 
 /** A `raced` round is as much work as this many `compared` ones, and is run once for that many. */
