@@ -1,6 +1,7 @@
 /**
  * Measures whether the cost of a tick on the DFIR engine grows with the kept state. It times single
- * commands at a Paxos acceptor and a replica, with 100 and with 1,000,000 log entries or keys.
+ * commands at an acceptor and a replica of the baseline Paxos, with 100 and with 1,000,000 log
+ * entries or keys.
  *
  *     npx tsx bench/dfir-history.ts
  */
@@ -9,10 +10,10 @@ import { readFileSync } from 'node:fs';
 import { buildSources } from '../src/service/dfir/build.ts';
 import { generateSources } from '../src/service/dfir/project.ts';
 import { engineCache } from '../src/tools/cli/input/dfir-engine.ts';
-import { shipped } from '../test/support/protocols.ts';
+import { baseline } from '../test/support/protocols.ts';
 import { headerLines } from './markdown-table.ts';
 
-const program = shipped('paxos');
+const program = baseline();
 const channels = JSON.stringify(program.channels.map(({ name }) => name));
 const main = readFileSync(new URL('dfir/history.rs', import.meta.url), 'utf8');
 const sources = new Map(generateSources(program, { manifest: '' }));

@@ -38,7 +38,7 @@ import {
 } from './handwritten/interleaved.ts';
 import type { ReplayJob } from './handwritten/replay.ts';
 import { type Recorded, recordInputs } from './recorded-inputs.ts';
-import { shippedText } from './shipped.ts';
+import { baselineText } from './shipped.ts';
 
 const kinds = ['compiled', 'by hand'] as const;
 type Kind = (typeof kinds)[number];
@@ -70,8 +70,8 @@ interface Row {
 const roles = ['proposer', 'acceptor', 'replica'] as const;
 const recordedCommands = 60_000;
 
-const loaded = loadProgram({ name: 'paxos.ir', text: shippedText('paxos') });
-if (loaded.kind === 'err') throw new Error('shipped programs load');
+const loaded = loadProgram({ name: 'paxos.ir', text: baselineText() });
+if (loaded.kind === 'err') throw new Error('the baseline loads');
 const { program } = loaded.value;
 
 /**

@@ -30,7 +30,7 @@ const faults: Readonly<Record<string, () => Promise<unknown>>> = {
   'kill the leader': () => paxos.crash('paxos-proposer-0'),
   'delete a partition of the leader': () => paxos.deletePods('paxos-proposer-out-p0-1'),
   'delete a partition of an acceptor': () => paxos.deletePods('paxos-acceptor-p1b-log-p1-0'),
-  'delete a replica and a gateway': () => paxos.deletePods('paxos-replica-0', 'paxos-gateway-0'),
+  'delete a replica and a gateway': () => paxos.deletePods('paxos-store-0', 'paxos-gateway-0'),
   'rolling restart': async () => {
     await paxos.kubectl('rollout restart statefulsets');
     await paxos.kubectl('rollout status statefulsets');

@@ -5,10 +5,10 @@
  *     npx tsx bench/provenance.ts
  */
 import { explain, load, simulate } from '../src/index.ts';
-import { shippedSource } from '../test/support/protocols.ts';
+import { baselineSource } from '../test/support/protocols.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
-const loaded = load(shippedSource('paxos'));
+const loaded = load(baselineSource());
 if (loaded.kind === 'err') throw new Error('paxos.ir does not load');
 const paxos = loaded.value;
 

@@ -32,6 +32,14 @@ export function shippedText(name: string): string {
   return readSource(fileURLToPath(new URL(`../protocols/${name}.ir`, import.meta.url))).text;
 }
 
+/**
+ * Returns the linked text of the frozen baseline: Multi-Paxos and its store as one flat program.
+ * It never changes, so it also serves the tests that need a large program with stable names.
+ */
+export function baselineText(): string {
+  return readSource(fileURLToPath(new URL('baseline/paxos.ir', import.meta.url))).text;
+}
+
 /** Optimizes `text` for throughput under the published cost model. Throws if that fails. */
 export async function optimizeText(
   { name, machines, set = {} }: Case,

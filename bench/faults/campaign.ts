@@ -71,7 +71,7 @@ function randomSplit(
   prng: Prng,
 ): readonly [readonly number[], readonly number[]] {
   const member = prng.below(2);
-  const minority = cluster.indexes(`proposer:${member}`, `acceptor:${member}`, `replica:${member}`);
+  const minority = cluster.indexes(`proposer:${member}`, `acceptor:${member}`, `store:${member}`);
   const rest = cluster.nodes
     .map(({ identity }) => identity.index)
     .filter((at) => !minority.includes(at));

@@ -1,5 +1,6 @@
 /**
- * The messages of the hand-written Paxos, as tuples that match the channels of protocols/paxos.ir.
+ * The messages of the hand-written Paxos, as tuples that match the channels of its baseline,
+ * bench/baseline/paxos.ir.
  */
 import type { Fact } from '../../src/engine/exec/value.ts';
 

@@ -14,7 +14,7 @@ import {
   CompiledEvaluator,
   type EvaluatorFactory,
 } from '../../src/service/runtime/node/evaluator.ts';
-import { shippedText } from '../shipped.ts';
+import { baselineText } from '../shipped.ts';
 import { handwritten } from './process.ts';
 
 export interface ReplayJob {
@@ -33,8 +33,8 @@ const [file = ''] = process.argv.slice(2);
 const { kind, index, clients, batches, from, commands, repeats } = deserialize(
   readFileSync(file),
 ) as ReplayJob;
-const loaded = loadProgram({ name: 'paxos.ir', text: shippedText('paxos') });
-if (loaded.kind === 'err') throw new Error('shipped programs load');
+const loaded = loadProgram({ name: 'paxos.ir', text: baselineText() });
+if (loaded.kind === 'err') throw new Error('the baseline loads');
 const target = deploy(loaded.value.program, { ...defaultDeployOptions, clients }).processes[index];
 if (target === undefined) throw new Error('a process of the deployment');
 const make: EvaluatorFactory =

@@ -11,21 +11,23 @@ import { defined } from '../../src/base/assert.ts';
 import type { NodeInput } from '../../src/engine/exec/node-state.ts';
 import type { Fact } from '../../src/engine/exec/value.ts';
 import { makeEngine } from '../../src/engine/verify/model/engine.ts';
-import { programOf, shippedSource } from '../support/protocols.ts';
+import { programOf, shipped, shippedSource } from '../support/protocols.ts';
+import { loggedPut } from './paxos-support.ts';
 
 const message = (channel: string, fact: Fact): NodeInput => ({ kind: 'message', channel, fact });
 const check: NodeInput = { kind: 'timer', timer: 'check' };
-const put = (id: number): NodeInput => message('put', [0, id, 0, `x${id}`]);
+const consent = (acceptor: number): NodeInput => message('consent', [acceptor]);
+const put = (id: number): NodeInput => message('put', [0, id, 5, `x${id}`]);
 
 /**
  * The inputs of proposer 0. It is elected with ballot 1, is rejected in favour of the other
- * proposer's ballot 5, and then receives one more command.
+ * proposer's ballot 5 just as late consents complete a pre-vote, and then receives one more command.
  */
 const batches: readonly (readonly NodeInput[])[] = [
-  ...[[], [check], [check], [check]],
+  ...[[], [check], [check], [consent(0)], [consent(1)]],
   ...[0, 1].map((acceptor) => [message('p1b', [acceptor, 0, 0, 0, 1, 0, 1])]),
-  ...[[put(1)], [check], [check]],
-  [message('p2b', [0, [0, 1, 0, 'x1'], 0, 0, 1, 1, 5]), check, put(2)],
+  ...[[put(1)], [consent(0)]],
+  [message('p2b', [0, loggedPut(shipped('paxos'), 1), 0, 0, 1, 1, 5]), consent(1), put(2)],
   [put(3)],
 ];
 

@@ -5,6 +5,7 @@ import type { NodeInput } from '../../src/engine/exec/node-state.ts';
 import type { Fact } from '../../src/engine/exec/value.ts';
 import { CompiledEvaluator } from '../../src/service/runtime/node/evaluator.ts';
 import { codeOf, message, programOf, runnerOf } from '../engine/exec/role-runner.ts';
+import { loggedPut } from './paxos-support.ts';
 
 const program = programOf(shippedText('paxos'));
 
@@ -24,27 +25,26 @@ test('an acceptor does not send a ballot the votes that it cast in a higher ball
   acceptor.tick();
   acceptor.tick(message('p1a', 0, 1));
   // The promise is due, but another proposer has preempted the one that requested it.
-  const command: Fact = [0, 1, 5, 'x'];
+  const command = loggedPut(program, 1);
   const sent = acceptor.tick(message('p1a', 1, 2), message('p2a', 1, command, 0, 2));
   expect(sent.filter((text) => text.startsWith('p1bLog@0'))).toEqual([]);
 });
 
 test('a replica requests all of its missing slots at once', () => {
-  const replica = runnerOf(program, 'replica');
-  const command = (id: number): Fact => [0, id, 5, 'x'];
+  const replica = runnerOf(program, 'store');
   const learn = (...slots: readonly number[]): void => {
-    replica.settle(...slots.map((slot) => message('out', command(slot), slot)));
+    replica.settle(...slots.map((slot) => message('out', loggedPut(program, slot), slot)));
   };
   learn(0, 4, 6);
   const sent = replica.tick({ kind: 'timer', timer: 'report' });
-  const requested = sent.filter((text) => text.startsWith('missing@0'));
-  expect(requested).toEqual([1, 2, 3, 5].map((slot) => `missing@0(0, ${slot})`));
+  const requested = sent.filter((text) => text.startsWith('lacks@0'));
+  expect(requested).toEqual([1, 2, 3, 5].map((slot) => `lacks@0(0, ${slot})`));
   learn(1, 2, 3, 5);
   expect(replica.facts('next')).toEqual(['(7)']);
 });
 
 test('a replica that is far behind requests at most 1,000 slots and one snapshot per report', () => {
-  const replica = new CompiledEvaluator(codeOf(program, 'replica'), 0, null);
+  const replica = new CompiledEvaluator(codeOf(program, 'store'), 0, null);
   const sent = (channel: string, ...inputs: readonly NodeInput[]): readonly Fact[] => {
     const { ticks, fault } = replica.evaluate(inputs);
     expect(fault).toBeNull();
@@ -54,11 +54,12 @@ test('a replica that is far behind requests at most 1,000 slots and one snapshot
   };
   const report = { kind: 'timer', timer: 'report' } as const;
   replica.evaluate([]);
-  replica.evaluate([message('out', [0, 1, 5, 'x'], 5_000_000)]);
+  replica.evaluate([message('out', loggedPut(program, 1), 5_000_000)]);
   for (const _ of [1, 2]) {
-    const slots = sent('missing', report).map(([, slot]) => Number(slot));
+    const slots = sent('lacks', report).map(([, slot]) => Number(slot));
     expect(slots.toSorted((a, b) => a - b)).toEqual(Array.from({ length: 1000 }, (__, at) => at));
     // Each requested slot gets its own `gone` reply.
-    expect(slots.flatMap(() => sent('fetch', message('gone', 4_999_000)))).toEqual([[0, 0]]);
+    expect(slots.flatMap(() => sent('want', message('gone', 4_999_000)))).toEqual([]);
   }
+  for (const _ of [1, 2]) expect(sent('want', report)).toEqual([[0]]);
 });

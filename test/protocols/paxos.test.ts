@@ -39,7 +39,7 @@ function terms(
     ...options,
     onTick: (process, machine) => {
       const facts = (name: string): number => machine.count(process.code.names.indexOf(name));
-      if (process.role === 'replica') answers = Math.max(answers, facts('session'));
+      if (process.role === 'store') answers = Math.max(answers, facts('session'));
       if (process.role !== 'proposer' || facts('reconciles') === 0) return;
       found.push({ proposer: process.member, answersBefore: answers });
     },
@@ -120,12 +120,12 @@ test('a replica that is behind the watermark installs a snapshot from another re
       stop: 'done',
       violated: [],
     });
-    return [0, 1, 2].some((replica) => run.held.has(`replica:${replica}.install`));
+    return [0, 1, 2].some((replica) => run.held.has(`store:${replica}.fetching`));
   });
   expect(installed.length).toBeGreaterThan(0);
 });
 
-test('a new leader fills holes with no-ops', () => {
+test('a new leader fills holes', () => {
   const rates = { ...defaultFaultRates, loss: 0.3, betweenUs: 200_000, eachMax: 12 };
   const filled = Array.from({ length: 16 }, (_, at) => at).find((seed) => {
     const run = watch(paxos, { seed, commands: 40, faults: ['loss', 'restart'], rates });

@@ -56,7 +56,7 @@ test.each([
   ['paxos', 2, 13],
 ])('%s has the published number of machines for f = %i', (name, f, machines) => {
   const program = shipped(name, { set: { f } });
-  const sizes = { proposer: f + 1, acceptor: 2 * f + 1, replica: 2 * f + 1 };
+  const sizes = { store: 2 * f + 1, proposer: f + 1, acceptor: 2 * f + 1 };
   const internal = program.roles.filter((role) => !role.external).map((role) => role.name);
   expect(internal).toEqual(Object.keys(sizes));
   expect(Object.values(sizes).reduce((sum, size) => sum + size, 0)).toBe(machines);

@@ -16,7 +16,7 @@ import { expectOneScreen, freshFolder, run } from '../tools/cli/support.ts';
 const folder = 'test/protocols/transcripts';
 
 const protocols = filesUnder('protocols', ['.ir'])
-  .filter((path) => !path.startsWith('protocols/lemmas/'))
+  .filter((path) => !/^protocols\/(lemmas|std)\//.test(path))
   .map((path) => basename(path, '.ir'));
 
 /** These are the stores that gain from clients that address partitions or replicas themselves. */

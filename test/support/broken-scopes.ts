@@ -80,7 +80,7 @@ const briefly = { statesPerWitnessMax: 10_000 };
  * No proposer's timers fire, so the leader is stable. Paxos may lose a command during a leader
  * change, which would hide a liveness violation.
  */
-const stableLeader = { firing: 'replica 0', ...briefly };
+const stableLeader = { firing: 'store 0', ...briefly };
 
 export const brokenScopes: readonly BrokenScope[] = [
   row('2pc-early-commit', 'decisionOnDisk', one),

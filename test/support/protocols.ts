@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { applyPatch, parsePatch } from 'diff';
+import { baselineText } from '../../bench/shipped.ts';
 import { sortedStrings } from '../../src/base/order.ts';
 import type { Source } from '../../src/base/source.ts';
 import {
@@ -38,6 +39,15 @@ export function shippedSource(name: string): Source {
 
 export function shipped(name: string, options: LoadOptions = {}): Program {
   return programOf(shippedSource(name), options);
+}
+
+/** Returns the frozen flat Paxos, for tests of a mechanism that depend on its clauses or names. */
+export function baselineSource(): Source {
+  return { name: 'paxos.ir', text: baselineText() };
+}
+
+export function baseline(): Program {
+  return programOf(baselineSource());
 }
 
 /** Loads a program, and throws if it has errors. */

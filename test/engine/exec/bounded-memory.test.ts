@@ -10,13 +10,14 @@ import { programOf, shippedSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 
 /**
- * Paxos with a report every 10 ms (100 commands here), and so few keys that all are soon written.
+ * Paxos with a checkpoint every 10 ms (100 commands here), and so few keys that all are soon written.
  */
 function paxos(change: (text: string) => string): Program {
   const source = shippedSource('paxos');
   const text = change(
     source.text
-      .replace('param reportMs = 100', 'param reportMs = 10')
+      .replace('param remindMs = 100', 'param remindMs = 10')
+      .replace('param checkpointMs = 100', 'param checkpointMs = 10')
       .replace('keys 100', 'keys 10'),
   );
   return programOf({ ...source, text });
@@ -54,7 +55,7 @@ test('Paxos holds about as many records after ten times as many commands', soak,
   const program = paxos((text) => text);
   const few = peakRecords(program, 200);
   const many = peakRecords(program, 2000);
-  expect([...many.keys()].sort()).toEqual(['acceptor', 'proposer', 'replica']);
+  expect([...many.keys()].sort()).toEqual(['acceptor', 'proposer', 'store']);
   for (const [role, records] of many) {
     expect(records, role).toBeLessThan(1.2 * (few.get(role) ?? 0));
   }

@@ -22,7 +22,7 @@ import { fastPathRole, roleWith } from './support/fast-path-role.ts';
 import { logInput, logOf } from './support/log-role.ts';
 import { randomRole } from './support/random-role.ts';
 
-test.each(['proposer', 'acceptor', 'replica'])(
+test.each(['proposer', 'acceptor', 'store'])(
   'most inputs of a Paxos %s take the fast path',
   (role) => {
     const program = programOf(shippedText('paxos'));

@@ -13,11 +13,11 @@ import {
   CompiledEvaluator,
   type EvaluatorFactory,
 } from '../../../src/service/runtime/node/evaluator.ts';
-import { shipped } from '../../support/protocols.ts';
+import { baseline } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { FaultyCluster } from './support/faulty-cluster.ts';
 
-const program = shipped('paxos');
+const program = baseline();
 const compiled: EvaluatorFactory = (code, me, recovered) =>
   new CompiledEvaluator(code, me, recovered);
 

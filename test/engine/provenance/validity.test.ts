@@ -10,7 +10,7 @@ import { outline } from '../../../src/engine/provenance/outline.ts';
 import { faultNames, harshFaultRates } from '../../../src/engine/sim/faults.ts';
 import { type Checked, explain, load, optimize, simulate } from '../../../src/index.ts';
 import { filesUnder, root } from '../../support/files.ts';
-import { shippedNames, shippedSource } from '../../support/protocols.ts';
+import { baselineSource, shippedNames, shippedSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { randomRole } from '../exec/support/random-role.ts';
 import { check, checkedOf, newestFacts, valueIn, watch } from './support.ts';
@@ -117,7 +117,7 @@ test('many random programs, seed 2', soak, async () => {
 });
 
 test('the check accepts a derivation in Paxos, and rejects damaged copies', async () => {
-  const run = await watch(shipped('paxos'));
+  const run = await watch(checkedOf(baselineSource().text));
   const answer = valueIn(run.why('answer(5, _)'));
   check(run, answer);
   const damages: readonly ((step: Step) => Partial<Step>)[] = [
@@ -135,7 +135,7 @@ test('the check accepts a derivation in Paxos, and rejects damaged copies', asyn
 });
 
 test('asking does not change the run, seed 3', soak, async () => {
-  const [paxos, options] = [shipped('paxos'), { seed: 3, faults: faultNames }];
+  const [paxos, options] = [checkedOf(baselineSource().text), { seed: 3, faults: faultNames }];
   const run = valueIn(await explain(paxos, options));
   expect(valueIn(run.why('answer(90, _)')).matches).toBe(1);
   expect(run.simulation).toEqual(valueIn(await simulate(paxos.program, options)));

@@ -1,6 +1,5 @@
 /** Load profiles of the shipped protocols and of small programs. */
 
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import {
   defaultLoadOptions,
@@ -8,6 +7,7 @@ import {
   measureLoad,
 } from '../../../src/engine/sim/profile/profiler.ts';
 import type { LoadProfile, RoleLoad } from '../../../src/language/plan/load-profile.ts';
+import { shippedSource } from '../../support/protocols.ts';
 import { programOf } from '../exec/role-runner.ts';
 
 function profileOf(text: string, options: Partial<LoadOptions> = {}): LoadProfile {
@@ -21,7 +21,7 @@ function profileOf(text: string, options: Partial<LoadOptions> = {}): LoadProfil
 }
 
 function shipped(name: string): string {
-  return readFileSync(`protocols/${name}.ir`, 'utf8');
+  return shippedSource(name).text;
 }
 
 function roleIn(profile: LoadProfile, role: string): RoleLoad | undefined {

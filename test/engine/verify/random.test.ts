@@ -7,12 +7,13 @@ import {
   testRandomly,
 } from '../../../src/engine/verify/random/random-testing.ts';
 import { defaultVerifyOptions, verify } from '../../../src/engine/verify/verify.ts';
+import { shippedSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { load } from './support.ts';
 
 const text = (name: string): string =>
   readFileSync(new URL(`../../../protocols/${name}.ir`, import.meta.url), 'utf8');
-const paxos = text('paxos');
+const paxos = shippedSource('paxos').text;
 
 const options: RandomOptions = {
   seeds: 12,
@@ -27,9 +28,9 @@ const options: RandomOptions = {
 /** The clauses that count votes. `top` is the pattern for the acceptor's highest ballot. */
 function votesOf(top: string): string {
   return `votes(a, x, s, i, n) :- p2b(a, x, s, i, n, ${top})
-  persist votes(a, x, s, i, n) until spent(s)
-  tally(count<a>, x, s, i, n) :- votes(a, x, s, i, n)
-  commit(x, s) :- p2b(_, x, s, i, n, ${top})`;
+    persist votes(a, x, s, i, n) until spent(s)
+    tally(count<a>, x, s, i, n) :- votes(a, x, s, i, n)
+    commit(x, s) :- p2b(_, x, s, i, n, ${top})`;
 }
 
 /**
@@ -47,8 +48,8 @@ const bugs: readonly (readonly [string, string, string, number, 'violated' | 'st
   ['counts a rejection as a vote', votesOf('i, n'), votesOf('_, _'), 23, 'violated'],
   [
     'does not re-propose after an election',
-    'propose(x, s, n) :- again(x, s), ballot(n)',
-    'propose(x, s, n) :- again(x, s), ballot(n), false',
+    'proposes(x, s, n) :- again(x, s), ballot(n)',
+    'proposes(x, s, n) :- again(x, s), ballot(n), false',
     5,
     'stalls',
   ],
@@ -59,11 +60,11 @@ const bugs: readonly (readonly [string, string, string, number, 'violated' | 'st
     4,
     'stalls',
   ],
-  ['executes a repeated command', 'id >= 0, !repeated(c, id)', 'id >= 0', 188, 'violated'],
+  ['executes a repeated command', 'last < id, id < n', 'last <= id, id < n', 188, 'violated'],
   [
     'routes a batch by its first slot',
-    'propose(x, s + o, n) :- ranked(x, o), nextSlot(s), ballot(n)',
-    'propose(x, s, n) :- ranked(x, o), nextSlot(s), ballot(n), o >= 0',
+    'proposes(x, s + o, n) :- ranked(x, o), nextSlot(s), ballot(n)',
+    'proposes(x, s, n) :- ranked(x, o), nextSlot(s), ballot(n), o >= 0',
     0,
     'violated',
   ],

@@ -39,7 +39,7 @@ test(
       'sends `p2a` to 2 of 3 members, round-robin by `s`, and to all after a retransmission',
     ]);
     expect(printProgram(after)).toContain(
-      'p2a@a(me, x, s, n) :~ propose(x, s, n), acceptor(a), (ordinal(a) + (s % 3 + s / 3)) % 3 < 2\n',
+      'p2a@a(me, x, s, n) :~ proposes(x, s, n), acceptor(a), (ordinal(a) + (s % 3 + s / 3)) % 3 < 2\n',
     );
     const forLatency = await rewritten(paxos, { ...facts, optimizesLatency: true });
     expect(forLatency.steps).toEqual([]);

@@ -138,7 +138,7 @@ test('the emitted module has exact types', soak, async () => {
 
 test('Paxos loses no put when its proposers are killed and its client restarts', soak, async () => {
   freshFolder();
-  await start(['run', 'paxos.ir', '--folder', 'd'], /replica:2 /);
+  await start(['run', 'paxos.ir', '--folder', 'd'], /acceptor:2 /);
   const service = await emitted('paxos.ir');
   const options = { ...files, timeoutMs: 120_000, ids: { first: 0, last: 15 } };
   for (const victim of ['proposer:0', 'proposer:1']) {
@@ -150,7 +150,7 @@ test('Paxos loses no put when its proposers are killed and its client restarts',
     process.kill(nodes.find(({ name }: { name: string }) => name === victim).pid, 'SIGKILL');
     await Promise.all(puts);
     const values = await Promise.all(keys.map((k) => client.call('get', { k })));
-    expect(values).toEqual(keys.map((k) => ({ v: `${victim} ${k}` })));
+    expect(values).toEqual(keys.map((k) => ({ found: true, v: `${victim} ${k}` })));
     client.close();
   }
 });

@@ -50,7 +50,7 @@ describe('the operations guide on Kubernetes', integration, () => {
 
   test('has metrics that promtool accepts', async () => {
     await clients.progress(100);
-    for (const host of ['paxos-replica-0.paxos-replica', 'paxos-gateway']) {
+    for (const host of ['paxos-store-0.paxos-store', 'paxos-gateway']) {
       const url = `${host}.paxos.svc.cluster.local:${host === 'paxos-gateway' ? 8080 : 9000}`;
       const text = await sandbox.run(`curl -fsS ${url}/metrics | tee metrics.txt`);
       expect(text).toContain('process_cpu_seconds_total{');
@@ -76,7 +76,7 @@ describe('the operations guide on Kubernetes', integration, () => {
   test('serves after the loss of a partition, each proposer, a replica and a gateway', async () => {
     await paxos.crash('paxos-acceptor-p1b-log-p0-2');
     // One of the two proposers leads when it is deleted.
-    await paxos.deletePods('paxos-proposer-0', 'paxos-replica-0');
+    await paxos.deletePods('paxos-proposer-0', 'paxos-store-0');
     await clients.progress(100);
     await paxos.deletePods('paxos-proposer-1', 'paxos-gateway-0');
     await clients.progress(100);

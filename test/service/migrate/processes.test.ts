@@ -10,6 +10,7 @@ import { compiledPath } from '../../support/compiled.ts';
 import { integration, soak } from '../../support/tiers.ts';
 import { type Engines, runningOn } from '../dfir/support/binaries.ts';
 import { TestCluster } from '../runtime/support/cluster.ts';
+import { valueInReply } from '../runtime/support/paxos.ts';
 import { asWritten, migrationOptions, optimized, withPartitions } from './support.ts';
 
 const clients = [0, 1, 2, 3, 4, 5, 6, 7];
@@ -45,7 +46,8 @@ async function migrateAround(engines: Engines): Promise<void> {
     const call = async (client: number, channel: string, ...args: (number | string)[]) => {
       const id = ++lastId;
       const request = { channel, fact: [client, id, ...args], members: 2 };
-      return (await cluster.request(request, { channel: 'answer', client, id }))[1];
+      const reply = channel === 'put' ? 'done' : 'value';
+      return valueInReply(reply, await cluster.request(request, { channel: reply, client, id }));
     };
     const earlier = [...written];
     await Promise.all(

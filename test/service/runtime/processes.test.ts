@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { defaultExecLimits } from '../../../src/engine/exec/node-code.ts';
 import type { Fact } from '../../../src/engine/exec/value.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
 import { defaultRuntimeLimits } from '../../../src/service/runtime/limits.ts';
 import type { DeploymentOptions } from '../../../src/service/runtime/supervisor/deployment-options.ts';
 import { systemClock } from '../../../src/service/wire/sockets.ts';
@@ -15,6 +16,7 @@ import { compiledPath } from '../../support/compiled.ts';
 import { root } from '../../support/files.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
 import { isAlive, TestCluster } from './support/cluster.ts';
+import { paxosAs, valueInReply } from './support/paxos.ts';
 import { programOf } from './support/values.ts';
 
 const nodeEntry = compiledPath('src/service/runtime/node-process.ts');
@@ -28,10 +30,11 @@ afterEach(() => {
 const source = (path: string): string => readFileSync(join(root, path), 'utf8');
 
 async function started(
-  text: string,
+  program: string | Program,
   options: Partial<DeploymentOptions> = {},
 ): Promise<TestCluster> {
-  const cluster = new TestCluster(programOf(text), nodeEntry, options);
+  const loaded = typeof program === 'string' ? programOf(program) : program;
+  const cluster = new TestCluster(loaded, nodeEntry, options);
   current = cluster;
   await cluster.start();
   return cluster;
@@ -90,7 +93,7 @@ async function put(cluster: TestCluster, key: number, value: string): Promise<vo
   ids += 1;
   await cluster.request(
     { channel: 'put', fact: [1, ids, key, value], members: 2 },
-    { channel: 'answer', client: 1, id: ids },
+    { channel: 'done', client: 1, id: ids },
   );
 }
 
@@ -98,9 +101,9 @@ async function get(cluster: TestCluster, key: number): Promise<string> {
   ids += 1;
   const answer = await cluster.request(
     { channel: 'get', fact: [1, ids, key], members: 2 },
-    { channel: 'answer', client: 1, id: ids },
+    { channel: 'value', client: 1, id: ids },
   );
-  return String(answer[1]);
+  return valueInReply('value', answer);
 }
 
 test('a hung process is killed and started again', soak, async () => {
@@ -115,14 +118,14 @@ test('a hung process is killed and started again', soak, async () => {
 });
 
 describe.each([
-  ['paxos', 'protocols/paxos.ir', 'none'],
-  ['a plan of paxos', 'test/data/runtime/paxos.plan.ir', 'group'],
-] as const)('%s', (_, path, durability) => {
+  ['paxos', 'original', 'none'],
+  ['a plan of paxos', 'plan', 'group'],
+] as const)('%s', (_, form, durability) => {
   test('loses no acknowledged write when a member of each role is killed', soak, async () => {
-    const cluster = await started(source(path), { durability });
+    const cluster = await started(await paxosAs(form), { durability });
     await put(cluster, 1, 'first');
     expect(await get(cluster, 1)).toBe('first');
-    for (const [at, name] of ['acceptor:0', 'proposer:0', 'replica:1'].entries()) {
+    for (const [at, name] of ['acceptor:0', 'proposer:0', 'store:1'].entries()) {
       process.kill(cluster.pidOf(name), 'SIGKILL');
       await put(cluster, 2 + at, `while ${name} is away`);
       expect(await get(cluster, 1)).toBe('first');

@@ -13,7 +13,7 @@ import {
   programOf,
   roleOf,
 } from '../../engine/exec/role-runner.ts';
-import { shippedSource } from '../../support/protocols.ts';
+import { baselineSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { MemoryCluster } from './support/memory-cluster.ts';
 
@@ -215,10 +215,10 @@ test('an input after which the node never settles leaves nothing on disk', () =>
   expect(batch(ping(1))).toMatchObject({ written: [], fault: 'never-settles' });
 });
 
-/** Runs Paxos with a guard on writes that faults for key 7, and with further replica clauses. */
+/** Runs the flat Paxos with a guard on writes that faults for key 7, and further replica clauses. */
 function expectPaxosToSurvive(guard: string, clauses: string): void {
   const write = 'write(k, v) :- perform(_, _, k, v), v != ""';
-  const { text } = shippedSource('paxos');
+  const { text } = baselineSource();
   expect(text).toContain(write);
   const program = programOf(text.replace(write, `${write}, ${guard}\n${clauses}`));
   const clients = 8;

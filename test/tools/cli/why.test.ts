@@ -7,14 +7,14 @@ import { soak } from '../../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from './support.ts';
 
 test('a reply of Paxos is traced to its request on one screen', async () => {
-  const { status, out } = await run('sim', 'paxos.ir', '--why', 'answer(70, _)');
+  const { status, out } = await run('sim', 'paxos.ir', '--why', 'done(70)');
   expect(status).toBe(0);
-  expectOneScreen(out, /^\[derived\] answer\(70, /);
-  expect(out).toMatch(/paxos.ir:\d+ +answer@.* out@.* p2b@.* p2a@.*, 70, [^\n]*\(request\)/s);
+  expectOneScreen(out, /^\[derived\] done\(70\) /);
+  expect(out).toMatch(/ done@.*paxos.ir:\d+ +out@.* p2b@.* p2a@.*, 70, [^\n]*\(request\)/s);
 });
 
 test('a reply that nobody asked for is traced through all roles of Paxos', soak, async () => {
-  const { status, out } = await run('sim', 'paxos.ir', '--why-not', 'answer(700, _)');
+  const { status, out } = await run('sim', 'paxos.ir', '--why-not', 'done(700)');
   expect(status).toBe(0);
   expectOneScreen(out, /^\[missing\] .* cause: no put@proposer/);
 });

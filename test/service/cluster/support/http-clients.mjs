@@ -40,10 +40,10 @@ async function call(client, key, value) {
     );
   record('invoke', value);
   try {
-    const { v } = await (f === 'read'
+    const { found, v } = await (f === 'read'
       ? post('get', { k: key })
       : post('put', { k: key, v: value }));
-    record('ok', value ?? (v === '' ? null : v));
+    record('ok', value ?? (found ? v : null));
     return true;
   } catch (error) {
     const wasNeverSent = ['connect', 'getaddrinfo'].includes(error.syscall);

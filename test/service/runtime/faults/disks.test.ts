@@ -18,10 +18,9 @@ import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { DeploymentOptions } from '../../../../src/service/runtime/supervisor/deployment-options.ts';
 import { systemClock } from '../../../../src/service/wire/sockets.ts';
 import { compiledPath } from '../../../support/compiled.ts';
-import { root } from '../../../support/files.ts';
 import { integration, soak } from '../../../support/tiers.ts';
 import { type Engines, runningOn } from '../../dfir/support/binaries.ts';
-import { programOf } from '../support/values.ts';
+import { paxosAs } from '../support/paxos.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 import { FaultyDisk } from './faulty-disk.ts';
 
@@ -48,7 +47,7 @@ async function started(
   settings: Partial<DeploymentOptions>,
   engines: Engines = 'node',
 ): Promise<FaultCluster> {
-  const program = programOf(readFileSync(join(root, 'protocols/paxos.ir'), 'utf8'), 'paxos');
+  const program = await paxosAs('original');
   const deployment = { ...settings, ...(await runningOn(engines, program)) };
   current = new FaultCluster({ program, entry, seed, clients: 12, network: false, deployment });
   await current.start();
@@ -105,11 +104,11 @@ test(
 
     // One replica executes everything and is then lost, so its writes survive only in the
     // acceptors' logs.
-    for (const name of ['replica:1', 'replica:2']) cluster.signal(name, 'SIGSTOP');
+    for (const name of ['store:1', 'store:2']) cluster.signal(name, 'SIGSTOP');
     await cluster.progress();
     await cluster.progress();
-    disk.fail({ match: 'data/replica-0/', call: 'fdatasync', code: 'EIO' });
-    await cluster.until(failed(cluster, 'replica:0'));
+    disk.fail({ match: 'data/store-0/', call: 'fdatasync', code: 'EIO' });
+    await cluster.until(failed(cluster, 'store:0'));
     killAll();
     await cluster.progress();
     expect(await cluster.finish()).toEqual([]);
@@ -162,9 +161,9 @@ describe.each(engineTiers)('on %s', (engines, tier) => {
       expect(await phaseAfterRestart(cluster, 'acceptor:1')).toBe('failed');
       await cluster.progress();
 
-      await killAfterFlushes(cluster, 'replica:0');
-      rmSync(join(cluster.folder, 'data', 'replica-0'), { recursive: true });
-      expect(await phaseAfterRestart(cluster, 'replica:0')).toBe('failed');
+      await killAfterFlushes(cluster, 'store:0');
+      rmSync(join(cluster.folder, 'data', 'store-0'), { recursive: true });
+      expect(await phaseAfterRestart(cluster, 'store:0')).toBe('failed');
       await cluster.progress();
       expect(cluster.supervisor.failures).toEqual([
         {
@@ -173,12 +172,12 @@ describe.each(engineTiers)('on %s', (engines, tier) => {
         },
         {
           kind: 'log',
-          message: expect.stringMatching(/replica-0\/replica-0 is empty, so the durable/),
+          message: expect.stringMatching(/store-0\/store-0 is empty, so the durable/),
         },
       ]);
       // The replica does not start empty after a restart of the whole deployment either.
       writeFileSync(damaged, withBitFlipped(whole, middle));
-      await expect(cluster.restartAll()).rejects.toThrow(/replica:0: .*is empty/);
+      await expect(cluster.restartAll()).rejects.toThrow(/store:0: .*is empty/);
       expect(cluster.violations()).toEqual([]);
     },
   );

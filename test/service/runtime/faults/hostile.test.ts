@@ -8,6 +8,7 @@ import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
+import type { Fact } from '../../../../src/engine/exec/value.ts';
 import { ClientConnection } from '../../../../src/service/client/connection.ts';
 import {
   defaultRuntimeLimits,
@@ -22,6 +23,7 @@ import { root } from '../../../support/files.ts';
 import { integration, soak } from '../../../support/tiers.ts';
 import { type Engines, runningOn } from '../../dfir/support/binaries.ts';
 import { TestCluster } from '../support/cluster.ts';
+import { paxosAs, valueInReply } from '../support/paxos.ts';
 import { programOf } from '../support/values.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 import { overload } from './overload.ts';
@@ -47,7 +49,7 @@ afterEach(() => {
 });
 
 async function started(engines: Engines = 'node'): Promise<FaultCluster> {
-  const program = programOf(readFileSync(join(root, 'protocols/paxos.ir'), 'utf8'), 'paxos');
+  const program = await paxosAs('original');
   const options = { program, entry: nodeEntry, seed, clients: 8, network: false };
   const deployment = { limits, isSecure: false, ...(await runningOn(engines, program)) };
   current = new FaultCluster({ ...options, deployment });
@@ -170,7 +172,7 @@ function clientsOf(
   cluster: FaultCluster,
   first: number,
   count: number,
-  onAnswer: (client: number, id: number, value: string) => void,
+  onAnswer: (client: number, id: number, channel: string, fact: Fact) => void,
 ): ClientConnection {
   const { topology, plan } = cluster.supervisor;
   return new ClientConnection({
@@ -181,7 +183,7 @@ function clientsOf(
     first,
     count,
     token: `clients ${first}`,
-    onAnswer: (client, _, fact) => onAnswer(client, Number(fact[0]), String(fact[1])),
+    onAnswer: (client, channel, fact) => onAnswer(client, Number(fact[0]), channel, fact),
     limits: defaultRuntimeLimits,
     dial: cluster.supervisor.dial,
     clock: systemClock,
@@ -196,7 +198,12 @@ test(
   async () => {
     const cluster = await started();
     const answers = new Map<number, string>();
-    const clients = clientsOf(cluster, 40, 1, (_, id, value) => answers.set(id, value));
+    const refused = new Set<number>();
+    const clients = clientsOf(cluster, 40, 1, (_, id, channel, fact) => {
+      // A request that a later one has overtaken is refused.
+      if (channel === 'session_error') refused.add(id);
+      else answers.set(id, valueInReply(channel, fact));
+    });
     await clients.ready();
     const request = async (channel: string, id: number, ...rest: readonly (string | number)[]) => {
       answers.delete(id);
@@ -215,6 +222,7 @@ test(
     expect(await request('get', 2, 900)).toBe('first');
     expect(await request('put', 2, 900, 'the id of a read')).toBe('first');
     expect(await request('get', 3, 900)).toBe('first');
+    expect(refused).toContain(0);
     clients.close();
     expect(await cluster.finish()).toEqual([]);
   },
@@ -239,7 +247,7 @@ describe.each(engineTiers)('on %s', (engines, tier) => {
       expect(() => writer.send('put', 0, [40, 2, 901, 'x'.repeat(65 << 20)])).toThrow();
       // This client connects to the replicas and never reads, while a second connection keeps sending
       // its requests.
-      const replicas = cluster.nodes.filter(({ identity }) => identity.role === 'replica');
+      const replicas = cluster.nodes.filter(({ identity }) => identity.role === 'store');
       const greedy = replicas.map(({ identity, address }) => {
         const peer = rawPeer(address, hello(cluster, identity.name, {}));
         peer.socket.removeAllListeners('data');
@@ -323,12 +331,9 @@ test(
   `a plan and its original program refuse each other's connections, and both keep running (seed ${seed})`,
   soak,
   async () => {
+    const program = await paxosAs('plan');
     const cluster = await started();
     const theirs = cluster.supervisor.addresses;
-    const program = programOf(
-      readFileSync(join(root, 'test/data/runtime/paxos.plan.ir'), 'utf8'),
-      'paxos',
-    );
     const other: FaultCluster = new FaultCluster({
       program,
       entry: nodeEntry,

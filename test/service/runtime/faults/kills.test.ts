@@ -2,17 +2,14 @@
  * Process crashes: one at a time, and more at once than the protocol tolerates
  * (docs/testing.md#fault-injection).
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { DeploymentOptions } from '../../../../src/service/runtime/supervisor/deployment-options.ts';
 import { systemClock } from '../../../../src/service/wire/sockets.ts';
 import { compiledPath } from '../../../support/compiled.ts';
-import { root } from '../../../support/files.ts';
 import { integration, soak } from '../../../support/tiers.ts';
 import { type Engines, runningOn } from '../../dfir/support/binaries.ts';
 import { isAlive } from '../support/cluster.ts';
-import { programOf } from '../support/values.ts';
+import { type PaxosForm, paxosAs } from '../support/paxos.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 
 const seed = 20;
@@ -25,11 +22,11 @@ afterEach(() => {
 });
 
 async function started(
-  path: string,
+  form: PaxosForm,
   engines: Engines,
   settings: Partial<DeploymentOptions> = {},
 ): Promise<FaultCluster> {
-  const program = programOf(readFileSync(join(root, path), 'utf8'), 'paxos');
+  const program = await paxosAs(form);
   const deployment = { ...settings, ...(await runningOn(engines, program)) };
   const options = { program, entry: nodeEntry, seed, clients: 12, network: false, deployment };
   current = new FaultCluster(options);
@@ -58,15 +55,15 @@ async function killAndExpectNoReplies(
 }
 
 describe.each([
-  ['paxos', 'protocols/paxos.ir', 'node', soak],
-  ['a plan of paxos', 'test/data/runtime/paxos.plan.ir', 'node', soak],
-  ['a plan of paxos on both engines', 'test/data/runtime/paxos.plan.ir', 'both', integration],
-] as const)('%s', (_, path, engines, tier) => {
+  ['paxos', 'original', 'node', soak],
+  ['a plan of paxos', 'plan', 'node', soak],
+  ['a plan of paxos on both engines', 'plan', 'both', integration],
+] as const)('%s', (_, form, engines, tier) => {
   test(
     `keeps replying and loses or repeats no write when each process is killed (seed ${seed})`,
     tier,
     async () => {
-      const cluster = await started(path, engines);
+      const cluster = await started(form, engines);
       await cluster.progress();
       for (const { identity, pid } of cluster.nodes) {
         cluster.signal(identity.name, 'SIGKILL');
@@ -85,7 +82,7 @@ describe.each([
     tier,
     async () => {
       const restart = { backoffMs: 1600, backoffMaxMs: 1600, healthyMs: 1 };
-      const cluster = await started(path, engines, { restart });
+      const cluster = await started(form, engines, { restart });
       await cluster.progress();
       for (const kind of ['acceptor', 'proposer']) {
         const pair = [`${kind}:0`, `${kind}:1`];
@@ -102,7 +99,7 @@ describe.each([
     `loses no write when all processes are killed at once, three times (seed ${seed})`,
     tier,
     async () => {
-      const cluster = await started(path, engines);
+      const cluster = await started(form, engines);
       for (let time = 0; time < 3; time++) {
         await cluster.progress();
         for (const { identity } of cluster.nodes) cluster.signal(identity.name, 'SIGKILL');

@@ -378,8 +378,8 @@ const members: readonly Mutant[] = [
   },
   {
     name: 'a retried request is executed again',
-    file: 'protocols/paxos.ir',
-    edits: edit('session(c, last, _), id <= last', 'session(c, last, _), id < last'),
+    file: 'protocols/std/sessions.ir',
+    edits: edit('last < id, id < n', 'last <= id, id < n'),
     test: 'a request is executed once',
     testFile: faults('hostile'),
   },

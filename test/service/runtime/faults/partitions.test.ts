@@ -2,15 +2,12 @@
  * Network faults: loss, duplication, delay, reordering, partitions and paused processes
  * (docs/testing.md#fault-injection).
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../../src/service/wire/sockets.ts';
 import { compiledPath } from '../../../support/compiled.ts';
-import { root } from '../../../support/files.ts';
 import { integration, soak } from '../../../support/tiers.ts';
 import { type Engines, runningOn } from '../../dfir/support/binaries.ts';
-import { programOf } from '../support/values.ts';
+import { type PaxosForm, paxosAs } from '../support/paxos.ts';
 import { FaultCluster, pause } from './fault-cluster.ts';
 import { CLIENTS } from './fault-network.ts';
 
@@ -23,8 +20,8 @@ afterEach(() => {
   current = null;
 });
 
-async function started(path: string, engines: Engines): Promise<FaultCluster> {
-  const program = programOf(readFileSync(join(root, path), 'utf8'), 'paxos');
+async function started(form: PaxosForm, engines: Engines): Promise<FaultCluster> {
+  const program = await paxosAs(form);
   const options = { program, entry: nodeEntry, seed, clients: 12, network: true };
   // The long lease keeps the supervisor from killing paused or slow processes.
   const deployment = { leaseMs: 600_000, ...(await runningOn(engines, program)) };
@@ -37,21 +34,21 @@ async function started(path: string, engines: Engines): Promise<FaultCluster> {
  * Splits the parties into a minority (one member of each role) and the rest, including the clients.
  */
 function halves(cluster: FaultCluster): readonly [readonly number[], readonly number[]] {
-  const minority = cluster.indexes('proposer:0', 'acceptor:0', 'replica:0');
+  const minority = cluster.indexes('proposer:0', 'acceptor:0', 'store:0');
   const all = cluster.nodes.map(({ identity }) => identity.index);
   return [minority, [CLIENTS, ...all.filter((index) => !minority.includes(index))]];
 }
 
 describe.each([
-  ['paxos', 'protocols/paxos.ir', 'node', soak],
-  ['a plan of paxos', 'test/data/runtime/paxos.plan.ir', 'node', soak],
-  ['a plan of paxos on both engines', 'test/data/runtime/paxos.plan.ir', 'both', integration],
-] as const)('%s', (_, path, engines, tier) => {
+  ['paxos', 'original', 'node', soak],
+  ['a plan of paxos', 'plan', 'node', soak],
+  ['a plan of paxos on both engines', 'plan', 'both', integration],
+] as const)('%s', (_, form, engines, tier) => {
   test(
     `stays correct on a faulty network and recovers when it heals (seed ${seed})`,
     tier,
     async () => {
-      const cluster = await started(path, engines);
+      const cluster = await started(form, engines);
       const { network } = cluster;
       await cluster.progress();
       const [minority, majority] = halves(cluster);
@@ -101,16 +98,16 @@ describe.each([
     `a replica that crashed behind a partition catches up and can reply alone (seed ${seed})`,
     tier,
     async () => {
-      const cluster = await started(path, engines);
+      const cluster = await started(form, engines);
       const { network } = cluster;
       await cluster.progress();
       const [minority, majority] = halves(cluster);
       network.partition(minority, majority);
-      cluster.signal('replica:0', 'SIGKILL');
-      await cluster.until(() => cluster.node('replica:0').restarts > 0);
+      cluster.signal('store:0', 'SIGKILL');
+      await cluster.until(() => cluster.node('store:0').restarts > 0);
       await cluster.progress();
       network.heal();
-      network.partition(cluster.indexes('replica:1', 'replica:2'), [CLIENTS]);
+      network.partition(cluster.indexes('store:1', 'store:2'), [CLIENTS]);
       await cluster.progress();
       await cluster.progress();
       network.heal();
@@ -122,7 +119,7 @@ describe.each([
     `a paused leader is replaced, and does no harm when it resumes (seed ${seed})`,
     tier,
     async () => {
-      const cluster = await started(path, engines);
+      const cluster = await started(form, engines);
       await cluster.progress();
       const proposers = cluster.nodes.filter(({ identity }) =>
         identity.role.startsWith('proposer'),

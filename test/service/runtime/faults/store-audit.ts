@@ -7,6 +7,7 @@
 
 import { Prng } from '../../../../src/base/prng.ts';
 import type { Topology } from '../../../../src/engine/exec/topology.ts';
+import type { Fact } from '../../../../src/engine/exec/value.ts';
 import {
   type ClientEvent,
   type ClientOperation,
@@ -16,6 +17,7 @@ import { ClientConnection } from '../../../../src/service/client/connection.ts';
 import { defaultRuntimeLimits } from '../../../../src/service/runtime/limits.ts';
 import { systemClock } from '../../../../src/service/wire/sockets.ts';
 import type { Address, Dial } from '../../../../src/service/wire/stream.ts';
+import { valueInReply } from '../support/paxos.ts';
 
 export interface AuditOptions {
   readonly topology: Topology;
@@ -106,7 +108,7 @@ export class StoreAudit {
     this.#connection = new ClientConnection({
       ...options,
       role: 'client',
-      onAnswer: (client, _, fact) => this.#answered(client, Number(fact[0]), String(fact[1])),
+      onAnswer: (client, channel, fact) => this.#received(client, channel, fact),
       limits: defaultRuntimeLimits,
       clock: systemClock,
       prng: this.#prng.split(),
@@ -211,6 +213,13 @@ export class StoreAudit {
   /** Exponential backoff, so that retries do not slow an overloaded store further. */
   #retryDelayMs({ attempts }: Operation): number {
     return this.#options.retryMs * Math.min(8, 2 ** attempts);
+  }
+
+  #received(client: number, channel: string, fact: Fact): void {
+    // This answers a late copy of a request that its client has left behind. If an open request
+    // were refused, it would stay open, and the test would not finish.
+    if (channel === 'session_error') return;
+    this.#answered(client, Number(fact[0]), valueInReply(channel, fact));
   }
 
   #answered(number: number, id: number, value: string): void {
