@@ -226,7 +226,8 @@ async function bestCheckedPlan(
       ],
       search: signal?.aborted === true ? { ...stopped, stop: 'interrupted' } : stopped,
     };
-    const document = withCertificate(plan, results, solver.engine, assumedBy(best, results));
+    const assumed = [...assumedBy(best, results), ...assumedOfLogs(input.program)];
+    const document = withCertificate(plan, results, solver.engine, assumed);
     const { saturated, extracted, reached } = best;
     return ok({ document, saturated, extracted, reached, certificates: results });
   }
@@ -372,6 +373,13 @@ function assumedBy(
     .filter(({ standing }) => standing === 'given' || standing === 'monitored')
     .map(({ text, relation, role }) => `\`${text}\` of \`${relation}\` at \`${role}\``);
   return [...open.flatMap(({ assumed }) => assumed), ...declared];
+}
+
+/** The steps start from the expansion, so they show nothing about the logs in it. */
+function assumedOfLogs({ written }: Program): readonly string[] {
+  return (written?.roles ?? [])
+    .flatMap(({ log }) => log ?? [])
+    .map((log) => `the log ${log} keeps its contract (neither verified nor proved here)`);
 }
 
 /** Saturates with the request's rules, and gives them the measurements and the checker. */
