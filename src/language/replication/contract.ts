@@ -1,11 +1,12 @@
 /** Builds the programs on which a log is checked against `std/contract.ir`, without a service. */
 
-import { defined } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import { camelCase } from '../../base/unused-name.ts';
 import type { Atom } from '../ir/clause.ts';
+import type { Channel, Program } from '../ir/program.ts';
 import { relationsIn } from '../ir/schema.ts';
 import { type Expanded, finishExpansion } from './expand.ts';
-import { Expansion, type Module } from './expansion.ts';
+import { declaredNames, Expansion, type Module } from './expansion.ts';
 import { type Log, ports } from './ports.ts';
 import { namesOf } from './rows.ts';
 
@@ -47,4 +48,35 @@ export function contractProgram(log: Log, contract: Module): Expanded {
   }));
   expansion.program = { ...expansion.program, workload: { ...workload, commands } };
   return finishExpansion(expansion);
+}
+
+/**
+ * Returns the log with its lemmas, and with channels from a client as its input ports. What is
+ * proved of this program therefore holds under any replica and any service. It keeps those
+ * invariants of the log's `contractProgram` that read nothing of the stand-ins.
+ */
+export function openProgram(log: Log, closed: Program): Program {
+  const { program } = log;
+  const clients = closed.roles.filter(({ external }) => external);
+  const from = at(clients, 0).name;
+  const flags = { lossy: true, duplicating: true, ordered: false, bag: false };
+  const isInput = (name: string) => log.ports.has(name) && ports[name]?.direction === 'in';
+  const inputs = program.roles.flatMap(({ name: to, relations }) =>
+    relations
+      .filter(({ name }) => isInput(name))
+      .map(({ name, columns }): Channel => {
+        return { name, columns, dependencies: [], from, to, flags, route: [] };
+      }),
+  );
+  const roles = program.roles.map((role) => ({
+    ...role,
+    relations: role.relations.filter(({ name }) => !isInput(name)),
+  }));
+  const own = new Set(declaredNames(program));
+  return {
+    ...program,
+    roles: [...roles, ...clients],
+    channels: [...program.channels, ...inputs],
+    invariants: closed.invariants.filter((each) => relationsIn(each).every((n) => own.has(n))),
+  };
 }

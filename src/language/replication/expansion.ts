@@ -206,7 +206,7 @@ export class Expansion {
  * Returns the names of all declarations except parameters. An invariant can read the relations of
  * any role, so even those must differ between modules.
  */
-function declaredNames(program: Program): readonly string[] {
+export function declaredNames(program: Program): readonly string[] {
   const { roles, channels, functions, lattices, invariants, opaqueTypes } = program;
   const locals = roles.flatMap((role) => [...role.relations, ...role.statics, ...role.timers]);
   const named = [...roles, ...channels, ...locals, ...functions, ...lattices, ...invariants];

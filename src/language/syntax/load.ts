@@ -12,6 +12,7 @@ import { validateProgram } from '../ir/validate.ts';
 import { contractProgram } from '../replication/contract.ts';
 import { type Expanded, expand, type Library } from '../replication/expand.ts';
 import type { Module } from '../replication/expansion.ts';
+import type { Log } from '../replication/ports.ts';
 import type { LogItem } from './ast.ts';
 import type { TypeListener } from './check/context.ts';
 import { portsIn } from './check/log.ts';
@@ -44,6 +45,8 @@ export interface Checked {
   readonly library: Library;
   /** The names of the logs that the program declares, as opposed to those that it only uses. */
   readonly declaredLogs: readonly string[];
+  /** Present if `program` is the contract program of this log, and so has no service. */
+  readonly contractOf?: Log;
   /** The text that all spans refer to. It includes the imported files; see `locationOf`. */
   readonly source: Source;
   /** The spans of the elements of `program`. */
@@ -130,7 +133,7 @@ export function contractOf(
   const program = { ...expanded.program, name };
   validateProgram(program);
   const spans = spansAfter(expanded, spansIn(log));
-  return { ...checked, program, specification: program, written: program, spans };
+  return { ...checked, program, specification: program, written: program, spans, contractOf: log };
 }
 
 const noImports: ImportReader = () => err({ reason: 'this text is loaded without other files' });

@@ -3,8 +3,12 @@
  * within bounds.
  */
 
+import { defined } from '../../base/assert.ts';
 import { counted } from '../../base/counted.ts';
 import type { Program } from '../../language/ir/program.ts';
+import { openProgram } from '../../language/replication/contract.ts';
+import { namesOf } from '../../language/replication/rows.ts';
+import { type Checked, contractOf } from '../../language/syntax/load.ts';
 import {
   type InvariantProof,
   proveInvariants,
@@ -13,15 +17,52 @@ import { type BoundedResult, modelCheckInvariants } from './bounded-invariants.t
 import { type CheckedObligation, overallVerdict, type Proofs } from './proofs.ts';
 import { withSolver } from './with-solver.ts';
 
-/** Checks every declared invariant and lemma. Only invariants fall back to model checking. */
-export async function invariantProofs(program: Program, signal: AbortSignal): Promise<Proofs> {
+/**
+ * Proves each log of a file on its own, for any payload and any replica, and then the other
+ * invariants of the file's program.
+ */
+export async function declaredProofs(checked: Checked, signal: AbortSignal): Promise<Proofs> {
+  const { program, library, spans } = checked;
+  const names = checked.contractOf === undefined ? checked.declaredLogs : [program.name];
+  const logs = names.map((name) => defined(library.logs.get(name), 'the log is declared'));
+  const parts: Proofs[] = [];
+  for (const log of logs) {
+    const closed = contractOf(checked, log.name).program;
+    const proofs = await invariantProofs(openProgram(log, closed), signal, closed);
+    const obligations = proofs.obligations.map((each) => ({ ...each, log: log.name }));
+    parts.push({ ...proofs, obligations });
+  }
+  if (checked.contractOf === undefined) {
+    // The expansion may rename an invariant of a log, but keeps its span.
+    const ofLogs = logs.flatMap((log) => namesOf(log.program.invariants).map(log.spanOf));
+    const invariants = program.invariants.filter(
+      ({ name }) => !ofLogs.includes(spans.invariant(name)),
+    );
+    parts.push(await invariantProofs({ ...program, invariants }, signal));
+  }
+  return {
+    verdict: overallVerdict(parts),
+    obligations: parts.flatMap(({ obligations }) => obligations),
+    answered: parts.flatMap(({ answered }) => answered),
+  };
+}
+
+/**
+ * Checks every declared invariant and lemma. Only invariants fall back to model checking, in runs
+ * of `runnable`.
+ */
+export async function invariantProofs(
+  program: Program,
+  signal: AbortSignal,
+  runnable: Program = program,
+): Promise<Proofs> {
   const proofs = await withSolver((solver) => proveInvariants(program, solver, signal));
   // Lemmas only support the proofs of invariants, so they are not model-checked.
   const open = proofs
     .filter(({ outcome }) => outcome.kind === 'not shown')
     .map(({ invariant }) => invariant)
     .filter((invariant) => program.invariants.includes(invariant));
-  const bounded = await modelCheckInvariants(program, open, signal);
+  const bounded = await modelCheckInvariants(runnable, open, signal);
   const obligations = proofs.map((each) => toObligation(each, bounded.get(each.invariant) ?? null));
   return {
     verdict: overallVerdict(obligations),

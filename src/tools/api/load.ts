@@ -98,7 +98,7 @@ export function loadPlan(
   const problems = checkDocument(document, programs, file, use);
   if (problems.length > 0) return err({ diagnostics: problems, source: null });
   const { types } = original.value;
-  const texts = { running: plan.value, original: original.value };
+  const texts = { running: { ...plan.value, program }, original: original.value };
   return ok({ document, file, texts, original: programs.original, program, types });
 }
 

@@ -16,6 +16,8 @@ export interface CheckedObligation {
   /** `instance`: decided by the solver. `run`: by bounded model checking, which is not a proof. */
   readonly kind: 'instance' | 'run';
   readonly lemma: string;
+  /** Present if the invariant is about a log on its own. */
+  readonly log?: string;
   readonly verdict: ObligationVerdict;
   readonly claim: string;
   /** The origin of the obligation, such as a step of a plan. */

@@ -16,6 +16,7 @@ import type { ExitStatus } from './exit-status.ts';
 import { engineOption } from './options/engine.ts';
 import { addReplicationOptions, type ReplicationFlags } from './options/replication.ts';
 import {
+  contractOption,
   functionsOption,
   limitTicksOption,
   machinesOption,
@@ -439,11 +440,13 @@ invariants of a program for every run and any number of nodes.
 
   optimize prove plan.json
   optimize prove paxos.ir --invariants
+  optimize prove paxos.ir --contract paxos
   optimize prove plan.json --smt2 proofs && z3 proofs/*.smt2`,
     )
     .argument('<plan>', 'a plan, a program, or latest')
     .optionsGroup('What to prove:')
     .option('--invariants', 'the invariants that the program declares', false)
+    .addOption(contractOption().implies({ invariants: true }))
     .option('--smt2 <folder>', 'write the solver queries as SMT-LIB scripts')
     .addOption(verboseOption('every solver query'))
     .option('--json', 'print JSON', false)
@@ -470,7 +473,8 @@ function defineVerificationCommands(
       `Checks that a plan refines its original, without relying on the optimizer. Tests random
 runs with faults and generated commands, then model-checks all runs within small bounds.
 Given a program, it checks the program's own invariants and declarations. Its
-\`eventually\` properties are checked only under the kinds of fault that --faults names.
+\`eventually\` properties are checked only under the kinds of fault that --faults names. A log
+that the file declares is first checked against the contract of logs, without the service.
 
   optimize verify plan.json
   optimize verify plan.json --exhaustive
@@ -481,12 +485,13 @@ Given a program, it checks the program's own invariants and declarations. Its
     )
     .argument('<plan>', 'a plan, latest, or a program')
     .addOption(setOption())
+    .addOption(contractOption())
     .option(
       '--exhaustive',
       'explore all states within the bounds; exit 3 if there are too many',
       false,
     )
-    .option('--states <n>', 'state limit (40000; 10000000 with --exhaustive)')
+    .option('--states <n>', 'state limit (40000; 10000 for a log; 10000000 with --exhaustive)')
     .option('--commands <n>', 'maximum number of client commands in a model-checked run', '2')
     .option(
       '--send <list>',
@@ -545,6 +550,7 @@ Also exits with 1 if the fact of --why is missing, or that of --why-not is not.`
     .option('--only <numbers>', 'inject only the faults with these numbers, or none')
     .addOption(limitTicksOption())
     .addOption(setOption())
+    .addOption(contractOption())
     .addOption(functionsOption())
     .option('--history', 'print the client history', false)
     .option('--events', 'print every message sent and received (the last 10000)', false)

@@ -5,7 +5,7 @@ import { counted } from '../../../base/counted.ts';
 import { jsonText } from '../../../base/json-document.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { makeFolder } from '../../../service/runtime/make-folder.ts';
-import { invariantProofs } from '../../api/invariant-proofs.ts';
+import { declaredProofs } from '../../api/invariant-proofs.ts';
 import { planProofs } from '../../api/plan-proofs.ts';
 import { PROOFS_SCHEMA, type ProofOptions, type Proofs, scriptFiles } from '../../api/proofs.ts';
 import type { Context } from '../context.ts';
@@ -13,7 +13,7 @@ import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, reportFailure } from '../failure.ts';
 import { checkWritableFolder, writeAtomically, writeFailure } from '../input/files.ts';
 import { obtainPlan, type PlanFlags } from '../input/obtain-plan.ts';
-import { readAsProgram } from '../input/read-program.ts';
+import { readWithTypes, selectContract } from '../input/read-program.ts';
 import { commandMessages } from '../messages.ts';
 import { readSettings } from '../options/values.ts';
 import { field, reportStream, textOf } from '../report/common.ts';
@@ -23,6 +23,7 @@ import type { Stream } from '../terminal/terminal.ts';
 
 export interface ProveFlags extends PlanFlags {
   readonly invariants: boolean;
+  readonly contract?: string;
   readonly smt2?: string;
   readonly verbose: boolean;
   readonly json: boolean;
@@ -80,7 +81,7 @@ function optimizerFlagIn({ machines, routeClients, functions }: PlanFlags): stri
 async function proveInvariants(
   context: Context,
   file: string,
-  flags: PlanFlags,
+  flags: ProveFlags,
 ): Promise<Result<ModeResult, Failure>> {
   const flag = optimizerFlagIn(flags);
   if (flag !== null) {
@@ -88,10 +89,11 @@ async function proveInvariants(
   }
   const settings = readSettings(flags.set);
   if (settings.kind === 'err') return err(inputError(...settings.error));
-  const program = await readAsProgram(context, file, settings.value);
-  if (program.kind === 'err') return program;
+  const read = await readWithTypes(context, file, settings.value);
+  const texts = read.kind === 'err' ? read : selectContract(read.value.texts, flags.contract);
+  if (texts.kind === 'err') return texts;
   const prove = ({ signal }: ProofOptions): Promise<Proofs> =>
-    invariantProofs(program.value, signal);
+    declaredProofs(texts.value.running, signal);
   return ok(await runMode(context, prove, invariantsReport));
 }
 

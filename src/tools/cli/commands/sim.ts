@@ -30,7 +30,7 @@ import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, reportFailure, sourceError } from '../failure.ts';
 import { checkWritable } from '../input/files.ts';
-import { readDeployable } from '../input/read-program.ts';
+import { readDeployable, selectContract } from '../input/read-program.ts';
 import {
   allParsed,
   optional,
@@ -55,6 +55,7 @@ export interface SimFlags {
   readonly rates: string;
   readonly only?: string;
   readonly set: readonly string[];
+  readonly contract?: string;
   readonly functions?: string;
   readonly history: boolean;
   readonly events: boolean;
@@ -98,11 +99,13 @@ export async function simCommand(
   const interrupt = watchInterrupts(terminal, null, 'reporting the run so far');
   const given = { set, functions };
   const read = await readDeployable(context, file, given);
-  if (read.kind === 'err') {
+  const selected = read.kind === 'err' ? read : selectContract(read.value.texts, flags.contract);
+  if (selected.kind === 'err') {
     interrupt.dispose();
-    return reportFailure(terminal, read.error, flags.json);
+    return reportFailure(terminal, selected.error, flags.json);
   }
-  const { program, texts } = read.value;
+  const texts = selected.value;
+  const { program } = texts.running;
   const isAsked = flags.why.length + flags.whyNot.length > 0;
   const explaining = isAsked ? await import('../../api/explain.ts') : null;
   const explainer = explaining?.createExplainer(texts, { clients, functions });

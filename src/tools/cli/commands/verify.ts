@@ -1,34 +1,37 @@
 /**
  * `optimize verify PLAN`: checks that a plan refines its original, by random testing and model
  * checking. It does not rely on the optimizer or its proofs. Given a program, it checks the
- * program's own declarations.
+ * program's own declarations, and before that each log that it declares against the contract.
  */
 
 import { availableParallelism } from 'node:os';
 import { jsonText } from '../../../base/json-document.ts';
-import { err, ok, type Result } from '../../../base/result.ts';
+import { err, map, ok, type Result } from '../../../base/result.ts';
 import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
 import type { Scope } from '../../../engine/verify/model/scope.ts';
 import { defaultVerifyOptions, type VerificationResult } from '../../../engine/verify/verify.ts';
 import type { Program } from '../../../language/ir/program.ts';
+import { type Checked, contractOf } from '../../../language/syntax/load.ts';
 import { missingFunctions } from '../../api/external-functions.ts';
-import { loadLawful } from '../../api/load.ts';
-import { verifyInWorkers } from '../../api/verify-pool.ts';
+import { loadLawful, type Texts } from '../../api/load.ts';
+import { type PoolOutcome, verifyInWorkers } from '../../api/verify-pool.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { errorDocument, type Failure, inputError, loadFailure, reportFailure } from '../failure.ts';
 import { checkWritable, noteShipped } from '../input/files.ts';
 import { rejectPlanFlags } from '../input/obtain-plan.ts';
 import { readPlanOrProgram } from '../input/read-plan.ts';
+import { selectContract } from '../input/read-program.ts';
 import { replicationWords } from '../options/replication.ts';
 import { readScope, type ScopeFlags, withSends } from '../options/scope.ts';
 import { allParsed, readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
-import { verifyReport } from '../report/verify-report.ts';
+import { type LogResult, verifyReport } from '../report/verify-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
 import { verifyProgressView } from '../terminal/verify-progress.ts';
 
 export interface VerifyFlags extends ScopeFlags {
   readonly exhaustive: boolean;
+  readonly contract?: string;
   readonly send?: string;
   readonly states?: string;
   readonly seeds: string;
@@ -43,6 +46,9 @@ export interface VerifyFlags extends ScopeFlags {
 
 /** The default state limit, which takes seconds to reach. */
 const quickStates = 40_000;
+
+/** The default for a log. Each of its states is also run to quiescence, which is much slower. */
+const quickLogStates = 10_000;
 
 /** The state limit with `--exhaustive`, which takes minutes and a few gigabytes to reach. */
 const exhaustiveStates = 10_000_000;
@@ -76,26 +82,29 @@ export async function verifyCommand(
   const { seeds, seed, states, workers, bounds, functions } = parsed.value;
   const writable = flags.svg === undefined ? null : checkWritable(flags.svg, file);
   if (writable?.kind === 'err') return reportFailure(terminal, writable.error, flags.json);
-  const read = await readSubject(context, file, flags.set, functions);
+  const read = await readSubject(context, file, flags, functions);
   if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
-  const { original, plan, name } = read.value;
-  const missing = missingFunctions(plan, functions);
+  const missing = missingFunctions(read.value.plan, functions);
   if (missing !== null) return reportFailure(terminal, inputError(missing), flags.json);
-  const named = withSends(bounds, original, flags.send);
+  const named = withSends(bounds, read.value.original, flags.send);
   if (named.kind === 'err') return reportFailure(terminal, inputError(...named.error), flags.json);
-  const scope = withStates(named.value, states);
   const { functions: _, ...defaults } = defaultVerifyOptions;
   const comparedSeeds = Math.ceil(seeds / seedsPerRound);
-  const options = { ...defaults, scope, seeds, comparedSeeds, seed };
   const interrupt = watchInterrupts(terminal, null, 'reporting the verdict so far');
-  const view = verifyProgressView(terminal);
-  terminal.err.write(`verifying ${name}${original === plan ? '' : ` against ${original.name}`}\n`);
-  const outcome = await verifyInWorkers(
-    { original, plan, options, modelCheck: true, functionsFile: flags.functions ?? null },
-    { workers, functions, signal: interrupt.signal, onProgress: view.show },
-  );
+  const check = async ({ original, plan, name, contract }: Subject): Promise<PoolOutcome> => {
+    const isQuickLog = contract !== undefined && flags.states === undefined && !flags.exhaustive;
+    const scope = withStates(named.value, isQuickLog ? quickLogStates : states);
+    const options = { ...defaults, scope, seeds, comparedSeeds, seed };
+    const view = verifyProgressView(terminal);
+    const against = original === plan ? '' : ` against ${original.name}`;
+    terminal.err.write(`verifying ${name}${against}\n`);
+    return await verifyInWorkers(
+      { original, plan, options, modelCheck: true, functionsFile: flags.functions ?? null },
+      { workers, functions, signal: interrupt.signal, onProgress: view.show },
+    ).finally(view.end);
+  };
+  const { subject, outcome, logs } = await checkLogsFirst(read.value, check, flags.exhaustive);
   interrupt.dispose();
-  view.end();
   if (outcome.kind === 'died') {
     const message = `a verification process died (${outcome.how}) before there was a verdict`;
     terminal.err.write(`${message}\n`);
@@ -103,19 +112,41 @@ export async function verifyCommand(
     return EXIT.environment;
   }
   const { result } = outcome;
-  if (flags.json) terminal.out.write(jsonText(result));
+  const { original, plan, contract } = subject;
+  const about = { ...(contract && { log: original.name }), ...(logs.length > 0 && { logs }) };
+  if (flags.json) terminal.out.write(jsonText({ ...result, ...about }));
   else {
     const settings = flags.set.map((each) => `--set ${each}`);
-    const subject = {
-      input: [file, ...settings, ...replicationWords(context.replication)].join(' '),
+    const selection = contract ? [`--contract ${original.name}`] : [];
+    const view = {
+      input: [file, ...selection, ...settings, ...replicationWords(context.replication)].join(' '),
+      logs,
+      ...(contract && { contract }),
       original: original.name,
       isProgram: original === plan,
       verbose: flags.verbose,
     };
-    terminal.out.write(verifyReport(result, subject, terminal.out));
+    terminal.out.write(verifyReport(result, view, terminal.out));
   }
   const failed = flags.svg === undefined ? null : await writeDiagram(terminal, flags.svg, result);
   return failed ?? interrupt.status() ?? statusOf(result, flags.exhaustive);
+}
+
+/** Returns the outcome of the first log that fails, or else of the subject, and the logs before. */
+async function checkLogsFirst(
+  subject: Subject,
+  check: (subject: Subject) => Promise<PoolOutcome>,
+  requiresComplete: boolean,
+): Promise<{ subject: Subject; outcome: PoolOutcome; logs: readonly LogResult[] }> {
+  const logs: LogResult[] = [];
+  for (const log of subject.logs ?? []) {
+    const outcome = await check(log);
+    if (outcome.kind !== 'finished' || statusOf(outcome.result, requiresComplete) !== EXIT.yes) {
+      return { subject: log, outcome, logs };
+    }
+    logs.push({ log: log.original.name, ...outcome.result });
+  }
+  return { subject, outcome: await check(subject), logs };
 }
 
 async function writeDiagram(
@@ -142,12 +173,25 @@ interface Subject {
   readonly name: string;
   readonly original: Program;
   readonly plan: Program;
+  /** Present if the programs are the contract program of a log. */
+  readonly contract?: Checked;
+  /** The logs that the file declares. */
+  readonly logs?: readonly Subject[];
+}
+
+function logSubject(contract: Checked): Subject {
+  const { program } = contract;
+  return { name: `the log ${program.name}`, original: program, plan: program, contract };
+}
+
+function contractSubject(texts: Texts, log: string): Result<Subject, Failure> {
+  return map(selectContract(texts, log), ({ running }) => logSubject(running));
 }
 
 async function readSubject(
   { terminal, replication }: Context,
   file: string,
-  settings: readonly string[],
+  { set: settings, contract, send }: VerifyFlags,
   functions: ExternalFunctions,
 ): Promise<Result<Subject, Failure>> {
   const set = readSettings(settings);
@@ -157,13 +201,22 @@ async function readSubject(
   if (read.value.kind === 'plan') {
     const { file: name, original, program } = read.value.plan;
     const fixed = rejectPlanFlags(file, settings);
-    return fixed === null ? ok({ name, original, plan: program }) : err(fixed);
+    if (fixed !== null) return err(fixed);
+    if (contract !== undefined) return contractSubject(read.value.plan.texts, contract);
+    return ok({ name, original, plan: program });
   }
   if (read.value.isShipped) noteShipped(terminal, file);
   const loaded = await loadLawful(read.value.source, set.value, functions);
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
-  const { program } = loaded.value;
-  return ok({ name: file, original: program, plan: program });
+  const checked = loaded.value;
+  if (contract !== undefined)
+    return contractSubject({ running: checked, original: checked }, contract);
+  if (checked.contractOf !== undefined) return ok(logSubject(checked));
+  // `--send` names commands of the service, so it selects the service.
+  const declared = send === undefined ? checked.declaredLogs : [];
+  const logs = declared.map((name) => logSubject(contractOf(checked, name)));
+  const { program } = checked;
+  return ok({ name: file, original: program, plan: program, logs });
 }
 
 function withStates(scope: Scope, states: number): Scope {

@@ -5,11 +5,13 @@ import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import type { SourceTypes } from '../../../language/ir/type.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
+import { contractOf } from '../../../language/syntax/load.ts';
 import type { Lineage } from '../../../service/runtime/volume.ts';
 import { missingFunctions } from '../../api/external-functions.ts';
 import { loadLawful, type Texts } from '../../api/load.ts';
 import type { Context } from '../context.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics } from '../failure.ts';
+import { commandMessages } from '../messages.ts';
 import { noteShipped } from './files.ts';
 import { rejectPlanFlags } from './obtain-plan.ts';
 import { readPlanOrProgram } from './read-plan.ts';
@@ -46,6 +48,18 @@ export async function readDeployable(
   if (read.kind === 'err') return read;
   const missing = missingFunctions(read.value.program, functions);
   return missing === null ? read : err(inputError(missing));
+}
+
+/** Returns the texts, or with `--contract` the contract program of that log of the original. */
+export function selectContract(texts: Texts, log: string | undefined): Result<Texts, Failure> {
+  if (log === undefined) return ok(texts);
+  const { declaredLogs } = texts.original;
+  if (!declaredLogs.includes(log)) {
+    const unknown = { kind: 'declared log', name: log, candidates: declaredLogs };
+    return err(inputError(commandMessages.report('CF0006', undefined, unknown)));
+  }
+  const contract = contractOf(texts.original, log);
+  return ok({ running: contract, original: contract });
 }
 
 /** Reads a program or a plan. Prints warnings, and the path of a shipped protocol, on stderr. */

@@ -39,6 +39,11 @@ export function verboseOption(details: string): Option {
   return new Option('-v, --verbose', `also print ${details}`).default(false);
 }
 
+export function contractOption(): Option {
+  const text = 'use only this log of the file, with the laws of the contract (docs/logs.md)';
+  return new Option('--contract <log>', text);
+}
+
 /** `--limit-ticks`, which `sim` and `run` share. */
 export function limitTicksOption(): Option {
   return new Option(

@@ -77,12 +77,16 @@ export function invariantsReport(
     ...field('Refuted', having('refuted').map(invariantText), columns),
     ...field('Not proved', having('unknown').map(invariantText), columns),
   ];
-  const proved = having('proved').map(({ lemma }) => lemma);
-  const provedText = `by induction, with Z3: ${nameList(proved, 20)}`;
+  const groups = groupBy(having('proved'), ({ log }) => log);
+  const provedTexts = Array.from(groups, ([log, proved]) => {
+    const subject = log === undefined ? '' : `, for the log ${log} under any payload and replica`;
+    const names = proved.map(({ lemma }) => lemma);
+    return `by induction, with Z3${subject}: ${nameList(names, 20)}`;
+  });
   return [
     ...headline(proofs, invariantsSentence(obligations), stream),
     ...(verbose ? [] : limitLines(problems, 30)),
-    ...field('Proved', proved.length === 0 ? [] : [provedText], columns),
+    ...field('Proved', provedTexts, columns),
     ...field('Next', verdict === 'unknown' ? [lemmaAdvice] : [], columns),
     ...(verbose ? detailLines(proofs, stream) : []),
   ];

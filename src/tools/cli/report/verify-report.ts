@@ -3,10 +3,14 @@
  */
 
 import stringWidth from 'string-width';
+import { defined } from '../../../base/assert.ts';
 import { counted, grouped } from '../../../base/counted.ts';
+import { locationOf } from '../../../base/linked-source.ts';
+import { positionAt } from '../../../base/source.ts';
 import type { Counterexample } from '../../../engine/verify/counterexample.ts';
 import { defaultScope } from '../../../engine/verify/model/scope.ts';
 import type { VerificationResult } from '../../../engine/verify/verify.ts';
+import type { Checked } from '../../../language/syntax/load.ts';
 import { labelled, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import {
@@ -32,7 +36,13 @@ export interface VerifyView {
   /** True if a program was checked on its own. */
   readonly isProgram: boolean;
   readonly verbose: boolean;
+  /** Present if the program is the contract program of a log. */
+  readonly contract?: Checked;
+  /** The logs that were checked before the program, without a violation. */
+  readonly logs?: readonly LogResult[];
 }
+
+export type LogResult = VerificationResult & { readonly log: string };
 
 type ModelCheck = NonNullable<VerificationResult['exhaustive']>;
 
@@ -46,7 +56,8 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
   const add = (label: string, ...texts: readonly string[]): void => {
     summary.push(...field(label, texts, columns));
   };
-  const namesMax = (items: readonly unknown[]): number => (verbose ? items.length : 6);
+  const isWhole = verbose || (view.contract !== undefined && counterexample === null);
+  const namesMax = (items: readonly unknown[]): number => (isWhole ? items.length : 6);
   add('At fault', ...culpritTexts(result, view));
   if (verbose) add('Verdict', verdict);
   if (exhaustive !== null) {
@@ -64,6 +75,7 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
   }
   add('Invariants', ...invariantTexts(invariants, namesMax(invariants)));
   add('Eventually', ...eventualTexts(eventually, namesMax(eventually)));
+  add('Log', ...(view.logs ?? []).map(logText));
   if (counterexample?.hint !== undefined) add('Hint', counterexample.hint);
   const broken = (random?.brokenDependencies ?? []).map(violatedDependencyText);
   const declared = field('Declared', broken, columns);
@@ -79,11 +91,14 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
 
 function conclusion(
   { verdict, exhaustive, counterexample, eventually = [] }: VerificationResult,
-  { original, isProgram }: VerifyView,
+  { original, isProgram, contract }: VerifyView,
 ): [tag: string, tone: Tone, sentence: string] {
+  const clean = contract
+    ? `The log ${original} broke no law of the contract`
+    : 'No violation was found';
   const open = eventually.find(({ unchecked }) => unchecked > 0);
   if (open !== undefined && counterexample === null) {
-    const sentence = `No violation was found, but ${open.name} is not checked in runs whose timers or messages keep changing the state.`;
+    const sentence = `${clean}, but ${open.name} is not checked in runs whose timers or messages keep changing the state.`;
     return [verdict === 'unknown' ? verdict : 'incomplete', 'undecided', sentence];
   }
   switch (verdict) {
@@ -94,7 +109,7 @@ function conclusion(
         `${isProgram ? `${original} has no violation` : `The plan refines ${original}`} within these bounds.`,
       ];
     case 'no-violation-found':
-      return ['incomplete', 'undecided', `No violation was found, but ${gapText(exhaustive)}.`];
+      return ['incomplete', 'undecided', `${clean}, but ${gapText(exhaustive)}.`];
     case 'unknown':
       if (counterexample === null) return [verdict, 'undecided', 'Nothing has been checked.'];
       return [
@@ -120,8 +135,32 @@ function gapText(exhaustive: ModelCheck | null): string {
     : 'some random histories are undecided';
 }
 
-function culpritTexts({ culprit }: VerificationResult, view: VerifyView): readonly string[] {
+/** Summarizes the check of a log against the contract. */
+function logText({ log, exhaustive, random, invariants, eventually = [] }: LogResult): string {
+  const held = [...invariants, ...eventually].filter(({ verdict }) => verdict === 'held');
+  const names = held.map(({ name }) => name).join(', ');
+  const runs = counted(random?.simulated ?? 0, 'run');
+  const search = exhaustive?.complete ? 'a complete' : 'an incomplete';
+  const states = counted(exhaustive?.states ?? 0, 'state');
+  const bounds = exhaustive === null ? '' : ` (${boundsText(exhaustive)})`;
+  return `${log} alone broke no law of the contract in ${runs} with faults and ${search} model check of ${states}${bounds}. Held: ${names}`;
+}
+
+/** Names the log and the properties that it violates, with the lines that declare them. */
+function logCulpritText(result: VerificationResult, { source, spans, program }: Checked): string {
+  const outcomes = [...result.invariants, ...(result.eventually ?? [])];
+  const violated = outcomes.filter(({ verdict }) => verdict === 'violated');
+  const places = violated.map(({ name }) => {
+    const place = locationOf(source, defined(spans.invariant(name), 'a property is declared'));
+    return `; see ${name} at ${place.name}:${positionAt(place.index, place.span.start).line}`;
+  });
+  return `the log ${program.name}${places.join('')}`;
+}
+
+function culpritTexts(result: VerificationResult, view: VerifyView): readonly string[] {
+  const { culprit } = result;
   if (culprit === undefined) return [];
+  if (view.contract) return [logCulpritText(result, view.contract)];
   if (view.isProgram) return [`the program ${view.original}`];
   return culprit === 'original'
     ? [`the original: ${view.original} has a run that breaks its own declarations`]
