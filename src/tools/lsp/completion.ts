@@ -19,7 +19,7 @@ import { flagNames } from '../../language/syntax/parse/parser.ts';
 import { entryWords } from '../../language/syntax/parse/specification.ts';
 import { typeConstructors } from '../../language/syntax/parse/type.ts';
 import { builtinText, declarationOf } from './hover.ts';
-import { type Model, modelOf } from './model.ts';
+import { type Model, modelOf, type Namespace, namespaceAt } from './model.ts';
 import { type Definition, type Kind, membersOf, namesOf } from './names.ts';
 import { roleAt, wordAt } from './navigation.ts';
 
@@ -45,9 +45,11 @@ export function completionsAt(model: Model, offset: number): readonly Completion
   // After an operator or a comma, a new line continues the statement.
   const followsOperator = /^[^\w)\]}"]/.test(before.at(-1) ?? '');
   const startsLine = line.trim() === '' && !followsOperator;
-  if (role !== undefined) return proposalsBetween(filled, role, startsLine ? [] : before, after);
-  const startsItem = before.length === 0 || (startsLine && line === '');
-  return startsItem ? keywords(itemWords) : proposalsBetween(filled, role, before, after);
+  if (role !== undefined)
+    return proposalsBetween(filled, word.start, startsLine ? [] : before, after);
+  const isInLog = namespaceAt(filled, word.start).log !== null;
+  const startsItem = before.length === 0 || (startsLine && line === (isInLog ? '  ' : ''));
+  return startsItem ? keywords(itemWords) : proposalsBetween(filled, word.start, before, after);
 }
 
 /** A name that is appended to a comment or an open string does not become a token. */
@@ -60,13 +62,15 @@ function endsInCommentOrString(line: string): boolean {
 /** Returns the proposals for a word between the other tokens of its statement. */
 function proposalsBetween(
   model: Model,
-  role: RoleItem | undefined,
+  offset: number,
   before: readonly string[],
   after: readonly string[],
 ): readonly Completion[] {
   const first = before[0] ?? '';
   const previous = before.at(-1) ?? '';
-  const visible = visibleIn(model, role);
+  const namespace = namespaceAt(model, offset);
+  const role = roleAt(model, offset);
+  const visible = visibleIn(model, namespace, role);
   const named = (...kinds: Kind[]): readonly Completion[] => {
     const names = visible.filter(({ kind }) => kinds.includes(kind)).map(({ name }) => name);
     return proposed(model, names);
@@ -84,7 +88,7 @@ function proposalsBetween(
     const builtIn = ['int', 'bool', 'string', 'or', ...typeConstructors.keys()];
     return [...named('type', 'lattice', 'role'), ...keywords(builtIn)];
   }
-  const fields = ['{', ','].includes(previous) ? membersOf(model, openRecord(before)) : [];
+  const fields = ['{', ','].includes(previous) ? membersOf(namespace, openRecord(before)) : [];
   if (fields.length > 0) return proposed(model, fields);
   const variables = variablesIn([...before, '', ...after], visible);
   if (['relation', 'durable', 'channel'].includes(first)) {
@@ -120,11 +124,16 @@ function proposed(model: Model, names: readonly Name[]): readonly Completion[] {
 }
 
 /** Returns the declarations that a role can use, or all of them outside roles. */
-function visibleIn(model: Model, role: RoleItem | undefined): readonly Definition[] {
+function visibleIn(
+  model: Model,
+  namespace: Namespace,
+  role: RoleItem | undefined,
+): readonly Definition[] {
   return [...namesOf(model).definitions.values()].filter(({ kind, name, parent }) => {
     if (kind === 'variable' || kind === 'column' || kind === 'field') return false;
+    if (namespaceAt(model, name.span.start) !== namespace) return false;
     if (role === undefined || kind === 'variant') return true;
-    const channel = kind === 'channel' ? model.scope.channels.get(name.text) : undefined;
+    const channel = kind === 'channel' ? namespace.scope.channels.get(name.text) : undefined;
     if (channel === undefined) return parent === null || parent === role.name;
     const { from, to } = channel;
     return to.text === role.name.text || [role.name.text, role.of?.text].includes(from.text);
@@ -138,7 +147,7 @@ function statementAround(
   role: RoleItem | undefined,
 ): { readonly before: readonly string[]; readonly after: readonly string[] } {
   const { text } = model.source;
-  const spans = (role?.statements ?? model.ast.items).map(({ span }) => span);
+  const spans = (role?.statements ?? namespaceAt(model, start).items).map(({ span }) => span);
   const end = start + 1;
   // The word may continue the last statement on its line. Otherwise it follows that statement.
   const last = spans.findLast((span) => span.start <= start);
@@ -202,13 +211,14 @@ function membersAfter(model: Model, dot: number): readonly Name[] {
   const { text } = model.source;
   const operand = text.slice(wordAt(text, dot).start, dot);
   if (/^\d/.test(operand)) return [];
-  if (model.scope.types.has(operand)) return membersOf(model, operand);
+  const namespace = namespaceAt(model, dot);
+  if (namespace.scope.types.has(operand)) return membersOf(namespace, operand);
   // The operand has a type only if its statement parses, so try to finish the statement.
   const { end } = wordAt(text, dot + 1);
   for (const closers of ['', ')', '))', '})']) {
     const type = replaced(model, { start: dot + 1, end }, `x${closers}`).typeAt(dot);
     if (type !== undefined && resolved(type).kind !== 'hole') {
-      return membersOf(model, typeNameOf(type));
+      return membersOf(namespace, typeNameOf(type));
     }
   }
   const all = [...namesOf(model).definitions.values()];

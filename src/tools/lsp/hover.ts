@@ -26,7 +26,7 @@ import { roleNamed } from '../../language/ir/schema.ts';
 import { printType } from '../../language/ir/type.ts';
 import { printTerm } from '../../language/syntax/check/unification.ts';
 import { isPlaceholder } from '../../language/syntax/lower/implied-relations.ts';
-import type { Model } from './model.ts';
+import { type Model, namespaceAt } from './model.ts';
 import { type Definition, namesOf } from './names.ts';
 import { occurrenceAt } from './navigation.ts';
 
@@ -45,7 +45,9 @@ export function hoverAt(
   const definitions = targets.flatMap((name) => namesOf(model).definitions.get(name) ?? []);
   const sections = definitions.map((definition) => {
     const { kind, parent } = definition;
-    const results = model.program === null ? [] : analysisOf(model.program, definition);
+    // The expansion renames the declarations of a log, so the analyses do not know them.
+    const isInLog = namespaceAt(model, definition.span.start).log !== null;
+    const results = model.program === null || isInLog ? [] : analysisOf(model.program, definition);
     return [
       code(declarationOf(model, definition)),
       parent === null ? '' : `*${kind} of \`${parent.text}\`*`,
@@ -69,7 +71,7 @@ export function builtinText(name: BuiltinName): string {
 
 /** Returns the text of a declaration, or the inferred one of a variable or undeclared relation. */
 export function declarationOf(model: Model, { kind, name, span, parent }: Definition): string {
-  const { scope, source, typed } = model;
+  const { scope, typed } = namespaceAt(model, span.start);
   if (kind === 'variable') {
     const uses = namesOf(model).occurrences.filter(({ targets }) => targets.includes(name));
     const [type] = uses.flatMap((use) => model.typeAt(use.span.end, use.span.start) ?? []);
@@ -86,7 +88,7 @@ export function declarationOf(model: Model, { kind, name, span, parent }: Defini
     return `relation ${name.text}(${columns.join(', ')})`;
   }
   const header = kind === 'role' ? scope.roles.get(name.text)?.header : undefined;
-  return textAt(source, header ?? span).replace(/ ?\{$/, '');
+  return textAt(model.source, header ?? span).replace(/ ?\{$/, '');
 }
 
 /** Returns the comment lines directly above a declaration, and the one after it. */

@@ -6,7 +6,7 @@ import { filesOf } from '../../base/linked-source.ts';
 import { ok, type Result } from '../../base/result.ts';
 import type { Source, Span } from '../../base/source.ts';
 import type { Program } from '../../language/ir/program.ts';
-import type { Ast } from '../../language/syntax/ast.ts';
+import type { Ast, Item, LogItem } from '../../language/syntax/ast.ts';
 import type { Term } from '../../language/syntax/check/unification.ts';
 import { parseWithImports } from '../../language/syntax/link.ts';
 import { checkLinked } from '../../language/syntax/load.ts';
@@ -23,15 +23,24 @@ export type FileReader = (
   path: string,
 ) => Result<File, { readonly reason: string; readonly siblings?: readonly string[] }>;
 
+/** Declarations that see each other: those of the main program, or those of one log. */
+export interface Namespace {
+  readonly log: LogItem | null;
+  /** They include the declarations of imported files. */
+  readonly items: readonly Item[];
+  readonly scope: Scope;
+  /** The declarations as written, with inferred column types. */
+  readonly typed: Program;
+}
+
 /** A program and its imports. Unless stated otherwise, offsets refer to the linked text `source`. */
 export interface Model {
   readonly source: Source;
   /** The main file and the imported ones, with their offsets and the paths that import them. */
   readonly files: readonly (File & { readonly start: number; readonly path: string })[];
   readonly ast: Ast;
-  readonly scope: Scope;
-  /** The program as written, with inferred column types. */
-  readonly typed: Program;
+  /** The namespace of the main program comes first. */
+  readonly namespaces: readonly Namespace[];
   /** The checked program, or null if there are errors. */
   readonly program: Program | null;
   readonly diagnostics: readonly Diagnostic[];
@@ -51,7 +60,7 @@ export function modelOf(main: Source, read?: FileReader): Model {
   const { source, ast, errors } = linked;
   /** The type of each expression, by the end of its span and then by the start. */
   const types = new Map<number, Map<number, Term>>();
-  const { loaded, scope, typed } = checkLinked(linked, {}, (span, type) => {
+  const { loaded, scope, typed, logs } = checkLinked(linked, {}, (span, type) => {
     if (span === undefined) return;
     const byStart = types.get(span.end) ?? new Map<number, Term>();
     byStart.set(span.start, type);
@@ -66,8 +75,10 @@ export function modelOf(main: Source, read?: FileReader): Model {
     source,
     files,
     ast,
-    scope,
-    typed,
+    namespaces: [
+      { log: null, items: ast.items, scope, typed },
+      ...[...logs].map(([log, unit]) => ({ ...unit, log, items: log.items })),
+    ],
     program: loaded.kind === 'ok' && errors.length === 0 ? loaded.value.program : null,
     // A missing file would make each use of its declarations an error too.
     diagnostics: errors.length > 0 ? inSourceOrder(errors) : found,
@@ -76,6 +87,15 @@ export function modelOf(main: Source, read?: FileReader): Model {
       return ending?.get(start ?? Math.min(...ending.keys()));
     },
   };
+}
+
+/** Returns the namespace of the log that contains an offset, or else that of the main program. */
+export function namespaceAt({ namespaces }: Model, offset: number): Namespace {
+  const contains = ({ log, items }: Namespace): boolean =>
+    log !== null &&
+    ((log.name.span.end < offset && offset < log.span.end) ||
+      items.some(({ span }) => touches(span, offset)));
+  return namespaces.find(contains) ?? at(namespaces, 0);
 }
 
 /** A span within one file. */

@@ -1,6 +1,6 @@
 /** The index of a program's names: what is declared, and what each occurrence refers to. */
 
-import { defined } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
 import { sortedBy } from '../../base/order.ts';
 import { cover, type Span } from '../../base/source.ts';
@@ -9,6 +9,7 @@ import { type Expression, subexpressions } from '../../language/ir/expression.ts
 import { accessedField, type Field, isNamedCall, recordParts } from '../../language/ir/notation.ts';
 import type {
   Item,
+  LogItem,
   Name,
   RoleItem,
   Statement,
@@ -18,7 +19,7 @@ import type {
   TypeDefinition,
 } from '../../language/syntax/ast.ts';
 import { typeNameOf } from '../../language/syntax/check/unification.ts';
-import type { Model } from './model.ts';
+import type { Model, Namespace } from './model.ts';
 
 /** What a name stands for. The parameters of functions and lattices count as columns. */
 export type Kind =
@@ -59,12 +60,12 @@ export interface Names {
 /** Returns the index of the parts of a program that parse. */
 export const namesOf: (model: Model) => Names = memoized((model: Model) => {
   const indexer = new Indexer(model);
-  for (const item of model.ast.items) indexer.item(item);
+  for (const namespace of model.namespaces) indexer.namespace(namespace);
   return { definitions: indexer.definitions, occurrences: indexer.occurrences };
 });
 
 /** Returns the fields of a record or the variants of an enum. */
-export function membersOf({ scope }: Model, type: string | null | undefined): readonly Name[] {
+export function membersOf({ scope }: Namespace, type: string | null | undefined): readonly Name[] {
   const item = scope.types.get(type ?? '');
   const definition = item?.kind === 'type' ? item.definition : null;
   if (definition?.kind === 'record') return definition.fields.map(({ name }) => name);
@@ -72,7 +73,7 @@ export function membersOf({ scope }: Model, type: string | null | undefined): re
 }
 
 /** Returns what `name(..)` refers to in a role, or outside all roles if `role` is null. */
-export function callees({ scope }: Model, role: string | null, name: string): readonly Name[] {
+export function callees({ scope }: Namespace, role: string | null, name: string): readonly Name[] {
   const tables = role === null ? [...scope.locals.values()] : [scope.locals.get(role)];
   const locals = tables.flatMap((table) => table?.get(name)?.name ?? []);
   const global = scope.channels.get(name) ?? scope.roles.get(name) ?? scope.functions.get(name);
@@ -86,6 +87,7 @@ class Indexer {
   readonly definitions = new Map<Name, Definition>();
   readonly occurrences: Occurrence[] = [];
   readonly #model: Model;
+  #namespace: Namespace;
   #role: string | null = null;
   /** The variables of the current clause, or the columns of the current declaration. */
   #variables = new Map<string, Name>();
@@ -94,17 +96,29 @@ class Indexer {
 
   constructor(model: Model) {
     this.#model = model;
+    this.#namespace = at(model.namespaces, 0);
   }
 
-  item(item: Item): void {
+  namespace(namespace: Namespace): void {
+    this.#namespace = namespace;
+    const { log, items } = namespace;
+    if (log !== null) {
+      this.#declare('log', log.name, log.header, null);
+      this.#declare('type', log.payload, log.payload.span, null);
+    }
+    for (const item of items) if (item.kind !== 'log') this.#item(item);
+  }
+
+  #item(item: Exclude<Item, LogItem>): void {
     this.#role = item.kind === 'role' ? item.name.text : null;
     this.#variables = new Map();
     this.#within = item.kind;
     if ('name' in item) this.#declare(item.kind, item.name, item.span, null);
     switch (item.kind) {
       case 'import':
-      case 'log':
+        break;
       case 'replicate':
+        if (item.log?.isPath === false) this.#logName(item.log);
         break;
       case 'parameter':
         this.#expressions([item.definition]);
@@ -158,7 +172,8 @@ class Indexer {
   #roleItem(item: RoleItem): void {
     this.#expressions([item.size, item.parts]);
     if (item.of !== null) this.#roleName(item.of);
-    for (const { name, span } of this.#model.scope.inferred.get(item.name.text) ?? []) {
+    if (item.log !== null) this.#logName(item.log);
+    for (const { name, span } of this.#namespace.scope.inferred.get(item.name.text) ?? []) {
       this.definitions.set(name, { kind: 'relation', name, span, parent: item.name });
     }
     for (const statement of item.statements) this.#statement(statement, item.name);
@@ -180,7 +195,7 @@ class Indexer {
         break;
       case 'init':
       case 'persist':
-        this.#refer(statement.name.span, callees(this.#model, role.text, statement.name.text));
+        this.#refer(statement.name.span, callees(this.#namespace, role.text, statement.name.text));
         this.#expressions(statement.args ?? []);
         if (statement.kind === 'persist') this.#literals(statement.until);
         break;
@@ -215,12 +230,17 @@ class Indexer {
 
   #type(type: SurfaceType): void {
     if (type.kind === 'name')
-      this.#refer(type.span, [this.#model.scope.types.get(type.name)?.name]);
+      this.#refer(type.span, [this.#namespace.scope.types.get(type.name)?.name]);
     else for (const part of type.kind === 'tuple' ? type.items : type.args) this.#type(part);
   }
 
   #roleName({ text, span }: Name): void {
-    this.#refer(span, [this.#model.scope.roles.get(text)?.name]);
+    this.#refer(span, [this.#namespace.scope.roles.get(text)?.name]);
+  }
+
+  #logName({ text, span }: Name): void {
+    const declared = this.#model.namespaces.find(({ log }) => log?.name.text === text);
+    this.#refer(span, [declared?.log?.name]);
   }
 
   #head(head: Head): void {
@@ -252,7 +272,7 @@ class Indexer {
   }
 
   #callee(node: object, name: string): void {
-    this.#refer(this.#leading(node, name), callees(this.#model, this.#role, name));
+    this.#refer(this.#leading(node, name), callees(this.#namespace, this.#role, name));
   }
 
   #expressions(expressions: readonly (Expression | null)[]): void {
@@ -260,7 +280,7 @@ class Indexer {
   }
 
   #expression(expression: Expression): void {
-    const { scope } = this.#model;
+    const { scope } = this.#namespace;
     const span = this.#span(expression);
     const record = recordParts(expression);
     const member = accessedField(expression);
@@ -285,7 +305,8 @@ class Indexer {
 
   /** Indexes `e.term` or `Status.Leader`. */
   #access(whole: Expression, member: string, span: Span): void {
-    const item = whole.kind === 'variable' ? this.#model.scope.types.get(whole.name) : undefined;
+    const item =
+      whole.kind === 'variable' ? this.#namespace.scope.types.get(whole.name) : undefined;
     const isEnum = item?.kind === 'type' && item.definition?.kind === 'enum';
     if (isEnum) this.#refer(this.#span(whole), [item.name]);
     else this.#expression(whole);
@@ -306,7 +327,7 @@ class Indexer {
 
   /** Indexes a name in an expression. An unknown one declares a variable. */
   #value(text: string, span: Span, pun?: 'value'): void {
-    const { scope } = this.#model;
+    const { scope } = this.#namespace;
     const hidesParameters = this.#within === 'workload' || this.#within === 'history';
     // Several enums may have a variant of this name. The inferred type chooses among them.
     const enums = (scope.variants.get(text) ?? []).map(({ type }) => type);
@@ -324,7 +345,7 @@ class Indexer {
   }
 
   #member(type: string | null | undefined, name: string): Name | undefined {
-    return membersOf(this.#model, type).find(({ text }) => text === name);
+    return membersOf(this.#namespace, type).find(({ text }) => text === name);
   }
 
   #typeName({ start, end }: Span): string | null {

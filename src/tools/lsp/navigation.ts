@@ -3,21 +3,22 @@
 import { pathBeside } from '../../base/linked-source.ts';
 import { type Span, textAt } from '../../base/source.ts';
 import type { Name, RoleItem } from '../../language/syntax/ast.ts';
-import { type Model, type Place, placeOf, touches } from './model.ts';
+import { type Model, namespaceAt, type Place, placeOf, touches } from './model.ts';
 import { callees, namesOf, type Occurrence } from './names.ts';
 
 /** Returns the name at the cursor. Of a punned field and its value, it returns the value. */
 export function occurrenceAt(model: Model, offset: number): Occurrence | undefined {
   const found = namesOf(model).occurrences.findLast(({ span }) => touches(span, offset));
-  const { ast, scope, source } = model;
+  const { ast, source } = model;
   if (found !== undefined || ast.diagnostics.length === 0) return found;
   if (ast.comments.some(({ span }) => touches(span, offset))) return undefined;
   // The clause may have failed to parse, so its names are looked up without their context.
   const span = wordAt(source.text, offset);
   const word = textAt(source, span);
-  const global = scope.parameters.get(word) ?? scope.types.get(word);
+  const namespace = namespaceAt(model, offset);
+  const global = namespace.scope.parameters.get(word) ?? namespace.scope.types.get(word);
   const role = roleAt(model, offset)?.name.text ?? null;
-  return { span, targets: global === undefined ? callees(model, role, word) : [global.name] };
+  return { span, targets: global === undefined ? callees(namespace, role, word) : [global.name] };
 }
 
 /** Returns the span of the letters, digits and underscores around an offset. It may be empty. */
@@ -29,15 +30,15 @@ export function wordAt(text: string, offset: number): Span {
 }
 
 /** Returns the role whose block contains an offset. An unclosed block ends at the next item. */
-export function roleAt({ ast, source }: Model, offset: number): RoleItem | undefined {
-  const item = ast.items.findLast(({ span }) => span.start < offset);
+export function roleAt(model: Model, offset: number): RoleItem | undefined {
+  const item = namespaceAt(model, offset).items.findLast(({ span }) => span.start < offset);
   if (item?.kind !== 'role' || item.external || offset < item.header.end) return undefined;
-  return offset < item.span.end || source.text[item.span.end - 1] !== '}' ? item : undefined;
+  return offset < item.span.end || model.source.text[item.span.end - 1] !== '}' ? item : undefined;
 }
 
 /** Returns the declarations of the name at the cursor, or the start of an imported file. */
 export function definitionsAt(model: Model, offset: number): readonly Place[] {
-  const item = model.ast.items.find(({ span }) => touches(span, offset));
+  const item = namespaceAt(model, offset).items.find(({ span }) => touches(span, offset));
   if (item?.kind === 'import') {
     const importer = model.files.findLast(({ start }) => start <= offset);
     const path = pathBeside(importer?.path ?? '', item.path.text);

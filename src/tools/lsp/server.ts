@@ -294,7 +294,8 @@ function rangeOf({ file, span }: { readonly file: Source; readonly span: Span })
 
 /** Repeats the first error of each imported file at its import, where the user can see it. */
 function importErrors(model: Model): readonly Diagnostic[] {
-  return model.ast.items.flatMap((item) => {
+  const items = model.namespaces.flatMap((namespace) => namespace.items);
+  return items.flatMap((item) => {
     if (item.kind !== 'import') return [];
     const { text, span } = item.path;
     const importer = placeOf(model, span).file.name;

@@ -8,6 +8,7 @@ import { hoverAt } from '../../../src/tools/lsp/hover.ts';
 import { modelOf, type Place } from '../../../src/tools/lsp/model.ts';
 import { definitionsAt, referencesAt } from '../../../src/tools/lsp/navigation.ts';
 import { rename } from '../../../src/tools/lsp/rename.ts';
+import { shippedSource } from '../../support/protocols.ts';
 import { soakUnless } from '../../support/tiers.ts';
 import { atCursor, edited, inSample, sample } from './support.ts';
 
@@ -100,13 +101,32 @@ describe('completion', () => {
     [inRole('relation r(x: list<§'), 'Entry int server', 'log'],
     [sample.replace('persist idle', 'x(s) :- §'), 'idle copy', 'log ask'],
     [`${sample}role open {\n  seen(x) :- copy(x)\n  other(y) :- §`, 'y seen', 'x log'],
-    [`${sample}§`, 'role channel', 'log relation'],
+    [`${sample}§`, 'role channel log', 'idle relation'],
     [`${sample}invariant i: §`, 'log idle ask', 'role'],
     [`${sample}channel c(x: int): client -> server §`, 'reliable by', 'log'],
   ])('case %# proposes what is in scope', (text, included, excluded) => {
     const found = labels(text);
     expect(found).toEqual(expect.arrayContaining(included.split(' ')));
     expect(excluded.split(' ').filter((label) => found.includes(label))).toEqual([]);
+  });
+});
+
+describe('in a log', () => {
+  const text = shippedSource('paxos').text;
+  const cursor = (marked: string) => atCursor(text.replace(marked.replace('§', ''), marked));
+  const declarationAt = (marked: string): string | undefined =>
+    hoverAt(...cursor(marked))?.markdown.split('\n')[1];
+
+  test('a name refers to the declaration in its own namespace', () => {
+    expect(declarationAt('replicated by §paxos {')).toBe('log paxos<T>');
+    expect(declarationAt('command(x) :- §propose(x)')).toBe('port propose(x: T)');
+    expect(declarationAt('command(x) :- propose(§x)')).toBe('x: T');
+  });
+
+  test("completion proposes its names, and not the program's", () => {
+    const labels = completionsAt(...cursor('command(x) :- §propose(x)')).map(({ label }) => label);
+    expect(labels).toEqual(expect.arrayContaining(['propose', 'relayed', 'above', 'acceptor']));
+    expect(labels.filter((label) => ['put', 'cell', 'store'].includes(label))).toEqual([]);
   });
 });
 

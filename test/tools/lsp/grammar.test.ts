@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import oniguruma from 'vscode-oniguruma';
 import textmate from 'vscode-textmate';
+import { filesOf } from '../../../src/base/linked-source.ts';
 import {
   aggregateWords,
   itemWords,
@@ -55,9 +56,12 @@ test.each([{ name: 'sample.ir', text: sample }, ...['paxos', 'raft', 'kvs'].map(
   (source) => {
     const scopes = scopesOf(source.text);
     const { occurrences } = namesOf(modelOf(source));
+    const templates = filesOf(source).filter(({ path }) => path.startsWith('std/'));
     const names = new Map(occurrences.map(({ span, targets }) => [span.start, targets.length]));
     const { kinds, starts, ends, comments } = lex(source.text, 0);
     const wrong = starts.flatMap((start, index) => {
+      // The templates are linked into the text, but declare nothing that a program can name.
+      if (templates.some((file) => file.start <= start && start < file.end)) return [];
       const [kind, scope = ''] = [kinds[index], scopes[start]];
       // A word that the parser takes for no name is a keyword. Built-in names can be either.
       const agrees =
