@@ -20,7 +20,7 @@ import { checkServices, withAllReplicated } from './check/services.ts';
 import { type ImportReader, inLinkedText, type Linked, parseWithImports } from './link.ts';
 import type { Scope } from './lower/scope.ts';
 import { syntaxMessages } from './messages.ts';
-import { checkModules, moduleParameters, parametersIn } from './modules.ts';
+import { checkModules, moduleParameters, parametersIn, unknownParameters } from './modules.ts';
 import { replicateAll } from './services.ts';
 import { checkUnit, type ProgramSpans, type Unit } from './unit.ts';
 
@@ -83,9 +83,7 @@ export function checkLinked(
   const { source, ast } = linked;
   const own = parametersIn(ast.items);
   const foreign = moduleParameters(linked);
-  const ownSettings = Object.entries(set).filter(
-    ([name]) => own.includes(name) || !foreign.has(name),
-  );
+  const ownSettings = Object.entries(set).filter(([name]) => own.includes(name));
   const main = checkUnit(source, ast, Object.fromEntries(ownSettings), onType);
   const words =
     main.program === null || foreign.size === 0 ? new Set<string>() : namesIn(main.program);
@@ -112,7 +110,13 @@ export function checkLinked(
   const relevant = found.filter(
     ({ code, span }) => code !== 'IR0704' || (span?.start ?? 0) < mainEnd,
   );
-  const warnings = inLinkedText(inSourceOrder(relevant), source);
+  // An unknown parameter concerns the command line, so warnings about the text would only hide it.
+  const unknown = unknownParameters(linked, set);
+  const shown =
+    unknown.length === 0
+      ? relevant
+      : [...unknown, ...relevant.filter(({ severity }) => severity === 'error')];
+  const warnings = inLinkedText(inSourceOrder(shown), source);
   const known = { scope: main.scope, typed: main.typed, logs };
   if (hasErrors(warnings) || linked.errors.length > 0) return { ...known, loaded: err(warnings) };
   const common = { library, declaredLogs, source, types: main.types, warnings };

@@ -1,6 +1,7 @@
 /** Checks the logs and templates of a linked text, each in a namespace of its own. */
 
 import { type Diagnostic, hasErrors } from '../../base/diagnostic.ts';
+import { nearestName } from '../../base/suggest.ts';
 import { claimName } from '../../base/unused-name.ts';
 import type { Program } from '../ir/program.ts';
 import type { Library, TemplateName } from '../replication/expand.ts';
@@ -33,6 +34,23 @@ export function moduleParameters({ logs, templates }: Linked): ReadonlySet<strin
       parametersIn(items).flatMap((name) => [name, qualified(module, name)]),
     ),
   );
+}
+
+/** Reports the names in `set` that neither the program nor a module has as a parameter. */
+export function unknownParameters(linked: Linked, set: Settings): readonly Diagnostic[] {
+  const modules = [
+    linked.ast.items,
+    ...linked.logs.map(({ items }) => items),
+    ...linked.templates.values(),
+  ];
+  const known = [...new Set(modules.flatMap(parametersIn))];
+  const foreign = moduleParameters(linked);
+  return Object.keys(set)
+    .filter((name) => !known.includes(name) && !foreign.has(name))
+    .map((name) => {
+      const nearest = nearestName(name, known) ?? null;
+      return syntaxMessages.report('IR0213', undefined, { name, nearest, known });
+    });
 }
 
 export interface CheckedModules {

@@ -1,7 +1,6 @@
 /** Evaluates the program's parameters in dependency order, applying the overrides from `--set`. */
 
 import { stronglyConnected } from '../../../base/graph.ts';
-import { nearestName } from '../../../base/suggest.ts';
 import { evaluateInteger } from '../../ir/constant.ts';
 import { type Expression, subexpressions } from '../../ir/expression.ts';
 import type { Parameter } from '../../ir/program.ts';
@@ -23,7 +22,7 @@ export function lowerParameters(
     (item): item is ParameterItem =>
       item.kind === 'parameter' && lowering.scope.parameters.get(item.name.text) === item,
   );
-  reportOverrides(items, set, lowering);
+  reportOverrides(set, lowering);
   const definitions = new Map<string, Expression>();
   for (const { name, definition } of items) {
     lowering.declarations.set(`param ${name.text}`, name.span);
@@ -37,18 +36,9 @@ export function lowerParameters(
   }));
 }
 
-function reportOverrides(
-  items: readonly ParameterItem[],
-  set: Readonly<Record<string, number>>,
-  lowering: Lowering,
-): void {
-  const names = items.map((item) => item.name.text);
+function reportOverrides(set: Readonly<Record<string, number>>, lowering: Lowering): void {
   for (const [name, value] of Object.entries(set)) {
-    if (!names.includes(name)) {
-      const nearest = nearestName(name, names) ?? null;
-      const parameters = { name, nearest, known: names };
-      lowering.diagnostics.push(syntaxMessages.report('IR0213', undefined, parameters));
-    } else if (!Number.isSafeInteger(value)) {
+    if (!Number.isSafeInteger(value)) {
       const text = String(value);
       lowering.diagnostics.push(syntaxMessages.report('IR0214', undefined, { name, value: text }));
     }
