@@ -40,13 +40,14 @@ function lastSent(from: string, to: string): ReadonlySet<string> {
   expect(text).toContain(from);
   const program = programOf({ name, text: text.replace(from, to) });
   const engine = makeEngine(program, { functions: {}, clients: 1 });
-  let state = engine.initial(0);
+  const proposer = engine.places.findIndex(({ role }) => role === 'proposer');
+  let state = engine.initial(proposer);
   let sent = new Set<string>();
   for (const batch of batches) {
     sent = new Set();
     let inbox = batch;
     do {
-      const result = engine.step(0, state, inbox);
+      const result = engine.step(proposer, state, inbox);
       if (result.kind === 'fault') throw new Error(result.fault.kind);
       state = result.state;
       for (const each of result.outbox) sent.add(each.channel);

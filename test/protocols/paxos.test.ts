@@ -7,11 +7,11 @@ import {
   type SimulationOptions,
   simulate,
 } from '../../src/engine/sim/simulate.ts';
-import { checkLinearizable } from '../../src/engine/verify/history/linearizability.ts';
+import { checkSimulatedHistory } from '../../src/engine/verify/random/observed-history.ts';
 import type { Program } from '../../src/language/ir/program.ts';
 import { shipped } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
-import { operationsOf, watch } from '../support/watch.ts';
+import { watch } from '../support/watch.ts';
 
 const paxos = shipped('paxos');
 
@@ -63,8 +63,7 @@ test('the leader changes, and commands are answered before and after', () => {
     const run = terms(paxos, { seed, commands: 80, clients: 3, faults, rates });
     expect({ seed, stop: run.result.stop }).toEqual({ seed, stop: 'done' });
     expect(run.result.invariants.filter(({ verdict }) => verdict === 'violated')).toEqual([]);
-    const operations = operationsOf(paxos, run.result.history);
-    expect(checkLinearizable(operations)).toMatchObject({ kind: 'linearizable' });
+    expect(checkSimulatedHistory(paxos, run.result, {})).toMatchObject({ kind: 'linearizable' });
     return isHandedOver(run.terms);
   });
   expect(changed.length).toBeGreaterThan(1);
@@ -77,8 +76,7 @@ test('a leader that crashes permanently is replaced, and no answered command is 
     const faults = ['crash', 'loss'] as const;
     const run = terms(paxos, { seed, commands: 60, clients: 3, faults, rates });
     expect({ seed, stop: run.result.stop }).toEqual({ seed, stop: 'done' });
-    const operations = operationsOf(paxos, run.result.history);
-    expect(checkLinearizable(operations)).toMatchObject({ kind: 'linearizable' });
+    expect(checkSimulatedHistory(paxos, run.result, {})).toMatchObject({ kind: 'linearizable' });
     return run.result.figures.crashes > 0 && isHandedOver(run.terms);
   });
   expect(replaced.length).toBeGreaterThan(0);
@@ -105,24 +103,27 @@ test('no relation grows with history', soak, () => {
     // The store has 100 keys. Everything else is bounded by the commands in flight.
     // A candidate that lost an election keeps one log per acceptor until its next attempt.
     let bound = 40;
-    if (relation.endsWith('.cell')) bound = 100;
+    if (/\.(cell|saved\w*[cC]ell)$/.test(relation)) bound = 100;
     if (relation.endsWith('.entry')) bound = 150;
     expect({ relation, size: Math.min(size, bound) }).toEqual({ relation, size });
   }
 });
 
 test('a replica that is behind the watermark installs a snapshot from another replica', () => {
-  const rates = { ...slow, betweenUs: 150_000 };
-  const installed = [0, 4, 5].filter((seed) => {
-    const run = watch(paxos, { seed, commands: 80, clients: 3, faults: ['restart'], rates });
-    expect({ seed, stop: run.stop, violated: run.violated }).toEqual({
-      seed,
-      stop: 'done',
-      violated: [],
-    });
-    return [0, 1, 2].some((replica) => run.held.has(`store:${replica}.fetching`));
-  });
-  expect(installed.length).toBeGreaterThan(0);
+  const others = ['store:1', 'store:2', 'proposer:0', 'proposer:1'];
+  const cut = {
+    members: ['store:0'],
+    others,
+    blocks: 'both',
+    atUs: 0,
+    lastsUs: 3_000_000,
+  } as const;
+  const run = watch(paxos, { seed: 0, commands: 300, clients: 3, partitions: [cut], rates: slow });
+  expect({ stop: run.stop, violated: run.violated }).toEqual({ stop: 'done', violated: [] });
+  expect(run.held).toContain('store:0.fetching');
+  // It has the keys that were written while it was cut off.
+  expect(run.sizes.get('store:0.cell')).toBeGreaterThan((run.sizes.get('store:1.cell') ?? 0) - 5);
+  expect(checkSimulatedHistory(paxos, run, {})).toMatchObject({ kind: 'linearizable' });
 });
 
 test('a new leader fills holes', () => {

@@ -39,7 +39,10 @@ test.each(names)('%s is formatted as `fmt` would format it', (name) => {
 });
 
 test.each(names)('the header of %s gives its source, scope, invariants and workload', (name) => {
-  const header = shippedSource(name).text.split('\n\n')[0] ?? '';
+  const { text } = shippedSource(name);
+  // The comment above a log describes the protocol, and the first one the service on top of it.
+  const [aboveLog = ''] = /^(\/\/.*\n)+(?=log )/m.exec(text) ?? [];
+  const header = (text.split('\n\n')[0] ?? '') + aboveLog;
   for (const part of ['Source', 'Modelled:', 'Left out:', 'Invariants:', 'Workload:']) {
     expect(header).toContain(part);
   }

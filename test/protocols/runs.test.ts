@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import type { FaultName } from '../../src/engine/sim/faults.ts';
 import { checkLinearizable } from '../../src/engine/verify/history/linearizability.ts';
+import { checkSimulatedHistory } from '../../src/engine/verify/random/observed-history.ts';
 import { shipped, shippedNames } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 import { operationsOf, watch } from '../support/watch.ts';
@@ -38,8 +39,9 @@ test('every protocol listed here is shipped', () => {
 });
 
 test.each(names)('%s answers every command in a run without faults', (name) => {
+  const program = shipped(name);
   for (const seed of seeds) {
-    const run = watch(shipped(name), { seed, commands: 60 });
+    const run = watch(program, { seed, commands: 60 });
     expect({ seed, fault: run.fault, stop: run.stop, violated: run.violated }).toEqual({
       seed,
       fault: null,
@@ -51,8 +53,9 @@ test.each(names)('%s answers every command in a run without faults', (name) => {
 });
 
 test.each(names)('%s answers every command under the faults that it tolerates', soak, (name) => {
+  const program = shipped(name);
   for (const seed of seeds) {
-    const run = watch(shipped(name), { seed, commands: 40, faults: toleratedFaults[name] ?? [] });
+    const run = watch(program, { seed, commands: 40, faults: toleratedFaults[name] ?? [] });
     expect({ seed, fault: run.fault, stop: run.stop, violated: run.violated }).toEqual({
       seed,
       fault: null,
@@ -63,8 +66,9 @@ test.each(names)('%s answers every command under the faults that it tolerates', 
 });
 
 test.each(names)('%s keeps its invariants under every fault', soak, (name) => {
+  const program = shipped(name);
   for (const seed of seeds) {
-    const run = watch(shipped(name), { seed, commands: 30, faults: safeUnder });
+    const run = watch(program, { seed, commands: 30, faults: safeUnder });
     expect({ seed, fault: run.fault, violated: run.violated }).toEqual({
       seed,
       fault: null,
@@ -78,17 +82,10 @@ test.each(['abd', 'chain', 'kvs', 'paxos'])(
   (name) => {
     const program = shipped(name);
     for (const seed of seeds) {
-      const { history } = watch(program, {
-        seed,
-        commands: 80,
-        faults: toleratedFaults[name] ?? [],
-      });
-      const operations = operationsOf(program, history);
-      expect(operations.length).toBeGreaterThan(60);
-      expect({ seed, ...checkLinearizable(operations) }).toMatchObject({
-        seed,
-        kind: 'linearizable',
-      });
+      const run = watch(program, { seed, commands: 80, faults: toleratedFaults[name] ?? [] });
+      const check = checkSimulatedHistory(program, run, {});
+      expect({ seed, ...check }).toMatchObject({ seed, kind: 'linearizable' });
+      expect(check?.kind === 'linearizable' && check.operations).toBeGreaterThan(60);
     }
   },
 );

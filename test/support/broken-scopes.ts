@@ -114,7 +114,8 @@ export const brokenScopes: readonly BrokenScope[] = [
   ),
   row('paxos-initial-ballot', 'stalls', stableLeader, onePut),
   row('paxos-keeps-votes', 'votesForgotten', stableLeader, onePut),
-  row('paxos-no-resend', 'stalls', { ...stableLeader, losses: 2 }, onePut),
+  // Two losses give the original too many runs for the brief search.
+  row('paxos-no-resend', 'stalls', { firing: stableLeader.firing, losses: 2 }, onePut),
   row('paxos-one-vote', 'agreement', secondElection, ...twoPuts),
   row('paxos-partial-log', 'agreement', secondElection, ...twoPuts),
   row(

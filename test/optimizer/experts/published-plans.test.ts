@@ -57,11 +57,14 @@ const published: readonly {
     machines: 29,
     plan: {
       proposer: [
-        { sends: ['heartbeat', 'p1a', 'relayed'] },
+        { sends: ['canvass', 'heartbeat', 'p1a', 'ping', 'relayed'] },
         { sends: ['p2a'], by: '(s)' },
         { sends: ['gone', 'out'], by: '(s)' },
       ],
-      acceptor: [{ sends: ['p1b'] }, { sends: ['p1bLog', 'p2aRaises', 'p2b'], by: '(s)' }],
+      acceptor: [
+        { sends: ['consent', 'p1b', 'pong'] },
+        { sends: ['p1bLog', 'p2aRaises', 'p2b'], by: '(s)' },
+      ],
       replica: [
         {
           sends: [

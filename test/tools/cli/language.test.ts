@@ -45,5 +45,6 @@ test('a copy of a shipped protocol finds its lemmas, in the command and in the l
   writeFileSync('mine.ir', text);
   expect((await run('check', 'mine.ir')).status).toBe(0);
   const loaded = load({ name: 'mine.ir', text });
-  expect(loaded.kind === 'ok' && loaded.value.program.lemmas.length).toBeGreaterThan(30);
+  const log = loaded.kind === 'ok' ? loaded.value.library.logs.get('paxos') : undefined;
+  expect(log?.program.lemmas.length).toBeGreaterThan(30);
 });

@@ -57,7 +57,7 @@ test('it does not listen on other addresses, and a taken port is an error', asyn
 test('a job cannot read a file, pass other flags or run another command', async () => {
   for (const body of [
     job('sim', `import "${join(folder, 'secret.ir')}"`),
-    job('sim', `role a {}\n// #file b.ir\nimport "../../secret.ir"`),
+    job('sim', `import "b.ir"\n// #file b.ir\nimport "../../secret.ir"`),
     job('sim', hostileProgram, { functions: 'evil.mjs' }),
     job('sim', hostileProgram, { seed: '0 --svg x' }),
     job('run', hostileProgram),
