@@ -43,7 +43,7 @@ class StoreClients implements Load {
     const key = this.#prng.below(keys);
     const isPut = this.#prng.below(2) === 0;
     const fact = isPut ? [client, id, key, String(id).padStart(16, '0')] : [client, id, key];
-    // The order in which timers fire makes the second proposer the leader.
+    // A proposer that does not lead forwards the command.
     return { client, channel: isPut ? 'put' : 'get', destination: 1, fact, command: id };
   }
 

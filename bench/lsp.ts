@@ -26,13 +26,14 @@ const client = await startServer(join(root, 'dist/src/tools/cli/main.js'), root)
 await client.open(uri, text);
 const rows = new Map([['start to first diagnostics', [performance.now() - start]]]);
 const keystrokes: number[] = [];
-const typed = '  seen(i, n) :- heartbeat(i, n), ballot(m), above(n, i, m, me) // A higher ballot.';
+const typed =
+  '    seen(i, n) :- heartbeat(i, n), ballot(m), above(n, i, m, me) // A higher ballot.';
 for (const [character, key] of [...typed].entries()) {
   keystrokes.push(await timed(() => client.insert(uri, { line, character }, key)));
 }
 rows.set('keystroke to diagnostics', keystrokes);
 for (const method of ['hover', 'completion', 'references', 'rename']) {
-  const request = () => client.request(method, uri, { line, character: 3 }, { newName: 'noticed' });
+  const request = () => client.request(method, uri, { line, character: 5 }, { newName: 'noticed' });
   const times: number[] = [];
   for (let round = 0; round < 10; round++) times.push(await timed(request));
   rows.set(method, times);

@@ -4,10 +4,10 @@
  */
 import { expect, test } from 'vitest';
 import { defaultSimulationLimits } from '../../src/engine/sim/simulate.ts';
-import { checkLinearizable } from '../../src/engine/verify/history/linearizability.ts';
+import { checkSimulatedHistory } from '../../src/engine/verify/random/observed-history.ts';
 import { type ProtocolMutant, programOf, protocolMutants, shipped } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
-import { operationsOf, type Watched, watch } from '../support/watch.ts';
+import { type Watched, watch } from '../support/watch.ts';
 
 const seedsMax = 24;
 const commands = 60;
@@ -57,9 +57,7 @@ function isCaught(mutant: ProtocolMutant, run: Watched, good: () => Watched): bo
         ([relation, size]) => size > (sizes.get(relation) ?? 0) + commands / 4,
       );
     }
-    case 'not linearizable': {
-      const operations = operationsOf(programOf(mutant.source), run.history);
-      return checkLinearizable(operations).kind === 'violated';
-    }
+    case 'not linearizable':
+      return checkSimulatedHistory(shipped(mutant.base), run, {})?.kind === 'violated';
   }
 }

@@ -9,7 +9,6 @@ import { type Expression, subexpressions } from '../../language/ir/expression.ts
 import { accessedField, type Field, isNamedCall, recordParts } from '../../language/ir/notation.ts';
 import type {
   Item,
-  LogItem,
   Name,
   RoleItem,
   Statement,
@@ -106,16 +105,18 @@ class Indexer {
       this.#declare('log', log.name, log.header, null);
       this.#declare('type', log.payload, log.payload.span, null);
     }
-    for (const item of items) if (item.kind !== 'log') this.#item(item);
+    for (const item of items) this.#item(item);
   }
 
-  #item(item: Exclude<Item, LogItem>): void {
+  #item(item: Item): void {
     this.#role = item.kind === 'role' ? item.name.text : null;
     this.#variables = new Map();
     this.#within = item.kind;
-    if ('name' in item) this.#declare(item.kind, item.name, item.span, null);
+    // A log is indexed with its namespace, because it may be in a file that is not imported.
+    if ('name' in item && item.kind !== 'log') this.#declare(item.kind, item.name, item.span, null);
     switch (item.kind) {
       case 'import':
+      case 'log':
         break;
       case 'replicate':
         if (item.log?.isPath === false) this.#logName(item.log);

@@ -53,8 +53,8 @@ test('the published speedup of Paxos exceeds the bound that unchanged replicas p
   );
   const figures = paxos.map((each) => publishedRatio(each)?.toFixed(2));
   expect(figures).toEqual(['2.60', '2.60', '3.55']);
-  const { proposer = 0, replica = 1 } = times('protocols/paxos.ir', {});
-  expect(proposer / replica).toBeCloseTo(2.16, 2);
+  const { proposer = 0, store = 1 } = times('protocols/paxos.ir', {});
+  expect(proposer / store).toBeCloseTo(2.16, 2);
 });
 
 test('with three proxies of each kind on 20 machines, the acceptors are the bottleneck of paxos.ir', () => {

@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import { optimizeText, shippedText } from '../../../bench/shipped.ts';
 import { slowPath } from '../../../rules/normalize/slow-path/rule.ts';
 import { defined } from '../../../src/base/assert.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
 import type { Saturated } from '../../../src/optimizer/rewrite/saturate.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { readRules } from '../../../src/tools/cli/options/optimizer.ts';
@@ -14,6 +15,10 @@ import { search } from '../../rules/support/apply-rules.ts';
 import { type ComponentShape, hasPlanWithShapes } from '../../rules/support/plan-shapes.ts';
 import { shipped } from '../../support/protocols.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
+
+function channelsFrom({ channels }: Program, role: string): readonly string[] {
+  return channels.filter(({ from }) => from === role).map(({ name }) => name);
+}
 
 /**
  * For each program and role: the components of the published plan (`plan`), and components that no
@@ -65,14 +70,7 @@ const published: readonly {
         { sends: ['consent', 'p1b', 'pong'] },
         { sends: ['p1bLog', 'p2aRaises', 'p2b'], by: '(s)' },
       ],
-      replica: [
-        {
-          sends: [
-            ...['answer', 'cut', 'fetch', 'mark', 'missing', 'snapshot', 'snapshotCell'],
-            ...['snapshotSession', 'trim'],
-          ],
-        },
-      ],
+      store: [{ sends: channelsFrom(shipped('paxos'), 'store') }],
     },
     // The acceptor cannot be partitioned without a coordinator.
     never: { acceptor: [{ sends: ['p1b', 'p1bLog', 'p2b'], by: '(s)' }] },

@@ -1,7 +1,6 @@
-/** `decouple/journal` on Raft, whose log and state machine are both on disk. */
+/** `decouple/journal` on a flat Raft, whose log and state machine are both on disk. */
 
 import { afterAll, expect, test } from 'vitest';
-import { shippedText } from '../../../bench/shipped.ts';
 import { publishedModel } from '../../../cost-models/index.ts';
 import { decoupleJournal } from '../../../rules/decouple/journal/rule.ts';
 import { at, defined } from '../../../src/base/assert.ts';
@@ -12,20 +11,15 @@ import { load } from '../../engine/verify/support.ts';
 import { certify, ruleNamed, stepsOf } from '../../proof/certify/support/steps.ts';
 import { soak } from '../../support/tiers.ts';
 import { applyChanges } from '../broken-plans/plan.ts';
+import { costlyRaft } from '../support/costly-raft.ts';
 
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
 
-/** Raft with a state machine that spends 100 µs on each write. */
-const costlyRaft = applyChanges(shippedText('raft'), [
-  ['role client external', 'function execute(v: string): string extern cost 100\n$&'],
-  ['store(k, v) :+ write(k, v)', 'store(k, execute(v)) :+ write(k, v)'],
-]);
-
 test('a costly state machine of Raft gets a process and a disk of its own', soak, async () => {
   const functions = { execute: (value: unknown) => `${value}` };
   const result = await optimize(
-    { name: 'raft.ir', text: costlyRaft },
+    { name: 'raft.ir', text: costlyRaft() },
     { functions, model: publishedModel },
   );
   if (result.kind === 'err') throw new Error(result.error[0]?.message);

@@ -7,18 +7,14 @@ import { Prng } from '../../../src/base/prng.ts';
 import type { ExternalFunctions } from '../../../src/engine/exec/functions.ts';
 import type { ClientEvent } from '../../../src/engine/sim/history.ts';
 import { withFewerKeys } from '../../../src/engine/sim/workload.ts';
-import {
-  checkLinearizable,
-  defaultLinearizabilityLimits,
-} from '../../../src/engine/verify/history/linearizability.ts';
-import { observedOperations } from '../../../src/engine/verify/random/observed-history.ts';
+import { checkSimulatedHistory } from '../../../src/engine/verify/random/observed-history.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { type Images, programDifference } from '../../../src/service/migrate/state.ts';
 import type { Lineage } from '../../../src/service/runtime/volume.ts';
 import { load } from '../../engine/verify/support.ts';
-import { applyChanges } from '../../rules/broken-plans/plan.ts';
+import { costlyRaft } from '../../rules/support/costly-raft.ts';
 import { randomProgramFor } from '../../rules/support/fuzz.ts';
 import { shipped, shippedNames } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
@@ -59,12 +55,12 @@ function tour(plan: Lineage, seed: number, functions: ExternalFunctions = {}): n
       canonical(carry(from, run.images, original, functions).images),
     );
   }
-  const specification = plan.original.history;
-  if (specification !== null) {
-    const operations = observedOperations(history, specification);
-    const { kind } = checkLinearizable(operations, defaultLinearizabilityLimits);
-    expect(kind, `seed ${seed}`).toBe('linearizable');
-  }
+  const check = checkSimulatedHistory(
+    plan.original,
+    { history, figures: { restarts: route.length } },
+    functions,
+  );
+  if (check !== null) expect(check, `seed ${seed}`).toMatchObject({ kind: 'linearizable' });
   return completed;
 }
 
@@ -78,12 +74,8 @@ test.each(durableNames)('%s keeps its state through its plans', soak, async (nam
 });
 
 test('Raft keeps its state through a plan with a journal', soak, async () => {
-  const text = applyChanges(shippedText('raft'), [
-    ['role client external', 'function execute(v: string): string extern cost 100\n$&'],
-    ['store(k, v) :+ write(k, v)', 'store(k, execute(v)) :+ write(k, v)'],
-  ]);
   const functions = { execute: (value: unknown) => `${value}` };
-  const plan = await optimized(text, { functions, model: publishedModel });
+  const plan = await optimized(costlyRaft(), { functions, model: publishedModel });
   const completed = seeds.map((seed) => tour(plan, seed, functions));
   expect(Math.max(...completed)).toBeGreaterThan(0);
 });

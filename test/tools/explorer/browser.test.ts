@@ -319,7 +319,7 @@ describe('in Chromium', integration, () => {
     await button(/^Unfold/)
       .last()
       .click();
-    const reply = region('Explanation').getByRole('row', { name: 'answer@' });
+    const reply = region('Explanation').getByRole('row', { name: /\b(done|value)@/ });
     await reply.waitFor({ state: 'detached' });
     await button('Back').click();
     await reply.waitFor();
@@ -347,7 +347,7 @@ describe('in Chromium', integration, () => {
 
       await show('Playground');
       await page.getByLabel('Protocol').selectOption('paxos.ir');
-      await see('MultiPaxos', editor);
+      await see('replicated by Multi-Paxos', editor);
       await button('Verify').click();
       await see(/random runs/, job);
       await button('Cancel').click();

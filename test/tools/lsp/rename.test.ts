@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { Source } from '../../../src/base/source.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
-import { modelOf } from '../../../src/tools/lsp/model.ts';
+import { modelOf, namespaceAt } from '../../../src/tools/lsp/model.ts';
 import { type Definition, namesOf } from '../../../src/tools/lsp/names.ts';
 import { rename } from '../../../src/tools/lsp/rename.ts';
 import { programOf, shippedNames, shippedSource } from '../../support/protocols.ts';
@@ -25,15 +25,27 @@ function renameEach(source: Source, choose: (all: Definition[]) => Iterable<Defi
   const before = tokens(source.text);
   const chosen = [...choose([...namesOf(model).definitions.values()])];
   expect(chosen.length).toBeGreaterThan(10);
-  for (const { name, kind } of chosen) {
+  for (const { name, kind, span } of chosen) {
     const result = rename(model, name.span.start, 'zzq', [model]);
+    // The contract of a log fixes the names of its ports, and of the parameter `f`.
+    const isFixed =
+      source.text.startsWith('port ', span.start) ||
+      (kind === 'parameter' && name.text === 'f' && namespaceAt(model, span.start).log !== null);
+    if (isFixed) {
+      expect(result.kind, name.text).toBe('err');
+      continue;
+    }
     if (result.kind === 'err') throw new Error(result.error);
     // The source is linked already, so all edits are in one text.
     const text = edited(source.text, result.value);
     expect(text).toContain('zzq');
     // Generated names contain the renamed one, or had a suffix to differ from it.
+    const capitalized = name.text.replace(/^./, (first) => first.toUpperCase());
     const stem = (token: string): string =>
-      token.replace('zzq', name.text).replace(/(?<=[a-z])_?\d*$/, '');
+      token
+        .replace('zzq', name.text)
+        .replace('Zzq', capitalized)
+        .replace(/(?<=[a-z])_?\d*$/, '');
     expect(tokens(text).map(stem), `${kind} ${name.text}`).toEqual(before.map(stem));
   }
 }
