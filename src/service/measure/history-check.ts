@@ -1,7 +1,8 @@
 /**
  * Checks the client history of a benchmark run. A program with a key-value interface is checked for
  * linearizability and lost writes. For any other program, every request must be answered, and its
- * replies must agree. On a `bag` channel, a member must also reply at most once per attempt.
+ * replies must agree. On a `bag` channel, a member must also reply at most once per attempt. A
+ * sequential role is also the model of its own history.
  */
 import { groupBy } from '../../base/collections.ts';
 import { sortedBy } from '../../base/order.ts';
@@ -11,7 +12,10 @@ import {
   operationsOf,
 } from '../../engine/verify/history/client-history.ts';
 import { checkLinearizable } from '../../engine/verify/history/linearizability.ts';
+import { checkCalls } from '../../engine/verify/history/role-history.ts';
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import type { HistoryVerdict, LoadTotals } from './load-protocol.ts';
+import type { CallRecorder } from './recorder.ts';
 
 /**
  * Checks a run. `events` is null unless the program declares its reads and writes in a `history`
@@ -49,6 +53,22 @@ export function checkHistory(
   }
   const verdict = contradictory > 0 ? 'violated' : found.kind;
   return { ...shared, lost, verdict, object, problem };
+}
+
+/** Checks a run of a sequential role that started in its initial state. */
+export function checkRoleHistory(
+  { model, calls, isFull }: CallRecorder,
+  totals: LoadTotals,
+  functions: ExternalFunctions,
+): HistoryVerdict {
+  const replies = { ...checkHistory(null, totals), object: 'role' } as const;
+  if (replies.verdict === 'violated') return replies;
+  const found = checkCalls(model, calls, functions);
+  const commands = calls.filter(({ reply }) => reply !== null && reply !== 'fault').length;
+  const problem = isFull ? 'later commands were only checked for consistent replies' : null;
+  if (found.kind === 'linearizable') return { ...replies, commands, verdict: found.kind, problem };
+  const verdict = found.kind === 'violated' ? found.kind : 'unknown';
+  return { ...replies, commands, verdict, problem: found.problem };
 }
 
 /**

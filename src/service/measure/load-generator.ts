@@ -13,13 +13,14 @@ import {
   rejectionOf,
   sessionOfRequest,
 } from '../../engine/sim/workload.ts';
+import { readChannelsOf } from '../../engine/verify/history/role-model.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { channelNamed } from '../../language/ir/schema.ts';
 import { sessionRetryMs } from '../../language/ir/sessions.ts';
 import { RequestIds } from '../client/request-ids.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 import type { Load, LoadReading, RetryPolicy } from './load-protocol.ts';
-import type { OutcomeType, Recorder } from './recorder.ts';
+import type { CallRecorder, OutcomeType, Recorder } from './recorder.ts';
 
 export interface LoadGeneratorOptions {
   readonly program: Program;
@@ -33,7 +34,7 @@ export interface LoadGeneratorOptions {
   readonly now: () => number;
   /** Returns false if it drops the request, which is then retried or times out. */
   readonly send: (channel: string, member: number, fact: Fact) => boolean;
-  readonly recorder: Recorder | null;
+  readonly recorder: Recorder | CallRecorder | null;
   /**
    * Set for a deployment with a past: the first client's id, and the source of request ids. New
    * commands then go to the member that last answered a retry, because another may be down.
@@ -74,6 +75,7 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 export class LoadGenerator {
   readonly #options: LoadGeneratorOptions;
   readonly #clients: readonly Client[];
+  readonly #reads: ReadonlySet<string>;
   /** By request channel, and by the channel of `session_opened`. */
   readonly #requestIds = new Map<string, RequestIds>();
   /** The clients whose next command waits for a block of request ids, and since when. */
@@ -102,6 +104,7 @@ export class LoadGenerator {
   constructor(options: LoadGeneratorOptions) {
     this.#options = options;
     this.#retryPolicy = options.retryPolicy;
+    this.#reads = readChannelsOf(options.program);
     this.#clients = Array.from({ length: options.clients }, (_, number) => {
       return { number, open: null, recent: [] };
     });
@@ -217,9 +220,8 @@ export class LoadGenerator {
 
   /** Reads all keys concurrently, with one free client per key. Workloads have few keys. */
   #audit(): void {
-    const { history, workload } = this.#options.program;
-    const read = history?.operations.find(({ kind }) => kind === 'read');
-    const kind = workload?.commands.find(({ send }) => send.relation === read?.call.relation);
+    const { workload } = this.#options.program;
+    const kind = workload?.commands.find(({ send }) => this.#reads.has(send.relation));
     if (kind === undefined) return;
     const free = this.#clients.filter(({ open }) => open === null);
     for (const [key, client] of free.slice(0, workload?.keys).entries()) {
@@ -333,13 +335,9 @@ export class LoadGenerator {
     }
     if (answer === null) request.answer = fact;
     else if (!equalValues(answer, fact)) {
-      const isRetriedRead = attempts > 1 && this.#isRead(command);
-      if (!isRetriedRead) this.#totals.contradictory += 1;
+      const isRetriedRead = attempts > 1 && this.#reads.has(command.channel);
+      const mayRepeat = sessionOfRequest(this.#options.program, command.channel) === null;
+      if (!(isRetriedRead && mayRepeat)) this.#totals.contradictory += 1;
     }
-  }
-
-  #isRead({ channel }: Command): boolean {
-    const operations = this.#options.program.history?.operations ?? [];
-    return operations.some(({ kind, call }) => kind === 'read' && call.relation === channel);
   }
 }

@@ -10,6 +10,8 @@ import { fileURLToPath } from 'node:url';
 import { defined } from '../../base/assert.ts';
 import { Prng } from '../../base/prng.ts';
 import { type Topology, wireTopology } from '../../engine/exec/topology.ts';
+import { roleModelOf } from '../../engine/verify/history/role-model.ts';
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { idsFromClock } from '../client/connect.ts';
 import { ClientConnection } from '../client/connection.ts';
 import { importFunctions } from '../runtime/functions-file.ts';
@@ -17,10 +19,10 @@ import { defaultRuntimeLimits } from '../runtime/limits.ts';
 import { makeFolder } from '../runtime/make-folder.ts';
 import { dialer, systemClock, wallClockMs } from '../wire/sockets.ts';
 import type { Address } from '../wire/stream.ts';
-import { checkHistory, checkLaterHistory } from './history-check.ts';
+import { checkHistory, checkLaterHistory, checkRoleHistory } from './history-check.ts';
 import { LoadGenerator } from './load-generator.ts';
 import type { FromLoad, LoadControl, StartLoad, ToLoad } from './load-protocol.ts';
-import { Recorder } from './recorder.ts';
+import { CallRecorder, Recorder } from './recorder.ts';
 
 export const LOAD_ENTRY: string = fileURLToPath(import.meta.url);
 /**
@@ -31,6 +33,8 @@ export const LOAD_ROLE = '--compart-load';
 
 /** A whole history may exceed the maximum length of a string. */
 const eventsPerWrite = 100_000;
+/** Bounds the memory of a long run, and the time that its check takes. */
+const callsMax = 100_000;
 const progressMs = 250;
 const connectMs = 3000;
 /** The polling interval for retries and timeouts. */
@@ -41,7 +45,8 @@ interface Running {
   readonly isDeployed: boolean;
   readonly generator: LoadGenerator;
   readonly connection: ClientConnection;
-  readonly recorder: Recorder | null;
+  readonly recorder: Recorder | CallRecorder | null;
+  readonly functions: ExternalFunctions;
   isLoadEndless: boolean;
   /** True while the parent waits for the outstanding commands to finish. */
   isDraining: boolean;
@@ -67,7 +72,7 @@ async function start(settings: StartLoad): Promise<void> {
   }
   addresses = settings.addresses;
   const count = Math.min(settings.clients, topology.members(role));
-  const recorder = settings.records && program.history !== null ? new Recorder(program) : null;
+  const recorder = settings.records ? recorderFor(settings) : null;
   const prng = Prng.fromSeed(settings.seed);
   const connection = new ClientConnection({
     topology,
@@ -107,6 +112,7 @@ async function start(settings: StartLoad): Promise<void> {
     generator,
     connection,
     recorder,
+    functions,
     isLoadEndless: false,
     isDraining: false,
   };
@@ -118,6 +124,13 @@ async function start(settings: StartLoad): Promise<void> {
     if (isDeployed) systemClock.after(connectMs, resolve);
   });
   sendToParent({ kind: 'ready' });
+}
+
+/** A role is no model for a deployment with a past, because its state at the start is unknown. */
+function recorderFor({ program, deployed }: StartLoad): Running['recorder'] {
+  if (program.history !== null) return new Recorder(program);
+  const model = deployed === undefined ? roleModelOf(program) : null;
+  return model?.kind === 'ok' ? new CallRecorder(model.value, callsMax) : null;
 }
 
 function poll(state: Running): void {
@@ -136,16 +149,21 @@ function reportProgress(state: Running): void {
   systemClock.after(progressMs, () => reportProgress(state));
 }
 
-/** Checks the recorded history, and writes it to `file` unless it is linearizable. */
-function check({ recorder, generator, isDeployed }: Running, file: string): void {
+/** Checks the recorded history, and writes that of a store to `file` unless it is linearizable. */
+function check({ recorder, generator, isDeployed, functions }: Running, file: string | null): void {
   const { totals } = generator;
+  if (recorder instanceof CallRecorder) {
+    sendToParent({ kind: 'checked', verdict: checkRoleHistory(recorder, totals, functions) });
+    return;
+  }
   const recorded = recorder?.events ?? null;
   // A deployment may hold data of earlier runs, which `checkLaterHistory` adds as first writes.
   const { events, verdict } =
     isDeployed && recorded !== null
       ? checkLaterHistory(recorded, totals)
       : { events: recorded ?? [], verdict: checkHistory(recorded, totals) };
-  if (verdict.verdict !== 'linearizable' && events.length > 0) writeHistory(file, events);
+  const isEvidence = verdict.verdict !== 'linearizable' && events.length > 0;
+  if (isEvidence && file !== null) writeHistory(file, events);
   sendToParent({ kind: 'checked', verdict });
 }
 

@@ -33,7 +33,7 @@ export interface StartLoad {
   /** Disables batching: each request gets its own socket write. */
   readonly single: boolean;
   readonly retryPolicy: RetryPolicy;
-  /** True if the generator keeps its reads and writes for a later `check`. */
+  /** True if the generator keeps its history for a later `check`. */
   readonly records: boolean;
   /** True if the deployment may have been used before, so that `once` requests need a session. */
   readonly opensSessions: boolean;
@@ -67,7 +67,7 @@ export type LoadControl =
   /** Stops an endless load. The generator replies `drained` once no command is outstanding. */
   | { readonly kind: 'drain' }
   /** Checks the history. One that is not linearizable is written to `file` as JSON lines. */
-  | { readonly kind: 'check'; readonly file: string };
+  | { readonly kind: 'check'; readonly file: string | null };
 
 export type FromLoad =
   /**
@@ -107,7 +107,7 @@ export interface LoadReading {
 }
 
 export interface HistoryVerdict {
-  /** The number of answered commands. */
+  /** The number of answered commands that were checked. */
   readonly commands: number;
   /**
    * For a key-value program, the acknowledged writes that a later read missed. Otherwise, the
@@ -117,8 +117,8 @@ export interface HistoryVerdict {
   /** Replies beyond one per member and attempt, plus replies that contradict an earlier one. */
   readonly duplicated: number;
   readonly verdict: 'linearizable' | 'violated' | 'unknown';
-  /** The object that linearizability refers to: one shared store, or each request on its own. */
-  readonly object: 'key-value' | 'request';
+  /** What linearizability refers to: a store, a sequential role, or each request on its own. */
+  readonly object: 'key-value' | 'role' | 'request';
   /** A description of what is wrong, or null. */
   readonly problem: string | null;
 }

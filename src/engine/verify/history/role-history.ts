@@ -14,8 +14,8 @@ import type { NodeCode } from '../../exec/node-code.ts';
 import type { NodeInput, NodeState, Outgoing } from '../../exec/node-state.ts';
 import { SettlingWatch } from '../../exec/settling.ts';
 import { memberCount } from '../../exec/topology.ts';
-import { equalValues, type Fact, keyOfFact, printValue } from '../../exec/value.ts';
-import { defaultLinearizabilityLimits, type LinearizabilityLimits } from './linearizability.ts';
+import { equalValues, type Fact, keyOfFact, printValue, type Value } from '../../exec/value.ts';
+import { defaultLinearizabilityLimits } from './linearizability.ts';
 import type { RoleModel } from './role-model.ts';
 import { failingGroup, type Interval, linearize, type Move, type Replay } from './search.ts';
 
@@ -42,16 +42,20 @@ export function checkCalls(
   model: RoleModel,
   calls: readonly Call[],
   functions: ExternalFunctions,
-  { workMax }: LinearizabilityLimits = defaultLinearizabilityLimits,
 ): HistoryCheck {
   const { program, role } = model;
+  const workMax = defaultLinearizabilityLimits.workMax + workPerCall * calls.length;
   const clients = calls.reduce((count, { client }) => Math.max(count, client + 1), 1);
   const members = (name: string): number => memberCount(program, name, clients);
   const code = compileRole(program, role, { ...defaultCompileOptions, functions, members });
   const groups = [...groupBy(calls, ({ request }) => model.keyOf(request.channel, request.fact))];
-  const failed = failingGroup(groups, workMax, ([, group], budget) =>
-    linearize(new RoleReplay(model, code, group), budget),
-  );
+  const failed = failingGroup(groups, workMax, ([, group], budget) => {
+    const guess = linearize(new RoleReplay(model, code, group, { guesses: true }), budget);
+    if (typeof guess.outcome === 'string') return guess;
+    const replay = new RoleReplay(model, code, group, { guesses: false });
+    const found = linearize(replay, budget - guess.work);
+    return { ...found, work: guess.work + found.work };
+  });
   if (failed === null)
     return { kind: 'linearizable', keys: groups.length, operations: calls.length };
   const { outcome, group } = failed;
@@ -67,6 +71,22 @@ export function checkCalls(
   return { kind: 'violated', problem };
 }
 
+/** Guesses the write that each read saw: the only one that sent a string of the read's reply. */
+function sourcesOfReads({ reads }: RoleModel, calls: readonly Call[]): ReadonlyMap<Call, Call> {
+  const writers = new Map<Value, Call | null>();
+  for (const call of calls.filter(({ request }) => !reads.has(request.channel))) {
+    const strings = call.request.fact.filter((value) => typeof value === 'string');
+    for (const value of strings) writers.set(value, writers.has(value) ? null : call);
+  }
+  const sources = new Map<Call, Call>();
+  for (const call of calls.filter(({ request }) => reads.has(request.channel))) {
+    const values = call.reply === 'fault' ? [] : (call.reply?.fact ?? []);
+    const [source] = values.flatMap((value) => writers.get(value) ?? []);
+    if (source !== undefined) sources.set(call, source);
+  }
+  return sources;
+}
+
 /** The number of writes that a violation shows before the command that cannot follow them. */
 const writesShown = 3;
 
@@ -80,32 +100,55 @@ function callText({ program }: RoleModel, { request, reply }: Call): string {
 }
 
 /** Running the role once takes about as long as this many steps of a register, plus one per fact. */
-const workPerRun = 4;
+const workPerRun = 50;
+
+/** The work that each call adds to the limit. */
+const workPerCall = 10 * workPerRun;
 
 interface Configuration {
   readonly state: NodeState;
   /** The calls that the role has taken but not answered yet, as a lock does while it is held. */
   readonly waiting: readonly Call[];
+  /** The latest write, and the number of reads with that source that have yet to follow it. */
+  readonly write: Call | null;
+  readonly readsLeft: number;
+  /** The results that the role gave in this state, by the arguments of the request. */
+  readonly results: Map<string, string>;
 }
 
+/**
+ * Replays calls on the role. With `guesses`, it rejects a call without running it if a write would
+ * come between a read and its source, or if the same arguments just had another result. That finds
+ * the order of thousands of concurrent calls, but a failure to find one then shows nothing.
+ */
 class RoleReplay implements Replay<Call> {
   readonly moves: readonly Move<Call>[];
   work = 0;
   readonly #model: RoleModel;
   readonly #code: NodeCode;
+  readonly #sources: ReadonlyMap<Call, Call>;
+  readonly #readers: ReadonlyMap<Call, readonly unknown[]>;
   /** The configuration at the start, and after each call that is applied. */
   readonly #trail: Configuration[];
 
-  constructor(model: RoleModel, code: NodeCode, calls: readonly Call[]) {
+  constructor(model: RoleModel, code: NodeCode, calls: readonly Call[], { guesses }: { readonly guesses: boolean }) {
     this.#model = model;
     this.#code = code;
+    this.#sources = guesses ? sourcesOfReads(model, calls) : new Map();
+    this.#readers = groupBy(this.#sources.values(), (source) => source);
     const fresh = initialState(code, 0);
-    this.#trail = [{ state: this.#run(fresh, [])?.state ?? fresh, waiting: [] }];
+    const state = this.#run(fresh, [])?.state ?? fresh;
+    this.#trail = [{ state, waiting: [], write: null, readsLeft: 0, results: new Map() }];
     const undo = (): void => void this.#trail.pop();
     this.moves = calls.map((call) => {
       const isReadOnly = call.reply === 'fault' || model.reads.has(call.request.channel);
+      const { request, reply } = call;
+      const args = `${request.channel} ${keyOfFact(request.fact.slice(2))}`;
+      const result = reply === null || reply === 'fault' ? null : this.#columns(reply, 'result');
       const apply = (): boolean => {
-        const next = this.#after(call, isReadOnly);
+        const known = this.#current.results.get(args) ?? result;
+        if (guesses && result !== null && known !== result) return false;
+        const next = this.#after(call, isReadOnly, args);
         if (next !== null) this.#trail.push(next);
         return next !== null;
       };
@@ -130,8 +173,11 @@ class RoleReplay implements Replay<Call> {
   }
 
   /** Returns the configuration after a call, or null if the history contradicts it. */
-  #after(call: Call, isReadOnly: boolean): Configuration | null {
+  #after(call: Call, isReadOnly: boolean, args: string): Configuration | null {
     const before = this.#current;
+    const source = this.#sources.get(call);
+    if (source !== undefined && source !== before.write) return null;
+    if (!isReadOnly && before.readsLeft > 0) return null;
     if (before.waiting.some(({ returned }) => (returned ?? 0) < call.invoked)) return null;
     const ran = this.#run(before.state, [{ kind: 'message', ...call.request }]);
     if (call.reply === 'fault') return ran === null ? before : null;
@@ -142,22 +188,32 @@ class RoleReplay implements Replay<Call> {
       const { fact } = each.reply;
       const answers = this.#answersIn(ran.sent, each.client, each.reply);
       if (answers.length === 0) waiting.push(each);
-      else if (!answers.some((answer) => equalValues(answer.fact, fact))) return null;
+      else if (!answers.some((answer) => equalValues(answer.fact, fact))) {
+        if (each === call) before.results.set(args, this.#columns(at(answers, 0), 'result'));
+        return null;
+      }
     }
-    if (isReadOnly && waiting.includes(call)) return null;
-    return { state: ran.state, waiting };
+    const readsLeft = this.#readers.get(call)?.length ?? 0;
+    if (!isReadOnly) return { state: ran.state, waiting, write: call, readsLeft, results: new Map() };
+    if (waiting.includes(call)) return null;
+    return { ...before, waiting, readsLeft: before.readsLeft - (source === undefined ? 0 : 1) };
   }
 
   /** Returns the messages that the client would take for an answer in place of `reply`. */
   #answersIn(sent: readonly Outgoing[], client: number, reply: Message): readonly Outgoing[] {
+    const awaited = this.#columns(reply, 'awaited');
+    return sent
+      .filter(({ channel, destination }) => channel === reply.channel && destination === client)
+      .filter((each) => this.#columns(each, 'awaited') === awaited);
+  }
+
+  /** Returns a key of the columns by which the client recognizes a reply, or of the others. */
+  #columns({ channel, fact }: Message, which: 'awaited' | 'result'): string {
     const commands = this.#model.program.workload?.commands ?? [];
-    const awaiting = commands.find(({ until }) => until.relation === reply.channel);
+    const awaiting = commands.find(({ until }) => until.relation === channel);
     const { args } = defined(awaiting, 'the workload awaits the reply').until;
-    const fixed = (fact: Fact) => keyOfFact(fact.filter((_, at) => args[at]?.kind !== 'wildcard'));
-    return sent.filter(
-      ({ channel, destination, fact }) =>
-        channel === reply.channel && destination === client && fixed(fact) === fixed(reply.fact),
-    );
+    const kindOf = (column: number) => (args[column]?.kind === 'wildcard' ? 'result' : 'awaited');
+    return keyOfFact(fact.filter((_, column) => kindOf(column) === which));
   }
 
   /** Gives the role one tick with the input, and lets it settle. Returns null if it faults. */

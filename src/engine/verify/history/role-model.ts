@@ -59,6 +59,14 @@ export function roleModelOf({ written: program }: Program): Result<RoleModel, st
   });
 }
 
+/** Returns the requests that only read, according to the `history` block or else the model. */
+export function readChannelsOf(program: Program): ReadonlySet<string> {
+  const declared = program.history?.operations.filter(({ kind }) => kind === 'read');
+  if (declared !== undefined) return new Set(declared.map(({ call }) => call.relation));
+  const model = roleModelOf(program);
+  return model?.kind === 'ok' ? model.value.reads : new Set();
+}
+
 /** Says what, besides the order of its requests, determines the replies. Returns null if nothing. */
 function obstacleIn(program: Program, role: Role): string | null {
   const outputs = outboundChannels(program, role.name);

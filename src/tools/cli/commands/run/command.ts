@@ -2,11 +2,13 @@
  * `optimize run PLAN|PROGRAM`: runs a deployment as processes on this machine until it is stopped.
  */
 
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { counted } from '../../../../base/counted.ts';
 import type { Diagnostic } from '../../../../base/diagnostic.ts';
 import type { Program } from '../../../../language/ir/program.ts';
 import { machinesOf } from '../../../../language/ir/size.ts';
+import type { HistoryVerdict } from '../../../../service/measure/load-protocol.ts';
 import type { DeploymentEvent } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
 import type { Context } from '../../context.ts';
@@ -51,6 +53,7 @@ export async function runCommand(
   const binaryOf = await obtainBinaries(context, engine, [program], deployment.functionsFile);
   if (binaryOf.kind === 'err') return reportFailure(terminal, binaryOf.error, flags.json);
   const folder = options.value.folder ?? freshFolder(program.name);
+  const isAlone = !existsSync(folder) && startHttp === null;
   const events: DeploymentEvent[] = [];
   let supervisor: Supervisor;
   try {
@@ -75,6 +78,7 @@ export async function runCommand(
     events,
     program,
     startHttp,
+    isAlone,
   });
 }
 
@@ -100,10 +104,11 @@ interface Deployed {
   readonly events: readonly DeploymentEvent[];
   readonly program: Program;
   readonly startHttp: StartHttp | null;
+  readonly isAlone: boolean;
 }
 
 async function deploy(terminal: Terminal, deployed: Deployed): Promise<ExitStatus> {
-  const { supervisor, flags, options, folder } = deployed;
+  const { supervisor, flags, options, folder, isAlone } = deployed;
   const stop = watchShutdown();
   stop.onSecondSignal(() => supervisor.killAll());
   try {
@@ -123,20 +128,18 @@ async function deploy(terminal: Terminal, deployed: Deployed): Promise<ExitStatu
     const stream = flags.json ? terminal.err : terminal.out;
     for (const line of lines) stream.write(`${line}\n`);
     const { load: clients, deployment } = options;
-    const load = clients === 0 ? null : await startLoad(supervisor, { ...deployment, clients });
+    const loadOptions = { ...deployment, clients, isAlone };
+    const load = clients === 0 ? null : await startLoad(supervisor, loadOptions);
     if (options.load > 0 && load === null) {
       terminal.err.write('warning: the program declares no workload, so there is no load\n');
     }
     const startedAt = terminal.clock();
     await watch(terminal, deployed, { load, until: stop.requested });
-    await load?.close();
+    const seconds = (terminal.clock() - startedAt) / 1000;
+    const history = (await load?.close()) ?? null;
     await http?.value.stop();
     const killed = await supervisor.stop();
-    return finish(terminal, deployed, {
-      load,
-      killed,
-      seconds: (terminal.clock() - startedAt) / 1000,
-    });
+    return finish(terminal, deployed, { load, history, killed, seconds });
   } finally {
     stop.dispose();
   }
@@ -177,11 +180,12 @@ function finish(
   { supervisor, flags, folder, events, options, program }: Deployed,
   ended: {
     readonly load: RunLoad | null;
+    readonly history: HistoryVerdict | null;
     readonly killed: readonly string[];
     readonly seconds: number;
   },
 ): ExitStatus {
-  const { load, killed, seconds } = ended;
+  const { load, history, killed, seconds } = ended;
   const survived = supervisor.nodes.flatMap(({ faults }) => {
     if (faults === null) return [];
     const message = `${faults.latest}; the node went on after ${counted(faults.count, 'fault')}`;
@@ -196,6 +200,7 @@ function finish(
       answered,
       retried: load?.retried() ?? 0,
       ...load?.rejected(),
+      ...(history && { history }),
     };
     const settings = { program: program.name, engine: flags.engine, durability, batching };
     const outcome = { folder, events, failures, killed, seconds, load: load && counts };
@@ -205,9 +210,14 @@ function finish(
     out.write(`stopped after ${seconds.toFixed(1)} s${answers}\n`);
     const rejected = load === null ? [] : rejectedTexts(load.rejected());
     for (const text of rejected) out.write(`rejected: ${text}\n`);
+    if (history !== null) {
+      const problem = history.problem === null ? '' : `; ${history.problem}`;
+      out.write(`history of ${counted(history.commands, 'command')}: ${history.verdict}${problem}\n`);
+    }
   }
   if (killed.length > 0) err.write(`killed, since they did not stop: ${killed.join(', ')}\n`);
   for (const { message } of failures) err.write(`error: ${message}\n`);
+  if (history?.verdict === 'violated') return EXIT.no;
   if (failures.some(({ kind }) => kind !== 'program' && kind !== 'limit')) return EXIT.environment;
   if (failures.some(({ kind }) => kind === 'program')) return EXIT.no;
   return failures.length > 0 ? EXIT.unknown : EXIT.yes;

@@ -3,6 +3,8 @@
  */
 
 import { retryMsOf } from '../../../../engine/sim/workload.ts';
+import { roleModelOf } from '../../../../engine/verify/history/role-model.ts';
+import type { HistoryVerdict } from '../../../../service/measure/load-protocol.ts';
 import { LoadChild } from '../../../../service/measure/load-child.ts';
 import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
 import { systemClock } from '../../../../service/wire/sockets.ts';
@@ -12,8 +14,11 @@ export interface RunLoad {
   readonly retried: () => number;
   /** Up to date only after `close`. */
   readonly rejected: () => LoadChild['rejected'];
-  /** Waits briefly for outstanding commands, then stops the clients. */
-  readonly close: () => Promise<void>;
+  /**
+   * Waits briefly for outstanding commands, then stops the clients. Returns the verdict on their
+   * history, or null if a sequential role is no model for it.
+   */
+  readonly close: () => Promise<HistoryVerdict | null>;
 }
 
 export interface RunLoadOptions {
@@ -21,6 +26,8 @@ export interface RunLoadOptions {
   readonly seed: number;
   readonly functionsFile: string | null;
   readonly batching: 'tick' | 'none';
+  /** True if the deployment has no earlier data and no other clients. */
+  readonly isAlone: boolean;
 }
 
 const timeoutMs = 60_000;
@@ -41,6 +48,8 @@ export async function startLoad(
   const { topology, plan } = supervisor;
   const { program } = topology;
   if (program.workload === null || program.workload.commands.length === 0) return null;
+  const found = options.isAlone && program.history === null ? roleModelOf(program) : null;
+  const model = found?.kind === 'ok' ? found.value : null;
   const load = new LoadChild({
     program,
     functionsFile,
@@ -52,7 +61,7 @@ export async function startLoad(
     token: `load ${seed}`,
     single: batching === 'none',
     retryPolicy: { retryMs: retryMsOf(program), timeoutMs },
-    records: false,
+    records: model !== null,
     opensSessions: true,
   });
   let refresh: ReturnType<typeof setInterval> | undefined;
@@ -75,11 +84,18 @@ export async function startLoad(
     rejected: () => load.rejected,
     close: async () => {
       clearInterval(refresh);
-      if (!isStarted) return load.kill();
+      if (!isStarted) {
+        load.kill();
+        return null;
+      }
       const deadline = new Promise<void>((resolve) => void systemClock.after(lingerMs, resolve));
       await Promise.race([load.drain(), deadline]);
       await load.read();
+      const hasRestarts = supervisor.nodes.some(({ restarts }) => restarts > 0);
+      const isModel = model !== null && (model.isDurable || !hasRestarts);
+      const history = isModel ? await load.check(null) : null;
       await load.stop();
+      return history;
     },
   };
 }
