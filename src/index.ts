@@ -35,7 +35,7 @@ import { createExplainer } from './tools/api/explain.ts';
 import { missingFunctions } from './tools/api/external-functions.ts';
 import { importsBeside } from './tools/api/import-files.ts';
 import { invariantProofs } from './tools/api/invariant-proofs.ts';
-import { type LoadedPlan, loadPlan } from './tools/api/load.ts';
+import { type LoadedPlan, loadPlan, specificationOf } from './tools/api/load.ts';
 import { type CheckedStep, planProofs } from './tools/api/plan-proofs.ts';
 import { type CheckedObligation, type Proofs, scriptFiles } from './tools/api/proofs.ts';
 import { type SimulateOptions, type Simulation, simulateAndCheck } from './tools/api/simulate.ts';
@@ -215,7 +215,8 @@ export function verify(
 ): Result<VerificationResult, Diagnostics> {
   const plan = checkedPlan(document, 'to-verify');
   if (plan.kind === 'err') return plan;
-  const { original, program } = plan.value;
+  const { program } = plan.value;
+  const original = specificationOf(plan.value);
   const settings = { ...defaultVerifyOptions, ...options };
   const missing = missingFunctions(program, settings.functions);
   return missing === null ? ok(verifyPrograms(original, program, settings)) : err([missing]);

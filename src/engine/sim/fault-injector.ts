@@ -56,9 +56,9 @@ export class FaultInjector {
     { rates, victim }: { readonly rates: FaultRates; readonly victim: string | null },
     prngs: { readonly faults: Prng; readonly stagger: Prng },
   ) {
-    this.#candidates = deployment.domains.filter(
-      (domain) => victim === null || victim === nameOf(domain),
-    );
+    this.#candidates = deployment.domains
+      .filter(({ role }) => !deployment.program.groups?.includes(role))
+      .filter((domain) => victim === null || victim === nameOf(domain));
     this.#deployment = deployment;
     this.#faults = faults;
     this.#rates = rates;

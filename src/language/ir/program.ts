@@ -33,6 +33,11 @@ export interface Program {
    * of client histories. It is not printed. A plan has that of its original.
    */
   readonly written?: Program;
+  /**
+   * Present in the specification of a replicated program: the roles that stand for a group. They
+   * never crash, and they receive what is sent to any member of the group. It is not printed.
+   */
+  readonly groups?: readonly string[];
 }
 
 export interface Parameter {

@@ -152,10 +152,11 @@ function expansionsOf(
   const expanded = expand(written, library, { replicates: true });
   const program = { ...expanded.program, written };
   validateProgram(program);
-  const isReplicated = written.roles.some(({ log }) => log !== undefined);
-  const specification = isReplicated
-    ? { ...expand(written, library, { replicates: false }).program, written }
-    : program;
+  const groups = written.roles.filter(({ log }) => log !== undefined).map(({ name }) => name);
+  const specification =
+    groups.length === 0
+      ? program
+      : { ...expand(written, library, { replicates: false }).program, written, groups };
   return { program, specification, spans: spansAfter(expanded, spans) };
 }
 

@@ -6,6 +6,7 @@
  */
 import { groupBy } from '../../base/collections.ts';
 import { sortedBy } from '../../base/order.ts';
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import {
   type ClientEvent,
   type ClientOperation,
@@ -13,7 +14,6 @@ import {
 } from '../../engine/verify/history/client-history.ts';
 import { checkLinearizable } from '../../engine/verify/history/linearizability.ts';
 import { checkCalls } from '../../engine/verify/history/role-history.ts';
-import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import type { HistoryVerdict, LoadTotals } from './load-protocol.ts';
 import type { CallRecorder } from './recorder.ts';
 

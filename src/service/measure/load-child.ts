@@ -99,7 +99,7 @@ export class LoadChild {
    * Checks the history so far, and writes it to `file` unless it is linearizable. Returns null if
    * the process has exited.
    */
-  async check(file: string | null): Promise<HistoryVerdict | null> {
+  async check(file: string): Promise<HistoryVerdict | null> {
     this.#send({ kind: 'check', file });
     const reply = await this.#waitFor('checked');
     return reply?.kind === 'checked' ? reply.verdict : null;

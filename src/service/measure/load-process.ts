@@ -9,9 +9,9 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defined } from '../../base/assert.ts';
 import { Prng } from '../../base/prng.ts';
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { type Topology, wireTopology } from '../../engine/exec/topology.ts';
 import { roleModelOf } from '../../engine/verify/history/role-model.ts';
-import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { idsFromClock } from '../client/connect.ts';
 import { ClientConnection } from '../client/connection.ts';
 import { importFunctions } from '../runtime/functions-file.ts';
@@ -150,7 +150,7 @@ function reportProgress(state: Running): void {
 }
 
 /** Checks the recorded history, and writes that of a store to `file` unless it is linearizable. */
-function check({ recorder, generator, isDeployed, functions }: Running, file: string | null): void {
+function check({ recorder, generator, isDeployed, functions }: Running, file: string): void {
   const { totals } = generator;
   if (recorder instanceof CallRecorder) {
     sendToParent({ kind: 'checked', verdict: checkRoleHistory(recorder, totals, functions) });
@@ -162,8 +162,7 @@ function check({ recorder, generator, isDeployed, functions }: Running, file: st
     isDeployed && recorded !== null
       ? checkLaterHistory(recorded, totals)
       : { events: recorded ?? [], verdict: checkHistory(recorded, totals) };
-  const isEvidence = verdict.verdict !== 'linearizable' && events.length > 0;
-  if (isEvidence && file !== null) writeHistory(file, events);
+  if (verdict.verdict !== 'linearizable' && events.length > 0) writeHistory(file, events);
   sendToParent({ kind: 'checked', verdict });
 }
 

@@ -67,7 +67,7 @@ export type LoadControl =
   /** Stops an endless load. The generator replies `drained` once no command is outstanding. */
   | { readonly kind: 'drain' }
   /** Checks the history. One that is not linearizable is written to `file` as JSON lines. */
-  | { readonly kind: 'check'; readonly file: string | null };
+  | { readonly kind: 'check'; readonly file: string };
 
 export type FromLoad =
   /**

@@ -102,6 +102,12 @@ export function loadPlan(
   return ok({ document, file, texts, original: programs.original, program, types });
 }
 
+/** Returns the program whose histories a plan may have: its original, without replication. */
+export function specificationOf({ texts, original }: LoadedPlan): Program {
+  const { specification } = texts.original;
+  return specification.groups === undefined ? original : { ...specification, name: original.name };
+}
+
 /** Loads a program embedded in a plan. Errors are located at `plan.json#ir:LINE:COLUMN`. */
 function loadField(
   file: string,

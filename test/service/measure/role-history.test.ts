@@ -3,14 +3,15 @@ import { describe, expect, test } from 'vitest';
 import { at } from '../../../src/base/assert.ts';
 import { Prng } from '../../../src/base/prng.ts';
 import type { Fact, Value } from '../../../src/engine/exec/value.ts';
+import { withFewerKeys } from '../../../src/engine/sim/workload.ts';
 import { checkLinearizable } from '../../../src/engine/verify/history/linearizability.ts';
 import { roleModelOf } from '../../../src/engine/verify/history/role-model.ts';
-import { withFewerKeys } from '../../../src/engine/sim/workload.ts';
 import { checkRoleHistory } from '../../../src/service/measure/history-check.ts';
 import { LoadGenerator } from '../../../src/service/measure/load-generator.ts';
 import type { HistoryVerdict } from '../../../src/service/measure/load-protocol.ts';
 import { CallRecorder } from '../../../src/service/measure/recorder.ts';
 import { loadService } from '../../support/services.ts';
+import { soak } from '../../support/tiers.ts';
 
 type Reply = readonly [channel: string, ...columns: Value[]];
 
@@ -62,8 +63,12 @@ function record(name: Service, server: Server, load: Load) {
   });
   generator.start({ kind: 'closed', clients, commands });
   while (!generator.isDrained) {
-    const queue = prng.below(requests.length + replies.length) < requests.length ? requests : replies;
-    const [next] = queue.splice(prng.below(Math.min(queue.length, 3 + Math.floor(clients / 10))), 1);
+    const queue =
+      prng.below(requests.length + replies.length) < requests.length ? requests : replies;
+    const [next] = queue.splice(
+      prng.below(Math.min(queue.length, 3 + Math.floor(clients / 10))),
+      1,
+    );
     next?.();
   }
   return { calls: recorder.calls, verdict: checkRoleHistory(recorder, generator.totals, {}) };
@@ -85,7 +90,8 @@ const servers = {
     const balances = new Map<Value | undefined, number>();
     return (channel, [account, amount]) => {
       const balance = balances.get(account) ?? 0;
-      const change = Number(amount) * (channel === 'withdraw' ? -1 : isWrong() ? 2 : 1);
+      const copies = channel === 'deposit' && isWrong() ? 2 : 1;
+      const change = Number(amount) * (channel === 'withdraw' ? -1 : copies);
       const isAccepted = change !== 0 && balance + change >= 0;
       if (isAccepted) balances.set(account, balance + change);
       return ['outcome', isAccepted];
@@ -144,7 +150,7 @@ test('a store with 40 concurrent commands on each key is decided', () => {
   expect(verdictOn('store', servers.store(never), load).verdict).toBe('linearizable');
 });
 
-test('a counter with 1,000 concurrent commands is decided', () => {
+test('a counter with 1,000 concurrent commands is decided', soak, () => {
   const load = { clients: 1000, commands: 3000 };
   expect(verdictOn('counter', servers.counter(never), load).verdict).toBe('linearizable');
 });

@@ -1,6 +1,7 @@
 /** The `run` command: its flags, output and exit status. */
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
+import { servicePath } from '../../support/services.ts';
 import { soak } from '../../support/tiers.ts';
 import { freshFolder, run, runProcess } from '../../tools/cli/support.ts';
 
@@ -60,4 +61,19 @@ test('a port in use ends the command with a clear message', soak, async () => {
   server.close();
   expect({ status, out }).toEqual({ status: 4, out: '' });
   expect(err).toContain(`leader: 127.0.0.1:${port} is taken by another process (EADDRINUSE)`);
+});
+
+test('the history of a replicated service is checked, unless it has a past', soak, async () => {
+  freshFolder();
+  const argv = ['run', servicePath('accounts'), '--tolerate', '1', '--folder', 'data', '--json'];
+  const loadOf = async () => {
+    const interrupt = { after: '/s answers', signal: 'SIGINT' } as const;
+    const { status, out } = await runProcess([...argv, '--load', '8'], { interrupt });
+    expect(status).toBe(0);
+    return JSON.parse(out).measured.load;
+  };
+  const { history } = await loadOf();
+  expect(history).toMatchObject({ verdict: 'linearizable', object: 'role', duplicated: 0 });
+  expect(history.commands).toBeGreaterThan(0);
+  expect(await loadOf()).not.toHaveProperty('history');
 });

@@ -131,7 +131,12 @@ class RoleReplay implements Replay<Call> {
   /** The configuration at the start, and after each call that is applied. */
   readonly #trail: Configuration[];
 
-  constructor(model: RoleModel, code: NodeCode, calls: readonly Call[], { guesses }: { readonly guesses: boolean }) {
+  constructor(
+    model: RoleModel,
+    code: NodeCode,
+    calls: readonly Call[],
+    { guesses }: { readonly guesses: boolean },
+  ) {
     this.#model = model;
     this.#code = code;
     this.#sources = guesses ? sourcesOfReads(model, calls) : new Map();
@@ -194,7 +199,8 @@ class RoleReplay implements Replay<Call> {
       }
     }
     const readsLeft = this.#readers.get(call)?.length ?? 0;
-    if (!isReadOnly) return { state: ran.state, waiting, write: call, readsLeft, results: new Map() };
+    if (!isReadOnly)
+      return { state: ran.state, waiting, write: call, readsLeft, results: new Map() };
     if (waiting.includes(call)) return null;
     return { ...before, waiting, readsLeft: before.readsLeft - (source === undefined ? 0 : 1) };
   }

@@ -29,6 +29,11 @@ export interface ClientSend {
  */
 const failurePrefix = 'fault in ';
 
+/** Returns the program whose members the clients address. A specification lacks the replicas. */
+export function addressedProgram(original: Program, plan: Program): Program {
+  return original.groups === undefined ? original : plan;
+}
+
 /** Interns sends and outputs for all systems that are compared. */
 export class ClientInterface {
   readonly program: Program;

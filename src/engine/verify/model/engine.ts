@@ -78,12 +78,14 @@ export function makeEngine(program: Program, options: EngineOptions): Engine {
   const { processes, domains, channels } = deployment;
   const at = (index: number): Process => defined(processes[index], 'a process of the program');
   const roles = new Map(program.roles.map((role) => [role.name, role]));
+  const isGroup = (role: string): boolean => program.groups?.includes(role) === true;
   const places = processes.map((process): Place => {
     const role = defined(roles.get(process.role), 'every process has a role');
     const domain = defined(domains[process.domain], 'a process is in a domain');
     return {
       role: role.name,
-      origin: `${domain.role} ${domain.member}`,
+      // No member of a deployment has the origin of a group, so no crash is mapped to it.
+      origin: `${domain.role} ${isGroup(domain.role) ? 'group' : domain.member}`,
       group: process.domain,
       member: process.member,
       part: process.part,
@@ -107,7 +109,7 @@ export function makeEngine(program: Program, options: EngineOptions): Engine {
       memberCount(program, channels.get(name)?.channel.to ?? '', options.clients),
     route: ({ channel: name, destination, fact }) => {
       const channel = defined(channels.get(name)?.channel, 'a message names a channel');
-      const address = deployment.resolve(name, destination, fact);
+      const address = deployment.resolve(name, isGroup(channel.to) ? 0 : destination, fact);
       switch (address.kind) {
         case 'process':
           return { kind: 'process', process: address.process, channel };

@@ -41,7 +41,9 @@ export class HistoryCheck {
     this.#systems = systems;
     this.#run = run;
     this.#scope = scope;
-    const quietRounds = isComplete(systems.plan, run, scope) ? scope.quietRounds : null;
+    const checksLiveness = systems.original.engine.program.groups === undefined;
+    const quietRounds =
+      checksLiveness && isComplete(systems.plan, run, scope) ? scope.quietRounds : null;
     this.goal = { events: eventsOf(run.start, run.transitions), quietRounds };
   }
 

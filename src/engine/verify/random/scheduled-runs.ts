@@ -14,7 +14,7 @@ import type { FaultName } from '../../sim/faults.ts';
 import type { Violation } from '../../sim/invariant-monitor.ts';
 import { type Counterexample, counterexampleOf, invariantClaim } from '../counterexample.ts';
 import { EventualChecker, losing } from '../eventual/checker.ts';
-import { ClientInterface } from '../model/client-interface.ts';
+import { addressedProgram, ClientInterface } from '../model/client-interface.ts';
 import { type BoundaryValues, boundaryValuesOf, clientChannels } from '../model/client-values.ts';
 import type { CrashTarget } from '../model/crash.ts';
 import { makeEngine } from '../model/engine.ts';
@@ -140,7 +140,7 @@ class Round {
 
   constructor(subject: RandomSubject, seed: number) {
     const { original, plan, functions, scope } = subject;
-    const clients = new ClientInterface(original);
+    const clients = new ClientInterface(addressedProgram(original, plan));
     const systemOf = (program: Program, { settleTicksMax }: Scope): System =>
       new System(makeEngine(program, { functions, clients: scriptClients }), clients, {
         settleTicksMax,
@@ -190,7 +190,9 @@ class Round {
   /** Runs scripts of one kind until its budget is spent, and returns the first finding. */
   #runFor(kind: ScriptKind, length: (prng: Prng) => number): RoundFinding | null {
     const start = this.#work;
-    for (let runs = 0; this.#work < start + budgets[kind]; runs++) {
+    // One run over a log takes most of a budget, and these runs alone compare its histories.
+    const factor = kind === 'mixed' && this.#subject.original.groups !== undefined ? 5 : 1;
+    for (let runs = 0; this.#work < start + factor * budgets[kind]; runs++) {
       if (kind.endsWith('race') && this.#work - start > raceWorkMax * (runs + 10)) break;
       const found = this.#runOne(kind, length(this.#prng));
       if (found !== null) return found;
@@ -203,7 +205,7 @@ class Round {
     const { counts } = this;
     const allowsExtremes = kind === 'mixed' && counts.originalFails < originalFailsMax;
     const request = { kind, commands: Math.max(length, 1), allowsExtremes };
-    const whole = drawScript(this.#subject.original, this.#values, request, this.#prng);
+    const whole = drawScript(this.#systems.plan.clients.program, this.#values, request, this.#prng);
     const isShortened = this.#stale !== null && !whole.policy.isSequential;
     const drawn = isShortened
       ? { ...whole, commands: whole.commands.slice(0, staleCommandsMax) }

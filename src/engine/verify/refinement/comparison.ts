@@ -141,7 +141,7 @@ export class Comparison {
    * the same history. Returns whether the run can end here.
    */
   checkTerminal(historyState: HistoryState, state: GlobalState, run: () => Trail): boolean {
-    if (this.#stall !== null) return false;
+    if (this.#stall !== null || !this.#options.specification.checksLiveness) return false;
     const { environment, planFree, originalFree } = this.#options;
     for (let lossesMax = 0; lossesMax <= environment.bounds.losses; lossesMax++) {
       const complete = this.#quiescence.isComplete(state, { lossesMax, free: planFree });

@@ -126,6 +126,11 @@ export class Specification {
     return this.#options.levels.length;
   }
 
+  /** A log may lose any command, so only the simulated runs, whose clients retry, show liveness. */
+  get checksLiveness(): boolean {
+    return this.#system.engine.program.groups === undefined;
+  }
+
   /** True if an ample set turned out to be invalid. */
   get stale(): boolean {
     return this.#options.ampleSets.some((each) => each.stale);

@@ -10,7 +10,7 @@ import { safetyProperties } from '../../../language/ir/schema.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import { exploreCompositionally } from '../compositional/explore.ts';
 import type { Setting } from '../compositional/member.ts';
-import { ClientInterface, sendChoices } from '../model/client-interface.ts';
+import { addressedProgram, ClientInterface, sendChoices } from '../model/client-interface.ts';
 import { ClosedLoopClients } from '../model/closed-loop-clients.ts';
 import type { CommandSet } from '../model/command-set.ts';
 import { makeEngine } from '../model/engine.ts';
@@ -52,7 +52,7 @@ export function systemsOf(
   plan: Program,
   { scope, functions }: { readonly scope: Scope; readonly functions: ExternalFunctions },
 ): Systems {
-  const clients = new ClientInterface(scaleDown(original, scope));
+  const clients = new ClientInterface(scaleDown(addressedProgram(original, plan), scope));
   const options = { scope, functions, clients };
   const planOptions = original === plan ? options : { ...options, scope: scopeOfPlan(scope) };
   const specification = original === plan ? original : withStaleReads(original);
@@ -295,11 +295,13 @@ export function environmentOf(
   configuration: Configuration,
   scope: Scope,
 ): Environment {
+  const { receivers } =
+    original.engine.program.groups === undefined ? original.engine : plan.engine;
   const { commandSet, assignment } = configuration;
   return {
     bounds: boundsOf(configuration, scope),
     crashes: assignment.crash === null ? [] : [assignment.crash.target],
-    choices: sendChoices(plan.clients, commandSet, original.engine.receivers),
+    choices: sendChoices(plan.clients, commandSet, receivers),
   };
 }
 

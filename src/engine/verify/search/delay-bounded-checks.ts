@@ -10,12 +10,15 @@ import type { System } from '../model/system.ts';
 import type { Trail } from '../model/trail.ts';
 import type { Environment } from '../model/transitions.ts';
 import { Symmetry } from '../reduction/symmetry.ts';
+import { Comparison } from '../refinement/comparison.ts';
 import { fairRun } from '../refinement/fair-run.ts';
+import { Specification } from '../refinement/specification.ts';
 import {
   type Configuration,
   environmentOf,
   invariantContextOf,
   type Systems,
+  specificationOptionsOf,
 } from './configuration.ts';
 import {
   type DelayBoundedOptions,
@@ -23,26 +26,43 @@ import {
   searchDelayBounded,
   type ViewKey,
 } from './delay-bounded.ts';
+import type { Compared } from './exploration.ts';
 
 export type DelayBoundedLimits = Pick<DelayBoundedOptions, 'delaysMax' | 'statesMax'>;
 
-/** Runs the delay-bounded search on the plan. */
+/** Runs the delay-bounded search on the plan. `compared` is set if it has checked histories. */
 export function searchPlanWithDelays(
   systems: Systems,
   configuration: Configuration,
   scope: Scope,
   limits: DelayBoundedLimits,
-): DelayBoundedResult {
-  const { plan } = systems;
-  return searchDelayBounded({
-    ...sharedOptions(plan, environmentOf(systems, configuration, scope), configuration, scope),
+): DelayBoundedResult & { readonly compared?: Compared } {
+  const { original, plan } = systems;
+  const environment = environmentOf(systems, configuration, scope);
+  const options: DelayBoundedOptions = {
+    ...sharedOptions(plan, environment, configuration, scope),
     ...limits,
     invariantContext: invariantContextOf(systems, configuration),
     isSilent: (state) => fairRun(plan, state, scope.stalledRounds) === 'quiet',
     isLost: () => false,
     wanted: null,
     from: configuration.from,
+  };
+  if (original.engine.program.groups === undefined) return searchDelayBounded(options);
+  const setting = specificationOptionsOf(systems, configuration, scope, { enabled: false });
+  const comparison = new Comparison({
+    plan,
+    specification: new Specification(original, { ...setting, limits: scope }),
+    environment,
+    stopsWhenUnsure: true,
+    stopsAtStall: false,
+    planFree: () => false,
+    originalFree: setting.free,
+    limits: scope,
   });
+  // No run counts as quiet, because liveness is not compared (`checksLiveness`).
+  const found = searchDelayBounded({ ...options, comparison, isSilent: () => false });
+  return { ...found, compared: comparison.result };
 }
 
 /**

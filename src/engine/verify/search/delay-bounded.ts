@@ -1,7 +1,7 @@
 /**
- * Delay-bounded search (delays.ts) for invariant violations and quiet runs. It does not track
- * histories, so it finds in thousands of states what the full search reaches after hundreds of
- * thousands.
+ * Delay-bounded search (delays.ts) for invariant violations and quiet runs. It finds in thousands
+ * of states what the full search reaches after hundreds of thousands. It tracks histories only for
+ * a replicated program, whose full search rarely gets as far as a second reply.
  *
  * States are visited in order of their delay count. The set of late messages affects later costs,
  * so it is part of the state, and the search reaches every state within the bound. Invariants are
@@ -11,11 +11,13 @@ import { defined } from '../../../base/assert.ts';
 import { compareNumbers } from '../../../base/order.ts';
 import type { ClosedLoopClients } from '../model/closed-loop-clients.ts';
 import { type GlobalState, GlobalStateTable } from '../model/global-state.ts';
+import { stepEvents } from '../model/history-event.ts';
 import { packNumbers } from '../model/packed-numbers.ts';
 import type { System } from '../model/system.ts';
 import { type Trail, trailOf } from '../model/trail.ts';
 import { type Environment, type Transition, transitionsOf } from '../model/transitions.ts';
 import type { PermutationId, Symmetry } from '../reduction/symmetry.ts';
+import type { Comparison, HistoryState } from '../refinement/comparison.ts';
 import type { LossAllowance } from '../refinement/quiescence.ts';
 import { Delays } from './delays.ts';
 import type { Exploration } from './exploration.ts';
@@ -27,6 +29,8 @@ export interface DelayBoundedOptions {
   readonly symmetry: Symmetry;
   /** Null skips invariants. */
   readonly invariantContext: InvariantContext | null;
+  /** If present, the search ends at the first history that this refutes. */
+  readonly comparison?: Comparison;
   readonly clients: ClosedLoopClients;
   /** Returns whether a fair run from a state without messages in flight produces no output. */
   readonly isSilent: (state: GlobalState) => boolean;
@@ -57,6 +61,7 @@ interface Reached {
   readonly state: number;
   readonly late: readonly number[];
   readonly delays: number;
+  readonly history: HistoryState | undefined;
   /**
    * The facts that the run has exposed. `back` maps the state's member names to those of the run.
    */
@@ -92,10 +97,10 @@ class DelayBoundedSearch {
   }
 
   run(): DelayBoundedResult {
-    const { from, invariantContext, wanted, statesMax } = this.#options;
+    const { from, invariantContext, comparison, wanted, statesMax } = this.#options;
     const exposed = invariantContext?.from ?? nothingExposed;
     const start = { late: [], delays: 0, exposed, back: 0, before: null, index: 0 };
-    this.#add(from, start);
+    this.#add(from, { ...start, history: comparison?.start(from) });
     for (const layer of this.#waiting) {
       for (const reached of layer) {
         if (this.#fewest.get(reached.key) !== reached.delays) continue;
@@ -103,7 +108,7 @@ class DelayBoundedSearch {
         if (wanted !== null && this.#wanted.size === 0) return this.#result(null, false);
         const broken = this.#follow(reached);
         if (broken !== null) return this.#result(broken, false);
-        if (this.#fewest.size > statesMax) return this.#result(null, false);
+        if (this.#fewest.size > statesMax || comparison?.isOver) return this.#result(null, false);
       }
       layer.length = 0;
     }
@@ -131,7 +136,7 @@ class DelayBoundedSearch {
   }
 
   #follow(reached: Reached): DelayBoundedResult['broken'] {
-    const { symmetry, invariantContext, clients, delaysMax } = this.#options;
+    const { symmetry, invariantContext, comparison, clients, delaysMax } = this.#options;
     const state = this.#stateTable.at(reached.state);
     for (const [index, transition] of this.#steps(state, reached.delays).entries()) {
       if (!clients.allowsStep(state, transition.next)) continue;
@@ -143,8 +148,13 @@ class DelayBoundedSearch {
           ? { exposed: nothingExposed, violation: null }
           : invariantContext.checker.afterStep(reached, state, transition, symmetry);
       if (violation !== null) return { trail: this.#trail(reached, transition), violation };
+      const trail = (): Trail => this.#trail(reached, transition);
+      const history =
+        reached.history && comparison?.after(reached.history, stepEvents(state, transition), trail);
+      if (history === null) continue;
       const { back } = reached;
       this.#add(transition.next, {
+        history,
         late: delayed.late,
         delays,
         exposed,
@@ -171,7 +181,7 @@ class DelayBoundedSearch {
     const { by } = representative;
     const state = this.#stateTable.idOf(representative.state);
     const late = reached.late.map((message) => symmetry.input(message, by)).sort(compareNumbers);
-    const key = packNumbers([state, ...late]);
+    const key = packNumbers([state, reached.history?.history ?? 0, ...late]);
     const known = this.#fewest.get(key);
     if (known !== undefined && known <= reached.delays) return;
     this.#fewest.set(key, reached.delays);

@@ -28,7 +28,7 @@ import {
   type LivenessResult,
   searchPlanWithDelays,
 } from './delay-bounded-checks.ts';
-import type { ComparisonCounts, Exploration, Stall } from './exploration.ts';
+import type { Compared, ComparisonCounts, Exploration, Stall } from './exploration.ts';
 
 /** The statistics of model checking. The JSON report includes them under these field names. */
 export interface ExhaustiveReport extends ComparisonCounts {
@@ -59,7 +59,7 @@ export interface ExhaustiveReport extends ComparisonCounts {
   readonly scope: Scope;
 }
 
-/** The statistics of the delay-bounded search, which checks only invariants and liveness. */
+/** The statistics of the delay-bounded search, which checks invariants, and liveness or histories. */
 export interface DelayBoundedReport {
   readonly states: number;
   /**
@@ -67,6 +67,8 @@ export interface DelayBoundedReport {
    * was.
    */
   readonly delays: number | null;
+  /** Present if it checked histories: their number, and the configurations searched to the end. */
+  readonly compared?: { readonly histories: number; readonly searches: number };
 }
 
 export interface ModelCheckResult {
@@ -158,7 +160,9 @@ function checkDelayBounded(
   tally: SearchTally,
 ): boolean {
   if (safetyProperties(systems.plan.engine.program).length === 0) return false;
-  const left = (): number => scope.statesMax * delayBoundedShare - tally.near.states;
+  const isReplicated = systems.original.engine.program.groups !== undefined;
+  const share = isReplicated ? 1 : delayBoundedShare;
+  const left = (): number => scope.statesMax * share - tally.near.states;
   const limits = (delaysMax: number): DelayBoundedLimits => ({
     delaysMax,
     statesMax: Math.min(left(), scope.statesPerSearchMax),
@@ -168,7 +172,7 @@ function checkDelayBounded(
     for (const { whole } of decompositions) {
       const found = searchPlanWithDelays(systems, whole, scope, limits(delaysMax));
       tally.noteDelayBounded(whole, found);
-      if (found.broken !== null) return true;
+      if (tally.violation !== null) return true;
       if (!found.complete) break;
       searched.push({ configuration: whole, found });
     }
@@ -224,7 +228,7 @@ function checkAll(
   return tally;
 }
 
-/** The fraction of the state budget for the delay-bounded search. */
+/** The fraction of the state budget for the delay-bounded search, unless it compares histories. */
 const delayBoundedShare = 0.25;
 
 /** The fraction of the state budget for the shallow searches. */
@@ -344,9 +348,21 @@ class SearchTally {
     this.#unknown ??= show('unknown', found.unknown);
   }
 
-  noteDelayBounded(configuration: Configuration, { states, broken }: DelayBoundedResult): void {
+  noteDelayBounded(
+    configuration: Configuration,
+    { states, broken, complete, compared }: DelayBoundedResult & { readonly compared?: Compared },
+  ): void {
     this.near = { ...this.near, states: this.near.states + states };
-    this.#noteBroken(configuration, broken);
+    if (compared === undefined) this.#noteBroken(configuration, broken);
+    else {
+      const { histories = 0, searches = 0 } = this.near.compared ?? {};
+      const counts = {
+        histories: histories + compared.histories,
+        searches: searches + Number(complete),
+      };
+      this.near = { ...this.near, compared: counts };
+      this.#note(configuration, { ...compared, states, complete, broken });
+    }
   }
 
   noteProgress(configuration: Configuration, { states, stall }: LivenessResult): void {

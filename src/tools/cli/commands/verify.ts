@@ -8,12 +8,13 @@ import { availableParallelism } from 'node:os';
 import { jsonText } from '../../../base/json-document.ts';
 import { err, map, ok, type Result } from '../../../base/result.ts';
 import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
+import { addressedProgram } from '../../../engine/verify/model/client-interface.ts';
 import type { Scope } from '../../../engine/verify/model/scope.ts';
 import { defaultVerifyOptions, type VerificationResult } from '../../../engine/verify/verify.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { type Checked, contractOf } from '../../../language/syntax/load.ts';
 import { missingFunctions } from '../../api/external-functions.ts';
-import { loadLawful, type Texts } from '../../api/load.ts';
+import { loadLawful, specificationOf, type Texts } from '../../api/load.ts';
 import { type PoolOutcome, verifyInWorkers } from '../../api/verify-pool.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
@@ -47,7 +48,7 @@ export interface VerifyFlags extends ScopeFlags {
 /** The default state limit, which takes seconds to reach. */
 const quickStates = 40_000;
 
-/** The default for a log. Each of its states is also run to quiescence, which is much slower. */
+/** The default for a log and for a replicated program, whose states are much slower to explore. */
 const quickLogStates = 10_000;
 
 /** The state limit with `--exhaustive`, which takes minutes and a few gigabytes to reach. */
@@ -86,17 +87,22 @@ export async function verifyCommand(
   if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
   const missing = missingFunctions(read.value.plan, functions);
   if (missing !== null) return reportFailure(terminal, inputError(missing), flags.json);
-  const named = withSends(bounds, read.value.original, flags.send);
+  const named = withSends(
+    bounds,
+    addressedProgram(read.value.original, read.value.plan),
+    flags.send,
+  );
   if (named.kind === 'err') return reportFailure(terminal, inputError(...named.error), flags.json);
   const { functions: _, ...defaults } = defaultVerifyOptions;
   const comparedSeeds = Math.ceil(seeds / seedsPerRound);
   const interrupt = watchInterrupts(terminal, null, 'reporting the verdict so far');
   const check = async ({ original, plan, name, contract }: Subject): Promise<PoolOutcome> => {
-    const isQuickLog = contract !== undefined && flags.states === undefined && !flags.exhaustive;
+    const hasLog = contract !== undefined || original.groups !== undefined;
+    const isQuickLog = hasLog && flags.states === undefined && !flags.exhaustive;
     const scope = withStates(named.value, isQuickLog ? quickLogStates : states);
     const options = { ...defaults, scope, seeds, comparedSeeds, seed };
     const view = verifyProgressView(terminal);
-    const against = original === plan ? '' : ` against ${original.name}`;
+    const against = original === plan ? '' : ` against ${nameOf(original)}`;
     terminal.err.write(`verifying ${name}${against}\n`);
     return await verifyInWorkers(
       { original, plan, options, modelCheck: true, functionsFile: flags.functions ?? null },
@@ -122,7 +128,8 @@ export async function verifyCommand(
       input: [file, ...selection, ...settings, ...replicationWords(context.replication)].join(' '),
       logs,
       ...(contract && { contract }),
-      original: original.name,
+      original: nameOf(original),
+      isReplicated: original.groups !== undefined,
       isProgram: original === plan,
       verbose: flags.verbose,
     };
@@ -168,7 +175,7 @@ async function writeDiagram(
   );
 }
 
-/** What is verified. A program is its own plan. */
+/** What is verified. A program is its own plan, and its own original unless it is replicated. */
 interface Subject {
   readonly name: string;
   readonly original: Program;
@@ -177,6 +184,10 @@ interface Subject {
   readonly contract?: Checked;
   /** The logs that the file declares. */
   readonly logs?: readonly Subject[];
+}
+
+function nameOf({ name, groups }: Program): string {
+  return groups === undefined ? name : `the unreplicated ${name}`;
 }
 
 function logSubject(contract: Checked): Subject {
@@ -199,11 +210,11 @@ async function readSubject(
   const read = await readPlanOrProgram(file, replication, 'to-verify');
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') {
-    const { file: name, original, program } = read.value.plan;
+    const { file: name, program } = read.value.plan;
     const fixed = rejectPlanFlags(file, settings);
     if (fixed !== null) return err(fixed);
     if (contract !== undefined) return contractSubject(read.value.plan.texts, contract);
-    return ok({ name, original, plan: program });
+    return ok({ name, original: specificationOf(read.value.plan), plan: program });
   }
   if (read.value.isShipped) noteShipped(terminal, file);
   const loaded = await loadLawful(read.value.source, set.value, functions);
@@ -215,8 +226,7 @@ async function readSubject(
   // `--send` names commands of the service, so it selects the service.
   const declared = send === undefined ? checked.declaredLogs : [];
   const logs = declared.map((name) => logSubject(contractOf(checked, name)));
-  const { program } = checked;
-  return ok({ name: file, original: program, plan: program, logs });
+  return ok({ name: file, original: checked.specification, plan: checked.program, logs });
 }
 
 function withStates(scope: Scope, states: number): Scope {

@@ -35,6 +35,8 @@ export interface VerifyView {
   readonly original: string;
   /** True if a program was checked on its own. */
   readonly isProgram: boolean;
+  /** True if a replicated deployment was compared with the program without replication. */
+  readonly isReplicated?: boolean;
   readonly verbose: boolean;
   /** Present if the program is the contract program of a log. */
   readonly contract?: Checked;
@@ -91,11 +93,12 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
 
 function conclusion(
   { verdict, exhaustive, counterexample, eventually = [] }: VerificationResult,
-  { original, isProgram, contract }: VerifyView,
+  { original, isProgram, isReplicated, contract }: VerifyView,
 ): [tag: string, tone: Tone, sentence: string] {
-  const clean = contract
-    ? `The log ${original} broke no law of the contract`
-    : 'No violation was found';
+  const plan = isReplicated ? 'deployment' : 'plan';
+  let clean = 'No violation was found';
+  if (contract) clean = `The log ${original} broke no law of the contract`;
+  if (isReplicated) clean = `No client history was found that ${original} lacks`;
   const open = eventually.find(({ unchecked }) => unchecked > 0);
   if (open !== undefined && counterexample === null) {
     const sentence = `${clean}, but ${open.name} is not checked in runs whose timers or messages keep changing the state.`;
@@ -106,7 +109,7 @@ function conclusion(
       return [
         'ok',
         'good',
-        `${isProgram ? `${original} has no violation` : `The plan refines ${original}`} within these bounds.`,
+        `${isProgram ? `${original} has no violation` : `The ${plan} refines ${original}`} within these bounds.`,
       ];
     case 'no-violation-found':
       return ['incomplete', 'undecided', `${clean}, but ${gapText(exhaustive)}.`];
@@ -115,16 +118,16 @@ function conclusion(
       return [
         verdict,
         'undecided',
-        `A run of the plan was not found in ${original}, but may exist beyond these bounds.`,
+        `A run of the ${plan} was not found in ${original}, but may exist beyond these bounds.`,
       ];
     case 'stalls':
       return [
         verdict,
         'bad',
-        `The plan violates liveness: it stops where ${original} makes progress.`,
+        `The ${plan} violates liveness: it stops where ${original} makes progress.`,
       ];
     case 'violated':
-      return [verdict, 'bad', counterexample?.claim ?? `The plan does not refine ${original}.`];
+      return [verdict, 'bad', counterexample?.claim ?? `The ${plan} does not refine ${original}.`];
   }
 }
 
@@ -164,7 +167,9 @@ function culpritTexts(result: VerificationResult, view: VerifyView): readonly st
   if (view.isProgram) return [`the program ${view.original}`];
   return culprit === 'original'
     ? [`the original: ${view.original} has a run that breaks its own declarations`]
-    : [`the plan: no such run of ${view.original} was found`];
+    : [
+        `the ${view.isReplicated ? 'deployment' : 'plan'}: no such run of ${view.original} was found`,
+      ];
 }
 
 /** Describes the bounds, as in `9 processes, 2 commands, 1 retry, 1 fault (loss or crash)`. */
@@ -212,6 +217,13 @@ function modelCheckTexts(report: ModelCheck, verbose: boolean): readonly string[
   if (!complete && delays !== null) {
     const note = explain('a delay makes an input arrive late, early or in one tick with another');
     texts.push(`invariants checked in all runs with up to ${counted(delays, 'delay')}${note}`);
+  }
+  if (near?.compared !== undefined) {
+    const { histories: count, searches: done } = near.compared;
+    const extent = `${counted(near.states, 'state')}, ${counted(count, 'history', 'histories')}`;
+    if (!complete)
+      texts.push(`delay-bounded: ${extent}, ${counted(done, 'search', 'searches')} complete`);
+    texts.push('safety only; the simulation checks that commands are answered');
   }
   if (quietCompletions !== 0) {
     const rounds = `${scope.quietRounds} timer rounds without output`;

@@ -128,7 +128,7 @@ async function deploy(terminal: Terminal, deployed: Deployed): Promise<ExitStatu
     const stream = flags.json ? terminal.err : terminal.out;
     for (const line of lines) stream.write(`${line}\n`);
     const { load: clients, deployment } = options;
-    const loadOptions = { ...deployment, clients, isAlone };
+    const loadOptions = { ...deployment, clients, folder, isAlone };
     const load = clients === 0 ? null : await startLoad(supervisor, loadOptions);
     if (options.load > 0 && load === null) {
       terminal.err.write('warning: the program declares no workload, so there is no load\n');
@@ -212,7 +212,9 @@ function finish(
     for (const text of rejected) out.write(`rejected: ${text}\n`);
     if (history !== null) {
       const problem = history.problem === null ? '' : `; ${history.problem}`;
-      out.write(`history of ${counted(history.commands, 'command')}: ${history.verdict}${problem}\n`);
+      out.write(
+        `history of ${counted(history.commands, 'command')}: ${history.verdict}${problem}\n`,
+      );
     }
   }
   if (killed.length > 0) err.write(`killed, since they did not stop: ${killed.join(', ')}\n`);

@@ -2,10 +2,11 @@
  * Generates the program's workload for `run --load`, with closed-loop clients in a child process.
  */
 
+import { join } from 'node:path';
 import { retryMsOf } from '../../../../engine/sim/workload.ts';
 import { roleModelOf } from '../../../../engine/verify/history/role-model.ts';
-import type { HistoryVerdict } from '../../../../service/measure/load-protocol.ts';
 import { LoadChild } from '../../../../service/measure/load-child.ts';
+import type { HistoryVerdict } from '../../../../service/measure/load-protocol.ts';
 import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
 import { systemClock } from '../../../../service/wire/sockets.ts';
 
@@ -26,6 +27,7 @@ export interface RunLoadOptions {
   readonly seed: number;
   readonly functionsFile: string | null;
   readonly batching: 'tick' | 'none';
+  readonly folder: string;
   /** True if the deployment has no earlier data and no other clients. */
   readonly isAlone: boolean;
 }
@@ -93,7 +95,7 @@ export async function startLoad(
       await load.read();
       const hasRestarts = supervisor.nodes.some(({ restarts }) => restarts > 0);
       const isModel = model !== null && (model.isDurable || !hasRestarts);
-      const history = isModel ? await load.check(null) : null;
+      const history = isModel ? await load.check(join(options.folder, 'history.jsonl')) : null;
       await load.stop();
       return history;
     },
