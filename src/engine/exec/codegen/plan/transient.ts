@@ -98,9 +98,10 @@ function staysTransient(
     if (!isPositive) return true;
     return plan.clause.kind === 'send' || plan.strategy === 'event' || isRecomputed(plan);
   };
-  return (
-    writers.length > 0 && writers.every(isRecomputedWriter) && readers.every(toleratesTransient)
-  );
+  // Such a relation holds between events. As a transient one, it would keep the machine from idling.
+  const awaitsEvent = readers.length > 0 && readers.every(({ strategy }) => strategy === 'event');
+  if (writers.length === 0 || awaitsEvent) return false;
+  return writers.every(isRecomputedWriter) && readers.every(toleratesTransient);
 }
 
 /** Whether the clause starts from a register or transient relation and looks up all else by key. */
