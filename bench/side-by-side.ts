@@ -1,4 +1,4 @@
-/** Measures two deployments of one program, which take turns under load (docs/bench.md). */
+/** Measures two deployments, which take turns under load (docs/bench.md). */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,12 +28,14 @@ export async function programIn(file: string): Promise<Program> {
 
 /**
  * `sides` has the options of the two deployments, by name. The result calls the first `original`
- * and the second `optimized`. The flags `seconds` and `warmup` are in seconds.
+ * and the second `optimized`. Both run `program`, unless `others` has one under their name. The
+ * flags `seconds` and `warmup` are in seconds.
  */
 export async function compareSides(
   program: Program,
   sides: Readonly<Record<string, Partial<DeploymentOptions>>>,
   flags: Readonly<Record<'rounds' | 'seconds' | 'warmup', string>>,
+  others: Readonly<Record<string, Program>> = {},
 ): Promise<NonNullable<ReturnType<typeof compare>>> {
   const folder = mkdtempSync(join(tmpdir(), 'compart-sides-'));
   const settings: CapacitySettings = {
@@ -48,7 +50,7 @@ export async function compareSides(
     overrides: (name) => defined(sides[name], 'a side'),
   };
   const host = localHost(new AbortController().signal, () => undefined);
-  const programs = new Map(Object.keys(sides).map((name) => [name, program]));
+  const programs = new Map(Object.keys(sides).map((name) => [name, others[name] ?? program]));
   const run = await measureCapacity(programs, settings, host);
   rmSync(folder, { recursive: true });
   return defined(compare(run, host.cores), 'a round is complete');
