@@ -30,7 +30,9 @@ const { ratio, sides, obstacles } = await compareSides(
 
 const times = (factor: number): string => `${factor.toFixed(2)}x`;
 const interval = ratio.interval?.map(times).join(' to ') ?? 'none';
-console.log(`The expansion has ${times(ratio.capacity)} the capacity (95 % interval: ${interval}).`);
+console.log(
+  `The expansion has ${times(ratio.capacity)} the capacity (95 % interval: ${interval}).`,
+);
 console.log(`When all processes share this machine, it serves ${times(ratio.throughput)}.\n`);
 console.log(headerLines(['', 'capacity (range of rounds)', 'shared', 'bottleneck', 'total CPU']));
 console.log(row('baseline', sides.original));
@@ -39,7 +41,8 @@ for (const text of obstacles) {
   const named = text.replace('the original', 'the baseline').replace('the plan', 'the expansion');
   console.log(`\nNoise: ${named}`);
 }
-if (process.env.NODES) for (const s of [sides.original, sides.optimized]) console.log(JSON.stringify(s.nodes));
+if (process.env.NODES)
+  for (const s of [sides.original, sides.optimized]) console.log(JSON.stringify(s.nodes));
 
 function row(name: string, side: Measured): string {
   const rates = side.rounds.map(({ throughput }) => Math.round(throughput));

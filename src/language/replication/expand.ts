@@ -76,7 +76,7 @@ export function expand(
       template: template('replica'),
       isPaced,
       isQualified: replicated.length > 1,
-      silent: sessions?.('silent') ?? null,
+      sessions,
     });
   }
   // Lemmas describe the clauses as they were written.

@@ -8,7 +8,7 @@ import { int } from '../ir/expression.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, inboundChannels, outboundChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
-import type { Expansion, Instance, Module } from './expansion.ts';
+import type { Expansion, Module } from './expansion.ts';
 import { copyName, namesOf, type Row } from './rows.ts';
 
 /** A channel that answers a request. `id` is the index of the request id, or -1 if it has none. */
@@ -52,13 +52,21 @@ export interface SessionOptions {
   readonly isDurable: boolean;
 }
 
+/** Relations of the sessions that a replica treats specially. */
+export interface Sessions {
+  /** Keeps the role's replies from being sent. */
+  readonly silent: string;
+  /** The stored replies, whose first column is the client. A request may have several. */
+  readonly stored: readonly string[];
+}
+
 /** Makes the role read each request at most once, and store its replies. */
 export function addSessions(
   expansion: Expansion,
   role: string,
   template: Module,
   { suffix, waitsForDisk, isDurable }: SessionOptions,
-): Instance {
+): Sessions {
   const requests = onceChannels(expansion.program, role);
   const client = at(requests, 0).from;
   const replies = new Map<string, Row>();
@@ -107,7 +115,8 @@ export function addSessions(
     return requests.includes(channel) ? { ...channel, flags } : channel;
   });
   expansion.program = { ...expansion.program, channels };
-  return instance;
+  const stored = [...replies.values()].map((reply) => instance(copyName('stored', reply)));
+  return { silent: instance('silent'), stored };
 }
 
 /** Makes the role derive a relation `(client, ..columns)` instead of sending. Returns its name. */

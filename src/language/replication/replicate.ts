@@ -10,12 +10,15 @@ import { claimName } from '../../base/unused-name.ts';
 import { binary, call, holds, is, lacks, now, variables } from '../ir/build.ts';
 import { atomsOf, type Clause } from '../ir/clause.ts';
 import { mapClauses } from '../ir/edit.ts';
+import { eventRelations } from '../ir/events.ts';
 import { type Expression, int, variable, WILDCARD } from '../ir/expression.ts';
 import { variablesOfClause } from '../ir/names.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { inboundChannels } from '../ir/schema.ts';
+import { trackChanges } from './changes.ts';
 import { commandLayout } from './command.ts';
 import type { Expansion, Module } from './expansion.ts';
+import type { Sessions } from './once.ts';
 import { addLog, type Log } from './ports.ts';
 import { bottomUp, mapClause } from './rewrite.ts';
 import { copyName, namesOf } from './rows.ts';
@@ -31,26 +34,29 @@ export interface ReplicaOptions {
   readonly isPaced: boolean;
   /** True if the program has several groups, whose names must then tell them apart. */
   readonly isQualified: boolean;
-  /** The relation that keeps the role's replies from being sent, or null. */
-  readonly silent: string | null;
+  readonly sessions: Sessions | null;
 }
 
 /** Replicates a role that has no timers or delays, and whose durable relations are its state. */
 export function addReplica(expansion: Expansion, role: string, options: ReplicaOptions): void {
-  const { log, template, isPaced, isQualified, silent } = options;
+  const { log, template, isPaced, isQualified, sessions } = options;
   const inputs = inboundChannels(expansion.program, role);
   const layout = commandLayout(inputs);
   const state = expansion
     .role(role)
     .relations.filter(({ durable }) => durable)
-    .map(rowOf);
+    .map(rowOf)
+    .map((row) => (sessions?.stored.includes(row.name) ? { ...row, key: [0] } : row));
+  const events = new Set(eventRelations(expansion.program, expansion.role(role)));
   const restore = expansion.addRelation(role, 'restore', []);
-  keepInMemory(expansion, role, new Set(namesOf(state)), restore);
   const commands = inputs.map((channel) => {
     const relation = expansion.addRelation(role, `run_${channel.name}`, channel.columns);
     expansion.readInstead(role, channel.name, relation);
+    events.add(relation);
     return { channel, relation };
   });
+  const unreplicated = expansion.role(role);
+  keepInMemory(expansion, role, new Set(namesOf(state)), restore);
 
   const group = addLog(expansion, log, { role, payload: layout.type, isQualified });
   const replica = expansion.instantiate(template, {
@@ -58,13 +64,20 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
       replica: role,
       restore,
       ...group.hostPorts,
-      ...(silent !== null && { silent }),
+      ...(sessions !== null && { silent: sessions.silent }),
       ...Object.fromEntries(state.map((row) => [copyName('live', row), row.name])),
     },
     types: { Command: layout.type },
     constants: { groupSize: expansion.role(role).size ?? int(1), isPaced: int(isPaced ? 1 : 0) },
     rows: { Row: state },
   });
+  for (const row of state) {
+    trackChanges(expansion, unreplicated, {
+      row,
+      events,
+      changed: replica(copyName('changed', row)),
+    });
+  }
 
   const command = variable('x');
   for (const [index, { channel, relation }] of commands.entries()) {

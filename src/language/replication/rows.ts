@@ -4,7 +4,8 @@
  * A relation or channel is generic if it has a column of a row type, and a clause is generic if it
  * mentions one. In a copy, the schema's columns take the place of that column, so that the engine
  * sees ordinary flat relations. A variable of the row type becomes one variable per column. In an
- * expression it stands for the tuple of these, and `keyOf(x)` for the tuple of the key columns.
+ * expression it stands for the tuple of these, and `keyOf(x)` for the tuple of the key columns. A
+ * column of the type `RowKey`, for a row type `Row`, likewise becomes the key columns.
  */
 
 import { at } from '../../base/assert.ts';
@@ -19,7 +20,7 @@ import {
 } from '../ir/clause.ts';
 import { type Expression, int, mapSubexpressions, variable, WILDCARD } from '../ir/expression.ts';
 import { distinctNames, variablesOfClause } from '../ir/names.ts';
-import type { Dependency, Program, Relation } from '../ir/program.ts';
+import type { Program, Relation } from '../ir/program.ts';
 import type { Column } from '../ir/type.ts';
 import { mapClause } from './rewrite.ts';
 
@@ -28,8 +29,14 @@ export interface Row {
   /** The name of the relation or channel that has this schema. Copies are named after it. */
   readonly name: string;
   readonly columns: readonly Column[];
-  /** The indices of the columns that `keyOf` returns, and that `key (x)` declares a key. */
+  /** The indices of the columns that `keyOf` returns. */
   readonly key: readonly number[];
+}
+
+/** The generic column of a declaration. */
+interface Place {
+  readonly index: number;
+  readonly isKey: boolean;
 }
 
 /** Returns the name of a generic declaration's copy. No program can declare this name. */
@@ -40,13 +47,13 @@ export function copyName(generic: string, row: Pick<Row, 'name'>): string {
 /** Replaces the generic parts for `type` by copies. The parameter `table` numbers the copies. */
 export function withRows(template: Program, type: string, rows: readonly Row[]): Program {
   const declarations = [...template.channels, ...template.roles.flatMap((role) => role.relations)];
-  /** The index of the row column in each generic declaration. */
-  const places = new Map<string, number>();
+  const types = [type, `${type}Key`];
+  const places = new Map<string, Place>();
   for (const { name, columns } of declarations) {
-    const place = columns.findIndex(
-      (each) => each.type.kind === 'opaque' && each.type.name === type,
-    );
-    if (place !== -1) places.set(name, place);
+    for (const [index, { type: each }] of columns.entries()) {
+      if (each.kind !== 'opaque' || !types.includes(each.name)) continue;
+      places.set(name, { index, isKey: each.name !== type });
+    }
   }
   const tables = <T extends Table>(declared: T): readonly T[] => {
     const place = places.get(declared.name);
@@ -60,7 +67,7 @@ export function withRows(template: Program, type: string, rows: readonly Row[]):
   };
   return {
     ...template,
-    opaqueTypes: template.opaqueTypes.filter((name) => name !== type),
+    opaqueTypes: template.opaqueTypes.filter((name) => !types.includes(name)),
     functions: template.functions.filter(({ name }) => name !== 'keyOf'),
     channels: template.channels.flatMap(tables),
     roles: template.roles.map((role) => ({
@@ -71,35 +78,26 @@ export function withRows(template: Program, type: string, rows: readonly Row[]):
   };
 }
 
-type Table = Pick<Relation, 'name' | 'columns' | 'dependencies'>;
+type Table = Pick<Relation, 'name' | 'columns'>;
 
-/** Templates declare only keys, so each dependency of the copy determines all its columns. */
-function copyTable<T extends Table>(generic: T, place: number, row: Row): T {
-  const rowColumn = at(generic.columns, place).name;
+/** Generic declarations have no dependencies. */
+function copyTable<T extends Table>(generic: T, { index: place, isKey }: Place, row: Row): T {
   const others = generic.columns.map(({ name }) => name).toSpliced(place, 1);
   const names = distinctNames(namesOf(row.columns), others);
   const spliced = row.columns.map((column, index) => ({ ...column, name: at(names, index) }));
-  const columns = generic.columns.toSpliced(place, 1, ...spliced);
-  const keyNames = row.key.map((index) => at(names, index));
-  const keyOf = ({ from }: Dependency): Dependency => ({
-    from: from.flatMap((name) => (name === rowColumn ? keyNames : [name])),
-    to: namesOf(columns),
-  });
-  const dependencies = generic.dependencies
-    .map(keyOf)
-    .filter(({ from, to }) => from.length < to.length);
-  return { ...generic, name: copyName(generic.name, row), columns, dependencies };
+  const columns = generic.columns.toSpliced(place, 1, ...(isKey ? keyIn(row, spliced) : spliced));
+  return { ...generic, name: copyName(generic.name, row), columns };
 }
 
 function copyClause(
   clause: Clause,
-  places: ReadonlyMap<string, number>,
+  places: ReadonlyMap<string, Place>,
   row: Row,
   table: number,
 ): Clause {
-  // A generic clause of a template has at most one variable of the row type.
+  // A generic clause of a template has at most one variable of the row type or its key type.
   const rowArguments = atomsOf(clause).map(
-    ({ relation, args }) => args[places.get(relation) ?? -1],
+    ({ relation, args }) => args[places.get(relation)?.index ?? -1],
   );
   const rowVariable = rowArguments.find((arg) => arg?.kind === 'variable')?.name;
   const isRow = (of: Expression): boolean => of.kind === 'variable' && of.name === rowVariable;
@@ -110,8 +108,10 @@ function copyClause(
   const atom = (generic: Atom): Atom => {
     const place = places.get(generic.relation);
     if (place === undefined) return generic;
-    const spliced = isRow(at(generic.args, place)) ? values : values.map(() => WILDCARD);
-    return { ...generic, args: generic.args.toSpliced(place, 1, ...spliced) };
+    const columns = place.isKey ? keyIn(row, values) : values;
+    const isIgnored = at(generic.args, place.index).kind === 'wildcard';
+    const spliced = isIgnored ? columns.map(() => WILDCARD) : columns;
+    return { ...generic, args: generic.args.toSpliced(place.index, 1, ...spliced) };
   };
   const literal = (each: Literal): Literal =>
     'atom' in each ? { ...each, atom: atom(each.atom) } : each;
@@ -124,13 +124,20 @@ function copyClause(
     if (isRow(of)) return tupleOf(values);
     if (of.kind === 'parameter' && of.name === 'table') return int(table);
     const isKey = of.kind === 'call' && of.function === 'keyOf';
-    return isKey
-      ? tupleOf(row.key.map((index) => at(values, index)))
-      : mapSubexpressions(of, expression);
+    return isKey ? tupleOf(keyIn(row, values)) : mapSubexpressions(of, expression);
   };
-  const head = { ...clause.head, args: clause.head.args.flatMap(argument) };
+  const headPlace = places.get(clause.head.relation);
+  const args = headPlace?.isKey
+    ? clause.head.args.toSpliced(headPlace.index, 1, ...keyIn(row, values).map(plain))
+    : clause.head.args.flatMap(argument);
+  const head = { ...clause.head, args };
   const relation = (name: string): string => (places.has(name) ? copyName(name, row) : name);
   return mapClause({ ...clause, head, body: clause.body.map(literal) }, { expression, relation });
+}
+
+/** Selects the key from a list with one item for each column. */
+export function keyIn<T>({ key }: Row, items: readonly T[]): readonly T[] {
+  return key.map((index) => at(items, index));
 }
 
 /** Builds a tuple. The language has no tuples of fewer than two items, so those are plain values. */

@@ -1,15 +1,72 @@
 /** Removes what an instance of a template does not need. The user's own declarations stay. */
 
+import { at } from '../../base/assert.ts';
 import { repeatUntilStable } from '../../base/collections.ts';
 import { reachable } from '../../base/graph.ts';
-import { type Clause, defaultAtoms, type Literal, namesReadBy } from '../ir/clause.ts';
+import {
+  type Clause,
+  defaultAtoms,
+  type Literal,
+  namesReadBy,
+  plainArguments,
+  presentAtoms,
+} from '../ir/clause.ts';
+import { eventRelations } from '../ir/events.ts';
+import { type Expression, substitute, variable } from '../ir/expression.ts';
+import { distinctNames, variablesOfClause } from '../ir/names.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { relationsIn } from '../ir/schema.ts';
+import { mapClause } from './rewrite.ts';
 import { namesOf } from './rows.ts';
 
-/** Returns the program without those of the `added` names that are never derived or never read. */
+/** Removes those of the `added` names that are never derived, never read, or only rename an event. */
 export function simplify(program: Program, added: ReadonlySet<string>): Program {
-  return withoutUnread(withoutUnderived(program, added), added);
+  return withoutUnread(withAliasesUnfolded(withoutUnderived(program, added), added), added);
+}
+
+/** Makes generated clauses read an event itself, rather than a selection of it under another name. */
+function withAliasesUnfolded(program: Program, added: ReadonlySet<string>): Program {
+  const unfolded = (role: Role): Role => {
+    const events = eventRelations(program, role);
+    let { clauses } = role;
+    for (const { name } of role.relations) {
+      const [definition, ...others] = clauses.filter(({ head }) => head.relation === name);
+      if (definition === undefined || others.length > 0) continue;
+      if (!added.has(name) || !events.has(name) || !isSelection(definition)) continue;
+      clauses = clauses.map((reader) =>
+        added.has(reader.head.relation) ? unfold(reader, definition) : reader,
+      );
+    }
+    return { ...role, clauses };
+  };
+  return { ...program, roles: program.roles.map(unfolded) };
+}
+
+function isSelection({ head, body: [first, ...tests] }: Clause): boolean {
+  const isPlain = head.args.every(({ kind }) => kind === 'plain');
+  return isPlain && first?.kind === 'atom' && tests.every(({ kind }) => kind === 'condition');
+}
+
+/** Replaces an atom by the body of its definition, if its arguments are distinct variables or `_`. */
+function unfold(reader: Clause, definition: Clause): Clause {
+  const [read] = presentAtoms(reader, definition.head.relation);
+  if (read === undefined) return reader;
+  const own = variablesOfClause(definition);
+  const apart = distinctNames(own, variablesOfClause(reader)).map(variable);
+  const copy = substituted(definition, new Map(own.map((name, index) => [name, at(apart, index)])));
+  const values = new Map<string, Expression>();
+  for (const [index, arg] of read.args.entries()) {
+    if (arg.kind === 'wildcard') continue;
+    if (arg.kind !== 'variable' || values.has(arg.name)) return reader;
+    values.set(arg.name, at(plainArguments(copy.head), index));
+  }
+  const rest = reader.body.filter((literal) => literal.kind !== 'atom' || literal.atom !== read);
+  const { head, body } = substituted({ ...reader, body: rest }, values);
+  return { ...reader, head, body: [...copy.body, ...body] };
+}
+
+function substituted(clause: Clause, values: ReadonlyMap<string, Expression>): Clause {
+  return mapClause(clause, { expression: (of) => substitute(of, values) });
 }
 
 function withoutUnderived(program: Program, added: ReadonlySet<string>): Program {

@@ -87,21 +87,7 @@ export function settlesAtOnce(program: Program, role: Role): boolean {
   const hasDelays = role.clauses.some(({ body }) => body.some(({ kind }) => kind === 'expired'));
   if (hasDelays || role.timers.length > 0) return false;
   const events = eventRelations(program, role);
-  const keepsAll = (clause: Clause): boolean => {
-    const [kept] = presentAtoms(clause, clause.head.relation);
-    if (clause.kind !== 'next' || kept === undefined) return false;
-    const names = kept.args.map((arg) => (arg.kind === 'variable' ? arg.name : null));
-    const isCopied = clause.head.args.every(
-      (arg, at) =>
-        arg.kind === 'plain' && arg.value.kind === 'variable' && arg.value.name === names[at],
-    );
-    const guards = clause.body.filter((each) => !('atom' in each) || each.atom !== kept);
-    const needsNoEvent = guards.every(
-      (each) => each.kind === 'negated' && events.has(each.atom.relation),
-    );
-    return isCopied && new Set(names).size === names.length && needsNoEvent;
-  };
-  const frames = role.clauses.filter(keepsAll);
+  const frames = role.clauses.filter((clause) => isFrame(clause, events));
   const state = new Set(frames.map(({ head }) => head.relation));
   return role.clauses.every((clause) => {
     const changesState = state.has(clause.head.relation);
@@ -109,6 +95,22 @@ export function settlesAtOnce(program: Program, role: Role): boolean {
     if (clause.kind === 'next' && !changesState) return false;
     return frames.includes(clause) || isEventClause(clause, events);
   });
+}
+
+/** Checks for `r(x) :+ r(x), !e(..), ..`, which keeps each fact until one of some events occurs. */
+export function isFrame(clause: Clause, events: ReadonlySet<string>): boolean {
+  const [kept] = presentAtoms(clause, clause.head.relation);
+  if (clause.kind !== 'next' || kept === undefined) return false;
+  const names = kept.args.map((arg) => (arg.kind === 'variable' ? arg.name : null));
+  const isCopied = clause.head.args.every(
+    (arg, at) =>
+      arg.kind === 'plain' && arg.value.kind === 'variable' && arg.value.name === names[at],
+  );
+  const guards = clause.body.filter((each) => !('atom' in each) || each.atom !== kept);
+  const needsNoEvent = guards.every(
+    (each) => each.kind === 'negated' && events.has(each.atom.relation),
+  );
+  return isCopied && new Set(names).size === names.length && needsNoEvent;
 }
 
 /** Describes a relation of the state. Its key is its first declared one, or all plain columns. */
