@@ -7,13 +7,15 @@ import {
   testRandomly,
 } from '../../../src/engine/verify/random/random-testing.ts';
 import { defaultVerifyOptions, verify } from '../../../src/engine/verify/verify.ts';
-import { shippedSource } from '../../support/protocols.ts';
+import { baselineSource, shipped } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { load } from './support.ts';
 
 const text = (name: string): string =>
   readFileSync(new URL(`../../../protocols/${name}.ir`, import.meta.url), 'utf8');
-const paxos = shippedSource('paxos').text;
+
+/** The seeds below depend on every clause of the program, so its mutants are of the frozen Paxos. */
+const paxos = baselineSource().text;
 
 const options: RandomOptions = {
   seeds: 12,
@@ -28,9 +30,9 @@ const options: RandomOptions = {
 /** The clauses that count votes. `top` is the pattern for the acceptor's highest ballot. */
 function votesOf(top: string): string {
   return `votes(a, x, s, i, n) :- p2b(a, x, s, i, n, ${top})
-    persist votes(a, x, s, i, n) until spent(s)
-    tally(count<a>, x, s, i, n) :- votes(a, x, s, i, n)
-    commit(x, s) :- p2b(_, x, s, i, n, ${top})`;
+  persist votes(a, x, s, i, n) until spent(s)
+  tally(count<a>, x, s, i, n) :- votes(a, x, s, i, n)
+  commit(x, s) :- p2b(_, x, s, i, n, ${top})`;
 }
 
 /**
@@ -48,8 +50,8 @@ const bugs: readonly (readonly [string, string, string, number, 'violated' | 'st
   ['counts a rejection as a vote', votesOf('i, n'), votesOf('_, _'), 23, 'violated'],
   [
     'does not re-propose after an election',
-    'proposes(x, s, n) :- again(x, s), ballot(n)',
-    'proposes(x, s, n) :- again(x, s), ballot(n), false',
+    'propose(x, s, n) :- again(x, s), ballot(n)',
+    'propose(x, s, n) :- again(x, s), ballot(n), false',
     5,
     'stalls',
   ],
@@ -60,11 +62,11 @@ const bugs: readonly (readonly [string, string, string, number, 'violated' | 'st
     4,
     'stalls',
   ],
-  ['executes a repeated command', 'last < id, id < n', 'last <= id, id < n', 188, 'violated'],
+  ['executes a repeated command', 'id >= 0, !repeated(c, id)', 'id >= 0', 188, 'violated'],
   [
     'routes a batch by its first slot',
-    'proposes(x, s + o, n) :- ranked(x, o), nextSlot(s), ballot(n)',
-    'proposes(x, s, n) :- ranked(x, o), nextSlot(s), ballot(n), o >= 0',
+    'propose(x, s + o, n) :- ranked(x, o), nextSlot(s), ballot(n)',
+    'propose(x, s, n) :- ranked(x, o), nextSlot(s), ballot(n), o >= 0',
     0,
     'violated',
   ],
@@ -95,7 +97,8 @@ for (const [name, from, to, seed, kind] of bugs) {
 }
 
 test('Paxos itself passes, and its histories are linearizable', soak, () => {
-  const { finding, report } = testRandomly(load(paxos), load(paxos), { ...options, seeds: 18 });
+  const program = shipped('paxos');
+  const { finding, report } = testRandomly(program, program, { ...options, seeds: 18 });
   expect(finding).toBe(null);
   expect(report).toMatchObject({ seeds: 18, commands: 720, answered: 720, linearizable: 18 });
   expect(report.invariants.every((each) => each.verdict === 'held')).toBe(true);

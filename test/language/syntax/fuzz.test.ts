@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import { format } from '../../../src/language/syntax/format.ts';
 import { loadProgram } from '../../../src/language/syntax/load.ts';
+import { printChecked } from '../../../src/language/syntax/round-trip.ts';
 import { shippedNames, shippedSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 
@@ -142,9 +143,14 @@ test('every program that loads survives a round trip through the printer', soak,
       const loaded = loadProgram(source(text));
       if (loaded.kind === 'err') return;
       printed += 1;
-      const canonical = printProgram(loaded.value.program);
-      const again = loadProgram(source(canonical));
-      expect(again.kind === 'ok' && again.value.program).toEqual(loaded.value.program);
+      const { program, written } = loaded.value;
+      // An expansion has clause ids and variable names that no text gives it. `printChecked`
+      // compares all the rest.
+      const canonical = program === written ? printProgram(program) : printChecked(program);
+      if (program === written) {
+        const again = loadProgram(source(canonical));
+        expect(again.kind === 'ok' && again.value.program).toEqual(program);
+      }
       expect(format(source(canonical))).toEqual({ kind: 'ok', value: canonical });
     }),
     { seed, numRuns: 200 },

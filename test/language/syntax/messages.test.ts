@@ -6,6 +6,7 @@ import type { Diagnostic } from '../../../src/base/diagnostic.ts';
 import { textAt } from '../../../src/base/source.ts';
 import { loadProgram } from '../../../src/language/syntax/load.ts';
 import { syntaxMessages } from '../../../src/language/syntax/messages.ts';
+import { readImport } from '../../support/protocols.ts';
 
 /** A code, the text under the caret, and the program. Text after `~` is wrapped in a role. */
 type Row = readonly [code: string, caret: string, text: string];
@@ -161,7 +162,64 @@ const rows: readonly Row[] = [
   ['IR0704', 'f', 'param f = 1\n~ r(x) :+ r(x)'],
   ['IR0705', 'c', 'channel c(x: int): a -> a\n~ r(x) :+ r(x)'],
   ['IR0706', 'y = x', '~ r(x) :+ r(x), y = x'],
+  // Sessions, replication and logs.
+  ['IR0801', 's', service('role s {', 'role s[3] replicated by paxos {')],
+  ['IR0801', 'once', service('role s {', 'role s[3] {')],
+  ['IR0802', 'paxo', service('role s {', 'role s replicated by paxo {')],
+  ['IR0803', 'l', log('port applied(slot: int)', '')],
+  ['IR0803', 'l', log('param f = 1', '')],
+  ['IR0804', 'hash(x)', log('deliver(0, x)', 'deliver(hash(x), x)')],
+  ['IR0805', 'once', service('issue ask(me, id)', 'issue ask(me, 1)')],
+  ['IR0806', 'once', service('until told(id)', 'until told(_)')],
+  ['IR0807', 's', `${service('persist seen', '')} replicate all`],
+  ['IR0808', 'reliable', `${service('s -> u', 's -> u reliable')} replicate all`],
+  ['IR0809', 'role u external', log('param f = 1', 'param f = 1 role u external')],
+  ['IR0809', 'port p(x: int)', '~ port p(x: int)\n r(x) :+ p(x)'],
+  [
+    'IR0810',
+    'me',
+    `${service('persist seen', 'persist seen init seen(ordinal(me))')} replicate all`,
+  ],
+  ['IR0811', 'skips', log('port applied', 'port skips(slot: int) port applied')],
+  ['IR0812', 'applied', log('applied(slot: int)', 'applied(slot: string)')],
+  [
+    'IR0813',
+    'once',
+    service('workload', 'role v external channel more(c: v, id: int): v -> s once workload'),
+  ],
+  ['IR0814', 'session_open', service('persist seen', 'relation session_open(x: int)')],
 ];
+
+/** Returns a service with sessions, after one edit. */
+function service(from: string, to: string): string {
+  const text = `role u external
+    role s {
+      seen(1) :- ask(_, _)
+      persist seen
+      told@c(id) :~ ask(c, id), seen(_)
+    }
+    channel ask(c: u, id: int): u -> s once
+    channel told(id: int): s -> u
+    workload { issue ask(me, id) to s until told(id) }`;
+  return text.replace(from, to);
+}
+
+/** Returns a log that has every required port, after one edit. */
+function log(from: string, to: string): string {
+  const text = `log l<T> {
+    param f = 1
+    role n[2 * f + 1] {
+      port propose(x: T)
+      port leader(member: n)
+      port deliver(slot: int, x: T)
+      port missing(slot: int)
+      port applied(slot: int)
+      port truncated(slot: int)
+      deliver(0, x) :- propose(x)
+    }
+  }`;
+  return text.replace(from, to);
+}
 
 function record(clause: string): string {
   return `type P = { term: int, n: int }\n~ relation q(e: P)\n ${clause}`;
@@ -187,13 +245,13 @@ function history(operation: string): string {
 
 /** Wraps the text after `~` in a role `a` that declares `r(x: int)` and `s(x: int)`. */
 function program(text: string): string {
-  if (!text.includes('~')) return text;
+  if (!/^~/m.test(text)) return text;
   const [before, inside] = text.split(/^~/m);
   return `${before}role a {\n relation r(x: int)\n relation s(x: int)\n${inside}\n}\n`;
 }
 
 function diagnosticsOf(text: string): readonly Diagnostic[] {
-  const loaded = loadProgram({ name: 'row.ir', text });
+  const loaded = loadProgram({ name: 'row.ir', text }, { readImport });
   return loaded.kind === 'ok' ? loaded.value.warnings : loaded.error;
 }
 
