@@ -205,6 +205,24 @@ test('a relation that has outgrown its limit does not stop later ticks', () => {
   expect(batch(ping(0))).toMatchObject({ sent: ['out@0(0, 15)'], fault: null });
 });
 
+test('the limit on held facts bounds their growth in a tick, and not a copy of them', () => {
+  const batch = started(
+    roleOf(`relation kept(x: int)
+      relation pairs(x: int, y: int)
+      kept(x) :- in(x, _)
+      persist kept
+      pairs(x, y) :+ ping(n), kept(x), kept(y), y <= n
+      out@p(0, count<x, y>) :~ pairs(x, y), left(p)`),
+    { limits: { factsHeldMax: 3 } },
+  );
+  for (const x of [1, 2, 3, 4, 5]) batch(message('in', x, 0));
+  expect(batch(ping(1))).toMatchObject({ sent: ['out@0(0, 5)'], skipped: [] });
+  expect(batch(ping(2))).toMatchObject({
+    sent: [],
+    skipped: ['`pairs` holds more than 3 facts, so a message on `ping` was discarded'],
+  });
+});
+
 test('an input after which the node never settles leaves nothing on disk', () => {
   const batch = started(
     roleOf(`durable relation flip(x: int)

@@ -302,12 +302,17 @@ function emitCountChanges(from: Table, to: Table, support: 's' | 'k'): string {
 
 /**
  * Emits the check of `factsHeldMax`. It runs while the tick can still fail. If faults are skipped,
- * only a tick that adds that many facts fails: the fast path has no such check, so a relation may
- * already be too large, and every later tick would fail.
+ * as in a deployment, it limits growth and not size: a relation may exceed the largest one of the
+ * previous tick by that many facts. A replica can thus restore a state of any size in one tick.
  */
 function emitCarryLimit(context: ModuleContext): CodeSections {
   const { factsHeldMax } = context.limits;
   if (!Number.isFinite(factsHeldMax)) return { declared: [], run: [], wipe: [] };
+  const sizes = Array.from(
+    context.plan.carried,
+    (slot) => `Q_${tablesOf(context, slot).derived.id}`,
+  );
+  const allowed = context.limits.onFault === 'stop' ? '0' : `Math.max(${sizes.join(', ')})`;
   const checks = [...context.plan.carried].flatMap((slot) => {
     const { derived } = tablesOf(context, slot);
     const writers = context.plan.clauses.filter(
@@ -318,15 +323,11 @@ function emitCarryLimit(context: ModuleContext): CodeSections {
     const at = blamed?.index ?? -1;
     const carried = emitWillBeCarried(derived, 'r.n === 1');
     const error = `tooManyHeld(${literal(context.plan.layout.names[slot] ?? '')}, ${factsHeldMax})`;
-    const fail =
-      context.limits.onFault === 'stop'
-        ? `throw ${error};`
-        : `if (held - Q_${derived.id} > ${factsHeldMax}) throw ${error}; if (held > Q_${derived.id}) FAULT(${error});`;
     return [
       `if (N_${derived.id} > ${factsHeldMax}) {`,
       `  let held = Q_${derived.id};`,
       `  ${derived.eachTouched('r')} held += (${carried} ? 1 : 0) - r.q;`,
-      `  if (held > ${factsHeldMax}) { AT = ${at}; ${fail} }`,
+      `  if (held > ${factsHeldMax} + ${allowed}) { AT = ${at}; throw ${error}; }`,
       '}',
     ];
   });
