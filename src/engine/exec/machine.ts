@@ -36,6 +36,9 @@ export interface ArmedTimer {
 /** The number of skipped faults that a tick or a batch reports. */
 export const skippedMax = 16;
 
+/** A tick number that is before all changes, and not adjacent to any tick. */
+const unknown = -2;
+
 const noFaults: readonly RuntimeFault[] = [];
 
 /** Runs the compiled code of a role as member `me`. */
@@ -154,6 +157,22 @@ export class Machine {
     this.#known = this.#export('after');
     this.#knownAt = this.#kernel.now();
     return this.#known;
+  }
+
+  /** Returns the facts of each durable relation. Unlike `save`, it sorts and keeps nothing. */
+  durableFacts(): readonly (readonly Fact[])[] {
+    if (this.#pending !== null) return this.#pending.disk.map((facts) => facts.values());
+    invariant(!this.#kernel.isTickOpen(), 'a state can be saved only between ticks');
+    return this.code.durable.map(({ slot, stableSlot, carried }) =>
+      this.#slot(carried ? slot : stableSlot).carried(),
+    );
+  }
+
+  /** Frees the copy of the state that was last saved or loaded. The next `save` is then slower. */
+  forgetSaved(): void {
+    if (this.#knownAt === unknown) return;
+    this.#known = freshState(this.code, this.me);
+    this.#knownAt = unknown;
   }
 
   /** Whether the machine is known to be in this state, by object identity. */

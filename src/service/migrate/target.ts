@@ -11,8 +11,7 @@ import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { wireTopology } from '../../engine/exec/topology.ts';
 import { lockFolder, lockHolder } from '../runtime/folder-lock.ts';
 import { folderDisk } from '../runtime/log/disk.ts';
-import { encodeSnapshot } from '../runtime/log/durable-log.ts';
-import { fileName, writeFileHeader } from '../runtime/log/log-files.ts';
+import { fileName, snapshotParts, writeFileHeader } from '../runtime/log/log-files.ts';
 import { makeFolder } from '../runtime/make-folder.ts';
 import type { Lineage } from '../runtime/volume.ts';
 import {
@@ -64,10 +63,11 @@ export function targetFiles(
     add(PROGRAM_FILE, program);
     const image = images.get(name);
     if (image === undefined) continue;
-    const log = { owner: { plan, node: name }, codecs: diskCodecs(topology, node) };
-    add(fileName('snapshot', 1), encodeSnapshot(log, image));
+    const owner = { plan, node: name };
+    const parts = snapshotParts(owner, diskCodecs(topology, node), image);
+    add(fileName('snapshot', 1), Buffer.concat([...parts]));
     const header = new ByteWriter();
-    writeFileHeader(header, log.owner);
+    writeFileHeader(header, owner);
     add(fileName('log', 1), header.written());
   }
   return files;

@@ -11,6 +11,8 @@ import { type Fact, keyOfFact } from '../../../src/engine/exec/value.ts';
 import { crc32c } from '../../../src/service/runtime/log/crc32c.ts';
 import { type Disk, folderDisk } from '../../../src/service/runtime/log/disk.ts';
 import { type Durability, DurableLog } from '../../../src/service/runtime/log/durable-log.ts';
+import { LOG_MAGIC } from '../../../src/service/runtime/log/log-files.ts';
+import { scanRecords } from '../../../src/service/runtime/log/record.ts';
 import { viewOf } from '../../../src/service/wire/byte-writer.ts';
 import { factCodec } from '../../../src/service/wire/fact-codec.ts';
 import { type MemoryDisk, memoryDisk } from './support/memory-disk.ts';
@@ -163,7 +165,7 @@ describe.each(['none', 'group', 'each'] as const)('durability %s', (durability) 
 test('a power failure leaves an earlier state that includes every flushed tick', async () => {
   // The runs are long enough for several snapshots.
   const lengths = { maxLength: 60, size: 'max' } as const;
-  const ops = fc.array(fc.tuple(fc.nat(9), fc.nat(9), fc.boolean()), lengths);
+  const ops = fc.array(fc.tuple(fc.nat(9), fc.nat(9), fc.nat(12)), lengths);
   await fc.assert(
     fc.asyncProperty(
       ops,
@@ -176,7 +178,8 @@ test('a power failure leaves an earlier state that includes every flushed tick',
           const writer = new Writer(disk, durability, 60);
           for (const [added, removed, waits] of ticks) {
             writer.tick([`x${added}`], [`x${removed}`]);
-            if (waits) await new Promise(setImmediate);
+            // Each step of a flush or a snapshot takes a few promises, so this can stop at any.
+            for (let step = 0; step < waits; step++) await Promise.resolve();
           }
           const { flushed, states } = writer;
           const surviving = disk.crash((unflushed) => prng.below(unflushed + 1));
@@ -190,6 +193,42 @@ test('a power failure leaves an earlier state that includes every flushed tick',
     ),
     { seed: 11, numRuns: 60 },
   );
+});
+
+describe('a large state', () => {
+  /** Together they exceed the window in which a file is read, and so does the first one alone. */
+  const values = [
+    'x'.repeat(5 << 20),
+    ...Array.from({ length: 8 }, (_, at) => `${at}`.repeat(2e5)),
+  ];
+
+  async function compacted(): Promise<{ disk: MemoryDisk; writer: Writer; snapshot: string }> {
+    const disk = memoryDisk();
+    const writer = new Writer(disk, 'each');
+    writer.tick(values);
+    writer.tick(['starts the snapshot']);
+    const tick = writer.tick(['during the snapshot'], values.slice(-1));
+    expect(writer.flushed).toBe(tick);
+    expect(disk.list().filter((name) => name.endsWith('.tmp'))).toHaveLength(1);
+    await new Promise(setImmediate);
+    return { disk, writer, snapshot: 'snapshot-0000000000000002' };
+  }
+
+  test('ticks become durable while its snapshot is written', async () => {
+    const { disk, writer, snapshot } = await compacted();
+    expect(disk.list()).toEqual(['log-0000000000000002', snapshot]);
+    expect(new Writer(disk, 'each').text() === writer.text()).toBe(true);
+  });
+
+  test('a snapshot that lacks its last record is refused', async () => {
+    const { disk, snapshot } = await compacted();
+    const read = (from: number, length: number) => disk.read(snapshot, from, length);
+    const records = [...scanRecords(read, LOG_MAGIC.length)];
+    expect(records.length).toBeGreaterThan(3);
+    const cut = read(0, records.at(-1)?.at ?? 0);
+    disk.files.set(snapshot, { safe: cut, all: cut });
+    expect(openError(disk)).toContain('the snapshot is damaged');
+  });
 });
 
 describe('a damaged log', () => {

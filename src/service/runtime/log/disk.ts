@@ -6,10 +6,11 @@ import {
   closeSync,
   fdatasync,
   fdatasyncSync,
+  fstatSync,
   fsyncSync,
   openSync,
   readdirSync,
-  readFileSync,
+  readSync,
   renameSync,
   rmSync,
   write,
@@ -34,7 +35,8 @@ export interface Disk {
   /** The name used in error messages. */
   readonly name: string;
   readonly list: () => readonly string[];
-  readonly read: (file: string) => Buffer;
+  /** Returns at most `length` bytes from the offset `from`. The default is the whole file. */
+  readonly read: (file: string, from?: number, length?: number) => Buffer;
   /** Creates an empty file, replacing any file of that name. */
   readonly create: (file: string) => DiskFile;
   /** Renames a file. The new name is durable on return. */
@@ -58,7 +60,7 @@ export function folderDisk(folder: string): Disk {
   return {
     name: folder,
     list: () => readdirSync(folder),
-    read: (file) => readFileSync(join(folder, file)),
+    read: (file, from = 0, length = Infinity) => readRange(join(folder, file), from, length),
     create: (file) => openedFile(openSync(join(folder, file), 'w', 0o600)),
     rename: (from, to) => {
       renameSync(join(folder, from), join(folder, to));
@@ -67,6 +69,21 @@ export function folderDisk(folder: string): Disk {
     remove: (file) => rmSync(join(folder, file), { force: true }),
     syncFolder,
   };
+}
+
+function readRange(path: string, from: number, length: number): Buffer {
+  const handle = openSync(path, 'r');
+  try {
+    const bytes = Buffer.allocUnsafe(Math.min(length, Math.max(0, fstatSync(handle).size - from)));
+    for (let at = 0; at < bytes.length; ) {
+      const count = readSync(handle, bytes, at, bytes.length - at, from + at);
+      if (count === 0) return bytes.subarray(0, at);
+      at += count;
+    }
+    return bytes;
+  } finally {
+    closeSync(handle);
+  }
 }
 
 const writeAsync = promisify(write);

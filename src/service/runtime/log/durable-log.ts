@@ -1,6 +1,7 @@
 /**
  * The write-ahead log of one process. `append` takes the durable changes of a tick, and `onFlushed`
- * reports the last tick that is durable. A long log is compacted into a snapshot.
+ * reports the last tick that is durable. A long log is compacted into a snapshot, which is written
+ * in the background while the next log takes the new ticks.
  *
  * A failed write or flush is final and is never retried, because the state of the file is unknown
  * after a failed fsync. The process stops, and the next start copies whatever is readable into a
@@ -9,7 +10,6 @@
 
 import { ok, type Result } from '../../../base/result.ts';
 import type { DiskChange } from '../../../engine/exec/node-state.ts';
-import type { Fact } from '../../../engine/exec/value.ts';
 import { ByteWriter } from '../../wire/byte-writer.ts';
 import type { FactCodec } from '../../wire/fact-codec.ts';
 import type { Disk, DiskFile } from './disk.ts';
@@ -17,10 +17,11 @@ import {
   beginRecord,
   endRecord,
   fileName,
+  type Image,
   type LogOwner,
   parseFileName,
+  snapshotParts,
   writeFileHeader,
-  writeImage,
   writeTick,
 } from './log-files.ts';
 import { RECORD_HEADER } from './record.ts';
@@ -53,17 +54,14 @@ export interface LogEvents {
   /** Called when all ticks up to `tick` are durable. */
   readonly onFlushed: (tick: number) => void;
   readonly onFailed: (problem: string) => void;
-  /**
-   * Returns the contents for a snapshot: the facts of each durable relation after the last appended
-   * tick.
-   */
-  readonly image: () => readonly (readonly Fact[])[];
+  /** Returns the state after the last appended tick. Later ticks must not change the result. */
+  readonly image: () => Image;
 }
 
 /** An open log, with the results of recovery; see `Recovered`. */
 export interface OpenLog {
   readonly log: DurableLog;
-  readonly image: readonly (readonly Fact[])[] | null;
+  readonly image: Image | null;
   readonly truncated: string | null;
 }
 
@@ -80,8 +78,9 @@ export class DurableLog {
   #appended: number;
   #flushed: number;
   #isFlushing = false;
+  #isCompacting = false;
   #isBroken = false;
-  #afterFlush: (() => void) | null = null;
+  #afterWrites: (() => void) | null = null;
 
   private constructor(options: LogOptions, tick: number, file: DiskFile) {
     this.#options = options;
@@ -99,15 +98,8 @@ export class DurableLog {
     const recovered = recover(disk, owner, codecs);
     if (recovered.kind === 'err') return recovered;
     const { image, tick, truncated } = recovered.value;
-    let snapshotBytes = 0;
-    if (image !== null) {
-      // Recovery may have read data that was never flushed, so write all of it again.
-      const bytes = encodeSnapshot(options, image);
-      const name = fileName('snapshot', tick);
-      writeDraft(options, name, bytes);
-      disk.rename(`${name}.tmp`, name);
-      snapshotBytes = bytes.length;
-    }
+    // Recovery may have read data that was never flushed, so write all of it again.
+    const snapshotBytes = image === null ? 0 : writeSnapshotBlocking(options, tick, image);
     // An old log with this name holds no tick that the snapshot lacks, so it can be overwritten.
     const log = new DurableLog(options, tick, DurableLog.#createLogFile(options, tick));
     log.#snapshotBytes = snapshotBytes;
@@ -170,10 +162,7 @@ export class DurableLog {
   commit(): void {
     if (this.#isBroken || this.#isFlushing) return;
     if (this.#options.durability === 'group') void this.#flushAsync();
-    else {
-      if (this.#pendingTicks > 0) this.#flushBlocking();
-      if (this.#needsSnapshot()) this.#snapshotBlocking();
-    }
+    else if (this.#pendingTicks > 0) this.#flushBlocking();
   }
 
   /**
@@ -181,18 +170,21 @@ export class DurableLog {
    * and the folder can be recovered again.
    */
   close(onClosed: () => void = () => undefined): void {
-    const finish = (): void => {
+    this.#isBroken = true;
+    this.#afterWrites = () => {
       this.#file.close();
       onClosed();
     };
-    this.#isBroken = true;
-    if (this.#isFlushing) this.#afterFlush = finish;
-    else finish();
+    this.#finishClosing();
+  }
+
+  #finishClosing(): void {
+    if (!this.#isFlushing && !this.#isCompacting) this.#afterWrites?.();
   }
 
   #flushBlocking(): void {
-    if (this.#isBroken) return;
     try {
+      const image = this.#imageIfDue();
       const bytes = this.#seal();
       this.#file.appendBlocking(bytes);
       if (this.#options.durability !== 'none') this.#file.syncBlocking();
@@ -200,6 +192,7 @@ export class DurableLog {
       this.#pending.reset();
       this.#pendingTicks = 0;
       this.#markFlushed(this.#appended);
+      if (image !== null) void this.#compact(image);
     } catch (thrown) {
       this.#fail(thrown);
     }
@@ -210,22 +203,20 @@ export class DurableLog {
     try {
       while (this.#pendingTicks > 0 && !this.#isBroken) {
         const tick = this.#appended;
-        if (this.#needsSnapshot()) {
-          await this.#snapshotAsync(tick);
-        } else {
-          const bytes = this.#seal();
-          this.#swap();
-          await this.#file.append(bytes);
-          await this.#file.sync();
-          this.#fileBytes += bytes.length;
-        }
+        const image = this.#imageIfDue();
+        const bytes = this.#seal();
+        this.#swap();
+        await this.#file.append(bytes);
+        await this.#file.sync();
+        this.#fileBytes += bytes.length;
         this.#markFlushed(tick);
+        if (image !== null) void this.#compact(image);
       }
     } catch (thrown) {
       this.#fail(thrown);
     }
     this.#isFlushing = false;
-    this.#afterFlush?.();
+    this.#finishClosing();
   }
 
   /** Finishes and returns the record that holds all pending ticks. */
@@ -245,43 +236,42 @@ export class DurableLog {
     this.#pendingTicks = 0;
   }
 
-  #needsSnapshot(): boolean {
-    return this.#fileBytes > Math.max(this.#options.bytesMax, 2 * this.#snapshotBytes);
+  /** Returns the contents of the next snapshot, or null if none is needed yet. */
+  #imageIfDue(): Image | null {
+    const isLong = this.#fileBytes > Math.max(this.#options.bytesMax, 2 * this.#snapshotBytes);
+    return isLong && !this.#isCompacting ? (this.#events?.image() ?? null) : null;
   }
 
-  /** The snapshot includes the pending ticks, so their record is discarded. */
-  async #snapshotAsync(tick: number): Promise<void> {
-    const bytes = encodeSnapshot(this.#options, this.#events?.image() ?? []);
-    this.#pending.reset();
-    this.#pendingTicks = 0;
-    const { disk } = this.#options;
-    const name = fileName('snapshot', tick);
-    const file = disk.create(`${name}.tmp`);
-    await file.append(bytes);
-    await file.sync();
-    file.close();
-    this.#installSnapshot(name, tick, bytes.length);
-  }
-
-  #snapshotBlocking(): void {
+  /**
+   * Starts a new log at once, and then replaces the older files by a snapshot. `image` is the state
+   * after the last flushed tick.
+   */
+  async #compact(image: Image): Promise<void> {
     if (this.#isBroken) return;
+    const { disk, owner, codecs } = this.#options;
+    const tick = this.#flushed;
+    const name = fileName('snapshot', tick);
+    this.#isCompacting = true;
     try {
-      const bytes = encodeSnapshot(this.#options, this.#events?.image() ?? []);
-      const name = fileName('snapshot', this.#appended);
-      writeDraft(this.#options, name, bytes);
-      this.#installSnapshot(name, this.#appended, bytes.length);
+      const full = this.#file;
+      this.#file = DurableLog.#createLogFile(this.#options, tick);
+      full.close();
+      this.#fileBytes = 0;
+      this.#snapshotBytes = 0;
+      const file = disk.create(`${name}.tmp`);
+      for (const part of snapshotParts(owner, codecs, image)) {
+        await file.append(part);
+        this.#snapshotBytes += part.length;
+      }
+      await file.sync();
+      file.close();
+      disk.rename(`${name}.tmp`, name);
+      this.#removeOld(tick);
     } catch (thrown) {
       this.#fail(thrown);
     }
-  }
-
-  #installSnapshot(name: string, tick: number, bytes: number): void {
-    this.#options.disk.rename(`${name}.tmp`, name);
-    this.#file.close();
-    this.#file = DurableLog.#createLogFile(this.#options, tick);
-    this.#fileBytes = 0;
-    this.#snapshotBytes = bytes;
-    this.#removeOld(tick);
+    this.#isCompacting = false;
+    this.#finishClosing();
   }
 
   #removeOld(tick: number): void {
@@ -304,23 +294,18 @@ export class DurableLog {
   }
 }
 
-/** Writes `name.tmp`, which the caller renames. */
-function writeDraft({ disk, durability }: LogOptions, name: string, bytes: Buffer): void {
+/** Returns the size of the file in bytes. */
+function writeSnapshotBlocking(options: LogOptions, tick: number, image: Image): number {
+  const { disk, owner, codecs, durability } = options;
+  const name = fileName('snapshot', tick);
   const file = disk.create(`${name}.tmp`);
-  file.appendBlocking(bytes);
+  let bytes = 0;
+  for (const part of snapshotParts(owner, codecs, image)) {
+    file.appendBlocking(part);
+    bytes += part.length;
+  }
   if (durability !== 'none') file.syncBlocking();
   file.close();
-}
-
-/** Returns the contents of a snapshot file. */
-export function encodeSnapshot(
-  { owner, codecs }: Pick<LogOptions, 'owner' | 'codecs'>,
-  image: readonly (readonly Fact[])[],
-): Buffer {
-  const to = new ByteWriter();
-  writeFileHeader(to, owner);
-  const start = beginRecord(to);
-  writeImage(to, codecs, image);
-  endRecord(to, start);
-  return to.written();
+  disk.rename(`${name}.tmp`, name);
+  return bytes;
 }

@@ -1,17 +1,24 @@
 /**
  * The contents of log and snapshot files. `log-N` holds the ticks after tick N, and `snapshot-N`
  * holds all facts as of tick N. Both start with a magic string and a record that names their owner.
- * A tick is stored as the removed and added facts of each durable relation.
+ * A tick is stored as the removed and added facts of each durable relation. A record of a snapshot
+ * has some facts of each durable relation, and then one more byte unless it is the last.
  */
 
 import type { DiskChange } from '../../../engine/exec/node-state.ts';
 import type { Fact } from '../../../engine/exec/value.ts';
 import { ByteReader } from '../../wire/byte-reader.ts';
-import type { ByteWriter } from '../../wire/byte-writer.ts';
+import { ByteWriter } from '../../wire/byte-writer.ts';
 import type { FactCodec } from '../../wire/fact-codec.ts';
 import { RECORD_HEADER, sealRecord } from './record.ts';
 
 export const LOG_MAGIC: Buffer = Buffer.from('compart1');
+
+/** The facts of each durable relation. */
+export type Image = readonly (readonly Fact[])[];
+
+/** A record of a snapshot ends with the fact that takes it past this size. */
+const partBytes = 256 << 10;
 
 /** The owner of the files. Another plan stores other relations, so its files cannot be read. */
 export interface LogOwner {
@@ -68,23 +75,50 @@ export function writeTick(
   }
 }
 
-/** Writes the payload of a snapshot record. */
-export function writeImage(
-  to: ByteWriter,
+/** Yields the bytes of a snapshot file in parts, and encodes each only when it is asked for. */
+export function* snapshotParts(
+  owner: LogOwner,
   codecs: readonly FactCodec[],
-  image: readonly (readonly Fact[])[],
-): void {
-  for (const [at, codec] of codecs.entries()) writeFacts(to, codec, image[at] ?? []);
+  image: Image,
+): Generator<Buffer> {
+  const header = new ByteWriter();
+  writeFileHeader(header, owner);
+  yield header.written();
+  const encoded = new ByteWriter();
+  // By relation: the position of the first fact that is not written yet.
+  const positions = codecs.map(() => 0);
+  for (let hasMore = true; hasMore; ) {
+    const to = new ByteWriter();
+    const start = beginRecord(to);
+    hasMore = false;
+    for (const [at, codec] of codecs.entries()) {
+      const facts = image[at] ?? [];
+      const first = positions[at] ?? 0;
+      let end = first;
+      encoded.reset();
+      while (end < facts.length && to.at + encoded.at < partBytes) {
+        writeFact(encoded, codec, facts[end++] as Fact);
+      }
+      to.varint(end - first);
+      to.raw(encoded.written());
+      positions[at] = end;
+      hasMore ||= end < facts.length;
+    }
+    if (hasMore) to.u8(1);
+    endRecord(to, start);
+    yield to.written();
+  }
 }
 
 function writeFacts(to: ByteWriter, codec: FactCodec, facts: readonly Fact[]): void {
   to.varint(facts.length);
-  for (const fact of facts) {
-    codec.encode(fact, to);
-    // A terminator makes even a fact without columns take a byte, which `ByteReader.count` relies
-    // on.
-    to.u8(0);
-  }
+  for (const fact of facts) writeFact(to, codec, fact);
+}
+
+function writeFact(to: ByteWriter, codec: FactCodec, fact: Fact): void {
+  codec.encode(fact, to);
+  // A terminator makes even a fact without columns take a byte, which `ByteReader.count` relies on.
+  to.u8(0);
 }
 
 /** The payload of a log record: consecutive ticks, starting with number `first`. */
@@ -113,12 +147,16 @@ export function readTicks(payload: Buffer, codecs: readonly FactCodec[]): TickRe
 }
 
 /** Decodes the payload of a snapshot record. Throws `WireFault`. */
-export function readImage(payload: Buffer, codecs: readonly FactCodec[]): readonly Fact[][] {
+export function readSnapshotPart(
+  payload: Buffer,
+  codecs: readonly FactCodec[],
+): { readonly image: Image; readonly hasMore: boolean } {
   const from = new ByteReader();
   from.open(payload);
   const image = codecs.map((codec) => readFacts(from, codec));
+  const hasMore = from.at < from.end && from.u8() === 1;
   from.finish();
-  return image;
+  return { image, hasMore };
 }
 
 function readFacts(from: ByteReader, codec: FactCodec): Fact[] {

@@ -13,6 +13,7 @@ import { crc32c } from './crc32c.ts';
 
 export const RECORD_HEADER = 12;
 const sectorBytes = 512;
+const windowBytes = 4 << 20;
 /**
  * Maximum bytes to checksum when searching past a damaged record. Exceeding it counts as
  * corruption.
@@ -27,29 +28,42 @@ export function sealRecord(bytes: Uint8Array, start: number, end: number): void 
   view.setUint32(start + 8, crc32c(view, start, start + 8), true);
 }
 
-export type ScanEnd =
-  | { readonly kind: 'whole' }
+/** What a file has at the offset `at`. */
+export type Scanned =
+  | { readonly kind: 'record'; readonly at: number; readonly payload: Buffer }
   /** A crash interrupted the write of the last record. */
   | { readonly kind: 'torn'; readonly at: number }
   | { readonly kind: 'corrupt'; readonly at: number; readonly reason: string };
 
-export interface Scan {
-  readonly payloads: readonly Buffer[];
-  readonly end: ScanEnd;
-}
+/** Returns `length` bytes of a file from the offset `from`, or fewer at its end. */
+export type ReadBytes = (from: number, length: number) => Buffer;
 
-/** Reads records from offset `from` up to the end of the file or the first damaged record. */
-export function scanRecords(bytes: Buffer, from: number): Scan {
-  const payloads: Buffer[] = [];
-  const view = viewOf(bytes);
-  let at = from;
-  while (at < bytes.length) {
-    const found = recordAt(view, at);
-    if (found.kind !== 'record') return { payloads, end: classifyDamage(bytes, at, found.kind) };
-    payloads.push(bytes.subarray(at + RECORD_HEADER, found.end));
-    at = found.end;
+/**
+ * Yields the records from the offset `from`, up to the end of the file or the first damaged one.
+ * Only a window of the file is in memory at a time.
+ */
+export function* scanRecords(read: ReadBytes, from: number): Generator<Scanned, void> {
+  let start = from;
+  for (let length = windowBytes; ; ) {
+    const bytes = read(start, length);
+    const view = viewOf(bytes);
+    let at = 0;
+    let found = recordAt(view, at);
+    for (; found.kind === 'record'; found = recordAt(view, at)) {
+      const payload = bytes.subarray(at + RECORD_HEADER, found.end);
+      yield { kind: 'record', payload, at: start + at };
+      at = found.end;
+    }
+    start += at;
+    const isLastWindow = bytes.length < length;
+    if (isLastWindow && at === bytes.length) return;
+    if (isLastWindow || found.kind !== 'short') {
+      yield classifyDamage(read(start, searchBytesMax), start, found.kind);
+      return;
+    }
+    // One record can be larger than the window.
+    if (at === 0) length *= 2;
   }
-  return { payloads, end: { kind: 'whole' } };
 }
 
 type RecordCheck =
@@ -65,7 +79,8 @@ function recordAt(view: DataView, at: number): RecordCheck {
   return isIntact ? { kind: 'record', end } : { kind: 'payload' };
 }
 
-function classifyDamage(bytes: Buffer, at: number, kind: 'short' | 'header' | 'payload'): ScanEnd {
+/** `bytes` starts with the damaged record, which is at the offset `at` of its file. */
+function classifyDamage(bytes: Buffer, at: number, kind: 'short' | 'header' | 'payload'): Scanned {
   const evidence = findLaterRecord(viewOf(bytes), at);
   if (evidence !== null) return { kind: 'corrupt', at, reason: evidence };
   if (kind === 'short' || hasEmptySector(bytes, at)) return { kind: 'torn', at };
@@ -78,11 +93,11 @@ function classifyDamage(bytes: Buffer, at: number, kind: 'short' | 'header' | 'p
  */
 function findLaterRecord(view: DataView, at: number): string | null {
   let checked = 0;
-  for (let offset = at + 1; offset + RECORD_HEADER <= view.byteLength; offset++) {
+  for (let offset = 1; offset + RECORD_HEADER <= view.byteLength; offset++) {
     checked += RECORD_HEADER;
     if (view.getUint32(offset + 8, true) === crc32c(view, offset, offset + 8)) {
       const found = recordAt(view, offset);
-      if (found.kind === 'record') return `an intact record follows at byte ${offset}`;
+      if (found.kind === 'record') return `an intact record follows at byte ${at + offset}`;
       if (found.kind === 'payload') checked += view.getUint32(offset, true);
     }
     if (checked > searchBytesMax) return 'too much data follows for this to be a torn write';
@@ -95,8 +110,8 @@ function findLaterRecord(view: DataView, at: number): string | null {
  * zeros.
  */
 function hasEmptySector(bytes: Buffer, at: number): boolean {
-  for (let start = at; start < bytes.length; ) {
-    const end = Math.min(bytes.length, start - (start % sectorBytes) + sectorBytes);
+  for (let start = 0; start < bytes.length; ) {
+    const end = Math.min(bytes.length, start - ((at + start) % sectorBytes) + sectorBytes);
     const isWhole = end - start === sectorBytes || end === bytes.length;
     if (isWhole && bytes.subarray(start, end).every((byte) => byte === 0)) return true;
     start = end;

@@ -10,18 +10,19 @@ import { WireFault } from '../../wire/wire-fault.ts';
 import type { Disk } from './disk.ts';
 import {
   fileName,
+  type Image,
   LOG_MAGIC,
   type LogFile,
   type LogOwner,
   parseFileName,
-  readImage,
+  readSnapshotPart,
   readTicks,
 } from './log-files.ts';
-import { type Scan, scanRecords } from './record.ts';
+import { type Scanned, scanRecords } from './record.ts';
 
 export interface Recovered {
   /** The facts of each durable relation, or null if nothing was ever written. */
-  readonly image: readonly (readonly Fact[])[] | null;
+  readonly image: Image | null;
   /** The number of the last recovered tick. */
   readonly tick: number;
   /** Describes the torn write that was discarded, or null if there was none. */
@@ -64,7 +65,7 @@ export function recover(
   return ok({ image, tick: recovery.tick, truncated });
 }
 
-/** A log is created after its snapshot, and is removed only once the next log exists. */
+/** A log is removed only once the next log and its snapshot exist. */
 function missingFile(snapshot: LogFile | null, oldestLog: LogFile | undefined): string | null {
   if (oldestLog === undefined) return snapshot === null ? null : fileName('log', snapshot.tick);
   return oldestLog.tick > (snapshot?.tick ?? 0) ? fileName('snapshot', oldestLog.tick) : null;
@@ -81,20 +82,23 @@ interface Recovery {
 function readSnapshot(recovery: Recovery, file: LogFile): Result<null, string> {
   const scan = scanFile(recovery, file);
   if (scan.kind === 'err') return scan;
-  const { payloads, end }: Scan = scan.value ?? { payloads: [], end: { kind: 'whole' } };
-  const [_header, payload] = payloads;
-  // A snapshot is renamed only after it is durable, so it cannot be torn.
-  if (payload === undefined || end.kind !== 'whole') {
-    const at = end.kind === 'whole' ? 0 : end.at;
-    return corruptionError(recovery, file, at, 'the snapshot is damaged');
-  }
-  try {
-    for (const [at, facts] of readImage(payload, recovery.codecs).entries()) {
-      for (const fact of facts) recovery.image[at]?.set(keyOfFact(fact), fact);
+  let isComplete = false;
+  for (const found of scan.value ?? []) {
+    // A snapshot is renamed only after it is durable, so it cannot be torn.
+    if (found.kind !== 'record') {
+      return corruptionError(recovery, file, found.at, 'the snapshot is damaged');
     }
-  } catch (thrown) {
-    return decodingError(recovery, file, thrown);
+    try {
+      const { image, hasMore } = readSnapshotPart(found.payload, recovery.codecs);
+      for (const [at, facts] of image.entries()) {
+        for (const fact of facts) recovery.image[at]?.set(keyOfFact(fact), fact);
+      }
+      isComplete = !hasMore;
+    } catch (thrown) {
+      return decodingError(recovery, file, thrown);
+    }
   }
+  if (!isComplete) return corruptionError(recovery, file, 0, 'the snapshot is damaged');
   recovery.tick = file.tick;
   return ok(null);
 }
@@ -111,29 +115,33 @@ function readLog(
     if (isLast) return ok(`${file.file} has no header`);
     return corruptionError(recovery, file, 0, 'the header of the log is missing');
   }
-  const { payloads, end } = scan.value;
-  if (end.kind === 'corrupt') return corruptionError(recovery, file, end.at, end.reason);
-  if (end.kind === 'torn' && !isLast) {
-    const reason = 'the record is truncated, but another log follows';
-    return corruptionError(recovery, file, end.at, reason);
-  }
-  for (const payload of payloads.slice(1)) {
-    const applied = replayRecord(recovery, file, payload);
+  for (const found of scan.value) {
+    if (found.kind === 'corrupt') return corruptionError(recovery, file, found.at, found.reason);
+    if (found.kind === 'torn') {
+      if (isLast) return ok(`the last record of ${file.file}, at byte ${found.at}`);
+      const reason = 'the record is truncated, but another log follows';
+      return corruptionError(recovery, file, found.at, reason);
+    }
+    const applied = replayRecord(recovery, file, found);
     if (applied.kind === 'err') return applied;
   }
-  return ok(end.kind === 'torn' ? `the last record of ${file.file}, at byte ${end.at}` : null);
+  return ok(null);
 }
 
-function replayRecord(recovery: Recovery, file: LogFile, payload: Buffer): Result<null, string> {
+function replayRecord(
+  recovery: Recovery,
+  file: LogFile,
+  record: Extract<Scanned, { kind: 'record' }>,
+): Result<null, string> {
   try {
-    const { first, ticks } = readTicks(payload, recovery.codecs);
+    const { first, ticks } = readTicks(record.payload, recovery.codecs);
     for (const [at, changes] of ticks.entries()) {
       const tick = first + at;
       // The snapshot already includes older ticks.
       if (tick <= recovery.tick) continue;
       if (tick !== recovery.tick + 1) {
         const gap = `tick ${tick} follows tick ${recovery.tick}, so ticks are missing`;
-        return corruptionError(recovery, file, payload.byteOffset, gap);
+        return corruptionError(recovery, file, record.at, gap);
       }
       recovery.tick = tick;
       for (const [relation, { removed, added }] of changes.entries()) {
@@ -147,21 +155,24 @@ function replayRecord(recovery: Recovery, file: LogFile, payload: Buffer): Resul
   }
 }
 
-/** Scans a file and checks its owner. Returns null if not even the header was written. */
-function scanFile(recovery: Recovery, file: LogFile): Result<Scan | null, string> {
-  const bytes = recovery.disk.read(file.file);
-  if (bytes.every((byte) => byte === 0)) return ok(null);
-  const start = bytes.subarray(0, LOG_MAGIC.length);
+/**
+ * Checks the owner of a file, and returns its other records. Returns null if not even the header was
+ * written.
+ */
+function scanFile(recovery: Recovery, file: LogFile): Result<Iterable<Scanned> | null, string> {
+  const read = (from: number, length: number): Buffer =>
+    recovery.disk.read(file.file, from, length);
+  const start = read(0, LOG_MAGIC.length);
+  const isZero = (bytes: Buffer): boolean => bytes.every((byte) => byte === 0);
+  if (isZero(start) && isZero(recovery.disk.read(file.file))) return ok(null);
   if (!start.equals(LOG_MAGIC.subarray(0, start.length))) {
     return corruptionError(recovery, file, 0, 'the file does not start with a log header');
   }
-  const scan = scanRecords(bytes, LOG_MAGIC.length);
-  const [header] = scan.payloads;
-  if (header === undefined) {
-    if (scan.end.kind === 'corrupt')
-      return corruptionError(recovery, file, scan.end.at, scan.end.reason);
-    return ok(null);
-  }
+  const scan = scanRecords(read, LOG_MAGIC.length);
+  const { value: first } = scan.next();
+  if (first?.kind === 'corrupt') return corruptionError(recovery, file, first.at, first.reason);
+  if (first?.kind !== 'record') return ok(null);
+  const header = first.payload;
   if (header.toString() !== JSON.stringify(recovery.owner)) {
     const { node } = recovery.owner;
     const text = `the file belongs to ${header.toString()}, not to this plan's ${node}`;

@@ -131,6 +131,7 @@ export class CompiledEvaluator implements BatchEvaluator {
       this.#recordFastPathRun(ticks);
       if (!machine.settled) fault = this.#settle([], progress);
     }
+    machine.forgetSaved();
     if (fault !== null && this.code.limits.onFault === 'skip') {
       return { ticks: ticks.slice(0, safeTicks), skipped, fault };
     }
@@ -221,7 +222,7 @@ export class CompiledEvaluator implements BatchEvaluator {
   }
 
   durableFacts(): readonly (readonly Fact[])[] {
-    return this.#machine.save().disk.map((facts) => facts.values());
+    return this.#machine.durableFacts();
   }
 
   newlyArmed(): readonly ArmedFact[] {

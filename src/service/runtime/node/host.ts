@@ -91,17 +91,19 @@ export class NodeHost {
     this.#node.stop(onStopped);
   }
 
-  #newNode(log: OpenLog | null): Node {
+  #newNode(opened: OpenLog | null): Node {
+    const log = opened?.log ?? null;
     const options = this.#options;
     this.#startedAt = options.clock.now();
-    return new Node({
+    const nodeOptions: NodeOptions = {
       ...options,
       log,
       counters: this.#counters,
       restartsAlone: restartsAlone(options.topology.program, options.code),
       volume: { read: () => this.#record, update: (changes) => this.#update(changes) },
       onEnded: (reason, message) => this.#handleEnd(reason, message, log),
-    });
+    };
+    return new Node(nodeOptions, opened?.image ?? null);
   }
 
   #update(changes: Partial<VolumeRecord>): boolean {
@@ -113,7 +115,7 @@ export class NodeHost {
     return written.kind === 'ok';
   }
 
-  #handleEnd(reason: EndReason, message: string, log: OpenLog | null): void {
+  #handleEnd(reason: EndReason, message: string, log: DurableLog | null): void {
     const { clock, logger, disk, onFailed } = this.#options;
     if (reason === 'outdated') {
       // Otherwise an old copy would be accepted once it had been started often enough.
@@ -133,7 +135,7 @@ export class NodeHost {
     logger.warn({ cause: message, delayMs }, 'restarting in place');
     const restart = (): void => void clock.after(delayMs, () => this.#restart());
     if (log === null) restart();
-    else log.log.close(restart);
+    else log.close(restart);
   }
 
   #restart(): void {

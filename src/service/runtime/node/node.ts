@@ -16,7 +16,8 @@ import { programCodecs } from '../../wire/program-codecs.ts';
 import type { Ping, Probe, Reply } from '../../wire/signals.ts';
 import type { Address, Clock, Dial, Stream, StreamEvents } from '../../wire/stream.ts';
 import type { RuntimeLimits } from '../limits.ts';
-import type { OpenLog } from '../log/durable-log.ts';
+import type { DurableLog } from '../log/durable-log.ts';
+import type { Image } from '../log/log-files.ts';
 import type { Logger } from '../logger.ts';
 import type { Counters, NodeStatus, Timings } from '../status.ts';
 import { InboundConnections } from '../transport/inbound.ts';
@@ -62,7 +63,7 @@ export interface NodeOptions {
   readonly timings: Timings;
   readonly batching: Batching;
   /** Null if the role has no durable relation. */
-  readonly log: OpenLog | null;
+  readonly log: DurableLog | null;
   readonly limits: RuntimeLimits;
   readonly clock: Clock;
   readonly dial: Dial;
@@ -130,7 +131,8 @@ export class Node {
   #flushesAtPing: number | null = null;
   #onStopped: (() => void) | null = null;
 
-  constructor(options: NodeOptions) {
+  /** `recovered` is null on the first start. It is no option, because those stay in memory. */
+  constructor(options: NodeOptions, recovered: Image | null) {
     const { topology, identity, code, log, clock } = options;
     this.#options = options;
     this.#counters = options.counters;
@@ -142,7 +144,6 @@ export class Node {
       onOutdated: (reason) => this.abort('outdated', reason),
     });
     this.#sharesMember = topology.domains[identity.domain]?.nodes.length !== 1;
-    const recovered = log?.image ?? null;
     this.#evaluator =
       options.makeEvaluator?.(code, identity.member, recovered) ??
       new CompiledEvaluator(code, identity.member, recovered);
@@ -213,7 +214,7 @@ export class Node {
         });
       },
     });
-    log?.log.start({
+    log?.start({
       onFlushed: (tick) => this.#handleFlushed(tick),
       onFailed: (problem) => this.abort('disk', `writing to disk failed: ${problem}`),
       image: () => this.#evaluator.durableFacts(),
@@ -393,9 +394,9 @@ export class Node {
 
   /** Returns true if one flush has lasted since the previous call. It holds up all messages. */
   #isDiskStalled(): boolean {
-    const log = this.#options.log?.log;
+    const log = this.#options.log;
     const before = this.#flushesAtPing;
-    this.#flushesAtPing = log === undefined || log.isIdle ? null : this.#counters.flushes;
+    this.#flushesAtPing = log === null || log.isIdle ? null : this.#counters.flushes;
     return before !== null && before === this.#flushesAtPing;
   }
 
@@ -467,7 +468,7 @@ export class Node {
   }
 
   #evaluate(inputs: readonly NodeInput[]): void {
-    const log = this.#options.log?.log;
+    const log = this.#options.log;
     this.#hasEvaluatedInput ||= inputs.length > 0;
     const { ticks, fault, skipped } = this.#evaluator.evaluate(inputs);
     const node = this.#options.identity.name;
@@ -478,7 +479,7 @@ export class Node {
       // tick whose flush may still be lost (docs/correctness.md#faults).
       if (changes !== null && this.#sharesMember) log?.append(changes);
       const needed = log?.appended ?? 0;
-      if (log === undefined || (this.#held.length === 0 && needed <= log.flushed)) {
+      if (log === null || (this.#held.length === 0 && needed <= log.flushed)) {
         this.#dispatcher.send(outbox);
       } else if (outbox.length > 0) this.#held.push({ tick: needed, outbox });
       if (changes !== null && !this.#sharesMember) log?.append(changes);
@@ -516,7 +517,7 @@ export class Node {
     const now = clock.now();
     this.#counters.flushes += 1;
     timings.flush(now - (this.#flushBegan ?? now));
-    this.#flushBegan = tick === log?.log.appended ? null : now;
+    this.#flushBegan = tick === log?.appended ? null : now;
     this.#release(tick);
   }
 
@@ -553,7 +554,7 @@ export class Node {
     // `waiting` is a multiple of the high-water mark.
     const waiting = Math.max(
       (this.#inbox.size + this.#held.length) / limits.inboxHigh,
-      (log?.log.pendingBytes ?? 0) / limits.logHighBytes,
+      (log?.pendingBytes ?? 0) / limits.logHighBytes,
     );
     const { isPaused } = this.#lease;
     const isHigh =
@@ -591,7 +592,7 @@ export class Node {
   }
 
   #isDrained(): boolean {
-    const isDurable = this.#options.log?.log.isIdle !== false && this.#held.length === 0;
+    const isDurable = this.#options.log?.isIdle !== false && this.#held.length === 0;
     const isSent = this.#peerLinks.every((link) => link.isDrained) && this.#inbound.queued === 0;
     const inputs = this.#admission.waiting + this.#inbox.size + this.#expired.length;
     return isDurable && isSent && inputs === 0;
@@ -600,7 +601,7 @@ export class Node {
   #end(): void {
     if (this.#isEnded()) return;
     this.#close();
-    this.#options.log?.log.close();
+    this.#options.log?.close();
     this.#onStopped?.();
   }
 

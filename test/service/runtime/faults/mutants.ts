@@ -39,27 +39,21 @@ const disk: readonly Mutant[] = [
   {
     name: 'the log is written but not flushed',
     file: 'src/service/runtime/log/durable-log.ts',
-    edits: edit('          await this.#file.sync();\n', ''),
+    edits: edit('        await this.#file.sync();\n', ''),
     test: 'a power failure leaves an earlier state',
     testFile: unit('durable-log'),
   },
   {
     name: 'a snapshot is renamed before it is flushed',
     file: 'src/service/runtime/log/durable-log.ts',
-    edits: edit(
-      '    await file.append(bytes);\n    await file.sync();\n',
-      '    await file.append(bytes);\n',
-    ),
+    edits: edit('      await file.sync();\n', ''),
     test: 'a power failure leaves an earlier state',
     testFile: unit('durable-log'),
   },
   {
     name: 'the old log is removed before its snapshot exists',
     file: 'src/service/runtime/log/durable-log.ts',
-    edits: edit(
-      '    this.#pending.reset();\n    this.#pendingTicks = 0;\n    const { disk }',
-      '    this.#removeOld(tick);\n    this.#pending.reset();\n    this.#pendingTicks = 0;\n    const { disk }',
-    ),
+    edits: edit('      full.close();\n', '      full.close();\n      this.#removeOld(tick);\n'),
     test: 'a power failure leaves an earlier state',
     testFile: unit('durable-log'),
   },

@@ -62,7 +62,8 @@ export function memoryDisk(before: ReadonlyMap<string, Buffer> = new Map()): Mem
     fail: null,
     freeBytes: Number.MAX_SAFE_INTEGER,
     list: () => [...files.keys()],
-    read: (name) => files.get(name)?.all ?? Buffer.alloc(0),
+    read: (name, from = 0, length = Infinity) =>
+      (files.get(name)?.all ?? Buffer.alloc(0)).subarray(from, from + length),
     create: fileOf,
     rename: (from, to) => {
       const content = files.get(from);

@@ -97,18 +97,31 @@ impl Recovery<'_> {
     fn read_snapshot(&mut self, tick: u64) -> Result<(), FolderError> {
         // A snapshot is renamed only after it is durable, so it cannot be torn.
         let scan = match self.scan(FileKind::Snapshot, tick)? {
-            Some(scan) if scan.end == End::Whole && !scan.payloads.is_empty() => scan,
+            Some(scan) if scan.end == End::Whole => scan,
             Some(Scan { end: End::Torn(at) | End::Corrupt(at, _), .. }) => {
                 return Err(self.corruption(at, "the snapshot is damaged"));
             }
             _ => return Err(self.corruption(0, "the snapshot is damaged")),
         };
-        let mut from = Reader(&scan.bytes[scan.payloads[0].clone()]);
-        let read =
-            (0..self.shapes.len()).try_for_each(|at| self.read_facts(&mut from, at, Action::Add));
-        read.and_then(|()| from.finish()).map_err(|problem| self.undecodable(problem))?;
+        let mut has_more = true;
+        for payload in scan.payloads {
+            let part = self.read_snapshot_part(Reader(&scan.bytes[payload]));
+            has_more = part.map_err(|problem| self.undecodable(problem))?;
+        }
+        if has_more {
+            return Err(self.corruption(0, "the snapshot is damaged"));
+        }
         self.tick = tick;
         Ok(())
+    }
+
+    /// Reads one record of a snapshot. Returns true if another must follow.
+    fn read_snapshot_part(&mut self, mut from: Reader) -> Decoded<bool> {
+        for relation in 0..self.shapes.len() {
+            self.read_facts(&mut from, relation, Action::Add)?;
+        }
+        let has_more = !from.0.is_empty() && from.u8()? == 1;
+        from.finish().map(|()| has_more)
     }
 
     /// Replays one log. Returns a description of its torn tail, which only the last may have.
