@@ -5,6 +5,7 @@
  * linearizability check.
  */
 
+import { defined } from '../../../../src/base/assert.ts';
 import { Prng } from '../../../../src/base/prng.ts';
 import type { Topology } from '../../../../src/engine/exec/topology.ts';
 import type { Fact } from '../../../../src/engine/exec/value.ts';
@@ -197,12 +198,13 @@ export class StoreAudit {
   }
 
   #retry(): void {
+    const { topology } = this.#options;
     const now = systemClock.now();
     for (const client of this.#clients) {
       const { open } = client;
       if (open === null || now - open.sentAt < this.#retryDelayMs(open)) continue;
       open.attempts += 1;
-      open.member = (open.member + 1) % this.#options.topology.members('proposer');
+      open.member = (open.member + 1) % topology.members(entryRole(topology));
       open.sentAt = now;
       this.retried += 1;
       this.#send(client);
@@ -248,6 +250,11 @@ export class StoreAudit {
     else if (read !== version) this.lost.push(problem);
     client.seen = Math.max(seen, read);
   }
+}
+
+/** Returns the role that receives the requests of the store. */
+export function entryRole(topology: Topology): string {
+  return defined(topology.channels.get('put'), 'the store takes puts').channel.to;
 }
 
 /**
