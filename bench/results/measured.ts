@@ -18,7 +18,8 @@ type Case = readonly [file: string, ...flags: string[]];
 /** The default plan of every shipped protocol. */
 export function measuredDefaults(): Promise<string> {
   const files = readdirSync(join(root, 'protocols')).filter((file) => file.endsWith('.ir'));
-  return measuredTable(files.map((file) => [file]));
+  // vr.ir has only a log, and so no service to measure.
+  return measuredTable(files.filter((file) => file !== 'vr.ir').map((file) => [file]));
 }
 
 /** Plans with client routes, or with expensive functions. */

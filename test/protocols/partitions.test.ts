@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { defaultDeployOptions, deploy } from '../../src/engine/sim/deployment.ts';
 import { defaultFaultRates, type ScheduledPartition } from '../../src/engine/sim/faults.ts';
 import { defaultSimulationOptions, simulate } from '../../src/engine/sim/simulate.ts';
-import { shipped } from '../support/protocols.ts';
+import { storeOn } from '../support/store.ts';
 import { soak } from '../support/tiers.ts';
 
 const seed = 0;
@@ -19,8 +19,8 @@ const forever = { atUs, lastsUs: 1000 * secondUs };
 /** Enough for an election and a few retries of the client. */
 const waitUsMax = 3 * secondUs;
 
-describe.each(['paxos', 'raft'])(`%s (seed ${seed})`, (name) => {
-  const program = shipped(name);
+describe.each(['paxos', 'raft', 'vr'])(`%s (seed ${seed})`, (name) => {
+  const program = storeOn(name);
   const { domains } = deploy(program, defaultDeployOptions);
   const members = domains.map(({ role, member }) => `${role}:${member}`);
   const alone = (member: string) => ({

@@ -24,6 +24,7 @@ test('every documented protocol is shipped', () => {
       'tickets',
       'verified-kvs',
       'voting',
+      'vr',
     ]),
   );
 });

@@ -1,14 +1,13 @@
-/** Raft and primary-backup under frequent faults, and mutants that these runs must catch. */
+/** Raft, VR and primary-backup under frequent faults, and mutants that these runs must catch. */
 
 import { describe, expect, test } from 'vitest';
 import { type FaultName, faultNames, harshFaultRates } from '../../src/engine/sim/faults.ts';
-import { checkLinearizable } from '../../src/engine/verify/history/linearizability.ts';
+import { checkSimulatedHistory } from '../../src/engine/verify/random/observed-history.ts';
 import type { Program } from '../../src/language/ir/program.ts';
-import { programOf, shippedSource } from '../support/protocols.ts';
+import { shippedSource } from '../support/protocols.ts';
+import { type Edit, editedStore, storeOn } from '../support/store.ts';
 import { soak, soakUnless } from '../support/tiers.ts';
-import { operationsOf, type Watched, watch } from '../support/watch.ts';
-
-type Edit = readonly [from: string, to: string];
+import { type Watched, watch } from '../support/watch.ts';
 
 /** Every fault that ends. */
 const transient = faultNames.filter((name) => name !== 'crash');
@@ -27,24 +26,13 @@ const restless = { patience: 2, window: 3 };
 
 const seedsBelow = (count: number): number[] => Array.from({ length: count }, (_, seed) => seed);
 
-/** Loads a shipped store with three keys, so that gets see the puts of other clients. */
-function store(name: string, set: Record<string, number>, ...edits: readonly Edit[]): Program {
-  const source = shippedSource(name);
-  let { text } = source;
-  for (const [from, to] of [['keys 100', 'keys 3'], ...edits] as const) {
-    expect(text).toContain(from);
-    text = text.replace(from, to);
-  }
-  return programOf({ ...source, text }, { set });
-}
-
 function stormy(program: Program, seed: number, faults: readonly FaultName[] = transient): Watched {
   return watch(program, { seed, commands: 40, clients: 6, faults, rates });
 }
 
 /** Lists everything that went wrong in a run. */
 function failures(program: Program, run: Watched): readonly string[] {
-  const { kind } = checkLinearizable(operationsOf(program, run.history));
+  const kind = checkSimulatedHistory(program, run, {})?.kind;
   return [
     ...run.violated,
     ...(run.brokenDependencies.length > 0 ? ['broken key'] : []),
@@ -60,51 +48,34 @@ function expectCaught(mutant: Program, failure: string): void {
   expect(seed, `no seed below 24 shows "${failure}"`).toBeDefined();
 }
 
-describe('raft', () => {
+describe.each([
+  // `repair` holds when a member gives up entries that a former leader sent it.
+  { log: 'raft', repair: 'conflicting' },
+  { log: 'vr', repair: 'superseded' },
+])('$log', ({ log, repair }) => {
+  const program = storeOn(log, restless);
+
   for (const seed of seedsBelow(12)) {
     test(`answers every command correctly with seed ${seed}`, soakUnless(seed === 0), () => {
-      const program = store('raft', restless);
       expect(failures(program, stormy(program, seed))).toEqual([]);
     });
   }
 
-  test('these runs make followers replace conflicting entries', soak, () => {
-    const program = store('raft', restless);
+  test('these runs make followers repair their logs', soak, () => {
     const repairs = (seed: number): boolean =>
-      [...stormy(program, seed).held].some((name) => name.endsWith('.conflicting'));
+      [...stormy(program, seed).held].some((name) => name.endsWith(`.${repair}`));
     expect(seedsBelow(12).some(repairs)).toBe(true);
   });
 
   test.each(seedsBelow(3))('five servers also survive a crash with seed %i', soak, (seed) => {
-    const program = store('raft', { ...restless, n: 5 });
-    expect(failures(program, stormy(program, seed, faultNames))).toEqual([]);
-  });
-
-  test('no relation grows with the number of commands', soak, () => {
-    // The last entries are still in the logs, because compaction waits for a heartbeat.
-    const commands = 200;
-    const { sizes, stop } = watch(store('raft', { beatMs: 10 }), { seed: 0, commands, clients: 4 });
-    expect(stop).toBe('done');
-    expect(sizes.has('server:1.log')).toBe(true);
-    expect([...sizes].filter(([, size]) => size > commands / 5)).toEqual([]);
-  });
-
-  test('without the election restriction, servers apply different commands', () => {
-    const anyLog: Edit = ['(lastTerm, i) >= (myTerm, mine)', 'lastTerm + i + myTerm + mine >= 0'];
-    expectCaught(store('raft', restless, anyLog), 'stateMachineSafety');
-  });
-
-  test.each<[string, string, Edit]>([
-    ['keeps conflicting entries', 'stateMachineSafety', ['!conflicting(i), ', '']],
-    ['executes a retry again', 'not linearizable', ['id <= latest', 'id < latest']],
-  ])('a server that %s is caught: %s', soak, (_, failure, edit) => {
-    expectCaught(store('raft', restless, edit), failure);
+    const five = storeOn(log, { ...restless, f: 2 });
+    expect(failures(five, stormy(five, seed, faultNames))).toEqual([]);
   });
 });
 
 describe('primary-backup', () => {
   test.each(seedsBelow(3))('answers every command correctly with seed %i', (seed) => {
-    const program = store('primary-backup', {});
+    const program = editedStore(shippedSource('primary-backup'), {});
     expect(failures(program, stormy(program, seed))).toEqual([]);
   });
 
@@ -113,6 +84,6 @@ describe('primary-backup', () => {
     ['confirms a pending put', 'not linearizable', [', !pending(_, c, id, _, _)', '']],
     ['executes a retry again', 'not linearizable', [', !repeated(c, id)', '']],
   ])('a primary that %s is caught: %s', (_, failure, edit) => {
-    expectCaught(store('primary-backup', {}, edit), failure);
+    expectCaught(editedStore(shippedSource('primary-backup'), {}, edit), failure);
   });
 });

@@ -27,6 +27,7 @@ const toleratedFaults: Readonly<Record<string, readonly FaultName[]>> = {
   tickets: network,
   'verified-kvs': [...network, 'partition'],
   voting: ['duplicate', 'reorder'],
+  vr: [...network, 'crash', 'restart', 'partition'],
 };
 
 /** The faults under which every protocol must keep its invariants. */

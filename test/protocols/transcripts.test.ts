@@ -10,6 +10,7 @@ import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { sha256 } from '../../src/base/digest.ts';
 import { filesUnder, root } from '../support/files.ts';
+import { logOnlyNames } from '../support/protocols.ts';
 import { soakUnless } from '../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from '../tools/cli/support.ts';
 
@@ -17,7 +18,8 @@ const folder = 'test/protocols/transcripts';
 
 const protocols = filesUnder('protocols', ['.ir'])
   .filter((path) => !/^protocols\/(lemmas|std)\//.test(path))
-  .map((path) => basename(path, '.ir'));
+  .map((path) => basename(path, '.ir'))
+  .filter((name) => !logOnlyNames.includes(name));
 
 /** These are the stores that gain from clients that address partitions or replicas themselves. */
 const routed = ['kvs', 'kvs-causal', 'kvs-lww', 'kvs-lww-hot'];

@@ -11,13 +11,13 @@ import { Prng } from '../../src/base/prng.ts';
 import { findAnswerDifference } from '../../src/engine/sim/compare-answers.ts';
 import { printProgram } from '../../src/language/ir/print/program.ts';
 import { load } from '../engine/verify/support.ts';
-import { shipped, shippedNames } from '../support/protocols.ts';
+import { shipped, shippedServiceNames } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 import { editNames, respell } from './support/respell.ts';
 
 const seed = 1;
 
-for (const name of shippedNames()) {
+for (const name of shippedServiceNames()) {
   test(`${name} keeps its gain under random edits (seed ${seed})`, soak, async () => {
     const original = shipped(name);
     const prng = Prng.fromSeed(seed);

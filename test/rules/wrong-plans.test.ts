@@ -14,7 +14,7 @@ import type { Saturated } from '../../src/optimizer/rewrite/saturate.ts';
 import { createSolver } from '../../src/proof/smt/solver.ts';
 import { commandSet, load } from '../engine/verify/support.ts';
 import { root } from '../support/files.ts';
-import { shipped, shippedNames } from '../support/protocols.ts';
+import { shipped, shippedServiceNames } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
 import { search, searchSpellings, verifyTiny } from './support/apply-rules.ts';
 import { choosing, planProgram, randomChoices } from './support/choose-plan.ts';
@@ -106,7 +106,7 @@ describe('generated names', () => {
   });
 
   test('every shipped protocol survives printing', () => {
-    for (const name of shippedNames()) expect(printChecked(shipped(name))).toContain('role');
+    for (const name of shippedServiceNames()) expect(printChecked(shipped(name))).toContain('role');
   });
 
   test(
@@ -118,7 +118,7 @@ describe('generated names', () => {
         mutateProgram(load(tinyProgram(prng)), 5, prng),
       );
       const texts = new Set<string>();
-      for (const program of [...shippedNames().map((name) => shipped(name)), ...random]) {
+      for (const program of [...shippedServiceNames().map((name) => shipped(name)), ...random]) {
         const found = await search(program, defaultRules, solver);
         const draw = randomChoices(found);
         // `planProgram` throws if the text differs from the plan.

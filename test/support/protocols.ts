@@ -23,6 +23,13 @@ export function shippedNames(): readonly string[] {
   return sortedStrings(files.map((file) => file.slice(0, -'.ir'.length)));
 }
 
+/** The shipped files that have only a log, and so no service to optimize or to deploy. */
+export const logOnlyNames: readonly string[] = ['vr'];
+
+export function shippedServiceNames(): readonly string[] {
+  return shippedNames().filter((name) => !logOnlyNames.includes(name));
+}
+
 /** Supplies the files that shipped protocols import. */
 export const readImport: ImportReader = importsBeside(join(root, 'protocols/any.ir'));
 

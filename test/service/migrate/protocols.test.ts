@@ -16,7 +16,7 @@ import type { Lineage } from '../../../src/service/runtime/volume.ts';
 import { load } from '../../engine/verify/support.ts';
 import { costlyRaft } from '../../rules/support/costly-raft.ts';
 import { randomProgramFor } from '../../rules/support/fuzz.ts';
-import { shipped, shippedNames } from '../../support/protocols.ts';
+import { shipped, shippedServiceNames } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { asWritten, canonical, carry, optimized, plansBy, Run, withPartitions } from './support.ts';
 
@@ -64,7 +64,7 @@ function tour(plan: Lineage, seed: number, functions: ExternalFunctions = {}): n
   return completed;
 }
 
-const durableNames = shippedNames().filter((name) => isDurable(shipped(name)));
+const durableNames = shippedServiceNames().filter((name) => isDurable(shipped(name)));
 const seeds = [1, 11, 21, 31, 41, 51];
 
 test.each(durableNames)('%s keeps its state through its plans', soak, async (name) => {
