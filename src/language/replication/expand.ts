@@ -106,8 +106,9 @@ export function startExpansion(written: Program, { logs, templates }: Library): 
 }
 
 /** Simplifies the program, and numbers its clauses as the front end would number its text. */
-export function finishExpansion({ program, added, spans }: Expansion): Expanded {
-  const simplified = withoutCapture(simplify(program, added));
+export function finishExpansion(expansion: Expansion): Expanded {
+  const { spans } = expansion;
+  const simplified = withoutCapture(simplify(expansion));
   const clauseOrigins = new Map<string, string | Span>();
   const roles = simplified.roles.map((role) => {
     const clauses = role.clauses.map((clause, index) => {

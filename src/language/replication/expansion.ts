@@ -50,6 +50,8 @@ export class Expansion {
   readonly spans: Map<string, Span> = new Map();
   /** The names of the added declarations, which may be simplified away. */
   readonly added: Set<string> = new Set();
+  /** The added relations that may only rename an event, and are then not worth deriving. */
+  readonly aliases: Set<string> = new Set();
   readonly #taken: Set<string>;
   readonly #parameters: ReadonlySet<string>;
   #instances = 0;

@@ -53,6 +53,7 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     const relation = expansion.addRelation(role, `run_${channel.name}`, channel.columns);
     expansion.readInstead(role, channel.name, relation);
     events.add(relation);
+    expansion.aliases.add(relation);
     return { channel, relation };
   });
   const unreplicated = expansion.role(role);
@@ -71,6 +72,7 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     constants: { groupSize: expansion.role(role).size ?? int(1), isPaced: int(isPaced ? 1 : 0) },
     rows: { Row: state },
   });
+  expansion.aliases.add(replica('deliver'));
   for (const row of state) {
     trackChanges(expansion, unreplicated, {
       row,

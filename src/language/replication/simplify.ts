@@ -16,23 +16,25 @@ import { type Expression, substitute, variable } from '../ir/expression.ts';
 import { distinctNames, variablesOfClause } from '../ir/names.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { relationsIn } from '../ir/schema.ts';
+import type { Expansion } from './expansion.ts';
 import { mapClause } from './rewrite.ts';
 import { namesOf } from './rows.ts';
 
 /** Removes those of the `added` names that are never derived, never read, or only rename an event. */
-export function simplify(program: Program, added: ReadonlySet<string>): Program {
-  return withoutUnread(withAliasesUnfolded(withoutUnderived(program, added), added), added);
+export function simplify(expansion: Expansion): Program {
+  const { program, added } = expansion;
+  return withoutUnread(withAliasesUnfolded(withoutUnderived(program, added), expansion), added);
 }
 
 /** Makes generated clauses read an event itself, rather than a selection of it under another name. */
-function withAliasesUnfolded(program: Program, added: ReadonlySet<string>): Program {
+function withAliasesUnfolded(program: Program, { added, aliases }: Expansion): Program {
   const unfolded = (role: Role): Role => {
     const events = eventRelations(program, role);
     let { clauses } = role;
     for (const { name } of role.relations) {
       const [definition, ...others] = clauses.filter(({ head }) => head.relation === name);
       if (definition === undefined || others.length > 0) continue;
-      if (!added.has(name) || !events.has(name) || !isSelection(definition)) continue;
+      if (!aliases.has(name) || !events.has(name) || !isSelection(definition)) continue;
       clauses = clauses.map((reader) =>
         added.has(reader.head.relation) ? unfold(reader, definition) : reader,
       );
