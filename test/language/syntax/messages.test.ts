@@ -177,7 +177,7 @@ const rows: readonly Row[] = [
   ['IR0809', 'port p(x: int)', '~ port p(x: int)\n r(x) :+ p(x)'],
   [
     'IR0810',
-    'me',
+    'ordinal(me)',
     `${service('persist seen', 'persist seen init seen(ordinal(me))')} replicate all`,
   ],
   ['IR0811', 'skips', log('port applied', 'port skips(slot: int) port applied')],
