@@ -44,8 +44,14 @@ export function shippedSource(name: string): Source {
   return linked.value;
 }
 
-export function shipped(name: string, options: LoadOptions = {}): Program {
-  return programOf(shippedSource(name), options);
+/** The engine caches its code by program, so tests that share a program compile it once. */
+const loadedPrograms = new Map<string, Program>();
+
+export function shipped(name: string, options?: LoadOptions): Program {
+  if (options !== undefined) return programOf(shippedSource(name), options);
+  const program = loadedPrograms.get(name) ?? programOf(shippedSource(name));
+  loadedPrograms.set(name, program);
+  return program;
 }
 
 /** Returns the frozen flat Paxos, for tests of a mechanism that depend on its clauses or names. */
