@@ -491,7 +491,7 @@ that the file declares is first checked against the contract of logs, without th
       'explore all states within the bounds; exit 3 if there are too many',
       false,
     )
-    .option('--states <n>', 'state limit (40000; 10000 for a log; 10000000 with --exhaustive)')
+    .option('--states <n>', 'state limit (40000; 2000 for a log; 10000000 with --exhaustive)')
     .option('--commands <n>', 'maximum number of client commands in a model-checked run', '2')
     .option(
       '--send <list>',

@@ -49,7 +49,7 @@ export interface VerifyFlags extends ScopeFlags {
 const quickStates = 40_000;
 
 /** The default for a log and for a replicated program, whose states are much slower to explore. */
-const quickLogStates = 10_000;
+const quickLogStates = 2_000;
 
 /** The state limit with `--exhaustive`, which takes minutes and a few gigabytes to reach. */
 const exhaustiveStates = 10_000_000;

@@ -29,7 +29,7 @@ export interface RunnableOptions {
   readonly functions: ExternalFunctions;
 }
 
-/** Like `readAsProgram`, and also checks that every `extern` function is implemented. */
+/** Like `readWithTypes`, and also checks that every `extern` function is implemented. */
 export async function readRunnable(
   context: Context,
   file: string,
@@ -63,15 +63,6 @@ export function selectContract(texts: Texts, log: string | undefined): Result<Te
 }
 
 /** Reads a program or a plan. Prints warnings, and the path of a shipped protocol, on stderr. */
-export async function readAsProgram(
-  context: Context,
-  file: string,
-  set: Readonly<Record<string, number>>,
-): Promise<Result<Program, Failure>> {
-  return map(await readWithTypes(context, file, set), ({ program }) => program);
-}
-
-/** Like `readAsProgram`, and also returns the rest of `Loaded`. */
 export async function readWithTypes(
   { terminal, replication }: Context,
   file: string,

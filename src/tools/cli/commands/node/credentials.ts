@@ -10,7 +10,7 @@ import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { inputError, reportFailure } from '../../failure.ts';
 import { writeFailure } from '../../input/files.ts';
-import { readAsProgram } from '../../input/read-program.ts';
+import { readWithTypes } from '../../input/read-program.ts';
 import {
   allParsed,
   badValue,
@@ -36,9 +36,9 @@ export async function credentialsCommand(
   });
   if (parsed.kind === 'err') return reportFailure(terminal, inputError(...parsed.error), false);
   const { days, clients, set } = parsed.value;
-  const program = await readAsProgram(context, file, set);
-  if (program.kind === 'err') return reportFailure(terminal, program.error, false);
-  const topology = wireTopology(program.value, {});
+  const read = await readWithTypes(context, file, set);
+  if (read.kind === 'err') return reportFailure(terminal, read.error, false);
+  const topology = wireTopology(read.value.program, {});
   const identities = readIdentities(flags.client, topology, clients);
   if (identities.kind === 'err')
     return reportFailure(terminal, inputError(...identities.error), false);
@@ -61,7 +61,7 @@ export async function credentialsCommand(
   ];
   const issued = counted(topology.nodes.length + identities.value.size, 'certificate');
   const lines = [
-    `[ok] Issued ${issued} for ${program.value.name}, valid for ${counted(days, 'day')}.`,
+    `[ok] Issued ${issued} for ${topology.program.name}, valid for ${counted(days, 'day')}.`,
     ...table(rows, ['left', 'left']).map((line) => `  ${line}`),
   ];
   terminal.out.write(`${lines.join('\n')}\n`);
