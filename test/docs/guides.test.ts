@@ -1,9 +1,10 @@
 /** Runs the commands of the README and the guides, and compares the output that they show. */
 
-import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { appendFileSync, copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../support/files.ts';
+import { mutated } from '../support/log-mutants.ts';
 import { codeBlocks, missingLines, shownCommands } from '../support/markdown.ts';
 import { soak } from '../support/tiers.ts';
 import { freshFolder, runProcess } from '../tools/cli/support.ts';
@@ -11,16 +12,23 @@ import { freshFolder, runProcess } from '../tools/cli/support.ts';
 /**
  * Follows a document from top to bottom in an empty folder, and returns the commands that it ran.
  * A block `ir FILE` or `ts FILE` writes that file, and `append` extends it. The commands of a block
- * `console` must succeed, and those of `console exit=N` must end with status N.
+ * `console` must succeed, and those of `console exit=N` must end with status N. A block `diff FILE`
+ * replaces one line. The folder starts with copies of the `given` files.
  */
-async function follow(path: string): Promise<readonly string[]> {
+async function follow(path: string, given: readonly string[] = []): Promise<readonly string[]> {
   freshFolder();
+  for (const file of given) copyFileSync(join(root, file), basename(file));
   const commands: string[] = [];
   for (const block of codeBlocks(path)) {
     const [language, argument, mode] = block.info;
     if ((language === 'ir' || language === 'ts') && argument !== undefined) {
       if (mode === 'append') appendFileSync(argument, `\n${block.text}`);
       else writeFileSync(argument, block.text);
+    }
+    if (language === 'diff' && argument !== undefined) {
+      const [from = '', to = ''] = block.text.split('\n').map((line) => line.slice(1));
+      const source = { name: argument, text: readFileSync(argument, 'utf8') };
+      writeFileSync(argument, mutated(source, [[from, to]]).text);
     }
     if (language !== 'console') continue;
     for (const { argv, lines } of shownCommands(block)) {
@@ -60,6 +68,19 @@ test('the guide to lattices shows real reports', soak, async () => {
 
 test('the guide to the tools shows real explanations', soak, async () => {
   expect(await follow('docs/tools.md')).toEqual(['sim', 'sim']);
+});
+
+const textbook = 'protocols/tutorial/textbook.ir';
+
+test('the guide to logs shows real reports', soak, async () => {
+  expect(await follow('docs/logs.md', [textbook])).toEqual(['verify', 'sim', 'verify']);
+});
+
+test('the guide to logs quotes the shipped example', () => {
+  const shipped = readFileSync(join(root, textbook), 'utf8');
+  const excerpts = codeBlocks('docs/logs.md').filter(({ info }) => info.join() === 'ir');
+  expect(excerpts).not.toEqual([]);
+  for (const { text } of excerpts) expect(missingLines(text.split('\n'), shipped)).toEqual([]);
 });
 
 test('the guide to lattices quotes the shipped examples', () => {
