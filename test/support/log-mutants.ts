@@ -3,6 +3,7 @@
 import { at } from '../../src/base/assert.ts';
 import type { Source } from '../../src/base/source.ts';
 import { defaultScope } from '../../src/engine/verify/model/scope.ts';
+import type { RandomTask } from '../../src/engine/verify/random/random-run.ts';
 import { randomTasks, runTask } from '../../src/engine/verify/random/random-testing.ts';
 import { defaultVerifyOptions } from '../../src/engine/verify/verify.ts';
 import type { Program } from '../../src/language/ir/program.ts';
@@ -34,16 +35,25 @@ export function withLawsOnly(program: Program): Program {
   return { ...program, invariants: program.invariants.filter(({ name }) => laws.includes(name)) };
 }
 
+/** Crashes and restarts rank alike, so that their runs alternate. */
+function harshness({ run }: RandomTask): number {
+  return Math.min(run.faults.length, 4);
+}
+
 /**
- * Runs the random tests of `verify` in its order, without shrinking. Returns the first finding, as
- * in `invariant agreement (checked, seed 4)`, or null if there is none.
+ * Runs the random tests of `verify`, those with the most faults first, and without shrinking.
+ * Returns the first finding, as in `invariant agreement (checked, seed 4)`, or null.
  */
 export function firstViolation(
   program: Program,
   seeds: number = defaultVerifyOptions.seeds,
 ): string | null {
   const subject = { original: program, plan: program, functions: {}, scope: defaultScope };
-  for (const task of randomTasks(program, { ...defaultVerifyOptions, seeds })) {
+  // The `checked` runs of a program check all that its `assumed` runs do.
+  const tasks = randomTasks(program, { ...defaultVerifyOptions, seeds })
+    .filter(({ kind }) => kind !== 'assumed')
+    .sort((a, b) => harshness(b) - harshness(a));
+  for (const task of tasks) {
     const { finding } = runTask(subject, task);
     if (finding !== null) return `${finding.what} (${task.kind}, seed ${task.run.seed})`;
   }

@@ -2,10 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { contractOf, loadProgram } from '../../../src/language/syntax/load.ts';
 import { proveByTicks } from '../../../src/proof/prove/invariants/tick-induction.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
+import { declaredProofs } from '../../../src/tools/api/invariant-proofs.ts';
 import { root } from '../../support/files.ts';
-import { programOf } from '../../support/protocols.ts';
+import { programOf, shippedSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 
 const solver = createSolver();
@@ -78,15 +80,16 @@ test.each(mutants)('agreement is not proved for the mutant: $name', soak, async 
   expect(await unproved(broken, limited)).toContain('agreement');
 });
 
-test(
-  'induction on ticks proves everything in MultiPaxos except oneAnswer and validity',
-  soak,
-  async () => {
-    const paxos = readFileSync(join(root, 'protocols/paxos.ir'), 'utf8');
-    const names = await unproved(paxos);
-    expect(names).toEqual(['oneAnswer', 'validity']);
-  },
-);
+test('every invariant and lemma of the log paxos is proved, for any payload', soak, async () => {
+  const loaded = loadProgram(shippedSource('paxos'));
+  if (loaded.kind === 'err') throw new Error('paxos.ir does not load');
+  const contract = contractOf(loaded.value, 'paxos');
+  const { obligations } = await declaredProofs(contract, new AbortController().signal);
+  expect(obligations.filter(({ verdict }) => verdict !== 'proved')).toEqual([]);
+  expect(obligations.map(({ lemma }) => lemma)).toEqual(
+    expect.arrayContaining(['agreement', 'validity', 'paxosAgreement', 'safe']),
+  );
+});
 
 /** A program that elects a value once f + 1 voters have it on disk. */
 const election = (least: string): string => `
