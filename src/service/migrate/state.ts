@@ -5,7 +5,6 @@
 
 import { defined } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
-import { counted } from '../../base/counted.ts';
 import { memoized } from '../../base/memoized.ts';
 import { err, mapErr, ok, type Result } from '../../base/result.ts';
 import { compileRole } from '../../engine/exec/compile.ts';
@@ -238,11 +237,6 @@ function distribute(target: Side, state: OriginalState): Result<Images, string> 
       const part = place(fact, node);
       if (part === null) return err(`the partition key of \`${name}\` fails on a stored fact`);
       if (part === node.part) facts.push(fact);
-    }
-    if (facts.length > target.limits.factsHeldMax) {
-      return err(
-        `${node.name} would hold ${counted(facts.length, 'fact')} of \`${name}\`, more than a process may; choose a plan with more partitions`,
-      );
     }
     defined(images.get(node.name), 'a node with a store has a disk')[store.index] = facts;
   }

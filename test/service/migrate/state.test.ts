@@ -97,8 +97,8 @@ test('a waiting message is handled if its term is on disk, and otherwise reporte
 });
 
 describe('a state that cannot be carried is refused', () => {
-  const refusal = (from: Lineage, images: Images, to: Lineage, options = migrationOptions) => {
-    const result = migrateState(from, images, to, options);
+  const refusal = (from: Lineage, images: Images, to: Lineage) => {
+    const result = migrateState(from, images, to, migrationOptions);
     return result.kind === 'err' ? result.error : 'no refusal';
   };
   const finalImages = (plan: Lineage): Images => new Run(plan, { seed, commands }).until().images;
@@ -117,17 +117,6 @@ describe('a state that cannot be carried is refused', () => {
     // The receiver's disk is put back to the start, and the sender has deleted the first entries.
     const [name, image] = at([...at(stopsOf(plan), 0)], 1);
     expect(refusal(plan, images.set(name, image), plan)).toMatch(/its journal lacks an entry/);
-  });
-
-  test('more facts than one process may hold', async () => {
-    const plan = await planOf(coHashing);
-    const options = {
-      ...migrationOptions,
-      limits: { ...migrationOptions.limits, factsHeldMax: 4 },
-    };
-    const images = finalImages(plan);
-    expect(refusal(plan, images, plan, options)).toBe('no refusal');
-    expect(refusal(plan, images, asWritten(plan.original), options)).toMatch(/more partitions/);
   });
 
   test('a plan without its steps', async () => {
