@@ -1,11 +1,13 @@
 /**
- * Measures how long Paxos gives no answer through its gateway after SIGKILL of the leader. `run`
- * restarts the process, as a cluster would.
+ * Measures how long a replicated store gives no answer through its gateway after SIGKILL of the
+ * leader. It should be at most 1.5 s. `run` restarts the process, as a cluster would.
  *
- *     npm run build && npx tsx bench/failover.ts [PLAN] [--kills 10] [--clients 16]
+ *     npm run build && npx tsx bench/failover.ts [paxos.ir|raft.ir|PLAN] [--kills 10] [--clients 16]
  *
- * The leader is the proposer whose member sent the most messages in the seconds before.
+ * The leader is the proposer of Paxos, or the member of Raft, that sent the most messages in the
+ * seconds before.
  */
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -27,9 +29,9 @@ const load = { clients: Number(values.clients), bytes: 16 };
 const beforeMs = 1000;
 const afterMs = 7000;
 
-/** Puts load on the store, and returns the member of `proposer` that sends the most under it. */
-async function findLeader(lab: Lab, store: HttpStore): Promise<number> {
-  const parts = lab.nodesOf('paxos').filter(({ role }) => role.startsWith('proposer'));
+/** Puts load on the store, and returns the member of `leading` that sends the most under it. */
+async function findLeader(lab: Lab, store: HttpStore, leading: string): Promise<number> {
+  const parts = lab.nodesOf('paxos').filter(({ role }) => role.startsWith(leading));
   const sent: number[] = [];
   const count = async (sign: number): Promise<void> => {
     for (const { name, member } of parts) {
@@ -46,16 +48,18 @@ async function findLeader(lab: Lab, store: HttpStore): Promise<number> {
 }
 
 await Lab.run(async (lab) => {
-  const [file] = positionals;
-  const store = await lab.startPaxos('paxos', file === undefined ? 'paxos.ir' : resolve(file));
+  const [file = 'paxos.ir'] = positionals;
+  const store = await lab.startPaxos('paxos', existsSync(file) ? resolve(file) : file);
+  const hasProposers = lab.nodesOf('paxos').some(({ role }) => role === 'proposer');
+  const leading = hasProposers ? 'proposer' : 'store';
   const gaps: number[] = [];
   console.log(headerLines(['killed', 'longest time without an answer', 'failed requests']));
   while (gaps.length < Number(values.kills)) {
-    const member = await eventually('the proposers are up', () => findLeader(lab, store));
+    const member = await eventually('the members are up', () => findLeader(lab, store, leading));
     const leader = lab
       .nodesOf('paxos')
-      .find((node) => node.role === 'proposer' && node.member === member);
-    const { name, pid } = defined(leader, 'the plan keeps a role named `proposer`');
+      .find((node) => node.role === leading && node.member === member);
+    const { name, pid } = defined(leader, 'the plan keeps the name of the leading role');
     const running = putFor(store, { ...load, seconds: (beforeMs + afterMs) / 1000 });
     await sleep(beforeMs);
     const killedAt = performance.now();
