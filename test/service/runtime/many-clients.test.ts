@@ -1,0 +1,96 @@
+/** Short-lived clients leave bounded state in a replicated store on real processes. */
+import { expect, onTestFinished, test } from 'vitest';
+import { sum } from '../../../src/base/collections.ts';
+import { Client } from '../../../src/service/client/client.ts';
+import type { Service } from '../../../src/service/client/service.ts';
+import type { Supervisor } from '../../../src/service/runtime/supervisor/supervisor.ts';
+import { systemClock } from '../../../src/service/wire/sockets.ts';
+import { compiledPath } from '../../support/compiled.ts';
+import { shipped, shippedSource } from '../../support/protocols.ts';
+import { soak } from '../../support/tiers.ts';
+import { serviceOf } from '../client/support.ts';
+import { readDurableRelation } from './faults/commit-audit.ts';
+import { TestCluster } from './support/cluster.ts';
+
+const clients = 1_000_000;
+const clientsPerConnection = 2500;
+/** `TestCluster` has the ids below this one. */
+const firstClient = 16;
+/** As in `protocols/std/sessions.ir`. Up to twice as many clients are remembered. */
+const sessionsMax = 65_536;
+/** A process that kept 250 bytes for each client would run out of memory, and be restarted. */
+const heapMiB = 230;
+
+/** Connects, makes one put as each of the clients from `first`, and disconnects. */
+async function visit(supervisor: Supervisor, service: Service, first: number): Promise<void> {
+  const { topology, addresses, dial } = supervisor;
+  const environment = {
+    ranges: [{ role: 'client', first, count: clientsPerConnection }],
+    addressOf: (node: string) =>
+      addresses[topology.nodes.findIndex(({ name }) => name === node)] ?? null,
+    dial,
+    clock: systemClock,
+    defer: setImmediate,
+    nextId: () => expect.fail('the ids come from a session'),
+    token: `visit ${first}`,
+    seed: first,
+  };
+  const client = new Client(service, environment, { timeoutMs: 120_000 });
+  try {
+    // Calls that are open at the same time have different client ids.
+    const put = () => client.call('put', { k: 1, v: 'new' });
+    await Promise.all(Array.from({ length: clientsPerConnection }, put));
+  } finally {
+    client.close();
+  }
+}
+
+test.each(['paxos', 'raft'])(
+  '%s forgets a million clients, and refuses a request of a forgotten one',
+  soak,
+  async (log) => {
+    const program = shipped(log);
+    const cluster = new TestCluster(program, compiledPath('src/service/runtime/node-process.ts'), {
+      clients: firstClient + clients,
+      execArgv: [`--max-old-space-size=${heapMiB}`],
+    });
+    onTestFinished(() => cluster.remove());
+    await cluster.start();
+    const { supervisor, folder } = cluster;
+    const service = serviceOf(shippedSource(log).text);
+    const oldPut = { channel: 'put', fact: [0, 7, 1, 'old'], members: 2 };
+    await cluster.request(oldPut, { channel: 'done', client: 0, id: 7 });
+
+    for (let served = 0; served < clients; served += clientsPerConnection) {
+      await visit(supervisor, service, firstClient + served);
+    }
+
+    const refusal = await cluster.request(oldPut, { channel: 'session_error', client: 0, id: 7 });
+    expect(refusal).toEqual([7, 'expired']);
+    // The client goes on with a new session, and finds that its put was not executed again.
+    const [, id = 0] = await cluster.request(
+      { channel: 'session_open', fact: [0, 8], members: 2 },
+      { channel: 'session_opened', client: 0, id: 8 },
+    );
+    const value = await cluster.request(
+      { channel: 'get', fact: [0, id, 1], members: 2 },
+      { channel: 'value', client: 0, id: Number(id) },
+    );
+    expect(value).toEqual([id, true, 'new']);
+
+    // Only the connections of the other nodes and of the first client are left.
+    await cluster.until((nodes) =>
+      nodes.every(({ status }) => status !== null && status.connections <= nodes.length),
+    );
+    expect(cluster.events).toEqual([]);
+    await cluster.stop();
+    const relations = program.roles.find(({ name }) => name === 'store')?.relations ?? [];
+    const onDisk = relations
+      .filter(({ durable }) => durable)
+      .flatMap(({ name }) => readDurableRelation(supervisor, folder, 'store', name));
+    const factsPerReplica = sum(onDisk.map(({ length }) => length)) / 3;
+    // A remembered client has a session and a stored reply.
+    expect(factsPerReplica).toBeGreaterThan(sessionsMax);
+    expect(factsPerReplica).toBeLessThan(2 * 2 * sessionsMax);
+  },
+);
