@@ -13,7 +13,7 @@ import { readDurableRelation } from './faults/commit-audit.ts';
 import { TestCluster } from './support/cluster.ts';
 
 const clients = 1_000_000;
-const clientsPerConnection = 2500;
+const clientsPerConnection = 400;
 /** `TestCluster` has the ids below this one. */
 const firstClient = 16;
 /** As in `protocols/std/sessions.ir`. Up to twice as many clients are remembered. */
@@ -52,6 +52,9 @@ test.each(['paxos', 'raft'])(
     const program = shipped(log);
     const cluster = new TestCluster(program, compiledPath('src/service/runtime/node-process.ts'), {
       clients: firstClient + clients,
+      // TLS handshakes would take most of the time.
+      isSecure: false,
+      startMs: 300_000,
       execArgv: [`--max-old-space-size=${heapMiB}`],
     });
     onTestFinished(() => cluster.remove());

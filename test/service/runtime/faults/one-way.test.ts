@@ -26,7 +26,7 @@ async function started(log: string): Promise<FaultCluster> {
     seed,
     clients: 4,
     network: true,
-    deployment: {},
+    deployment: { startMs: 300_000 },
   });
   onTestFinished(() => cluster.remove());
   await cluster.start();

@@ -13,8 +13,9 @@ export async function expectCatchUpAndRestart(
   options: Partial<DeploymentOptions>,
 ): Promise<void> {
   const entry = compiledPath('src/service/runtime/node-process.ts');
-  // The long lease keeps the supervisor from killing a process that a busy machine starts slowly.
-  const cluster = new StoreCluster(program, { entry, leaseMs: 600_000, ...options });
+  // A busy machine starts processes slowly.
+  const patience = { startMs: 300_000, leaseMs: 600_000 };
+  const cluster = new StoreCluster(program, { entry, ...patience, ...options });
   onTestFinished(() => cluster.remove());
   await cluster.start();
 
