@@ -41,7 +41,6 @@ for (const text of obstacles) {
   const named = text.replace('the original', 'the baseline').replace('the plan', 'the expansion');
   console.log(`\nNoise: ${named}`);
 }
-  for (const s of [sides.original, sides.optimized]) console.log(JSON.stringify(s.nodes));
 
 function row(name: string, side: Measured): string {
   const rates = side.rounds.map(({ throughput }) => Math.round(throughput));

@@ -12,6 +12,7 @@ test('every documented protocol is shipped', () => {
     expect.arrayContaining([
       '2pc',
       '2pc-recovery',
+      '2pc-replicated',
       'abd',
       'blob-store',
       'chain',

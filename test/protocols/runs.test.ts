@@ -15,6 +15,7 @@ const seeds = [0, 1];
 const toleratedFaults: Readonly<Record<string, readonly FaultName[]>> = {
   '2pc': ['duplicate', 'reorder'],
   '2pc-recovery': [...network, 'restart', 'partition'],
+  '2pc-replicated': [...network, 'crash', 'restart', 'partition'],
   abd: [...network, 'restart', 'partition'],
   'blob-store': [...network, 'restart', 'partition'],
   chain: [...network, 'restart', 'partition'],
