@@ -10,7 +10,7 @@ import { at, defined } from '../../base/assert.ts';
 import { holds, lacks, next } from '../ir/build.ts';
 import { type Atom, type Clause, defaultAtoms, presentAtoms, widthOf } from '../ir/clause.ts';
 import { isEventClause } from '../ir/events.ts';
-import { type Expression, variablesOf } from '../ir/expression.ts';
+import { type Expression, variablesOf, WILDCARD } from '../ir/expression.ts';
 import { boundBy } from '../ir/pattern.ts';
 import type { Role } from '../ir/program.ts';
 import type { Expansion } from './expansion.ts';
@@ -63,10 +63,10 @@ export function trackChanges(expansion: Expansion, role: Role, tracked: Tracked)
 function writtenKey(clause: Clause, row: Row): readonly Expression[] | null {
   if (defaultAtoms(clause).length > 0) return null;
   const columns = clause.head.args.flatMap((arg) =>
-    arg.kind === 'plain' ? [arg.value] : Array<null>(widthOf(arg)).fill(null),
+    arg.kind === 'plain' ? [arg.value] : Array<Expression>(widthOf(arg)).fill(WILDCARD),
   );
   const key = keyIn(row, columns);
-  return key.every((column) => column !== null) ? key : null;
+  return key.includes(WILDCARD) ? null : key;
 }
 
 /** Checks that the atom binds the whole key, and needs no other column of the removed fact. */

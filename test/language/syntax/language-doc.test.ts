@@ -6,13 +6,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { err, ok } from '../../../src/base/result.ts';
+import { ok } from '../../../src/base/result.ts';
 import { builtinNames, builtins, printSignature } from '../../../src/language/ir/builtins.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import { format } from '../../../src/language/syntax/format.ts';
 import type { ImportReader } from '../../../src/language/syntax/link.ts';
 import { loadProgram } from '../../../src/language/syntax/load.ts';
 import { syntaxMessages } from '../../../src/language/syntax/messages.ts';
+import { readImport as readShipped } from '../../support/protocols.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../../../docs/language.md'), 'utf8');
 
@@ -25,10 +26,10 @@ interface Example {
 
 const examples = examplesOf(page);
 
-/** Supplies the blocks that are marked with a file name. */
-const readImport: ImportReader = (path) => {
+/** Supplies the blocks that are marked with a file name, and the shipped logs and templates. */
+const readImport: ImportReader = (path, ...rest) => {
   const text = page.split(`\`\`\`ir ${path}\n`)[1]?.split('```')[0];
-  return text === undefined ? err({ reason: 'the page has no such block' }) : ok(text);
+  return text === undefined ? readShipped(path, ...rest) : ok(text);
 };
 
 function examplesOf(text: string): readonly Example[] {
@@ -67,7 +68,9 @@ test.each(examples.filter(({ code }) => code === ''))(
     if (loaded.kind === 'err') throw new Error('the example does not load');
     const printed = { name: 'example.ir', text: printProgram(loaded.value.program) };
     const again = loadProgram(printed);
-    expect(again.kind === 'ok' && again.value.program).toEqual(loaded.value.program);
+    // The text is that of the expansion.
+    const { written: _, groups: __, ...flat } = loaded.value.program;
+    expect(again.kind === 'ok' && again.value.program).toEqual(flat);
     expect(format(printed)).toEqual({ kind: 'ok', value: printed.text });
   },
 );
