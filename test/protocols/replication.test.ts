@@ -81,8 +81,8 @@ describe('primary-backup', () => {
 
   test.each<[string, string, Edit]>([
     ['waits for one backup', 'backedUp', ['acks(n, backups)', 'acks(n, 1)']],
-    ['confirms a pending put', 'not linearizable', [', !pending(_, c, id, _, _)', '']],
-    ['executes a retry again', 'not linearizable', [', !repeated(c, id)', '']],
+    ['confirms a pending put', 'not linearizable', ['~ committed(n), pending', '~ pending']],
+    ['executes a retry again', 'not linearizable', ['primary once', 'primary']],
   ])('a primary that %s is caught: %s', (_, failure, edit) => {
     expectCaught(editedStore(shippedSource('primary-backup'), {}, edit), failure);
   });

@@ -126,7 +126,7 @@ export const brokenScopes: readonly BrokenScope[] = [
   ),
   row('paxos-votes-early', 'votedOnDisk', secondElection, ...twoPuts),
   row('quota-batch', 'withinLimit', {}, ...twoAsks),
-  row('tickets-no-offset', 'unique'),
+  row('tickets-stuck-counter', 'unique'),
   row('verified-kvs-counts-itself', 'noFalseAlarm', { ...one, retries: 1 }),
   row('verified-kvs-no-default', 'stalls', one),
 ];

@@ -2,10 +2,13 @@
  * Tests which invariants are proved for the shipped protocols, and that no violated invariant is
  * proved.
  */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Program } from '../../../src/language/ir/program.ts';
 import { proveInvariants } from '../../../src/proof/prove/invariants/prove-invariants.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
+import { root } from '../../support/files.ts';
 import { programOf, protocolMutants, shipped } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 
@@ -29,11 +32,14 @@ test.each([
   ['chain', ['oneValue', 'validity', 'sentOnDisk']],
   ['kvs', ['validity']],
   ['quota', ['asked']],
-  // This uses the lemmas that the program declares.
-  ['tickets', ['unique']],
   ['voting', ['asked']],
 ])('the invariants of %s are proved: %s', async (name, names) => {
   expect(await provedIn(shipped(name), names)).toEqual(names);
+});
+
+test('an invariant is proved with the lemmas that its program declares', async () => {
+  const text = readFileSync(join(root, 'test/data/programs/flat-tickets.ir'), 'utf8');
+  expect(await provedIn(programOf({ name: 'tickets.ir', text }), ['unique'])).toEqual(['unique']);
 });
 
 const violated = protocolMutants().flatMap(({ name, source, expectation }) =>
