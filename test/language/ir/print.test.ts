@@ -10,7 +10,8 @@ import { loadProgram } from '../../../src/language/syntax/load.ts';
 import { shipped, shippedNames, shippedSource } from '../../support/protocols.ts';
 
 test.each(shippedNames())('%s prints as formatted text that loads as the same program', (name) => {
-  const program = shipped(name);
+  // The text of a replicated program is that of its expansion.
+  const { written: _, groups: __, ...program } = shipped(name);
   const text = printProgram(program);
   const source = { name: `${name}.ir`, text };
   const again = loadProgram(source);

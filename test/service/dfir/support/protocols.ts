@@ -34,7 +34,8 @@ function recorder(its: Case, prng: Prng): EvaluatorFactory {
     const evaluate = (inputs: readonly NodeInput[]) => {
       const ticks: TickOutcome[] = [];
       waiting = [...waiting, ...inputs];
-      if (inputs.length > 0 && prng.chance(0.1)) return { ticks, skipped: [], fault: null };
+      const mayWait = inputs.length > 0 && !code.isSequential;
+      if (mayWait && prng.chance(0.1)) return { ticks, skipped: [], fault: null };
       do {
         const effects = script.tick(waiting);
         if (effects.fault !== null) return effects;
