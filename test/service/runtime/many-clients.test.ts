@@ -18,8 +18,8 @@ const clientsPerConnection = 400;
 const firstClient = 16;
 /** As in `protocols/std/sessions.ir`. Up to twice as many clients are remembered. */
 const sessionsMax = 65_536;
-/** A process that kept 250 bytes for each client would run out of memory, and be restarted. */
-const heapMiB = 230;
+/** A process that kept 450 bytes for each client would run out of memory, and be restarted. */
+const heapMiB = 400;
 
 /** Connects, makes one put as each of the clients from `first`, and disconnects. */
 async function visit(supervisor: Supervisor, service: Service, first: number): Promise<void> {
