@@ -63,11 +63,11 @@ test('a port in use ends the command with a clear message', soak, async () => {
   expect(err).toContain(`leader: 127.0.0.1:${port} is taken by another process (EADDRINUSE)`);
 });
 
-test('the history of a replicated service is checked, unless it has a past', soak, async () => {
+test('the history of a sequential role is checked, unless it has a past', soak, async () => {
   freshFolder();
-  const argv = ['run', servicePath('accounts'), '--tolerate', '1', '--folder', 'data', '--json'];
+  const argv = ['run', servicePath('accounts'), '--folder', 'data', '--json'];
   const loadOf = async () => {
-    const interrupt = { after: '/s answers', signal: 'SIGINT' } as const;
+    const interrupt = { after: /[1-9][\d.]* k?\/s answers/, signal: 'SIGINT' } as const;
     const { status, out } = await runProcess([...argv, '--load', '8'], { interrupt });
     expect(status).toBe(0);
     return JSON.parse(out).measured.load;

@@ -46,7 +46,7 @@ export async function run(...argv: readonly string[]): Promise<CommandResult> {
 export interface SpawnOptions {
   readonly input?: string;
   /** Sends `signal` once `after` has appeared on stderr. */
-  readonly interrupt?: { readonly after: string; readonly signal: NodeJS.Signals };
+  readonly interrupt?: { readonly after: string | RegExp; readonly signal: NodeJS.Signals };
   /** Closes stdout after reading this many bytes. */
   readonly readsOnly?: number;
 }
@@ -68,7 +68,8 @@ export function runProcess(
   child.stderr.on('data', (data) => {
     text.err += data;
     if (options.interrupt === undefined || isInterrupted) return;
-    if (!text.err.includes(options.interrupt.after)) return;
+    const { after } = options.interrupt;
+    if (!(typeof after === 'string' ? text.err.includes(after) : after.test(text.err))) return;
     isInterrupted = true;
     child.kill(options.interrupt.signal);
   });
