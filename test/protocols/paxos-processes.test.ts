@@ -33,7 +33,15 @@ test('an acceptor does not send a ballot the votes that it cast in a higher ball
 test('a replica requests all of its missing slots at once', () => {
   const replica = runnerOf(program, 'store');
   const learn = (...slots: readonly number[]): void => {
-    replica.settle(...slots.map((slot) => message('out', loggedPut(program, slot), slot)));
+    let sent = replica.settle(
+      ...slots.map((slot) => message('out', loggedPut(program, slot), slot)),
+    );
+    // The replica executes a slot that has waited when its message to itself arrives.
+    for (;;) {
+      const [, slot] = /resume@0\((\d+)\)/.exec(sent.join()) ?? [];
+      if (slot === undefined) return;
+      sent = replica.settle(message('resume', Number(slot)));
+    }
   };
   learn(0, 4, 6);
   const sent = replica.tick({ kind: 'timer', timer: 'report' });

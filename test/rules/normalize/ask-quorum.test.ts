@@ -37,6 +37,7 @@ test(
     const { steps, program: after } = await rewritten(paxos, facts);
     expect(steps.map((each) => each.summary)).toEqual([
       'sends `p2a` to 2 of 3 members, round-robin by `s`, and to all after a retransmission',
+      'sends `mark` to 2 of 3 members, round-robin by `s`, and to all after a retransmission',
     ]);
     expect(printProgram(after)).toContain(
       'p2a@a(me, x, s, n) :~ proposes(x, s, n), acceptor(a), (ordinal(a) + (s % 3 + s / 3)) % 3 < 2\n',
