@@ -42,6 +42,7 @@ test(
     const { steps } = await rewritten(paxos, facts);
     expect(steps.map((each) => each.summary)).toEqual([
       '`acceptor` processes `p2a` immediately at 2 of 3 members, round-robin by `s`, and a second later at the others',
+      '`store` processes `mark` immediately at 2 of 3 members, round-robin by `s`, and a second later at the others',
     ]);
     const forLatency = await rewritten(paxos, { ...facts, optimizesLatency: true });
     expect(forLatency.steps).toEqual([]);
