@@ -16,7 +16,7 @@ import type { PlanDocument } from '../../src/language/plan/document.ts';
 import type { Rule } from '../../src/optimizer/rewrite/rule.ts';
 import { busiestRole } from '../cost-model/fit.ts';
 import { workOfRoles } from '../cost-model/plan-load.ts';
-import { type Case, optimizeText, shippedText } from '../shipped.ts';
+import { type Case, optimizeText, readSource } from '../shipped.ts';
 
 type Parameters = Readonly<Record<string, number>>;
 
@@ -30,6 +30,8 @@ export interface ExpertsCase extends Case {
   readonly set: Parameters;
   /** An opt-in rule that is added to the default rules. */
   readonly with?: Rule;
+  /** The file of the original, if it is not the shipped protocol. */
+  readonly file?: string;
   /** `machines` is counted by hand, because the program omits idle coordinators and proposers. */
   readonly experts: LoadProgram & { readonly machines: number };
   /** The published original and plan, if they differ from ours. Their replicas are not modelled. */
@@ -75,18 +77,18 @@ export const expertsCases: readonly ExpertsCase[] = [
   paxos('Paxos, 20 machines', { f: 1, machines: 20 }, { p2aProxies: 1, p2bProxies: 2, shards: 2 }),
   paxos('Paxos, 29 machines', { f: 1, machines: 29 }, { p2aProxies: 3, p2bProxies: 3, shards: 3 }),
   paxos('Paxos, f = 2', { f: 2, machines: 46 }, { p2aProxies: 3, p2bProxies: 3, shards: 3 }),
-  {
-    ...paxos('Paxos, grid', { f: 1, machines: 20 }, { p2aProxies: 1, p2bProxies: 2, shards: 2 }),
-    with: gridQuorums,
-  },
-  {
-    ...paxos(
+  onBaseline(
+    gridQuorums,
+    paxos('Paxos, grid', { f: 1, machines: 20 }, { p2aProxies: 1, p2bProxies: 2, shards: 2 }),
+  ),
+  onBaseline(
+    flexibleQuorums,
+    paxos(
       'Paxos, f = 2, flexible quorums',
       { f: 2, machines: 46 },
       { p2aProxies: 3, p2bProxies: 3, shards: 3 },
     ),
-    with: flexibleQuorums,
-  },
+  ),
   {
     label: 'verified KVS',
     name: 'verified-kvs',
@@ -104,9 +106,11 @@ export async function compareWithExperts(
   each: ExpertsCase,
 ): Promise<ExpertsRow & { readonly document: PlanDocument }> {
   const using = rules.filter((rule) => rule === each.with || defaultRules.includes(rule));
-  const { document } = await optimizeText(each, shippedText(each.name), undefined, using);
+  const { file = `protocols/${each.name}.ir` } = each;
+  const { text } = readSource(join(root, file));
+  const { document } = await optimizeText(each, text, undefined, using);
   const { plan, original } = document;
-  const before = busiestRoleOf({ file: `protocols/${each.name}.ir`, set: each.set }, []);
+  const before = busiestRoleOf({ file, set: each.set }, []);
   const after = busiestRoleOf(each.experts, []);
   return {
     document,
@@ -147,6 +151,12 @@ function rulesOf({ trace }: PlanDocument): readonly string[] {
 
 function calibration(name: string, set: Parameters, machines: number): ExpertsCase['experts'] {
   return { file: `cost-models/calibration/${name}.ir`, set, machines };
+}
+
+/** The search with an opt-in quorum rule takes many minutes on the expansion of `paxos.ir`. */
+function onBaseline(rule: Rule, each: ExpertsCase): ExpertsCase {
+  const experts = { ...each.experts, file: 'test/optimizer/experts/scalable-baseline.ir' };
+  return { ...each, with: rule, file: 'bench/baseline/paxos.ir', experts };
 }
 
 function paxos(

@@ -74,14 +74,14 @@ const bugs: readonly (readonly [string, string, string, number, 'violated' | 'st
     'leads with one promise',
     'reconciles() :- completed(k), k > f,',
     'reconciles() :- completed(k), k > 0,',
-    5,
+    131,
     'violated',
   ],
   [
     'accepts below its promise',
     'p2a(i, x, s, n), top(n, i), floor(w), s >= w',
     'p2a(i, x, s, n), top(_, _), floor(w), s >= w',
-    293,
+    65,
     'violated',
   ],
 ];
