@@ -96,6 +96,8 @@ describe.each(engineTiers)('on %s', (engines, tier) => {
     tier,
     async () => {
       const cluster = await started(engines);
+      // A node that is still starting could time a bad handshake out instead of reading it.
+      await cluster.progress();
       const prng = Prng.fromSeed(seed);
       const before = cluster.nodes.map(({ pid }) => pid);
       const rawPeers: RawPeer[] = [];
