@@ -7,6 +7,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import type { ExternalFunctions } from '../../../src/engine/exec/functions.ts';
 import type { ClientEvent } from '../../../src/engine/sim/history.ts';
 import { withFewerKeys } from '../../../src/engine/sim/workload.ts';
+import { roleModelOf } from '../../../src/engine/verify/history/role-model.ts';
 import { checkSimulatedHistory } from '../../../src/engine/verify/random/observed-history.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
@@ -60,7 +61,8 @@ function tour(plan: Lineage, seed: number, functions: ExternalFunctions = {}): n
     { history, figures: { restarts: route.length } },
     functions,
   );
-  if (check !== null) expect(check, `seed ${seed}`).toMatchObject({ kind: 'linearizable' });
+  const hasModel = plan.original.history !== null || roleModelOf(plan.original)?.kind === 'ok';
+  if (hasModel) expect(check, `seed ${seed}`).toMatchObject({ kind: 'linearizable' });
   return completed;
 }
 

@@ -19,7 +19,10 @@ import { roleModelOf } from '../history/role-model.ts';
  */
 export function checkSimulatedHistory(
   program: Program,
-  { history, figures }: Pick<SimulationResult, 'history' | 'figures'>,
+  {
+    history,
+    figures,
+  }: { history: History; figures: Pick<SimulationResult['figures'], 'restarts'> },
   functions: ExternalFunctions,
 ): HistoryCheck | null {
   if (program.history !== null) return checkRegisters(observedOperations(history, program.history));
