@@ -168,11 +168,11 @@ describe.each(engineTiers)('on %s', (engines, tier) => {
       expect(cluster.supervisor.failures).toEqual([
         {
           kind: 'log',
-          message: expect.stringMatching(/acceptor-1\/acceptor-0\/log-\d+ is corrupt at byte \d+/),
+          message: expect.stringMatching(/store-0\/store-0 is empty, so the durable/),
         },
         {
           kind: 'log',
-          message: expect.stringMatching(/store-0\/store-0 is empty, so the durable/),
+          message: expect.stringMatching(/acceptor-1\/acceptor-0\/log-\d+ is corrupt at byte \d+/),
         },
       ]);
       // The replica does not start empty after a restart of the whole deployment either.
