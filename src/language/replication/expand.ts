@@ -96,7 +96,7 @@ function withoutAnnotation(program: Program, name: string): Program {
   return { ...program, roles };
 }
 
-export function startExpansion(written: Program, { logs, templates }: Library): Expansion {
+function startExpansion(written: Program, { logs, templates }: Library): Expansion {
   const modules = [...logs.values(), ...templates.values()];
   const parameters = modules.flatMap(({ parameterNames }) => [...parameterNames.values()]);
   return new Expansion(

@@ -36,7 +36,7 @@ function mapHead({ relation, args, destination }: Head, map: ClauseMap): Head {
   };
 }
 
-export function mapLiteral(literal: Literal, map: ClauseMap): Literal {
+function mapLiteral(literal: Literal, map: ClauseMap): Literal {
   switch (literal.kind) {
     case 'condition':
       return { ...literal, expression: map.expression(literal.expression) };
