@@ -104,7 +104,7 @@ history register {
   const { status, out } = await run('sim', 'silent.ir');
   expect(status).toBe(1);
   expect(out.replace(/\s+/g, ' ')).toContain('no message was lost, and none is in flight');
-  expect(out).toContain('not linearizable: the read of');
+  expect(out).toMatch(/History +linearizable: 1 operation on 1 key/);
 });
 
 test('a liveness violation shows the last events, and --events shows all', async () => {
