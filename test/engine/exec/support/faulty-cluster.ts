@@ -97,13 +97,23 @@ export class FaultyCluster {
     else if (this.#clients.receive(to.index, channel, fact, this.#now)) this.#issue(to.index);
   }
 
-  /** Restarts a process between two batches, when all of its writes are on disk. */
+  /**
+   * Restarts a process between two batches, when all of its writes are on disk. The other processes
+   * of its member restart with it, and the messages between them are lost, as in a deployment.
+   */
   #restart(index: number): void {
-    const { code, member } = defined(this.#deployment.processes[index], 'a process');
-    const kept = defined(this.#machines[index], 'a process').durableFacts();
-    this.#machines[index] = this.#make(code, member, kept);
+    const { processes } = this.#deployment;
+    const { domain } = defined(processes[index], 'a process');
+    const parts = processes.filter((each) => each.domain === domain);
+    const isInternal = ({ to, isReliable }: InFlight): boolean =>
+      isReliable && to.kind === 'process' && parts.some((each) => each.index === to.index);
+    if (parts.length > 1) this.#inFlight = this.#inFlight.filter((each) => !isInternal(each));
+    for (const { index: part, code, member } of parts) {
+      const kept = defined(this.#machines[part], 'a process').durableFacts();
+      this.#machines[part] = this.#make(code, member, kept);
+    }
     this.restarts += 1;
-    this.#react(index, []);
+    for (const part of parts) this.#react(part.index, []);
   }
 
   #react(index: number, inputs: readonly NodeInput[]): void {

@@ -28,13 +28,17 @@ const clients = 3;
 
 /** Records each process. It delays some inputs, so that ticks have batches of several. */
 function recorder(its: Case, prng: Prng): EvaluatorFactory {
+  // A delayed input waits for the next one. Nothing resends a reliable message, so none may come.
+  const isReliable = (input: NodeInput): boolean =>
+    input.kind === 'message' &&
+    its.program.channels.some(({ name, flags }) => name === input.channel && !flags.lossy);
   return (code, me, disk) => {
     const script = new Script(its, code, { me, clients, disk });
     let waiting: readonly NodeInput[] = [];
     const evaluate = (inputs: readonly NodeInput[]) => {
       const ticks: TickOutcome[] = [];
       waiting = [...waiting, ...inputs];
-      const mayWait = inputs.length > 0 && !code.isSequential;
+      const mayWait = inputs.length > 0 && !code.isSequential && !inputs.some(isReliable);
       if (mayWait && prng.chance(0.1)) return { ticks, skipped: [], fault: null };
       do {
         const effects = script.tick(waiting);
