@@ -26,8 +26,13 @@ export function shippedNames(): readonly string[] {
 /** The shipped files that have only a log, and so no service to optimize or to deploy. */
 export const logOnlyNames: readonly string[] = ['vr'];
 
+/**
+ * The protocols for tests that optimize each one several times. The plan of the replicated 2PC is
+ * that of its log, which Paxos covers, and each search for it takes minutes.
+ */
 export function shippedServiceNames(): readonly string[] {
-  return shippedNames().filter((name) => !logOnlyNames.includes(name));
+  const omitted = [...logOnlyNames, '2pc-replicated'];
+  return shippedNames().filter((name) => !omitted.includes(name));
 }
 
 /** Supplies the files that shipped protocols import. */
