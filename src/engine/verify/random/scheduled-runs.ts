@@ -308,7 +308,9 @@ class Round {
       return this.#finding('violated', 'claim' in smallest ? smallest : defect);
     }
     const isRefuted = (each: HistoryCheck): boolean => each.decide(quickSearchWork) !== 'unknown';
-    const isWorthwhile = !this.#hasInvestigated && script.policy.isSequential;
+    // A log reorders commands, so the hints of a replicated run often fail. Its original is small.
+    const isReplicated = this.#systems.original.engine.program.groups !== undefined;
+    const isWorthwhile = !this.#hasInvestigated && (script.policy.isSequential || isReplicated);
     if (isWorthwhile || isRefuted(defect.check)) {
       this.#hasInvestigated = true;
       // The shrunk run is decided first. If the original has its history, the whole run is next.
