@@ -57,7 +57,7 @@ function isHandedOver(found: readonly Term[]): boolean {
 }
 
 test('the leader changes, and commands are answered before and after', () => {
-  const changed = [0, 1, 3, 4, 5, 6].filter((seed) => {
+  const changed = [0, 1, 2, 3, 4, 5, 6, 7].filter((seed) => {
     const faults = ['restart', 'partition'] as const;
     const rates = { ...slow, betweenUs: 150_000 };
     const run = terms(paxos, { seed, commands: 80, clients: 3, faults, rates });

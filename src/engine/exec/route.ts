@@ -20,10 +20,19 @@ export function partitionOf(values: Fact, partitions: number): number {
 /** Hashes a key to an unsigned 32-bit integer. */
 export function routeHash(values: Fact): number {
   let hash = 0x811c9dc5;
-  for (const byte of Buffer.from(keyOfFact(values), 'utf8')) {
-    hash = Math.imul(hash ^ byte, 0x01000193);
+  const bytes = utf8Of(keyOfFact(values));
+  for (let at = 0; at < bytes.length; at++) {
+    hash = Math.imul(hash ^ bytes.charCodeAt(at), 0x01000193);
   }
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return (hash ^ (hash >>> 16)) >>> 0;
+}
+
+/** Returns the UTF-8 bytes of a text, one per character. ASCII needs no buffer, which is slow. */
+function utf8Of(text: string): string {
+  for (let at = 0; at < text.length; at++) {
+    if (text.charCodeAt(at) > 0x7f) return Buffer.from(text, 'utf8').toString('latin1');
+  }
+  return text;
 }

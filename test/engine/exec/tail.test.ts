@@ -164,7 +164,7 @@ test('rows count as records, and loading a state replaces them', () => {
   expect(machine.records()).toBe(records);
 });
 
-test('a leader keeps proposals and decisions as rows, and marks them without a full tick', () => {
+test('a leader keeps proposals and decisions as rows, and resends one without a full tick', () => {
   const commands = 150;
   const recorded = recordInputs(programOf(shippedText('paxos')), {
     role: 'proposer',
@@ -182,6 +182,7 @@ test('a leader keeps proposals and decisions as rows, and marks them without a f
     ]),
   );
   const tick = vi.spyOn(Machine.prototype, 'tick');
-  leader.evaluate([{ kind: 'timer', timer: 'resend' }]);
+  const { ticks } = leader.evaluate(messages([['lacks', 0, commands]]));
+  expect(ticks.flatMap(({ outbox }) => outbox).map(({ channel }) => channel)).toContain('p2a');
   expect(tick).not.toHaveBeenCalled();
 });

@@ -71,6 +71,12 @@ export type EvaluatorFactory = (
 const fullTickCost = 8;
 
 /**
+ * This many inputs in a row may lack a fast path before inputs share full ticks. Timers and the
+ * messages that they cause come in such bursts, and must not take the commands behind them along.
+ */
+const missesTolerated = 8;
+
+/**
  * A process handles this many inputs before it loads specialized code, so that start-up does not
  * pay for it. The state that must be moved is still small then.
  */
@@ -82,8 +88,8 @@ export class CompiledEvaluator implements BatchEvaluator {
   #machine: Machine;
   /** The number of inputs left until the code may be specialized. */
   #coldInputs = coldInputs;
-  /** The number of inputs that share the next full tick. */
-  #fullTickSize = 1;
+  /** The number of full ticks since the last long run on the fast path. */
+  #misses = 0;
   /** Timeouts that started since the last call of `newlyArmed`. */
   #armed: ArmedFact[] = [];
   /**
@@ -120,14 +126,15 @@ export class CompiledEvaluator implements BatchEvaluator {
       safeTicks = ticks.length;
       const taken = machine.runFastPath(inputs, at);
       if (taken === 0) {
-        const batch = inputs.slice(at, at + this.#fullTickSize);
+        this.#misses += 1;
+        const size = fullTickCost ** Math.max(0, this.#misses - missesTolerated);
+        const batch = inputs.slice(at, at + Math.min(size, fullTickMax));
         fault = this.#settle(this.#withoutCancelled(batch), progress);
-        at += this.#fullTickSize;
-        this.#fullTickSize = Math.min(this.#fullTickSize * fullTickCost, fullTickMax);
+        at += batch.length;
         continue;
       }
       at += taken;
-      if (taken >= fullTickCost) this.#fullTickSize = 1;
+      if (taken >= fullTickCost) this.#misses = 0;
       this.#recordFastPathRun(ticks);
       if (!machine.settled) fault = this.#settle([], progress);
     }

@@ -364,8 +364,8 @@ const members: readonly Mutant[] = [
     name: 'one vote is enough',
     file: 'protocols/paxos.ir',
     edits: edit(
-      'commit(x, s) :- p2b(_, x, s, i, n, i, n), tally(k, x, s, i, n), k > f',
-      'commit(x, s) :- p2b(_, x, s, i, n, i, n), tally(k, x, s, i, n), k > 0',
+      'commit(x, s) :- p2b(_, x, s, i, n, i, n), tally(k, s, i, n), k > f',
+      'commit(x, s) :- p2b(_, x, s, i, n, i, n), tally(k, s, i, n), k > 0',
     ),
     test: ' paxos stays correct on a faulty network',
     testFile: faults('partitions'),
