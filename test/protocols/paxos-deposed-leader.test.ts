@@ -11,8 +11,7 @@ import { defined } from '../../src/base/assert.ts';
 import type { NodeInput } from '../../src/engine/exec/node-state.ts';
 import type { Fact } from '../../src/engine/exec/value.ts';
 import { makeEngine } from '../../src/engine/verify/model/engine.ts';
-import { programOf, shipped, shippedSource } from '../support/protocols.ts';
-import { loggedPut } from './paxos-support.ts';
+import { programOf, shippedSource } from '../support/protocols.ts';
 
 const message = (channel: string, fact: Fact): NodeInput => ({ kind: 'message', channel, fact });
 const check: NodeInput = { kind: 'timer', timer: 'check' };
@@ -27,7 +26,7 @@ const batches: readonly (readonly NodeInput[])[] = [
   ...[[], [check], [check], [consent(0)], [consent(1)]],
   ...[0, 1].map((acceptor) => [message('p1b', [acceptor, 0, 0, 0, 1, 0, 1])]),
   ...[[put(1)], [consent(0)]],
-  [message('p2b', [0, loggedPut(shipped('paxos'), 1), 0, 0, 1, 1, 5]), consent(1), put(2)],
+  [message('nack', [1, 5]), consent(1), put(2)],
   [put(3)],
 ];
 

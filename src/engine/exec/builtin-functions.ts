@@ -4,7 +4,7 @@ import { type BuiltinName, isBuiltin } from '../../language/ir/builtins.ts';
 import { LIST } from '../../language/ir/notation.ts';
 import { EvaluationAbort } from './fault.ts';
 import { entriesOf, itemsOf } from './lattice.ts';
-import { routeHash } from './route.ts';
+import { hashText } from './route.ts';
 import { compareValues, equalValues, isTuple, keyOfValue, makeSet, type Value } from './value.ts';
 
 type Implementation = (a: Value, b: Value, c: Value) => Value;
@@ -22,7 +22,10 @@ export function builtinImplementation(name: string): ((args: readonly Value[]) =
 
 const implementations: Readonly<Record<BuiltinName, Implementation>> = {
   // 48 bits leave room for further arithmetic within the 53 bits of an exact integer.
-  hash: (value) => routeHash([value]) * 0x10000 + (routeHash([[value]]) & 0xffff),
+  hash: (value) => {
+    const text = keyOfValue(value);
+    return hashText(text) * 0x10000 + (hashText(`(${text})`) & 0xffff);
+  },
   sign: signature,
   verify: (signer, value, given) => equalValues(given, signature(signer, value)),
   size: (of) => sizeOf(of),

@@ -19,8 +19,13 @@ export function partitionOf(values: Fact, partitions: number): number {
 
 /** Hashes a key to an unsigned 32-bit integer. */
 export function routeHash(values: Fact): number {
+  return hashText(keyOfFact(values));
+}
+
+/** Hashes a text to an unsigned 32-bit integer. */
+export function hashText(text: string): number {
   let hash = 0x811c9dc5;
-  const bytes = utf8Of(keyOfFact(values));
+  const bytes = utf8Of(text);
   for (let at = 0; at < bytes.length; at++) {
     hash = Math.imul(hash ^ bytes.charCodeAt(at), 0x01000193);
   }

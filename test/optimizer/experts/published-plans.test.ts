@@ -68,12 +68,12 @@ const published: readonly {
       ],
       acceptor: [
         { sends: ['consent', 'p1b', 'pong'] },
-        { sends: ['p1bLog', 'p2aRaises', 'p2b'], by: '(s)' },
+        { sends: ['nack', 'p1bLog', 'p2aRaises', 'p2b'], by: '(s)' },
       ],
       store: [{ sends: channelsFrom(shipped('paxos'), 'store') }],
     },
     // The acceptor cannot be partitioned without a coordinator.
-    never: { acceptor: [{ sends: ['p1b', 'p1bLog', 'p2b'], by: '(s)' }] },
+    never: { acceptor: [{ sends: ['nack', 'p1b', 'p1bLog', 'p2b'], by: '(s)' }] },
   },
   {
     name: 'verified-kvs',

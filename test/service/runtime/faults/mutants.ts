@@ -352,8 +352,8 @@ const members: readonly Mutant[] = [
     edits: [
       { from: 'durable relation log(', to: 'relation log(' },
       {
-        from: 'p2b@i(me, x, s, i, n, i, n) :~ stable log(x, s, n, i)\n  p2b@i(me, x, s, i, n, i, n) :~ p2a(i, x, s, n), stable log(x, s, n, i)',
-        to: 'p2b@i(me, x, s, i, n, i, n) :~ log(x, s, n, i)\n  p2b@i(me, x, s, i, n, i, n) :~ p2a(i, x, s, n), log(x, s, n, i)',
+        from: 'p2b@i(me, x, s, n) :~ stable log(x, s, n, i)\n    p2b@i(me, x, s, n) :~ p2a(i, x, s, n), stable log(x, s, n, i)',
+        to: 'p2b@i(me, x, s, n) :~ log(x, s, n, i)\n    p2b@i(me, x, s, n) :~ p2a(i, x, s, n), log(x, s, n, i)',
       },
       { from: '=> stable log@a(x, s, n, i)', to: '=> log@a(x, s, n, i)' },
     ],
@@ -364,8 +364,8 @@ const members: readonly Mutant[] = [
     name: 'one vote is enough',
     file: 'protocols/paxos.ir',
     edits: edit(
-      'commit(x, s) :- p2b(_, x, s, i, n, i, n), tally(k, s, i, n), k > f',
-      'commit(x, s) :- p2b(_, x, s, i, n, i, n), tally(k, s, i, n), k > 0',
+      'commit(x, s) :- p2b(_, x, s, n), tally(k, s, n), k > f',
+      'commit(x, s) :- p2b(_, x, s, n), tally(k, s, n), k > 0',
     ),
     test: ' paxos stays correct on a faulty network',
     testFile: faults('partitions'),
