@@ -71,3 +71,25 @@ test('a replica that is far behind requests at most 1,000 slots and one snapshot
   }
   for (const _ of [1, 2]) expect(sent('want', report)).toEqual([[0]]);
 });
+
+test('a new leader fills a hole with a copy of the last value', () => {
+  const [first, last] = [loggedPut(program, 1), loggedPut(program, 2)];
+  const proposer = new CompiledEvaluator(codeOf(program, 'proposer'), 0, null);
+  const check = { kind: 'timer', timer: 'check' } as const;
+  const election = [check, check, message('consent', 0), message('consent', 1)];
+  proposer.evaluate([]);
+  for (const input of election) proposer.evaluate([input]);
+  // Acceptor 0 has voted for slots 0 and 2 in ballot 0 of the other proposer.
+  const { ticks } = proposer.evaluate([
+    message('p1bLog', 0, first, 0, 0, 1, 0, 1),
+    message('p1bLog', 0, last, 2, 0, 1, 0, 1),
+    message('p1b', 0, 2, 0, 0, 1, 0, 1),
+    message('p1b', 1, 0, 0, 0, 1, 0, 1),
+  ]);
+  const proposed = ticks
+    .flatMap(({ outbox }) => outbox)
+    .filter(({ channel, destination }) => channel === 'p2a' && destination === 2);
+  expect(new Map(proposed.map(({ fact: [, value, slot] }) => [slot, value]))).toEqual(
+    new Map([first, last, last].entries()),
+  );
+});

@@ -125,13 +125,3 @@ test('a replica that is behind the watermark installs a snapshot from another re
   expect(run.sizes.get('store:0.cell')).toBeGreaterThan((run.sizes.get('store:1.cell') ?? 0) - 5);
   expect(checkSimulatedHistory(paxos, run, {})).toMatchObject({ kind: 'linearizable' });
 });
-
-test('a new leader fills holes', () => {
-  const rates = { ...defaultFaultRates, loss: 0.3, betweenUs: 200_000, eachMax: 12 };
-  const filled = Array.from({ length: 16 }, (_, at) => at).find((seed) => {
-    const run = watch(paxos, { seed, commands: 40, faults: ['loss', 'restart'], rates });
-    expect({ seed, violated: run.violated }).toEqual({ seed, violated: [] });
-    return run.held.has('proposer:0.hole') || run.held.has('proposer:1.hole');
-  });
-  expect(filled).toBeDefined();
-});
