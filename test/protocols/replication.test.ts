@@ -1,7 +1,7 @@
 /** Raft, VR and primary-backup under frequent faults, and mutants that these runs must catch. */
 
 import { describe, expect, test } from 'vitest';
-import { type FaultName, faultNames, harshFaultRates } from '../../src/engine/sim/faults.ts';
+import { faultNames, harshFaultRates } from '../../src/engine/sim/faults.ts';
 import { checkSimulatedHistory } from '../../src/engine/verify/random/observed-history.ts';
 import type { Program } from '../../src/language/ir/program.ts';
 import { shippedSource } from '../support/protocols.ts';
@@ -26,8 +26,8 @@ const restless = { patience: 2, window: 3 };
 
 const seedsBelow = (count: number): number[] => Array.from({ length: count }, (_, seed) => seed);
 
-function stormy(program: Program, seed: number, faults: readonly FaultName[] = transient): Watched {
-  return watch(program, { seed, commands: 40, clients: 6, faults, rates });
+function stormy(program: Program, seed: number): Watched {
+  return watch(program, { seed, commands: 40, clients: 6, faults: transient, rates });
 }
 
 /** Lists everything that went wrong in a run. */
@@ -69,7 +69,10 @@ describe.each([
 
   test.each(seedsBelow(3))('five servers also survive a crash with seed %i', soak, (seed) => {
     const five = storeOn(log, { ...restless, f: 2 });
-    expect(failures(five, stormy(five, seed, faultNames))).toEqual([]);
+    // After two crashes, any other fault takes the majority away. These must therefore end.
+    const options = { faults: faultNames, rates: { ...rates, eachMax: 12 } };
+    const run = watch(five, { seed, commands: 40, clients: 6, ...options });
+    expect(failures(five, run)).toEqual([]);
   });
 });
 

@@ -29,10 +29,16 @@ export function contractProgramOf(source: Source): Program {
   return contractOf(loaded.value, at(loaded.value.declaredLogs, 0)).program;
 }
 
-/** Removes the log's own invariants, so that only a law of the contract can refute it. */
+/** Removes the log's own invariants and keys, so that only a law of the contract can refute it. */
 export function withLawsOnly(program: Program): Program {
   const laws = 'agreement skipAgreement validity retention progress noHoles catchUp'.split(' ');
-  return { ...program, invariants: program.invariants.filter(({ name }) => laws.includes(name)) };
+  const keyless = <T>(table: T): T => ({ ...table, dependencies: [] });
+  return {
+    ...program,
+    roles: program.roles.map((role) => ({ ...role, relations: role.relations.map(keyless) })),
+    channels: program.channels.map(keyless),
+    invariants: program.invariants.filter(({ name }) => laws.includes(name)),
+  };
 }
 
 /** Crashes and restarts rank alike, so that their runs alternate. */
