@@ -123,6 +123,11 @@ export function printValue(value: Value, type?: Type): string {
   if (typeof value === 'boolean') return String(value);
   if (isTuple(value)) {
     const texts = value.map((item, at) => printValue(item, itemType(type, at)));
+    const variant = type?.kind === 'tuple' ? type.variants?.[Number(value[0])] : undefined;
+    const columns = variant?.columns.map(({ item, isWrapped }) =>
+      isWrapped ? texts[item]?.slice('['.length, -']'.length) : texts[item],
+    );
+    if (columns !== undefined) return `${variant?.name}(${columns.join(', ')})`;
     return type?.kind === 'list' ? `[${texts.join(', ')}]` : `(${texts.join(', ')})`;
   }
   const lattice = type?.kind === 'lattice' ? type.lattice : null;

@@ -19,19 +19,27 @@ export interface ExplainSettings {
   readonly question: Explanation['question'];
   readonly stepsMax: number;
   readonly sourceOf: (clause: string) => ClauseSource;
+  /** `Display.standIns`. */
+  readonly standIns: ReadonlyMap<string, string>;
 }
 
 /** Derives the earliest fact that matches the query, or explains why there is none. */
 export function explainFact(
   derivations: Derivations,
   query: Query,
-  { question, stepsMax, sourceOf }: ExplainSettings,
+  { question, stepsMax, sourceOf, standIns }: ExplainSettings,
 ): Explanation {
   const found = occurrences(derivations, query).sort((a, b) => a.at - b.at || a.tick - b.tick);
   const matches = new Set(found.map(({ key }) => key)).size;
   const [first] = found;
   const root = first?.derive() ?? whyNot(derivations, query);
-  const steps = listSteps(root, stepsMax);
+  const asWritten = (text: string): string =>
+    text.replace(/\b\w+(?=\()/g, (name) => standIns.get(name) ?? name);
+  const steps = listSteps(root, stepsMax).map(({ fact, note, ...step }) => ({
+    ...step,
+    fact: asWritten(fact),
+    ...(note !== undefined && { note: asWritten(note) }),
+  }));
   const ids = new Set(steps.flatMap(({ clause }) => clause ?? []));
   const isMessage = at(query.targets, 0).isChannel;
   let summary: string;
@@ -47,7 +55,7 @@ export function explainFact(
     question,
     fact: query.text,
     matches,
-    summary,
+    summary: asWritten(summary),
     steps,
     clauses: Object.fromEntries([...ids].map((id) => [id, sourceOf(id)])),
   };

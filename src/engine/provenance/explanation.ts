@@ -95,6 +95,8 @@ export interface ClauseSource {
   /** `file:line`. */
   readonly place: string;
   readonly text: string;
+  /** Present if the expansion of `once` or `replicated by` has added the clause. */
+  readonly isAdded?: true;
 }
 
 export interface Explanation {

@@ -42,8 +42,13 @@ const remarks: Partial<Record<Step['kind'], string>> = {
 };
 
 /** Returns at most `rowsMax` rows, or 3 if that is more, starting with the step `root`. */
-export function outline({ steps }: Explanation, rowsMax: number, root = 0): readonly OutlineRow[] {
+export function outline(
+  explanation: Explanation,
+  rowsMax: number,
+  root = 0,
+): readonly OutlineRow[] {
   const isFull = rowsMax === Infinity;
+  const steps = isFull ? explanation.steps : withoutAddedClauses(explanation);
   const premisesOf = (item: Item): readonly Item[] => {
     const { premises, kind } = at(steps, item.step);
     if (!isFull && item !== top && unreadKinds.includes(kind)) return [];
@@ -72,6 +77,26 @@ export function outline({ steps }: Explanation, rowsMax: number, root = 0): read
     room = rowsMax - trunk.length - 1;
   }
   return rowsOf(steps, top, addBranches(trunk, premisesOf, room));
+}
+
+/**
+ * Turns each step of a clause that the user did not write into a link. It follows first premises to
+ * a clause of the user's, to an input, or to the cause of a missing fact.
+ */
+function withoutAddedClauses({ steps, clauses }: Explanation): readonly Step[] {
+  const isAdded = ({ clause = '' }: Step): boolean => clauses[clause]?.isAdded === true;
+  const nextOf = (step: Step): number | undefined => {
+    const [first] = step.premises;
+    const isEnd = first === undefined || isObstacle(step) !== isObstacle(at(steps, first));
+    return isEnd || (step.clause !== undefined && !isAdded(step)) ? undefined : first;
+  };
+  return steps.map((step, index) => {
+    if (!isAdded(step)) return step;
+    let end = index;
+    for (let next = nextOf(step); next !== undefined; next = nextOf(at(steps, end))) end = next;
+    if (end === index) return step;
+    return { kind: isObstacle(step) ? 'missing' : 'received', fact: step.fact, premises: [end] };
+  });
 }
 
 /** Links the trunk, and adds up to `room` rows of branches. Returns the steps that it expanded. */

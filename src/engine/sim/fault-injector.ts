@@ -185,9 +185,13 @@ export class FaultInjector {
     return restartable.length === 0 ? null : this.#prng.pick(restartable);
   }
 
-  /** The number of permanent crashes allowed: the program's parameter `f`, or 1 if it has none. */
+  /** The number of permanent crashes allowed: the least `f` of the program and its logs, or else 1. */
   #crashesMax(): number {
-    return this.#deployment.program.parameters.find(({ name }) => name === 'f')?.value ?? 1;
+    const { parameters, written } = this.#deployment.program;
+    // A log's parameter is qualified if the program uses its name.
+    const names = ['f', ...(written?.roles.flatMap(({ log }) => (log ? [`${log}_f`] : [])) ?? [])];
+    const limits = parameters.filter(({ name }) => names.includes(name));
+    return limits.length === 0 ? 1 : Math.min(...limits.map(({ value }) => value));
   }
 }
 

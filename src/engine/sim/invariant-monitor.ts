@@ -216,7 +216,7 @@ export class InvariantMonitor {
   }
 }
 
-function violationOf({ invariant, variables }: Check, row: Fact): Violation {
+function violationOf({ invariant, variables, standIns }: Check, row: Fact): Violation {
   const binding = Object.fromEntries(
     variables.map((name, at): [string, Value] => [name, row[at] as Value]),
   );
@@ -227,7 +227,8 @@ function violationOf({ invariant, variables }: Check, row: Fact): Violation {
   const facts = invariant.body.flatMap((literal): readonly BodyFact[] => {
     if (literal.kind !== 'atom') return [];
     const { relation, at, args } = literal.atom;
-    return [{ relation, at: known(at), args: args.map(known) }];
+    const name = standIns?.get(relation) ?? relation;
+    return [{ relation: name, at: known(at), args: args.map(known) }];
   });
   const violation = { invariant: invariant.name, binding, facts };
   if (invariant.scope !== 'eventually') return violation;
@@ -295,6 +296,7 @@ interface Check {
   readonly invariant: Invariant;
   /** The variables of the body, in row order. */
   readonly variables: readonly string[];
+  readonly standIns?: ReadonlyMap<string, string>;
   /** Returns true if the conclusion holds for a row of the body. */
   readonly concludes: (row: Fact, slots: readonly FactSet[], me: number) => boolean;
 }
@@ -357,6 +359,7 @@ function compileInvariants(
   const ever = program.invariants
     .filter((invariant) => invariant.scope === 'ever')
     .map((invariant) => compileEver(invariant, track, scope));
+  const standIns = new Map(program.display?.standIns);
   const now = new Map<NodeCode, readonly NowCheck[]>();
   for (const { code } of processes) {
     if (now.has(code)) continue;
@@ -366,7 +369,7 @@ function compileInvariants(
       .filter(
         (each) => each.scope === 'now' && [...each.body, ...each.conclusion].every(isReadable),
       )
-      .map((each) => compileNow(each, slotOf, scope));
+      .map((each) => ({ ...compileNow(each, slotOf, scope), standIns }));
     now.set(code, checks);
   }
   return { tracked, ever, now };

@@ -32,7 +32,7 @@ import {
 import { SimulationRecorder } from './record-simulation.ts';
 import type { RunRecord } from './run-record.ts';
 import { Simulator, type SimulatorCounters, type SimulatorObserver } from './simulator.ts';
-import type { TraceEvent } from './trace.ts';
+import { type TraceEvent, withoutLogTraffic } from './trace.ts';
 
 export interface SimulationOptions {
   readonly seed: number;
@@ -228,7 +228,12 @@ export function* simulateTimeSliced(
   };
   const recordViolations = (found: readonly Violation[]): void => {
     for (const violation of found) violations.push({ violation, at: simulator.now });
-    if (found.length > 0) markFailure();
+    if (found.length === 0) return;
+    const own = program.written?.invariants.map(({ name }) => name) ?? [];
+    if (found.every(({ invariant }) => own.includes(invariant))) {
+      trace ??= withoutLogTraffic(program, lastEvents());
+    }
+    markFailure();
   };
   const observer: SimulatorObserver = {
     log: options.log,

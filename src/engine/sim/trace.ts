@@ -1,5 +1,7 @@
 /** Traces of simulated runs: the sends, receipts, timers and faults at each node. */
 
+import type { Program } from '../../language/ir/program.ts';
+import { channelNamed } from '../../language/ir/schema.ts';
 import type { Column } from '../../language/ir/type.ts';
 import type { Fact } from '../exec/value.ts';
 import { printValue } from '../exec/value.ts';
@@ -84,16 +86,28 @@ export class Trace {
 }
 
 /**
- * Prints an event on one line. `columns` returns a channel's columns, so that member ids can be
- * printed with their role.
+ * Drops the traffic that the expansion of a program has added, except for the arrival of commands
+ * at replicas.
  */
-export function printTraceEvent(
-  event: TraceEvent,
-  columns: (channel: string) => readonly Column[],
-): string {
+export function withoutLogTraffic(
+  program: Program,
+  events: readonly TraceEvent[],
+): readonly TraceEvent[] {
+  const { written = program, display } = program;
+  const timers = written.roles.flatMap((role) => role.timers.map(({ name }) => name));
+  return events.filter((event) => {
+    if (event.kind === 'timer') return timers.includes(event.name);
+    if (!('channel' in event) || channelNamed(written, event.channel) !== undefined) return true;
+    const to = channelNamed(program, event.channel)?.to;
+    const hasCommand = display?.channels.some(({ name }) => name === event.channel);
+    return event.kind === 'receive' && hasCommand && written.roles.some(({ name }) => name === to);
+  });
+}
+
+/** Prints an event of a run of `program` on one line. */
+export function printTraceEvent(event: TraceEvent, program: Program): string {
   const time = `${(event.at / 1000).toFixed(3)} ms`.padStart(14);
-  const message =
-    'channel' in event ? printFact(event.channel, event.fact, columns(event.channel)) : '';
+  const message = 'channel' in event ? printMessage(program, event.channel, event.fact) : '';
   switch (event.kind) {
     case 'send':
       return `${time}  ${event.node} -> ${event.to}: ${message}`;
@@ -116,6 +130,12 @@ export function printTraceEvent(
       if (event.blocked !== undefined) return `${time}  ${event.node} can ${event.blocked} again`;
       return `${time}  ${event.node} is reachable again`;
   }
+}
+
+/** Prints a message. A command in it is shown as the message of which it is made. */
+export function printMessage(program: Program, channel: string, fact: Fact): string {
+  const shown = program.display?.channels.find(({ name }) => name === channel);
+  return printFact(channel, fact, (shown ?? channelNamed(program, channel))?.columns ?? []);
 }
 
 /** Prints a fact in the form `relation(1, acceptor:2)`. */

@@ -6,6 +6,7 @@
 import { printValue } from '../exec/value.ts';
 import { printBodyFact, type Violation } from '../sim/invariant-monitor.ts';
 import type { RunRecord } from '../sim/run-record.ts';
+import { printMessage } from '../sim/trace.ts';
 import type { ClientCommand } from './model/command-set.ts';
 import type { GlobalState } from './model/global-state.ts';
 import type { HistoryEvent } from './model/history-event.ts';
@@ -162,7 +163,5 @@ function printInput(system: System, input: number): string {
   if (info.kind === 'expiry') {
     return `the expiry of (${info.fact.map((value) => printValue(value)).join(', ')})`;
   }
-  const { channel, fact } = info;
-  const values = fact.map((value, at) => printValue(value, channel.columns[at]?.type));
-  return `${channel.name}(${values.join(', ')})`;
+  return printMessage(system.engine.program, info.channel.name, info.fact);
 }

@@ -45,7 +45,7 @@ export function simulationBlamesOriginal(
   for (let offset = 0; offset < seeds; offset++) {
     if (violatesAlone(alone, { ...run, seed: run.seed + offset }, what)) return true;
   }
-  return what.startsWith('invariant ') && violatesInRounds(alone, what, run.seed);
+  return what.startsWith('invariant ') && findInRounds(alone, what, run.seed) !== null;
 }
 
 /** Names the culprit in the counterexample of a scheduled run. */
@@ -55,10 +55,16 @@ export function blameRound(
   shown: Counterexample,
 ): Counterexample {
   if (what === 'history') return blameHistory(subject, shown);
-  const isOriginal =
-    subject.original === subject.plan ||
-    violatesInRounds(originalAlone(subject, what), what, shown.replay.seed ?? 0);
-  return isOriginal ? { ...shown, culprit: 'original' } : shown;
+  if (subject.original === subject.plan) return { ...shown, culprit: 'original' };
+  const { seed = 0 } = shown.replay;
+  const own = findInRounds(originalAlone(subject, what), what, seed);
+  if (own === null) return shown;
+  // A run without replication shows the fault in the user's terms.
+  const isReplicated = subject.original.groups !== undefined;
+  return {
+    ...(isReplicated ? { ...own, replay: { ...own.replay, seed } } : shown),
+    culprit: 'original',
+  };
 }
 
 /** Names the culprit in the counterexample of model checking, if there is one. */
@@ -92,13 +98,16 @@ function originalAlone(subject: RandomSubject, what: string): RandomSubject {
   return { ...subject, original, plan: original, scope: { ...subject.scope, statesMax } };
 }
 
-function violatesInRounds(alone: RandomSubject, what: string, seed: number): boolean {
-  if (what !== 'fault' && alone.original.invariants.length === 0) return false;
+function findInRounds(alone: RandomSubject, what: string, seed: number): Counterexample | null {
+  if (what !== 'fault' && alone.original.invariants.length === 0) return null;
   for (let offset = 0; offset < roundsMax; offset++) {
     const tasks = [roundTask('compared', seed + offset, 300), roundTask('raced', seed + offset, 1)];
-    if (tasks.some((task) => runRound(alone, task).found?.what === what)) return true;
+    for (const task of tasks) {
+      const { found } = runRound(alone, task);
+      if (found?.what === what) return found.shown;
+    }
   }
-  return false;
+  return null;
 }
 
 function blameHistory(subject: RandomSubject, shown: Counterexample): Counterexample {

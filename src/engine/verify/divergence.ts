@@ -155,7 +155,8 @@ class Search {
         .map((each) => table.send(each).command)
         .filter((each) => each.channel === channel.name);
       const model = base.length > 0 && earlier.length > 0 ? random.pick(earlier).fact : [];
-      const fact = this.#variantOf(channel, model, fresh);
+      const variant = this.#variantOf(channel, model, fresh);
+      const fact = channel.flags.once ? variant.with(1, id) : variant;
       if (earlier.some((each) => conflicts(channel, each.fact, fact))) continue;
       sends.push(table.sendOf({ client, channel: channel.name, fact, member }, member));
     }
@@ -366,7 +367,8 @@ class Execution {
   #receiveAny(process: number): number {
     const id = this.#random.pick(this.#deliverable(process));
     const info = this.#system.input(id);
-    const isDuplicating = info.kind === 'message' && info.channel.flags.duplicating;
+    const flags = info.kind === 'message' ? info.channel.flags : null;
+    const isDuplicating = flags?.duplicating === true && !flags.once;
     const leavesDuplicate = this.#mayDuplicate && isDuplicating && this.#random.chance(0.3);
     if (leavesDuplicate) this.#mayDuplicate = false;
     else this.state = withoutMessage(this.state, id);

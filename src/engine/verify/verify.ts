@@ -129,7 +129,7 @@ export function combineResults(
   const prefersSearched = exhaustive?.verdict === 'violated' || exhaustive?.verdict === 'stalls';
   const searched = exhaustive?.counterexample ?? null;
   const counterexample = prefersSearched ? searched : (shown ?? searched);
-  const channels = clientChannels(original).map(({ name }) => name);
+  const channels = clientChannels(original.written ?? original).map(({ name }) => name);
   const covered = [...(exhaustive?.report.channels ?? []), ...(random?.report.channels ?? [])];
   const isViolation = counterexample !== null && counterexample.kind !== 'unknown';
   const eventually = mergeEventual([

@@ -33,11 +33,21 @@ export interface Program {
    * of client histories. It is not printed. A plan has that of its original.
    */
   readonly written?: Program;
+  /** Present with `written`. It is not printed. */
+  readonly display?: Display;
   /**
    * Present in the specification of a replicated program: the roles that stand for a group. They
    * never crash, and they receive what is sent to any member of the group. It is not printed.
    */
   readonly groups?: readonly string[];
+}
+
+/** What reports need to show an expanded program in the user's terms. */
+export interface Display {
+  /** Each generated relation that stands in for a written name, with that name. */
+  readonly standIns: readonly (readonly [string, string])[];
+  /** The channels that carry commands, with types that print a command as the message that it is. */
+  readonly channels: readonly Pick<Channel, 'name' | 'columns'>[];
 }
 
 export interface Parameter {

@@ -13,7 +13,8 @@ export type Type =
   | { readonly kind: 'id'; readonly role: string }
   /** A type declared by `type Name`. Its values support only equality and ordering. */
   | { readonly kind: 'opaque'; readonly name: string }
-  | { readonly kind: 'tuple'; readonly items: readonly Type[] }
+  /** `variants` affects how values are printed. Only `Program.display` has it. */
+  | { readonly kind: 'tuple'; readonly items: readonly Type[]; readonly variants?: Variants }
   /** A sequence. Those that `collect` produces are sorted and have no duplicates. */
   | { readonly kind: 'list'; readonly item: Type }
   | { readonly kind: 'lattice'; readonly lattice: Lattice };
@@ -34,6 +35,15 @@ export type Lattice =
   | { readonly kind: 'lex'; readonly version: Type; readonly value: Lattice }
   /** A lattice declared by `lattice Name(a: T, b: T) = expression`. */
   | { readonly kind: 'declared'; readonly name: string };
+
+/**
+ * The cases of a tagged union, whose first item is the index of the case. Each column of a case is
+ * another item, or the only element of one that `isWrapped`.
+ */
+export type Variants = readonly {
+  readonly name: string;
+  readonly columns: readonly { readonly item: number; readonly isWrapped: boolean }[];
+}[];
 
 export interface Column {
   readonly name: string;

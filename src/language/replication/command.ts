@@ -16,6 +16,8 @@ import { INT, printType, type Type } from '../ir/type.ts';
 
 export interface CommandLayout {
   readonly type: Type;
+  /** The same type, whose values are printed as messages. */
+  readonly shown: Type;
   /** Builds the command for a message of the channel with this index. */
   readonly pack: (channel: number, columns: readonly Expression[]) => Expression;
   /** Returns the test that a command is a message of the channel, and its columns. */
@@ -45,8 +47,13 @@ export function commandLayout(channels: readonly Channel[]): CommandLayout {
   const types = fields.map(
     (item, field): Type => (isWrapped(field) ? { kind: 'list', item } : item),
   );
+  const variants = channels.map(({ name }, channel) => ({
+    name,
+    columns: at(places, channel).map((field) => ({ item: field + 1, isWrapped: isWrapped(field) })),
+  }));
   return {
     type: { kind: 'tuple', items: [INT, ...types] },
+    shown: { kind: 'tuple', items: [INT, ...types], variants },
     pack: (channel, columns) => {
       const items = fields.map((type, field) => {
         const value = columns[at(places, channel).indexOf(field)];
@@ -57,8 +64,8 @@ export function commandLayout(channels: readonly Channel[]): CommandLayout {
     },
     unpack: (channel, command) => {
       const item = (index: number): Expression => ({ kind: 'component', of: command, index });
-      const columns = at(places, channel).map((field) =>
-        isWrapped(field) ? call('single', item(field + 1)) : item(field + 1),
+      const columns = at(variants, channel).columns.map((each) =>
+        each.isWrapped ? call('single', item(each.item)) : item(each.item),
       );
       return { test: is(binary(item(0), '==', int(channel))), columns };
     },

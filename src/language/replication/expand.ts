@@ -3,7 +3,7 @@
  *
  * The layers wrap a role from the inside out, and each sees the one before as an ordinary role:
  *
- *     role -> trial of faults -> sessions -> delays through the log -> replica and log
+ *     role -> trial or undo log -> sessions -> delays through the log -> replica and log
  */
 
 import { defined } from '../../base/assert.ts';
@@ -19,9 +19,10 @@ import { simplify } from './simplify.ts';
 import { isCarried, settlesAtOnce, withoutDisk } from './state.ts';
 import { delaysAsInputs, timersAsDelays } from './timers.ts';
 import { addTrial } from './trial.ts';
+import { addUndo, canFaultLate } from './undo.ts';
 
 /** The files in `protocols/std` that the expansion instantiates. */
-export type TemplateName = 'sessions' | 'delays' | 'replica' | 'contract';
+export type TemplateName = 'undo' | 'sessions' | 'delays' | 'replica' | 'contract';
 
 /** The modules that a program uses. */
 export interface Library {
@@ -58,8 +59,11 @@ export function expand(
   for (const role of replicated) {
     const { name } = role;
     withoutDisk(expansion, name);
-    const isPaced = !settlesAtOnce(expansion.program, expansion.role(name));
-    addTrial(expansion, name, sessionChannelNames.error + suffixOf(role));
+    const needsUndo = canFaultLate(expansion.program, expansion.role(name));
+    const isPaced = needsUndo || !settlesAtOnce(expansion.program, expansion.role(name));
+    const error = sessionChannelNames.error + suffixOf(role);
+    if (needsUndo) addUndo(expansion, name, template('undo'), error);
+    else addTrial(expansion, name, error);
     timersAsDelays(expansion, name);
     // From here on, `durable` marks the replicated state. The templates mark theirs likewise.
     expansion.change(name, (old) => ({
@@ -107,7 +111,8 @@ function startExpansion(written: Program, { logs, templates }: Library): Expansi
 
 /** Simplifies the program, and numbers its clauses as the front end would number its text. */
 export function finishExpansion(expansion: Expansion): Expanded {
-  const { spans } = expansion;
+  const { spans, standIns, commandChannels } = expansion;
+  const display = { standIns: [...standIns], channels: commandChannels };
   const simplified = withoutCapture(simplify(expansion));
   const clauseOrigins = new Map<string, string | Span>();
   const roles = simplified.roles.map((role) => {
@@ -118,5 +123,5 @@ export function finishExpansion(expansion: Expansion): Expanded {
     });
     return { ...role, clauses };
   });
-  return { program: { ...simplified, roles }, clauseOrigins, declarations: spans };
+  return { program: { ...simplified, roles, display }, clauseOrigins, declarations: spans };
 }

@@ -7,7 +7,7 @@ import { volatile } from '../ir/build.ts';
 import { type Clause, namesReadBy } from '../ir/clause.ts';
 import { changeRole } from '../ir/edit.ts';
 import type { Expression } from '../ir/expression.ts';
-import type { Program, Role } from '../ir/program.ts';
+import type { Display, Program, Role } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import type { Column, Type } from '../ir/type.ts';
 import {
@@ -52,6 +52,9 @@ export class Expansion {
   readonly added: Set<string> = new Set();
   /** The added relations that may only rename an event, and are then not worth deriving. */
   readonly aliases: Set<string> = new Set();
+  /** The written name of each added relation that stands in for a relation or channel. */
+  readonly standIns: Map<string, string> = new Map();
+  readonly commandChannels: Display['channels'][number][] = [];
   readonly #taken: Set<string>;
   readonly #parameters: ReadonlySet<string>;
   #instances = 0;
@@ -107,6 +110,13 @@ export class Expansion {
     const name = this.claim(hint);
     this.change(role, ({ relations }) => ({ relations: [...relations, volatile(name, columns)] }));
     return name;
+  }
+
+  /** Declares a relation `prefix_name` that the role's clauses read or derive in place of `name`. */
+  addStandIn(role: string, prefix: string, name: string, columns: readonly Column[]): string {
+    const standIn = this.addRelation(role, `${prefix}_${name}`, columns);
+    this.standIns.set(standIn, this.standIns.get(name) ?? name);
+    return standIn;
   }
 
   /** Adds an instance of a module. A role that exists already gets the module's statements. */

@@ -8,6 +8,7 @@ import { int } from '../ir/expression.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, inboundChannels, outboundChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
+import type { Column } from '../ir/type.ts';
 import type { Expansion, Module } from './expansion.ts';
 import { copyName, namesOf, type Row } from './rows.ts';
 
@@ -84,13 +85,20 @@ export function addSessions(
 
   const existing: Record<string, string> = { server: role, client };
   for (const request of requests) {
-    const accepted = expansion.addRelation(role, `new_${request.name}`, request.columns);
+    const accepted = expansion.addStandIn(role, 'new', request.name, request.columns);
     expansion.readInstead(role, request.name, accepted);
     existing[copyName('arrived', request)] = request.name;
     existing[copyName('accepted', request)] = accepted;
   }
   for (const reply of replies.values()) {
-    existing[copyName('replied', reply)] = divertSends(expansion, role, reply, client);
+    const replied = expansion.addStandIn(
+      role,
+      'replied',
+      reply.name,
+      addressedColumns(reply, client),
+    );
+    divertSends(expansion, role, reply.name, replied);
+    existing[copyName('replied', reply)] = replied;
     existing[copyName('reply', reply)] = reply.name;
   }
   const before = new Set(expansion.role(role).relations);
@@ -119,22 +127,25 @@ export function addSessions(
   return { silent: instance('silent'), stored };
 }
 
-/** Makes the role derive a relation `(client, ..columns)` instead of sending. Returns its name. */
-function divertSends(expansion: Expansion, role: string, reply: Row, client: string): string {
-  const receiver = {
-    name: unusedName('to', new Set(namesOf(reply.columns))),
-    type: { kind: 'id', role: client },
-  } as const;
-  const relation = expansion.addRelation(role, `replied_${reply.name}`, [
-    receiver,
-    ...reply.columns,
-  ]);
+/** Returns the columns of a message, after one for its receiver, a member of `role`. */
+export function addressedColumns({ columns }: Pick<Row, 'columns'>, role: string): Column[] {
+  const name = unusedName('to', new Set(namesOf(columns)));
+  return [{ name, type: { kind: 'id', role } }, ...columns];
+}
+
+/** Makes the selected clauses that send on `channel` derive `relation`, with `addressedColumns`. */
+export function divertSends(
+  expansion: Expansion,
+  role: string,
+  channel: string,
+  relation: string,
+  isSelected: (clause: Clause) => boolean = () => true,
+): void {
   const diverted = (clause: Clause): Clause => {
-    const { relation: channel, args, destination } = clause.head;
-    if (channel !== reply.name || destination === null) return clause;
+    const { relation: sent, args, destination } = clause.head;
+    if (sent !== channel || destination === null || !isSelected(clause)) return clause;
     const head = { relation, args: [plain(destination), ...args], destination: null };
     return { ...clause, kind: 'now', head };
   };
   expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(diverted) }));
-  return relation;
 }

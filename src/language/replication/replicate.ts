@@ -50,7 +50,7 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
   const events = new Set(eventRelations(expansion.program, expansion.role(role)));
   const restore = expansion.addRelation(role, 'restore', []);
   const commands = inputs.map((channel) => {
-    const relation = expansion.addRelation(role, `run_${channel.name}`, channel.columns);
+    const relation = expansion.addStandIn(role, 'run', channel.name, channel.columns);
     expansion.readInstead(role, channel.name, relation);
     events.add(relation);
     expansion.aliases.add(relation);
@@ -60,6 +60,13 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
   keepInMemory(expansion, role, new Set(namesOf(state)), restore);
 
   const group = addLog(expansion, log, { role, payload: layout.type, isQualified });
+  for (const { name, columns } of expansion.program.channels) {
+    if (!columns.some(({ type }) => type === layout.type)) continue;
+    const shown = columns.map((each) =>
+      each.type === layout.type ? { ...each, type: layout.shown } : each,
+    );
+    expansion.commandChannels.push({ name, columns: shown });
+  }
   const replica = expansion.instantiate(template, {
     existing: {
       replica: role,

@@ -21,7 +21,7 @@ export function separateCarried(expansion: Expansion, role: string, name: string
   const old = expansion.role(role);
   if (!isCarried(old, name) && !old.initial.some(({ relation }) => relation === name)) return null;
   const { columns } = relationOf(old, name);
-  const kept = expansion.addRelation(role, `kept_${name}`, columns);
+  const kept = expansion.addStandIn(role, 'kept', name, columns);
   const toKept = (clause: Clause): Clause => {
     if (clause.kind !== 'next' || clause.head.relation !== name) return clause;
     return { ...clause, head: { ...clause.head, relation: kept }, written: 'clause' };
@@ -44,7 +44,7 @@ export function withoutDisk(expansion: Expansion, role: string): void {
     const old = expansion.role(role);
     const isStable = (each: Literal) => each.kind === 'stable' && each.atom.relation === name;
     const isRead = old.clauses.some(({ body }) => body.some(isStable));
-    const written = isRead ? expansion.addRelation(role, `stable_${name}`, columns) : name;
+    const written = isRead ? expansion.addStandIn(role, 'stable', name, columns) : name;
     if (isRead) {
       const args = variables(namesOf(columns));
       const carrying = old.clauses.filter(

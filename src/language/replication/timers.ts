@@ -39,7 +39,7 @@ export function delaysAsInputs(expansion: Expansion, role: string, template: Mod
   );
   for (const [key, { delayMs, atom }] of delays) {
     const row = rowOf(relationOf(expansion.role(role), atom.relation));
-    const expires = expansion.addRelation(role, `expires_${row.name}`, row.columns);
+    const expires = expansion.addStandIn(role, 'expires', row.name, row.columns);
     const replaced = (each: Literal): Literal =>
       each.kind === 'expired' && keyOf(each) === key ? holds(expires, each.atom.args) : each;
     const withoutDelay = (clause: Clause): Clause => ({

@@ -37,7 +37,7 @@ export function addTrial(expansion: Expansion, role: string, error: string): voi
   const derived = [...tried].filter((name) => !inputs.includes(name));
   for (const name of derived) separateCarried(expansion, role, name);
   const copies = new Map(
-    derived.map((name) => [name, expansion.addRelation(role, `trial_${name}`, columnsOf(name))]),
+    derived.map((name) => [name, expansion.addStandIn(role, 'trial', name, columnsOf(name))]),
   );
   const inTrial = (clause: Clause): Clause =>
     mapClause(clause, { expression: (same) => same, relation: (name) => copies.get(name) ?? name });
@@ -55,17 +55,20 @@ export function addTrial(expansion: Expansion, role: string, error: string): voi
   for (const input of inputs.filter((name) => tried.has(name))) {
     const columns = columnsOf(input);
     const args = variables(namesOf(columns));
-    const admitted = expansion.addRelation(role, `safe_${input}`, columns);
+    const admitted = expansion.addStandIn(role, 'safe', input, columns);
     expansion.readInstead(role, input, admitted);
     gates.push(now(admitted, args, [holds(input, args), lacks(faulty, [])]));
     if (!channels.some(({ name, flags }) => name === input && flags.once === true)) continue;
-    const [client, id] = [variable('c'), variable('id')];
-    const request = holds(input, [client, id, ...wildcardsFor(columns.slice(2))]);
-    const reason: Expression = { kind: 'string', value: 'fault' };
-    gates.push(send(error, client, [id, reason], [request, holds(faulty, [])]));
+    const request = holds(input, [...variables(['c', 'id']), ...wildcardsFor(columns.slice(2))]);
+    gates.push(rejection(error, [request, holds(faulty, [])]));
   }
   expansion.change(role, ({ clauses }) => ({ clauses: [...clauses, ...trial] }));
   expansion.addClauses(role, gates);
+}
+
+/** Builds the clause that answers the request `id` of the client `c` with the error `fault`. */
+export function rejection(error: string, body: readonly Literal[]): Clause {
+  return send(error, variable('c'), [variable('id'), { kind: 'string', value: 'fault' }], body);
 }
 
 /**
@@ -90,11 +93,12 @@ function sliceOf(program: Program, all: readonly Clause[], inputs: readonly stri
 }
 
 /** An expiry has a tick of its own, so a clause with a delay never fires in the tick of an input. */
-function hasNoDelay({ body }: Clause): boolean {
+export function hasNoDelay({ body }: Clause): boolean {
   return body.every(({ kind }) => kind !== 'expired');
 }
 
-function partialIn(program: Program, { head, body }: Clause): readonly Expression[] {
+/** Returns the expressions of a clause that may be undefined. */
+export function partialIn(program: Program, { head, body }: Clause): readonly Expression[] {
   const all = [...body.flatMap(expressionsIn), ...headExpressions(head)];
   return all.filter((each) => undefinedCase(program, each) !== null);
 }
@@ -104,14 +108,14 @@ const isDefined = (operands: readonly Expression[]): Expression =>
 const not = (operand: Expression): Expression => ({ kind: 'unary', operator: '!', operand });
 
 /** Returns a clause that derives the same facts, and skips each faulty valuation. */
-function withoutFaults(program: Program, clause: Clause): Clause {
+export function withoutFaults(program: Program, clause: Clause): Clause {
   const { flat, operations } = flattened(program, clause);
   if (operations.length === 0) return clause;
   return { ...flat, body: [...flat.body, is(isDefined(operations))] };
 }
 
 /** Returns clauses that derive `faulty()` if the clause has a faulty valuation. */
-function faultsOf(program: Program, clause: Clause, faulty: string): readonly Clause[] {
+export function faultsOf(program: Program, clause: Clause, faulty: string): readonly Clause[] {
   const { flat, operations } = flattened(program, clause);
   // No literal is false: each is true, or has an undefined operand.
   let bodies: readonly (readonly Literal[])[] = [[]];

@@ -51,6 +51,8 @@ export interface Checked {
   readonly source: Source;
   /** The spans of the elements of `program`. */
   readonly spans: ProgramSpans;
+  /** The spans of the elements of `written`. */
+  readonly writtenSpans: ProgramSpans;
   readonly types: SourceTypes;
   readonly warnings: readonly Diagnostic[];
 }
@@ -123,12 +125,12 @@ export function checkLinked(
   if (alone !== undefined) return { ...known, loaded: ok(contractOf(common, alone)) };
   if (written === null) return { ...known, loaded: err(warnings) };
   const programs = expansionsOf(written, library, main.spans);
-  return { ...known, loaded: ok({ ...common, ...programs, written }) };
+  return { ...known, loaded: ok({ ...common, ...programs, written, writtenSpans: main.spans }) };
 }
 
 /** Returns the program that checks one of the `declaredLogs` against the contract. */
 export function contractOf(
-  checked: Omit<Checked, 'program' | 'specification' | 'written' | 'spans'>,
+  checked: Omit<Checked, 'program' | 'specification' | 'written' | 'spans' | 'writtenSpans'>,
   name: string,
 ): Checked {
   const log = defined(checked.library.logs.get(name), 'the log is declared');
@@ -137,7 +139,8 @@ export function contractOf(
   const program = { ...expanded.program, name };
   validateProgram(program);
   const spans = spansAfter(expanded, spansIn(log));
-  return { ...checked, program, specification: program, written: program, spans, contractOf: log };
+  const programs = { program, specification: program, written: program };
+  return { ...checked, ...programs, spans, writtenSpans: spans, contractOf: log };
 }
 
 const noImports: ImportReader = () => err({ reason: 'this text is loaded without other files' });

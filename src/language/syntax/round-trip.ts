@@ -29,7 +29,7 @@ export function printChecked(program: Program): string {
 
 /** Describes each part of a program, without what the text leaves open, such as clause ids. */
 function meaningOf(program: Program): ReadonlyMap<string, string> {
-  const { name: _, written: __, groups: ___, parameters, roles, ...rest } = program;
+  const { name: _, written: __, groups: ___, display: ____, parameters, roles, ...rest } = program;
   const parts: readonly (readonly [string, unknown])[] = [
     ['parameters', parameters.map(({ name, value }) => [name, value])],
     ...roles.map((role) => {

@@ -61,7 +61,9 @@ export function templatesFor(items: readonly Item[]): ReadonlyMap<TemplateName, 
   const once = flags.find(({ name }) => name === 'once');
   if (once !== undefined) templates.set('sessions', once.span);
   const [log] = logRequests(items);
-  if (log !== undefined) templates.set('replica', log.span).set('delays', log.span);
+  if (log !== undefined) {
+    for (const name of ['replica', 'delays', 'undo'] as const) templates.set(name, log.span);
+  }
   const declared = items.find((item) => item.kind === 'log');
   if (declared !== undefined) templates.set('contract', declared.name.span);
   return templates;

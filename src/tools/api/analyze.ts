@@ -74,7 +74,7 @@ async function analyze(
   const { rules: applied, stop, cutOff } = saturated.report;
   return {
     schema: 'compart/analysis@1',
-    outputs: consistency(program),
+    outputs: consistency(program.written ?? program),
     ...properties,
     dependencies: dependencies.map(withoutObligations),
     answers,

@@ -17,6 +17,7 @@ import { InputLog } from '../../engine/sim/input-log.ts';
 import { defaultClients } from '../../engine/sim/simulate.ts';
 import type { Clause } from '../../language/ir/clause.ts';
 import { printClause } from '../../language/ir/print/clause.ts';
+import type { Program } from '../../language/ir/program.ts';
 import { sourceClause } from '../../language/plan/source-clause.ts';
 import type { Checked } from '../../language/syntax/load.ts';
 import type { Texts } from './load.ts';
@@ -56,6 +57,7 @@ export function createExplainer(
         question,
         stepsMax,
         sourceOf: (id) => sourceOf(texts, id),
+        standIns: new Map(texts.original.program.display?.standIns),
       }),
   };
 }
@@ -71,7 +73,20 @@ function sourceOf({ running, original }: Texts, id: string): ClauseSource {
   const text = printClause(clause);
   const source = running === original ? clause : sourceClause(original.program, role, clause);
   const isSame = source !== null && printClause(source) === text;
-  return { place: isSame ? placeOf(original, source) : placeOf(running, clause), text };
+  const place = isSame ? placeOf(original, source) : placeOf(running, clause);
+  return { place, text, ...(source !== null && !isWritten(original, source) && { isAdded: true }) };
+}
+
+/** Returns whether a clause comes from a role or a log of the user's own text. */
+function isWritten(checked: Checked, { id }: Clause): boolean {
+  const { written, writtenSpans, library, declaredLogs } = checked;
+  const idsIn = ({ roles }: Program) => roles.flatMap(({ clauses }) => clauses.map(({ id }) => id));
+  const logs = declaredLogs.flatMap((name) => library.logs.get(name) ?? []);
+  const spans = [
+    ...idsIn(written).map(writtenSpans.clause),
+    ...logs.flatMap(({ program, spanOf }) => idsIn(program).map(spanOf)),
+  ];
+  return spans.includes(checked.spans.clause(id));
 }
 
 function placeOf({ source, spans }: Checked, { id }: Clause): string {

@@ -17,7 +17,7 @@ function paxos(change: (text: string) => string): Program {
   const text = change(
     source.text
       .replace('param remindMs = 100', 'param remindMs = 10')
-      .replace('param checkpointMs = 100', 'param checkpointMs = 10')
+      .replace('param reportMs = 100', 'param reportMs = 10')
       .replace('keys 100', 'keys 10'),
   );
   return programOf({ ...source, text });

@@ -310,7 +310,7 @@ describe('one-way partitions', () => {
   test('a random cut never blocks both directions of a link (seed 0)', () => {
     const result = simulate(greeting, { ...base, faults: ['one-way'] });
     const starts = result.lastEvents.filter(({ kind }) => kind === 'isolate');
-    expect(printTraceEvent(at(starts, 0), () => [])).toMatch(/cannot (send to|receive from) peer/);
+    expect(printTraceEvent(at(starts, 0), greeting)).toMatch(/cannot (send to|receive from) peer/);
     const losses = lossesOf(result);
     expect(losses).not.toEqual([]);
     for (const [index, start] of starts.entries()) {

@@ -66,6 +66,14 @@ const shapes = [
     isCompared: true,
     state: `relation cell(k: int, v: int)
       cell(k, v) :+ put(_, _, k, v)
+      cell(k, v / 2) :+ cell(k, v), v > 2
+      cell(k, v) :+ cell(k, v), v <= 2, !drop(_, _, k)`,
+  },
+  {
+    name: 'counted down by an operation that could fault',
+    isCompared: true,
+    state: `relation cell(k: int, v: int)
+      cell(k, v) :+ put(_, _, k, v)
       cell(k, v - 1) :+ cell(k, v), v > 5
       cell(k, v) :+ cell(k, v), v <= 5, !drop(_, _, k)`,
   },
@@ -93,7 +101,10 @@ test.each(shapes)(`$name (seed ${seed})`, ({ state, isCompared }) => {
     rates: { ...defaultFaultRates, delayUs: 10_000 },
     onTick: ({ name, code }, machine) => {
       if (!name.startsWith('server')) return;
-      const saved = code.names.filter((each) => each.startsWith('saved_'));
+      // A relation that nothing derives is simplified away.
+      const saved = code.names
+        .map((each) => `saved_${each}`)
+        .filter((each) => code.names.includes(each));
       const rows = (relation: string, first: number): readonly string[] =>
         machine
           .facts(code.names.indexOf(relation))

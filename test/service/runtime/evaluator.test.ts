@@ -124,3 +124,18 @@ test('an expiry is dropped if an earlier one of its batch has removed the fact',
   const { ticks } = evaluator.evaluate(expiries);
   expect(ticks.flatMap(({ outbox }) => outbox.map(printOutgoing))).toEqual(['rang@0(1)']);
 });
+
+test('inputs without a fast path share full ticks only after a burst of eight', () => {
+  const counting = roleOf(`
+  out@p(count<x>, sum<y, x>) :~ in(x, y), left(p)`);
+  const batchSizes = (burst: number): readonly unknown[] => {
+    const machine = new CompiledEvaluator(codeOf(counting, 'n'), 0, null);
+    machine.evaluate([]);
+    const inputs = Array.from({ length: burst }, (_, x) => message('in', x, 1));
+    return machine
+      .evaluate(inputs)
+      .ticks.flatMap(({ outbox }) => outbox.map(({ fact }) => fact[0]));
+  };
+  expect(batchSizes(8)).toEqual([1, 1, 1, 1, 1, 1, 1, 1]);
+  expect(batchSizes(20)).toEqual([1, 1, 1, 1, 1, 1, 1, 1, 8, 4]);
+});

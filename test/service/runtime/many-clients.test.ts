@@ -1,19 +1,16 @@
 /** Short-lived clients leave bounded state in a replicated store on real processes. */
 import { expect, onTestFinished, test } from 'vitest';
 import { sum } from '../../../src/base/collections.ts';
-import { Client } from '../../../src/service/client/client.ts';
-import type { Service } from '../../../src/service/client/service.ts';
-import type { Supervisor } from '../../../src/service/runtime/supervisor/supervisor.ts';
-import { systemClock } from '../../../src/service/wire/sockets.ts';
+import type { Fact } from '../../../src/engine/exec/value.ts';
 import { compiledPath } from '../../support/compiled.ts';
-import { shipped, shippedSource } from '../../support/protocols.ts';
+import { shipped } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
-import { serviceOf } from '../client/support.ts';
 import { readDurableRelation } from './faults/commit-audit.ts';
 import { TestCluster } from './support/cluster.ts';
 
 const clients = 1_000_000;
-const clientsPerConnection = 400;
+const clientsPerConnection = 2000;
+const retryMs = 3000;
 /** `TestCluster` has the ids below this one. */
 const firstClient = 16;
 /** As in `protocols/std/sessions.ir`. Up to twice as many clients are remembered. */
@@ -21,28 +18,28 @@ const sessionsMax = 65_536;
 /** A process that kept 450 bytes for each client would run out of memory, and be restarted. */
 const heapMiB = 400;
 
-/** Connects, makes one put as each of the clients from `first`, and disconnects. */
-async function visit(supervisor: Supervisor, service: Service, first: number): Promise<void> {
-  const { topology, addresses, dial } = supervisor;
-  const environment = {
-    ranges: [{ role: 'client', first, count: clientsPerConnection }],
-    addressOf: (node: string) =>
-      addresses[topology.nodes.findIndex(({ name }) => name === node)] ?? null,
-    dial,
-    clock: systemClock,
-    defer: setImmediate,
-    nextId: () => expect.fail('the ids come from a session'),
-    token: `visit ${first}`,
-    seed: first,
-  };
-  const client = new Client(service, environment, { timeoutMs: 120_000 });
-  try {
-    // Calls that are open at the same time have different client ids.
-    const put = () => client.call('put', { k: 1, v: 'new' });
-    await Promise.all(Array.from({ length: clientsPerConnection }, put));
-  } finally {
-    client.close();
+/**
+ * Connects, makes one put as each of the clients from `first`, and disconnects. The request ids come
+ * from the first block, and grow with the clients.
+ */
+async function visit(cluster: TestCluster, first: number): Promise<void> {
+  const waiting = new Set(Array.from({ length: clientsPerConnection }, (_, at) => first + at));
+  const refusals: Fact[] = [];
+  let finish = (): void => undefined;
+  const connection = cluster.connect(first, clientsPerConnection, (client, channel, fact) => {
+    if (channel !== 'done') refusals.push(fact);
+    if (waiting.delete(client) && waiting.size === 0) finish();
+  });
+  await connection.ready();
+  for (let member = 0; waiting.size > 0; member = 1 - member) {
+    for (const client of waiting) connection.send('put', member, [client, client, 1, 'new']);
+    await new Promise<void>((resolve) => {
+      finish = resolve;
+      setTimeout(resolve, retryMs).unref();
+    });
   }
+  connection.close();
+  expect(refusals).toEqual([]);
 }
 
 test.each(['paxos', 'raft'])(
@@ -60,12 +57,11 @@ test.each(['paxos', 'raft'])(
     onTestFinished(() => cluster.remove());
     await cluster.start();
     const { supervisor, folder } = cluster;
-    const service = serviceOf(shippedSource(log).text);
     const oldPut = { channel: 'put', fact: [0, 7, 1, 'old'], members: 2 };
     await cluster.request(oldPut, { channel: 'done', client: 0, id: 7 });
 
     for (let served = 0; served < clients; served += clientsPerConnection) {
-      await visit(supervisor, service, firstClient + served);
+      await visit(cluster, firstClient + served);
     }
 
     const refusal = await cluster.request(oldPut, { channel: 'session_error', client: 0, id: 7 });

@@ -1,7 +1,7 @@
 /** The flags `--tolerate` and `--log`. */
 
-import { writeFileSync } from 'node:fs';
-import { beforeEach, expect, test } from 'vitest';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { servicePath } from '../../support/services.ts';
 import { expectOneScreen, freshFolder, run } from './support.ts';
 
@@ -53,4 +53,51 @@ channel pong(): server -> client
   const { status, err } = await run('sim', 'echo.ir', '--tolerate', '1');
   expect(status).toBe(2);
   expect(err).toMatch(/IR0807.*role server \{\n[ |]*\^+.*remove `--tolerate`/s);
+});
+
+describe('reports use the names and lines of the program as written', () => {
+  const added = /safe_|new_|replied_|execute|session|replica\.ir|paxos\.ir|p2[ab]/;
+  const accounts = servicePath('accounts');
+
+  test('check', async () => {
+    const { out } = await run('check', accounts, '--tolerate', '1');
+    expect(out.replace(/\s+/g, ' ')).toContain('3 channels, 10 clauses, bank replicated by paxos');
+  });
+
+  test('analyze', async () => {
+    const { out } = await run('analyze', accounts, '--tolerate', '1', '--role', 'bank');
+    expect(out).toMatch(/partitioning keys +balance\(account\)/);
+    expect(out).not.toMatch(added);
+  });
+
+  test('--why, unless it is verbose', async () => {
+    const flags = [
+      '--tolerate',
+      '1',
+      '--commands',
+      '2',
+      '--clients',
+      '1',
+      '--why',
+      'outcome(1, _)',
+    ];
+    const { out } = await run('sim', accounts, ...flags);
+    expect(out).toMatch(/accounts\.ir:\d+ +outcome\(client:0, 1, true\).*changed\(.*deposit@/s);
+    expect(out).not.toMatch(added);
+    expect((await run('sim', accounts, ...flags, '--verbose')).out).toContain('replica.ir');
+  });
+
+  test('a violated invariant', async () => {
+    const invariant = 'invariant small: withdraw(_, _, a, n), changed(a, _) => n < 10';
+    writeFileSync('bank.ir', `${readFileSync(accounts, 'utf8')}\n${invariant}\n`);
+    const { out } = await run('sim', 'bank.ir', '--tolerate', '1', '--keys', '2');
+    expect(out).toMatch(/small: withdraw\(.*bank:\d receives out\(withdraw\(client:\d/s);
+    expect(out).not.toMatch(added);
+  });
+});
+
+test("a program's own parameter `f` does not let more replicas crash", async () => {
+  writeFileSync('own.ir', `param f = 7\n${readFileSync(counter, 'utf8')}`);
+  const { out } = await run('sim', 'own.ir', '--tolerate', '1', '--faults', 'all');
+  expect(out).toMatch(/^\[ok\]/);
 });

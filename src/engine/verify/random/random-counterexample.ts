@@ -2,7 +2,6 @@
  * Builds the counterexample for a finding of random testing, by replaying the run from its seed.
  */
 import { defined } from '../../../base/assert.ts';
-import { channelNamed } from '../../../language/ir/schema.ts';
 import { printTraceEvent, type TraceEvent } from '../../sim/trace.ts';
 import { type Counterexample, eventuallyHint } from '../counterexample.ts';
 import { ClientInterface } from '../model/client-interface.ts';
@@ -22,11 +21,10 @@ export function randomCounterexample(programs: Programs, finding: RandomFinding)
   const { run, kind: taskKind } = finding.task;
   const program = taskKind === 'assumed' ? programs.original : programs.plan;
   const result = simulateRun(program, run, programs.functions, { records: true });
-  const columns = (name: string) => channelNamed(program, name)?.columns ?? [];
   const clients = new ClientInterface(program);
   // If no single event caused the violation, the last events are shown.
   const trace = result.trace ?? result.lastEvents;
-  const events = trace.map((event) => printTraceEvent(event, columns));
+  const events = trace.map((event) => printTraceEvent(event, program));
   const late = result.metLate.find((name) => finding.what === `invariant ${name}`);
   return {
     kind: finding.kind,

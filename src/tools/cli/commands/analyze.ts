@@ -44,31 +44,40 @@ export async function analyzeCommand(
   if (isShipped) noteShipped(terminal, file);
   const loaded = await loadLawful(source, set.value);
   if (loaded.kind === 'err') return fail(loadFailure(loaded.error));
-  const { program, spans, warnings } = loaded.value;
+  const { program, spans, written, writtenSpans, warnings } = loaded.value;
   showDiagnostics(terminal.err, warnings, source);
   const roleNames = program.roles.filter(({ external }) => !external).map(({ name }) => name);
   const roleName = optional(flags.role, (name) => oneOf('role', name, roleNames));
   if (roleName.kind === 'err') return fail(inputError(...roleName.error));
 
   const { out } = terminal;
-  const names = { columnsOf: columnsIn(program), locate: clauseLocator(source, spans) };
+  const isWritten = (name: string | null) => written.roles.some((each) => each.name === name);
+  // A role of a log exists only in the expansion, whose clauses have other ids.
+  const subject = isWritten(roleName.value) ? written : program;
+  const locateWritten = clauseLocator(source, writtenSpans);
+  const locate = subject === written ? locateWritten : clauseLocator(source, spans);
+  const names = { columnsOf: columnsIn(subject), locate };
   const view = { file, names, verbose: flags.verbose };
   const interrupt = watchInterrupts(terminal, null, 'reporting the results so far');
   const isSummary = !flags.json && flags.role === undefined;
-  const verdicts = isSummary ? consistencyLines(consistency(program), view, out) : [];
+  const writtenView = { ...view, names: { columnsOf: columnsIn(written), locate: locateWritten } };
+  const verdicts = isSummary ? consistencyLines(consistency(written), writtenView, out) : [];
   if (isSummary) out.write(textOf(verdicts));
 
   // The verdicts do not wait for the rules and the solver, not even for their modules to load.
   const { defaultRules } = await import('../../../../rules/index.ts');
   const { analyzeWithRules } = await import('../../api/analyze.ts');
-  const analysis = await analyzeWithRules(program, defaultRules, interrupt.signal);
+  const analysis = await analyzeWithRules(subject, defaultRules, interrupt.signal);
   interrupt.dispose();
 
   const role = analysis.roles.find(({ name }) => name === roleName.value);
   const outputs = analysis.outputs.map((each) => ({
     ...each,
-    causes: each.causes.map((cause) => ({ ...cause, place: names.locate(cause.clause) })),
+    causes: each.causes.map((cause) => ({ ...cause, place: locateWritten(cause.clause) })),
   }));
+  if (!flags.json && subject !== program) {
+    out.write('This is the role as written. The optimizer rewrites its expansion.\n\n');
+  }
   if (flags.json) out.write(jsonText({ ...analysis, outputs }));
   else if (role !== undefined) out.write(roleDetails(role, analysis, names, out));
   else out.write(analyzeReport(analysis, view, verdicts.length, out));

@@ -54,13 +54,14 @@ export async function checkCommand(
     const found = loaded.kind === 'ok' ? [...loaded.value.warnings, ...laws] : loaded.error;
     record(source, inSourceOrder(found));
     if (loaded.kind === 'err' || hasErrors(laws) || flags.json) continue;
-    const { roles, channels } = loaded.value.program;
+    const { roles, channels } = loaded.value.written;
     const clauses = roles.reduce((sum, role) => sum + role.clauses.length, 0);
     const end = found.length === 0 ? 'no problems' : counted(found.length, 'warning');
     const sizes = [
       counted(roles.length, 'role'),
       counted(channels.length, 'channel'),
       counted(clauses, 'clause'),
+      ...roles.flatMap(({ name, log }) => (log ? [`${name} replicated by ${log}`] : [])),
     ];
     const { out } = terminal;
     const line = `${source.name}: ${sizes.join(', ')}: ${end}`;

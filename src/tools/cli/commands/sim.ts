@@ -19,6 +19,7 @@ import { printTraceEvent, type TraceEvent } from '../../../engine/sim/trace.ts';
 import { invariantClaim } from '../../../engine/verify/counterexample.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { channelNamed } from '../../../language/ir/schema.ts';
+import type { Checked } from '../../../language/syntax/load.ts';
 import type { Explainer } from '../../api/explain.ts';
 import {
   type Simulation,
@@ -41,6 +42,7 @@ import {
   readSettings,
   unknownName,
 } from '../options/values.ts';
+import { clauseLocator } from '../report/clause-locations.ts';
 import { provenanceReport } from '../report/provenance-report.ts';
 import { simulationReport } from '../report/sim-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
@@ -131,7 +133,7 @@ export async function simCommand(
   });
   interrupt.dispose();
   const provenance = explainer ? questions.value.map((each) => explainer.explain(...each)) : [];
-  printRun(context, { file, flags, program, result, provenance, faults });
+  printRun(context, { file, flags, running: texts.running, result, provenance, faults });
   if (flags.svg !== undefined && result.run !== null) {
     const { writeSequenceSvg } = await import('../report/sequence-svg.ts');
     const title = `${program.name}, seed ${result.seed}: ${result.verdict}`;
@@ -165,7 +167,7 @@ function readQuestions(
 interface Run {
   readonly file: string;
   readonly flags: SimFlags;
-  readonly program: Program;
+  readonly running: Checked;
   readonly result: Simulation;
   readonly provenance: readonly Explanation[];
   readonly faults: readonly string[];
@@ -173,17 +175,16 @@ interface Run {
 
 function printRun(
   { terminal }: Context,
-  { file, flags, program, result, provenance, faults }: Run,
+  { file, flags, running, result, provenance, faults }: Run,
 ): void {
+  const { program, source, spans } = running;
   const { verdict } = result;
   if (flags.json) {
     const { run, ...summary } = simulationDocument(result, faults);
     const document = flags.events ? { ...summary, events: result.lastEvents, run } : summary;
     terminal.out.write(jsonText(provenance.length > 0 ? { ...document, provenance } : document));
   } else {
-    const columns = (name: string): Program['channels'][number]['columns'] =>
-      channelNamed(program, name)?.columns ?? [];
-    const print = (event: TraceEvent): string => printTraceEvent(event, columns);
+    const print = (event: TraceEvent): string => printTraceEvent(event, program);
     const leading = result.trace ?? (verdict === 'stalls' ? result.lastEvents : []);
     const trace = leading.slice(-eventsShown).map(print);
     const events = flags.events ? result.lastEvents.map(print) : [];
@@ -196,8 +197,10 @@ function printRun(
     if (reports.length === 0 || flags.events || flags.history)
       reports.push(simulationReport(view, terminal.out));
     terminal.out.write(reports.join('\n'));
-    if (result.fault !== null)
-      terminal.err.write(`the run failed: ${describeFault(result.fault)}\n`);
+    if (result.fault !== null) {
+      const fault = clauseLocator(source, spans)(describeFault(result.fault));
+      terminal.err.write(`the run failed: ${fault}\n`);
+    }
   }
 }
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Prng } from '../../../../src/base/prng.ts';
 import type { Fact } from '../../../../src/engine/exec/value.ts';
 import type { Program } from '../../../../src/language/ir/program.ts';
-import { ClientConnection } from '../../../../src/service/client/connection.ts';
+import { ClientConnection, type ClientOptions } from '../../../../src/service/client/connection.ts';
 import { defaultRuntimeLimits } from '../../../../src/service/runtime/limits.ts';
 import {
   type DeploymentOptions,
@@ -42,26 +42,31 @@ export class TestCluster {
   async start(): Promise<void> {
     const problem = await this.supervisor.start();
     if (problem !== null) throw new Error(problem.message);
+    this.#clients = this.connect(0, 16, (client, channel, fact) => {
+      this.#answers.set(`${channel} ${client} ${fact[0]}`, fact);
+      this.#wake();
+    });
+    await this.#clients.ready();
+  }
+
+  /** Connects `count` clients from the id `first`. The caller closes the connection. */
+  connect(first: number, count: number, onAnswer: ClientOptions['onAnswer']): ClientConnection {
     const { topology, plan } = this.supervisor;
-    this.#clients = new ClientConnection({
+    return new ClientConnection({
       topology,
       plan,
       addresses: () => this.supervisor.addresses,
       role: 'client',
-      first: 0,
-      count: 16,
-      token: 'test',
-      onAnswer: (client, channel, fact) => {
-        this.#answers.set(`${channel} ${client} ${fact[0]}`, fact);
-        this.#wake();
-      },
+      first,
+      count,
+      token: `test ${first}`,
+      onAnswer,
       limits: defaultRuntimeLimits,
       dial: this.supervisor.dial,
       clock: systemClock,
       prng: Prng.fromSeed(1),
       defer: setImmediate,
     });
-    await this.#clients.ready();
   }
 
   /** Sends the request to the members round-robin until the reply with its id arrives. */

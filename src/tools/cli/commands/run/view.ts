@@ -42,7 +42,11 @@ export class RunView {
     const { nodes } = this.#supervisor;
     const { before, now, seconds } = this.#nextInterval();
     const up = nodes.filter(({ phase }) => phase === 'up').length;
-    const messages = (sum(now.received) - sum(before.received)) / seconds;
+    // A process that restarts counts from zero again.
+    const received = now.received.map((count, at) =>
+      Math.max(0, count - (before.received[at] ?? 0)),
+    );
+    const messages = sum(received) / seconds;
     const queued = sum(nodes.map(({ status }) => status?.queued ?? 0));
     const waiting = sum(nodes.map(({ status }) => status?.inbox ?? 0));
     const parts = [

@@ -1,0 +1,68 @@
+/** A command that faults after its first tick changes nothing and sends nothing. */
+
+import { expect, test } from 'vitest';
+import { defaultSimulationOptions, simulate } from '../../../src/engine/sim/simulate.ts';
+import { programOf } from '../../support/protocols.ts';
+
+/** `countDown(n)` adds 60 / (k - 4) for k from n to 1, one tick each. So it faults if n >= 4. */
+const text = (log: string): string => `
+role client external
+role meter sequential replicated by ${log} {
+  relation total(t: int) key ()
+  relation seen(n: int)
+  relation peak(n: max<int>)
+
+  init total(0)
+
+  seen(n) :- countDown(_, _, n)
+  persist seen
+  peak(n) :- countDown(_, _, n)
+  persist peak
+  kinds(count<n>) :- seen(n)
+  started@c(n) :~ countDown(c, _, n)
+  step(c, id, n) :+ countDown(c, id, n)
+  step(c, id, k - 1) :+ step(c, id, k), k > 0
+  total(t + 60 / (k - 4)) :+ step(_, _, k), k > 0, total(t)
+  adds() :- step(_, _, k), k > 0
+  total(t) :+ total(t), !adds()
+  done@c(id, t, k, p) :~ step(c, id, 0), total(t), kinds(k), peak(p)
+}
+channel countDown(c: client, id: int, n: int): client -> meter once
+channel started(n: int): meter -> client
+channel done(id: int, total: int, kinds: int, peak: max<int>): meter -> client
+workload {
+  issue countDown(me, id, below(7)) to meter until done(id, _, _, _)
+}`;
+
+const seed = 0;
+
+test.each(['paxos', 'raft'])(`on %s, with restarts and duplicates (seed ${seed})`, (log) => {
+  const started = new Set<unknown>();
+  const { history, stop, figures } = simulate(programOf({ name: 'meter.ir', text: text(log) }), {
+    ...defaultSimulationOptions,
+    seed,
+    clients: 1,
+    commands: 60,
+    faults: ['restart', 'duplicate'],
+  });
+  expect(stop).toBe('done');
+  expect(figures.restarts).toBeGreaterThan(0);
+
+  const expected = new Map<unknown, readonly unknown[]>();
+  const seen = new Set<number>();
+  let total = 0;
+  for (const { kind, channel, fact } of history) {
+    if (channel === 'started') started.add(fact[0]);
+    else if (kind !== 'send') expect([channel, ...fact]).toEqual(expected.get(fact[0]));
+    if (kind !== 'send' || expected.has(fact[1])) continue;
+    const [, id = 0, n = 0] = fact.map(Number);
+    if (n >= 4) expected.set(id, ['session_error', id, 'fault']);
+    else {
+      seen.add(n);
+      for (let k = n; k > 0; k--) total += 60 / (k - 4);
+      expected.set(id, ['done', id, total, seen.size, Math.max(...seen)]);
+    }
+  }
+  expect(started).toEqual(new Set([0, 1, 2, 3]));
+  expect([...expected.values()].filter(([name]) => name !== 'done').length).toBeGreaterThan(9);
+});
