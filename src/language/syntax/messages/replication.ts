@@ -43,7 +43,7 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
         label:
           unreadable === null ? `${path} does not declare ${lacking}` : `${path}: ${unreadable}`,
         help: [
-          'use `paxos` or `raft`, or declare the log in a file of its name beside the program',
+          'use `paxos`, `raft` or `vr`, or declare the log in a file of its name beside the program',
         ],
       };
     },
