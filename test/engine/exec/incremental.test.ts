@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Machine } from '../../../src/engine/exec/machine.ts';
 import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
-import { compareFacts, keyOfFact } from '../../../src/engine/exec/value.ts';
-import { codeOf, programOf } from './role-runner.ts';
+import { compareFacts, keyOfFact, type Value } from '../../../src/engine/exec/value.ts';
+import { codeOf, message, programOf, roleOf } from './role-runner.ts';
 import { NaiveNode } from './support/naive-node.ts';
 import { stateKey } from './support/state-key.ts';
 
@@ -139,4 +139,26 @@ test('after thousands of facts, an incrementally updated machine equals a freshl
     expect([name, ...texts(machine)]).toEqual([name, ...texts(loaded)]);
   }
   expect(stateKey(loaded.save())).toBe(stateKey(machine.save()));
+});
+
+test('a lattice fact with a thousand new parts takes about a thousand merges', () => {
+  const counting = roleOf(
+    `relation top(n: Larger)
+    upTo(n) :- ping(n)
+    upTo(n - 1) :- upTo(n), n > 1
+    top(n) :- upTo(n)
+    out@p(0, 0) :~ top(_), left(p)`,
+    `function larger(a: int, b: int): int extern
+    lattice Larger(a: int, b: int) = larger(a, b)`,
+  );
+  let merges = 0;
+  const larger = (a: Value, b: Value): Value => {
+    merges++;
+    return Math.max(Number(a), Number(b));
+  };
+  const code = codeOf(counting, 'n', { functions: { larger } });
+  const machine = new Machine(code, 0);
+  machine.tick([message('ping', 1000)]);
+  expect(machine.facts(code.names.indexOf('top'))).toEqual([[1000]]);
+  expect(merges).toBeLessThan(2000);
 });

@@ -11,7 +11,7 @@ import { shipped, shippedNames, shippedSource } from '../../support/protocols.ts
 
 test.each(shippedNames())('%s prints as formatted text that loads as the same program', (name) => {
   // The text of a replicated program is that of its expansion.
-  const { written: _, groups: __, ...program } = shipped(name);
+  const { written: _, groups: __, display: ___, ...program } = shipped(name);
   const text = printProgram(program);
   const source = { name: `${name}.ir`, text };
   const again = loadProgram(source);

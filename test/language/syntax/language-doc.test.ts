@@ -69,7 +69,7 @@ test.each(examples.filter(({ code }) => code === ''))(
     const printed = { name: 'example.ir', text: printProgram(loaded.value.program) };
     const again = loadProgram(printed);
     // The text is that of the expansion.
-    const { written: _, groups: __, ...flat } = loaded.value.program;
+    const { written: _, groups: __, display: ___, ...flat } = loaded.value.program;
     expect(again.kind === 'ok' && again.value.program).toEqual(flat);
     expect(format(printed)).toEqual({ kind: 'ok', value: printed.text });
   },

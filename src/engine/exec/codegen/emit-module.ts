@@ -193,6 +193,9 @@ function settleSlot(context: ModuleContext, slot: number): CodeSections {
   return emitLatticeMerge(context, slot, derived, holds);
 }
 
+/** Merging this many facts again costs less than remembering their group. */
+const smallGroupMax = 8;
+
 /** Emits the merge of facts that agree on all non-lattice columns. */
 function emitLatticeMerge(
   context: ModuleContext,
@@ -211,11 +214,16 @@ function emitLatticeMerge(
   const putMerged = `put_${to.id}(${columns.map((column) => `f[${column}]`).join(', ')})`;
   return {
     declared: block(`function ${name}()`, [
-      ...block(from.eachChange('e'), [
-        'let f = null, old = null;',
+      // A large group is merged once, not once per change. Its first record identifies it.
+      'let merged = null;',
+      ...block(`changes: ${from.eachChange('e')}`, [
+        'let f = null, old = null, first = null, size = 0;',
         ...block(unmerged.head, [
-          `if (${['r.n === 1', ...unmerged.test].join(' && ')}) f = f === null ? ${fact} : MERGE[${slot}](f, ${fact});`,
+          ...unmerged.test.map((test) => `if (!(${test})) continue;`),
+          'if (size++ === 0) { first = r; if (merged?.has(r)) continue changes; }',
+          `if (r.n === 1) f = f === null ? ${fact} : MERGE[${slot}](f, ${fact});`,
         ]),
+        `if (size > ${smallGroupMax}) (merged ??= new Set()).add(first);`,
         ...block(old.head, [
           `if (${[`${to.support('v', 's')} === 1`, ...old.test].join(' && ')}) old = v;`,
         ]),

@@ -25,7 +25,7 @@ export async function expectCatchUpAndRestart(
   expect(received).toBeGreaterThan(keys);
   expect(catchUp.answers).toBeGreaterThan(100);
   const healthy = catchUp.replicas.slice(0, 2);
-  for (const { startBytes, peakBytes } of healthy) expect(peakBytes).toBeLessThan(2 * startBytes);
+  for (const { startBytes, peakBytes } of healthy) expect(peakBytes).toBeLessThan(1.5 * startBytes);
   const restarted = cluster.nodes.filter(({ status }) => status?.starts !== 1);
   expect(restarted.map(({ identity }) => identity.name)).toEqual(['store:2']);
 
