@@ -25,7 +25,7 @@ const protocols = filesUnder('protocols', ['.ir'])
 const routed = ['kvs', 'kvs-causal', 'kvs-lww', 'kvs-lww-hot'];
 
 /** These run in `npm test`, and the others in the soak tier. */
-const representative = ['paxos', 'voting', 'tickets', 'kvs-talk'];
+const representative = ['voting', 'tickets', 'kvs-talk'];
 
 function flagsOf(protocol: string): readonly string[] {
   const usual = ['', '--model published --machines 20'];

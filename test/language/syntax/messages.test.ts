@@ -169,6 +169,7 @@ const rows: readonly Row[] = [
   ['IR0803', 'l', log('port applied(slot: int)', '')],
   ['IR0803', 'l', log('param f = 1', '')],
   ['IR0804', 'hash(x)', log('deliver(0, x)', 'deliver(hash(x), x)')],
+  ['IR0804', '"a"', log('deliver(0, x) :- propose(x)', 'deliver(0, x) :- propose(x), x != "a"')],
   ['IR0805', 'once', service('issue ask(me, id)', 'issue ask(me, 1)')],
   ['IR0806', 'once', service('until told(id)', 'until told(_)')],
   ['IR0807', 's', `${service('persist seen', '')} replicate all`],

@@ -127,8 +127,8 @@ export function checkPayload(log: LogItem, unit: Unit): readonly Diagnostic[] {
     syntaxMessages.report('IR0804', span, { log: log.name.text, payload });
   const explained = (error: Diagnostic): Diagnostic => {
     const { found, expected } = error.parameters;
-    const types = [found, expected].flat().map((type) => String(type).replaceAll('`', ''));
-    if (!error.code.startsWith('IR03') || !types.includes(payload)) return error;
+    const words = [found, expected].flat().flatMap((type) => String(type).split('`'));
+    if (!error.code.startsWith('IR03') || !words.includes(payload)) return error;
     return { ...report(error.span), label: error.message };
   };
   const found = unit.diagnostics.map(explained);

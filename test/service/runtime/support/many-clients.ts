@@ -10,7 +10,8 @@ import { TestCluster } from './cluster.ts';
 
 const clients = 1_000_000;
 const clientsPerConnection = 2000;
-const retryMs = 3000;
+/** As in the workload. A busy node drops requests that wait for half of this time. */
+const retryMs = 500;
 /** `TestCluster` has the ids below this one. */
 const firstClient = 16;
 /** As in `protocols/std/sessions.ir`. Up to twice as many clients are remembered. */
