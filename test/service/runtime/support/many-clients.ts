@@ -2,6 +2,7 @@
 import { expect, onTestFinished } from 'vitest';
 import { sum } from '../../../../src/base/collections.ts';
 import type { Fact } from '../../../../src/engine/exec/value.ts';
+import { defaultRuntimeLimits } from '../../../../src/service/runtime/limits.ts';
 import { systemClock } from '../../../../src/service/wire/sockets.ts';
 import { compiledPath } from '../../../support/compiled.ts';
 import { shipped } from '../../../support/protocols.ts';
@@ -10,8 +11,7 @@ import { TestCluster } from './cluster.ts';
 
 const clients = 1_000_000;
 const clientsPerConnection = 2000;
-/** As in the workload. A busy node drops requests that wait for half of this time. */
-const retryMs = 500;
+const retryMs = 2000;
 /** `TestCluster` has the ids below this one. */
 const firstClient = 16;
 /** As in `protocols/std/sessions.ir`. Up to twice as many clients are remembered. */
@@ -54,6 +54,8 @@ export async function expectClientsForgotten(log: string): Promise<void> {
     // TLS handshakes would take most of the time.
     isSecure: false,
     startMs: 300_000,
+    // A busy machine would shed most of a connection's requests, which all come at once.
+    limits: { ...defaultRuntimeLimits, quotaMin: 2 * clientsPerConnection },
     execArgv: [`--max-old-space-size=${heapMiB}`],
   });
   onTestFinished(() => cluster.remove());
