@@ -20,7 +20,7 @@ export interface ProjectCopy {
   readonly remove: () => void;
 }
 
-const parts = ['src', 'rules', 'cost-models', 'protocols', 'scripts', 'test'];
+const parts = ['src', 'rules', 'cost-models', 'protocols', 'scripts', 'test', 'bench'];
 const files = ['package.json', 'tsconfig.json', 'vitest.config.ts'];
 
 /** Copies the files that the runtime's tests need into a temporary folder. */
