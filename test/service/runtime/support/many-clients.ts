@@ -16,8 +16,11 @@ const retryMs = 2000;
 const firstClient = 16;
 /** As in `protocols/std/sessions.ir`. Up to twice as many clients are remembered. */
 const sessionsMax = 65_536;
-/** A process that kept 450 bytes for each client would run out of memory, and be restarted. */
-const heapMiB = 400;
+/**
+ * The remembered clients and the log take up to about 400 MiB. A process that also kept 250 bytes for
+ * each client would run out of memory, and be restarted.
+ */
+const heapMiB = 600;
 
 /**
  * Connects, makes one put as each of the clients from `first`, and disconnects. The request ids come
