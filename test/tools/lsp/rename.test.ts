@@ -1,6 +1,8 @@
 /** Renaming keeps the meaning of a program, or is refused with a reason. */
 
 import { expect, test } from 'vitest';
+import { at } from '../../../src/base/assert.ts';
+import { filesOf } from '../../../src/base/linked-source.ts';
 import type { Source } from '../../../src/base/source.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import { modelOf, namespaceAt } from '../../../src/tools/lsp/model.ts';
@@ -58,7 +60,9 @@ test('renaming one name of each kind changes nothing else', () => {
 
 for (const source of [sampleSource, ...shippedNames().map(shippedSource)]) {
   test(`renaming any name in ${source.name} changes nothing else`, soak, () => {
-    renameEach(source, (all) => all);
+    // A linked text also has the templates, and a log that is found by the name of its file.
+    const { end } = at(filesOf(source), 0);
+    renameEach(source, (all) => all.filter(({ span }) => span.start < end));
   });
 }
 
