@@ -38,23 +38,21 @@ export function addUndo(expansion: Expansion, role: string, template: Module, er
   const state = divertState(expansion, role, existing);
   const messages = divertMessages(expansion, role, existing);
   const requests = onceChannels(program, role);
-  const callers = requests
-    .slice(0, 1)
-    .map(({ columns }): Row => ({ name: 'request', columns: columns.slice(0, 2), key: [] }));
+  const [first] = requests;
+  const row: Row = { name: 'request', columns: first?.columns.slice(0, 2) ?? [], key: [] };
   const instance = expansion.instantiate(template, {
     existing,
-    rows: { Row: state, Message: messages, Caller: callers },
+    rows: { Row: state, Message: messages, Caller: first === undefined ? [] : [row] },
   });
+  if (first === undefined) return;
 
   const caller = variables(['c', 'id']);
-  for (const row of callers) {
-    const calls = requests.map(({ name, columns }) => {
-      const request = holds(name, [...caller, ...wildcardsFor(columns.slice(2))]);
-      return now(instance(copyName('calls', row)), caller, [request]);
-    });
-    const fails = holds(instance(copyName('fails', row)), caller);
-    expansion.addClauses(role, [...calls, rejection(error, [fails])]);
-  }
+  const calls = requests.map(({ name, columns }) => {
+    const request = holds(name, [...caller, ...wildcardsFor(columns.slice(2))]);
+    return now(instance(copyName('calls', row)), caller, [request]);
+  });
+  const fails = holds(instance(copyName('fails', row)), caller);
+  expansion.addClauses(role, [...calls, rejection(error, [fails])]);
 }
 
 /** Makes the `:+` clauses derive the port `coming`. Binds the ports of the state in `existing`. */
@@ -94,8 +92,8 @@ function divertMessages(
       existing[copyName(prefix, row)] = relation;
       return relation;
     };
-    divertSends(expansion, role, name, port('sent'), (clause) => isEventClause(clause, events));
-    divertSends(expansion, role, name, port('stated'));
+    divertSends(expansion, role, name, port('onEvent'), (clause) => isEventClause(clause, events));
+    divertSends(expansion, role, name, port('onState'));
     const args = variables(namesOf(row.columns));
     const release = send(name, at(args, 0), args.slice(1), [holds(port('released'), args)]);
     expansion.addClauses(role, [release]);

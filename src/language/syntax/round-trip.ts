@@ -27,9 +27,15 @@ export function printChecked(program: Program): string {
   return text;
 }
 
+/** Drops what links an expansion to the program as written. The printed text does not hold it. */
+export function printedPartOf(program: Program): Program {
+  const { written: _, groups: __, display: ___, ...printed } = program;
+  return printed;
+}
+
 /** Describes each part of a program, without what the text leaves open, such as clause ids. */
 function meaningOf(program: Program): ReadonlyMap<string, string> {
-  const { name: _, written: __, groups: ___, display: ____, parameters, roles, ...rest } = program;
+  const { name: _, parameters, roles, ...rest } = printedPartOf(program);
   const parts: readonly (readonly [string, unknown])[] = [
     ['parameters', parameters.map(({ name, value }) => [name, value])],
     ...roles.map((role) => {

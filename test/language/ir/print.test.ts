@@ -7,11 +7,11 @@ import { printProgram } from '../../../src/language/ir/print/program.ts';
 import { validateProgram } from '../../../src/language/ir/validate.ts';
 import { format } from '../../../src/language/syntax/format.ts';
 import { loadProgram } from '../../../src/language/syntax/load.ts';
+import { printedPartOf } from '../../../src/language/syntax/round-trip.ts';
 import { shipped, shippedNames, shippedSource } from '../../support/protocols.ts';
 
 test.each(shippedNames())('%s prints as formatted text that loads as the same program', (name) => {
-  // The text of a replicated program is that of its expansion.
-  const { written: _, groups: __, display: ___, ...program } = shipped(name);
+  const program = printedPartOf(shipped(name));
   const text = printProgram(program);
   const source = { name: `${name}.ir`, text };
   const again = loadProgram(source);

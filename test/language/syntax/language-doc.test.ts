@@ -13,6 +13,7 @@ import { format } from '../../../src/language/syntax/format.ts';
 import type { ImportReader } from '../../../src/language/syntax/link.ts';
 import { loadProgram } from '../../../src/language/syntax/load.ts';
 import { syntaxMessages } from '../../../src/language/syntax/messages.ts';
+import { printedPartOf } from '../../../src/language/syntax/round-trip.ts';
 import { readImport as readShipped } from '../../support/protocols.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../../../docs/language.md'), 'utf8');
@@ -68,9 +69,7 @@ test.each(examples.filter(({ code }) => code === ''))(
     if (loaded.kind === 'err') throw new Error('the example does not load');
     const printed = { name: 'example.ir', text: printProgram(loaded.value.program) };
     const again = loadProgram(printed);
-    // The text is that of the expansion.
-    const { written: _, groups: __, display: ___, ...flat } = loaded.value.program;
-    expect(again.kind === 'ok' && again.value.program).toEqual(flat);
+    expect(again.kind === 'ok' && again.value.program).toEqual(printedPartOf(loaded.value.program));
     expect(format(printed)).toEqual({ kind: 'ok', value: printed.text });
   },
 );

@@ -6,7 +6,6 @@
 import { at, defined } from '../../../base/assert.ts';
 import { groupBy, sum } from '../../../base/collections.ts';
 import { grouped } from '../../../base/counted.ts';
-import { channelNamed } from '../../../language/ir/schema.ts';
 import { compileRole, defaultCompileOptions } from '../../exec/compile.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import { initialState, machineOf } from '../../exec/node.ts';
@@ -14,7 +13,8 @@ import type { NodeCode } from '../../exec/node-code.ts';
 import type { NodeInput, NodeState, Outgoing } from '../../exec/node-state.ts';
 import { SettlingWatch } from '../../exec/settling.ts';
 import { memberCount } from '../../exec/topology.ts';
-import { equalValues, type Fact, keyOfFact, printValue, type Value } from '../../exec/value.ts';
+import { equalValues, type Fact, keyOfFact, type Value } from '../../exec/value.ts';
+import { printMessage } from '../../sim/trace.ts';
 import { defaultLinearizabilityLimits } from './linearizability.ts';
 import type { RoleModel } from './role-model.ts';
 import { failingGroup, type Interval, linearize, type Move, type Replay } from './search.ts';
@@ -91,10 +91,7 @@ function sourcesOfReads({ reads }: RoleModel, calls: readonly Call[]): ReadonlyM
 const writesShown = 3;
 
 function callText({ program }: RoleModel, { request, reply }: Call): string {
-  const print = ({ channel, fact }: Message): string => {
-    const columns = channelNamed(program, channel)?.columns ?? [];
-    return `${channel}(${fact.map((value, at) => printValue(value, columns[at]?.type)).join(', ')})`;
-  };
+  const print = ({ channel, fact }: Message): string => printMessage(program, channel, fact);
   if (reply === null) return `${print(request)} with no reply`;
   return `${print(request)} with ${reply === 'fault' ? 'a fault' : print(reply)}`;
 }

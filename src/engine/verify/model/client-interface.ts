@@ -5,7 +5,8 @@
 
 import { defined } from '../../../base/assert.ts';
 import type { Program } from '../../../language/ir/program.ts';
-import { type Fact, keyOfFact, printValue } from '../../exec/value.ts';
+import { type Fact, keyOfFact } from '../../exec/value.ts';
+import { printMessage } from '../../sim/trace.ts';
 import type { ClientCommand, CommandSet } from './command-set.ts';
 import { Interner } from './packed-numbers.ts';
 
@@ -99,8 +100,7 @@ export class ClientInterface {
   }
 
   printFact(channel: string, fact: Fact): string {
-    const columns = this.program.channels.find((each) => each.name === channel)?.columns ?? [];
-    return `${channel}(${fact.map((value, at) => printValue(value, columns[at]?.type)).join(', ')})`;
+    return printMessage(this.program, channel, fact);
   }
 
   #receiver(channel: string): string {

@@ -3,7 +3,6 @@
 import { jsonText } from '../../../base/json-document.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { describeFault } from '../../../engine/exec/fault.ts';
-import { printValue } from '../../../engine/exec/value.ts';
 import type { Explanation } from '../../../engine/provenance/explanation.ts';
 import type { Query } from '../../../engine/provenance/query.ts';
 import {
@@ -15,10 +14,9 @@ import {
   parseFaults,
 } from '../../../engine/sim/faults.ts';
 import type { ClientEvent } from '../../../engine/sim/history.ts';
-import { printTraceEvent, type TraceEvent } from '../../../engine/sim/trace.ts';
+import { printMessage, printTraceEvent, type TraceEvent } from '../../../engine/sim/trace.ts';
 import { invariantClaim } from '../../../engine/verify/counterexample.ts';
 import type { Program } from '../../../language/ir/program.ts';
-import { channelNamed } from '../../../language/ir/schema.ts';
 import type { Checked } from '../../../language/syntax/load.ts';
 import type { Explainer } from '../../api/explain.ts';
 import {
@@ -215,10 +213,9 @@ const statuses: Readonly<Record<SimulationVerdict, ExitStatus>> = {
 };
 
 function historyLine(program: Program, event: ClientEvent): string {
-  const columns = channelNamed(program, event.channel)?.columns ?? [];
-  const fact = event.fact.map((value, at) => printValue(value, columns[at]?.type)).join(', ');
+  const message = printMessage(program, event.channel, event.fact);
   const action = event.kind === 'send' ? `sends to ${event.to}` : 'receives';
-  return `${(event.at / 1000).toFixed(3).padStart(10)} ms  client:${event.client} ${action} ${event.channel}(${fact})`;
+  return `${(event.at / 1000).toFixed(3).padStart(10)} ms  client:${event.client} ${action} ${message}`;
 }
 
 function readFaults(text: string): Parsed<readonly FaultName[]> {
