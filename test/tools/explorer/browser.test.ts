@@ -166,7 +166,7 @@ describe('in Chromium', integration, () => {
     await changes.getByRole('checkbox').press('Space');
     await see('channel proposerLock', changes);
     await button(/Step 3/).press('Enter');
-    await see('214 k/s', page.locator('figcaption'));
+    await see('on 18 machines', page.locator('figcaption'));
     await page.reload();
     await region('After step 3').waitFor();
   });
