@@ -15,6 +15,7 @@ import { atomsOf, type Clause, readsOf } from '../../language/ir/clause.ts';
 import type { Role } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
 import type { LoadProfile } from '../../language/plan/load-profile.ts';
+import { onceChannels } from '../../language/replication/once.ts';
 import type { Checked } from '../../language/syntax/load.ts';
 import type { Leaf } from '../extract/plan-table.ts';
 import {
@@ -54,14 +55,40 @@ export function diagnose(input: DiagnosisInput, leaf: Leaf): Diagnosis | null {
   if (role === undefined) return null;
   const component = { program, role, clauses: writtenClauses(role, leaf) };
   const subject = { checked, profile, component };
-  const partition = partitionCauses(input, subject, leaf);
   const clients = input.routeClients ? [] : clientCauses(checked, leaf);
+  const unexpanded = causesAsWritten(input, role.name);
+  if (unexpanded.length > 0) return { role: role.name, partition: unexpanded, clients, split: [] };
+  const partition = partitionCauses(input, subject, leaf);
   return {
     role: role.name,
     partition: partition.length + clients.length > 0 ? partition : [lastResort(subject, leaf)],
     clients,
     split: [...splitCauses(subject), ...diskCauses(input, subject)],
   };
+}
+
+/**
+ * Explains a role with a log or with sessions by the clauses that the user wrote, and by the
+ * declaration that adds the rest. Returns nothing for other roles.
+ */
+function causesAsWritten({ checked, profile }: DiagnosisInput, name: string): readonly Cause[] {
+  const { written: program, writtenSpans: spans } = checked;
+  const role = roleNamed(program, name);
+  const [request] = onceChannels(program, name);
+  if (role === undefined || (role.log === undefined && request === undefined)) return [];
+  const component = { program, role, clauses: role.clauses };
+  const subject = { checked: { ...checked, program, spans }, profile, component };
+  const added =
+    role.log === undefined && request !== undefined
+      ? {
+          span: defined(spans.channel(request.name), 'source channels have a span'),
+          reason: `\`${request.name}\` is \`once\`, and no rule partitions the sessions of the clients`,
+        }
+      : {
+          span: roleSpan(subject.checked, role),
+          reason: `the replicas of \`${name}\` execute all commands in the order of one log`,
+        };
+  return [...keyConflicts(subject, 'all'), { rule: PARTITION_RULE, ...added }];
 }
 
 /**

@@ -1,5 +1,7 @@
-/** The causes that are found in the source text, without a search. */
+/** The causes that are found in the source text. */
 
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { measureWorkload } from '../../../src/engine/sim/profile/measure-workload.ts';
 import { load } from '../../../src/index.ts';
@@ -7,7 +9,9 @@ import { componentOfRole } from '../../../src/language/analysis/component.ts';
 import type { Cause, Subject } from '../../../src/optimizer/advice/cause.ts';
 import { keyConflicts } from '../../../src/optimizer/advice/key-conflicts.ts';
 import { splitCauses } from '../../../src/optimizer/advice/shared-names.ts';
+import { root } from '../../support/files.ts';
 import { store, twoServices } from './programs.ts';
+import { planOf } from './support.ts';
 
 /** Returns each cause in `server` as the marked text and the reason. */
 async function causesIn(
@@ -89,5 +93,13 @@ test('the link between two halves is named, and so is the lack of a second half'
   ]);
   expect(await causesIn(store({}), splitCauses)).toEqual([
     expect.stringContaining('no independent work runs beside the handling of `put`'),
+  ]);
+});
+
+test('a role with sessions is explained by its own text, not by the expansion', async () => {
+  const text = readFileSync(join(root, 'test/cases/services/accounts.ir'), 'utf8');
+  const { blocked } = await planOf(text, { routeClients: true });
+  expect(blocked.map(({ span, reason }) => [text.slice(span.start, span.end), reason])).toEqual([
+    ['deposit', '`deposit` is `once`, and no rule partitions the sessions of the clients'],
   ]);
 });
