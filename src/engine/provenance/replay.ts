@@ -6,7 +6,7 @@ import { memoized } from '../../base/memoized.ts';
 import type { Atom, Clause, ClauseKind, Literal } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
-import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
+import { channelNamed, roleNamed, shownColumns } from '../../language/ir/schema.ts';
 import { compileRole } from '../exec/compile.ts';
 import { type ExternalFunctions, functionTable } from '../exec/functions.ts';
 import { type Layout, layoutOf, slotOfLiteral } from '../exec/layout.ts';
@@ -66,8 +66,9 @@ export class ReplayedRun {
   }
 
   printMessage(channel: string, row: Row, to: string | null): string {
-    const { columns = [] } = channelNamed(this.topology.program, channel) ?? {};
-    return printRow(to === null ? channel : `${channel}@${to}`, row, columns);
+    const { program } = this.topology;
+    const shown = shownColumns(program, channel, channelNamed(program, channel)?.columns ?? []);
+    return printRow(to === null ? channel : `${channel}@${to}`, row, shown);
   }
 }
 
@@ -150,7 +151,8 @@ export class ReplayedNode {
   }
 
   print(slot: number, row: Row): string {
-    return printRow(this.nameOf(slot), row, at(this.layout.columns, slot));
+    const name = this.nameOf(slot);
+    return printRow(name, row, shownColumns(this.program, name, at(this.layout.columns, slot)));
   }
 
   /** Returns the fields that locate a step in a tick of this process. */

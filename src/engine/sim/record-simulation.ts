@@ -1,10 +1,9 @@
 /** Records the events of the simulator as a `RunRecord`. */
 
 import { defined } from '../../base/assert.ts';
-import { channelNamed } from '../../language/ir/schema.ts';
 import type { Cluster } from './cluster.ts';
 import { type RunRecord, RunRecorder, type RunStep, reachesNode } from './run-record.ts';
-import { printFact, type TraceEvent } from './trace.ts';
+import { printFact, printMessage, type TraceEvent } from './trace.ts';
 
 export class SimulationRecorder {
   readonly #cluster: Cluster;
@@ -62,8 +61,8 @@ export class SimulationRecorder {
   #detailsOf(event: TraceEvent): Pick<RunStep, 'name' | 'fact' | 'from' | 'cause'> {
     if ('channel' in event) {
       const { channel: name, fact, message } = event;
-      const columns = channelNamed(this.#cluster.deployment.program, name)?.columns ?? [];
-      return { name, fact: printFact(name, fact, columns), ...this.#senders.get(message) };
+      const { program } = this.#cluster.deployment;
+      return { name, fact: printMessage(program, name, fact), ...this.#senders.get(message) };
     }
     if (!('name' in event)) return { name: '' };
     const { name, fact, kind } = event;

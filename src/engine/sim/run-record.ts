@@ -4,7 +4,7 @@
  */
 
 import type { Program } from '../../language/ir/program.ts';
-import { roleNamed } from '../../language/ir/schema.ts';
+import { roleNamed, shownColumns } from '../../language/ir/schema.ts';
 import type { NodeState } from '../exec/node-state.ts';
 import type { Deployment } from './deployment.ts';
 import { printFact, type TraceEvent } from './trace.ts';
@@ -126,9 +126,10 @@ export function reachesNode({ kind }: Pick<RunStep, 'kind'>): boolean {
 
 /** Prints the facts that a process carries into its next tick. */
 function printState(program: Program, role: string, { carried }: NodeState): readonly string[] {
-  return (roleNamed(program, role)?.relations ?? []).flatMap(({ name, columns }, slot) =>
-    (carried[slot]?.values() ?? []).map((fact) => printFact(name, fact, columns)),
-  );
+  return (roleNamed(program, role)?.relations ?? []).flatMap(({ name, columns }, slot) => {
+    const shown = shownColumns(program, name, columns);
+    return (carried[slot]?.values() ?? []).map((fact) => printFact(name, fact, shown));
+  });
 }
 
 function without(all: readonly string[], others: readonly string[]): readonly string[] {

@@ -1,7 +1,7 @@
 /** Traces of simulated runs: the sends, receipts, timers and faults at each node. */
 
 import type { Program } from '../../language/ir/program.ts';
-import { channelNamed } from '../../language/ir/schema.ts';
+import { channelNamed, shownColumns } from '../../language/ir/schema.ts';
 import type { Column } from '../../language/ir/type.ts';
 import type { Fact } from '../exec/value.ts';
 import { printValue } from '../exec/value.ts';
@@ -99,7 +99,7 @@ export function withoutLogTraffic(
     if (event.kind === 'timer') return timers.includes(event.name);
     if (!('channel' in event) || channelNamed(written, event.channel) !== undefined) return true;
     const to = channelNamed(program, event.channel)?.to;
-    const hasCommand = display?.channels.some(({ name }) => name === event.channel);
+    const hasCommand = display?.carriers.some(({ name }) => name === event.channel);
     return event.kind === 'receive' && hasCommand && written.roles.some(({ name }) => name === to);
   });
 }
@@ -134,8 +134,8 @@ export function printTraceEvent(event: TraceEvent, program: Program): string {
 
 /** Prints a message. A command in it is shown as the message of which it is made. */
 export function printMessage(program: Program, channel: string, fact: Fact): string {
-  const shown = program.display?.channels.find(({ name }) => name === channel);
-  return printFact(channel, fact, (shown ?? channelNamed(program, channel))?.columns ?? []);
+  const columns = channelNamed(program, channel)?.columns ?? [];
+  return printFact(channel, fact, shownColumns(program, channel, columns));
 }
 
 /** Prints a fact in the form `relation(1, acceptor:2)`. */

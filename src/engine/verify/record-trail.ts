@@ -1,7 +1,7 @@
 /** Records a run of the model checker as a `RunRecord`. */
 
 import { type RunRecord, RunRecorder, type RunStep } from '../sim/run-record.ts';
-import { printFact } from '../sim/trace.ts';
+import { printFact, printMessage } from '../sim/trace.ts';
 import { type GlobalState, stopped } from './model/global-state.ts';
 import { without } from './model/sorted-lists.ts';
 import type { System } from './model/system.ts';
@@ -82,8 +82,8 @@ function inputStep(system: System, input: number): RunStep {
     const name = sites?.[info.site]?.relation ?? '';
     return { kind: 'expiry', node, name, fact: printFact(name, info.fact, []) };
   }
-  const { name, columns } = info.channel;
-  const fact = printFact(name, info.fact, columns);
+  const { name } = info.channel;
+  const fact = printMessage(system.engine.program, name, info.fact);
   return { kind: 'receive', node, name, fact, from: info.sender };
 }
 

@@ -46,8 +46,8 @@ export interface Program {
 export interface Display {
   /** Each generated relation that stands in for a written name, with that name. */
   readonly standIns: readonly (readonly [string, string])[];
-  /** The channels that carry commands, with types that print a command as the message that it is. */
-  readonly channels: readonly Pick<Channel, 'name' | 'columns'>[];
+  /** The channels and relations that hold commands, with types that print a command as a message. */
+  readonly carriers: readonly Pick<Channel, 'name' | 'columns'>[];
 }
 
 export interface Parameter {

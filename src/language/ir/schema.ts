@@ -39,6 +39,19 @@ export function channelNamed({ channels }: Program, name: string): Channel | und
   return channelsByName(channels).get(name);
 }
 
+/** Returns the columns of a channel or relation, with types that print a command as a message. */
+export function shownColumns(
+  { display }: Program,
+  name: string,
+  columns: readonly Column[],
+): readonly Column[] {
+  // Another role may have a relation of the same name, and a rewrite may add columns.
+  const types = (of: readonly Column[]): string => of.map(({ type }) => printType(type)).join();
+  const isSame = (each: Pick<Channel, 'name' | 'columns'>): boolean =>
+    each.name === name && types(each.columns) === types(columns);
+  return display?.carriers.find(isSame)?.columns ?? columns;
+}
+
 /** Returns the channels that the role receives. */
 export function inboundChannels({ channels }: Program, role: string): readonly Channel[] {
   return channelsTo(channels).get(role) ?? [];

@@ -111,8 +111,8 @@ function startExpansion(written: Program, { logs, templates }: Library): Expansi
 
 /** Simplifies the program, and numbers its clauses as the front end would number its text. */
 export function finishExpansion(expansion: Expansion): Expanded {
-  const { spans, standIns, commandChannels } = expansion;
-  const display = { standIns: [...standIns], channels: commandChannels };
+  const { spans, standIns, carriers } = expansion;
+  const display = { standIns: [...standIns], carriers };
   const simplified = withoutCapture(simplify(expansion));
   const clauseOrigins = new Map<string, string | Span>();
   const roles = simplified.roles.map((role) => {

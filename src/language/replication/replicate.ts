@@ -60,13 +60,6 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
   keepInMemory(expansion, role, new Set(namesOf(state)), restore);
 
   const group = addLog(expansion, log, { role, payload: layout.type, isQualified });
-  for (const { name, columns } of expansion.program.channels) {
-    if (!columns.some(({ type }) => type === layout.type)) continue;
-    const shown = columns.map((each) =>
-      each.type === layout.type ? { ...each, type: layout.shown } : each,
-    );
-    expansion.commandChannels.push({ name, columns: shown });
-  }
   const replica = expansion.instantiate(template, {
     existing: {
       replica: role,
@@ -80,6 +73,14 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     rows: { Row: state },
   });
   expansion.aliases.add(replica('deliver'));
+  const { channels, roles } = expansion.program;
+  for (const { name, columns } of [...channels, ...roles.flatMap(({ relations }) => relations)]) {
+    if (!columns.some(({ type }) => type === layout.type)) continue;
+    const shown = columns.map((each) =>
+      each.type === layout.type ? { ...each, type: layout.shown } : each,
+    );
+    expansion.carriers.push({ name, columns: shown });
+  }
   for (const row of state) {
     trackChanges(expansion, unreplicated, {
       row,

@@ -92,8 +92,8 @@ export function loadPlan(
   if (broken.length > 0) return err({ diagnostics: broken, source: original.value.source });
   const plan = loadField(file, 'ir', document.ir, document, {});
   if (plan.kind === 'err') return plan;
-  const { written } = original.value.program;
-  const program = { ...plan.value.program, ...(written && { written }) };
+  const { written, display } = original.value.program;
+  const program = { ...plan.value.program, ...(written && display && { written, display }) };
   const programs = { original: original.value.program, plan: program };
   const problems = checkDocument(document, programs, file, use);
   if (problems.length > 0) return err({ diagnostics: problems, source: null });

@@ -11,6 +11,7 @@ test('a reply of Paxos is traced to its request on one screen', async () => {
   expect(status).toBe(0);
   expectOneScreen(out, /^\[derived\] done\(70\) /);
   expect(out).toMatch(/ done\(.*paxos.ir:\d+ +out@.* p2b@.* p2a@.*, 70, [^\n]*\(request\)/s);
+  expect(out).toMatch(/ commit\(put\(client:\d+, 70, /);
 });
 
 test('a reply that nobody asked for is traced through all roles of Paxos', soak, async () => {
