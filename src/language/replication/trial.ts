@@ -93,7 +93,7 @@ function sliceOf(program: Program, all: readonly Clause[], inputs: readonly stri
 }
 
 /** An expiry has a tick of its own, so a clause with a delay never fires in the tick of an input. */
-export function hasNoDelay({ body }: Clause): boolean {
+function hasNoDelay({ body }: Clause): boolean {
   return body.every(({ kind }) => kind !== 'expired');
 }
 

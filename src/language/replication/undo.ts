@@ -15,13 +15,19 @@ import type { Expansion, Module } from './expansion.ts';
 import { addressedColumns, divertSends, onceChannels } from './once.ts';
 import { copyName, namesOf, type Row } from './rows.ts';
 import { isCarried, relationOf, rowOf, separateCarried } from './state.ts';
-import { faultsOf, hasNoDelay, partialIn, rejection, withoutFaults } from './trial.ts';
+import { faultsOf, partialIn, rejection, withoutFaults } from './trial.ts';
 
 /** Checks whether a partial operation can be evaluated in a tick that the trial does not see. */
 export function canFaultLate(program: Program, role: Role): boolean {
-  const events = eventRelations(program, role);
-  const isTried = (clause: Clause) => isEventClause(clause, events) && hasNoDelay(clause);
-  return role.clauses.some((each) => partialIn(program, each).length > 0 && !isTried(each));
+  // An expiry is an event, but no input. The trial sees nothing that follows from it.
+  const clauses = role.clauses.map((clause) => ({
+    ...clause,
+    body: clause.body.filter(({ kind }) => kind !== 'expired'),
+  }));
+  const events = eventRelations(program, { ...role, clauses });
+  return clauses.some(
+    (each) => partialIn(program, each).length > 0 && !isEventClause(each, events),
+  );
 }
 
 /** Adds the undo log. A `once` request that is taken back is answered on the channel `error`. */

@@ -66,3 +66,27 @@ test.each(['paxos', 'raft'])(`on %s, with restarts and duplicates (seed ${seed})
   expect(started).toEqual(new Set([0, 1, 2, 3]));
   expect([...expected.values()].filter(([name]) => name !== 'done').length).toBeGreaterThan(9);
 });
+
+test(`a fault that follows from a time-out is taken back too (seed ${seed})`, () => {
+  const later = `
+role client external
+role meter sequential replicated by paxos {
+  relation waiting(c: client, id: int, n: int)
+  waiting(c, id, n) :+ divide(c, id, n)
+  waiting(c, id, n) :+ waiting(c, id, n), !due(c, id, n)
+  due(c, id, n) :- after 10 since waiting(c, id, n)
+  queued@c(id) :~ divide(c, id, _)
+  share@c(n, 60 / n) :~ due(c, _, n)
+}
+channel divide(c: client, id: int, n: int): client -> meter once
+channel queued(id: int): meter -> client
+channel share(n: int, x: int): meter -> client
+workload {
+  issue divide(me, id, below(3)) to meter until queued(id)
+}`;
+  const options = { ...defaultSimulationOptions, seed, clients: 1, commands: 60 };
+  const { history, stop } = simulate(programOf({ name: 'meter.ir', text: later }), options);
+  expect(stop).toBe('done');
+  const shares = history.filter(({ channel }) => channel === 'share').map(({ fact }) => fact[1]);
+  expect(new Set(shares)).toEqual(new Set([60, 30]));
+});
