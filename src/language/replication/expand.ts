@@ -17,6 +17,7 @@ import type { Log } from './ports.ts';
 import { addReplica, asOneMember } from './replicate.ts';
 import { simplify } from './simplify.ts';
 import { isCarried, settlesAtOnce, withoutDisk } from './state.ts';
+import { splitSums } from './sums.ts';
 import { delaysAsInputs, timersAsDelays } from './timers.ts';
 import { addTrial } from './trial.ts';
 import { addUndo, canFaultLate } from './undo.ts';
@@ -59,6 +60,7 @@ export function expand(
   for (const role of replicated) {
     const { name } = role;
     withoutDisk(expansion, name);
+    splitSums(expansion, name);
     const needsUndo = canFaultLate(expansion.program, expansion.role(name));
     const isPaced = needsUndo || !settlesAtOnce(expansion.program, expansion.role(name));
     const error = sessionChannelNames.error + suffixOf(role);
