@@ -2,6 +2,7 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { grouped } from '../../base/counted.ts';
+import type { Display } from '../../language/ir/program.ts';
 import { keyOfFact } from '../exec/value.ts';
 import {
   type ClauseSource,
@@ -19,22 +20,26 @@ export interface ExplainSettings {
   readonly question: Explanation['question'];
   readonly stepsMax: number;
   readonly sourceOf: (clause: string) => ClauseSource;
-  /** `Display.standIns`. */
-  readonly standIns: ReadonlyMap<string, string>;
+  readonly display?: Display | undefined;
 }
 
 /** Derives the earliest fact that matches the query, or explains why there is none. */
 export function explainFact(
   derivations: Derivations,
   query: Query,
-  { question, stepsMax, sourceOf, standIns }: ExplainSettings,
+  { question, stepsMax, sourceOf, display }: ExplainSettings,
 ): Explanation {
   const found = occurrences(derivations, query).sort((a, b) => a.at - b.at || a.tick - b.tick);
   const matches = new Set(found.map(({ key }) => key)).size;
   const [first] = found;
   const root = first?.derive() ?? whyNot(derivations, query);
+  const standIns = new Map(display?.standIns);
   const asWritten = (text: string): string =>
-    text.replace(/\b\w+(?=\()/g, (name) => standIns.get(name) ?? name);
+    text
+      .replace(/\b(\w+)\((\w+:\d+|_)(?:, )?/g, (start, name, receiver) =>
+        display?.addressed.includes(name) ? `${standIns.get(name)}@${receiver}(` : start,
+      )
+      .replace(/\b\w+(?=\()/g, (name) => standIns.get(name) ?? name);
   const steps = listSteps(root, stepsMax).map(({ fact, note, ...step }) => ({
     ...step,
     fact: asWritten(fact),

@@ -113,8 +113,8 @@ function startExpansion(written: Program, { logs, templates }: Library): Expansi
 
 /** Simplifies the program, and numbers its clauses as the front end would number its text. */
 export function finishExpansion(expansion: Expansion): Expanded {
-  const { spans, standIns, carriers } = expansion;
-  const display = { standIns: [...standIns], carriers };
+  const { spans, standIns, addressed, carriers } = expansion;
+  const display = { standIns: [...standIns], addressed, carriers };
   const simplified = withoutCapture(simplify(expansion));
   const clauseOrigins = new Map<string, string | Span>();
   const roles = simplified.roles.map((role) => {

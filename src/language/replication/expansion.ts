@@ -54,6 +54,7 @@ export class Expansion {
   readonly aliases: Set<string> = new Set();
   /** The written name of each added relation that stands in for a relation or channel. */
   readonly standIns: Map<string, string> = new Map();
+  readonly addressed: string[] = [];
   readonly carriers: Display['carriers'][number][] = [];
   readonly #taken: Set<string>;
   readonly #parameters: ReadonlySet<string>;

@@ -141,6 +141,7 @@ export function divertSends(
   relation: string,
   isSelected: (clause: Clause) => boolean = () => true,
 ): void {
+  expansion.addressed.push(relation);
   const diverted = (clause: Clause): Clause => {
     const { relation: sent, args, destination } = clause.head;
     if (sent !== channel || destination === null || !isSelected(clause)) return clause;

@@ -57,7 +57,7 @@ export function createExplainer(
         question,
         stepsMax,
         sourceOf: (id) => sourceOf(texts, id),
-        standIns: new Map(texts.original.program.display?.standIns),
+        display: texts.original.program.display,
       }),
   };
 }

@@ -10,7 +10,9 @@ test('a reply of Paxos is traced to its request on one screen', async () => {
   const { status, out } = await run('sim', 'paxos.ir', '--why', 'done(70)');
   expect(status).toBe(0);
   expectOneScreen(out, /^\[derived\] done\(70\) /);
-  expect(out).toMatch(/ done\(.*paxos.ir:\d+ +out@.* p2b@.* p2a@.*, 70, [^\n]*\(request\)/s);
+  expect(out).toMatch(
+    / done@client:\d+\(70\).*paxos.ir:\d+ +out@.* p2b@.* p2a@.*, 70, [^\n]*\(request\)/s,
+  );
   expect(out).toMatch(/ commit\(put\(client:\d+, 70, /);
 });
 
