@@ -43,7 +43,7 @@ function* proposeSharedProxies(program: Program): Iterable<PassProposal<QuorumCh
       ({ relation }) => channelNamed(program, relation)?.from === role.name,
     );
     if (isProxy || !sendsRows(clause, channel)) continue;
-    const change = roundRobinChange(broadcast, 1, members);
+    const change = roundRobinChange(program, broadcast, 1, members);
     yield {
       at: role.name,
       change,

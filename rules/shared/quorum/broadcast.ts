@@ -15,7 +15,7 @@ import {
   now,
   volatile,
 } from '../../../src/language/ir/build.ts';
-import { atomOf, type Clause, type Literal } from '../../../src/language/ir/clause.ts';
+import type { Clause, Literal } from '../../../src/language/ir/clause.ts';
 import { parameterValues } from '../../../src/language/ir/constant.ts';
 import { changeRole } from '../../../src/language/ir/edit.ts';
 import { type Expression, int, variable } from '../../../src/language/ir/expression.ts';
@@ -31,6 +31,8 @@ import {
   isBroadcast,
   type LocatedClause,
 } from '../channel/channel-use.ts';
+
+import { findRetransmission } from './retransmission.ts';
 
 /** A broadcast goes to `quorumSize` of `members` receivers, chosen round-robin. */
 export interface QuorumChange extends ClauseChange {
@@ -69,11 +71,12 @@ export function* broadcasts(program: Program): Iterable<Broadcast> {
 
 /** Describes sending the broadcast to `quorumSize` of `members` receivers. */
 export function roundRobinChange(
+  program: Program,
   { role, clause, channel, rotationColumn }: Broadcast,
   quorumSize: number,
   members: number,
 ): QuorumChange {
-  const retransmission = findRetransmission(role, clause)?.id ?? null;
+  const retransmission = findRetransmission(program, role, clause)?.id ?? null;
   return {
     channel: channel.name,
     clause: clause.id,
@@ -96,43 +99,12 @@ export function* quorumBroadcasts(
     const counts = awaited.filter(({ roles }) => roles.has(receiver)).map(({ count }) => count);
     const quorumSize = Math.max(...counts);
     if (counts.length === 0 || quorumSize >= members) continue;
-    yield { ...broadcast, change: roundRobinChange(broadcast, quorumSize, members) };
+    yield { ...broadcast, change: roundRobinChange(program, broadcast, quorumSize, members) };
   }
 }
 
 function isTimer({ timers }: Role, literal: Literal): boolean {
   return literal.kind === 'atom' && timers.some(({ name }) => name === literal.atom.relation);
-}
-
-/**
- * Finds a timer-driven clause that retransmits what `clause` has sent, from the role's own state.
- * It either sends on the same channel or derives a relation that `clause` reads.
- *
- * Retransmission by `after .. since` does not count. A role with a timer cannot be partitioned
- * anyway, but one with per-fact delays can, and the fallback timer would prevent that.
- */
-function findRetransmission(role: Role, clause: Clause): Clause | null {
-  const sources = new Set(positive(clause));
-  const copiesSource = ({ kind, body: [only, ...others] }: Clause): boolean =>
-    kind !== 'send' &&
-    others.length === 0 &&
-    only?.kind === 'atom' &&
-    sources.has(only.atom.relation);
-  const copies = new Set(role.clauses.filter(copiesSource).map(({ head }) => head.relation));
-  const isKept = (name: string): boolean => sources.has(name) || copies.has(name);
-  const relations = new Set(role.relations.map(({ name }) => name));
-  const found = role.clauses.find((each) => {
-    const isSame = each.kind === 'send' && each.head.relation === clause.head.relation;
-    const isSource = each.kind === 'now' && sources.has(each.head.relation);
-    if (each === clause || !(isSame || isSource)) return false;
-    const kept = positive(each).filter((name) => relations.has(name) && isKept(name));
-    return each.body.some((literal) => isTimer(role, literal)) && kept.length > 0;
-  });
-  return found ?? null;
-}
-
-function positive({ body }: Clause): readonly string[] {
-  return body.flatMap((each) => (each.kind === 'negated' ? [] : (atomOf(each)?.relation ?? [])));
 }
 
 function integerColumns(clause: Clause, channel: Channel): readonly number[] {

@@ -35,7 +35,7 @@ export const maybeLost: PassCondition<ChannelChange> = {
 };
 
 /**
- * The sender retransmits on its own timer. Otherwise a command waits forever if a member of its
+ * A timer makes the sender retransmit. Otherwise a command waits forever if a member of its
  * quorum has stopped. Client retries do not help, because they select the same quorum.
  */
 export const retransmits: PassCondition<QuorumChange> = {

@@ -78,7 +78,7 @@ export function* proposeSubstitutions(
     if (common.length === 0) continue;
     const system = systemFor(faults);
     const substitution = { rule, role: receiver, faults, system, common };
-    const change = { ...roundRobinChange(broadcast, 1, system.columns), substitution };
+    const change = { ...roundRobinChange(program, broadcast, 1, system.columns), substitution };
     yield {
       at: role.name,
       change,
