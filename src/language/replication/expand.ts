@@ -3,7 +3,7 @@
  *
  * The layers wrap a role from the inside out, and each sees the one before as an ordinary role:
  *
- *     role -> trial or undo log -> sessions -> delays through the log -> replica and log
+ *     role -> trial or undo log -> loopback -> sessions -> delays through the log -> replica and log
  */
 
 import { defined } from '../../base/assert.ts';
@@ -11,19 +11,21 @@ import type { Span } from '../../base/source.ts';
 import { withoutCapture } from '../ir/names.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
+import { lowerDefaults, splitSums } from './aggregates.ts';
 import { Expansion, type Module } from './expansion.ts';
+import { addLoopback, loopbackChannels } from './loopback.ts';
 import { addSessions, onceChannels } from './once.ts';
+import { asOneMember } from './one-member.ts';
 import type { Log } from './ports.ts';
-import { addReplica, asOneMember } from './replicate.ts';
+import { addReplica } from './replicate.ts';
 import { simplify } from './simplify.ts';
 import { isCarried, settlesAtOnce, withoutDisk } from './state.ts';
-import { splitSums } from './sums.ts';
 import { delaysAsInputs, timersAsDelays } from './timers.ts';
 import { addTrial } from './trial.ts';
 import { addUndo, canFaultLate } from './undo.ts';
 
 /** The files in `protocols/std` that the expansion instantiates. */
-export type TemplateName = 'undo' | 'sessions' | 'delays' | 'replica' | 'contract';
+export type TemplateName = 'undo' | 'loopback' | 'sessions' | 'delays' | 'replica' | 'contract';
 
 /** The modules that a program uses. */
 export interface Library {
@@ -56,16 +58,20 @@ export function expand(
     const options = { suffix: suffixOf(role), isDurable, waitsForDisk: isDurable };
     addSessions(expansion, role.name, template('sessions'), options);
   }
+  for (const { name } of replicated) lowerDefaults(expansion, name);
   for (const { name } of replicated) expansion.program = asOneMember(expansion.program, name);
   for (const role of replicated) {
     const { name } = role;
     withoutDisk(expansion, name);
     splitSums(expansion, name);
     const needsUndo = canFaultLate(expansion.program, expansion.role(name));
-    const isPaced = needsUndo || !settlesAtOnce(expansion.program, expansion.role(name));
+    const hasLoopback = loopbackChannels(expansion.program, name).length > 0;
+    const isPaced =
+      needsUndo || hasLoopback || !settlesAtOnce(expansion.program, expansion.role(name));
     const error = sessionChannelNames.error + suffixOf(role);
     if (needsUndo) addUndo(expansion, name, template('undo'), error);
     else addTrial(expansion, name, error);
+    addLoopback(expansion, name, template('loopback'));
     timersAsDelays(expansion, name);
     // From here on, `durable` marks the replicated state. The templates mark theirs likewise.
     expansion.change(name, (old) => ({

@@ -7,11 +7,11 @@
  */
 
 import { claimName } from '../../base/unused-name.ts';
-import { binary, call, holds, is, lacks, now, variables } from '../ir/build.ts';
-import { atomsOf, type Clause } from '../ir/clause.ts';
+import { holds, lacks, now, variables } from '../ir/build.ts';
+import type { Clause } from '../ir/clause.ts';
 import { mapClauses } from '../ir/edit.ts';
 import { eventRelations } from '../ir/events.ts';
-import { type Expression, int, variable, WILDCARD } from '../ir/expression.ts';
+import { int, variable, WILDCARD } from '../ir/expression.ts';
 import { variablesOfClause } from '../ir/names.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { inboundChannels } from '../ir/schema.ts';
@@ -20,7 +20,6 @@ import { commandLayout } from './command.ts';
 import type { Expansion, Module } from './expansion.ts';
 import type { Sessions } from './once.ts';
 import { addLog, type Log } from './ports.ts';
-import { bottomUp, mapClause } from './rewrite.ts';
 import { copyName, namesOf } from './rows.ts';
 import { rowOf } from './state.ts';
 
@@ -142,29 +141,4 @@ function redirected(program: Program, inputs: readonly Channel[], entry: string)
       retryMs: workload.retryMs ?? defaultRetryMs,
     },
   };
-}
-
-/**
- * Makes the program go on seeing one member of a role that is about to get several. That member is
- * the first, both in the role's list of members and as its own `me`.
- */
-export function asOneMember(program: Program, role: string): Program {
-  const isFirst = (member: Expression) => is(binary(call('ordinal', member), '==', int(0)));
-  return mapClauses(program, (clause, owner) => {
-    const listed = atomsOf(clause).filter(({ relation }) => relation === role);
-    const members = listed.flatMap(({ args }) => args.filter(({ kind }) => kind === 'variable'));
-    const self = variable(claimName('self', new Set(variablesOfClause(clause))));
-    let usesSelf = false;
-    const withoutMe = (each: Expression): Expression => {
-      if (each.kind !== 'me' || owner.name !== role) return each;
-      usesSelf = true;
-      return self;
-    };
-    const { head, body } = mapClause(clause, { expression: (of) => bottomUp(of, withoutMe) });
-    const added = [
-      ...members.map(isFirst),
-      ...(usesSelf ? [holds(role, [self]), isFirst(self)] : []),
-    ];
-    return added.length === 0 ? clause : { ...clause, head, body: [...body, ...added] };
-  });
 }

@@ -2,7 +2,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { holds, next, now, variables } from '../ir/build.ts';
-import { type Clause, type Literal, presentAtoms } from '../ir/clause.ts';
+import { type Atom, type Clause, type Literal, presentAtoms } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
 import type { Program, Relation, Role } from '../ir/program.ts';
 import { plainColumns } from '../ir/type.ts';
@@ -99,18 +99,24 @@ export function settlesAtOnce(program: Program, role: Role): boolean {
 
 /** Checks for `r(x) :+ r(x), !e(..), ..`, which keeps each fact until one of some events occurs. */
 export function isFrame(clause: Clause, events: ReadonlySet<string>): boolean {
+  const kept = keptBy(clause);
+  const guards = clause.body.filter((each) => !('atom' in each) || each.atom !== kept);
+  const needsNoEvent = guards.every(
+    (each) => each.kind === 'negated' && events.has(each.atom.relation),
+  );
+  return kept !== null && needsNoEvent;
+}
+
+/** Returns the atom `r(x)` of `r(x) :+ r(x), ..`, or null for any other clause. */
+export function keptBy(clause: Clause): Atom | null {
   const [kept] = presentAtoms(clause, clause.head.relation);
-  if (clause.kind !== 'next' || kept === undefined) return false;
+  if (clause.kind !== 'next' || kept === undefined) return null;
   const names = kept.args.map((arg) => (arg.kind === 'variable' ? arg.name : null));
   const isCopied = clause.head.args.every(
     (arg, at) =>
       arg.kind === 'plain' && arg.value.kind === 'variable' && arg.value.name === names[at],
   );
-  const guards = clause.body.filter((each) => !('atom' in each) || each.atom !== kept);
-  const needsNoEvent = guards.every(
-    (each) => each.kind === 'negated' && events.has(each.atom.relation),
-  );
-  return isCopied && new Set(names).size === names.length && needsNoEvent;
+  return isCopied && new Set(names).size === names.length ? kept : null;
 }
 
 /** Describes a relation of the state. Its key is its first declared one, or all plain columns. */

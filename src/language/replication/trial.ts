@@ -11,17 +11,17 @@ import { defined } from '../../base/assert.ts';
 import { reachable } from '../../base/graph.ts';
 import { claimName } from '../../base/unused-name.ts';
 import { binary, call, holds, is, lacks, now, send, variables, wildcardsFor } from '../ir/build.ts';
-import { type Clause, expressionsIn, type Literal, namesReadBy } from '../ir/clause.ts';
-import { type Expression, substitute, variable } from '../ir/expression.ts';
+import { atomsOf, type Clause, expressionsIn, type Literal, namesReadBy } from '../ir/clause.ts';
+import { type Expression, substitute, variable, variablesOf } from '../ir/expression.ts';
 import { variablesOfClause } from '../ir/names.ts';
 import { undefinedCase } from '../ir/partial-operations.ts';
 import { headExpressions } from '../ir/pattern.ts';
-import type { Program } from '../ir/program.ts';
+import type { Program, Role } from '../ir/program.ts';
 import { inboundChannels, visibleIn } from '../ir/schema.ts';
 import type { Expansion } from './expansion.ts';
 import { mapClause } from './rewrite.ts';
 import { namesOf, tupleOf } from './rows.ts';
-import { separateCarried } from './state.ts';
+import { relationOf, separateCarried } from './state.ts';
 
 /** Adds the trial. A rejected `once` request is answered on the channel `error`. */
 export function addTrial(expansion: Expansion, role: string, error: string): void {
@@ -47,7 +47,7 @@ export function addTrial(expansion: Expansion, role: string, error: string): voi
     .clauses.filter(({ kind, head }) => kind === 'now' && copies.has(head.relation))
     .filter(hasNoDelay);
   const trial = [
-    ...sources.map((clause) => withoutFaults(program, inTrial(clause))),
+    ...sources.map((clause) => inTrial(withoutFaults(program, expansion.role(role), clause))),
     ...partial.flatMap((clause) => faultsOf(program, inTrial(clause), faulty)),
   ];
 
@@ -78,9 +78,7 @@ export function rejection(error: string, body: readonly Literal[]): Clause {
 function sliceOf(program: Program, all: readonly Clause[], inputs: readonly string[]) {
   const clauses = all.filter(hasNoDelay);
   const deductive = clauses.filter(({ kind }) => kind === 'now');
-  const readers = (name: string) =>
-    deductive.filter((clause) => namesReadBy(clause).includes(name));
-  const affected = reachable(inputs, (name) => readers(name).map(({ head }) => head.relation));
+  const affected = reachable(inputs, (name) => derivedFrom(deductive, name));
   const affectedReads = (clause: Clause) =>
     namesReadBy(clause).filter((name) => affected.has(name));
   const partial = clauses.filter(
@@ -90,6 +88,13 @@ function sliceOf(program: Program, all: readonly Clause[], inputs: readonly stri
     deductive.filter(({ head }) => head.relation === name).flatMap(affectedReads),
   );
   return { partial, tried };
+}
+
+/** Returns the heads of the clauses that read a name. */
+export function derivedFrom(clauses: readonly Clause[], name: string): readonly string[] {
+  return clauses
+    .filter((each) => namesReadBy(each).includes(name))
+    .map(({ head }) => head.relation);
 }
 
 /** An expiry has a tick of its own, so a clause with a delay never fires in the tick of an input. */
@@ -107,11 +112,29 @@ const isDefined = (operands: readonly Expression[]): Expression =>
   call('defined', tupleOf(operands));
 const not = (operand: Expression): Expression => ({ kind: 'unary', operator: '!', operand });
 
-/** Returns a clause that derives the same facts, and skips each faulty valuation. */
-export function withoutFaults(program: Program, clause: Clause): Clause {
+/**
+ * Returns a clause that derives the same facts, and skips each faulty valuation. The test is not
+ * monotone, so it leaves out operations on a lattice value that is still growing. A deployed node
+ * skips those valuations by itself.
+ */
+export function withoutFaults(program: Program, role: Role, clause: Clause): Clause {
   const { flat, operations } = flattened(program, clause);
-  if (operations.length === 0) return clause;
-  return { ...flat, body: [...flat.body, is(isDefined(operations))] };
+  const growing = growingIn(role, clause);
+  const tested = operations.filter((each) => !variablesOf(each).some((v) => growing.includes(v)));
+  if (tested.length === 0) return clause;
+  return { ...flat, body: [...flat.body, is(isDefined(tested))] };
+}
+
+/** Returns the variables of a clause for the lattice columns of the recursion that it is in. */
+function growingIn(role: Role, clause: Clause): readonly string[] {
+  if (clause.kind !== 'now') return [];
+  const deductive = role.clauses.filter(({ kind }) => kind === 'now');
+  const effects = reachable([clause.head.relation], (name) => derivedFrom(deductive, name));
+  const recursive = atomsOf(clause).filter(({ relation }) => effects.has(relation));
+  return recursive.flatMap(({ relation, args }) => {
+    const { columns } = relationOf(role, relation);
+    return args.filter((_, index) => columns[index]?.type.kind === 'lattice').flatMap(variablesOf);
+  });
 }
 
 /** Returns clauses that derive `faulty()` if the clause has a faulty valuation. */

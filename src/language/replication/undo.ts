@@ -6,18 +6,19 @@
  */
 
 import { at } from '../../base/assert.ts';
+import { reachable } from '../../base/graph.ts';
 import { holds, now, send, variables, wildcardsFor } from '../ir/build.ts';
-import type { Clause } from '../ir/clause.ts';
+import { type Clause, readsOf } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
-import type { Program, Role } from '../ir/program.ts';
+import type { Channel, Program, Role } from '../ir/program.ts';
 import { outboundChannels } from '../ir/schema.ts';
 import type { Expansion, Module } from './expansion.ts';
 import { addressedColumns, divertSends, onceChannels } from './once.ts';
 import { copyName, namesOf, type Row } from './rows.ts';
-import { isCarried, relationOf, rowOf, separateCarried } from './state.ts';
-import { faultsOf, partialIn, rejection, withoutFaults } from './trial.ts';
+import { isCarried, keptBy, relationOf, rowOf, separateCarried } from './state.ts';
+import { derivedFrom, faultsOf, partialIn, rejection, withoutFaults } from './trial.ts';
 
-/** Checks whether a partial operation can be evaluated in a tick that the trial does not see. */
+/** Checks whether a tick that the trial does not see can fault, or can be followed by endless more. */
 export function canFaultLate(program: Program, role: Role): boolean {
   // An expiry is an event, but no input. The trial sees nothing that follows from it.
   const clauses = role.clauses.map((clause) => ({
@@ -25,31 +26,43 @@ export function canFaultLate(program: Program, role: Role): boolean {
     body: clause.body.filter(({ kind }) => kind !== 'expired'),
   }));
   const events = eventRelations(program, { ...role, clauses });
-  return clauses.some(
-    (each) => partialIn(program, each).length > 0 && !isEventClause(each, events),
-  );
+  const late = clauses.filter((each) => !isEventClause(each, events));
+  return late.some((each) => partialIn(program, each).length > 0 || canRepeat(late, each));
+}
+
+/** Checks whether a `:+` clause feeds its own body with facts that it does not merely keep. */
+function canRepeat(clauses: readonly Clause[], clause: Clause): boolean {
+  if (clause.kind !== 'next' || keptBy(clause) !== null) return false;
+  const local = clauses.filter(({ kind }) => kind !== 'send');
+  const effects = reachable([clause.head.relation], (name) => derivedFrom(local, name));
+  return readsOf(clause).some((name) => effects.has(name));
 }
 
 /** Adds the undo log. A `once` request that is taken back is answered on the channel `error`. */
 export function addUndo(expansion: Expansion, role: string, template: Module, error: string): void {
   const { program } = expansion;
   const faulty = expansion.addRelation(role, 'faulty', []);
+  const old = expansion.role(role);
   const total = (clause: Clause): readonly Clause[] =>
     partialIn(program, clause).length === 0
       ? [clause]
-      : [withoutFaults(program, clause), ...faultsOf(program, clause, faulty)];
-  expansion.change(role, ({ clauses }) => ({ clauses: clauses.flatMap(total) }));
+      : [withoutFaults(program, old, clause), ...faultsOf(program, clause, faulty)];
+  expansion.change(role, () => ({ clauses: old.clauses.flatMap(total) }));
 
-  const existing: Record<string, string> = { server: role, faulty };
-  const state = divertState(expansion, role, existing);
-  const messages = divertMessages(expansion, role, existing);
+  const state = divertState(expansion, role);
+  const messages = divertMessages(expansion, role, outboundChannels(program, role));
   const requests = onceChannels(program, role);
   const [first] = requests;
   const row: Row = { name: 'request', columns: first?.columns.slice(0, 2) ?? [], key: [] };
   const instance = expansion.instantiate(template, {
-    existing,
-    rows: { Row: state, Message: messages, Caller: first === undefined ? [] : [row] },
+    existing: { server: role, faulty, ...state.ports, ...messages.ports },
+    rows: { Row: state.rows, Message: messages.rows, Caller: first === undefined ? [] : [row] },
   });
+  for (const message of messages.rows) {
+    const args = variables(namesOf(message.columns));
+    const released = holds(instance(copyName('released', message)), args);
+    expansion.addClauses(role, [send(message.name, at(args, 0), args.slice(1), [released])]);
+  }
   if (first === undefined) return;
 
   const caller = variables(['c', 'id']);
@@ -61,11 +74,18 @@ export function addUndo(expansion: Expansion, role: string, template: Module, er
   expansion.addClauses(role, [...calls, rejection(error, [fails])]);
 }
 
-/** Makes the `:+` clauses derive the port `coming`. Binds the ports of the state in `existing`. */
-function divertState(expansion: Expansion, role: string, existing: Record<string, string>): Row[] {
+/** What a template needs to know of a role: its schemas, and the relation of each port. */
+export interface Diverted {
+  readonly rows: readonly Row[];
+  readonly ports: Readonly<Record<string, string>>;
+}
+
+/** Makes the `:+` clauses derive the port `coming`. */
+function divertState(expansion: Expansion, role: string): Diverted {
   const old = expansion.role(role);
   const carried = namesOf(old.relations).filter((name) => isCarried(old, name));
-  return carried.map((name) => {
+  const ports: Record<string, string> = {};
+  const rows = carried.map((name) => {
     const isDerived = old.clauses.some(
       ({ kind, head }) => kind === 'now' && head.relation === name,
     );
@@ -77,32 +97,32 @@ function divertState(expansion: Expansion, role: string, existing: Record<string
         ? { ...clause, kind: 'now', head: { ...clause.head, relation: coming }, written: 'clause' }
         : clause;
     expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(diverted) }));
-    existing[copyName('live', row)] = live;
-    existing[copyName('coming', row)] = coming;
+    ports[copyName('live', row)] = live;
+    ports[copyName('coming', row)] = coming;
     return row;
   });
+  return { rows, ports };
 }
 
-/** Makes the role send only what the template releases. Binds the ports of messages in `existing`. */
-function divertMessages(
+/** Makes the send clauses of the channels derive the ports `onEvent` and `onState` instead. */
+export function divertMessages(
   expansion: Expansion,
   role: string,
-  existing: Record<string, string>,
-): Row[] {
+  channels: readonly Channel[],
+): Diverted {
   const events = eventRelations(expansion.program, expansion.role(role));
-  return outboundChannels(expansion.program, role).map((channel) => {
+  const ports: Record<string, string> = {};
+  const rows = channels.map((channel): Row => {
     const { name } = channel;
     const row = { name, columns: addressedColumns(channel, channel.to), key: [] };
     const port = (prefix: string): string => {
       const relation = expansion.addStandIn(role, prefix, name, row.columns);
-      existing[copyName(prefix, row)] = relation;
+      ports[copyName(prefix, row)] = relation;
       return relation;
     };
     divertSends(expansion, role, name, port('onEvent'), (clause) => isEventClause(clause, events));
     divertSends(expansion, role, name, port('onState'));
-    const args = variables(namesOf(row.columns));
-    const release = send(name, at(args, 0), args.slice(1), [holds(port('released'), args)]);
-    expansion.addClauses(role, [release]);
     return row;
   });
+  return { rows, ports };
 }
