@@ -1,5 +1,6 @@
 /** Finds the clause with which a role repeats a broadcast that got too few replies. */
 
+import { repeatUntilStable } from '../../../src/base/collections.ts';
 import { memoized } from '../../../src/base/memoized.ts';
 import { atomOf, type Clause } from '../../../src/language/ir/clause.ts';
 import type { Program, Role } from '../../../src/language/ir/program.ts';
@@ -50,12 +51,11 @@ const timerDriven = memoized((program: Program): ReadonlySet<string> => {
   );
   const driven = new Set([...timers, ...clauses.map(({ head }) => head)]);
   // A greatest fixpoint, so that a recursion which a timer starts is included.
-  for (let size = -1; size !== driven.size; ) {
-    size = driven.size;
+  repeatUntilStable(driven, () => {
     for (const { head, causes } of clauses) {
       if (!causes.some((cause) => driven.has(cause))) driven.delete(head);
     }
-  }
+  });
   return driven;
 });
 

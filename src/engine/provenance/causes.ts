@@ -39,6 +39,8 @@ const endCosts: Partial<Record<Step['kind'], number>> = {
 const vagueCost = 2500;
 /** The cost of a step through a clause, for each clause of the same head that precedes it. */
 const positionCost = 5;
+/** The cost of ending in a clause that the user did not write, such as one of the sessions. */
+const addedCost = 2500;
 const truncatedCost = 10_000;
 const circularCost = 1_000_000;
 
@@ -51,10 +53,14 @@ interface ObstacleGraph {
 }
 
 /** Returns the obstacles as a graph without cycles, with the cheapest cause of each first. */
-export function rankCauses(root: Obstacle): LazyStep {
+export function rankCauses(root: Obstacle, isAdded: (clause: string) => boolean): LazyStep {
   const graph = exploreBreadthFirst(root);
   const { causes } = graph;
-  const { costs, costVia } = shortestPaths(graph);
+  const endCost = (each: Obstacle): number => {
+    const cost = endCosts[each.kind] ?? (causes.has(each) ? circularCost : truncatedCost);
+    return cost > 0 && each.clause !== undefined && isAdded(each.clause) ? cost + addedCost : cost;
+  };
+  const { costs, costVia } = shortestPaths(graph, endCost);
   const acyclic = withoutCycles(root, (effect) =>
     sortedBy(causes.get(effect) ?? [], (cause) => costVia(effect, cause)),
   );
@@ -64,7 +70,7 @@ export function rankCauses(root: Obstacle): LazyStep {
     const direct = acyclic.get(obstacle) ?? [];
     if (direct.length === 0 && step.note === undefined)
       return { ...step, kind: 'circular', note: 'it would have to follow from itself' };
-    const isRootCause = costs.get(obstacle) === endCosts[obstacle.kind];
+    const isRootCause = costs.get(obstacle) === endCost(obstacle) && obstacle.kind in endCosts;
     const premises = (): readonly LazyStep[] => {
       const facts = evidence?.() ?? [];
       const deeper = direct.map(stepOf);
@@ -92,9 +98,7 @@ function exploreBreadthFirst(root: Obstacle): ObstacleGraph {
 }
 
 /** Finds the cost of the cheapest path from each obstacle to an end (Bellman-Ford with a queue). */
-function shortestPaths({ found, vague, causes }: ObstacleGraph) {
-  const endCost = (each: Obstacle): number =>
-    endCosts[each.kind] ?? (causes.has(each) ? circularCost : truncatedCost);
+function shortestPaths({ found, vague, causes }: ObstacleGraph, endCost: (of: Obstacle) => number) {
   const costs = new Map([...found].map((each) => [each, endCost(each)]));
   const costVia = (effect: Obstacle, cause: Obstacle): number => {
     const dropsData = vague.has(cause) && !vague.has(effect);

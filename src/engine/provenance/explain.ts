@@ -32,7 +32,8 @@ export function explainFact(
   const found = occurrences(derivations, query).sort((a, b) => a.at - b.at || a.tick - b.tick);
   const matches = new Set(found.map(({ key }) => key)).size;
   const [first] = found;
-  const root = first?.derive() ?? whyNot(derivations, query);
+  const isAdded = (clause: string): boolean => sourceOf(clause).isAdded === true;
+  const root = first?.derive() ?? whyNot(derivations, query, isAdded);
   const standIns = new Map(display?.standIns);
   const asWritten = (text: string): string =>
     text

@@ -45,7 +45,11 @@ const valuationsMax = 5000;
 const messagesMax = 8;
 
 /** Explains why no fact matches a query. */
-export function whyNot(derivations: Derivations, { text, targets }: Query): LazyStep {
+export function whyNot(
+  derivations: Derivations,
+  { text, targets }: Query,
+  isAdded: (clause: string) => boolean,
+): LazyStep {
   const search = new Search(derivations);
   const goals = targets.flatMap(({ name, row, nodes, isChannel, isEverywhere }) => {
     if (isChannel) return (isEverywhere ? [null] : nodes).map((to) => search.unread(name, row, to));
@@ -54,7 +58,7 @@ export function whyNot(derivations: Derivations, { text, targets }: Query): Lazy
       return search.never(node, defined(node.layout.slotOf.get(name), 'a relation'), row);
     });
   });
-  return rankCauses({ kind: 'missing', fact: text, causes: () => goals });
+  return rankCauses({ kind: 'missing', fact: text, causes: () => goals }, isAdded);
 }
 
 /** An attempt to derive a head pattern with one clause. */

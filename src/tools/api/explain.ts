@@ -77,17 +77,20 @@ function sourceOf({ running, original }: Texts, id: string): ClauseSource {
   return { place, text, ...(source !== null && !isWritten(original, source) && { isAdded: true }) };
 }
 
-/** Returns whether a clause comes from a role or a log of the user's own text. */
 function isWritten(checked: Checked, { id }: Clause): boolean {
+  return ownSpans(checked).has(checked.spans.clause(id));
+}
+
+/** Returns the spans of the clauses in the roles and logs of the user's own text. */
+const ownSpans = memoized((checked: Checked) => {
   const { written, writtenSpans, library, declaredLogs } = checked;
   const idsIn = ({ roles }: Program) => roles.flatMap(({ clauses }) => clauses.map(({ id }) => id));
   const logs = declaredLogs.flatMap((name) => library.logs.get(name) ?? []);
-  const spans = [
+  return new Set([
     ...idsIn(written).map(writtenSpans.clause),
     ...logs.flatMap(({ program, spanOf }) => idsIn(program).map(spanOf)),
-  ];
-  return spans.includes(checked.spans.clause(id));
-}
+  ]);
+});
 
 function placeOf({ source, spans }: Checked, { id }: Clause): string {
   const span = spans.clause(id);

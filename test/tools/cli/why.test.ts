@@ -1,8 +1,10 @@
 /** `sim --why` and `sim --why-not` on the command line. */
 
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Explanation } from '../../../src/index.ts';
+import { root } from '../../support/files.ts';
 import { soak } from '../../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from './support.ts';
 
@@ -60,4 +62,10 @@ test('the JSON of a plan gains only the explanation, with lines of both texts', 
     return file;
   });
   expect(new Set(named)).toEqual(new Set(Object.keys(files)));
+});
+
+test('the likeliest cause lies in a clause of the user, not in one of the sessions', async () => {
+  const file = join(root, 'test/cases/replication/fault-in-third-tick.ir');
+  const { out } = await run('sim', file, '--commands=6', '--clients=1', '--why-not', 'r(4, _)');
+  expect(out).toMatch(/^\[missing\] .* cause: no r@_\(4, _\) at s:\d .*100\s+\/\s+0/s);
 });
