@@ -82,7 +82,7 @@ describe('reports use the names and lines of the program as written', () => {
       'outcome(1, _)',
     ];
     const { out } = await run('sim', accounts, ...flags);
-    expect(out).toMatch(/accounts\.ir:\d+ +outcome\(client:0, 1, true\).*changed\(.*deposit@/s);
+    expect(out).toMatch(/accounts\.ir:\d+ +outcome@client:0\(1, true\).*changed\(.*deposit@/s);
     expect(out).not.toMatch(added);
     expect((await run('sim', accounts, ...flags, '--verbose')).out).toContain('replica.ir');
   });

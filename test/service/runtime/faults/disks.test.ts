@@ -196,7 +196,8 @@ function withBitFlipped(whole: Buffer, flipped: number): Buffer {
 function mountSmallDisk(folder: string): (() => void) | null {
   mkdirSync(folder, { recursive: true });
   try {
-    const options = ['-t', 'tmpfs', '-o', 'size=64k', 'none', folder];
+    // The folder's copy of the program takes 60 kB of this.
+    const options = ['-t', 'tmpfs', '-o', 'size=128k', 'none', folder];
     execFileSync('mount', options, { stdio: 'ignore' });
     return () => execFileSync('umount', ['-l', folder], { stdio: 'ignore' });
   } catch {
