@@ -115,7 +115,10 @@ async function entryOf(
   basis: BlockedRewrite['basis'],
   { throughput, machines }: Pick<FrontierPoint, 'throughput' | 'machines'>,
 ): Promise<BlockedRewrite> {
-  const { example } = cause;
+  // The solver would print a command as a tuple of arbitrary values, which explains nothing.
+  const carriers = checked.program.display?.carriers ?? [];
+  const hasCommands = carriers.some(({ name }) => cause.example?.relations.includes(name));
+  const example = hasCommands ? undefined : cause.example;
   const verdict = example && (await solver.check(example.query()));
   const facts = verdict?.kind === 'refuted' ? printCounterexample(verdict.values) : [];
   return {
@@ -196,6 +199,7 @@ function boundsOf(
   diagnoses: readonly Diagnosis[],
   unsafe: readonly Trial[],
 ): Promise<readonly BlockedRewrite[]> {
+  const named = new Set<string>();
   const suspects = diagnoses.flatMap(({ role, partition, clients }) => {
     const needed = unsafe
       .filter((trial) => trial.role === role)
@@ -204,8 +208,11 @@ function boundsOf(
         reason: `${cause.reason}. The protocol relies on this: without it, a simulated run violates ${breaks}`,
       }));
     // If only the clients are in the way, the prediction for `--route-clients` is the better figure.
-    const [cause] = [...needed, ...partition, ...(headroom.leaves.length > 1 ? clients : [])];
-    return cause === undefined ? [] : [{ role, cause }];
+    const causes = [...needed, ...partition, ...(headroom.leaves.length > 1 ? clients : [])];
+    const cause = causes.find(({ reason }) => !named.has(`${role} ${reason}`));
+    if (cause === undefined) return [];
+    named.add(`${role} ${cause.reason}`);
+    return [{ role, cause }];
   });
   const roles = headroom.leaves.map(({ view }) => view.component.role);
   return Promise.all(
