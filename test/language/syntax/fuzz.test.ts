@@ -143,11 +143,12 @@ test('every program that loads survives a round trip through the printer', soak,
       const loaded = loadProgram(source(text));
       if (loaded.kind === 'err') return;
       printed += 1;
-      const { program, written } = loaded.value;
+      const { program } = loaded.value;
+      const isExpansion = program.display !== undefined;
       // An expansion has clause ids and variable names that no text gives it. `printChecked`
       // compares all the rest.
-      const canonical = program === written ? printProgram(program) : printChecked(program);
-      if (program === written) {
+      const canonical = isExpansion ? printChecked(program) : printProgram(program);
+      if (!isExpansion) {
         const again = loadProgram(source(canonical));
         expect(again.kind === 'ok' && again.value.program).toEqual(program);
       }
