@@ -13,9 +13,8 @@ import { persistenceOf } from '../../language/analysis/clause-shape.ts';
 import { derivations, interfaceOf, readersOf } from '../../language/analysis/component.ts';
 import { atomsOf, type Clause, readsOf } from '../../language/ir/clause.ts';
 import type { Role } from '../../language/ir/program.ts';
-import { roleNamed } from '../../language/ir/schema.ts';
+import { inboundChannels, roleNamed } from '../../language/ir/schema.ts';
 import type { LoadProfile } from '../../language/plan/load-profile.ts';
-import { onceChannels } from '../../language/replication/once.ts';
 import type { Checked } from '../../language/syntax/load.ts';
 import type { Leaf } from '../extract/plan-table.ts';
 import {
@@ -74,7 +73,7 @@ export function diagnose(input: DiagnosisInput, leaf: Leaf): Diagnosis | null {
 function causesAsWritten({ checked, profile }: DiagnosisInput, name: string): readonly Cause[] {
   const { written: program, writtenSpans: spans } = checked;
   const role = roleNamed(program, name);
-  const [request] = onceChannels(program, name);
+  const request = inboundChannels(program, name).find(({ flags }) => flags.once === true);
   if (role === undefined || (role.log === undefined && request === undefined)) return [];
   const component = { program, role, clauses: role.clauses };
   const subject = { checked: { ...checked, program, spans }, profile, component };

@@ -8,7 +8,7 @@ import { type RunRecord, RunRecorder } from '../../../src/engine/sim/run-record.
 import { defaultSimulationOptions, simulate } from '../../../src/engine/sim/simulate.ts';
 import { printFact } from '../../../src/engine/sim/trace.ts';
 import { defaultVerifyOptions, verify } from '../../../src/engine/verify/verify.ts';
-import { roleNamed } from '../../../src/language/ir/schema.ts';
+import { roleNamed, shownColumns } from '../../../src/language/ir/schema.ts';
 import { programOf, shipped } from '../../support/protocols.ts';
 
 function finalFacts({ initial, steps }: RunRecord, node: string): readonly string[] {
@@ -32,7 +32,9 @@ test(`recording changes nothing, and its changes add up to the final states (see
     onTick: ({ name, role }, machine) =>
       last.set(name, () =>
         (roleNamed(program, role)?.relations ?? []).flatMap(({ name, columns }, slot) =>
-          (machine.save().carried[slot]?.values() ?? []).map((f) => printFact(name, f, columns)),
+          (machine.save().carried[slot]?.values() ?? []).map((f) =>
+            printFact(name, f, shownColumns(program, name, columns)),
+          ),
         ),
       ),
   });
