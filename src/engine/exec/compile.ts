@@ -5,7 +5,9 @@ import { isPersist } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import type { Expression } from '../../language/ir/expression.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
+import { rejectionPortsOf } from '../../language/ir/rejection.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
+import { processesPerMember } from '../../language/ir/size.ts';
 import { compileExpression, type ExpressionScope, frameOf } from './closures/expression.ts';
 import { type VariableTable, variableTable } from './closures/join.ts';
 import { compileKernel, moduleOf, type RoleSource } from './codegen/compile-kernel.ts';
@@ -19,6 +21,7 @@ import {
   type ExecLimits,
   type InitialCode,
   type NodeCode,
+  type RejectionCode,
 } from './node-code.ts';
 import type { Fact, Value } from './value.ts';
 
@@ -40,7 +43,8 @@ export const defaultCompileOptions: Omit<CompileOptions, 'members'> = {
 };
 
 /** Generates the code of a role once for all of its processes. The code does not measure. */
-export function roleSource(program: Program, role: Role, limits: ExecLimits): RoleSource {
+export function roleSource(program: Program, role: Role, given: ExecLimits): RoleSource {
+  const limits = limitsOf(program, role, given);
   const constant = (expression: Expression): number => constantIn(program, expression);
   const layout = layoutOf(program, role, constant);
   const options = { limits, constant, measure: false };
@@ -57,8 +61,9 @@ export function compileRole(program: Program, role: Role, options: CompileOption
   const constant = (expression: Expression): number => constantIn(program, expression);
   const layout = layoutOf(program, role, constant);
   const merging = mergings(program, layout, scope);
-  const { measure, limits } = options;
-  const kernel = compileKernel(program, role, layout, { ...options, constant, merging });
+  const { measure } = options;
+  const limits = limitsOf(program, role, options.limits);
+  const kernel = compileKernel(program, role, layout, { ...options, limits, constant, merging });
   const { plan } = kernel;
   const sends = plan.clauses.filter(({ clause }) => clause.kind === 'send');
   const requests = program.channels.filter(({ from }) => roleNamed(program, from)?.external);
@@ -85,11 +90,30 @@ export function compileRole(program: Program, role: Role, options: CompileOption
     isEvent: plan.isEvent,
     measure,
     limits,
+    rejection: limits.onFault === 'reject' ? rejectionCode(role, layout) : null,
     kernel: kernel.make,
     text: kernel.text,
     persists: persists.map(({ slot, index }) => ({ slot, index })),
     watched: plan.watched,
     latched: latchedCode(program, role, layout, options),
+  };
+}
+
+/** A replica rejects a command by restarting in place. So it must be the only process of its member. */
+function limitsOf(program: Program, role: Role, limits: ExecLimits): ExecLimits {
+  if (limits.onFault !== 'skip' || rejectionPortsOf(role) === null) return limits;
+  return processesPerMember(program, role.name) === 1 ? { ...limits, onFault: 'reject' } : limits;
+}
+
+function rejectionCode(role: Role, { slotOf }: Layout): RejectionCode {
+  const ports = defined(rejectionPortsOf(role), 'only a replica rejects commands');
+  const slot = (name: string): number => defined(slotOf.get(name), 'a port is a relation');
+  return {
+    rejected: slot(ports.rejected),
+    next: slot(ports.next),
+    executed: slot(ports.executed),
+    serving: slot(ports.serving),
+    clauses: new Set(ports.clauses.map(({ id }) => id)),
   };
 }
 

@@ -59,8 +59,14 @@ export function asUndefined(thrown: unknown): EvaluationAbort {
   throw thrown;
 }
 
-/** Formats a fault as `message (node, clause)`. */
-export function describeFault(fault: RuntimeFault): string {
-  const where = [fault.node, fault.clause].filter((part) => part !== null).join(', ');
-  return where === '' ? fault.message : `${fault.message} (${where})`;
+/** By clause id: where the clause is written, as `file:line`. */
+export type ClausePlaces = Readonly<Record<string, string>>;
+
+/** Formats a fault as `message (node, place)`. A clause without a place is named by its id. */
+export function describeFault(
+  { message, node, clause }: Omit<RuntimeFault, 'kind'>,
+  places: ClausePlaces = {},
+): string {
+  const where = [node, clause && (places[clause] ?? clause)].filter((part) => part !== null);
+  return where.length === 0 ? message : `${message} (${where.join(', ')})`;
 }

@@ -22,7 +22,7 @@ export type MachineResult =
       readonly outbox: readonly Outgoing[];
       /** Null unless the code was compiled to measure. */
       readonly stats: TickStats | null;
-      /** The first few faults that the tick skipped. Empty if `onFault` is `stop`. */
+      /** The first few faults that the tick skipped. Empty unless `onFault` is `skip`. */
       readonly skipped: readonly RuntimeFault[];
     }
   /** The machine keeps the state of its last successful tick. */
@@ -45,6 +45,8 @@ const noFaults: readonly RuntimeFault[] = [];
 export class Machine {
   readonly code: NodeCode;
   readonly me: number;
+  /** While this is false, full ticks ignore the limits on facts. */
+  isLimited = true;
   readonly #kernel: Kernel;
   readonly #meter: Meter;
   #phase: NodeState['phase'] = 'fresh';
@@ -269,7 +271,7 @@ export class Machine {
       }
       this.#pending = null;
       this.#deliver(inbox);
-      kernel.run(this.#skipsRecursion(inbox));
+      kernel.run(this.#skipsRecursion(inbox), this.isLimited);
       return null;
     } catch (thrown) {
       const fault = faultOf(thrown, this.code.clauseIds[kernel.at()] ?? null);
@@ -280,7 +282,7 @@ export class Machine {
   }
 
   #onFault(thrown: unknown): void {
-    if (this.code.limits.onFault === 'stop') throw thrown;
+    if (this.code.limits.onFault !== 'skip') throw thrown;
     const { kind, message } = asUndefined(thrown);
     if (this.#skipped.length >= skippedMax) return;
     const clause = this.code.clauseIds[this.#kernel.at()] ?? null;

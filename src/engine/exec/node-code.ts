@@ -14,6 +14,15 @@ export interface InitialCode {
   readonly fact: (me: number) => Fact;
 }
 
+/** The slots of the relations in `RejectionPorts`, and the ids of its clauses. */
+export interface RejectionCode {
+  readonly rejected: number;
+  readonly next: number;
+  readonly executed: number;
+  readonly serving: number;
+  readonly clauses: ReadonlySet<string>;
+}
+
 /** A *slot* is the index of a set of facts in a process, such as a relation (layout.ts). */
 export interface NodeCode {
   readonly role: string;
@@ -61,6 +70,8 @@ export interface NodeCode {
   /** Whether the code counts the facts that each clause derives, which makes it slower. */
   readonly measure: boolean;
   readonly limits: ExecLimits;
+  /** Null unless `limits.onFault` is `reject`. */
+  readonly rejection: RejectionCode | null;
   /** Creates the kernel of one member. */
   readonly kernel: (me: number, meter: Meter, onFault: FaultHandler) => Kernel;
   /** The generated JavaScript. */
@@ -89,9 +100,10 @@ export interface ExecLimits {
   readonly settleTicksMax: number;
   /**
    * With `stop`, a fault fails its tick. With `skip`, what faults derives nothing, the tick goes on,
-   * and the fault is only reported (ADR 32).
+   * and the fault is only reported (ADR 32). `reject` takes the place of `skip` in a replica that
+   * can reject a command: a fault fails its tick, and does so at every replica alike.
    */
-  readonly onFault: 'skip' | 'stop';
+  readonly onFault: 'skip' | 'reject' | 'stop';
 }
 
 export const defaultExecLimits: ExecLimits = {

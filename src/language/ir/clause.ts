@@ -162,6 +162,13 @@ export function namesReadBy(clause: Clause): readonly string[] {
   return [...atomsOf(clause), ...defaultAtoms(clause)].map(({ relation }) => relation);
 }
 
+/** Returns the heads of the clauses that read a name. */
+export function derivedFrom(clauses: readonly Clause[], name: string): readonly string[] {
+  return clauses
+    .filter((each) => namesReadBy(each).includes(name))
+    .map(({ head }) => head.relation);
+}
+
 /** Returns true for `min` and `max`, which compare their expressions lexicographically. */
 export function isMinOrMax(argument: HeadArgument): boolean {
   return argument.kind === 'aggregate' && ['min', 'max'].includes(argument.aggregate);

@@ -164,3 +164,8 @@ export function withoutEventualProperties(program: Program): Program {
   const invariants = safetyProperties(program);
   return invariants.length === program.invariants.length ? program : { ...program, invariants };
 }
+
+/** Returns the channels to the role that are `once`. */
+export function onceChannels(program: Program, role: string): readonly Channel[] {
+  return inboundChannels(program, role).filter(({ flags }) => flags.once === true);
+}

@@ -16,8 +16,10 @@ import {
 } from '../ir/clause.ts';
 import { replaceClause } from '../ir/edit.ts';
 import { type Expression, int, variable, variablesOf, WILDCARD } from '../ir/expression.ts';
+import type { Program } from '../ir/program.ts';
 import { channelNamed } from '../ir/schema.ts';
 import { BOOL, INT, type Type } from '../ir/type.ts';
+import { elementOf } from '../ir/typing.ts';
 import type { Expansion } from './expansion.ts';
 import { relationOf } from './state.ts';
 
@@ -64,11 +66,12 @@ function lowerDefault(expansion: Expansion, role: string, clause: Clause, over: 
     arg.kind === 'aggregate' ? { ...arg, fallback: null } : arg,
   );
   readFrom(expansion, clause, groups, types);
-  expansion.addClauses(role, [
+  const lowered = [
     now(filled, withoutDefaults, [...clause.body, holds(over.relation, wildcardsFor(over.args))]),
     now(groups, found, [group, holds(filled, found), ...bindings]),
     now(groups, fallback, [group, lacks(filled, anyResult)]),
-  ]);
+  ];
+  expansion.addClauses(role, lowered, clause.id);
 }
 
 /** The default of a lexicographic aggregate is a tuple with one value per column. */
@@ -110,7 +113,7 @@ function splitSumsOf(expansion: Expansion, role: string, clause: Clause): void {
     isSum(arg) ? [sumOfDigits(arg, '/'), sumOfDigits(arg, '%')] : [arg],
   );
   readFrom(expansion, clause, digits, types, results);
-  expansion.addClauses(role, [now(digits, digitArgs, clause.body)]);
+  expansion.addClauses(role, [now(digits, digitArgs, clause.body)], clause.id);
 }
 
 function sumOfDigits(sum: Aggregate, operator: '/' | '%'): HeadArgument {
@@ -123,23 +126,32 @@ function totalOf(high: Expression, low: Expression): Expression {
   return binary(binary(half, '+', low), '+', half);
 }
 
+/** Moves the aggregates of a head, if it has any, into a helper. The role must have no defaults. */
+export function separateAggregates(expansion: Expansion, role: string, clause: Clause): void {
+  if (clause.head.args.every(({ kind }) => kind === 'plain')) return;
+  const { args, types } = addressedHead(expansion, role, clause);
+  const groups = addHelper(expansion, role, `groups_${clause.head.relation}`, types);
+  readFrom(expansion, clause, groups, types);
+  expansion.addClauses(role, [now(groups, args, clause.body)], clause.id);
+}
+
 /** Returns the arguments of a head after its destination, if any, and the types of their values. */
 function addressedHead(expansion: Expansion, role: string, { head }: Clause) {
   const { relation, destination, args } = head;
   const channel = destination && channelNamed(expansion.program, relation);
   const { columns } = channel ?? relationOf(expansion.role(role), relation);
-  const types = columns.map(({ type }) => valueType(type));
+  const types = columns.map(({ type }) => valueType(expansion.program, type));
   if (!destination || !channel) return { args, types };
   const receiver: Type = { kind: 'id', role: channel.to };
   return { args: [plain(destination), ...args], types: [receiver, ...types] };
 }
 
 /** A lattice column of a helper would merge groups that the written head keeps apart. */
-function valueType(type: Type): Type {
+function valueType(program: Program, type: Type): Type {
   if (type.kind !== 'lattice') return type;
   const { lattice } = type;
   if (lattice.kind === 'or') return BOOL;
-  return lattice.kind === 'max' || lattice.kind === 'min' ? lattice.of : type;
+  return lattice.kind === 'set' || lattice.kind === 'map' ? type : elementOf(lattice, program);
 }
 
 function columnNames(types: readonly Type[]): readonly string[] {

@@ -3,18 +3,20 @@
  *
  * The layers wrap a role from the inside out, and each sees the one before as an ordinary role:
  *
- *     role -> trial or undo log -> loopback -> sessions -> delays through the log -> replica and log
+ *     role -> trial or undo log -> rejection -> loopback -> sessions -> delays -> replica and log
  */
 
 import { defined } from '../../base/assert.ts';
 import type { Span } from '../../base/source.ts';
 import { withoutCapture } from '../ir/names.ts';
 import type { Program, Role } from '../ir/program.ts';
+import { onceChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
 import { lowerDefaults, splitSums } from './aggregates.ts';
 import { Expansion, type Module } from './expansion.ts';
-import { addLoopback, loopbackChannels } from './loopback.ts';
-import { addSessions, onceChannels } from './once.ts';
+import { addRejection, canFaultInHost } from './limits.ts';
+import { addLoopback } from './loopback.ts';
+import { addSessions } from './once.ts';
 import { asOneMember } from './one-member.ts';
 import type { Log } from './ports.ts';
 import { addReplica } from './replicate.ts';
@@ -64,13 +66,13 @@ export function expand(
     const { name } = role;
     withoutDisk(expansion, name);
     splitSums(expansion, name);
+    const needsHost = canFaultInHost(expansion.program, expansion.role(name));
     const needsUndo = canFaultLate(expansion.program, expansion.role(name));
-    const hasLoopback = loopbackChannels(expansion.program, name).length > 0;
-    const isPaced =
-      needsUndo || hasLoopback || !settlesAtOnce(expansion.program, expansion.role(name));
+    const isPaced = needsUndo || !settlesAtOnce(expansion.program, expansion.role(name));
     const error = sessionChannelNames.error + suffixOf(role);
     if (needsUndo) addUndo(expansion, name, template('undo'), error);
     else addTrial(expansion, name, error);
+    const rejects = needsHost ? addRejection(expansion, name, error) : null;
     addLoopback(expansion, name, template('loopback'));
     timersAsDelays(expansion, name);
     // From here on, `durable` marks the replicated state. The templates mark theirs likewise.
@@ -89,6 +91,7 @@ export function expand(
       isPaced,
       isQualified: replicated.length > 1,
       sessions,
+      rejects,
     });
   }
   // Lemmas describe the clauses as they were written.

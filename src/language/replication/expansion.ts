@@ -75,7 +75,7 @@ export class Expansion {
     this.program = changeRole(this.program, role, (old) => ({ ...old, ...change(old) }));
   }
 
-  /** Adds generated clauses. They get the id of `origin`, a role or channel, and so its span. */
+  /** Adds generated clauses. They get the id of `origin`, a role, channel or clause, and so its span. */
   addClauses(role: string, generated: readonly Clause[], origin: string = role): void {
     const added = generated.map((clause) => ({ ...clause, id: origin }));
     this.change(role, ({ clauses }) => ({ clauses: [...clauses, ...added] }));

@@ -1,16 +1,13 @@
 /** Expands the `once` channels of a role with the template `std/sessions.ir`. */
 
 import { at, defined } from '../../base/assert.ts';
-import { unusedName } from '../../base/unused-name.ts';
-import { plain } from '../ir/build.ts';
-import type { Clause } from '../ir/clause.ts';
 import { int } from '../ir/expression.ts';
 import type { Channel, Program } from '../ir/program.ts';
-import { channelNamed, inboundChannels, outboundChannels } from '../ir/schema.ts';
+import { channelNamed, onceChannels, outboundChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
-import type { Column } from '../ir/type.ts';
 import type { Expansion, Module } from './expansion.ts';
-import { copyName, namesOf, type Row } from './rows.ts';
+import { addressedColumns, divertSends } from './messages.ts';
+import { copyName, type Row } from './rows.ts';
 
 /** A channel that answers a request. `id` is the index of the request id, or -1 if it has none. */
 export interface Reply {
@@ -38,10 +35,6 @@ export function repliesTo(program: Program, request: Channel): readonly Reply[] 
     );
     return channel.to === request.from && id !== -1 ? [{ channel, id }] : [];
   });
-}
-
-export function onceChannels(program: Program, role: string): readonly Channel[] {
-  return inboundChannels(program, role).filter(({ flags }) => flags.once === true);
 }
 
 export interface SessionOptions {
@@ -125,28 +118,4 @@ export function addSessions(
   expansion.program = { ...expansion.program, channels };
   const stored = [...replies.values()].map((reply) => instance(copyName('stored', reply)));
   return { silent: instance('silent'), stored };
-}
-
-/** Returns the columns of a message, after one for its receiver, a member of `role`. */
-export function addressedColumns({ columns }: Pick<Row, 'columns'>, role: string): Column[] {
-  const name = unusedName('to', new Set(namesOf(columns)));
-  return [{ name, type: { kind: 'id', role } }, ...columns];
-}
-
-/** Makes the selected clauses that send on `channel` derive `relation`, with `addressedColumns`. */
-export function divertSends(
-  expansion: Expansion,
-  role: string,
-  channel: string,
-  relation: string,
-  isSelected: (clause: Clause) => boolean = () => true,
-): void {
-  expansion.addressed.push(relation);
-  const diverted = (clause: Clause): Clause => {
-    const { relation: sent, args, destination } = clause.head;
-    if (sent !== channel || destination === null || !isSelected(clause)) return clause;
-    const head = { relation, args: [plain(destination), ...args], destination: null };
-    return { ...clause, kind: 'now', head };
-  };
-  expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(diverted) }));
 }

@@ -6,6 +6,7 @@
  * replica turns the commands back into facts that the role reads in place of the channels.
  */
 
+import { defined } from '../../base/assert.ts';
 import { claimName } from '../../base/unused-name.ts';
 import { holds, lacks, now, variables } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
@@ -14,7 +15,8 @@ import { eventRelations } from '../ir/events.ts';
 import { int, variable, WILDCARD } from '../ir/expression.ts';
 import { variablesOfClause } from '../ir/names.ts';
 import type { Channel, Program } from '../ir/program.ts';
-import { inboundChannels } from '../ir/schema.ts';
+import { rejectionNames } from '../ir/rejection.ts';
+import { inboundChannels, roleNamed } from '../ir/schema.ts';
 import { trackChanges } from './changes.ts';
 import { commandLayout } from './command.ts';
 import type { Expansion, Module } from './expansion.ts';
@@ -34,11 +36,18 @@ export interface ReplicaOptions {
   /** True if the program has several groups, whose names must then tell them apart. */
   readonly isQualified: boolean;
   readonly sessions: Sessions | null;
+  /** The relation that hides a command from the role (limits.ts), or null if it needs none. */
+  readonly rejects: string | null;
 }
 
 /** Replicates a role that has no timers or delays, and whose durable relations are its state. */
 export function addReplica(expansion: Expansion, role: string, options: ReplicaOptions): void {
-  const { log, template, isPaced, isQualified, sessions } = options;
+  const { log, template, isQualified, sessions, rejects } = options;
+  // A command must be an event, whether or not the log delivers it as one.
+  const host = defined(roleNamed(log.program, log.host), 'a log has a host');
+  const isPaced = options.isPaced || !eventRelations(log.program, host).has('deliver');
+  const hostNames = new Map(rejects === null ? [] : Object.entries(rejectionNames));
+  const hint = (name: string): string => hostNames.get(name) ?? name;
   const inputs = inboundChannels(expansion.program, role);
   const layout = commandLayout(inputs);
   const state = expansion
@@ -47,7 +56,7 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     .map(rowOf)
     .map((row) => (sessions?.stored.includes(row.name) ? { ...row, key: [0] } : row));
   const events = new Set(eventRelations(expansion.program, expansion.role(role)));
-  const restore = expansion.addRelation(role, 'restore', []);
+  const restore = expansion.addRelation(role, hint('restore'), []);
   const commands = inputs.map((channel) => {
     const relation = expansion.addStandIn(role, 'run', channel.name, channel.columns);
     expansion.readInstead(role, channel.name, relation);
@@ -65,8 +74,10 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
       restore,
       ...group.hostPorts,
       ...(sessions !== null && { silent: sessions.silent }),
+      ...(rejects !== null && { rejects }),
       ...Object.fromEntries(state.map((row) => [copyName('live', row), row.name])),
     },
+    hint,
     types: { Command: layout.type },
     constants: { groupSize: expansion.role(role).size ?? int(1), isPaced: int(isPaced ? 1 : 0) },
     rows: { Row: state },

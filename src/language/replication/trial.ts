@@ -11,13 +11,20 @@ import { defined } from '../../base/assert.ts';
 import { reachable } from '../../base/graph.ts';
 import { claimName } from '../../base/unused-name.ts';
 import { binary, call, holds, is, lacks, now, send, variables, wildcardsFor } from '../ir/build.ts';
-import { atomsOf, type Clause, expressionsIn, type Literal, namesReadBy } from '../ir/clause.ts';
+import {
+  atomsOf,
+  type Clause,
+  derivedFrom,
+  expressionsIn,
+  type Literal,
+  namesReadBy,
+} from '../ir/clause.ts';
 import { type Expression, substitute, variable, variablesOf } from '../ir/expression.ts';
 import { variablesOfClause } from '../ir/names.ts';
 import { undefinedCase } from '../ir/partial-operations.ts';
 import { headExpressions } from '../ir/pattern.ts';
 import type { Program, Role } from '../ir/program.ts';
-import { inboundChannels, visibleIn } from '../ir/schema.ts';
+import { channelNamed, inboundChannels, visibleIn } from '../ir/schema.ts';
 import type { Expansion } from './expansion.ts';
 import { mapClause } from './rewrite.ts';
 import { namesOf, tupleOf } from './rows.ts';
@@ -26,8 +33,7 @@ import { relationOf, separateCarried } from './state.ts';
 /** Adds the trial. A rejected `once` request is answered on the channel `error`. */
 export function addTrial(expansion: Expansion, role: string, error: string): void {
   const { program } = expansion;
-  const channels = inboundChannels(program, role);
-  const inputs = namesOf([...channels, ...expansion.role(role).timers]);
+  const inputs = inputsOf(expansion, role);
   const { partial, tried } = sliceOf(program, expansion.role(role).clauses, inputs);
   if (partial.length === 0) return;
   const visible = visibleIn(program, expansion.role(role));
@@ -51,14 +57,40 @@ export function addTrial(expansion: Expansion, role: string, error: string): voi
     ...partial.flatMap((clause) => faultsOf(program, inTrial(clause), faulty)),
   ];
 
+  const gated = inputs.filter((name) => tried.has(name));
+  gateInputs(expansion, role, gated, { faulty, error, trial });
+}
+
+/** Returns the names of the channels and timers of a role. */
+export function inputsOf(expansion: Expansion, role: string): readonly string[] {
+  return namesOf([...inboundChannels(expansion.program, role), ...expansion.role(role).timers]);
+}
+
+interface Gate {
+  /** The relation that closes the gate. */
+  readonly faulty: string;
+  /** The channel that answers a rejected `once` request. */
+  readonly error: string;
+  /** Clauses to add, which read the inputs from before the gate. */
+  readonly trial?: readonly Clause[];
+}
+
+/** Makes the role read the inputs only in ticks in which the gate is open. */
+export function gateInputs(
+  expansion: Expansion,
+  role: string,
+  inputs: readonly string[],
+  { faulty, error, trial = [] }: Gate,
+): void {
   const gates: Clause[] = [];
-  for (const input of inputs.filter((name) => tried.has(name))) {
-    const columns = columnsOf(input);
+  for (const input of inputs) {
+    const channel = channelNamed(expansion.program, input);
+    const columns = channel?.columns ?? [];
     const args = variables(namesOf(columns));
     const admitted = expansion.addStandIn(role, 'safe', input, columns);
     expansion.readInstead(role, input, admitted);
     gates.push(now(admitted, args, [holds(input, args), lacks(faulty, [])]));
-    if (!channels.some(({ name, flags }) => name === input && flags.once === true)) continue;
+    if (channel?.flags.once !== true) continue;
     const request = holds(input, [...variables(['c', 'id']), ...wildcardsFor(columns.slice(2))]);
     gates.push(rejection(error, [request, holds(faulty, [])]));
   }
@@ -90,13 +122,6 @@ function sliceOf(program: Program, all: readonly Clause[], inputs: readonly stri
   return { partial, tried };
 }
 
-/** Returns the heads of the clauses that read a name. */
-export function derivedFrom(clauses: readonly Clause[], name: string): readonly string[] {
-  return clauses
-    .filter((each) => namesReadBy(each).includes(name))
-    .map(({ head }) => head.relation);
-}
-
 /** An expiry has a tick of its own, so a clause with a delay never fires in the tick of an input. */
 function hasNoDelay({ body }: Clause): boolean {
   return body.every(({ kind }) => kind !== 'expired');
@@ -114,8 +139,8 @@ const not = (operand: Expression): Expression => ({ kind: 'unary', operator: '!'
 
 /**
  * Returns a clause that derives the same facts, and skips each faulty valuation. The test is not
- * monotone, so it leaves out operations on a lattice value that is still growing. A deployed node
- * skips those valuations by itself.
+ * monotone, so it leaves out operations on a lattice value that is still growing. A deployed replica
+ * finds those faults by itself (limits.ts).
  */
 export function withoutFaults(program: Program, role: Role, clause: Clause): Clause {
   const { flat, operations } = flattened(program, clause);

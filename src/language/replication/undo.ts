@@ -8,15 +8,15 @@
 import { at } from '../../base/assert.ts';
 import { reachable } from '../../base/graph.ts';
 import { holds, now, send, variables, wildcardsFor } from '../ir/build.ts';
-import { type Clause, readsOf } from '../ir/clause.ts';
+import { type Clause, derivedFrom, readsOf } from '../ir/clause.ts';
 import { eventRelations, isEventClause } from '../ir/events.ts';
-import type { Channel, Program, Role } from '../ir/program.ts';
-import { outboundChannels } from '../ir/schema.ts';
+import type { Program, Role } from '../ir/program.ts';
+import { onceChannels, outboundChannels } from '../ir/schema.ts';
 import type { Expansion, Module } from './expansion.ts';
-import { addressedColumns, divertSends, onceChannels } from './once.ts';
+import { type Diverted, divertedMessage, divertMessages } from './messages.ts';
 import { copyName, namesOf, type Row } from './rows.ts';
 import { isCarried, keptBy, relationOf, rowOf, separateCarried } from './state.ts';
-import { derivedFrom, faultsOf, partialIn, rejection, withoutFaults } from './trial.ts';
+import { faultsOf, partialIn, rejection, withoutFaults } from './trial.ts';
 
 /** Checks whether a tick that the trial does not see can fault, or can be followed by endless more. */
 export function canFaultLate(program: Program, role: Role): boolean {
@@ -50,7 +50,8 @@ export function addUndo(expansion: Expansion, role: string, template: Module, er
   expansion.change(role, () => ({ clauses: old.clauses.flatMap(total) }));
 
   const state = divertState(expansion, role);
-  const messages = divertMessages(expansion, role, outboundChannels(program, role));
+  const outputs = outboundChannels(program, role);
+  const messages = divertMessages(expansion, role, outputs);
   const requests = onceChannels(program, role);
   const [first] = requests;
   const row: Row = { name: 'request', columns: first?.columns.slice(0, 2) ?? [], key: [] };
@@ -58,10 +59,10 @@ export function addUndo(expansion: Expansion, role: string, template: Module, er
     existing: { server: role, faulty, ...state.ports, ...messages.ports },
     rows: { Row: state.rows, Message: messages.rows, Caller: first === undefined ? [] : [row] },
   });
-  for (const message of messages.rows) {
-    const args = variables(namesOf(message.columns));
+  for (const message of outputs) {
+    const { args, values } = divertedMessage(message);
     const released = holds(instance(copyName('released', message)), args);
-    expansion.addClauses(role, [send(message.name, at(args, 0), args.slice(1), [released])]);
+    expansion.addClauses(role, [send(message.name, at(args, 0), values, [released])]);
   }
   if (first === undefined) return;
 
@@ -72,12 +73,6 @@ export function addUndo(expansion: Expansion, role: string, template: Module, er
   });
   const fails = holds(instance(copyName('fails', row)), caller);
   expansion.addClauses(role, [...calls, rejection(error, [fails])]);
-}
-
-/** What a template needs to know of a role: its schemas, and the relation of each port. */
-export interface Diverted {
-  readonly rows: readonly Row[];
-  readonly ports: Readonly<Record<string, string>>;
 }
 
 /** Makes the `:+` clauses derive the port `coming`. */
@@ -99,29 +94,6 @@ function divertState(expansion: Expansion, role: string): Diverted {
     expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(diverted) }));
     ports[copyName('live', row)] = live;
     ports[copyName('coming', row)] = coming;
-    return row;
-  });
-  return { rows, ports };
-}
-
-/** Makes the send clauses of the channels derive the ports `onEvent` and `onState` instead. */
-export function divertMessages(
-  expansion: Expansion,
-  role: string,
-  channels: readonly Channel[],
-): Diverted {
-  const events = eventRelations(expansion.program, expansion.role(role));
-  const ports: Record<string, string> = {};
-  const rows = channels.map((channel): Row => {
-    const { name } = channel;
-    const row = { name, columns: addressedColumns(channel, channel.to), key: [] };
-    const port = (prefix: string): string => {
-      const relation = expansion.addStandIn(role, prefix, name, row.columns);
-      ports[copyName(prefix, row)] = relation;
-      return relation;
-    };
-    divertSends(expansion, role, name, port('onEvent'), (clause) => isEventClause(clause, events));
-    divertSends(expansion, role, name, port('onState'));
     return row;
   });
   return { rows, ports };

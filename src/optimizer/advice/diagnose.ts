@@ -13,7 +13,7 @@ import { persistenceOf } from '../../language/analysis/clause-shape.ts';
 import { derivations, interfaceOf, readersOf } from '../../language/analysis/component.ts';
 import { atomsOf, type Clause, readsOf } from '../../language/ir/clause.ts';
 import type { Role } from '../../language/ir/program.ts';
-import { inboundChannels, roleNamed } from '../../language/ir/schema.ts';
+import { onceChannels, roleNamed } from '../../language/ir/schema.ts';
 import type { LoadProfile } from '../../language/plan/load-profile.ts';
 import type { Checked } from '../../language/syntax/load.ts';
 import type { Leaf } from '../extract/plan-table.ts';
@@ -73,7 +73,7 @@ export function diagnose(input: DiagnosisInput, leaf: Leaf): Diagnosis | null {
 function causesAsWritten({ checked, profile }: DiagnosisInput, name: string): readonly Cause[] {
   const { written: program, writtenSpans: spans } = checked;
   const role = roleNamed(program, name);
-  const request = inboundChannels(program, name).find(({ flags }) => flags.once === true);
+  const [request] = onceChannels(program, name);
   if (role === undefined || (role.log === undefined && request === undefined)) return [];
   const component = { program, role, clauses: role.clauses };
   const subject = { checked: { ...checked, program, spans }, profile, component };

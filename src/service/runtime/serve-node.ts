@@ -9,6 +9,7 @@ import { Prng } from '../../base/prng.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { RoleSource } from '../../engine/exec/codegen/compile-kernel.ts';
 import { compileRole, defaultCompileOptions } from '../../engine/exec/compile.ts';
+import type { ClausePlaces } from '../../engine/exec/fault.ts';
 import { memberCount, wireTopology } from '../../engine/exec/topology.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
@@ -41,6 +42,7 @@ export interface NodeSettings {
   readonly texts: ProgramRecord;
   readonly plan: string;
   readonly name: string;
+  readonly places: ClausePlaces;
   /** The code of the node's role, if it is at hand. Generating it is a third of the start-up. */
   readonly source?: RoleSource | undefined;
   /** Path of the module that implements the external functions, or null if there is none. */

@@ -3,6 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { itemsOf } from '../../../src/engine/exec/lattice.ts';
+import { printValue } from '../../../src/engine/exec/value.ts';
 import { printChecked } from '../../../src/language/syntax/round-trip.ts';
 import { type Simulation, simulateAndCheck } from '../../../src/tools/api/simulate.ts';
 import { filesUnder, root } from '../../support/files.ts';
@@ -23,7 +25,12 @@ async function run(name: string, commands: number): Promise<Simulation> {
   return simulation;
 }
 
-const withOwnTest = ['lease.ir', 'messages-to-itself.ir', 'never-settles.ir'];
+const withOwnTest = [
+  'lattice-messages.ir',
+  'lease.ir',
+  'messages-to-itself.ir',
+  'never-settles.ir',
+];
 const names = filesUnder(folder, ['.ir']).map((path) => basename(path));
 
 test.each(names.filter((name) => !withOwnTest.includes(name)))(
@@ -53,4 +60,13 @@ test(`a command that never settles is rejected, and the rest are served (seed ${
   const { history } = await run('never-settles.ir', 30);
   const errors = history.filter(({ channel }) => channel === 'session_error');
   expect(new Set(errors.map(({ fact }) => fact[1]))).toEqual(new Set(['fault']));
+});
+
+test(`the undo log does not merge messages with lattice columns (seed ${seed})`, async () => {
+  const { history } = await run('lattice-messages.ir', 30);
+  const sets = history.flatMap(({ channel, fact: [, set = 0] }) =>
+    channel === 'all' ? [set] : [],
+  );
+  expect(new Set(sets.map((set) => printValue(set))).size).toBeGreaterThan(3);
+  expect(new Set(sets.map((set) => itemsOf(set).length))).toEqual(new Set([1]));
 });

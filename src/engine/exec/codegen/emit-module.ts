@@ -7,6 +7,7 @@
  */
 
 import { isPersist } from '../../../language/ir/clause.ts';
+import { rejectionPortsOf } from '../../../language/ir/rejection.ts';
 import { countsOnDemand } from './aggregate/emit-count.ts';
 import { emitGroupClass } from './aggregate/emit-groups.ts';
 import { groupKind, hasGroupRecords, isIncrementalAggregate } from './aggregate/group-kind.ts';
@@ -52,7 +53,8 @@ const tickVariables: Lines = [
   // first disk write, and the outbox length after the last handled input.
   'let TAKEN = 0, SENT = NOTHING, CUT = 0, DONE = 0;',
   // A fast path that has committed cannot abort.
-  'function outOfSteps() { if (!COMMITTED) tooManySteps(); }',
+  'let LIMITED = true;',
+  'function outOfSteps() { if (LIMITED && !COMMITTED) tooManySteps(); }',
 ];
 
 /**
@@ -103,12 +105,12 @@ export function emitModule(context: ModuleContext): string {
     ...emitBegin(tables),
     ...deliver,
     ...fastPaths.dispatcher(withTimers),
-    ...block('function run(skipsRecursion)', [
-      'SKIPS_RECURSION = skipsRecursion;',
+    ...block('function run(skipsRecursion, isLimited)', [
+      'SKIPS_RECURSION = skipsRecursion; LIMITED = isLimited;',
       ...tables.flatMap(({ tail }) => (tail === null ? [] : [`${tail.unpack()};`])),
       ...phases.run,
       'if (SUSPECTS !== null) checkSuspects();',
-      'AT = -1;',
+      'AT = -1; LIMITED = true;',
     ]),
     ...emitEnd(
       context,
@@ -193,6 +195,13 @@ function settleSlot(context: ModuleContext, slot: number): CodeSections {
   return emitLatticeMerge(context, slot, derived, holds);
 }
 
+/** Returns the clause that a fault of a whole relation names: the first that can add facts to it. */
+function blamedFor({ plan }: ModuleContext, slot: number): number {
+  const writers = plan.clauses.filter((each) => each.slot === slot);
+  const adds = writers.find(({ reads }) => reads.some((read) => read !== slot));
+  return (adds ?? writers[0])?.index ?? -1;
+}
+
 /** Merging this many facts again costs less than remembering their group. */
 const smallGroupMax = 8;
 
@@ -215,7 +224,7 @@ function emitLatticeMerge(
   return {
     declared: block(`function ${name}()`, [
       // A large group is merged once, not once per change. Its first record identifies it.
-      'let merged = null;',
+      `let merged = null; AT = ${blamedFor(context, slot)};`,
       ...block(`changes: ${from.eachChange('e')}`, [
         'let f = null, old = null, first = null, size = 0;',
         ...block(unmerged.head, [
@@ -316,23 +325,23 @@ function emitCountChanges(from: Table, to: Table, support: 's' | 'k'): string {
 function emitCarryLimit(context: ModuleContext): CodeSections {
   const { factsHeldMax } = context.limits;
   if (!Number.isFinite(factsHeldMax)) return { declared: [], run: [], wipe: [] };
-  const sizes = Array.from(
-    context.plan.carried,
-    (slot) => `Q_${tablesOf(context, slot).derived.id}`,
+  const { program, role, layout } = context.plan;
+  const standIns = new Map(program.display?.standIns);
+  // Whether a command is rejected must depend on the replicated state alone.
+  const ports = context.limits.onFault === 'reject' ? rejectionPortsOf(role) : null;
+  const slots = [...context.plan.carried].filter(
+    (slot) => ports?.state.has(layout.names[slot] ?? '') ?? true,
   );
+  const sizes = slots.map((slot) => `Q_${tablesOf(context, slot).derived.id}`);
   const allowed = context.limits.onFault === 'stop' ? '0' : `Math.max(${sizes.join(', ')})`;
-  const checks = [...context.plan.carried].flatMap((slot) => {
+  const checks = slots.flatMap((slot) => {
     const { derived } = tablesOf(context, slot);
-    const writers = context.plan.clauses.filter(
-      (plan) => plan.clause.kind === 'next' && plan.slot === slot,
-    );
-    // The fault names the last clause that can add facts.
-    const blamed = writers.findLast(({ clause }) => !isPersist(clause)) ?? writers.at(-1);
-    const at = blamed?.index ?? -1;
+    const at = blamedFor(context, slot);
     const carried = emitWillBeCarried(derived, 'r.n === 1');
-    const error = `tooManyHeld(${literal(context.plan.layout.names[slot] ?? '')}, ${factsHeldMax})`;
+    const name = layout.names[slot] ?? '';
+    const error = `tooManyHeld(${literal(standIns.get(name) ?? name)}, ${factsHeldMax})`;
     return [
-      `if (N_${derived.id} > ${factsHeldMax}) {`,
+      `if (N_${derived.id} > ${factsHeldMax} && LIMITED) {`,
       `  let held = Q_${derived.id};`,
       `  ${derived.eachTouched('r')} held += (${carried} ? 1 : 0) - r.q;`,
       `  if (held > ${factsHeldMax} + ${allowed}) { AT = ${at}; throw ${error}; }`,

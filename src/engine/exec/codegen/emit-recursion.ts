@@ -111,7 +111,7 @@ function emitInsert(context: ModuleContext, slot: number, number: number): Lines
   const limit = context.limits.factsPerTickMax;
   const add = ['if (r.n === 1) return;', `r.n = 1; W_${slot}.push(r);`];
   if (Number.isFinite(limit))
-    add.push(`if (++DERIVED_${number} > ${limit}) tooManyFacts(${limit});`);
+    add.push(`if (++DERIVED_${number} > ${limit} && LIMITED) tooManyFacts(${limit});`);
   const head = `function insert_${slot}(${holds.parameters})`;
   const worklist = `let W_${slot} = [];`;
   if (!isLattice(context, slot)) {
@@ -190,7 +190,7 @@ function emitFixpoint(context: ModuleContext, stratum: Stratum, number: number):
     ...block('else', grow(context, stratum)),
     ...iterate(context, stratum),
   ];
-  if (context.limits.onFault === 'stop') return evaluate;
+  if (context.limits.onFault !== 'skip') return evaluate;
   const skipped = `SKIPPED_${number}`;
   return [
     ...block('try', [...evaluate, `${skipped} = false;`]),

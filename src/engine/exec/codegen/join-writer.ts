@@ -256,9 +256,10 @@ export class JoinWriter {
       ? this.#rangeScan(moved, table, record)
       : table.probe(record, columns, values);
     this.open(head);
-    this.#countStep();
     const tests = [...table.holds(record, mode), ...test];
     if (tests.length > 0) this.open(`if (${tests.join(' && ')})`);
+    // Dead records and hash collisions differ between replicas, so they must not count.
+    this.#countStep();
     this.unify(record, slot, args, columns);
   }
 

@@ -54,9 +54,10 @@ export interface Kernel {
   readonly deliver: (inbox: readonly NodeInput[]) => void;
   /**
    * Evaluates the clauses. It may throw `EvaluationAbort`, which leaves the carried facts intact.
-   * With `skipsRecursion`, a recursion that exceeds a limit derives nothing instead.
+   * With `skipsRecursion`, a recursion that exceeds a limit derives nothing instead. Without
+   * `isLimited`, there are no limits.
    */
-  readonly run: (skipsRecursion: boolean) => void;
+  readonly run: (skipsRecursion: boolean, isLimited: boolean) => void;
   readonly end: () => void;
   readonly wipe: () => void;
   /**

@@ -9,7 +9,7 @@ import { sortedBy } from '../../../base/order.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { componentOfRole } from '../../../language/analysis/component.ts';
 import { partitioningPolicies } from '../../../language/analysis/partitioning/policies.ts';
-import { namesReadBy } from '../../../language/ir/clause.ts';
+import { derivedFrom } from '../../../language/ir/clause.ts';
 import type { Program, Role } from '../../../language/ir/program.ts';
 import { inboundChannels, outboundChannels, roleNamed } from '../../../language/ir/schema.ts';
 import { type Fact, printValue } from '../../exec/value.ts';
@@ -85,9 +85,7 @@ function obstacleIn(program: Program, role: Role): string | null {
 
 /** Checks whether an input can reach a fact that outlasts its tick. */
 function changesState({ clauses, relations }: Role, input: string): boolean {
-  const readers = (name: string) => clauses.filter((each) => namesReadBy(each).includes(name));
-  const derived = (name: string) => readers(name).map(({ head }) => head.relation);
-  const affected = reachable([input], derived);
+  const affected = reachable([input], (name) => derivedFrom(clauses, name));
   return (
     clauses.some(({ kind, head }) => kind === 'next' && affected.has(head.relation)) ||
     relations.some(({ name, durable }) => durable && affected.has(name))

@@ -1,4 +1,5 @@
 /** Dispatches the outgoing messages of a node to links, to clients, or to its own inbox. */
+import { type ClausePlaces, describeFault } from '../../../engine/exec/fault.ts';
 import { oversizeFault } from '../../../engine/exec/message-limits.ts';
 import type { Outgoing } from '../../../engine/exec/node-state.ts';
 import {
@@ -24,6 +25,7 @@ export type Batching = 'tick' | 'none';
 export interface DispatcherOptions {
   readonly topology: Topology;
   readonly identity: TopologyNode;
+  readonly places?: ClausePlaces | undefined;
   readonly codecs: readonly ChannelCodec[];
   readonly batching: Batching;
   readonly limits: RuntimeLimits;
@@ -92,8 +94,10 @@ export class Dispatcher {
         problem = `cannot send \`${outbox[this.#at]?.channel}\`: ${thrown.message}`;
       }
       if (problem === null) continue;
-      const { identity, onFault } = this.#options;
-      if (!onFault(`${problem} (${identity.name}, ${outbox[this.#at]?.clause})`)) return;
+      const { identity, places, onFault } = this.#options;
+      const clause = outbox[this.#at]?.clause ?? null;
+      if (!onFault(describeFault({ message: problem, node: identity.name, clause }, places)))
+        return;
       this.#at += 1;
     }
   }

@@ -6,6 +6,7 @@
  * followed by empty ticks until the node settles. A message may depend on the durable changes of
  * all earlier ticks, but never on those of its own tick.
  */
+import { defined } from '../../../base/assert.ts';
 import { FactSet } from '../../../engine/exec/fact-set.ts';
 import type { RuntimeFault } from '../../../engine/exec/fault.ts';
 import { Machine, skippedMax } from '../../../engine/exec/machine.ts';
@@ -41,6 +42,8 @@ export interface BatchOutcome {
 /** The outcome of a batch so far. */
 interface Progress {
   readonly ticks: TickOutcome[];
+  /** The number of ticks before those of the current inputs. */
+  safeTicks: number;
   readonly skipped: RuntimeFault[];
 }
 
@@ -97,6 +100,8 @@ export class CompiledEvaluator implements BatchEvaluator {
    * first start.
    */
   #hasLoggedTick: boolean;
+  /** The slots of the commands that this replica has rejected since its process started. */
+  readonly #rejected: Fact[] = [];
 
   /**
    * `recovered` holds the facts of each durable relation as read from disk, or null on the first
@@ -117,13 +122,12 @@ export class CompiledEvaluator implements BatchEvaluator {
   evaluate(inputs: readonly NodeInput[]): BatchOutcome {
     this.#specialize(inputs.length);
     const machine = this.#machine;
-    const progress: Progress = { ticks: [], skipped: [] };
+    const progress: Progress = { ticks: [], safeTicks: 0, skipped: [] };
     const { ticks, skipped } = progress;
     let fault = inputs.length === 0 ? this.#settle([], progress) : null;
-    let safeTicks = 0;
     const fullTickMax = this.code.isSequential ? 1 : inputs.length;
     for (let at = 0; at < inputs.length && fault === null; ) {
-      safeTicks = ticks.length;
+      progress.safeTicks = ticks.length;
       const taken = machine.runFastPath(inputs, at);
       if (taken === 0) {
         this.#misses += 1;
@@ -139,8 +143,8 @@ export class CompiledEvaluator implements BatchEvaluator {
       if (!machine.settled) fault = this.#settle([], progress);
     }
     machine.forgetSaved();
-    if (fault !== null && this.code.limits.onFault === 'skip') {
-      return { ticks: ticks.slice(0, safeTicks), skipped, fault };
+    if (fault !== null && this.code.limits.onFault !== 'stop') {
+      return { ticks: ticks.slice(0, progress.safeTicks), skipped, fault };
     }
     if (!this.#hasLoggedTick && ticks.every(({ changes }) => changes === null)) {
       ticks.push({ outbox: [], changes: [] });
@@ -159,7 +163,7 @@ export class CompiledEvaluator implements BatchEvaluator {
   #specialize(inputs: number): void {
     const machine = this.#machine;
     const { latched } = machine.code;
-    if (latched === null) return;
+    if (latched === null || this.code.rejection !== null) return;
     this.#coldInputs -= inputs;
     if (this.#coldInputs > 0 || !machine.settled) return;
     if (latched.slots.some((slot) => machine.carriedCount(slot) === 0)) return;
@@ -186,10 +190,18 @@ export class CompiledEvaluator implements BatchEvaluator {
   #settle(inputs: readonly NodeInput[], progress: Progress): RuntimeFault | null {
     const machine = this.#machine;
     const watch = new SettlingWatch(machine);
+    const { rejection } = this.code;
+    // Commands have built the saved state step by step, so the limits do not apply to restoring it.
+    const isServing = rejection === null || machine.carriedCount(rejection.serving) > 0;
+    machine.isLimited = isServing || inputs.length === 0;
     let input = inputs;
     for (let count = 1; ; count++) {
       const result = machine.tick(input);
-      if (result.kind === 'fault') return this.#isolate(result.fault, input, progress);
+      if (result.kind === 'fault') {
+        if (rejection === null) return this.#isolate(result.fault, input, progress);
+        const isOfCommand = isServing && rejection.clauses.has(result.fault.clause ?? '');
+        return isOfCommand ? this.#reject(result.fault, input, progress) : result.fault;
+      }
       if (result.skipped.length > 0) report(result.skipped, progress);
       const changes = machine.diskChanges();
       progress.ticks.push({
@@ -226,6 +238,36 @@ export class CompiledEvaluator implements BatchEvaluator {
       if (fatal !== null) return fatal;
     }
     return null;
+  }
+
+  /**
+   * Takes back the command of a failed tick by restarting the replica in place, as after a crash.
+   * The replica then replays the log from its checkpoint, and rejects that command.
+   */
+  #reject(
+    fault: RuntimeFault,
+    inputs: readonly NodeInput[],
+    progress: Progress,
+  ): RuntimeFault | null {
+    const machine = this.#machine;
+    const { next, executed, rejected } = defined(
+      this.code.rejection,
+      'only a replica rejects commands',
+    );
+    const before = machine.save();
+    // A command starts in a tick with input.
+    const [slot] = before.carried[inputs.length > 0 ? next : executed]?.values() ?? [];
+    if (slot === undefined || FactSet.of(this.#rejected).has(slot)) return fault;
+    this.#rejected.push(slot);
+    report([{ ...fault, message: `${fault.message}, so the command was rejected` }], progress);
+
+    // The log may have written in the same ticks, so their writes stay. Their messages are lost.
+    const withheld = progress.ticks.splice(progress.safeTicks);
+    for (const { changes } of withheld) progress.ticks.push({ outbox: [], changes });
+    const restarted = restart(this.code, before, { lastFlush: 'kept' });
+    const carried = restarted.carried.with(rejected, FactSet.of(this.#rejected));
+    machine.load({ ...restarted, carried });
+    return this.#settle([], progress);
   }
 
   durableFacts(): readonly (readonly Fact[])[] {

@@ -7,7 +7,7 @@
  * are durable.
  */
 import type { Prng } from '../../../base/prng.ts';
-import { describeFault, type RuntimeFault } from '../../../engine/exec/fault.ts';
+import { type ClausePlaces, describeFault, type RuntimeFault } from '../../../engine/exec/fault.ts';
 import type { NodeCode } from '../../../engine/exec/node-code.ts';
 import type { NodeInput, Outgoing } from '../../../engine/exec/node-state.ts';
 import { linkedNodes, type Topology, type TopologyNode } from '../../../engine/exec/topology.ts';
@@ -54,6 +54,7 @@ export interface NodeOptions {
   readonly topology: Topology;
   readonly identity: TopologyNode;
   readonly code: NodeCode;
+  readonly places?: ClausePlaces | undefined;
   /** Replaces the compiled code, for comparisons. */
   readonly makeEvaluator?: EvaluatorFactory | undefined;
   readonly plan: string;
@@ -471,8 +472,7 @@ export class Node {
     const log = this.#options.log;
     this.#hasEvaluatedInput ||= inputs.length > 0;
     const { ticks, fault, skipped } = this.#evaluator.evaluate(inputs);
-    const node = this.#options.identity.name;
-    for (const each of skipped) this.#survive(describeFault({ ...each, node }));
+    for (const each of skipped) this.#survive(this.#describe(each));
     this.#counters.ticks += ticks.length;
     for (const { outbox, changes } of ticks) {
       // The other processes of a member outlive this one for a while. They must never act on a
@@ -494,9 +494,14 @@ export class Node {
     log?.commit();
   }
 
+  #describe(fault: RuntimeFault): string {
+    const { identity, places } = this.#options;
+    return describeFault({ ...fault, node: identity.name }, places);
+  }
+
   /** Ends the node after a fault that the evaluator could not skip. */
   #handleFault(fault: RuntimeFault): void {
-    const text = describeFault({ ...fault, node: this.#options.identity.name });
+    const text = this.#describe(fault);
     // A fault without any input would recur after a restart.
     if (this.#hasEvaluatedInput && this.#survive(text)) this.abort('recoverable', text);
     else this.abort(fault.kind === 'tick-limit' ? 'limit' : 'program', text);

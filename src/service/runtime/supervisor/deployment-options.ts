@@ -1,5 +1,6 @@
 /** Options for running a program as processes on this machine. */
 
+import type { ClausePlaces } from '../../../engine/exec/fault.ts';
 import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
 import type { TopologyNode } from '../../../engine/exec/topology.ts';
 import type { Program } from '../../../language/ir/program.ts';
@@ -27,6 +28,8 @@ export interface DeploymentOptions {
   readonly functionsFile: string | null;
   /** How the program came about, for `migrate`. Null stands for a program that is run as written. */
   readonly origin: Omit<Lineage, 'program'> | null;
+  /** Reports of faults name these places. */
+  readonly places: ClausePlaces;
   /** False turns off TLS, and with it all authentication. */
   readonly isSecure: boolean;
   /** Deadline for all processes to start and connect. */
@@ -76,6 +79,7 @@ export const defaultDeploymentOptions: Omit<DeploymentOptions, 'folder'> = {
   functions: {},
   functionsFile: null,
   origin: null,
+  places: {},
   isSecure: true,
   startMs: 60_000,
   leaseMs: 15_000,

@@ -277,6 +277,7 @@ export class Supervisor {
     const settings = {
       ...{ program, source, functionsFile, clients, batching, durability, limits, seed },
       texts: this.#texts,
+      places: this.#options.places,
       plan: this.plan,
       name: identity.name,
       address,

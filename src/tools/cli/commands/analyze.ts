@@ -57,7 +57,7 @@ export async function analyzeCommand(
   const locateWritten = clauseLocator(source, writtenSpans);
   const locate = subject === written ? locateWritten : clauseLocator(source, spans);
   const names = { columnsOf: columnsIn(subject), locate };
-  const view = { file, names, verbose: flags.verbose };
+  const view = { file, names, verbose: flags.verbose, isExpanded: subject !== written };
   const interrupt = watchInterrupts(terminal, null, 'reporting the results so far');
   const isSummary = !flags.json && flags.role === undefined;
   const writtenView = { ...view, names: { columnsOf: columnsIn(written), locate: locateWritten } };

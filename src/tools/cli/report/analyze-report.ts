@@ -21,6 +21,8 @@ import {
 } from './common.ts';
 
 export interface AnalyzeView {
+  /** True if the analysis is of an expansion, and not of the program as written. */
+  readonly isExpanded?: boolean;
   readonly file: string;
   readonly names: Names;
   readonly verbose: boolean;
@@ -29,7 +31,7 @@ export interface AnalyzeView {
 /** `linesUsed` is the part of the screen that the verdicts have taken. */
 export function analyzeReport(
   analysis: Analysis,
-  { names, verbose }: AnalyzeView,
+  { names, verbose, isExpanded }: AnalyzeView,
   linesUsed: number,
   output: Stream,
 ): string {
@@ -42,6 +44,7 @@ export function analyzeReport(
     '',
     ...wrap(style.strong(headline(analysis)), columns, 2),
     ...limit(roleTable(analysis, columns), 12, 2),
+    ...(isExpanded ? field('Expanded', [expandedNote], columns) : []),
     ...limit(field('Legal', legalTexts(analysis), columns), 14),
   ];
   if (declined.length > 0) {
@@ -61,6 +64,8 @@ export function analyzeReport(
   if (verbose) return textOf([...lines, '', ...analysisDetails(analysis, names, output)]);
   return textOf(lines);
 }
+
+const expandedNote = 'the roles include their sessions and replicas; --role shows one as written';
 
 const standingTexts = {
   given: 'assumed of inputs',

@@ -3,8 +3,9 @@
 import { basename } from 'node:path';
 import { locationOf } from '../../../base/linked-source.ts';
 import { positionAt, type Source } from '../../../base/source.ts';
+import type { ClausePlaces } from '../../../engine/exec/fault.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
-import { loadProgram, type ProgramSpans } from '../../../language/syntax/load.ts';
+import { type Checked, loadProgram, type ProgramSpans } from '../../../language/syntax/load.ts';
 
 /** Rewrites ids such as `leader.5` to `voting.ir:31`. Ids without a source location are kept. */
 export type ClauseLocator = (text: string) => string;
@@ -17,6 +18,13 @@ export function clauseLocator(source: Source, spans: ProgramSpans): ClauseLocato
       const at = locationOf(source, span);
       return `${basename(at.name)}:${positionAt(at.index, at.span.start).line}`;
     });
+}
+
+/** Locates all clauses of the flat program, for processes that do not have its text. */
+export function clausePlaces({ program, source, spans }: Checked): ClausePlaces {
+  const locate = clauseLocator(source, spans);
+  const clauses = program.roles.flatMap((role) => role.clauses);
+  return Object.fromEntries(clauses.map(({ id }) => [id, locate(id)]));
 }
 
 /** Rewrites the clause ids in a plan's rejection reasons. */

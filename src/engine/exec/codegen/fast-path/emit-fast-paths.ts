@@ -3,6 +3,7 @@
  * functions (fast-path-writer.ts), and the bookkeeping that those functions share.
  */
 
+import { rejectionPortsOf } from '../../../../language/ir/rejection.ts';
 import { emitIdleJoin } from '../emit-clause.ts';
 import { emitOutboxSort } from '../emit-send.ts';
 import { emitJoinFunction, JoinWriter } from '../join-writer.ts';
@@ -68,7 +69,7 @@ function emitEnd({ out }: ModuleContext): Lines {
 export function emitFastPaths(context: ModuleContext): FastPathCode {
   const { layout } = context.plan;
   const kept = idleRegisters(context.plan);
-  if (context.measure || kept === null) return noFastPaths;
+  if (context.measure || kept === null || mustCountSteps(context)) return noFastPaths;
   const propagator = new DeltaPropagator(context, kept);
   const handlerOf = ([name, slot]: readonly [string, number]): InputHandler => {
     const writer = new FastPathWriter(context, propagator, slot);
@@ -145,6 +146,21 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
       ];
     },
   };
+}
+
+/**
+ * The fast path updates maintained joins without a limit. A replica must not use it for those of a
+ * command, which another replica may execute in a full tick, and reject.
+ */
+function mustCountSteps({ plan, limits }: ModuleContext): boolean {
+  const ports = limits.onFault === 'reject' ? rejectionPortsOf(plan.role) : null;
+  const maintained = plan.clauses.filter(
+    ({ clause, strategy }) =>
+      strategy !== 'event' && ports?.clauses.some(({ id }) => id === clause.id),
+  );
+  return maintained.some(
+    ({ goals }) => goals.filter((goal) => goal.kind === 'match' && goal.args.length > 0).length > 1,
+  );
 }
 
 /** Emits the statement that records how many messages precede the first disk write of a run. */

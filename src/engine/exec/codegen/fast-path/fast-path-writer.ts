@@ -104,7 +104,11 @@ export class FastPathWriter {
       ...insertion,
       ...this.#locals.propagated(insertion),
     }));
-    return emitJoinFunction(this.name, this.#parameters.join(', '), this.#context.join, [
+    // A full tick joins in another order. It alone decides whether a join exceeds the limit, so the
+    // fast path gives up far below it.
+    const { stepsMax } = this.#context.join;
+    const budget = { stepsMax: stepsMax && Math.ceil(stepsMax / 1000) };
+    return emitJoinFunction(this.name, this.#parameters.join(', '), budget, [
       ...this.#locals.text,
       ...(input === null ? this.#bailOutIfExpiring(next) : []),
       ...this.#lines,

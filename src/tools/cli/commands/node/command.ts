@@ -34,6 +34,7 @@ import { readDeployable } from '../../input/read-program.ts';
 import { commandMessages } from '../../messages.ts';
 import { readRuntimeFlags } from '../../options/runtime.ts';
 import { allParsed, badValue, oneOf, optional, type Parsed } from '../../options/values.ts';
+import { clausePlaces } from '../../report/clause-locations.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { NodeFlags } from './options.ts';
 
@@ -120,6 +121,7 @@ async function readNode(
     ...runtime.value,
     program,
     texts: programRecord(lineage.value),
+    places: clausePlaces(lineage.value.texts.running),
     plan: planHash(program),
     name,
     address: listen ?? own.address,

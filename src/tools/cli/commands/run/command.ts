@@ -18,6 +18,7 @@ import { obtainBinaries } from '../../input/dfir-engine.ts';
 import { readDeployable } from '../../input/read-program.ts';
 import { timestamp } from '../../input/saved-runs.ts';
 import { commandMessages } from '../../messages.ts';
+import { clausePlaces } from '../../report/clause-locations.ts';
 import { rejectedTexts } from '../../report/common.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
@@ -61,6 +62,7 @@ export async function runCommand(
       ...deployment,
       folder,
       origin: read.value,
+      places: clausePlaces(read.value.texts.running),
       binaryOf: binaryOf.value,
       onEvent: (event) => {
         events.push(event);

@@ -1,0 +1,79 @@
+/**
+ * Lets a deployed replica reject a command for a fault that no clause can test for: an exceeded
+ * limit, or a failure inside a lattice. The host finds the fault, and replays the command with
+ * `rejects()` (ADR 32). A role that cannot have such a fault needs none of this.
+ */
+
+import { reachable } from '../../base/graph.ts';
+import { lacks } from '../ir/build.ts';
+import { type Atom, type Clause, defaultAtoms, derivedFrom, namesReadBy } from '../ir/clause.ts';
+import { eventRelations } from '../ir/events.ts';
+import { variablesOf } from '../ir/expression.ts';
+import { undefinedCase } from '../ir/partial-operations.ts';
+import { boundBy } from '../ir/pattern.ts';
+import type { Program, Role } from '../ir/program.ts';
+import type { Lattice } from '../ir/type.ts';
+import type { Expansion } from './expansion.ts';
+import { keyIn } from './rows.ts';
+import { isFrame, rowOf } from './state.ts';
+import { gateInputs, inputsOf } from './trial.ts';
+
+/** Is false if each command of the role takes a bounded number of steps, and no merge can fail. */
+export function canFaultInHost(program: Program, role: Role): boolean {
+  const events = eventRelations(program, role);
+  const deductive = role.clauses.filter(({ kind }) => kind === 'now');
+  const isRecursive = (clause: Clause): boolean => {
+    const effects = reachable([clause.head.relation], (name) => derivedFrom(deductive, name));
+    return namesReadBy(clause).some((name) => effects.has(name));
+  };
+  const mergesPartially = role.relations
+    .flatMap(({ columns }) => columns)
+    .some(({ type }) => type.kind === 'lattice' && isPartial(program, type.lattice));
+  return (
+    mergesPartially ||
+    deductive.some(isRecursive) ||
+    role.clauses.some((each) => !isFrame(each, events) && !onlyLooksUp(role, events, each))
+  );
+}
+
+function isPartial(program: Program, lattice: Lattice): boolean {
+  if (lattice.kind === 'map' || lattice.kind === 'lex') return isPartial(program, lattice.value);
+  if (lattice.kind !== 'declared') return false;
+  const declared = program.lattices.filter(({ name }) => name === lattice.name);
+  return declared.some(({ merge }) => undefinedCase(program, merge) !== null);
+}
+
+/** Checks that the clause reads each relation except events by a key that the atoms before it determine. */
+function onlyLooksUp({ relations }: Role, events: ReadonlySet<string>, clause: Clause): boolean {
+  const known = new Set<string>();
+  const isLookup = ({ relation, args }: Atom): boolean => {
+    if (events.has(relation)) return true;
+    const stored = relations.find(({ name }) => name === relation);
+    const key = stored === undefined ? args : keyIn(rowOf(stored), args);
+    return key.every(
+      (arg) => arg.kind !== 'wildcard' && variablesOf(arg).every((v) => known.has(v)),
+    );
+  };
+  const read = clause.body.flatMap((each) => (each.kind === 'atom' ? [each.atom] : []));
+  let open = [...read, ...defaultAtoms(clause)];
+  for (let found = open.find(isLookup); found !== undefined; found = open.find(isLookup)) {
+    for (const name of found.args.flatMap(boundBy)) known.add(name);
+    open = open.filter((each) => each !== found);
+  }
+  return open.length === 0;
+}
+
+/**
+ * Hides the input or expiry of a tick from the role while a new relation holds, and returns its
+ * name. A `once` request is then answered on the channel `error`.
+ */
+export function addRejection(expansion: Expansion, role: string, error: string): string {
+  const rejects = expansion.addRelation(role, 'rejects', []);
+  const guarded = (clause: Clause): Clause =>
+    clause.body.some(({ kind }) => kind === 'expired')
+      ? { ...clause, body: [...clause.body, lacks(rejects, [])] }
+      : clause;
+  expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(guarded) }));
+  gateInputs(expansion, role, inputsOf(expansion, role), { faulty: rejects, error });
+  return rejects;
+}
