@@ -7,7 +7,7 @@ import type { Expression } from '../../language/ir/expression.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import { rejectionPortsOf } from '../../language/ir/rejection.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
-import { processesPerMember } from '../../language/ir/size.ts';
+import { partitionsOf } from '../../language/ir/size.ts';
 import { compileExpression, type ExpressionScope, frameOf } from './closures/expression.ts';
 import { type VariableTable, variableTable } from './closures/join.ts';
 import { compileKernel, moduleOf, type RoleSource } from './codegen/compile-kernel.ts';
@@ -99,10 +99,10 @@ export function compileRole(program: Program, role: Role, options: CompileOption
   };
 }
 
-/** A replica rejects a command by restarting in place. So it must be the only process of its member. */
+/** One partition of a replica cannot reject a command, because the others would execute it. */
 function limitsOf(program: Program, role: Role, limits: ExecLimits): ExecLimits {
   if (limits.onFault !== 'skip' || rejectionPortsOf(role) === null) return limits;
-  return processesPerMember(program, role.name) === 1 ? { ...limits, onFault: 'reject' } : limits;
+  return partitionsOf(program, role.name) === 1 ? { ...limits, onFault: 'reject' } : limits;
 }
 
 function rejectionCode(role: Role, { slotOf }: Layout): RejectionCode {

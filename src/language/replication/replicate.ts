@@ -43,9 +43,10 @@ export interface ReplicaOptions {
 /** Replicates a role that has no timers or delays, and whose durable relations are its state. */
 export function addReplica(expansion: Expansion, role: string, options: ReplicaOptions): void {
   const { log, template, isQualified, sessions, rejects } = options;
-  // A command must be an event, whether or not the log delivers it as one.
+  // The host can tell which command has faulted only if each one starts in a tick with input.
   const host = defined(roleNamed(log.program, log.host), 'a log has a host');
-  const isPaced = options.isPaced || !eventRelations(log.program, host).has('deliver');
+  const deliversEvents = eventRelations(log.program, host).has('deliver');
+  const isPaced = options.isPaced || (rejects !== null && !deliversEvents);
   const hostNames = new Map(rejects === null ? [] : Object.entries(rejectionNames));
   const hint = (name: string): string => hostNames.get(name) ?? name;
   const inputs = inboundChannels(expansion.program, role);

@@ -13,7 +13,7 @@ const exec = {
   // The replica's own recursion lists up to 1,000 missing slots.
   factsPerTickMax: 1500,
   factsHeldMax: 50,
-  joinStepsMax: 3000,
+  joinStepsMax: 9000,
 };
 const commands = 120;
 
@@ -79,8 +79,8 @@ function start(log: string, clauses: string) {
     clients: 4,
     messageMs: 0.05,
     limits: { exec },
-    makeEvaluator: (code, me, recovered) => {
-      const evaluator = new CompiledEvaluator(code, me, recovered);
+    makeEvaluator: (code, me, recovered, rejected) => {
+      const evaluator = new CompiledEvaluator(code, me, recovered, rejected);
       if (code.role === 's') replicas.set(me, evaluator);
       return evaluator;
     },
@@ -121,7 +121,7 @@ function expectRejections(log: string, clauses: string): void {
   for (const other of others) {
     expect(other.map(keyOfFact).sort()).toEqual(first.map(keyOfFact).sort());
   }
-  expect(cluster.process('s:0').node.status().starts).toBe(1);
+  expect(cluster.process('s:0').node.status().counters.faults).toBe(fault);
 }
 
 test.each(Object.entries(faults))('Paxos replicas reject a command with %s', (_, clauses) => {
@@ -144,7 +144,7 @@ test('a replica restores a state whose views exceed the limits when computed at 
   expect(cluster.process('s:1').node.status().counters.faults).toBe(0);
 });
 
-test('a time-out whose clauses fault is dropped, and later ones take effect', () => {
+test('a time-out whose clauses fault is dropped, and later ones take effect', soak, () => {
   const { cluster, saved, serve } = start(
     'paxos',
     `${answer}

@@ -6,12 +6,11 @@
  * followed by empty ticks until the node settles. A message may depend on the durable changes of
  * all earlier ticks, but never on those of its own tick.
  */
-import { defined } from '../../../base/assert.ts';
 import { FactSet } from '../../../engine/exec/fact-set.ts';
 import type { RuntimeFault } from '../../../engine/exec/fault.ts';
 import { Machine, skippedMax } from '../../../engine/exec/machine.ts';
 import { initialState, restart } from '../../../engine/exec/node.ts';
-import type { NodeCode } from '../../../engine/exec/node-code.ts';
+import type { NodeCode, RejectionCode } from '../../../engine/exec/node-code.ts';
 import type {
   DiskChange,
   NodeInput,
@@ -42,8 +41,6 @@ export interface BatchOutcome {
 /** The outcome of a batch so far. */
 interface Progress {
   readonly ticks: TickOutcome[];
-  /** The number of ticks before those of the current inputs. */
-  safeTicks: number;
   readonly skipped: RuntimeFault[];
 }
 
@@ -68,6 +65,7 @@ export type EvaluatorFactory = (
   code: NodeCode,
   me: number,
   recovered: readonly (readonly Fact[])[] | null,
+  rejected?: Fact[],
 ) => BatchEvaluator;
 
 /** A full tick costs at least as much as this many fast-path ticks. */
@@ -100,18 +98,28 @@ export class CompiledEvaluator implements BatchEvaluator {
    * first start.
    */
   #hasLoggedTick: boolean;
-  /** The slots of the commands that this replica has rejected since its process started. */
-  readonly #rejected: Fact[] = [];
+  readonly #rejected: Fact[];
 
   /**
    * `recovered` holds the facts of each durable relation as read from disk, or null on the first
-   * start.
+   * start. `rejected` holds the slots of the commands that a replica must reject. The evaluator
+   * adds to it, and the caller passes it on to the evaluator after a restart.
    */
-  constructor(code: NodeCode, me: number, recovered: readonly (readonly Fact[])[] | null) {
+  constructor(
+    code: NodeCode,
+    me: number,
+    recovered: readonly (readonly Fact[])[] | null,
+    rejected: Fact[] = [],
+  ) {
     this.code = code;
+    this.#rejected = rejected;
     this.#machine = new Machine(code, me);
     this.#hasLoggedTick = recovered !== null || code.durable.length === 0;
-    if (recovered !== null) this.#machine.load(recoveredState(code, me, recovered));
+    const state = recovered === null ? initialState(code, me) : recoveredState(code, me, recovered);
+    const slot = code.rejection?.rejected;
+    const carried =
+      slot === undefined ? state.carried : state.carried.with(slot, FactSet.of(rejected));
+    this.#machine.load({ ...state, carried });
   }
 
   /**
@@ -122,12 +130,13 @@ export class CompiledEvaluator implements BatchEvaluator {
   evaluate(inputs: readonly NodeInput[]): BatchOutcome {
     this.#specialize(inputs.length);
     const machine = this.#machine;
-    const progress: Progress = { ticks: [], safeTicks: 0, skipped: [] };
+    const progress: Progress = { ticks: [], skipped: [] };
     const { ticks, skipped } = progress;
     let fault = inputs.length === 0 ? this.#settle([], progress) : null;
+    let safeTicks = 0;
     const fullTickMax = this.code.isSequential ? 1 : inputs.length;
     for (let at = 0; at < inputs.length && fault === null; ) {
-      progress.safeTicks = ticks.length;
+      safeTicks = ticks.length;
       const taken = machine.runFastPath(inputs, at);
       if (taken === 0) {
         this.#misses += 1;
@@ -144,7 +153,7 @@ export class CompiledEvaluator implements BatchEvaluator {
     }
     machine.forgetSaved();
     if (fault !== null && this.code.limits.onFault !== 'stop') {
-      return { ticks: ticks.slice(0, progress.safeTicks), skipped, fault };
+      return { ticks: ticks.slice(0, safeTicks), skipped, fault };
     }
     if (!this.#hasLoggedTick && ticks.every(({ changes }) => changes === null)) {
       ticks.push({ outbox: [], changes: [] });
@@ -200,7 +209,7 @@ export class CompiledEvaluator implements BatchEvaluator {
       if (result.kind === 'fault') {
         if (rejection === null) return this.#isolate(result.fault, input, progress);
         const isOfCommand = isServing && rejection.clauses.has(result.fault.clause ?? '');
-        return isOfCommand ? this.#reject(result.fault, input, progress) : result.fault;
+        return isOfCommand ? this.#reject(result.fault, input, rejection) : result.fault;
       }
       if (result.skipped.length > 0) report(result.skipped, progress);
       const changes = machine.diskChanges();
@@ -240,34 +249,18 @@ export class CompiledEvaluator implements BatchEvaluator {
     return null;
   }
 
-  /**
-   * Takes back the command of a failed tick by restarting the replica in place, as after a crash.
-   * The replica then replays the log from its checkpoint, and rejects that command.
-   */
+  /** Records the slot of the command whose tick has failed. The replica must then restart. */
   #reject(
     fault: RuntimeFault,
     inputs: readonly NodeInput[],
-    progress: Progress,
-  ): RuntimeFault | null {
-    const machine = this.#machine;
-    const { next, executed, rejected } = defined(
-      this.code.rejection,
-      'only a replica rejects commands',
-    );
-    const before = machine.save();
+    { next, executed }: RejectionCode,
+  ): RuntimeFault {
     // A command starts in a tick with input.
-    const [slot] = before.carried[inputs.length > 0 ? next : executed]?.values() ?? [];
+    const { carried } = this.#machine.save();
+    const [slot] = carried[inputs.length > 0 ? next : executed]?.values() ?? [];
     if (slot === undefined || FactSet.of(this.#rejected).has(slot)) return fault;
     this.#rejected.push(slot);
-    report([{ ...fault, message: `${fault.message}, so the command was rejected` }], progress);
-
-    // The log may have written in the same ticks, so their writes stay. Their messages are lost.
-    const withheld = progress.ticks.splice(progress.safeTicks);
-    for (const { changes } of withheld) progress.ticks.push({ outbox: [], changes });
-    const restarted = restart(this.code, before, { lastFlush: 'kept' });
-    const carried = restarted.carried.with(rejected, FactSet.of(this.#rejected));
-    machine.load({ ...restarted, carried });
-    return this.#settle([], progress);
+    return { ...fault, message: `${fault.message}, so the command was rejected` };
   }
 
   durableFacts(): readonly (readonly Fact[])[] {

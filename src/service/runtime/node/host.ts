@@ -3,9 +3,11 @@
  * new incarnation, the host discards the node and recovers another from the folder. That takes only
  * the time to read the log. An orchestrator would delay the restart of a process by up to minutes.
  */
+
 import { defined } from '../../../base/assert.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { restartsAlone } from '../../../engine/exec/restarts-alone.ts';
+import type { Fact } from '../../../engine/exec/value.ts';
 import { roleNamed } from '../../../language/ir/schema.ts';
 import { factCodec } from '../../wire/fact-codec.ts';
 import type { Accept, Address } from '../../wire/stream.ts';
@@ -28,7 +30,10 @@ export type HostFailure =
   | 'log';
 
 export interface HostOptions
-  extends Omit<NodeOptions, 'log' | 'volume' | 'counters' | 'restartsAlone' | 'onEnded'> {
+  extends Omit<
+    NodeOptions,
+    'log' | 'volume' | 'counters' | 'rejected' | 'restartsAlone' | 'onEnded'
+  > {
   readonly disk: Disk;
   readonly durability: Durability;
   /** True if the node is known to have written durable state, so an empty folder means its loss. */
@@ -47,6 +52,8 @@ const lostDiskRemedy =
 export class NodeHost {
   readonly #options: HostOptions;
   readonly #counters = newCounters();
+  readonly #rejected: Fact[] = [];
+  #rejectedAtStart = 0;
   #record: VolumeRecord;
   #node: Node;
   #addresses: readonly (Address | null)[] | null = null;
@@ -95,10 +102,12 @@ export class NodeHost {
     const log = opened?.log ?? null;
     const options = this.#options;
     this.#startedAt = options.clock.now();
+    this.#rejectedAtStart = this.#rejected.length;
     const nodeOptions: NodeOptions = {
       ...options,
       log,
       counters: this.#counters,
+      rejected: this.#rejected,
       restartsAlone: restartsAlone(options.topology.program, options.code),
       volume: { read: () => this.#record, update: (changes) => this.#update(changes) },
       onEnded: (reason, message) => this.#handleEnd(reason, message, log),
@@ -127,7 +136,9 @@ export class NodeHost {
       onFailed(reason, message);
       return;
     }
-    if (clock.now() - this.#startedAt > backoffMs.longest) this.#backoffMs = 0;
+    // The fault of a rejected command does not recur.
+    const hasRejected = this.#rejected.length > this.#rejectedAtStart;
+    if (hasRejected || clock.now() - this.#startedAt > backoffMs.longest) this.#backoffMs = 0;
     const delayMs = reason === 'sibling' ? 0 : this.#backoffMs;
     if (reason === 'recoverable') {
       this.#backoffMs = Math.min(backoffMs.longest, Math.max(backoffMs.first, 2 * delayMs));

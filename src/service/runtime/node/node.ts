@@ -61,6 +61,8 @@ export interface NodeOptions {
   readonly volume: VolumeStore;
   readonly restartsAlone: boolean;
   readonly counters: Counters;
+  /** The slots of the commands that a replica has rejected. They outlast a restart in place. */
+  readonly rejected: Fact[];
   readonly timings: Timings;
   readonly batching: Batching;
   /** Null if the role has no durable relation. */
@@ -146,8 +148,8 @@ export class Node {
     });
     this.#sharesMember = topology.domains[identity.domain]?.nodes.length !== 1;
     this.#evaluator =
-      options.makeEvaluator?.(code, identity.member, recovered) ??
-      new CompiledEvaluator(code, identity.member, recovered);
+      options.makeEvaluator?.(code, identity.member, recovered, options.rejected) ??
+      new CompiledEvaluator(code, identity.member, recovered, options.rejected);
     this.#timers = new Timers(code, clock, options.prng.split(), {
       onTimer: (timer) => {
         // Queued timer events would make every timeout expire at once after the pause.
