@@ -3,6 +3,8 @@
  * fault is returned as the outcome of a run and is never thrown to the caller.
  */
 
+import type { Fact } from './value.ts';
+
 export type FaultKind =
   /** One tick exceeded a limit of `ExecLimits`, as recursion that creates new values does. */
   | 'tick-diverges'
@@ -57,6 +59,16 @@ export function asUndefined(thrown: unknown): EvaluationAbort {
     return new EvaluationAbort('expression', 'a value is too large');
   }
   throw thrown;
+}
+
+/** Describes a message on the channel that `isFaultChannel` selects. */
+export function commandFault(clause: string, [cause]: Fact): RuntimeFault {
+  return {
+    kind: 'expression',
+    message: `${cause}, so the command was rejected`,
+    clause,
+    node: null,
+  };
 }
 
 /** By clause id: where the clause is written, as `file:line`. */

@@ -99,6 +99,14 @@ function externalFunction(
       const reason = thrown instanceof Error ? thrown.message : String(thrown);
       throw new EvaluationAbort('function', `\`${name}\` failed: ${reason}`);
     }
+    if (result instanceof Promise) {
+      // An unhandled rejection would end the process.
+      result.catch(() => undefined);
+      throw new EvaluationAbort(
+        'function',
+        `\`${name}\` returned a promise; it must be synchronous`,
+      );
+    }
     const value = asValue(result);
     if (value !== null && isOfType(value, type, program)) return value;
     const returned =

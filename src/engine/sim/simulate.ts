@@ -160,6 +160,8 @@ export interface SimulationResult {
   };
   /** The answered commands whose answer was `session_error`, by reason. */
   readonly rejected: Readonly<Record<Rejection, number>>;
+  /** Why replicas have rejected commands, timers included. Each clause appears once. */
+  readonly commandFaults: readonly RuntimeFault[];
   /** Ids of commands that were sent and never answered. */
   readonly unanswered: readonly number[];
   /** The first violation of each violated invariant or eventual property. */
@@ -311,6 +313,7 @@ export function* simulateTimeSliced(
       simulatedUs: simulator.now,
     },
     rejected: simulator.clients.rejected,
+    commandFaults: [...simulator.commandFaults.values()],
     unanswered: simulator.clients.unanswered(),
     fault,
     trace,

@@ -6,10 +6,13 @@
  * Messages that reach a process before it wakes up form one batch, unless its role is sequential. A
  * timer fires at any time up to twice its period, so that no run depends on synchronized clocks.
  */
+
 import { assertNever, defined } from '../../base/assert.ts';
 import { Prng } from '../../base/prng.ts';
 import type { Channel } from '../../language/ir/program.ts';
+import { isFaultChannel } from '../../language/ir/rejection.ts';
 import type { RuntimeFault } from '../exec/fault.ts';
+import { commandFault } from '../exec/fault.ts';
 import type { ArmedTimer, Machine } from '../exec/machine.ts';
 import type { NodeInput, NodeState } from '../exec/node-state.ts';
 import { type Fact, keyOfFact } from '../exec/value.ts';
@@ -88,6 +91,8 @@ export class Simulator {
   readonly cluster: Cluster;
   readonly clients: Clients;
   readonly trace: Trace;
+  /** By clause: why it has made replicas reject a command. */
+  readonly commandFaults: Map<string, RuntimeFault> = new Map();
   readonly #options: SimulatorOptions;
   readonly #observer: SimulatorObserver;
   readonly #events = new EventQueue();
@@ -318,6 +323,10 @@ export class Simulator {
 
   #post(process: Process, sent: SentMessage): void {
     const { channel, fact, address } = sent;
+    if (isFaultChannel(channel)) {
+      this.commandFaults.set(sent.clause, commandFault(sent.clause, fact));
+      return;
+    }
     const incarnation = this.cluster.incarnation(process.domain);
     const from = { name: process.name, domain: process.domain, incarnation };
     this.#transmit(channel, fact, address, from);

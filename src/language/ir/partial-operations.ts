@@ -17,24 +17,32 @@ export function undefinedCase(
   of: Expression,
   isTotalExtern: (name: string) => boolean = () => false,
 ): string | null {
-  if (isCallOf('defined', of)) return null;
-  for (const each of subexpressions(of)) {
-    const found = undefinedCase(program, each, isTotalExtern);
-    if (found !== null) return found;
-  }
+  return undefinedCases(program, of, isTotalExtern)[0] ?? null;
+}
+
+/** Like `undefinedCase`, but describes each partial operation, operands first. */
+export function undefinedCases(
+  program: Program,
+  of: Expression,
+  isTotalExtern: (name: string) => boolean = () => false,
+): readonly string[] {
+  if (isCallOf('defined', of)) return [];
+  const casesOf = (each: Expression) => undefinedCases(program, each, isTotalExtern);
+  const cases = subexpressions(of).flatMap(casesOf);
   if (of.kind === 'binary') {
     const { operator, right } = of;
     if (operator === '/' || operator === '%') {
-      return isNonZero(program, right) ? null : `\`${operator}\` divides by zero`;
+      if (!isNonZero(program, right)) cases.push(`\`${operator}\` divides by zero`);
+    } else if (['+', '-', '*'].includes(operator) && !isSmall(of)) {
+      cases.push(`\`${operator}\` overflows`);
     }
-    const isSmall = magnitudeMax(of) <= Number.MAX_SAFE_INTEGER;
-    return ['+', '-', '*'].includes(operator) && !isSmall ? `\`${operator}\` overflows` : null;
   }
-  const called = program.functions.find(({ name }) => of.kind === 'call' && name === of.function);
   // All other built-in functions are total.
-  if (called === undefined) return isCallOf('single', of) ? '`single` fails' : null;
-  if (called.body !== null) return undefinedCase(program, called.body, isTotalExtern);
-  return isTotalExtern(called.name) ? null : `\`${called.name}\` fails`;
+  if (isCallOf('single', of)) cases.push('`single` fails');
+  const called = program.functions.find(({ name }) => of.kind === 'call' && name === of.function);
+  if (called?.body) cases.push(...casesOf(called.body));
+  else if (called && !isTotalExtern(called.name)) cases.push(`\`${called.name}\` fails`);
+  return cases;
 }
 
 /** Checks whether some expression of the literal may be undefined. */
@@ -47,6 +55,10 @@ export function isPartialLiteral(program: Program, literal: Literal): boolean {
 function isNonZero({ parameters }: Program, of: Expression): boolean {
   if (of.kind === 'int') return of.value !== 0;
   return of.kind === 'parameter' && parameters.some((p) => p.name === of.name && p.value !== 0);
+}
+
+function isSmall(of: Expression): boolean {
+  return magnitudeMax(of) <= Number.MAX_SAFE_INTEGER;
 }
 
 /** Bounds the magnitude of arithmetic on constants and remainders. Anything else is unbounded. */

@@ -6,9 +6,9 @@
 
 import { reachable } from '../../base/graph.ts';
 import { type Clause, derivedFrom, namesReadBy, presentAtoms } from './clause.ts';
-import type { Role } from './program.ts';
+import type { Channel, Role } from './program.ts';
 
-/** The names of these relations of `std/replica.ir`. Further groups of replicas add suffixes. */
+/** The names of these relations of `std/replica.ir`. A name that is taken gets a number. */
 export const rejectionNames = {
   rejected: 'replica_rejected',
   next: 'replica_next',
@@ -16,6 +16,20 @@ export const rejectionNames = {
   serving: 'replica_serving',
   restore: 'replica_restore',
 } as const;
+
+/**
+ * `(cause)`: a replica tells itself that its clauses have rejected a command. The host only reports
+ * the message, with the place of the clause that sent it.
+ */
+export const faultChannelName = 'replica_fault';
+
+export function isFaultChannel({ name, from, to }: Channel): boolean {
+  return from === to && isNamed(name, faultChannelName);
+}
+
+function isNamed(name: string, hint: string): boolean {
+  return name.startsWith(hint) && /^\d*$/.test(name.slice(hint.length));
+}
 
 export interface RejectionPorts {
   /** `(slot)`: the commands to reject. The host adds its facts. */
@@ -33,8 +47,9 @@ export interface RejectionPorts {
 
 /** Returns null unless the role is a replica whose commands can fault in that way. */
 export function rejectionPortsOf({ relations, clauses }: Role): RejectionPorts | null {
+  // The template's relations follow those of the program, which may have the same names.
   const [rejected, next, executed, serving, restore] = Object.values(rejectionNames).map(
-    (prefix) => relations.find(({ name }) => name.startsWith(prefix))?.name,
+    (hint) => relations.findLast(({ name }) => isNamed(name, hint))?.name,
   );
   if (!rejected || !next || !executed || !serving || !restore) return null;
   const durable = new Set(relations.filter((each) => each.durable).map(({ name }) => name));

@@ -44,6 +44,14 @@ export interface Binding {
 /** Returns the name that a declaration of the module has in the program. */
 export type Instance = (name: string) => string;
 
+/** A relation without columns that holds if a command faults. `origin` is a clause or a role. */
+export interface FaultTest {
+  readonly role: string;
+  readonly relation: string;
+  readonly cause: string;
+  readonly origin: string;
+}
+
 export class Expansion {
   program: Program;
   /** The spans of what was added, by clause id or by name. Several clauses may share an id. */
@@ -56,6 +64,7 @@ export class Expansion {
   readonly standIns: Map<string, string> = new Map();
   readonly addressed: string[] = [];
   readonly carriers: Display['carriers'][number][] = [];
+  readonly faultTests: FaultTest[] = [];
   readonly #taken: Set<string>;
   readonly #parameters: ReadonlySet<string>;
   #instances = 0;

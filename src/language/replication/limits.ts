@@ -6,11 +6,18 @@
 
 import { reachable } from '../../base/graph.ts';
 import { lacks } from '../ir/build.ts';
-import { type Atom, type Clause, defaultAtoms, derivedFrom, namesReadBy } from '../ir/clause.ts';
+import {
+  type Atom,
+  type Clause,
+  defaultAtoms,
+  derivedFrom,
+  expressionsIn,
+  namesReadBy,
+} from '../ir/clause.ts';
 import { eventRelations } from '../ir/events.ts';
-import { variablesOf } from '../ir/expression.ts';
+import { callsIn, type Expression, variablesOf } from '../ir/expression.ts';
 import { undefinedCase } from '../ir/partial-operations.ts';
-import { boundBy } from '../ir/pattern.ts';
+import { boundBy, headExpressions } from '../ir/pattern.ts';
 import type { Program, Role } from '../ir/program.ts';
 import type { Lattice } from '../ir/type.ts';
 import type { Expansion } from './expansion.ts';
@@ -18,7 +25,7 @@ import { keyIn } from './rows.ts';
 import { isFrame, rowOf } from './state.ts';
 import { gateInputs, inputsOf } from './trial.ts';
 
-/** Is false if each command of the role takes a bounded number of steps, and no merge can fail. */
+/** Is false if each command takes a bounded number of steps, and cannot fail in a merge or by size. */
 export function canFaultInHost(program: Program, role: Role): boolean {
   const events = eventRelations(program, role);
   const deductive = role.clauses.filter(({ kind }) => kind === 'now');
@@ -31,6 +38,7 @@ export function canFaultInHost(program: Program, role: Role): boolean {
     .some(({ type }) => type.kind === 'lattice' && isPartial(program, type.lattice));
   return (
     mergesPartially ||
+    role.clauses.some((each) => growsValues(program, expressionsOf(each))) ||
     deductive.some(isRecursive) ||
     role.clauses.some((each) => !isFrame(each, events) && !onlyLooksUp(role, events, each))
   );
@@ -40,7 +48,22 @@ function isPartial(program: Program, lattice: Lattice): boolean {
   if (lattice.kind === 'map' || lattice.kind === 'lex') return isPartial(program, lattice.value);
   if (lattice.kind !== 'declared') return false;
   const declared = program.lattices.filter(({ name }) => name === lattice.name);
-  return declared.some(({ merge }) => undefinedCase(program, merge) !== null);
+  return declared.some(
+    ({ merge }) => undefinedCase(program, merge) !== null || growsValues(program, [merge]),
+  );
+}
+
+function expressionsOf({ head, body }: Clause): readonly Expression[] {
+  return [...body.flatMap(expressionsIn), ...headExpressions(head)];
+}
+
+/** These functions count as total, but fail if their result is too large. */
+function growsValues({ functions }: Program, expressions: readonly Expression[]): boolean {
+  const called = reachable(expressions.flatMap(callsIn), (name) => {
+    const body = functions.find((each) => each.name === name)?.body;
+    return body == null ? [] : callsIn(body);
+  });
+  return ['concat', 'str', 'sign'].some((name) => called.has(name));
 }
 
 /** Checks that the clause reads each relation except events by a key that the atoms before it determine. */

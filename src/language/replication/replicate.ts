@@ -8,15 +8,16 @@
 
 import { defined } from '../../base/assert.ts';
 import { claimName } from '../../base/unused-name.ts';
-import { holds, lacks, now, variables } from '../ir/build.ts';
+import { holds, lacks, now, send, variables } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
 import { mapClauses } from '../ir/edit.ts';
 import { eventRelations } from '../ir/events.ts';
 import { int, variable, WILDCARD } from '../ir/expression.ts';
 import { variablesOfClause } from '../ir/names.ts';
 import type { Channel, Program } from '../ir/program.ts';
-import { rejectionNames } from '../ir/rejection.ts';
+import { faultChannelName, rejectionNames } from '../ir/rejection.ts';
 import { inboundChannels, roleNamed } from '../ir/schema.ts';
+import { STRING } from '../ir/type.ts';
 import { trackChanges } from './changes.ts';
 import { commandLayout } from './command.ts';
 import type { Expansion, Module } from './expansion.ts';
@@ -110,6 +111,29 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     expansion.addClauses(role, [now(relation, columns, [executes, test])], channel.name);
   }
   expansion.program = redirected(expansion.program, inputs, group.entry);
+  reportFaults(expansion, role);
+}
+
+/** Makes each replica tell its host why it has rejected a command. */
+function reportFaults(expansion: Expansion, role: string): void {
+  const tests = expansion.faultTests.filter((each) => each.role === role);
+  if (tests.length === 0) return;
+  const name = expansion.claim(faultChannelName);
+  // No clause reads the channel, so it would otherwise be simplified away.
+  expansion.added.delete(name);
+  const columns = [{ name: 'cause', type: STRING }];
+  const flags = { lossy: true, duplicating: true, ordered: false, bag: false };
+  const channel = { name, columns, dependencies: [], from: role, to: role, flags, route: [] };
+  expansion.program = { ...expansion.program, channels: [...expansion.program.channels, channel] };
+  for (const { relation, cause, origin } of tests) {
+    const report = send(
+      name,
+      { kind: 'me' },
+      [{ kind: 'string', value: cause }],
+      [holds(relation, [])],
+    );
+    expansion.addClauses(role, [report], origin);
+  }
 }
 
 /** Makes the state volatile, and lets the replica replace it in a tick in which `restore` holds. */

@@ -21,7 +21,7 @@ import {
 } from '../ir/clause.ts';
 import { type Expression, substitute, variable, variablesOf } from '../ir/expression.ts';
 import { variablesOfClause } from '../ir/names.ts';
-import { undefinedCase } from '../ir/partial-operations.ts';
+import { undefinedCase, undefinedCases } from '../ir/partial-operations.ts';
 import { headExpressions } from '../ir/pattern.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { channelNamed, inboundChannels, visibleIn } from '../ir/schema.ts';
@@ -54,7 +54,7 @@ export function addTrial(expansion: Expansion, role: string, error: string): voi
     .filter(hasNoDelay);
   const trial = [
     ...sources.map((clause) => inTrial(withoutFaults(program, expansion.role(role), clause))),
-    ...partial.flatMap((clause) => faultsOf(program, inTrial(clause), faulty)),
+    ...partial.flatMap((clause) => faultsOf(expansion, role, inTrial(clause), faulty)),
   ];
 
   const gated = inputs.filter((name) => tried.has(name));
@@ -162,8 +162,14 @@ function growingIn(role: Role, clause: Clause): readonly string[] {
   });
 }
 
-/** Returns clauses that derive `faulty()` if the clause has a faulty valuation. */
-export function faultsOf(program: Program, clause: Clause, faulty: string): readonly Clause[] {
+/** Returns clauses that derive `faulty()` if the clause has a faulty valuation, and notes its test. */
+export function faultsOf(
+  expansion: Expansion,
+  role: string,
+  clause: Clause,
+  faulty: string,
+): readonly Clause[] {
+  const { program } = expansion;
   const { flat, operations } = flattened(program, clause);
   // No literal is false: each is true, or has an undefined operand.
   let bodies: readonly (readonly Literal[])[] = [[]];
@@ -173,7 +179,15 @@ export function faultsOf(program: Program, clause: Clause, faulty: string): read
     bodies = bodies.flatMap((body) => ways.map((way) => [...body, ...way]));
   }
   const fails = is(not(isDefined(operations)));
-  return bodies.map((body) => now(faulty, [], [...body, fails], clause.id));
+  const relation = expansion.addRelation(role, 'faults', []);
+  const cause = [...new Set(operations.flatMap((each) => undefinedCases(program, each)))].join(
+    ' or ',
+  );
+  expansion.faultTests.push({ role, relation, cause, origin: clause.id });
+  return [
+    ...bodies.map((body) => now(relation, [], [...body, fails], clause.id)),
+    now(faulty, [], [holds(relation, [])], clause.id),
+  ];
 }
 
 /** Returns the ways in which a literal with partial operands is not false. */

@@ -46,8 +46,9 @@ export function addUndo(expansion: Expansion, role: string, template: Module, er
   const total = (clause: Clause): readonly Clause[] =>
     partialIn(program, clause).length === 0
       ? [clause]
-      : [withoutFaults(program, old, clause), ...faultsOf(program, clause, faulty)];
-  expansion.change(role, () => ({ clauses: old.clauses.flatMap(total) }));
+      : [withoutFaults(program, old, clause), ...faultsOf(expansion, role, clause, faulty)];
+  const clauses = old.clauses.flatMap(total);
+  expansion.change(role, () => ({ clauses }));
 
   const state = divertState(expansion, role);
   const outputs = outboundChannels(program, role);
@@ -59,6 +60,8 @@ export function addUndo(expansion: Expansion, role: string, template: Module, er
     existing: { server: role, faulty, ...state.ports, ...messages.ports },
     rows: { Row: state.rows, Message: messages.rows, Caller: first === undefined ? [] : [row] },
   });
+  const cause = 'the role does not settle within `commandTicksMax` ticks';
+  expansion.faultTests.push({ role, relation: instance('runsOn'), cause, origin: role });
   for (const message of outputs) {
     const { args, values } = divertedMessage(message);
     const released = holds(instance(copyName('released', message)), args);

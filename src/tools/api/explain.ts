@@ -3,10 +3,8 @@
 import { basename } from 'node:path';
 import { defined } from '../../base/assert.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
-import { locationOf } from '../../base/linked-source.ts';
 import { memoized } from '../../base/memoized.ts';
 import type { Result } from '../../base/result.ts';
-import { positionAt } from '../../base/source.ts';
 import { topologyOf } from '../../engine/exec/topology.ts';
 import { explainFact } from '../../engine/provenance/explain.ts';
 import type { ClauseSource, Explanation } from '../../engine/provenance/explanation.ts';
@@ -20,6 +18,7 @@ import { printClause } from '../../language/ir/print/clause.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { sourceClause } from '../../language/plan/source-clause.ts';
 import type { Checked } from '../../language/syntax/load.ts';
+import { placeOfSpan } from './clause-places.ts';
 import type { Texts } from './load.ts';
 import type { SimulateOptions } from './simulate.ts';
 
@@ -94,7 +93,5 @@ const ownSpans = memoized((checked: Checked) => {
 
 function placeOf({ source, spans }: Checked, { id }: Clause): string {
   const span = spans.clause(id);
-  if (span === undefined) return basename(source.name);
-  const file = locationOf(source, span);
-  return `${basename(file.name)}:${positionAt(file.index, file.span.start).line}`;
+  return span === undefined ? basename(source.name) : placeOfSpan(source, span);
 }

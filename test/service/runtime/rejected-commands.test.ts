@@ -20,6 +20,8 @@ const commands = 120;
 /** Each command is recorded in `done`. The further clauses make those with k = 7 fault. */
 const text = (log: string, clauses: string): string => `
 lattice Same(a: int, b: int) = if a == b then a else a / 0
+function x2(s: string): string = concat(s, s)
+function x16(s: string): string = x2(x2(x2(x2(s))))
 role client external
 role s sequential replicated by ${log} {
   relation done(c: client, id: int, k: int)
@@ -53,6 +55,19 @@ const faults: Readonly<Record<string, string>> = {
   'too many new facts': `${answer}
     many(a, b, d) :+ go(_, _, 7), digit(a), digit(b), digit(d)
     persist many`,
+  'too long a string': `${answer}
+    relation text(k: int, t: string) key (k)
+    init text(7, "${'x'.repeat(2000)}")
+    text(k, x16(x16(x16(x16(t))))) :+ go(_, _, k), text(k, t)
+    text(k, t) :+ text(k, t), !go(_, _, k)`,
+  "a failed merge, in a role with the host's names": `${answer}
+    relation cell(k: int, v: Same)
+    init cell(7, 0)
+    cell(k, 1) :+ go(_, _, k), !replica_next(k), !replica_rejected_keys(k)
+    persist cell
+    replica_next(k + 99) :+ go(_, _, k)
+    replica_rejected_keys(k + 99) :+ go(_, _, k)`,
+  'a division by zero': 'ok@c(id, 1 / (k - 7)) :~ go(c, id, k)',
   'a failed merge': `${answer}
     relation cell(k: int, v: Same)
     init cell(7, 0)
@@ -121,7 +136,9 @@ function expectRejections(log: string, clauses: string): void {
   for (const other of others) {
     expect(other.map(keyOfFact).sort()).toEqual(first.map(keyOfFact).sort());
   }
-  expect(cluster.process('s:0').node.status().counters.faults).toBe(fault);
+  const { faults: reported, lastFault } = cluster.process('s:0').node.status().counters;
+  expect(reported).toBe(fault);
+  expect(lastFault).toContain('so the command was rejected');
 }
 
 test.each(Object.entries(faults))('Paxos replicas reject a command with %s', (_, clauses) => {

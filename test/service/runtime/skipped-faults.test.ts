@@ -46,6 +46,19 @@ function started(
 
 const ping = (x: number): NodeInput => message('ping', x);
 
+test('an external function that returns a rejected promise does not end the process', async () => {
+  const program = roleOf(
+    'out@p(x, check(x)) :~ ping(x), left(p)',
+    'function check(x: int): int extern',
+  );
+  const check = () => Promise.reject(new Error('later'));
+  expect(started(program, { functions: { check } })(ping(1)).skipped).toEqual([
+    '`check` returned a promise; it must be synchronous',
+  ]);
+  // Vitest fails the run if a rejection is still unhandled by now.
+  await new Promise(setImmediate);
+});
+
 test('an external function that throws loses only its own answer', () => {
   const check = (x: unknown): unknown => {
     if (x === 2) throw new Error('two');

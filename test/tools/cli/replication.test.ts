@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { servicePath } from '../../support/services.ts';
+import { soak } from '../../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from './support.ts';
 
 beforeEach(() => {
@@ -100,4 +101,29 @@ test("a program's own parameter `f` does not let more replicas crash", async () 
   writeFileSync('own.ir', `param f = 7\n${readFileSync(counter, 'utf8')}`);
   const { out } = await run('sim', 'own.ir', '--tolerate', '1', '--faults', 'all');
   expect(out).toMatch(/^\[ok\]/);
+});
+
+describe('a command that faults', () => {
+  beforeEach(() => {
+    const text = `role client external
+      role s sequential replicated by raft {
+        share@c(id, 60 / n) :~ divide(c, id, n)
+      }
+      channel divide(c: client, id: int, n: int): client -> s once
+      channel share(id: int, n: int): s -> client
+      workload { issue divide(me, id, below(3)) to s until share(id, _) }`;
+    writeFileSync('share.ir', text);
+  });
+  const report = /Faulted +`\/` divides by zero, so the command was rejected \(share\.ir:3\)/;
+
+  test('is reported with its cause and line', async () => {
+    expect((await run('sim', 'share.ir', '--commands', '20')).out).toMatch(report);
+  });
+
+  test('is reported at the same line in a plan', soak, async () => {
+    expect((await run('share.ir', '--cost', 'throughput')).status).toBe(0);
+    const { out, err } = await run('sim', 'latest', '--commands', '20');
+    expect(out).toMatch(report);
+    expect(err).not.toContain('warning');
+  });
 });

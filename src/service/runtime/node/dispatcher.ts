@@ -32,7 +32,7 @@ export interface DispatcherOptions {
   /** Indexed by node; null for nodes that this one never sends to. */
   readonly links: readonly (Link | null)[];
   readonly clients: Pick<InboundConnections, 'sendToClient' | 'flush'>;
-  readonly toSelf: (channel: string, fact: Fact) => void;
+  readonly toSelf: (channel: string, fact: Fact, clause: string) => void;
   readonly onFault: (message: string) => boolean;
 }
 
@@ -105,7 +105,7 @@ export class Dispatcher {
   /** Sends the message at `#at`, or a run that starts there. Returns why it cannot, or null. */
   #sendNext(outbox: readonly Outgoing[]): string | null {
     const { identity, batching, links, clients } = this.#options;
-    const { channel, destination, fact } = outbox[this.#at] as Outgoing;
+    const { channel, destination, fact, clause } = outbox[this.#at] as Outgoing;
     if (this.#lastChannel !== channel) this.#lastRoute = this.#routes.get(channel) ?? null;
     this.#lastChannel = channel;
     const route = this.#lastRoute;
@@ -123,7 +123,7 @@ export class Dispatcher {
       // This message is never encoded, but a plan may move its receiver to another process.
       const fault = oversizeFault(this.#options.topology.program, codec.info, fact);
       if (fault !== null) return fault.message;
-      this.#options.toSelf(channel, fact);
+      this.#options.toSelf(channel, fact, clause);
     } else {
       links[to]?.send(codec, fact);
       if (batching === 'none') links[to]?.flush();

@@ -6,12 +6,19 @@
  * together. The node enforces write-ahead logging: a message leaves only after all earlier ticks
  * are durable.
  */
+
 import type { Prng } from '../../../base/prng.ts';
-import { type ClausePlaces, describeFault, type RuntimeFault } from '../../../engine/exec/fault.ts';
+import {
+  type ClausePlaces,
+  commandFault,
+  describeFault,
+  type RuntimeFault,
+} from '../../../engine/exec/fault.ts';
 import type { NodeCode } from '../../../engine/exec/node-code.ts';
 import type { NodeInput, Outgoing } from '../../../engine/exec/node-state.ts';
 import { linkedNodes, type Topology, type TopologyNode } from '../../../engine/exec/topology.ts';
 import type { Fact } from '../../../engine/exec/value.ts';
+import { isFaultChannel } from '../../../language/ir/rejection.ts';
 import { programCodecs } from '../../wire/program-codecs.ts';
 import type { Ping, Probe, Reply } from '../../wire/signals.ts';
 import type { Address, Clock, Dial, Stream, StreamEvents } from '../../wire/stream.ts';
@@ -178,12 +185,18 @@ export class Node {
     const peers = new Set(linkedNodes(topology, identity).map(({ index }) => index));
     this.#links = topology.nodes.map((each) => (peers.has(each.index) ? this.#linkTo(each) : null));
     this.#peerLinks = this.#links.filter((link) => link !== null);
+    const faultChannels = new Set(
+      topology.program.channels.filter(isFaultChannel).map(({ name }) => name),
+    );
     this.#dispatcher = new Dispatcher({
       ...options,
       codecs,
       links: this.#links,
       clients: this.#inbound,
-      toSelf: onMessage,
+      toSelf: (channel, fact, clause) => {
+        if (faultChannels.has(channel)) this.#report(this.#describe(commandFault(clause, fact)));
+        else onMessage(channel, fact);
+      },
       onFault: (message) => {
         if (!this.#survive(message)) this.abort('program', message);
         return !this.#isEnded();
@@ -511,12 +524,15 @@ export class Node {
 
   /** Reports a fault of the program. Returns false if the node must stop because of it (ADR 32). */
   #survive(fault: string): boolean {
-    const { limits, logger } = this.#options;
-    if (limits.exec.onFault === 'stop') return false;
+    if (this.#options.limits.exec.onFault === 'stop') return false;
+    this.#report(fault);
+    return true;
+  }
+
+  #report(fault: string): void {
     this.#counters.faults += 1;
     this.#counters.lastFault = fault;
-    logger.warn({ fault }, 'the program has faulted');
-    return true;
+    this.#options.logger.warn({ fault }, 'the program has faulted');
   }
 
   #handleFlushed(tick: number): void {

@@ -17,8 +17,9 @@ import type { ClientEvent } from '../../../engine/sim/history.ts';
 import { printMessage, printTraceEvent, type TraceEvent } from '../../../engine/sim/trace.ts';
 import { invariantClaim } from '../../../engine/verify/counterexample.ts';
 import type { Program } from '../../../language/ir/program.ts';
-import type { Checked } from '../../../language/syntax/load.ts';
+import { clausePlaces } from '../../api/clause-places.ts';
 import type { Explainer } from '../../api/explain.ts';
+import type { Texts } from '../../api/load.ts';
 import {
   type Simulation,
   type SimulationVerdict,
@@ -40,7 +41,6 @@ import {
   readSettings,
   unknownName,
 } from '../options/values.ts';
-import { clauseLocator } from '../report/clause-locations.ts';
 import { provenanceReport } from '../report/provenance-report.ts';
 import { simulationReport } from '../report/sim-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
@@ -131,7 +131,7 @@ export async function simCommand(
   });
   interrupt.dispose();
   const provenance = explainer ? questions.value.map((each) => explainer.explain(...each)) : [];
-  printRun(context, { file, flags, running: texts.running, result, provenance, faults });
+  printRun(context, { file, flags, texts, result, provenance, faults });
   if (flags.svg !== undefined && result.run !== null) {
     const { writeSequenceSvg } = await import('../report/sequence-svg.ts');
     const title = `${program.name}, seed ${result.seed}: ${result.verdict}`;
@@ -165,7 +165,7 @@ function readQuestions(
 interface Run {
   readonly file: string;
   readonly flags: SimFlags;
-  readonly running: Checked;
+  readonly texts: Texts;
   readonly result: Simulation;
   readonly provenance: readonly Explanation[];
   readonly faults: readonly string[];
@@ -173,9 +173,9 @@ interface Run {
 
 function printRun(
   { terminal }: Context,
-  { file, flags, running, result, provenance, faults }: Run,
+  { file, flags, texts, result, provenance, faults }: Run,
 ): void {
-  const { program, source, spans } = running;
+  const { program } = texts.running;
   const { verdict } = result;
   if (flags.json) {
     const { run, ...summary } = simulationDocument(result, faults);
@@ -188,7 +188,8 @@ function printRun(
     const events = flags.events ? result.lastEvents.map(print) : [];
     const { workload } = program;
     const history = flags.history ? result.history.map((each) => historyLine(program, each)) : [];
-    const view = { file, result, faults, workload, trace, events, history };
+    const places = clausePlaces(texts);
+    const view = { places, file, result, faults, workload, trace, events, history };
     const reports = provenance.map((each) =>
       provenanceReport(each, result, flags.verbose, terminal.out),
     );
@@ -196,7 +197,7 @@ function printRun(
       reports.push(simulationReport(view, terminal.out));
     terminal.out.write(reports.join('\n'));
     if (result.fault !== null) {
-      const fault = clauseLocator(source, spans)(describeFault(result.fault));
+      const fault = describeFault(result.fault, places);
       terminal.err.write(`the run failed: ${fault}\n`);
     }
   }

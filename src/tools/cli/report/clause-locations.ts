@@ -1,11 +1,9 @@
 /** Replaces clause ids in reports with source locations. */
 
-import { basename } from 'node:path';
-import { locationOf } from '../../../base/linked-source.ts';
-import { positionAt, type Source } from '../../../base/source.ts';
-import type { ClausePlaces } from '../../../engine/exec/fault.ts';
+import type { Source } from '../../../base/source.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
-import { type Checked, loadProgram, type ProgramSpans } from '../../../language/syntax/load.ts';
+import { loadProgram, type ProgramSpans } from '../../../language/syntax/load.ts';
+import { placeOfSpan } from '../../api/clause-places.ts';
 
 /** Rewrites ids such as `leader.5` to `voting.ir:31`. Ids without a source location are kept. */
 export type ClauseLocator = (text: string) => string;
@@ -14,17 +12,8 @@ export function clauseLocator(source: Source, spans: ProgramSpans): ClauseLocato
   return (text) =>
     text.replace(/\b[A-Za-z_]\w*\.\d+\b/g, (id) => {
       const span = spans.clause(id);
-      if (span === undefined) return id;
-      const at = locationOf(source, span);
-      return `${basename(at.name)}:${positionAt(at.index, at.span.start).line}`;
+      return span === undefined ? id : placeOfSpan(source, span);
     });
-}
-
-/** Locates all clauses of the flat program, for processes that do not have its text. */
-export function clausePlaces({ program, source, spans }: Checked): ClausePlaces {
-  const locate = clauseLocator(source, spans);
-  const clauses = program.roles.flatMap((role) => role.clauses);
-  return Object.fromEntries(clauses.map(({ id }) => [id, locate(id)]));
 }
 
 /** Rewrites the clause ids in a plan's rejection reasons. */

@@ -1,6 +1,7 @@
 /** The text report of `sim`: the verdict, the counts of the run, and why commands are pending. */
 
 import { counted, grouped } from '../../../base/counted.ts';
+import { type ClausePlaces, describeFault } from '../../../engine/exec/fault.ts';
 import { describeBrokenDependency } from '../../../engine/sim/dependency-monitor.ts';
 import { printBodyFact, type Violation } from '../../../engine/sim/invariant-monitor.ts';
 import { eventuallyHint } from '../../../engine/verify/counterexample.ts';
@@ -23,6 +24,7 @@ import {
 export interface SimulationView {
   readonly file: string;
   readonly result: Simulation;
+  readonly places?: ClausePlaces;
   readonly faults: readonly string[];
   readonly workload: Program['workload'];
   /** The events that led to a violation. Empty if there is none. */
@@ -48,6 +50,7 @@ export function simulationReport(view: SimulationView, output: Stream): string {
     `${grouped(figures.issued)} issued, ${grouped(figures.answered)} answered in ${(figures.simulatedUs / 1000).toFixed(1)} ms of simulated time`,
   );
   add('Rejected', ...rejectedTexts(result.rejected));
+  add('Faulted', ...result.commandFaults.map((each) => describeFault(each, view.places)));
   if (result.unanswered.length > 0) add('Pending', pendingText(view));
   add(
     'Messages',

@@ -26,6 +26,7 @@ import { type Peers, parseAddress, parsePeers } from '../../../../service/wire/p
 import { planHash } from '../../../../service/wire/plan-hash.ts';
 import { systemClock } from '../../../../service/wire/sockets.ts';
 import type { Address } from '../../../../service/wire/stream.ts';
+import { clausePlaces } from '../../../api/clause-places.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { type Failure, inputError, reportFailure } from '../../failure.ts';
@@ -34,7 +35,6 @@ import { readDeployable } from '../../input/read-program.ts';
 import { commandMessages } from '../../messages.ts';
 import { readRuntimeFlags } from '../../options/runtime.ts';
 import { allParsed, badValue, oneOf, optional, type Parsed } from '../../options/values.ts';
-import { clausePlaces } from '../../report/clause-locations.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { NodeFlags } from './options.ts';
 
@@ -121,7 +121,7 @@ async function readNode(
     ...runtime.value,
     program,
     texts: programRecord(lineage.value),
-    places: clausePlaces(lineage.value.texts.running),
+    places: clausePlaces(lineage.value.texts),
     plan: planHash(program),
     name,
     address: listen ?? own.address,

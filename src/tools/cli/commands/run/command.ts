@@ -11,6 +11,7 @@ import { machinesOf } from '../../../../language/ir/size.ts';
 import type { HistoryVerdict } from '../../../../service/measure/load-protocol.ts';
 import type { DeploymentEvent } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
+import { clausePlaces } from '../../../api/clause-places.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { inputError, printError, reportFailure } from '../../failure.ts';
@@ -18,7 +19,6 @@ import { obtainBinaries } from '../../input/dfir-engine.ts';
 import { readDeployable } from '../../input/read-program.ts';
 import { timestamp } from '../../input/saved-runs.ts';
 import { commandMessages } from '../../messages.ts';
-import { clausePlaces } from '../../report/clause-locations.ts';
 import { rejectedTexts } from '../../report/common.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
@@ -62,7 +62,7 @@ export async function runCommand(
       ...deployment,
       folder,
       origin: read.value,
-      places: clausePlaces(read.value.texts.running),
+      places: clausePlaces(read.value.texts),
       binaryOf: binaryOf.value,
       onEvent: (event) => {
         events.push(event);
