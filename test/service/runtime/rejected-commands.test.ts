@@ -1,10 +1,13 @@
 /** Deployed replicas reject a command that exceeds a limit or fails in a lattice (ADR 32). */
 
-import { expect, test } from 'vitest';
+import { readFileSync } from 'node:fs';
+import { expect, test, vi } from 'vitest';
+import { Machine } from '../../../src/engine/exec/machine.ts';
 import { keyOfFact } from '../../../src/engine/exec/value.ts';
 import { defaultRuntimeLimits } from '../../../src/service/runtime/limits.ts';
 import { CompiledEvaluator } from '../../../src/service/runtime/node/evaluator.ts';
 import { programOf } from '../../support/protocols.ts';
+import { servicePath } from '../../support/services.ts';
 import { soak } from '../../support/tiers.ts';
 import { MemoryCluster } from './support/memory-cluster.ts';
 
@@ -176,4 +179,19 @@ test('a time-out whose clauses fault is dropped, and later ones take effect', so
     const values = new Map(cells.map(([, k, v]) => [k, v]));
     expect([values.size, values.get(7), values.get(8)]).toEqual([12, 0, 1]);
   }
+});
+
+test('a replica that can reject commands still executes them on the fast path', () => {
+  const written = readFileSync(servicePath('counter'), 'utf8');
+  const text = written.replace('sequential {', 'sequential replicated by paxos {');
+  const program = programOf({ name: 'counter.ir', text });
+  const cluster = new MemoryCluster(program, { clients: 32, messageMs: 0.01 });
+  cluster.load.start({ kind: 'closed', clients: 32, commands: 10_000 });
+  cluster.run(1000);
+  const tick = vi.spyOn(Machine.prototype, 'tick');
+  const answered = cluster.run(300);
+  const fullTicks = tick.mock.contexts.filter((each) => (each as Machine).code.rejection !== null);
+  tick.mockRestore();
+  expect(fullTicks.length).toBeGreaterThan(0);
+  expect(fullTicks.length).toBeLessThan(answered / 4);
 });
