@@ -195,11 +195,19 @@ function settleSlot(context: ModuleContext, slot: number): CodeSections {
   return emitLatticeMerge(context, slot, derived, holds);
 }
 
-/** Returns the clause that a fault of a whole relation names: the first that can add facts to it. */
+/**
+ * Returns the clause that a fault of a whole relation names: the last that can add facts to it. In a
+ * replica that is a clause of the role, and never the one that restores the relation.
+ */
 function blamedFor({ plan }: ModuleContext, slot: number): number {
-  const writers = plan.clauses.filter((each) => each.slot === slot);
-  const adds = writers.find(({ reads }) => reads.some((read) => read !== slot));
-  return (adds ?? writers[0])?.index ?? -1;
+  const own = rejectionPortsOf(plan.role)?.clauses.map(({ id }) => id);
+  const writers = plan.clauses.filter(
+    (each) => each.slot === slot && (own?.includes(each.clause.id) ?? true),
+  );
+  const adds = writers.findLast(({ goals }) =>
+    goals.some((goal) => goal.kind === 'match' && goal.slot !== slot),
+  );
+  return (adds ?? writers.at(-1))?.index ?? -1;
 }
 
 /** Merging this many facts again costs less than remembering their group. */
