@@ -5,7 +5,7 @@
 
 import type { Atom, Clause, ClauseKind, HeadArgument, Literal } from './clause.ts';
 import { type BinaryOperator, type Expression, int, ME, variable, WILDCARD } from './expression.ts';
-import type { Relation, Role } from './program.ts';
+import type { Channel, Relation, Role } from './program.ts';
 import type { Column } from './type.ts';
 
 type Args = readonly (Expression | HeadArgument)[];
@@ -50,6 +50,16 @@ export function componentRole(member: string, name: string, clauses: readonly Cl
 /** Builds a non-durable relation without functional dependencies. */
 export function volatile(name: string, columns: readonly Column[]): Relation {
   return { name, columns, dependencies: [], durable: false };
+}
+
+/** Builds a channel with the default flags: it may lose, duplicate and reorder messages. */
+export function unreliable(
+  name: string,
+  columns: readonly Column[],
+  ends: Pick<Channel, 'from' | 'to'>,
+): Channel {
+  const flags = { lossy: true, duplicating: true, ordered: false, bag: false };
+  return { name, columns, dependencies: [], ...ends, flags, route: [] };
 }
 
 /** Builds `channel@me(args) :~ body`, a message to another component of the same member. */

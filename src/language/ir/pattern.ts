@@ -4,7 +4,14 @@
  */
 
 import { unusedName } from '../../base/unused-name.ts';
-import { type Atom, type Clause, type Head, type Literal, variablesIn } from './clause.ts';
+import {
+  type Atom,
+  type Clause,
+  expressionsIn,
+  type Head,
+  type Literal,
+  variablesIn,
+} from './clause.ts';
 import { type Expression, variable, variablesOf } from './expression.ts';
 
 /**
@@ -108,4 +115,9 @@ export function headExpressions(head: Head): readonly Expression[] {
     return [...argument.of, argument.fallback.value, ...argument.fallback.over.args];
   });
   return head.destination === null ? args : [head.destination, ...args];
+}
+
+/** Returns the top-level expressions of a clause: those of its body, and then those of its head. */
+export function expressionsOf({ head, body }: Clause): readonly Expression[] {
+  return [...body.flatMap(expressionsIn), ...headExpressions(head)];
 }

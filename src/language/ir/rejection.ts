@@ -5,6 +5,7 @@
  */
 
 import { reachable } from '../../base/graph.ts';
+import { memoized } from '../../base/memoized.ts';
 import { type Clause, derivedFrom, namesReadBy, presentAtoms } from './clause.ts';
 import type { Channel, Role } from './program.ts';
 
@@ -46,7 +47,9 @@ export interface RejectionPorts {
 }
 
 /** Returns null unless the role is a replica whose commands can fault in that way. */
-export function rejectionPortsOf({ relations, clauses }: Role): RejectionPorts | null {
+export const rejectionPortsOf: (role: Role) => RejectionPorts | null = memoized(findPorts);
+
+function findPorts({ relations, clauses }: Role): RejectionPorts | null {
   // The template's relations follow those of the program, which may have the same names.
   const [rejected, next, executed, serving, restore] = Object.values(rejectionNames).map(
     (hint) => relations.findLast(({ name }) => isNamed(name, hint))?.name,

@@ -2,8 +2,9 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { camelCase } from '../../base/unused-name.ts';
+import { unreliable } from '../ir/build.ts';
 import type { Atom } from '../ir/clause.ts';
-import type { Channel, Program } from '../ir/program.ts';
+import type { Program } from '../ir/program.ts';
 import { relationsIn } from '../ir/schema.ts';
 import { type Expanded, finishExpansion } from './expand.ts';
 import { declaredNames, Expansion, type Module } from './expansion.ts';
@@ -59,14 +60,11 @@ export function openProgram(log: Log, closed: Program): Program {
   const { program } = log;
   const clients = closed.roles.filter(({ external }) => external);
   const from = at(clients, 0).name;
-  const flags = { lossy: true, duplicating: true, ordered: false, bag: false };
   const isInput = (name: string) => log.ports.has(name) && ports[name]?.direction === 'in';
   const inputs = program.roles.flatMap(({ name: to, relations }) =>
     relations
       .filter(({ name }) => isInput(name))
-      .map(({ name, columns }): Channel => {
-        return { name, columns, dependencies: [], from, to, flags, route: [] };
-      }),
+      .map(({ name, columns }) => unreliable(name, columns, { from, to })),
   );
   const roles = program.roles.map((role) => ({
     ...role,

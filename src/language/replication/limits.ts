@@ -6,40 +6,28 @@
 
 import { reachable } from '../../base/graph.ts';
 import { lacks } from '../ir/build.ts';
-import {
-  type Atom,
-  type Clause,
-  defaultAtoms,
-  derivedFrom,
-  expressionsIn,
-  namesReadBy,
-} from '../ir/clause.ts';
+import { type Atom, type Clause, defaultAtoms } from '../ir/clause.ts';
 import { eventRelations } from '../ir/events.ts';
 import { callsIn, type Expression, variablesOf } from '../ir/expression.ts';
 import { undefinedCase } from '../ir/partial-operations.ts';
-import { boundBy, headExpressions } from '../ir/pattern.ts';
+import { boundBy, expressionsOf } from '../ir/pattern.ts';
 import type { Program, Role } from '../ir/program.ts';
 import type { Lattice } from '../ir/type.ts';
 import type { Expansion } from './expansion.ts';
 import { keyIn } from './rows.ts';
 import { isFrame, rowOf } from './state.ts';
-import { gateInputs, inputsOf } from './trial.ts';
+import { gateInputs, inputsOf, recursiveAtoms } from './trial.ts';
 
 /** Is false if each command takes a bounded number of steps, and cannot fail in a merge or by size. */
 export function canFaultInHost(program: Program, role: Role): boolean {
   const events = eventRelations(program, role);
-  const deductive = role.clauses.filter(({ kind }) => kind === 'now');
-  const isRecursive = (clause: Clause): boolean => {
-    const effects = reachable([clause.head.relation], (name) => derivedFrom(deductive, name));
-    return namesReadBy(clause).some((name) => effects.has(name));
-  };
   const mergesPartially = role.relations
     .flatMap(({ columns }) => columns)
     .some(({ type }) => type.kind === 'lattice' && isPartial(program, type.lattice));
   return (
     mergesPartially ||
     role.clauses.some((each) => growsValues(program, expressionsOf(each))) ||
-    deductive.some(isRecursive) ||
+    role.clauses.some((each) => recursiveAtoms(role, each).length > 0) ||
     role.clauses.some((each) => !isFrame(each, events) && !onlyLooksUp(role, events, each))
   );
 }
@@ -53,10 +41,6 @@ function isPartial(program: Program, lattice: Lattice): boolean {
   );
 }
 
-function expressionsOf({ head, body }: Clause): readonly Expression[] {
-  return [...body.flatMap(expressionsIn), ...headExpressions(head)];
-}
-
 /** These functions count as total, but fail if their result is too large. */
 function growsValues({ functions }: Program, expressions: readonly Expression[]): boolean {
   const called = reachable(expressions.flatMap(callsIn), (name) => {
@@ -66,7 +50,10 @@ function growsValues({ functions }: Program, expressions: readonly Expression[])
   return ['concat', 'str', 'sign'].some((name) => called.has(name));
 }
 
-/** Checks that the clause reads each relation except events by a key that the atoms before it determine. */
+/**
+ * Checks that the clause scans no stored relation. Its atoms must have an order in which each is an
+ * event, or a lookup by a key that the earlier atoms have bound.
+ */
 function onlyLooksUp({ relations }: Role, events: ReadonlySet<string>, clause: Clause): boolean {
   const known = new Set<string>();
   const isLookup = ({ relation, args }: Atom): boolean => {

@@ -8,7 +8,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { claimName } from '../../base/unused-name.ts';
-import { holds, lacks, now, send, variables } from '../ir/build.ts';
+import { holds, lacks, now, send, unreliable, variables } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
 import { mapClauses } from '../ir/edit.ts';
 import { eventRelations } from '../ir/events.ts';
@@ -121,9 +121,7 @@ function reportFaults(expansion: Expansion, role: string): void {
   const name = expansion.claim(faultChannelName);
   // No clause reads the channel, so it would otherwise be simplified away.
   expansion.added.delete(name);
-  const columns = [{ name: 'cause', type: STRING }];
-  const flags = { lossy: true, duplicating: true, ordered: false, bag: false };
-  const channel = { name, columns, dependencies: [], from: role, to: role, flags, route: [] };
+  const channel = unreliable(name, [{ name: 'cause', type: STRING }], { from: role, to: role });
   expansion.program = { ...expansion.program, channels: [...expansion.program.channels, channel] };
   for (const { relation, cause, origin } of tests) {
     const report = send(

@@ -12,6 +12,7 @@ import { reachable } from '../../base/graph.ts';
 import { claimName } from '../../base/unused-name.ts';
 import { binary, call, holds, is, lacks, now, send, variables, wildcardsFor } from '../ir/build.ts';
 import {
+  type Atom,
   atomsOf,
   type Clause,
   derivedFrom,
@@ -22,7 +23,7 @@ import {
 import { type Expression, substitute, variable, variablesOf } from '../ir/expression.ts';
 import { variablesOfClause } from '../ir/names.ts';
 import { undefinedCase, undefinedCases } from '../ir/partial-operations.ts';
-import { headExpressions } from '../ir/pattern.ts';
+import { expressionsOf } from '../ir/pattern.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { channelNamed, inboundChannels, visibleIn } from '../ir/schema.ts';
 import type { Expansion } from './expansion.ts';
@@ -128,9 +129,8 @@ function hasNoDelay({ body }: Clause): boolean {
 }
 
 /** Returns the expressions of a clause that may be undefined. */
-export function partialIn(program: Program, { head, body }: Clause): readonly Expression[] {
-  const all = [...body.flatMap(expressionsIn), ...headExpressions(head)];
-  return all.filter((each) => undefinedCase(program, each) !== null);
+export function partialIn(program: Program, clause: Clause): readonly Expression[] {
+  return expressionsOf(clause).filter((each) => undefinedCase(program, each) !== null);
 }
 
 const isDefined = (operands: readonly Expression[]): Expression =>
@@ -150,13 +150,17 @@ export function withoutFaults(program: Program, role: Role, clause: Clause): Cla
   return { ...flat, body: [...flat.body, is(isDefined(tested))] };
 }
 
-/** Returns the variables of a clause for the lattice columns of the recursion that it is in. */
-function growingIn(role: Role, clause: Clause): readonly string[] {
+/** Returns the atoms of a clause that depend on its head within a tick. */
+export function recursiveAtoms(role: Role, clause: Clause): readonly Atom[] {
   if (clause.kind !== 'now') return [];
   const deductive = role.clauses.filter(({ kind }) => kind === 'now');
   const effects = reachable([clause.head.relation], (name) => derivedFrom(deductive, name));
-  const recursive = atomsOf(clause).filter(({ relation }) => effects.has(relation));
-  return recursive.flatMap(({ relation, args }) => {
+  return atomsOf(clause).filter(({ relation }) => effects.has(relation));
+}
+
+/** Returns the variables of a clause for the lattice columns of the recursion that it is in. */
+function growingIn(role: Role, clause: Clause): readonly string[] {
+  return recursiveAtoms(role, clause).flatMap(({ relation, args }) => {
     const { columns } = relationOf(role, relation);
     return args.filter((_, index) => columns[index]?.type.kind === 'lattice').flatMap(variablesOf);
   });

@@ -2,9 +2,9 @@
 
 import { componentsByNode, reachable } from '../../../base/graph.ts';
 import { memoized } from '../../../base/memoized.ts';
-import { type Clause, expressionsIn } from '../../ir/clause.ts';
+import type { Clause } from '../../ir/clause.ts';
 import type { Expression } from '../../ir/expression.ts';
-import { headExpressions } from '../../ir/pattern.ts';
+import { expressionsOf, headExpressions } from '../../ir/pattern.ts';
 import type { Program } from '../../ir/program.ts';
 import { membersOf } from '../../ir/size.ts';
 import { isAggregating } from '../clause-shape.ts';
@@ -135,8 +135,7 @@ function divergences(flow: Dataflow, state: readonly Stream[]): readonly Cause[]
   const isLocal = (stream: Stream): boolean =>
     isView(stream) ||
     flow.sourcesOf(stream).every((each) => streamsOf(flow).of(each).kind !== 'events');
-  const dependsOnMember = ({ clause }: Producer): boolean =>
-    [...headExpressions(clause.head), ...clause.body.flatMap(expressionsIn)].some(mentionsMe);
+  const dependsOnMember = ({ clause }: Producer): boolean => expressionsOf(clause).some(mentionsMe);
   const gapsOf = (stream: Stream): readonly Producer[] => {
     if (!isLocal(stream) && !hasHomePartition(flow, stream)) return stream.producers;
     if (membersOf(flow.program, stream.role.name) === 1) return [];

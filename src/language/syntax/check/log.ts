@@ -2,9 +2,8 @@
 
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import type { Span } from '../../../base/source.ts';
-import { expressionsIn } from '../../ir/clause.ts';
 import { type Expression, subexpressions } from '../../ir/expression.ts';
-import { headExpressions } from '../../ir/pattern.ts';
+import { expressionsOf } from '../../ir/pattern.ts';
 import { roleNamed } from '../../ir/schema.ts';
 import { printType } from '../../ir/type.ts';
 import { typeOf, variableTypes } from '../../ir/typing.ts';
@@ -135,7 +134,8 @@ export function checkPayload(log: LogItem, unit: Unit): readonly Diagnostic[] {
   const { program } = unit;
   if (program === null) return found;
   for (const role of program.roles) {
-    for (const { id, head, body } of role.clauses) {
+    for (const clause of role.clauses) {
+      const { id, body } = clause;
       const environment = { program, role, types: variableTypes(program, role, body) };
       const hasPayload = (of: Expression): boolean => {
         const type = typeOf(of, environment);
@@ -144,7 +144,7 @@ export function checkPayload(log: LogItem, unit: Unit): readonly Diagnostic[] {
       const reveals = (of: Expression): boolean =>
         (of.kind === 'call' && revealing.has(of.function) && of.args.some(hasPayload)) ||
         subexpressions(of).some(reveals);
-      const reading = [...body.flatMap(expressionsIn), ...headExpressions(head)].find(reveals);
+      const reading = expressionsOf(clause).find(reveals);
       if (reading !== undefined)
         found.push(report(unit.spans.node(reading) ?? unit.spans.clause(id)));
     }
