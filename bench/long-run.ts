@@ -8,10 +8,10 @@
  */
 import { parseArgs } from 'node:util';
 import { Prng } from '../src/base/prng.ts';
+import { CompiledEvaluator, type EvaluatorFactory } from '../src/engine/exec/evaluator.ts';
 import type { Fact } from '../src/engine/exec/value.ts';
 import type { ClientMessage } from '../src/engine/sim/clients.ts';
 import { loadProgram } from '../src/language/syntax/load.ts';
-import { CompiledEvaluator, type EvaluatorFactory } from '../src/service/runtime/node/evaluator.ts';
 import { type Load, runWhole } from './recorded-inputs.ts';
 import { shippedText } from './shipped.ts';
 

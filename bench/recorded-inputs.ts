@@ -6,6 +6,11 @@
  */
 
 import { Prng } from '../src/base/prng.ts';
+import {
+  type BatchEvaluator,
+  CompiledEvaluator,
+  type EvaluatorFactory,
+} from '../src/engine/exec/evaluator.ts';
 import type { NodeInput } from '../src/engine/exec/node-state.ts';
 import { type ClientMessage, Clients } from '../src/engine/sim/clients.ts';
 import {
@@ -16,11 +21,6 @@ import {
 } from '../src/engine/sim/deployment.ts';
 import type { History } from '../src/engine/sim/history.ts';
 import type { Program } from '../src/language/ir/program.ts';
-import {
-  type BatchEvaluator,
-  CompiledEvaluator,
-  type EvaluatorFactory,
-} from '../src/service/runtime/node/evaluator.ts';
 
 export interface Recorded {
   readonly process: Process;

@@ -1,7 +1,8 @@
 /** Collects the messages and disk changes that a role produces during one batch of inputs. */
+
+import type { TickOutcome } from '../../src/engine/exec/evaluator.ts';
 import type { Outgoing } from '../../src/engine/exec/node-state.ts';
 import type { Fact } from '../../src/engine/exec/value.ts';
-import type { TickOutcome } from '../../src/service/runtime/node/evaluator.ts';
 
 export class Effects {
   readonly #durable: number;

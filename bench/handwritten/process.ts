@@ -1,14 +1,14 @@
 /** Adapts the hand-written roles to the interface through which the runtime runs compiled roles. */
 import { invariant } from '../../src/base/assert.ts';
-import type { NodeCode } from '../../src/engine/exec/node-code.ts';
-import type { NodeInput } from '../../src/engine/exec/node-state.ts';
-import type { Fact } from '../../src/engine/exec/value.ts';
 import type {
   ArmedFact,
   BatchEvaluator,
   BatchOutcome,
   EvaluatorFactory,
-} from '../../src/service/runtime/node/evaluator.ts';
+} from '../../src/engine/exec/evaluator.ts';
+import type { NodeCode } from '../../src/engine/exec/node-code.ts';
+import type { NodeInput } from '../../src/engine/exec/node-state.ts';
+import type { Fact } from '../../src/engine/exec/value.ts';
 import { Acceptor } from './acceptor.ts';
 import { Effects } from './effects.ts';
 import type { Group } from './messages.ts';

@@ -7,13 +7,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { deserialize } from 'node:v8';
+import { CompiledEvaluator, type EvaluatorFactory } from '../../src/engine/exec/evaluator.ts';
 import type { NodeInput } from '../../src/engine/exec/node-state.ts';
 import { defaultDeployOptions, deploy } from '../../src/engine/sim/deployment.ts';
 import { loadProgram } from '../../src/language/syntax/load.ts';
-import {
-  CompiledEvaluator,
-  type EvaluatorFactory,
-} from '../../src/service/runtime/node/evaluator.ts';
 import { baselineText } from '../shipped.ts';
 import { handwritten } from './process.ts';
 

@@ -1,9 +1,9 @@
 /** Tests single Paxos processes against delayed and missing messages. */
 import { expect, test } from 'vitest';
 import { shippedText } from '../../bench/shipped.ts';
+import { CompiledEvaluator } from '../../src/engine/exec/evaluator.ts';
 import type { NodeInput } from '../../src/engine/exec/node-state.ts';
 import type { Fact } from '../../src/engine/exec/value.ts';
-import { CompiledEvaluator } from '../../src/service/runtime/node/evaluator.ts';
 import { codeOf, message, programOf, runnerOf } from '../engine/exec/role-runner.ts';
 import { loggedPut } from './paxos-support.ts';
 

@@ -1,8 +1,8 @@
 /** Inputs for single processes of Paxos. */
 import { defined } from '../../src/base/assert.ts';
+import { CompiledEvaluator } from '../../src/engine/exec/evaluator.ts';
 import type { Value } from '../../src/engine/exec/value.ts';
 import type { Program } from '../../src/language/ir/program.ts';
-import { CompiledEvaluator } from '../../src/service/runtime/node/evaluator.ts';
 import { codeOf, message } from '../engine/exec/role-runner.ts';
 
 /**

@@ -45,6 +45,9 @@ const implementations: Readonly<Record<BuiltinName, Implementation>> = {
     typeof of === 'object' && !isTuple(of) && of.kind === 'map' ? of.entries : itemsOf(of),
   union: (a, b) => makeSet([...itemsOf(a), ...itemsOf(b)]),
   concat: concatenation,
+  // Each element is a comma and its JSON text, so that `concat` joins sequences as it does strings.
+  pack: (value) => `,${JSON.stringify(value)}`,
+  unpack: (of) => JSON.parse(`[${(of as string).slice(1)}]`),
   str: (value) => textOf(value),
   abs: (value) => Math.abs(integerOf(value)),
   min: (a, b) => (compareValues(a, b) <= 0 ? a : b),

@@ -23,6 +23,7 @@ import {
   type NodeCode,
   type RejectionCode,
 } from './node-code.ts';
+import { ownChannels } from './own-channels.ts';
 import type { Fact, Value } from './value.ts';
 
 export interface CompileOptions {
@@ -76,6 +77,7 @@ export function compileRole(program: Program, role: Role, options: CompileOption
     merging,
     channels: layout.channels,
     requests: new Set(requests.map(({ name }) => name)),
+    ownChannels: new Set(ownChannels(program, role)),
     timers: layout.timers,
     staticFacts: staticFacts(layout, options, scope),
     durable: durables(role, layout),

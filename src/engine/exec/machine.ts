@@ -101,15 +101,20 @@ export class Machine {
   /**
    * Handles the inputs from index `from` on the fast path, and returns how many it handled. Each
    * input stands for a tick of its own and the tick after it. Returns 0, with no visible effect, if
-   * the machine is not settled or the first input has no fast path.
+   * the machine is not settled or the first input has no fast path. `Kernel` explains `own` and `end`.
    */
-  runFastPath(inputs: readonly NodeInput[], from: number): number {
+  runFastPath(
+    inputs: readonly NodeInput[],
+    from: number,
+    own: NodeInput[] | null = null,
+    end: number = inputs.length,
+  ): number {
     if (!this.#settled || this.#pending !== null) return 0;
-    let taken = this.#run(inputs, from);
+    let taken = this.#run(inputs, from, own, end);
     if (taken === 0) {
       // Pending records may block the fast path. An empty tick clears them and changes nothing.
       if (this.#kernel.idle() || this.tick([]).kind === 'fault') return 0;
-      taken = this.#run(inputs, from);
+      taken = this.#run(inputs, from, own, end);
       if (taken === 0) return 0;
     }
     this.#wasFresh = false;
@@ -118,9 +123,9 @@ export class Machine {
     return taken;
   }
 
-  #run(inputs: readonly NodeInput[], from: number): number {
+  #run(inputs: readonly NodeInput[], from: number, own: NodeInput[] | null, end: number): number {
     try {
-      this.#kernel.runFastPath(inputs, from);
+      this.#kernel.runFastPath(inputs, from, own, end);
     } catch (thrown) {
       // Leave the input to a full tick, which decides whether the failure is a real fault.
       if (faultOf(thrown, null) === null) throw thrown;

@@ -38,6 +38,8 @@ export interface NodeCode {
   readonly channels: ReadonlyMap<string, number>;
   /** The channels that come from an external role. */
   readonly requests: ReadonlySet<string>;
+  /** The channels on which the process may take its own messages at once (own-channels.ts). */
+  readonly ownChannels: ReadonlySet<string>;
   /** The periodic timers, by name. */
   readonly timers: ReadonlyMap<string, { readonly slot: number; readonly periodMs: number }>;
   /** Returns the static tables and member lists of a member. */

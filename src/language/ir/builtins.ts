@@ -21,6 +21,7 @@ export type Shape =
   | 'K'
   | 'V'
   | { readonly list: Shape }
+  | { readonly packed: Shape }
   | { readonly set: Shape }
   | { readonly tuple: readonly Shape[] }
   | { readonly map: readonly [Shape, Shape] };
@@ -59,6 +60,8 @@ export const builtinNames = [
   'toList',
   'union',
   'concat',
+  'pack',
+  'unpack',
   'str',
   'abs',
   'min',
@@ -91,9 +94,10 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
       signature({ of: { map: ['K', 'V'] } }, 'int', ['of']),
       signature({ of: { list: 'T' } }, 'int'),
       signature({ of: 'string' }, 'int'),
+      signature({ of: { packed: 'T' } }, 'int'),
     ],
     dependencies: [],
-    doc: 'The number of elements of a set or list, of keys of a map, or of characters of a string.',
+    doc: 'The number of elements of a set or list, of keys of a map, or of characters of a string or a packed sequence.',
   },
   contains: {
     signatures: [
@@ -154,9 +158,20 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
     signatures: [
       signature({ a: 'string', b: 'string' }, 'string'),
       signature({ a: { list: 'T' }, b: { list: 'T' } }, { list: 'T' }),
+      signature({ a: { packed: 'T' }, b: { packed: 'T' } }, { packed: 'T' }),
     ],
     dependencies: [],
-    doc: 'The string or list `a` followed by `b`.',
+    doc: 'The string, list or packed sequence `a` followed by `b`.',
+  },
+  pack: {
+    signatures: [signature({ value: 'T' }, { packed: 'T' })],
+    dependencies: [{ from: ['result'], to: ['value'] }],
+    doc: 'The packed sequence whose only element is `value`.',
+  },
+  unpack: {
+    signatures: [signature({ of: { packed: 'T' } }, { list: 'T' })],
+    dependencies: [],
+    doc: 'The elements of a packed sequence.',
   },
   str: {
     signatures: [signature({ value: 'T' }, 'string')],
@@ -196,9 +211,8 @@ export const builtins: Readonly<Record<BuiltinName, Builtin>> = {
  * added to the language later, so programs may already use their names.
  */
 export function isReservedFunction(name: string): boolean {
-  return (
-    isBuiltin(name) && !['sign', 'verify', 'single', 'slice', 'indexed', 'toList'].includes(name)
-  );
+  const later = ['single', 'slice', 'indexed', 'toList', 'pack', 'unpack'];
+  return isBuiltin(name) && !['sign', 'verify', ...later].includes(name);
 }
 
 export function isBuiltin(name: string): name is BuiltinName {
@@ -209,6 +223,7 @@ export function isBuiltin(name: string): name is BuiltinName {
 function printShape(shape: Shape): string {
   if (typeof shape === 'string') return shape;
   if ('list' in shape) return `list<${printShape(shape.list)}>`;
+  if ('packed' in shape) return `packed<${printShape(shape.packed)}>`;
   if ('set' in shape) return `set<${printShape(shape.set)}>`;
   if ('tuple' in shape) return `(${shape.tuple.map(printShape).join(', ')})`;
   return `map<${shape.map.map(printShape).join(', ')}>`;
@@ -256,6 +271,8 @@ function accepts(shape: Shape, type: Type, bound: Map<string, Type>): boolean {
     return carrierKind(type) === shape;
   }
   if ('list' in shape) return type.kind === 'list' && accepts(shape.list, type.item, bound);
+  if ('packed' in shape)
+    return type.kind === 'string' && !!type.packs && accepts(shape.packed, type.packs, bound);
   // Only results have tuple shapes.
   if ('tuple' in shape || type.kind !== 'lattice') return false;
   const { lattice } = type;
@@ -269,6 +286,7 @@ function accepts(shape: Shape, type: Type, bound: Map<string, Type>): boolean {
 
 /** Returns the kind of the underlying values of a type, for example `int` for `max<int>`. */
 function carrierKind(type: Type): string {
+  if (type.kind === 'string' && type.packs !== undefined) return 'packed';
   if (type.kind !== 'lattice') return type.kind;
   if (type.lattice.kind === 'max' || type.lattice.kind === 'min')
     return carrierKind(type.lattice.of);
@@ -297,6 +315,10 @@ function instantiate(shape: Shape, bound: ReadonlyMap<string, Type>): Type | nul
   if ('list' in shape) {
     const item = instantiate(shape.list, bound);
     return item && { kind: 'list', item };
+  }
+  if ('packed' in shape) {
+    const packs = instantiate(shape.packed, bound);
+    return packs && { kind: 'string', packs };
   }
   if ('set' in shape) {
     const of = instantiate(shape.set, bound);

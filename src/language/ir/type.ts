@@ -6,7 +6,8 @@
 export type Type =
   | { readonly kind: 'int' }
   | { readonly kind: 'bool' }
-  | { readonly kind: 'string' }
+  /** With `packs`, it is `packed<T>`: a sequence of values as text, which only `unpack` reads. */
+  | { readonly kind: 'string'; readonly packs?: Type }
   /**
    * The logical id of a member of `role`, never a physical address (docs/correctness.md#addresses).
    */
@@ -71,8 +72,9 @@ export function printType(type: Type): string {
   switch (type.kind) {
     case 'int':
     case 'bool':
-    case 'string':
       return type.kind;
+    case 'string':
+      return type.packs === undefined ? type.kind : `packed<${printType(type.packs)}>`;
     case 'id':
       return type.role;
     case 'opaque':

@@ -80,7 +80,7 @@ function fillerOf(type: Type): Expression | null {
     case 'bool':
       return { kind: 'bool', value: false };
     case 'string':
-      return { kind: 'string', value: '' };
+      return type.packs === undefined ? { kind: 'string', value: '' } : null;
     case 'list':
       return call(LIST);
     default:

@@ -13,6 +13,7 @@ import type { Program, Role } from '../ir/program.ts';
 import { onceChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
 import { lowerDefaults, splitSums } from './aggregates.ts';
+import type { Design, ServiceParts } from './design.ts';
 import { Expansion, type Module } from './expansion.ts';
 import { addRejection, canFaultInHost } from './limits.ts';
 import { addLoopback } from './loopback.ts';
@@ -27,7 +28,14 @@ import { addTrial } from './trial.ts';
 import { addUndo, canFaultLate } from './undo.ts';
 
 /** The files in `protocols/std` that the expansion instantiates. */
-export type TemplateName = 'undo' | 'loopback' | 'sessions' | 'delays' | 'replica' | 'contract';
+export type TemplateName =
+  | 'undo'
+  | 'loopback'
+  | 'sessions'
+  | 'delays'
+  | 'replica'
+  | 'batched'
+  | 'contract';
 
 /** The modules that a program uses. */
 export interface Library {
@@ -41,13 +49,15 @@ export interface Expanded {
   readonly clauseOrigins: ReadonlyMap<string, string | Span>;
   /** The spans of the declarations that come from modules, by name. */
   readonly declarations: ReadonlyMap<string, Span>;
+  /** One entry for each role that has a design. */
+  readonly services: readonly ServiceParts[];
 }
 
 /** Expands a program that has passed `checkServices`. Without `replicates`, only `once` is expanded. */
 export function expand(
   written: Program,
   library: Library,
-  { replicates }: { replicates: boolean },
+  { replicates, design = {} }: { replicates: boolean; design?: Design },
 ): Expanded {
   const expansion = startExpansion(written, library);
   const template = (name: TemplateName): Module => defined(library.templates.get(name), 'linked');
@@ -79,7 +89,9 @@ export function expand(
     expansion.change(name, (old) => ({
       relations: old.relations.map((each) => ({ ...each, durable: isCarried(old, each.name) })),
     }));
-    const options = { suffix: suffixOf(role), isDurable: true, waitsForDisk: false };
+    const chosen = Object.hasOwn(design, name) ? design[name] : undefined;
+    const isPartitioned = chosen?.keys != null;
+    const options = { suffix: suffixOf(role), isDurable: true, waitsForDisk: false, isPartitioned };
     const sessions = withSessions.includes(role)
       ? addSessions(expansion, name, template('sessions'), options)
       : null;
@@ -88,6 +100,7 @@ export function expand(
     addReplica(expansion, name, {
       log: defined(library.logs.get(role.log ?? ''), 'the checker has resolved the log'),
       template: template('replica'),
+      batching: chosen ? { design: chosen, template: template('batched') } : null,
       isPaced,
       isQualified: replicated.length > 1,
       sessions,
@@ -122,7 +135,7 @@ function startExpansion(written: Program, { logs, templates }: Library): Expansi
 
 /** Simplifies the program, and numbers its clauses as the front end would number its text. */
 export function finishExpansion(expansion: Expansion): Expanded {
-  const { spans, standIns, addressed, carriers } = expansion;
+  const { spans, standIns, addressed, carriers, services } = expansion;
   const display = { standIns: [...standIns], addressed, carriers };
   const simplified = withoutCapture(simplify(expansion));
   const clauseOrigins = new Map<string, string | Span>();
@@ -134,5 +147,10 @@ export function finishExpansion(expansion: Expansion): Expanded {
     });
     return { ...role, clauses };
   });
-  return { program: { ...simplified, roles, display }, clauseOrigins, declarations: spans };
+  return {
+    program: { ...simplified, roles, display },
+    clauseOrigins,
+    declarations: spans,
+    services,
+  };
 }

@@ -6,10 +6,12 @@ import { claimName, unusedName } from '../../base/unused-name.ts';
 import { volatile } from '../ir/build.ts';
 import { type Clause, namesReadBy } from '../ir/clause.ts';
 import { changeRole } from '../ir/edit.ts';
-import type { Expression } from '../ir/expression.ts';
+import { type Expression, int } from '../ir/expression.ts';
+import { namesIn } from '../ir/names.ts';
 import type { Display, Program, Role } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import type { Column, Type } from '../ir/type.ts';
+import type { ServiceParts } from './design.ts';
 import {
   type ClauseMap,
   mapClause,
@@ -64,6 +66,7 @@ export class Expansion {
   readonly standIns: Map<string, string> = new Map();
   readonly addressed: string[] = [];
   readonly carriers: Display['carriers'][number][] = [];
+  readonly services: ServiceParts[] = [];
   readonly faultTests: FaultTest[] = [];
   readonly #taken: Set<string>;
   readonly #parameters: ReadonlySet<string>;
@@ -112,6 +115,14 @@ export class Expansion {
   claim(hint: string): string {
     const name = claimName(hint, this.#taken);
     this.added.add(name);
+    return name;
+  }
+
+  /** Declares a new parameter, and returns its name. */
+  addParameter(hint: string, value: number): string {
+    const name = unusedName(hint, new Set([...this.#parameters, ...namesIn(this.program)]));
+    const parameters = [...this.program.parameters, { name, definition: int(value), value }];
+    this.program = { ...this.program, parameters };
     return name;
   }
 

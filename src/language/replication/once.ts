@@ -1,6 +1,7 @@
 /** Expands the `once` channels of a role with the template `std/sessions.ir`. */
 
 import { at, defined } from '../../base/assert.ts';
+import { atomOf, type Clause, type Literal, presentAtoms } from '../ir/clause.ts';
 import { int } from '../ir/expression.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, onceChannels, outboundChannels } from '../ir/schema.ts';
@@ -44,7 +45,12 @@ export interface SessionOptions {
   readonly waitsForDisk: boolean;
   /** False if the role forgets its state in a restart. It then forgets its sessions too. */
   readonly isDurable: boolean;
+  /** True if the role runs in several groups, which share the request ids. */
+  readonly isPartitioned?: boolean;
 }
+
+/** A group learns of the next 256 blocks of request ids in time unless it is down. */
+const idsAhead = 2 ** 28;
 
 /** Relations of the sessions that a replica treats specially. */
 export interface Sessions {
@@ -52,6 +58,8 @@ export interface Sessions {
   readonly silent: string;
   /** The stored replies, whose first column is the client. A request may have several. */
   readonly stored: readonly string[];
+  /** The channel on which the groups of a partitioned role hear of the request ids, or null. */
+  readonly horizon: string | null;
 }
 
 /** Makes the role read each request at most once, and store its replies. */
@@ -59,7 +67,7 @@ export function addSessions(
   expansion: Expansion,
   role: string,
   template: Module,
-  { suffix, waitsForDisk, isDurable }: SessionOptions,
+  { suffix, waitsForDisk, isDurable, isPartitioned = false }: SessionOptions,
 ): Sessions {
   const requests = onceChannels(expansion.program, role);
   const client = at(requests, 0).from;
@@ -99,7 +107,10 @@ export function addSessions(
   const instance = expansion.instantiate(template, {
     existing,
     hint: (name) => (sessionNames.includes(name) ? name + suffix : name),
-    constants: { waitsForDisk: int(waitsForDisk ? 1 : 0) },
+    constants: {
+      waitsForDisk: int(waitsForDisk ? 1 : 0),
+      idsAhead: int(isPartitioned ? idsAhead : 0),
+    },
     rows: {
       Request: requests.map(({ name, columns }) => ({ name, columns: columns.slice(2), key: [] })),
       Reply: [...replies.values()],
@@ -111,11 +122,28 @@ export function addSessions(
       before.has(each) ? each : { ...each, durable: each.durable && isDurable },
     ),
   }));
+  const horizon = instance('horizon');
+  // An unused input would still take a case of the log's commands.
+  if (!isPartitioned) expansion.program = withoutChannel(expansion.program, horizon);
   const channels = expansion.program.channels.map((channel) => {
     const { once: _, ...flags } = channel.flags;
     return requests.includes(channel) ? { ...channel, flags } : channel;
   });
   expansion.program = { ...expansion.program, channels };
   const stored = [...replies.values()].map((reply) => instance(copyName('stored', reply)));
-  return { silent: instance('silent'), stored };
+  return { silent: instance('silent'), stored, horizon: isPartitioned ? horizon : null };
+}
+
+/** Removes a channel on which nothing is sent, with the clauses that need it and its negations. */
+function withoutChannel(program: Program, name: string): Program {
+  const needs = (clause: Clause): boolean =>
+    clause.head.relation === name || presentAtoms(clause, name).length > 0;
+  const isKept = (literal: Literal): boolean => atomOf(literal)?.relation !== name;
+  const roles = program.roles.map((role) => ({
+    ...role,
+    clauses: role.clauses
+      .filter((clause) => !needs(clause))
+      .map((clause) => ({ ...clause, body: clause.body.filter(isKept) })),
+  }));
+  return { ...program, roles, channels: program.channels.filter((each) => each.name !== name) };
 }

@@ -1,8 +1,12 @@
 /** The ports through which a log and the replica talk. `protocols/std/contract.ir` has their laws. */
 
 import { camelCase } from '../../base/unused-name.ts';
+import { holds, now, variables } from '../ir/build.ts';
+import type { Channel } from '../ir/program.ts';
 import type { Type } from '../ir/type.ts';
+import type { CommandLayout } from './command.ts';
 import type { Expansion, Instance, Module } from './expansion.ts';
+import { namesOf, type Row } from './rows.ts';
 
 export interface Port {
   /** `in`: the log reads it. `out`: the log derives it. */
@@ -76,4 +80,44 @@ export function addLog(
     hostPorts: Object.fromEntries(hostPorts),
     name,
   };
+}
+
+/** A log of commands in a program, as the replica sees it. */
+export interface CommandLog {
+  /** The role that receives the messages of which commands are made. */
+  readonly front: string;
+  /**
+   * If the members of the front are interchangeable, the number of them of which one survives.
+   * Null if each member may be the only one that can propose.
+   */
+  readonly frontMin: number | null;
+  /** The names that the replica must use, by its own names. */
+  readonly hostPorts: Readonly<Record<string, string>>;
+  /** Relations of the host that the replica must save with the role's state. */
+  readonly state: readonly Row[];
+  /** Must be called once the replica has been added. */
+  readonly finish?: () => void;
+}
+
+export interface CommandLogOptions {
+  readonly log: Log;
+  readonly layout: CommandLayout;
+  /** The channels that bring commands, in the order of `layout`. */
+  readonly inputs: readonly Channel[];
+  readonly isQualified: boolean;
+}
+
+/** Adds a log whose entry role proposes each input as a command. */
+export function addDirectLog(
+  expansion: Expansion,
+  role: string,
+  { log, layout, inputs, isQualified }: CommandLogOptions,
+): CommandLog {
+  const group = addLog(expansion, log, { role, payload: layout.type, isQualified });
+  for (const [index, { name, columns }] of inputs.entries()) {
+    const args = variables(namesOf(columns));
+    const proposal = now(group.propose, [layout.pack(index, args)], [holds(name, args)]);
+    expansion.addClauses(group.entry, [proposal], name);
+  }
+  return { front: group.entry, frontMin: null, hostPorts: group.hostPorts, state: [] };
 }

@@ -8,7 +8,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { claimName } from '../../base/unused-name.ts';
-import { holds, lacks, now, send, unreliable, variables } from '../ir/build.ts';
+import { binary, call, holds, is, lacks, now, send, unreliable } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
 import { mapClauses } from '../ir/edit.ts';
 import { eventRelations } from '../ir/events.ts';
@@ -18,11 +18,13 @@ import type { Channel, Program } from '../ir/program.ts';
 import { faultChannelName, rejectionNames } from '../ir/rejection.ts';
 import { inboundChannels, roleNamed } from '../ir/schema.ts';
 import { STRING } from '../ir/type.ts';
+import { addBatchedLog } from './batch.ts';
 import { trackChanges } from './changes.ts';
-import { commandLayout } from './command.ts';
+import { type CommandLayout, commandLayout } from './command.ts';
+import type { ServiceDesign } from './design.ts';
 import type { Expansion, Module } from './expansion.ts';
 import type { Sessions } from './once.ts';
-import { addLog, type Log } from './ports.ts';
+import { addDirectLog, type CommandLog, type Log } from './ports.ts';
 import { copyName, namesOf } from './rows.ts';
 import { rowOf } from './state.ts';
 
@@ -32,6 +34,8 @@ const defaultRetryMs = 500;
 export interface ReplicaOptions {
   readonly log: Log;
   readonly template: Module;
+  /** The role's design and `std/batched.ir`, or null for the direct expansion. */
+  readonly batching: { readonly design: ServiceDesign; readonly template: Module } | null;
   /** True if the role can need several ticks for one command. */
   readonly isPaced: boolean;
   /** True if the program has several groups, whose names must then tell them apart. */
@@ -43,10 +47,10 @@ export interface ReplicaOptions {
 
 /** Replicates a role that has no timers or delays, and whose durable relations are its state. */
 export function addReplica(expansion: Expansion, role: string, options: ReplicaOptions): void {
-  const { log, template, isQualified, sessions, rejects } = options;
+  const { log, template, batching, isQualified, sessions, rejects } = options;
   // The host can tell which command has faulted only if each one starts in a tick with input.
   const host = defined(roleNamed(log.program, log.host), 'a log has a host');
-  const deliversEvents = eventRelations(log.program, host).has('deliver');
+  const deliversEvents = batching !== null || eventRelations(log.program, host).has('deliver');
   const isPaced = options.isPaced || (rejects !== null && !deliversEvents);
   const hostNames = new Map(rejects === null ? [] : Object.entries(rejectionNames));
   const hint = (name: string): string => hostNames.get(name) ?? name;
@@ -66,10 +70,16 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     expansion.aliases.add(relation);
     return { channel, relation };
   });
-  const unreplicated = expansion.role(role);
-  keepInMemory(expansion, role, new Set(namesOf(state)), restore);
 
-  const group = addLog(expansion, log, { role, payload: layout.type, isQualified });
+  const horizon = sessions?.horizon ?? null;
+  const ordering = { log, layout, inputs, isQualified };
+  const group =
+    batching === null
+      ? addDirectLog(expansion, role, ordering)
+      : addBatchedLog(expansion, role, { ...ordering, ...batching, horizon, hint });
+  const rows = [...state, ...group.state];
+  const unreplicated = expansion.role(role);
+  keepInMemory(expansion, role, new Set(namesOf(rows)), restore);
   const replica = expansion.instantiate(template, {
     existing: {
       replica: role,
@@ -77,14 +87,37 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
       ...group.hostPorts,
       ...(sessions !== null && { silent: sessions.silent }),
       ...(rejects !== null && { rejects }),
-      ...Object.fromEntries(state.map((row) => [copyName('live', row), row.name])),
+      ...Object.fromEntries(rows.map((row) => [copyName('live', row), row.name])),
     },
     hint,
     types: { Command: layout.type },
-    constants: { groupSize: expansion.role(role).size ?? int(1), isPaced: int(isPaced ? 1 : 0) },
-    rows: { Row: state },
+    constants: {
+      groupSize: expansion.role(role).size ?? int(1),
+      isPaced: int(isPaced ? 1 : 0),
+      isBatched: int(batching === null ? 0 : 1),
+    },
+    rows: { Row: rows },
   });
   expansion.aliases.add(replica('deliver'));
+  noteCarriers(expansion, layout);
+  for (const row of rows) {
+    const changed = replica(copyName('changed', row));
+    trackChanges(expansion, unreplicated, { row, events, changed });
+  }
+
+  const command = variable('x');
+  for (const [index, { channel, relation }] of commands.entries()) {
+    const { test, columns } = layout.unpack(index, command);
+    const executes = holds(replica('execute'), [command, WILDCARD]);
+    expansion.addClauses(role, [now(relation, columns, [executes, test])], channel.name);
+  }
+  expansion.program = redirected(expansion.program, inputs, group);
+  reportFaults(expansion, role);
+  group.finish?.();
+}
+
+/** Records the channels and relations that hold commands, so that reports print them as messages. */
+function noteCarriers(expansion: Expansion, layout: CommandLayout): void {
   const { channels, roles } = expansion.program;
   for (const { name, columns } of [...channels, ...roles.flatMap(({ relations }) => relations)]) {
     if (!columns.some(({ type }) => type === layout.type)) continue;
@@ -93,25 +126,6 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     );
     expansion.carriers.push({ name, columns: shown });
   }
-  for (const row of state) {
-    trackChanges(expansion, unreplicated, {
-      row,
-      events,
-      changed: replica(copyName('changed', row)),
-    });
-  }
-
-  const command = variable('x');
-  for (const [index, { channel, relation }] of commands.entries()) {
-    const args = variables(namesOf(channel.columns));
-    const proposal = now(group.propose, [layout.pack(index, args)], [holds(channel.name, args)]);
-    expansion.addClauses(group.entry, [proposal], channel.name);
-    const { test, columns } = layout.unpack(index, command);
-    const executes = holds(replica('execute'), [command, WILDCARD]);
-    expansion.addClauses(role, [now(relation, columns, [executes, test])], channel.name);
-  }
-  expansion.program = redirected(expansion.program, inputs, group.entry);
-  reportFaults(expansion, role);
 }
 
 /** Makes each replica tell its host why it has rejected a command. */
@@ -146,28 +160,32 @@ function keepInMemory(
     return { ...clause, body: [...clause.body, lacks(restore, [])], written: 'clause' };
   };
   expansion.change(role, ({ relations, clauses }) => ({
-    relations: relations.map((relation) => ({ ...relation, durable: false })),
+    relations: relations.map((each) => (state.has(each.name) ? { ...each, durable: false } : each)),
     clauses: clauses.map(guarded),
   }));
 }
 
-/** Makes the channels end at the entry role. A role sends to all its members, and a client to one. */
-function redirected(program: Program, inputs: readonly Channel[], entry: string): Program {
+/** Makes the channels end at the front role. A role sends to several members, and a client to one. */
+function redirected(program: Program, inputs: readonly Channel[], log: CommandLog): Program {
+  const { front, frontMin } = log;
   const names = new Set(namesOf(inputs));
-  const toAll = (clause: Clause): Clause => {
+  const toSeveral = (clause: Clause): Clause => {
     if (clause.kind !== 'send' || !names.has(clause.head.relation)) return clause;
     const member = variable(claimName('member', new Set(variablesOfClause(clause))));
-    const body = [...clause.body, holds(entry, [member])];
+    const isAmongFirst =
+      frontMin === null ? [] : [is(binary(call('ordinal', member), '<', int(frontMin)))];
+    const body = [...clause.body, holds(front, [member]), ...isAmongFirst];
     return { ...clause, head: { ...clause.head, destination: member }, body };
   };
   const { workload } = program;
+  const target = frontMin === null ? { to: front } : ({ to: front, toAny: true } as const);
   const commands = workload?.commands.map((each) =>
-    names.has(each.send.relation) ? { ...each, to: entry } : each,
+    names.has(each.send.relation) ? { ...each, ...target } : each,
   );
   return {
-    ...mapClauses(program, toAll),
+    ...mapClauses(program, toSeveral),
     channels: program.channels.map((each) =>
-      names.has(each.name) ? { ...each, to: entry } : each,
+      names.has(each.name) ? { ...each, to: front } : each,
     ),
     workload: workload && {
       ...workload,

@@ -154,6 +154,9 @@ export function renameExpression(of: Expression, renaming: Renaming): Expression
   return bottomUp(of, (each) => {
     if (each.kind === 'variable') return variable(renaming.variable(each.name));
     if (each.kind === 'parameter') return renaming.parameter(each.name);
+    // A template may add a constant that is 0 in most instances.
+    const isSum = each.kind === 'binary' && each.operator === '+';
+    if (isSum && each.right.kind === 'int' && each.right.value === 0) return each.left;
     return each.kind === 'call' ? { ...each, function: renaming.name(each.function) } : each;
   });
 }
@@ -168,6 +171,8 @@ function renameType(type: Type, renaming: Renaming): Type {
       return { ...type, items: type.items.map((item) => renameType(item, renaming)) };
     case 'list':
       return { ...type, item: renameType(type.item, renaming) };
+    case 'string':
+      return type.packs === undefined ? type : { ...type, packs: renameType(type.packs, renaming) };
     case 'lattice':
       return { ...type, lattice: renameLattice(type.lattice, renaming) };
     default:

@@ -17,7 +17,7 @@ export interface Name {
   readonly span: Span;
 }
 
-export type TypeConstructor = 'list' | 'max' | 'min' | 'set' | 'map' | 'lex';
+export type TypeConstructor = 'list' | 'packed' | 'max' | 'min' | 'set' | 'map' | 'lex';
 
 /**
  * A type as written. Built-in names such as `int` and user-defined names are both of kind `name`.

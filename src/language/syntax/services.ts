@@ -62,7 +62,7 @@ export function templatesFor(items: readonly Item[]): ReadonlyMap<TemplateName, 
   if (once !== undefined) templates.set('sessions', once.span);
   const [log] = logRequests(items);
   if (log !== undefined) {
-    for (const name of ['replica', 'delays', 'loopback', 'undo'] as const)
+    for (const name of ['replica', 'delays', 'loopback', 'undo', 'batched'] as const)
       templates.set(name, log.span);
   }
   const declared = items.find((item) => item.kind === 'log');

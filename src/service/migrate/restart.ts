@@ -3,11 +3,11 @@
 import { defined } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
 import { err, ok, type Result } from '../../base/result.ts';
+import { CompiledEvaluator } from '../../engine/exec/evaluator.ts';
 import type { NodeCode } from '../../engine/exec/node-code.ts';
 import type { NodeInput } from '../../engine/exec/node-state.ts';
 import type { FaultDomain, Topology } from '../../engine/exec/topology.ts';
 import type { Fact } from '../../engine/exec/value.ts';
-import { CompiledEvaluator } from '../runtime/node/evaluator.ts';
 
 /** The facts of each durable relation of one node. */
 export type Image = readonly (readonly Fact[])[];

@@ -5,11 +5,11 @@
 
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
+import type { EvaluatorFactory } from '../../engine/exec/evaluator.ts';
 import { systemClock, wallClockMs } from '../wire/sockets.ts';
 import type { FromNode, StartNode, ToNode } from './control.ts';
 import { type Logger, newLogger } from './logger.ts';
 import { cpuUs } from './metrics.ts';
-import type { EvaluatorFactory } from './node/evaluator.ts';
 import { heapGrowthFlag, type NodeFailure, type ServedNode, serveNode } from './serve-node.ts';
 import { Throttle } from './throttle.ts';
 

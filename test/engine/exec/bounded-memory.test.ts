@@ -1,11 +1,8 @@
 /** Garbage-collected facts are freed, so the memory of a process does not grow with the history. */
 import { expect, test } from 'vitest';
 import { recordInputs } from '../../../bench/recorded-inputs.ts';
+import { CompiledEvaluator, type EvaluatorFactory } from '../../../src/engine/exec/evaluator.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
-import {
-  CompiledEvaluator,
-  type EvaluatorFactory,
-} from '../../../src/service/runtime/node/evaluator.ts';
 import { programOf, shippedSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 

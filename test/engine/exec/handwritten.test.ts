@@ -3,16 +3,16 @@ import { expect, test } from 'vitest';
 import { handwritten } from '../../../bench/handwritten/process.ts';
 import { type Recorded, recordInputs } from '../../../bench/recorded-inputs.ts';
 import { Prng } from '../../../src/base/prng.ts';
+import {
+  type BatchEvaluator,
+  CompiledEvaluator,
+  type EvaluatorFactory,
+} from '../../../src/engine/exec/evaluator.ts';
 import type { Outgoing } from '../../../src/engine/exec/node-state.ts';
 import { keyOfFact } from '../../../src/engine/exec/value.ts';
 import type { History } from '../../../src/engine/sim/history.ts';
 import { checkLinearizable } from '../../../src/engine/verify/history/linearizability.ts';
 import { observedOperations } from '../../../src/engine/verify/random/observed-history.ts';
-import {
-  type BatchEvaluator,
-  CompiledEvaluator,
-  type EvaluatorFactory,
-} from '../../../src/service/runtime/node/evaluator.ts';
 import { baseline } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { FaultyCluster } from './support/faulty-cluster.ts';

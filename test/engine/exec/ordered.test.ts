@@ -1,6 +1,6 @@
 /** On an `ordered` channel, a tick's messages are sorted, so no rewrite can change their order. */
 import { expect, test } from 'vitest';
-import { CompiledEvaluator } from '../../../src/service/runtime/node/evaluator.ts';
+import { CompiledEvaluator } from '../../../src/engine/exec/evaluator.ts';
 import { codeOf, message, printOutgoing, programOf, runnerOf } from './role-runner.ts';
 
 const program = programOf(`

@@ -189,6 +189,11 @@ const rows: readonly Row[] = [
     service('workload', 'role v external channel more(c: v, id: int): v -> s once workload'),
   ],
   ['IR0814', 'session_open', service('persist seen', 'relation session_open(x: int)')],
+  [
+    'IR0815',
+    'more',
+    service('workload', 'role v external channel more(b: packed<int>): v -> s workload'),
+  ],
 ];
 
 /** Returns a service with sessions, after one edit. */

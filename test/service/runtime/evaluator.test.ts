@@ -1,9 +1,9 @@
 /** The ticks, messages and durable changes that the evaluator reports for a batch. */
 import { expect, test } from 'vitest';
 import { defined } from '../../../src/base/assert.ts';
+import { CompiledEvaluator } from '../../../src/engine/exec/evaluator.ts';
 import type { NodeCode } from '../../../src/engine/exec/node-code.ts';
 import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
-import { CompiledEvaluator } from '../../../src/service/runtime/node/evaluator.ts';
 import {
   codeOf,
   message,

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { defined } from '../../../src/base/assert.ts';
 import { compileRole, defaultCompileOptions } from '../../../src/engine/exec/compile.ts';
+import { CompiledEvaluator } from '../../../src/engine/exec/evaluator.ts';
 import { defaultExecLimits, type ExecLimits } from '../../../src/engine/exec/node-code.ts';
-import { CompiledEvaluator } from '../../../src/service/runtime/node/evaluator.ts';
 import { programOf } from './support/values.ts';
 
 /** Executes one slot per tick, in order, like a Paxos replica. */

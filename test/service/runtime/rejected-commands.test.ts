@@ -2,10 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
+import { CompiledEvaluator } from '../../../src/engine/exec/evaluator.ts';
 import { Machine } from '../../../src/engine/exec/machine.ts';
 import { keyOfFact } from '../../../src/engine/exec/value.ts';
 import { defaultRuntimeLimits } from '../../../src/service/runtime/limits.ts';
-import { CompiledEvaluator } from '../../../src/service/runtime/node/evaluator.ts';
 import { programOf } from '../../support/protocols.ts';
 import { servicePath } from '../../support/services.ts';
 import { soak } from '../../support/tiers.ts';

@@ -1,11 +1,11 @@
 /** A deployed node survives the faults of its program (ADR 32). */
 import { expect, test } from 'vitest';
+import { CompiledEvaluator } from '../../../src/engine/exec/evaluator.ts';
 import type { ExternalFunctions } from '../../../src/engine/exec/functions.ts';
 import type { ExecLimits } from '../../../src/engine/exec/node-code.ts';
 import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
 import { keyOfFact } from '../../../src/engine/exec/value.ts';
 import { defaultRuntimeLimits } from '../../../src/service/runtime/limits.ts';
-import { CompiledEvaluator } from '../../../src/service/runtime/node/evaluator.ts';
 import {
   codeOf,
   message,

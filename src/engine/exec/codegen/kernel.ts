@@ -64,8 +64,16 @@ export interface Kernel {
    * Handles the inputs from index `from` until one has no fast path. Each stands for two ticks: one
    * with that input alone, and the next. The kernel must be settled. May throw `EvaluationAbort`.
    * `endFastPath` must be called afterwards in either case.
+   *
+   * With `own`, which must be `inputs` itself, the messages on `ownChannels` are also appended to
+   * it, and the run ends at the index `end`. They stay in the outbox.
    */
-  readonly runFastPath: (inputs: readonly NodeInput[], from: number) => void;
+  readonly runFastPath: (
+    inputs: readonly NodeInput[],
+    from: number,
+    own: NodeInput[] | null,
+    end: number,
+  ) => void;
   /** Returns the number of inputs that the fast path handled. The next input has had no effect. */
   readonly endFastPath: () => number;
   /** Whether the second tick of the last handled input has begun and must finish as a full tick. */

@@ -253,6 +253,8 @@ export function holdsIds(program: Program, name: string, type: Type): boolean {
       return type.items.some((item) => holdsIds(program, name, item));
     case 'list':
       return holdsIds(program, name, type.item);
+    case 'string':
+      return type.packs !== undefined && holdsIds(program, name, type.packs);
     case 'lattice':
       return latticeHolds(program, name, type.lattice);
     default:
@@ -279,8 +281,8 @@ function latticeHolds(program: Program, name: string, lattice: Lattice): boolean
   }
 }
 
-/** Returns whether the type has ids inside a list or lattice, which orders them. */
+/** Returns whether the type has ids inside a collection, which orders or encodes them. */
 function ordersIds(program: Program, name: string, type: Type): boolean {
   if (type.kind === 'tuple') return type.items.some((item) => ordersIds(program, name, item));
-  return (type.kind === 'list' || type.kind === 'lattice') && holdsIds(program, name, type);
+  return type.kind !== 'id' && holdsIds(program, name, type);
 }

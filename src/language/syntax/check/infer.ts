@@ -426,6 +426,7 @@ function isIdOf(name: string, shape: string): boolean {
 function termOfShape(shape: Shape, variables: Map<string, Term>): Term {
   if (typeof shape !== 'string') {
     if ('list' in shape) return constructed('list', [termOfShape(shape.list, variables)]);
+    if ('packed' in shape) return constructed('packed', [termOfShape(shape.packed, variables)]);
     if ('set' in shape) return constructed('set', [termOfShape(shape.set, variables)]);
     const [name, parts] = 'map' in shape ? ['map', shape.map] : ['tuple', shape.tuple];
     return constructed(

@@ -114,7 +114,7 @@ function checkPort(
 }
 
 /** The built-in functions that accept a value of any type, and reveal something about it. */
-const revealing: ReadonlySet<string> = new Set(['hash', 'str']);
+const revealing: ReadonlySet<string> = new Set(['hash', 'str', 'pack']);
 
 /**
  * Reports where a log reads its payload. Returns the other diagnostics of the unit too, because most

@@ -10,7 +10,7 @@ import { printExpression } from '../../ir/print/expression.ts';
 import type { Channel, Role } from '../../ir/program.ts';
 import { roleNamed, visibleIn } from '../../ir/schema.ts';
 import { tickDependences, unstratifiableCycles } from '../../ir/stratification.ts';
-import type { Column } from '../../ir/type.ts';
+import { type Column, printType } from '../../ir/type.ts';
 import { syntaxMessages } from '../messages.ts';
 import { columnExpectation } from './atom.ts';
 import { requireAtMost, requirePeriod } from './bounds.ts';
@@ -134,6 +134,10 @@ export function checkChannel(channel: Channel, context: Context): void {
   }
   if (channel.flags.stale && to?.external === false) {
     diagnostics.push(syntaxMessages.report('IR0514', span, { name: channel.name, to: to.name }));
+  }
+  const isPacked = channel.columns.some(({ type }) => printType(type).includes('packed<'));
+  if (isPacked && role(channel.from)?.external === true) {
+    diagnostics.push(syntaxMessages.report('IR0815', span, { name: channel.name }));
   }
   checkRoute(channel, to, context);
 }

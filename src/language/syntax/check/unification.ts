@@ -52,8 +52,10 @@ export function termOf(type: Type, program: Program, unknown: ReadonlySet<string
   switch (type.kind) {
     case 'int':
     case 'bool':
-    case 'string':
       return constructed(type.kind);
+    case 'string':
+      if (type.packs === undefined) return constructed(type.kind);
+      return constructed('packed', [termOf(type.packs, program, unknown)]);
     case 'id':
       return idTerm(program, type.role);
     case 'opaque':
@@ -115,6 +117,7 @@ export function typeOfTerm(term: Term): Type | null {
   if (first == null || !items.every((item) => item !== null)) return null;
   if (name === 'tuple') return { kind: 'tuple', items };
   if (name === 'list') return { kind: 'list', item: first };
+  if (name === 'packed') return { kind: 'string', packs: first };
   if (name === 'set') return latticeType({ kind: 'set', of: first });
   return values === undefined ? null : latticeType({ kind: 'map', key: first, value: values });
 }

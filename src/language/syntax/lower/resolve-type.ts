@@ -140,6 +140,7 @@ function resolveApplication(
   return match(type.constructor)
     .returnType<Type>()
     .with('list', () => ({ kind: 'list', item: of }))
+    .with('packed', () => ({ kind: 'string', packs: of }))
     .with('max', 'min', 'set', (kind) => ({ kind: 'lattice', lattice: { kind, of } }))
     .with('map', (kind) => {
       const value = resolveLattice(second, resolution);

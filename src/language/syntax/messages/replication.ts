@@ -20,6 +20,7 @@ export type ReplicationTable = {
   IR0812: { name: string; problem: string; help: string };
   IR0813: { name: string; role: string; other: string };
   IR0814: { name: string };
+  IR0815: { name: string };
 };
 
 export const replicationMessages: MessageTable<ReplicationTable> = {
@@ -148,6 +149,13 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
     render: ({ name }) => ({
       message: `a program with \`once\` cannot declare \`${name}\`, because sessions need that name`,
       help: ['rename it'],
+    }),
+  },
+  IR0815: {
+    title: 'packed value from a client',
+    render: ({ name }) => ({
+      message: `clients send \`${name}\`, but only \`pack\` can build a packed sequence`,
+      help: ['send a `list<..>` instead'],
     }),
   },
 };

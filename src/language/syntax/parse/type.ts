@@ -19,6 +19,7 @@ export const typeConstructors: ReadonlyMap<
   { readonly name: TypeConstructor; readonly arity: number }
 > = new Map([
   ['list', { name: 'list', arity: 1 }],
+  ['packed', { name: 'packed', arity: 1 }],
   ['max', { name: 'max', arity: 1 }],
   ['min', { name: 'min', arity: 1 }],
   ['set', { name: 'set', arity: 1 }],

@@ -199,6 +199,7 @@ function instantiate(shape: Shape, bound: Map<string, RustType>): RustType {
   if (shape === 'T' || shape === 'K' || shape === 'V') return remembered(bound, shape, hole());
   if (typeof shape === 'string') return typeNamed(scalars[shape]);
   if ('list' in shape) return typeNamed('List', of(shape.list));
+  if ('packed' in shape) return typeNamed(scalars.string);
   if ('set' in shape) return typeNamed('Set', of(shape.set));
   if ('map' in shape) return typeNamed('Map', ...shape.map.map(of));
   return typeNamed('tuple', ...shape.tuple.map(of));

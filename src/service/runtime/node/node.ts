@@ -9,6 +9,12 @@
 
 import type { Prng } from '../../../base/prng.ts';
 import {
+  type ArmedFact,
+  type BatchEvaluator,
+  CompiledEvaluator,
+  type EvaluatorFactory,
+} from '../../../engine/exec/evaluator.ts';
+import {
   type ClausePlaces,
   commandFault,
   describeFault,
@@ -32,12 +38,6 @@ import { Link } from '../transport/link.ts';
 import { Admission } from './admission.ts';
 import { BatchSizer } from './batch-sizer.ts';
 import { type Batching, Dispatcher } from './dispatcher.ts';
-import {
-  type ArmedFact,
-  type BatchEvaluator,
-  CompiledEvaluator,
-  type EvaluatorFactory,
-} from './evaluator.ts';
 import { MemberLease } from './member-lease.ts';
 import { Membership, type VolumeStore } from './membership.ts';
 import { Queue } from './queue.ts';
@@ -449,11 +449,11 @@ export class Node {
       const batch = this.#inbox.take(size);
       this.#count(batch);
       const began = clock.now();
-      this.#evaluate(batch);
+      const evaluated = this.#evaluate(batch, isUnbatched ? 0 : size);
       if (this.#isEnded()) return;
       const tookMs = clock.now() - began;
       timings.batch(tookMs);
-      this.#sizer.record(batch.length, tookMs, began + tookMs);
+      this.#sizer.record(evaluated, tookMs, began + tookMs);
     }
     this.#passMarkers();
     this.#flush();
@@ -483,10 +483,13 @@ export class Node {
     return this.#phase === 'ended';
   }
 
-  #evaluate(inputs: readonly NodeInput[]): void {
+  /** Evaluates inputs and up to `ownMax` own messages. Returns the number of both. */
+  #evaluate(inputs: readonly NodeInput[], ownMax = 0): number {
     const log = this.#options.log;
     this.#hasEvaluatedInput ||= inputs.length > 0;
-    const { ticks, fault, skipped } = this.#evaluator.evaluate(inputs);
+    const { ticks, fault, skipped, own } = this.#evaluator.evaluate(inputs, ownMax);
+    const evaluated = inputs.length + (own?.taken ?? 0);
+    for (const input of own?.left ?? []) this.#enqueue(input);
     for (const each of skipped) this.#survive(this.#describe(each));
     this.#counters.ticks += ticks.length;
     for (const { outbox, changes } of ticks) {
@@ -498,15 +501,16 @@ export class Node {
         this.#dispatcher.send(outbox);
       } else if (outbox.length > 0) this.#held.push({ tick: needed, outbox });
       if (changes !== null && !this.#sharesMember) log?.append(changes);
-      if (this.#isEnded()) return;
+      if (this.#isEnded()) return evaluated;
     }
     for (const armed of this.#evaluator.newlyArmed()) this.#timers.arm(armed);
     if (fault !== null) {
       this.#handleFault(fault);
-      return;
+      return evaluated;
     }
     if (log?.isIdle === false) this.#flushBegan ??= this.#options.clock.now();
     log?.commit();
+    return evaluated;
   }
 
   #describe(fault: RuntimeFault): string {

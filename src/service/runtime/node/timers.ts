@@ -7,10 +7,10 @@
  */
 
 import type { Prng } from '../../../base/prng.ts';
+import type { ArmedFact } from '../../../engine/exec/evaluator.ts';
 import type { NodeCode } from '../../../engine/exec/node-code.ts';
 import { type Fact, keyOfFact } from '../../../engine/exec/value.ts';
 import type { Clock } from '../../wire/stream.ts';
-import type { ArmedFact } from './evaluator.ts';
 import { Queue } from './queue.ts';
 
 export interface TimerEvents {

@@ -4,6 +4,7 @@
  */
 import { defined } from '../../../../src/base/assert.ts';
 import type { Prng } from '../../../../src/base/prng.ts';
+import type { BatchEvaluator, EvaluatorFactory } from '../../../../src/engine/exec/evaluator.ts';
 import type { NodeInput, Outgoing } from '../../../../src/engine/exec/node-state.ts';
 import type { Fact } from '../../../../src/engine/exec/value.ts';
 import { Clients } from '../../../../src/engine/sim/clients.ts';
@@ -14,10 +15,6 @@ import {
 } from '../../../../src/engine/sim/deployment.ts';
 import type { History } from '../../../../src/engine/sim/history.ts';
 import type { Program } from '../../../../src/language/ir/program.ts';
-import type {
-  BatchEvaluator,
-  EvaluatorFactory,
-} from '../../../../src/service/runtime/node/evaluator.ts';
 
 interface InFlight {
   readonly to: { readonly kind: 'process' | 'client'; readonly index: number };

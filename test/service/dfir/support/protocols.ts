@@ -2,12 +2,9 @@
 
 import { expect } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
+import type { EvaluatorFactory, TickOutcome } from '../../../../src/engine/exec/evaluator.ts';
 import type { NodeInput } from '../../../../src/engine/exec/node-state.ts';
 import { optimize } from '../../../../src/index.ts';
-import type {
-  EvaluatorFactory,
-  TickOutcome,
-} from '../../../../src/service/runtime/node/evaluator.ts';
 import { FaultyCluster } from '../../../engine/exec/support/faulty-cluster.ts';
 import { programOf, shipped, shippedSource } from '../../../support/protocols.ts';
 import { expectSameEffects } from './compare.ts';

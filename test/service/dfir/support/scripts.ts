@@ -6,6 +6,11 @@
  */
 
 import { at, defined } from '../../../../src/base/assert.ts';
+import {
+  type ArmedFact,
+  CompiledEvaluator,
+  type TickOutcome,
+} from '../../../../src/engine/exec/evaluator.ts';
 import { FactSet } from '../../../../src/engine/exec/fact-set.ts';
 import type { RuntimeFault } from '../../../../src/engine/exec/fault.ts';
 import type { ExternalFunctions } from '../../../../src/engine/exec/functions.ts';
@@ -20,11 +25,6 @@ import { constantIn } from '../../../../src/language/ir/constant.ts';
 import type { Program } from '../../../../src/language/ir/program.ts';
 import { roleNamed } from '../../../../src/language/ir/schema.ts';
 import type { Column } from '../../../../src/language/ir/type.ts';
-import {
-  type ArmedFact,
-  CompiledEvaluator,
-  type TickOutcome,
-} from '../../../../src/service/runtime/node/evaluator.ts';
 import { ByteWriter } from '../../../../src/service/wire/byte-writer.ts';
 import { type FactCodec, factCodec } from '../../../../src/service/wire/fact-codec.ts';
 

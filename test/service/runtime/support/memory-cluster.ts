@@ -6,6 +6,7 @@
 import { at, defined } from '../../../../src/base/assert.ts';
 import { Prng } from '../../../../src/base/prng.ts';
 import { compileRole, defaultCompileOptions } from '../../../../src/engine/exec/compile.ts';
+import type { EvaluatorFactory } from '../../../../src/engine/exec/evaluator.ts';
 import {
   type Topology,
   type TopologyNode,
@@ -19,7 +20,6 @@ import {
   defaultRuntimeLimits,
   type RuntimeLimits,
 } from '../../../../src/service/runtime/limits.ts';
-import type { EvaluatorFactory } from '../../../../src/service/runtime/node/evaluator.ts';
 import type { NodeHost } from '../../../../src/service/runtime/node/host.ts';
 import type { Address, Dial, Stream, StreamEvents } from '../../../../src/service/wire/stream.ts';
 import { openHost } from './hosts.ts';

@@ -4,6 +4,7 @@
  */
 
 import { rejectionPortsOf } from '../../../../language/ir/rejection.ts';
+import { ownChannels } from '../../own-channels.ts';
 import { emitIdleJoin } from '../emit-clause.ts';
 import { emitOutboxSort } from '../emit-send.ts';
 import { emitJoinFunction, JoinWriter } from '../join-writer.ts';
@@ -120,7 +121,7 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
         ...emitDispatch(messages, timers),
         // V8 does not know that the flags are booleans, and `=== true` is cheaper than a truthiness
         // test.
-        ...block('function runFastPath(inputs, from)', [
+        ...block('function runFastPath(inputs, from, own, end)', [
           'TAKEN = 0;',
           `if (FIRST || (${pendingWork.join(' | ')}) !== 0) return;`,
           ...block('if (RAN)', [
@@ -130,7 +131,7 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
           ]),
           'else { T += 1; OUT = []; SINCE = 0; }',
           'CUT = -1;',
-          ...block('for (let at = from, end = inputs.length; take(inputs[at]) === true; )', [
+          ...block('for (let at = from, seen = 0; take(inputs[at]) === true; )', [
             'TAKEN = ++at - from;',
             ...emitMarkWrite(context),
             ...(idleTest.length > 0
@@ -138,7 +139,9 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
               : block(`if (${[isTouched, ...conditions].join(' || ')})`, finish)),
             ...emitOutboxSort(context),
             'COMMITTED = false; DONE = OUT.length;',
-            'if (TICK_OPEN === true || at === end) return;',
+            'if (TICK_OPEN === true) return;',
+            ...emitOwnMessages(context),
+            'if (at === end || at === inputs.length) return;',
             'T += 1; SINCE = DONE;',
           ]),
         ]),
@@ -161,6 +164,16 @@ function mustCountSteps({ plan, limits }: ModuleContext): boolean {
   return maintained.some(
     ({ goals }) => goals.filter((goal) => goal.kind === 'match' && goal.args.length > 0).length > 1,
   );
+}
+
+/** Emits the statement that appends the new messages of the process to itself to its inputs. */
+function emitOwnMessages({ plan }: ModuleContext): Lines {
+  const tests = ownChannels(plan.program, plan.role).map((name) => `channel === ${literal(name)}`);
+  if (tests.length === 0) return [];
+  return block('for (; own !== null && seen < DONE; seen++)', [
+    'const { channel, destination, fact } = OUT[seen];',
+    `if (destination === ME && (${tests.join(' || ')})) own.push({ kind: 'message', channel, fact });`,
+  ]);
 }
 
 /** Emits the statement that records how many messages precede the first disk write of a run. */

@@ -1,4 +1,4 @@
-//! Turns batches of inputs into ticks of a flow, as `src/service/runtime/node/evaluator.ts` does for the
+//! Turns batches of inputs into ticks of a flow, as `src/engine/exec/evaluator.ts` does for the
 //! Node engine.
 
 use std::rc::Rc;

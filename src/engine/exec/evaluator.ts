@@ -6,19 +6,14 @@
  * followed by empty ticks until the node settles. A message may depend on the durable changes of
  * all earlier ticks, but never on those of its own tick.
  */
-import { FactSet } from '../../../engine/exec/fact-set.ts';
-import type { RuntimeFault } from '../../../engine/exec/fault.ts';
-import { Machine, skippedMax } from '../../../engine/exec/machine.ts';
-import { initialState, restart } from '../../../engine/exec/node.ts';
-import type { NodeCode, RejectionCode } from '../../../engine/exec/node-code.ts';
-import type {
-  DiskChange,
-  NodeInput,
-  NodeState,
-  Outgoing,
-} from '../../../engine/exec/node-state.ts';
-import { SettlingWatch } from '../../../engine/exec/settling.ts';
-import type { Fact } from '../../../engine/exec/value.ts';
+import { FactSet } from './fact-set.ts';
+import type { RuntimeFault } from './fault.ts';
+import { Machine, skippedMax } from './machine.ts';
+import { initialState, restart } from './node.ts';
+import type { NodeCode, RejectionCode } from './node-code.ts';
+import type { DiskChange, NodeInput, NodeState, Outgoing } from './node-state.ts';
+import { SettlingWatch } from './settling.ts';
+import type { Fact } from './value.ts';
 
 export interface TickOutcome {
   readonly outbox: readonly Outgoing[];
@@ -36,6 +31,8 @@ export interface BatchOutcome {
    * input that led to the fault, so that a restart does not find the cause on disk.
    */
   readonly fault: RuntimeFault | null;
+  /** With `ownMax`: how many own messages the process has taken, and those that it has not. */
+  readonly own?: { readonly taken: number; readonly left: readonly NodeInput[] };
 }
 
 /** The outcome of a batch so far. */
@@ -52,7 +49,11 @@ export interface ArmedFact {
 
 /** The code that a node runs: compiled from the program, or written by hand for comparison. */
 export interface BatchEvaluator {
-  readonly evaluate: (inputs: readonly NodeInput[]) => BatchOutcome;
+  /**
+   * With `ownMax`, the messages of the process to itself may be kept out of the outboxes. They then
+   * queue behind the inputs, and it takes up to that many of them too.
+   */
+  readonly evaluate: (inputs: readonly NodeInput[], ownMax?: number) => BatchOutcome;
   /** Returns the facts of each durable relation, including changes that are not flushed yet. */
   readonly durableFacts: () => readonly (readonly Fact[])[];
   /** Returns the timeouts that started since the previous call. */
@@ -127,29 +128,35 @@ export class CompiledEvaluator implements BatchEvaluator {
    * gets a full tick of its own, so that the following inputs can use the fast path again. If that
    * keeps happening, exponentially more inputs share each full tick, unless the role is sequential.
    */
-  evaluate(inputs: readonly NodeInput[]): BatchOutcome {
-    this.#specialize(inputs.length);
+  evaluate(given: readonly NodeInput[], ownMax?: number): BatchOutcome {
+    this.#specialize(given.length);
+    const queue = ownMax === undefined || this.code.ownChannels.size === 0 ? null : [...given];
+    const inputs = queue ?? given;
+    const end = given.length + (ownMax ?? 0);
     const machine = this.#machine;
     const progress: Progress = { ticks: [], skipped: [] };
     const { ticks, skipped } = progress;
     let fault = inputs.length === 0 ? this.#settle([], progress) : null;
     let safeTicks = 0;
-    const fullTickMax = this.code.isSequential ? 1 : inputs.length;
-    for (let at = 0; at < inputs.length && fault === null; ) {
+    let at = 0;
+    if (queue !== null) this.#queueOwn(ticks, 0, queue, 0);
+    while (at < Math.min(inputs.length, end) && fault === null) {
       safeTicks = ticks.length;
-      const taken = machine.runFastPath(inputs, at);
+      const queued = inputs.length;
+      const taken = machine.runFastPath(inputs, at, queue, end);
       if (taken === 0) {
         this.#misses += 1;
         const size = fullTickCost ** Math.max(0, this.#misses - missesTolerated);
-        const batch = inputs.slice(at, at + Math.min(size, fullTickMax));
+        const batch = inputs.slice(at, Math.min(end, at + (this.code.isSequential ? 1 : size)));
         fault = this.#settle(this.#withoutCancelled(batch), progress);
         at += batch.length;
-        continue;
+      } else {
+        at += taken;
+        if (taken >= fullTickCost) this.#misses = 0;
+        this.#recordFastPathRun(ticks);
+        if (!machine.settled) fault = this.#settle([], progress);
       }
-      at += taken;
-      if (taken >= fullTickCost) this.#misses = 0;
-      this.#recordFastPathRun(ticks);
-      if (!machine.settled) fault = this.#settle([], progress);
+      if (queue !== null) this.#queueOwn(ticks, safeTicks, queue, queue.length - queued);
     }
     machine.forgetSaved();
     if (fault !== null && this.code.limits.onFault !== 'stop') {
@@ -159,7 +166,27 @@ export class CompiledEvaluator implements BatchEvaluator {
       ticks.push({ outbox: [], changes: [] });
     }
     this.#hasLoggedTick = true;
-    return { ticks, skipped, fault };
+    if (queue === null || fault !== null) return { ticks, skipped, fault };
+    return { ticks, skipped, fault, own: { taken: at - given.length, left: queue.slice(at) } };
+  }
+
+  /**
+   * Moves the own messages of the ticks from index `from` to the queue. The fast path has already
+   * appended the first `queued` of them. They need not wait for the disk, because a crash loses them.
+   */
+  #queueOwn(ticks: TickOutcome[], from: number, queue: NodeInput[], queued: number): void {
+    const { me } = this.#machine;
+    const { ownChannels } = this.code;
+    let seen = 0;
+    for (const [offset, { outbox, changes }] of ticks.slice(from).entries()) {
+      const others: Outgoing[] = [];
+      for (const message of outbox) {
+        const { channel, destination, fact } = message;
+        if (destination !== me || !ownChannels.has(channel)) others.push(message);
+        else if (++seen > queued) queue.push({ kind: 'message', channel, fact });
+      }
+      if (others.length < outbox.length) ticks[from + offset] = { outbox: others, changes };
+    }
   }
 
   /** Drops the expiries whose facts the earlier inputs of a batch have removed. */

@@ -1,0 +1,161 @@
+/**
+ * Puts batchers in front of a log, with the template `std/batched.ir`. With keys, they route each
+ * command to one of several groups, and each group has a log and replicas of its own.
+ */
+
+import { defined } from '../../base/assert.ts';
+import { camelCase } from '../../base/unused-name.ts';
+import { binary, call, holds, is, now, variables } from '../ir/build.ts';
+import type { Clause } from '../ir/clause.ts';
+import { type Expression, int, variable } from '../ir/expression.ts';
+import { type Keys, keyExpression } from '../ir/partition-key.ts';
+import type { Channel, Program } from '../ir/program.ts';
+import { roleNamed } from '../ir/schema.ts';
+import { INT, type Type } from '../ir/type.ts';
+import { typeOf } from '../ir/typing.ts';
+import type { ServiceDesign, ServiceParts } from './design.ts';
+import type { Expansion, Module } from './expansion.ts';
+import { addLog, type CommandLog, type CommandLogOptions, type Log } from './ports.ts';
+import { copyName, namesOf, tupleOf } from './rows.ts';
+import { relationOf, rowOf } from './state.ts';
+
+/** The relations of `std/batched.ir` that are also the replica's, under the same names. */
+const sharedWithReplica = [
+  'deliver',
+  'skip',
+  'missing',
+  'applied',
+  'truncated',
+  'next',
+  'execute',
+  'skips',
+  'serving',
+];
+
+export interface BatchOptions extends CommandLogOptions {
+  readonly template: Module;
+  readonly design: ServiceDesign;
+  /** The channel that tells every group how many request ids are handed out, if there is one. */
+  readonly horizon: string | null;
+  /** Returns the preferred name of a relation of the replica. */
+  readonly hint: (name: string) => string;
+}
+
+/** Adds a batched log whose host is `role`. The caller makes the inputs end at the batchers. */
+export function addBatchedLog(
+  expansion: Expansion,
+  role: string,
+  options: BatchOptions,
+): CommandLog {
+  const { log, template, design, layout, isQualified } = options;
+  const commands: Type = { kind: 'string', packs: layout.type };
+  const payload: Type = { kind: 'tuple', items: [INT, INT, INT, INT, commands] };
+  const group = addLog(expansion, log, { role, payload, isQualified });
+  const batchersMin = toleratedBy(log) + 1;
+  const batchers = expansion.addParameter(camelCase(role, 'batchers'), batchersMin);
+  const groups = design.keys && expansion.addParameter(camelCase(role, 'groups'), 2);
+  const { leader, ...logPorts } = group.hostPorts;
+  const name = expansion.instantiate(template, {
+    existing: {
+      entry: group.entry,
+      host: role,
+      propose: group.propose,
+      leader: group.name('leader'),
+      ...Object.fromEntries(Object.entries(logPorts).map(([port, is]) => [`${port}Batch`, is])),
+    },
+    hint: (each) =>
+      isQualified && each === 'batcher' ? camelCase(role, each) : options.hint(each),
+    types: { Command: layout.type },
+    constants: {
+      batchers: { kind: 'parameter', name: batchers },
+      ...(!design.isBatched && { batchSize: int(0) }),
+    },
+  });
+  const parts = { role, batcher: name('batcher'), batchers, groups, name };
+  addRoutes(expansion, parts, options);
+  const shared = Object.fromEntries(sharedWithReplica.map((each) => [each, name(each)]));
+  const origin = rowOf(relationOf(expansion.role(role), name('origin')));
+  expansion.services.push(parts);
+  return {
+    front: parts.batcher,
+    frontMin: batchersMin,
+    hostPorts: {
+      ...shared,
+      ...(leader !== undefined && { leader }),
+      [copyName('saved', origin)]: name('savedOrigin'),
+    },
+    state: [origin],
+    finish: () => {
+      const roles = namesOf(log.program.roles).map(group.name);
+      if (groups !== null) expansion.program = inGroups(expansion, roles, groups);
+    },
+  };
+}
+
+function toleratedBy({ program }: Log): number {
+  return defined(
+    program.parameters.find(({ name }) => name === 'f'),
+    'a log has the parameter f',
+  ).value;
+}
+
+/** Makes the batchers turn each input into a command for its group. */
+function addRoutes(expansion: Expansion, parts: ServiceParts, options: BatchOptions): void {
+  const { design, layout, inputs, horizon } = options;
+  const { batcher, groups, name } = parts;
+  for (const [index, channel] of inputs.entries()) {
+    const args = variables(namesOf(channel.columns));
+    const toGroup = (group: Expression, ...body: Clause['body']): void => {
+      const head = [group, layout.pack(index, args)];
+      const clause = now(name('command'), head, [holds(channel.name, args), ...body]);
+      expansion.addClauses(batcher, [clause], channel.name);
+    };
+    if (groups === null || design.keys === null) toGroup(int(0));
+    else if (channel.name !== horizon) toGroup(groupOf(expansion, channel, design.keys, groups));
+    else toGroup(variable('g'), holds(addGroupList(expansion, batcher, groups), [variable('g')]));
+  }
+}
+
+/**
+ * Returns the group of a message. As for a partition, a single integer is taken modulo the number
+ * of groups, and any other key is hashed. The first group hands out the request ids, which have no
+ * key.
+ */
+function groupOf({ program }: Expansion, channel: Channel, keys: Keys, groups: string): Expression {
+  const terms = Object.hasOwn(keys, channel.name) ? keys[channel.name] : undefined;
+  if (terms === undefined || terms.length === 0) return int(0);
+  const key = tupleOf(terms.map((term) => keyExpression(term, namesOf(channel.columns))));
+  const role = defined(roleNamed(program, channel.to), 'a channel has a receiver');
+  const types = new Map(channel.columns.map(({ name, type }) => [name, type]));
+  const isInteger = typeOf(key, { program, role, types })?.kind === 'int';
+  return binary(isInteger ? key : call('hash', key), '%', { kind: 'parameter', name: groups });
+}
+
+/** Adds a relation that holds the number of each group, and returns its name. */
+function addGroupList(expansion: Expansion, batcher: string, groups: string): string {
+  const list = expansion.addRelation(batcher, 'group', [{ name: 'g', type: INT }]);
+  const successor = binary(variable('g'), '+', int(1));
+  const exists = is(binary(successor, '<', { kind: 'parameter', name: groups }));
+  expansion.addClauses(batcher, [
+    now(list, [int(0)], [holds(batcher, [{ kind: 'me' }])]),
+    now(list, [successor], [holds(list, [variable('g')]), exists]),
+  ]);
+  return list;
+}
+
+/**
+ * Makes the roles a family of groups. The invariants of a log and of its replicas compare the
+ * members of one group, and would be false across groups, so only the program's own are kept.
+ */
+function inGroups(
+  { program, added }: Expansion,
+  roles: readonly string[],
+  groups: string,
+): Program {
+  const names = new Set(roles);
+  return {
+    ...program,
+    roles: program.roles.map((role) => (names.has(role.name) ? { ...role, groups } : role)),
+    invariants: program.invariants.filter(({ name, scope }) => scope === 'now' || !added.has(name)),
+  };
+}
