@@ -16,11 +16,11 @@ type Implementation = (a: Value, b: Value, c: Value) => Value;
 export function builtinImplementation(name: string): ((args: readonly Value[]) => Value) | null {
   if (name === LIST) return (args) => [...args];
   if (!isBuiltin(name)) return null;
-  const implementation = implementations[name];
+  const implementation = builtinFunctions[name];
   return (args) => implementation(args[0] as Value, args[1] as Value, args[2] as Value);
 }
 
-const implementations: Readonly<Record<BuiltinName, Implementation>> = {
+export const builtinFunctions: Readonly<Record<BuiltinName, Implementation>> = {
   // 48 bits leave room for further arithmetic within the 53 bits of an exact integer.
   hash: (value) => {
     const text = keyOfValue(value);

@@ -145,9 +145,7 @@ export class CompiledEvaluator implements BatchEvaluator {
       const queued = inputs.length;
       const taken = machine.runFastPath(inputs, at, queue, end);
       if (taken === 0) {
-        this.#misses += 1;
-        const size = fullTickCost ** Math.max(0, this.#misses - missesTolerated);
-        const batch = inputs.slice(at, Math.min(end, at + (this.code.isSequential ? 1 : size)));
+        const batch = inputs.slice(at, Math.min(end, at + this.#sizeAfterMiss()));
         fault = this.#settle(this.#withoutCancelled(batch), progress);
         at += batch.length;
       } else {
@@ -162,12 +160,23 @@ export class CompiledEvaluator implements BatchEvaluator {
     if (fault !== null && this.code.limits.onFault !== 'stop') {
       return { ticks: ticks.slice(0, safeTicks), skipped, fault };
     }
+    this.#logFirstTick(ticks);
+    if (queue === null || fault !== null) return { ticks, skipped, fault };
+    return { ticks, skipped, fault, own: { taken: at - given.length, left: queue.slice(at) } };
+  }
+
+  /** Counts an input without a fast path, and returns how many inputs share its full tick. */
+  #sizeAfterMiss(): number {
+    this.#misses += 1;
+    const excess = Math.max(0, this.#misses - missesTolerated);
+    return this.code.isSequential ? 1 : fullTickCost ** excess;
+  }
+
+  #logFirstTick(ticks: TickOutcome[]): void {
     if (!this.#hasLoggedTick && ticks.every(({ changes }) => changes === null)) {
       ticks.push({ outbox: [], changes: [] });
     }
     this.#hasLoggedTick = true;
-    if (queue === null || fault !== null) return { ticks, skipped, fault };
-    return { ticks, skipped, fault, own: { taken: at - given.length, left: queue.slice(at) } };
   }
 
   /**

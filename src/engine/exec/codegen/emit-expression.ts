@@ -208,7 +208,7 @@ function writeSplit(
 
 /**
  * Emits the functions that a module calls. A function with a body becomes a JavaScript function.
- * Built-in and external functions are passed in through the array `CALL`.
+ * External functions are passed in through the array `CALL`.
  */
 export class FunctionWriter implements FunctionEmitter {
   readonly #context: ExpressionContext;
@@ -225,11 +225,11 @@ export class FunctionWriter implements FunctionEmitter {
     const known = this.#names.get(name);
     if (known !== undefined) return this.#applied(known, args);
     const declaration = this.#context.program.functions.find((each) => each.name === name);
-    if (declaration?.body == null) {
-      invariant(
-        declaration !== undefined || isBuiltin(name),
-        'the checker resolves every function name',
-      );
+    if (declaration === undefined) {
+      invariant(isBuiltin(name), 'the checker resolves every function name');
+      return `builtin.${name}(${args.join(', ')})`;
+    }
+    if (declaration.body === null) {
       const text = `CALL[${this.calledFunctions.length}]`;
       this.calledFunctions.push(name);
       this.#names.set(name, text);

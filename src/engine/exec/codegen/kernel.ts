@@ -14,7 +14,7 @@ import type { Meter } from './runtime/meter.ts';
 export interface KernelEnvironment {
   /** The member's number. */
   readonly ME: number;
-  /** The built-in and external functions, in the order in which the code numbers them. */
+  /** The external functions, in the order in which the code numbers them. */
   readonly CALL: readonly ((args: readonly Value[]) => Value)[];
   /** By slot with lattice columns: merges two facts that agree on the other columns. */
   readonly MERGE: Readonly<Record<number, (a: Fact, b: Fact) => Fact>>;

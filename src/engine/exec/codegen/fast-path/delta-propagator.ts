@@ -171,11 +171,10 @@ export class DeltaPropagator {
       .filter((slot) => this.#table(slot).options.carry === 'none')
       .sort((a, b) => order.indexOf(a) - order.indexOf(b));
     const carried = slots.filter((slot) => this.mayLoseFacts(slot));
-    const others = emitMaskedWords(
-      'D',
-      words,
-      carried.map((slot) => this.#table(slot)),
-    );
+    const others = emitMaskedWords('D', words, [
+      ...carried.map((slot) => this.#table(slot)),
+      ...this.#context.out.values(),
+    ]);
     const blocked = (slot: number): readonly string[] =>
       this.blockers(slot).map((each) => `(${each})`);
     return [

@@ -108,16 +108,21 @@ function orderChanges(
   return { slots, conflicts };
 }
 
-/** Emits the case in which one fact replaces another. It ends the block of the table. */
+/**
+ * Emits the case in which only the first insertion and the first retraction happen, and one fact
+ * replaces another. It ends the block of the table.
+ */
 function emitReplaceInPlace(
   context: ModuleContext,
   id: string,
   { insertions, retractions }: Changes,
 ): Lines {
-  const [insertion, retraction] = [insertions[0], retractions[0]];
-  const isSingle = insertions.length === 1 && retractions.length === 1;
-  if (!isSingle || insertion === undefined || retraction === undefined) return [];
-  return emitOverwrite(context, insertion, retraction, `of_${id}`);
+  const [insertion, ...otherInsertions] = insertions;
+  const [retraction, ...otherRetractions] = retractions;
+  if (insertion === undefined || retraction === undefined) return [];
+  const others = [...otherInsertions, ...otherRetractions.map(({ local }) => local)];
+  const when = [insertion.when, ...others.map((each) => `!(${each.when})`)].join(' && ');
+  return emitOverwrite(context, { ...insertion, when }, retraction, `of_${id}`);
 }
 
 function emitInsertThenRetract(

@@ -99,7 +99,9 @@ export function emitFastPaths(context: ModuleContext): FastPathCode {
     ],
     dispatcher: (tables) => {
       const words = range(wordCount(tables));
-      const isTouched = `(${words.map((at) => `D${at}`).join(' | ')}) !== 0`;
+      // A table of sent messages empties itself in a later tick, so it leaves no work.
+      const touched = emitMaskedWords('D', words, [...context.out.values()]);
+      const isTouched = `(${touched.join(' | ')}) !== 0`;
       // Registers are carried again by every tick, which does not count as pending work.
       const pendingWork = emitMaskedWords('A', words, registerTables);
       const finish = ['finishPropagation();', 'if (TICK_OPEN === false) dropUncarried();'];

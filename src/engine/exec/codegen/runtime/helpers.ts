@@ -1,6 +1,7 @@
 /** The run-time library of generated code: hashes, comparisons, checked arithmetic and aborts. */
 import { defined, invariant } from '../../../../base/assert.ts';
 import { divisor, exact, floorDivide, floorModulo, integer } from '../../arithmetic.ts';
+import { builtinFunctions } from '../../builtin-functions.ts';
 import { FactSet } from '../../fact-set.ts';
 import { asUndefined, EvaluationAbort, type FaultHandler } from '../../fault.ts';
 import { type HeadPlan, headFacts } from '../../head.ts';
@@ -69,6 +70,7 @@ interface Listed {
  * The helpers that generated code refers to by name. Renaming one requires changing the emitters.
  */
 export interface Runtime {
+  readonly builtin: typeof builtinFunctions;
   /** Hashes a string. */
   readonly hs: (text: Value) => number;
   /** Hashes any value. */
@@ -148,6 +150,7 @@ export interface Runtime {
 }
 
 export const runtime: Runtime = {
+  builtin: builtinFunctions,
   hs: hashString,
   hv: hashValue,
   mix,
