@@ -2,9 +2,9 @@
  * The topology of a program: its nodes, their fault domains, and the routing of messages to nodes.
  * The simulator, the model checker, the runtime and the client all use this one numbering.
  *
- * There is one node (process) for each partition of each member of each role. A member of a base
- * role, together with all components and partitions split from it, is one fault domain (ADR 1,
- * docs/correctness.md#faults).
+ * There is one node (process) for each partition of each member of each group of each role. A
+ * member of a base role in one group, together with all components and partitions split from it, is
+ * one fault domain (ADR 1, docs/correctness.md#faults).
  *
  * Clients import this module, so it must not depend on the code generator.
  */
@@ -14,6 +14,8 @@ import type { Head } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import type { Channel, Program, Role } from '../../language/ir/program.ts';
 import { baseRole, channelNamed, outboundChannels, roleNamed } from '../../language/ir/schema.ts';
+import { entersFamily, groupsOf, partitionsOf, staysInGroup } from '../../language/ir/size.ts';
+import { floorModulo } from './arithmetic.ts';
 import { compileExpression, frameOf } from './closures/expression.ts';
 import { variableTable } from './closures/join.ts';
 import { EvaluationAbort, type RuntimeFault } from './fault.ts';
@@ -27,21 +29,30 @@ export interface TopologyNode {
   readonly index: number;
   /**
    * For example `leader`, `acceptor:2` (member 2) or `acceptorShard:2/1` (member 2, partition 1).
+   * A role with several groups has the group after its name: `acceptor.1:2`.
    */
   readonly name: string;
   readonly role: string;
   /** The member number, which is the value of `me`. */
   readonly member: number;
-  /** The partition number; 0 if the role is not partitioned. */
+  /** The group number; 0 if the role has no groups. */
+  readonly group: number;
+  /**
+   * Tells apart the processes with one role and member: `group * partitions + partition`. Peers and
+   * certificates therefore identify a process without knowing of groups.
+   */
   readonly part: number;
   /** Index into `Topology.domains`. */
   readonly domain: number;
 }
 
-/** One member of a base role, with the indexes of all nodes that implement it. */
+/** One member of a base role in one group, with the indexes of all nodes that implement it. */
 export interface FaultDomain {
   readonly index: number;
+  /** For example `leader:0`, or `acceptor.1:2` (group 1, member 2). */
+  readonly name: string;
   readonly role: string;
+  readonly group: number;
   readonly member: number;
   readonly nodes: readonly number[];
 }
@@ -77,9 +88,13 @@ export interface Topology {
 
 /**
  * Routes a fact that is addressed to member `destination` of the receiving role. Returns a node
- * index, `TO_CLIENT`, or a `no-such-address` fault.
+ * index, `TO_CLIENT`, or a `no-such-address` fault. Clients omit `senderGroup`.
  */
-export type Router = (destination: number, fact: Fact) => number | RuntimeFault;
+export type Router = (
+  destination: number,
+  fact: Fact,
+  senderGroup?: number,
+) => number | RuntimeFault;
 
 export interface TopologyOptions {
   readonly clients: number;
@@ -88,8 +103,8 @@ export interface TopologyOptions {
 }
 
 /**
- * Builds the topology. Nodes are numbered by role in program order, then by member, then by
- * partition.
+ * Builds the topology. Nodes are numbered by role in program order, then by group, then by member,
+ * then by partition.
  */
 export function topologyOf(program: Program, options: TopologyOptions): Topology {
   const { clients, functions } = options;
@@ -98,33 +113,35 @@ export function topologyOf(program: Program, options: TopologyOptions): Topology
   );
   const members = (role: string): number => defined(counts.get(role), `\`${role}\` is a role`);
   const nodes: TopologyNode[] = [];
-  const nodesByRole = new Map<string, number[][]>();
   const domains = new Map<string, FaultDomain & { nodes: number[] }>();
+  const addMember = ({ name: role, size }: Role, group: number, member: number): void => {
+    const base = baseRole(program, role);
+    const key = `${nameInGroup(program, base, group)}:${member}`;
+    const added = { index: domains.size, name: key, role: base, group, member, nodes: [] };
+    const domain = domains.get(key) ?? added;
+    domains.set(key, domain);
+    const isSingle = size === null && members(role) === 1;
+    const stem = `${nameInGroup(program, role, group)}${isSingle ? '' : `:${member}`}`;
+    const parts = partitionsOf(program, role);
+    for (let partition = 0; partition < parts; partition++) {
+      const index = nodes.length;
+      const name = parts === 1 ? stem : `${stem}/${partition}`;
+      const part = group * parts + partition;
+      domain.nodes.push(index);
+      nodes.push({ index, name, role, member, group, part, domain: domain.index });
+    }
+  };
+  const firstNodes = new Map<string, number>();
   for (const role of program.roles) {
     if (role.external) continue;
-    const parts = partitionCount(program, role);
-    const base = baseRole(program, role.name);
-    const isSingle = role.size === null && members(role.name) === 1;
-    const byMember: number[][] = [];
-    nodesByRole.set(role.name, byMember);
-    for (let member = 0; member < members(role.name); member++) {
-      const key = `${base}:${member}`;
-      const domain = domains.get(key) ?? { index: domains.size, role: base, member, nodes: [] };
-      domains.set(key, domain);
-      const partitions: number[] = [];
-      byMember.push(partitions);
-      for (let part = 0; part < parts; part++) {
-        const index = nodes.length;
-        domain.nodes.push(index);
-        partitions.push(index);
-        const name = `${role.name}${isSingle ? '' : `:${member}`}${parts === 1 ? '' : `/${part}`}`;
-        nodes.push({ index, name, role: role.name, member, part, domain: domain.index });
-      }
+    firstNodes.set(role.name, nodes.length);
+    for (let group = 0; group < groupsOf(program, role.name); group++) {
+      for (let member = 0; member < members(role.name); member++) addMember(role, group, member);
     }
   }
   const routers = new Map(
     program.channels.map((channel) => {
-      const receivers = { members: members(channel.to), nodes: nodesByRole.get(channel.to) ?? [] };
+      const receivers = { members: members(channel.to), first: firstNodes.get(channel.to) ?? null };
       return [channel.name, compileRouter(program, channel, receivers, functions)];
     }),
   );
@@ -139,6 +156,11 @@ export function topologyOf(program: Program, options: TopologyOptions): Topology
     members,
     router: (name) => defined(routers.get(name), `\`${name}\` is a channel`),
   };
+}
+
+/** Returns the name of a role in one of its groups: `acceptor.1`, or `acceptor` if it has one. */
+export function nameInGroup(program: Program, role: string, group: number): string {
+  return groupsOf(program, role) === 1 ? role : `${role}.${group}`;
 }
 
 /**
@@ -166,7 +188,9 @@ export function sendsBetween(
   to: TopologyNode,
 ): readonly Head[] {
   return declaredRole(program, from.role).clauses.flatMap(({ kind, head }) => {
-    if (kind !== 'send' || channelNamed(program, head.relation)?.to !== to.role) return [];
+    const channel = kind === 'send' ? channelNamed(program, head.relation) : undefined;
+    if (channel?.to !== to.role) return [];
+    if (from.group !== to.group && staysInGroup(program, channel)) return [];
     const canReach = head.destination?.kind !== 'me' || from.member === to.member;
     return canReach ? [head] : [];
   });
@@ -216,10 +240,6 @@ function channelsSentBy(topology: Topology, node: TopologyNode): readonly Topolo
     );
 }
 
-function partitionCount(program: Program, role: Role): number {
-  return role.parts === null ? 1 : constantIn(program, role.parts);
-}
-
 function declaredRole(program: Program, name: string): Role {
   return defined(roleNamed(program, name), `\`${name}\` is a role`);
 }
@@ -234,27 +254,28 @@ function classify(program: Program, channel: Channel, index: number): TopologyCh
 /** The receiving role of a channel. */
 interface Receivers {
   readonly members: number;
-  /** Node indexes by member, then by partition. Empty for an external role. */
-  readonly nodes: readonly (readonly number[])[];
+  /** The index of the role's first node, or null for an external role. */
+  readonly first: number | null;
 }
 
 function compileRouter(
   program: Program,
   channel: Channel,
-  { members, nodes }: Receivers,
+  { members, first }: Receivers,
   functions: ExternalFunctions,
 ): Router {
   const { name } = channel;
-  const role = declaredRole(program, channel.to);
-  const parts = partitionCount(program, role);
+  const parts = partitionsOf(program, channel.to);
+  const groups = groupsOf(program, channel.to);
+  const isEntering = entersFamily(program, channel);
   const keyOf = compilePartitionKey(program, channel, functions);
-  return (destination, fact) => {
+  return (destination, fact, senderGroup = 0) => {
     if (!Number.isInteger(destination) || destination < 0 || destination >= members) {
       return noSuchAddress(
         `\`${name}\` addresses ${channel.to}:${destination}; there are ${members}`,
       );
     }
-    if (role.external) return TO_CLIENT;
+    if (first === null) return TO_CLIENT;
     let part = 0;
     if (parts > 1) {
       if (channel.route.length === 0) {
@@ -265,7 +286,9 @@ function compileRouter(
         return noSuchAddress(`the partition key of \`${name}\` cannot be evaluated`);
       part = partitionOf(key, parts);
     }
-    return defined(nodes[destination]?.[part], 'every partition of a member is a node');
+    let group = 0;
+    if (groups > 1) group = isEntering ? floorModulo(fact[0] as number, groups) : senderGroup;
+    return first + (group * members + destination) * parts + part;
   };
 }
 

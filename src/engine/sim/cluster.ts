@@ -90,7 +90,7 @@ export class Cluster {
       if (result.kind === 'fault') return reaction(tick, result.fault);
       inbox = [];
       armed.push(...machine.newlyArmed());
-      const sent = this.#resolveAddresses(result.outbox);
+      const sent = this.#resolveAddresses(result.outbox, process.group);
       options.onTick({ sent: Array.isArray(sent) ? sent : [], stats: result.stats });
       if (!Array.isArray(sent)) return reaction(tick + 1, sent);
       if (machine.settled) return reaction(tick + 1, null);
@@ -114,10 +114,10 @@ export class Cluster {
     this.#incarnations[domain] = this.incarnation(domain) + 1;
   }
 
-  #resolveAddresses(outbox: readonly Outgoing[]): SentMessage[] | RuntimeFault {
+  #resolveAddresses(outbox: readonly Outgoing[], group: number): SentMessage[] | RuntimeFault {
     const sent: SentMessage[] = [];
     for (const { channel, destination, fact, clause } of outbox) {
-      const address = this.deployment.resolve(channel, destination, fact);
+      const address = this.deployment.resolve(channel, destination, fact, group);
       if (address.kind === 'nowhere') return { ...address.fault, clause };
       const declared = defined(
         this.deployment.channels.get(channel)?.channel,

@@ -7,6 +7,7 @@ import { sortedStrings } from '../../base/order.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { membersOf } from '../../language/ir/size.ts';
 import type { ExternalFunctions } from '../exec/functions.ts';
+import { nameInGroup } from '../exec/topology.ts';
 import { defaultFaultRates } from './faults.ts';
 import { defaultSimulationOptions, type SimulationResult, simulate } from './simulate.ts';
 
@@ -66,7 +67,7 @@ function victimsOf(program: Program): readonly string[] {
     .filter(({ external, of }) => !external && of === null)
     .flatMap(({ name }) => {
       const length = Math.min(victimsMax, membersOf(program, name));
-      return Array.from({ length }, (_, member) => `${name}:${member}`);
+      return Array.from({ length }, (_, member) => `${nameInGroup(program, name, 0)}:${member}`);
     });
 }
 

@@ -3,12 +3,14 @@
  * optimizer assumes them (docs/language.md#what-a-declaration-means). A dependency of a relation
  * constrains the facts that one process holds in one tick. Any other constrains the whole run: all
  * messages of a channel, all rows of a static table, and all calls of an `extern` function.
+ * A channel within a family is checked for each group separately.
  */
 
 import { defined } from '../../base/assert.ts';
 import { dependencyText } from '../../language/ir/print/program.ts';
 import type { Channel, Dependency, Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
+import { groupsOf, staysInGroup } from '../../language/ir/size.ts';
 import type { Column } from '../../language/ir/type.ts';
 import type { BrokenDependencyText } from '../../language/plan/document.ts';
 import { asValue, type ExternalFunctions } from '../exec/functions.ts';
@@ -67,7 +69,8 @@ export class DependencyMonitor {
   readonly #program: Program;
   readonly #onBroken: (broken: BrokenDependency) => void;
   readonly #checks = new Map<NodeCode, readonly RelationCheck[]>();
-  readonly #channels: ReadonlyMap<string, readonly RunCheck[]>;
+  /** The checks of each channel, by the group of the sender. */
+  readonly #channels: ReadonlyMap<string, readonly (readonly RunCheck[])[]>;
   readonly #indexes = new Map<number, ProcessIndexes>();
   readonly #broken = new Set<Dependency>();
 
@@ -75,12 +78,17 @@ export class DependencyMonitor {
   constructor(program: Program, onBroken: (broken: BrokenDependency) => void) {
     this.#program = program;
     this.#onBroken = onBroken;
-    this.#channels = new Map(program.channels.map((each) => [each.name, runChecksOf(each)]));
+    const checksByGroup = (channel: Channel): (readonly RunCheck[])[] => {
+      const shared = staysInGroup(program, channel) ? null : runChecksOf(channel);
+      const length = groupsOf(program, channel.from);
+      return Array.from({ length }, () => shared ?? runChecksOf(channel));
+    };
+    this.#channels = new Map(program.channels.map((each) => [each.name, checksByGroup(each)]));
   }
 
   /** Checks a message that a process or a client has sent. */
-  afterSend(channel: string, fact: Fact): void {
-    this.#record(this.#channels.get(channel) ?? [], fact);
+  afterSend(channel: string, fact: Fact, group: number): void {
+    this.#record(this.#channels.get(channel)?.[group] ?? [], fact);
   }
 
   /**

@@ -28,9 +28,9 @@ export interface Deployment extends Topology {
   readonly processes: readonly Process[];
   /**
    * Returns the receiver of a fact sent on `channel` to member `destination` of the receiving role,
-   * or the fault that keeps it from being sent.
+   * or the fault that keeps it from being sent. `group` is that of the sender, which clients omit.
    */
-  readonly resolve: (channel: string, destination: number, fact: Fact) => Address;
+  readonly resolve: (channel: string, destination: number, fact: Fact, group?: number) => Address;
 }
 
 export interface DeployOptions extends Omit<CompileOptions, 'members'> {
@@ -60,8 +60,8 @@ export function* deployTimeSliced(
     ...node,
     code: defined(codes.get(node.role), 'every role with nodes is compiled'),
   }));
-  const resolve = (channel: string, destination: number, fact: Fact): Address => {
-    const receiver = topology.router(channel)(destination, fact);
+  const resolve = (channel: string, destination: number, fact: Fact, group = 0): Address => {
+    const receiver = topology.router(channel)(destination, fact, group);
     if (typeof receiver !== 'number') return { kind: 'nowhere', fault: receiver };
     const fault = oversizeFault(
       program,

@@ -48,6 +48,8 @@ export class FaultInjector {
   readonly #attempted = new Map<FaultName, number>();
   /** The current network partitions, and the times at which they heal. */
   readonly #healsAt = new Map<Partition, number>();
+  /** The targets of the crashes drawn so far. */
+  readonly #crashed: FaultDomain[] = [];
   #partitions = 0;
 
   constructor(
@@ -58,7 +60,7 @@ export class FaultInjector {
   ) {
     this.#candidates = deployment.domains
       .filter(({ role }) => !deployment.program.groups?.includes(role))
-      .filter((domain) => victim === null || victim === nameOf(domain));
+      .filter((domain) => victim === null || victim === domain.name);
     this.#deployment = deployment;
     this.#faults = faults;
     this.#rates = rates;
@@ -95,7 +97,7 @@ export class FaultInjector {
   cutUntil(from: number | null, to: number | null): number | null {
     if (from === null || to === null || this.#healsAt.size === 0) return null;
     const { domains } = this.#deployment;
-    const [sender, receiver] = [nameOf(at(domains, from)), nameOf(at(domains, to))];
+    const [sender, receiver] = [at(domains, from).name, at(domains, to).name];
     const cuts = [...this.#healsAt].filter(([partition]) => isCut(partition, sender, receiver));
     return cuts.length === 0 ? null : Math.max(...cuts.map(([, healsAt]) => healsAt));
   }
@@ -116,14 +118,14 @@ export class FaultInjector {
   inject(fault: FaultName, isUp: (process: number) => boolean): InjectedFault | null {
     const count = (this.#attempted.get(fault) ?? 0) + 1;
     const lastsUs = 1 + this.#prng.below(2 * this.#rates.lastsUs);
-    const repeats =
-      count < this.#rates.eachMax && (fault !== 'crash' || count < this.#crashesMax());
     const pause = 1 + this.#prng.below(2 * this.#rates.betweenUs);
-    const nextAfterUs = repeats ? lastsUs + pause : null;
     const running = this.#candidates.filter((domain) => domain.nodes.every(isUp));
     const target = this.#pickTarget(fault, running);
     if (target === null) return null;
     this.#attempted.set(fault, count);
+    if (fault === 'crash') this.#crashed.push(target);
+    const hasTargets = fault !== 'crash' || this.#candidates.some((each) => this.#mayCrash(each));
+    const nextAfterUs = count < this.#rates.eachMax && hasTargets ? lastsUs + pause : null;
     const deaths = this.#stagger(target, lastsUs);
     const nothing = { stop: [], survivors: [], domain: null, partition: null, nextAfterUs };
     if (!this.#faults.admitNext()) return { ...nothing, lastsUs: 0 };
@@ -174,7 +176,10 @@ export class FaultInjector {
   }
 
   #pickTarget(fault: FaultName, running: readonly FaultDomain[]): FaultDomain | null {
-    if (fault !== 'part-restart') return running.length === 0 ? null : this.#prng.pick(running);
+    if (fault !== 'part-restart') {
+      const targets = running.filter((domain) => fault !== 'crash' || this.#mayCrash(domain));
+      return targets.length === 0 ? null : this.#prng.pick(targets);
+    }
     const restartable = running.flatMap((domain) => {
       const nodes = domain.nodes.filter((index) => {
         const process = defined(this.#deployment.processes[index], 'a process of the domain');
@@ -183,6 +188,12 @@ export class FaultInjector {
       return nodes.length === 0 ? [] : [{ ...domain, nodes }];
     });
     return restartable.length === 0 ? null : this.#prng.pick(restartable);
+  }
+
+  /** Each group has its own budget of crashes. Roles without groups share that of group 0. */
+  #mayCrash({ group }: FaultDomain): boolean {
+    const crashes = this.#crashed.filter((each) => each.group === group).length;
+    return crashes === 0 || crashes < this.#crashesMax();
   }
 
   /** The number of permanent crashes allowed: the least `f` of the program and its logs, or else 1. */
@@ -195,8 +206,8 @@ export class FaultInjector {
   }
 }
 
-function nameOf({ role, member }: FaultDomain): string {
-  return `${role}:${member}`;
+function nameOf({ name }: FaultDomain): string {
+  return name;
 }
 
 function isCut({ members, others, blocks }: Partition, sender: string, receiver: string): boolean {

@@ -251,13 +251,13 @@ export function* simulateTimeSliced(
         clientFacts.push({ ...input, receiver: member });
       }
     },
-    onSend: (channel, destination, fact) => {
+    onSend: (channel, destination, fact, group) => {
       const isRead = eventual.reads.has(channel);
       if (isRead && deployment.resolve(channel, destination, fact).kind === 'client') {
         clientFacts.push({ channel, receiver: destination, fact });
       }
       recordViolations(monitor.afterSend(channel, destination, fact));
-      dependencies.afterSend(channel, fact);
+      dependencies.afterSend(channel, fact, group);
       if (brokenDependencies.length > 0) markFailure();
     },
   };

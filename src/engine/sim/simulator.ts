@@ -54,7 +54,8 @@ export interface SimulatorOptions {
 export interface SimulatorObserver {
   /** Called while the machine is in the state that the tick produced. */
   readonly onTick: (process: Process, machine: Machine) => void;
-  readonly onSend: (channel: string, destination: number, fact: Fact) => void;
+  /** `group` is that of the sender, and 0 for a client. */
+  readonly onSend: (channel: string, destination: number, fact: Fact, group: number) => void;
   /** Called before a process ticks with a batch. */
   readonly onBatch?: (process: Process, inputs: readonly NodeInput[]) => void;
   /** Receives the inputs of each tick, and each crash. */
@@ -330,7 +331,7 @@ export class Simulator {
     const incarnation = this.cluster.incarnation(process.domain);
     const from = { name: process.name, domain: process.domain, incarnation };
     this.#transmit(channel, fact, address, from);
-    this.#observer.onSend(channel.name, sent.destination, fact);
+    this.#observer.onSend(channel.name, sent.destination, fact, process.group);
   }
 
   #transmit(
@@ -468,7 +469,7 @@ export class Simulator {
     }
     const from = { name: `${channel.from}:${client}`, domain: null, incarnation: 0 };
     this.#transmit(channel, fact, address, from);
-    this.#observer.onSend(channel.name, destination, fact);
+    this.#observer.onSend(channel.name, destination, fact, 0);
     const retryMs = retryMsOf(program);
     if (retryMs === null) return;
     this.#events.after(retryMs * 1000, { kind: 'retry', client, command });

@@ -139,11 +139,13 @@ function dependencyBrokenBy(
     const cluster = new Cluster(engine.deployment);
     const broken: BrokenDependency[] = [];
     const monitor = new DependencyMonitor(original, (each) => broken.push(each));
-    for (const { channel, fact } of sent) monitor.afterSend(channel, fact);
+    for (const { channel, fact } of sent) monitor.afterSend(channel, fact, 0);
     for (const { process, inputs } of [...boots, ...steps]) {
+      const node = cluster.process(process);
       const onTick = (tick: TickOutput): void => {
-        monitor.afterTick(cluster.process(process), cluster.machine(process));
-        for (const { channel, fact } of tick.sent) monitor.afterSend(channel.name, fact);
+        monitor.afterTick(node, cluster.machine(process));
+        for (const { channel, fact } of tick.sent)
+          monitor.afterSend(channel.name, fact, node.group);
       };
       const batch = inputs.map((input) => system.nodeInput(input));
       cluster.react(process, batch, { ticksMax: scope.settleTicksMax + 1, onTick });

@@ -119,6 +119,11 @@ export interface Role {
    * `route`.
    */
   readonly parts: Expression | null;
+  /**
+   * `groups p`: the roles that name the parameter `p` form a family, which is deployed as `p`
+   * independent copies. A component never has it, so use `familyOf`.
+   */
+  readonly groups?: string;
   /** `sequential`: each process takes one input per tick, and settles before the next. */
   readonly sequential?: true;
   /** `replicated by LOG`. The expansion removes it, so a program that runs never has it. */

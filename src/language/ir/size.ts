@@ -1,7 +1,7 @@
-/** Counts the members, partitions and machines of a checked program. */
+/** Counts the members, partitions, groups and machines of a checked program. */
 
 import { constantIn } from './constant.ts';
-import type { Program } from './program.ts';
+import type { Channel, Program } from './program.ts';
 import { baseRole, roleNamed } from './schema.ts';
 
 /** Returns the number of members of a role. A component has as many as its base role. */
@@ -17,11 +17,35 @@ export function partitionsOf(program: Program, role: string): number {
   return parts === null ? 1 : constantIn(program, parts);
 }
 
+/** Returns the parameter that names the family of a role or of its base role, or null. */
+export function familyOf(program: Program, role: string): string | null {
+  return roleNamed(program, baseRole(program, role))?.groups ?? null;
+}
+
+/** Returns the number of independent copies of a role, which is 1 outside a family. */
+export function groupsOf(program: Program, role: string): number {
+  const name = familyOf(program, role);
+  return name === null ? 1 : constantIn(program, { kind: 'parameter', name });
+}
+
+/** Returns true if a channel enters a family from outside. Its first column selects the group. */
+export function entersFamily(program: Program, { from, to }: Channel): boolean {
+  const family = familyOf(program, to);
+  return family !== null && family !== familyOf(program, from);
+}
+
+/** Returns true if both ends of a channel are in one family. Its messages stay in their group. */
+export function staysInGroup(program: Program, channel: Channel): boolean {
+  return familyOf(program, channel.to) !== null && !entersFamily(program, channel);
+}
+
 /** Returns the total number of processes, excluding clients. */
 export function machinesOf(program: Program): number {
+  const processesOf = (role: string): number =>
+    groupsOf(program, role) * membersOf(program, role) * partitionsOf(program, role);
   return program.roles
     .filter((role) => !role.external)
-    .reduce((sum, { name }) => sum + membersOf(program, name) * partitionsOf(program, name), 0);
+    .reduce((sum, { name }) => sum + processesOf(name), 0);
 }
 
 /** Returns the number of processes of each member that the role belongs to, over all components. */

@@ -12,6 +12,7 @@ import { type Expression, subexpressions, variablesOf } from './expression.ts';
 import { boundBy } from './pattern.ts';
 import type { Channel, Program, Role } from './program.ts';
 import { baseRole, roleNamed, type VisibleNames, visibleIn } from './schema.ts';
+import { entersFamily } from './size.ts';
 import { tickDependences, unstratifiableCycles } from './stratification.ts';
 
 /**
@@ -47,6 +48,11 @@ function validateRole(program: Program, role: Role, channels: ReadonlyMap<string
       `role \`${role.name}\` has at least one member and one partition`,
     );
   }
+  invariant(
+    role.groups === undefined ||
+      (role.of === null && !role.external && (values.get(role.groups) ?? 0) >= 1),
+    `role \`${role.name}\` has groups only as a base role, and then at least one`,
+  );
   const owner = role.of === null ? undefined : roleNamed(program, role.of);
   invariant(
     role.of === null || owner?.of === null,
@@ -163,6 +169,11 @@ function validateChannel(program: Program, channel: Channel): void {
   const sender = roleNamed(program, from);
   const receiver = roleNamed(program, to);
   invariant(sender !== undefined && receiver !== undefined, `both ends of \`${name}\` are roles`);
+  invariant(
+    !entersFamily(program, channel) ||
+      (!sender.external && channel.columns[0]?.type.kind === 'int'),
+    `\`${name}\` enters a family only from a node, and its first column selects the group`,
+  );
   const isRouted = route.length > 0;
   invariant(
     isRouted === (receiver.parts !== null),

@@ -79,8 +79,9 @@ function deploymentDifferences(
  * The role fields to compare. Clauses are excluded, because the original's are listed in normalized
  * form and the plan's are verified from `ir`.
  */
-function comparedFields({ name, origin, instances, of, partitionKey }: RoleDescription): object {
-  return { name, origin, instances, of, partitionKey };
+function comparedFields(role: RoleDescription): object {
+  const { name, origin, instances, of, groups, partitionKey } = role;
+  return { name, origin, instances, of, groups, partitionKey };
 }
 
 function parametersOf({ parameters }: Program): Readonly<Record<string, number>> {

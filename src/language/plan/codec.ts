@@ -28,6 +28,7 @@ const role = z.object({
   by: z.string(),
   instances: z.int().positive(),
   of: z.int().positive(),
+  groups: z.int().min(2).exactOptional(),
   partitionKey: texts,
   clauses: texts,
   utilization: amount.exactOptional(),

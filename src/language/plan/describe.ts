@@ -5,7 +5,7 @@ import { printClause } from '../ir/print/clause.ts';
 import { printExpression } from '../ir/print/expression.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, inboundChannels, roleNamed } from '../ir/schema.ts';
-import { membersOf, partitionsOf } from '../ir/size.ts';
+import { entersFamily, groupsOf, membersOf, partitionsOf } from '../ir/size.ts';
 import { typeOf } from '../ir/typing.ts';
 import type {
   BrokenDependencyText,
@@ -27,6 +27,7 @@ export function describeRoles(program: Program): readonly RoleDescription[] {
       origin: role.of ?? role.name,
       instances: partitionsOf(program, role.name),
       of: membersOf(program, role.name),
+      ...(groupsOf(program, role.name) > 1 && { groups: groupsOf(program, role.name) }),
       partitionKey: partitionKey(program, role.name),
       clauses: role.clauses.map((clause) => printClause(clause)),
     }));
@@ -38,7 +39,7 @@ export function describeChannels(base: Program, program: Program): readonly Plan
     name: channel.name,
     from: channel.from,
     to: channel.to,
-    route: routeText(program, channel),
+    route: groupText(program, channel) + routeText(program, channel),
     introduced: channelNamed(base, channel.name) === undefined,
   }));
 }
@@ -79,6 +80,12 @@ function partitionKey(program: Program, role: string): readonly string[] {
   if (partitionsOf(program, role) <= 1) return [];
   const routes = inboundChannels(program, role);
   return [...new Set(routes.flatMap((channel) => channel.route.map(printExpression)))];
+}
+
+function groupText(program: Program, channel: Channel): string {
+  const groups = groupsOf(program, channel.to);
+  if (groups === 1 || !entersFamily(program, channel)) return '';
+  return `group ${channel.columns[0]?.name} mod ${groups}, `;
 }
 
 function routeText(program: Program, channel: Channel): string {

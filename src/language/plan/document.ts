@@ -197,8 +197,10 @@ export interface PlanRole {
   readonly by: string;
   /** The number of partitions (processes) per member. */
   readonly instances: number;
-  /** The number of members. The role uses `instances * of` machines. */
+  /** The number of members. Each group of the role uses `instances * of` machines. */
   readonly of: number;
+  /** The number of groups. Absent if it is 1. */
+  readonly groups?: number;
   /** The expressions that route messages to a partition. Empty if the role is not partitioned. */
   readonly partitionKey: readonly string[];
   /** The role's clauses, as source text. */

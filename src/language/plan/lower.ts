@@ -169,6 +169,7 @@ function roleOf(
     size: component.home ? role.size : null,
     of: component.home ? role.of : (role.of ?? role.name),
     parts: component.instances > 1 ? int(component.instances) : inheritedParts,
+    ...(component.home && role.groups !== undefined && { groups: role.groups }),
     ...(role.sequential && { sequential: true }),
     relations,
     statics: statics.filter((table) => read.has(table.name)),

@@ -100,6 +100,8 @@ export interface RoleItem {
   readonly size: Expression | null;
   readonly of: Name | null;
   readonly parts: Expression | null;
+  /** The name after `groups`. */
+  readonly groups: Name | null;
   readonly sequential: boolean;
   /** The name after `replicated by`. */
   readonly log: Name | null;

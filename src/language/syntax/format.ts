@@ -199,8 +199,9 @@ function writeType({ name, definition, span }: TypeItem, { writer }: Layout): vo
 }
 
 function roleLine(role: RoleItem): string {
-  const { name, of, log } = role;
-  return roleHeader({ ...role, name: name.text, of: of?.text ?? null, log: log?.text });
+  const { name, of, groups, log } = role;
+  const names = { name: name.text, of: of?.text ?? null, groups: groups?.text, log: log?.text };
+  return roleHeader({ ...role, ...names });
 }
 
 function writeRole(role: RoleItem, layout: Layout): void {

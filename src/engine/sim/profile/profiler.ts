@@ -315,7 +315,7 @@ class LoadRun {
     if (address.kind === 'nowhere') this.fault = address.fault;
     if (channel === undefined || address.kind === 'nowhere') return;
     this.counter.recordKeys(channel.name, fact);
-    this.#dependencies.afterSend(channel.name, fact);
+    this.#dependencies.afterSend(channel.name, fact, 0);
     const cause = { channels: [channel.name], processes: [], flushes: 0 };
     this.#inFlight.push({ sent: { channel, fact, address }, cause });
     yield* this.#drain();
@@ -375,7 +375,7 @@ class LoadRun {
     for (const tick of ticks) {
       for (const sent of tick.sent) {
         this.counter.recordSend(index, sent.channel.name, sent.clause, sent.fact);
-        this.#dependencies.afterSend(sent.channel.name, sent.fact);
+        this.#dependencies.afterSend(sent.channel.name, sent.fact, process.group);
         this.#inFlight.push({ sent, cause: extendChain(cause, process, sent, flushed) });
       }
       if (tick.stats?.flushed === true) flushed += 1;

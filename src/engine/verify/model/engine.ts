@@ -23,13 +23,13 @@ import { StateStore } from './state-store.ts';
 export interface Place {
   readonly role: string;
   /**
-   * The name of the process's logical member, such as `leader 0`. It is the same in a program and
-   * in its plans.
+   * The name of the process's logical member, such as `leader 0`, or `acceptor.1 2` in group 1. It
+   * is the same in a program and in its plans.
    */
   readonly origin: string;
   /** The index of the logical member. All processes of a member share it. */
   readonly group: number;
-  /** The value of `me`. `part` is the partition index. */
+  /** The value of `me`. `part` is as in `TopologyNode`. */
   readonly member: number;
   readonly part: number;
   /** The display name, such as `leader`, `participant:1` or `collector:0/1`. */
@@ -44,6 +44,11 @@ export interface Place {
    * rest of its member.
    */
   readonly durable: boolean;
+}
+
+/** Returns the base role in an origin. */
+export function roleOfOrigin(origin: string): string {
+  return origin.replace(/[. ].*/, '');
 }
 
 export type RouteTarget =
@@ -63,7 +68,8 @@ export interface Engine {
   readonly step: (process: number, state: NodeState, inbox: readonly NodeInput[]) => StepResult;
   readonly restart: (process: number, state: NodeState, flush: 'kept' | 'lost') => NodeState;
   readonly states: StateStore;
-  readonly route: (message: Addressed) => RouteTarget;
+  /** `sender` is the sending process, which clients omit. */
+  readonly route: (message: Addressed, sender?: number) => RouteTarget;
   /** Returns the number of members of the role that receives the channel. */
   readonly receivers: (channel: string) => number;
 }
@@ -85,7 +91,7 @@ export function makeEngine(program: Program, options: EngineOptions): Engine {
     return {
       role: role.name,
       // No member of a deployment has the origin of a group, so no crash is mapped to it.
-      origin: `${domain.role} ${isGroup(domain.role) ? 'group' : domain.member}`,
+      origin: isGroup(domain.role) ? `${domain.role} group` : domain.name.replace(':', ' '),
       group: process.domain,
       member: process.member,
       part: process.part,
@@ -107,9 +113,10 @@ export function makeEngine(program: Program, options: EngineOptions): Engine {
     states: new StateStore(),
     receivers: (name) =>
       memberCount(program, channels.get(name)?.channel.to ?? '', options.clients),
-    route: ({ channel: name, destination, fact }) => {
+    route: ({ channel: name, destination, fact }, sender) => {
       const channel = defined(channels.get(name)?.channel, 'a message names a channel');
-      const address = deployment.resolve(name, isGroup(channel.to) ? 0 : destination, fact);
+      const group = sender === undefined ? 0 : at(sender).group;
+      const address = deployment.resolve(name, isGroup(channel.to) ? 0 : destination, fact, group);
       switch (address.kind) {
         case 'process':
           return { kind: 'process', process: address.process, channel };

@@ -8,6 +8,7 @@ import { groupBy } from '../../../base/collections.ts';
 import { baseRole } from '../../../language/ir/schema.ts';
 import type { LossAllowance } from '../refinement/quiescence.ts';
 import type { CrashTarget } from './crash.ts';
+import { roleOfOrigin } from './engine.ts';
 import type { InputInfo } from './local-steps.ts';
 import type { Scope } from './scope.ts';
 import type { System } from './system.ts';
@@ -133,8 +134,7 @@ export function lostOutputs(
   assignment: FaultAssignment,
 ): (output: number) => boolean {
   if (assignment.crash === null) return () => false;
-  // An origin is a role and the index of a member, such as `acceptor 1`.
-  const [role] = assignment.crash.origin.split(' ');
+  const role = roleOfOrigin(assignment.crash.origin);
   const { program } = system.engine;
   const lossy = program.channels.filter(
     (channel) => channel.flags.lossy && baseRole(program, channel.from) === role,

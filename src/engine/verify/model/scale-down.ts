@@ -1,5 +1,5 @@
 /**
- * Scales a program down for model checking: small parameter values, and few partitions per role.
+ * Scales a program down for model checking: small parameter values, and few partitions and groups.
  * Clauses and routes are written for any number of partitions, so two partitions with two keys
  * suffice to expose a confusion between them.
  */
@@ -22,10 +22,11 @@ export function scaleDown(program: Program, options: ScaleOptions): Program {
     const override = options.parameters[parameter.name];
     values.set(parameter.name, override ?? recomputed(parameter, unchanged, values));
   }
-  // Clauses read a partition count through its parameter, so the parameter itself must be capped.
-  for (const { parts } of program.roles) {
-    if (parts?.kind !== 'parameter') continue;
-    values.set(parts.name, Math.min(values.get(parts.name) ?? 1, options.partsMax));
+  // Clauses read a count through its parameter, so the parameter itself must be capped.
+  const cap = (name: string) => values.set(name, Math.min(values.get(name) ?? 1, options.partsMax));
+  for (const { parts, groups } of program.roles) {
+    if (parts?.kind === 'parameter') cap(parts.name);
+    if (groups !== undefined) cap(groups);
   }
   const parameters = program.parameters.map((each) => ({
     ...each,

@@ -317,7 +317,7 @@ export class System {
 
   #gather(process: number, outbox: readonly Outgoing[], sent: SendBuffer): RuntimeFault | null {
     for (const message of outbox) {
-      const target = this.engine.route(message);
+      const target = this.engine.route(message, process);
       if (target.kind === 'fault') return target.fault;
       if (target.kind === 'client') {
         const { channel } = target;

@@ -4,7 +4,8 @@
  *
  * Permuting the members of a symmetric role (symmetric-roles.ts) gives a state with the same future
  * up to that permutation, and clients never see member ids. Permutations must fix the member that
- * may crash and the member whose timers fire.
+ * may crash and the member whose timers fire. A permutation applies to all groups of a role alike,
+ * because an id that leaves its family does not name its group.
  *
  * A local state is permuted by replaying its derivation on the permuted process with permuted
  * inputs, so this module does not depend on the representation of local states.
@@ -15,6 +16,7 @@ import { compareArrays, compareNumbers } from '../../../base/order.ts';
 import type { Type } from '../../../language/ir/type.ts';
 import { isTuple, type Value } from '../../exec/value.ts';
 import type { CrashTarget } from '../model/crash.ts';
+import { roleOfOrigin } from '../model/engine.ts';
 import { type GlobalState, stopped } from '../model/global-state.ts';
 import type { InputInfo, LocalRun } from '../model/local-steps.ts';
 import { insertQueued, type System } from '../model/system.ts';
@@ -287,8 +289,7 @@ function permutationsOf(system: System): readonly Permutation[] {
 /** Returns the image of each process. */
 function processesOf({ engine: { places } }: System, permutation: Permutation): readonly number[] {
   return places.map((place, process) => {
-    const [role = ''] = place.origin.split(' ');
-    const member = permutation.get(role)?.[place.member];
+    const member = permutation.get(roleOfOrigin(place.origin))?.[place.member];
     if (member === undefined) return process;
     return places.findIndex(
       (each) => each.role === place.role && each.part === place.part && each.member === member,

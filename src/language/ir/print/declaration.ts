@@ -58,6 +58,7 @@ export interface RoleText {
   readonly of: string | null;
   readonly parts: Expression | null;
   readonly external: boolean;
+  readonly groups?: string | undefined;
   readonly sequential?: boolean;
   readonly log?: string | undefined;
 }
@@ -67,10 +68,11 @@ export function roleHeader(role: RoleText): string {
   const size = role.size === null ? '' : `[${printExpression(role.size)}]`;
   const of = role.of === null ? '' : ` of ${role.of}`;
   const parts = role.parts === null ? '' : ` parts ${printExpression(role.parts)}`;
+  const groups = role.groups === undefined ? '' : ` groups ${role.groups}`;
   const sequential = role.sequential === true ? ' sequential' : '';
   const log = role.log === undefined ? '' : ` replicated by ${role.log}`;
   const end = role.external ? 'external' : '{';
-  return `role ${role.name}${size}${of}${parts}${sequential}${log} ${end}`;
+  return `role ${role.name}${size}${of}${parts}${groups}${sequential}${log} ${end}`;
 }
 
 export interface ChannelText {

@@ -38,6 +38,7 @@ export function misplacedIn({ items }: LogItem): readonly Diagnostic[] {
     if (item.kind === 'replicate') return misplaced('`replicate all`', item.span);
     if (item.kind !== 'role') return [];
     if (item.external) return misplaced('an external role', item.header);
+    if (item.groups !== null) return misplaced('a role with groups', item.header);
     return item.log === null ? [] : misplaced('a replicated role', item.header);
   });
 }

@@ -1,5 +1,6 @@
 /**
- * Checks roles and channels: sizes, components, timers, constant facts, stratification and routes.
+ * Checks roles and channels: sizes, components, groups, timers, constant facts, stratification and
+ * routes.
  */
 
 import { defaultLimits } from '../../../base/limits.ts';
@@ -9,6 +10,7 @@ import { printHead } from '../../ir/print/clause.ts';
 import { printExpression } from '../../ir/print/expression.ts';
 import type { Channel, Role } from '../../ir/program.ts';
 import { roleNamed, visibleIn } from '../../ir/schema.ts';
+import { entersFamily } from '../../ir/size.ts';
 import { tickDependences, unstratifiableCycles } from '../../ir/stratification.ts';
 import { type Column, printType } from '../../ir/type.ts';
 import { syntaxMessages } from '../messages.ts';
@@ -59,6 +61,25 @@ function checkRoleHeader(role: Role, context: Context): void {
   }
   if (role.size !== null) requireSize(role, role.size, 'members', context);
   if (role.parts !== null) requireSize(role, role.parts, 'parts', context);
+  if (role.groups !== undefined) checkGroups(role, role.groups, context);
+}
+
+function checkGroups(role: Role, parameter: string, context: Context): void {
+  const { program, diagnostics } = context;
+  const span = declarationSpan(context, 'groups', role.name);
+  const value = parameterValues(program).get(parameter);
+  if (role.external || role.of !== null) {
+    diagnostics.push(syntaxMessages.report('IR0515', span, { name: role.name, of: role.of }));
+  } else if (value === undefined) {
+    const known = program.parameters.map(({ name }) => name);
+    diagnostics.push(syntaxMessages.report('IR0516', span, { name: parameter, known }));
+  } else if (value < 1) {
+    const parameters = { role: role.name, what: 'groups', text: parameter, value } as const;
+    diagnostics.push(syntaxMessages.report('IR0308', span, parameters));
+  } else {
+    const amount = { what: `the number of groups of role \`${role.name}\``, value };
+    requireAtMost(amount, defaultLimits.membersMax, span, context);
+  }
 }
 
 function requireSize(
@@ -138,6 +159,14 @@ export function checkChannel(channel: Channel, context: Context): void {
   const isPacked = channel.columns.some(({ type }) => printType(type).includes('packed<'));
   if (isPacked && role(channel.from)?.external === true) {
     diagnostics.push(syntaxMessages.report('IR0815', span, { name: channel.name }));
+  }
+  if (entersFamily(program, channel)) {
+    const ends = { name: channel.name, from: channel.from, to: channel.to };
+    if (role(channel.from)?.external === true) {
+      diagnostics.push(syntaxMessages.report('IR0517', span, ends));
+    } else if (channel.columns[0]?.type.kind !== 'int') {
+      diagnostics.push(syntaxMessages.report('IR0518', span, ends));
+    }
   }
   checkRoute(channel, to, context);
 }

@@ -54,6 +54,7 @@ function multiplicityOf(program: Program, role: Role): string | null {
   if (role.external) return 'only clients';
   if (members > 1) return `${members} members`;
   if (role.parts !== null) return 'partitions';
+  if (role.groups !== undefined) return 'groups';
   const isSplit = role.of !== null || program.roles.some(({ of }) => of === role.name);
   return isSplit ? 'other components in its member' : null;
 }

@@ -45,6 +45,7 @@ function mentionedNames(program: Program): Mentions {
     if (literal.kind !== 'condition' && literal.kind !== 'bind') read.add(literal.atom.relation);
   };
   for (const expression of declaredExpressions(program)) visit(expression);
+  for (const { groups } of program.roles) if (groups !== undefined) parameters.add(groups);
   for (const { body, conclusion, counted } of [...program.invariants, ...program.lemmas]) {
     for (const literal of [...body, ...conclusion, ...(counted?.body ?? [])]) visitLiteral(literal);
   }

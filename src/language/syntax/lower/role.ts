@@ -30,6 +30,7 @@ export function lowerRole(item: RoleItem, lowering: Lowering): Role {
   const name = item.name.text;
   lowering.declarations.set(`role ${name}`, item.name.span);
   if (item.of !== null) requireRole(item.of, lowering);
+  if (item.groups !== null) lowering.declarations.set(`groups ${name}`, item.groups.span);
   const draft: Draft = { relations: [], statics: [], timers: [], initial: [], clauses: [] };
   // Declarations come first, because `persist` may refer to a relation that is declared after it.
   for (const statement of [...item.statements, ...(lowering.scope.inferred.get(name) ?? [])]) {
@@ -44,6 +45,7 @@ export function lowerRole(item: RoleItem, lowering: Lowering): Role {
     size: item.size === null ? null : resolveExpression(item.size, names),
     of: item.of?.text ?? null,
     parts: item.parts === null ? null : resolveExpression(item.parts, names),
+    ...(item.groups !== null && { groups: item.groups.text }),
     ...(item.sequential && { sequential: true }),
     ...(item.log !== null && { log: item.log.text }),
     ...draft,

@@ -32,6 +32,10 @@ export type PlacementTable = {
   };
   IR0513: { name: string };
   IR0514: { name: string; to: string };
+  IR0515: { name: string; of: string | null };
+  IR0516: { name: string; known: readonly string[] };
+  IR0517: { name: string; from: string; to: string };
+  IR0518: { name: string; from: string; to: string };
 };
 
 export const placementMessages: MessageTable<PlacementTable> = {
@@ -167,6 +171,40 @@ export const placementMessages: MessageTable<PlacementTable> = {
     render: ({ name, to }) => ({
       message: `\`${name}\` goes to \`${to}\`, but only an output to clients can be \`stale\``,
       help: ['move `stale` to the channel that carries the answer to the client'],
+    }),
+  },
+  IR0515: {
+    title: '`groups` on an external role or a component',
+    render: ({ name, of }) => ({
+      message: `the ${of === null ? 'external role' : 'component'} \`${name}\` cannot have \`groups\``,
+      help: [
+        of === null
+          ? 'remove `groups`; every group can send to every client'
+          : `remove \`groups\`; a component has the groups of \`${of}\``,
+      ],
+    }),
+  },
+  IR0516: {
+    title: '`groups` without a parameter',
+    render: ({ name, known }) => ({
+      message: `unknown parameter \`${name}\``,
+      help: [...didYouMean(name, known), `declare the number of groups: \`param ${name} = 2\``],
+    }),
+  },
+  IR0517: {
+    title: 'channel from clients to a role with groups',
+    render: ({ name, from, to }) => ({
+      message: `\`${name}\` goes from the external role \`${from}\` to \`${to}\`, which has groups`,
+      help: ['send it to a role without groups, which selects the group and forwards the message'],
+    }),
+  },
+  IR0518: {
+    title: 'missing group column',
+    render: ({ name, from, to }) => ({
+      message: `\`${name}\` enters the groups of \`${to}\`, so its first column must be an \`int\``,
+      help: [
+        `add a first column \`g: int\` that selects the group, or give \`${from}\` the same \`groups\``,
+      ],
     }),
   },
 };

@@ -25,7 +25,7 @@ export type TypeTable = {
   IR0305: object;
   IR0306: object;
   IR0307: { what: string; reason: string };
-  IR0308: { role: string; what: 'members' | 'parts'; text: string; value: number };
+  IR0308: { role: string; what: 'members' | 'parts' | 'groups'; text: string; value: number };
   IR0309: object;
   IR0310: { index: number; found: string };
   IR0311: { problem: 'aggregate' | 'free'; name: string };
@@ -102,7 +102,7 @@ export const typeMessages: MessageTable<TypeTable> = {
     }),
   },
   IR0308: {
-    title: 'role without members or partitions',
+    title: 'role without members, partitions or groups',
     render: ({ role, what, text, value }) => ({
       message: `role \`${role}\` would have no ${what === 'parts' ? 'partitions' : what}: \`${text}\` is ${value}`,
       label: 'must be at least 1',

@@ -233,10 +233,8 @@ function parseRole(c: Cursor): RoleItem | null {
     size = parseExpression(c);
     if (size === null || !close(c, ']', 'the size of the role', opened)) return null;
   }
-  const of = c.acceptWord('of') ? c.name('a role') : undefined;
-  if (of === null) return null;
-  const parts = c.acceptWord('parts') ? parseExpression(c) : undefined;
-  if (parts === null) return null;
+  const placement = parsePlacement(c);
+  if (placement === null) return null;
   const sequential = c.acceptWord('sequential');
   const isReplicated = c.acceptWord('replicated');
   if (isReplicated && !c.expectWord('by')) return null;
@@ -256,14 +254,23 @@ function parseRole(c: Cursor): RoleItem | null {
     name,
     external,
     size,
-    of: of ?? null,
-    parts: parts ?? null,
+    ...placement,
     sequential,
     log,
     statements,
     header,
     span: c.spanFrom(start),
   };
+}
+
+function parsePlacement(c: Cursor): Pick<RoleItem, 'of' | 'parts' | 'groups'> | null {
+  const of = c.acceptWord('of') ? c.name('a role') : undefined;
+  if (of === null) return null;
+  const parts = c.acceptWord('parts') ? parseExpression(c) : undefined;
+  if (parts === null) return null;
+  const groups = c.acceptWord('groups') ? c.name('the name of a parameter') : undefined;
+  if (groups === null) return null;
+  return { of: of ?? null, parts: parts ?? null, groups: groups ?? null };
 }
 
 function parseLog(c: Cursor): LogItem | null {

@@ -9,6 +9,7 @@ import {
   type TopologyNode,
 } from '../../../engine/exec/topology.ts';
 import type { Fact } from '../../../engine/exec/value.ts';
+import { staysInGroup } from '../../../language/ir/size.ts';
 import { ByteWriter } from '../../wire/byte-writer.ts';
 import { type ChannelCodec, writeMessage } from '../../wire/program-codecs.ts';
 import { EncodeFault } from '../../wire/wire-fault.ts';
@@ -114,7 +115,7 @@ export class Dispatcher {
     if (broadcastLanes !== null && this.#sendRun(outbox, route, broadcastLanes, members))
       return null;
     if (reliableLanes !== null && this.#sendRun(outbox, route, reliableLanes, 1)) return null;
-    const to = route.router(destination, fact);
+    const to = route.router(destination, fact, identity.group);
     if (typeof to !== 'number') return to.message;
     if (to === TO_CLIENT) {
       clients.sendToClient(codec, destination, fact);
@@ -151,7 +152,7 @@ export class Dispatcher {
       // A run consists only of broadcasts, or only of single messages.
       const isShared = broadcastLanes !== null && isBroadcast(outbox, this.#at, channel, members);
       if (isShared !== isBroadcastRun) break;
-      const to = router(destination, fact);
+      const to = router(destination, fact, this.#options.identity.group);
       const lane = typeof to === 'number' ? lanes[to] : undefined;
       if (lane === undefined) break;
       writeMessage(lane.frames, codec, fact, options);
@@ -195,13 +196,16 @@ function isBroadcast(
 
 /** `buffers` has one writer per node, which all channels share. */
 function routeOf(
-  { topology, links, batching }: DispatcherOptions,
+  { topology, identity, links, batching }: DispatcherOptions,
   codec: ChannelCodec,
   buffers: (ByteWriter | undefined)[],
 ): ChannelRoute {
   const { name, to } = codec.info.channel;
   const members = topology.members(to);
-  const receivers = topology.nodes.filter(({ role }) => role === to);
+  const stays = staysInGroup(topology.program, codec.info.channel);
+  const receivers = topology.nodes.filter(
+    ({ role, group }) => role === to && (!stays || group === identity.group),
+  );
   const lanesTo = (group: (node: TopologyNode) => readonly TopologyNode[]): (Lane | undefined)[] =>
     topology.nodes.map((node) => {
       if (node.role !== to) return undefined;

@@ -22,7 +22,12 @@ import {
 } from '../../../engine/exec/fault.ts';
 import type { NodeCode } from '../../../engine/exec/node-code.ts';
 import type { NodeInput, Outgoing } from '../../../engine/exec/node-state.ts';
-import { linkedNodes, type Topology, type TopologyNode } from '../../../engine/exec/topology.ts';
+import {
+  linkedNodes,
+  nameInGroup,
+  type Topology,
+  type TopologyNode,
+} from '../../../engine/exec/topology.ts';
 import type { Fact } from '../../../engine/exec/value.ts';
 import { isFaultChannel } from '../../../language/ir/rejection.ts';
 import { programCodecs } from '../../wire/program-codecs.ts';
@@ -304,7 +309,7 @@ export class Node {
 
   /**
    * A node is ready if its member runs, it keeps up with its input, and it reaches at least half of
-   * the members of each role that it sends to.
+   * the members of each role and group that it sends to.
    */
   #waitsFor(): string | null {
     const { topology, clock } = this.#options;
@@ -314,8 +319,9 @@ export class Node {
     if (this.#phase === 'waiting') return 'its links to open';
     if (this.#sizer.isBehind(this.#inbox.size, clock.now())) return 'its backlog to clear';
     const away = topology.nodes.filter(({ index }) => this.#links[index]?.isOpen === false);
-    const scarce = away.find(({ role }) => 2 * membersAmong(away, role) > topology.members(role));
-    return scarce === undefined ? null : `half of the members of ${scarce.role}`;
+    const scarce = away.find((node) => 2 * membersAmong(away, node) > topology.members(node.role));
+    if (scarce === undefined) return null;
+    return `half of the members of ${nameInGroup(topology.program, scarce.role, scarce.group)}`;
   }
 
   #dial(peer: TopologyNode): void {

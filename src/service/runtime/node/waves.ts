@@ -107,14 +107,17 @@ function compareWaves(a: WaveId, b: WaveId): number {
   return a.life - b.life || a.number - b.number;
 }
 
-/** Whether at least half of the awaited members of each role have answered. */
+/** Whether at least half of the awaited members of each role and group have answered. */
 function isDone({ awaited, unanswered }: Wave): boolean {
   const late = [...unanswered];
-  return late.every(({ role }) => 2 * membersAmong(late, role) <= membersAmong(awaited, role));
+  return late.every((node) => 2 * membersAmong(late, node) <= membersAmong(awaited, node));
 }
 
-/** Counts the members of a role to which at least one of the nodes belongs. */
-export function membersAmong(nodes: readonly TopologyNode[], role: string): number {
-  const ofRole = nodes.filter((node) => node.role === role);
+/** Counts the members of a role in one group to which at least one of the nodes belongs. */
+export function membersAmong(
+  nodes: readonly TopologyNode[],
+  { role, group }: TopologyNode,
+): number {
+  const ofRole = nodes.filter((node) => node.role === role && node.group === group);
   return new Set(ofRole.map(({ member }) => member)).size;
 }
