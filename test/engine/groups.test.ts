@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { topologyOf } from '../../src/engine/exec/topology.ts';
+import { defaultFaultRates } from '../../src/engine/sim/faults.ts';
 import { defaultSimulationOptions, simulate } from '../../src/engine/sim/simulate.ts';
 import { defaultScope } from '../../src/engine/verify/model/scope.ts';
 import { verify } from '../../src/engine/verify/verify.ts';
@@ -47,6 +48,12 @@ describe('the simulator', () => {
       simulate(load(text), { ...defaultSimulationOptions, seed, faults });
     expect(run(groupedVoting).invariants[0]?.verdict).toBe('held');
     expect(run(misrouted).invariants[0]?.verdict).toBe('violated');
+  });
+
+  test('crashes up to `f` members in each group', () => {
+    const rates = { ...defaultFaultRates, betweenUs: 500, lastsUs: 100, eachMax: 9 };
+    const options = { ...defaultSimulationOptions, rates, faults: ['crash'] as const };
+    expect(simulate(load(groupedVoting), options).counters.crashes).toBe(2);
   });
 
   test('checks the key of a channel within a family for each group', () => {

@@ -156,7 +156,7 @@ class FactParser {
 
   /**
    * Reads `@node`, or returns null if no `@` follows. A node is written as a process
-   * (`acceptor:1/0`), a member (`acceptor:1` or `1`), a role (`acceptor`), or `_` for all. A role
+   * (`acceptor.2:1/0`), a member (`acceptor:1` or `1`), a role (`acceptor`), or `_` for all. A role
    * or member of the original names all processes that a plan gives it.
    */
   #nodes(all: readonly { name: string; member: number }[]): readonly string[] | null {
@@ -164,7 +164,7 @@ class FactParser {
     const { topology, declared } = this.#scope;
     const first = this.#next;
     let name = this.#take(this.#kind === 'int' ? 'int' : 'name', 'a node');
-    for (const mark of [':', '/'] as const)
+    for (const mark of ['.', ':', '/'] as const)
       if (this.#accept(mark)) name += mark + this.#take('int', 'a number');
     const roles = [declared.role, baseRole(topology.program, declared.role)];
     const chosen = all.filter((node) => {

@@ -18,6 +18,7 @@ import { variablesOf } from '../../language/ir/expression.ts';
 import { printLiteral } from '../../language/ir/print/clause.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
+import { staysInGroup } from '../../language/ir/size.ts';
 import { type Fact, keyOfFact } from '../exec/value.ts';
 import type { LoggedMessage } from '../sim/input-log.ts';
 import { type Obstacle, rankCauses } from './causes.ts';
@@ -129,14 +130,21 @@ class Search {
       const note = `${late.from} sent it at ${printTime(late.at)}, too late for the tick at ${printTime(this.#deadline)}`;
       return [{ kind: 'timing', fact, note, evidence: () => [this.#why.sent(late)] }];
     }
-    const { from } = defined(channelNamed(program, name), 'a channel');
-    if (roleNamed(program, from)?.external) return [unrequested(program, fact, sent[0])];
+    const channel = defined(channelNamed(program, name), 'a channel');
+    if (roleNamed(program, channel.from)?.external) return [unrequested(program, fact, sent[0])];
     const member = to === null ? null : memberInName(to);
-    const routed = sent.find(({ origin }) => origin?.destination === member);
+    const group = staysInGroup(program, channel)
+      ? nodes.find((each) => each.name === to)?.group
+      : undefined;
+    const senders = nodes.filter((each) => group === undefined || each.group === group);
+    const routed = sent.find(
+      ({ origin, from }) =>
+        origin?.destination === member && senders.some((each) => each.name === from),
+    );
     if (routed !== undefined)
       return [{ kind: 'underivable', fact, note: `its route leads to ${routed.to}` }];
     const obstacles: Obstacle[] = [];
-    for (const sender of nodes) {
+    for (const sender of senders) {
       for (const clause of roleNamed(program, sender.role)?.clauses ?? []) {
         if (clause.kind !== 'send' || clause.head.relation !== name) continue;
         const node = run.node(sender.name);

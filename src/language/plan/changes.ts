@@ -47,6 +47,7 @@ function roleChange(role: PlanRole, before: PlanRole | undefined): RoleChange {
     addedClauses.length === 0 &&
     role.instances === before.instances &&
     role.of === before.of &&
+    role.groups === before.groups &&
     role.partitionKey.join() === before.partitionKey.join();
   return same
     ? { kind: 'kept', role }

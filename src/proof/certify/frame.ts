@@ -8,7 +8,7 @@ import { namesReadBy } from '../../language/ir/clause.ts';
 import { printExpression } from '../../language/ir/print/expression.ts';
 import type { Channel, Program, Role } from '../../language/ir/program.ts';
 import { baseRole, channelNamed, roleNamed } from '../../language/ir/schema.ts';
-import { membersOf, partitionsOf } from '../../language/ir/size.ts';
+import { entersFamily, familyOf, membersOf, partitionsOf } from '../../language/ir/size.ts';
 import { sameTypes } from './compare.ts';
 import { equivalent } from './product.ts';
 import { covered, demand } from './proof.ts';
@@ -51,6 +51,12 @@ export function checkFrame(step: Step, accounted: Accounted): void {
       return [channel?.from, channel?.to].map((end) => roleNamed(program, end ?? ''));
     });
     demand(!ends.some((end) => end?.external), `clients would see the change to \`${name}\``);
+    // The arguments know nothing of groups, so none may change the column that selects one.
+    const selectsGroup = [before, after].some((program) => {
+      const channel = channelNamed(program, name);
+      return channel !== undefined && entersFamily(program, channel);
+    });
+    covered(!selectsGroup, `the step changes \`${name}\`, whose first column selects a group`);
   }
 }
 
@@ -90,7 +96,7 @@ function checkSpecification({ before, after }: Step, accounted: Accounted): void
   }
 }
 
-/** An image runs in the same member, and has new partitions only if the argument allows them. */
+/** An image runs in the same member and group, and has new partitions only if the argument allows them. */
 function checkMembers({ before, after }: Step, role: Role, image: Role, accounted: Accounted) {
   const member = baseRole(before, role.name);
   demand(
@@ -98,6 +104,10 @@ function checkMembers({ before, after }: Step, role: Role, image: Role, accounte
       image.external === role.external &&
       membersOf(after, member) === membersOf(before, member),
     `\`${image.name}\` does not have the members of \`${role.name}\``,
+  );
+  demand(
+    familyOf(after, image.name) === familyOf(before, role.name),
+    `\`${image.name}\` does not have the groups of \`${role.name}\``,
   );
   demand(
     accounted.partitioned === image.name ||

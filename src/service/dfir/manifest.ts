@@ -14,6 +14,7 @@ import {
   wireTopology,
 } from '../../engine/exec/topology.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
+import { groupsOf, partitionsOf, staysInGroup } from '../../language/ir/size.ts';
 import { type Column, latticeType, type Type } from '../../language/ir/type.ts';
 import { elementOf } from '../../language/ir/typing.ts';
 import { defaultRuntimeLimits } from '../runtime/limits.ts';
@@ -44,6 +45,7 @@ export function manifestOf(program: Program, origin?: Omit<Lineage, 'program'>):
       to: roleIndex(channel.to),
       shape: factShape(channel.columns, topology),
       isSequenced: sequenced,
+      staysInGroup: staysInGroup(program, channel),
       isLossy: channel.flags.lossy,
       senderPath: senderPath(program, channel),
     })),
@@ -73,11 +75,11 @@ function describeRole(topology: Topology, role: Role): object {
   const common = { name: role.name, members: members(role.name), isExternal: role.external };
   if (role.external) return common;
   const code = compileRole(program, role, { ...defaultCompileOptions, members });
-  const ofRole = nodes.filter((node) => node.role === role.name);
   return {
     ...common,
-    firstNode: ofRole[0]?.index ?? 0,
-    parts: ofRole.filter(({ member }) => member === 0).length,
+    firstNode: nodes.findIndex((node) => node.role === role.name),
+    groups: groupsOf(program, role.name),
+    parts: partitionsOf(program, role.name),
     timersMs: Array.from(code.timers.values(), ({ periodMs }) => periodMs),
     delaysMs: code.sites.map(({ delayMs }) => delayMs),
     durable: code.durable.map(({ slot }) =>

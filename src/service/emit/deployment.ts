@@ -7,7 +7,14 @@ import { stringify } from 'yaml';
 import { at, defined } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
 import { unusedName } from '../../base/unused-name.ts';
-import { clientFacingNodes, linkedNodes, type Topology } from '../../engine/exec/topology.ts';
+import {
+  clientFacingNodes,
+  type FaultDomain,
+  linkedNodes,
+  nameInGroup,
+  type Topology,
+  type TopologyNode,
+} from '../../engine/exec/topology.ts';
 import { awaitedCounts } from '../../language/ir/awaited-counts.ts';
 import { parameterValues } from '../../language/ir/constant.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
@@ -28,11 +35,11 @@ const nodeFolder = `${paths.volume}/node`;
 /** The user and group of the image. */
 export const USER_ID = 1000;
 
-/** The nodes that run one partition of one role: one for each member. */
+/** The nodes that run one partition of one role in one of its groups: one for each member. */
 export interface Group {
   /** A DNS label. The container of member 2 is `NAME-2`. */
   readonly name: string;
-  /** A DNS label for the base role. All of its containers with the same number form a member. */
+  /** A DNS label for the base role in its group. Its containers with one number form a member. */
   readonly base: string;
   /** The names of the nodes, by member. */
   readonly nodes: readonly string[];
@@ -80,18 +87,26 @@ export function describeDeployment(
   // Base roles and groups are named independently, and neither may take the gateway's name.
   const baseNames = new Set([gateway]);
   const groupNames = new Set([gateway]);
-  const claimName = (taken: Set<string>, role: string, suffix = ''): string => {
-    const name = unusedName(dnsLabel(`${options.name}-${role}`, stemLengthMax) + suffix, taken);
+  const claimName = (
+    taken: Set<string>,
+    { role, group }: FaultDomain | TopologyNode,
+    suffix = '',
+  ): string => {
+    const stem = `${options.name}-${nameInGroup(topology.program, role, group)}`;
+    const name = unusedName(dnsLabel(stem, stemLengthMax) + suffix, taken);
     taken.add(name);
     return name;
   };
-  const baseRoles = new Set(topology.domains.map(({ role }) => role));
-  const bases = new Map([...baseRoles].map((role) => [role, claimName(baseNames, role)]));
+  const firstMembers = topology.domains.filter(({ member }) => member === 0);
+  const bases = new Map(firstMembers.map((domain) => [domain.index, claimName(baseNames, domain)]));
   const partitions = groupBy(topology.nodes, ({ role, part }) => `${role}/${part}`);
   const named = [...partitions.values()].map((nodes) => {
-    const { name, role, part } = at(nodes, 0);
-    const isPartitioned = name.includes('/');
-    return { name: claimName(groupNames, role, isPartitioned ? `-p${part}` : ''), nodes };
+    const first = at(nodes, 0);
+    const [, partition] = first.name.split('/');
+    return {
+      name: claimName(groupNames, first, partition === undefined ? '' : `-p${partition}`),
+      nodes,
+    };
   });
   const clientFacing = new Set(clientFacingNodes(topology));
   const groups = named.map(({ name, nodes }): Group => {
@@ -101,7 +116,7 @@ export function describeDeployment(
     const targets = named.filter((other) => other.nodes.some((node) => linked.has(node)));
     return {
       name,
-      base: defined(bases.get(at(topology.domains, first.domain).role), 'base roles have names'),
+      base: defined(bases.get(first.domain), 'base roles have names'),
       nodes: nodes.map((node) => node.name),
       secondsPerCommand: utilization / plan.predicted.throughput,
       linked: targets.map((target) => target.name),

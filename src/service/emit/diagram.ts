@@ -129,12 +129,12 @@ function sideOf(
 }
 
 function details(role: PlanRole, isBusiest: boolean): readonly string[] {
-  const { instances, of, partitionKey } = role;
+  const { instances, of, groups, partitionKey } = role;
   const members = of === 1 ? '1 member' : `${of} members`;
   const times = of === 1 ? '' : `${members} × `;
   const size = instances === 1 ? members : `${times}${instances} processes`;
   return [
-    size,
+    groups === undefined ? size : `${groups} groups × ${size}`,
     ...(partitionKey.length === 0 ? [] : [`by ${partitionKey.join(', ')}`]),
     ...(isBusiest ? ['bottleneck'] : []),
   ];

@@ -27,6 +27,13 @@ export function migrate(request: MigrationRequest): Result<Migration, Refusal> {
   const source = opened.value;
   const path = locateTarget(to, source);
   if (path.kind === 'err') return path;
+  const grouped = [...source.lineage.program.roles, ...target.program.roles].find(
+    ({ groups }) => groups !== undefined,
+  );
+  if (grouped !== undefined) {
+    const remedy = 'keep the old plan, or start the new one on an empty folder';
+    return refuse('input', `\`${grouped.name}\` has groups, whose data cannot be moved; ${remedy}`);
+  }
   // Another program may have other external functions, without which its logs cannot be read.
   const difference = programDifference(source.lineage.original, target.original);
   if (difference !== null) return refuse('input', difference);

@@ -173,6 +173,10 @@ class Indexer {
   #roleItem(item: RoleItem): void {
     this.#expressions([item.size, item.parts]);
     if (item.of !== null) this.#roleName(item.of);
+    if (item.groups !== null) {
+      const { text, span } = item.groups;
+      this.#refer(span, [this.#namespace.scope.parameters.get(text)?.name]);
+    }
     if (item.log !== null) this.#logName(item.log);
     for (const { name, span } of this.#namespace.scope.inferred.get(item.name.text) ?? []) {
       this.definitions.set(name, { kind: 'relation', name, span, parent: item.name });

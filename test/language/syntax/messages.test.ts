@@ -133,6 +133,14 @@ const rows: readonly Row[] = [
   ['IR0511', 'b', 'role b[3] of a {\n}\n~ r(x) :+ r(x)'],
   ['IR0513', 'c', 'role b external\nchannel c(x: int): b -> b\n~ r(x) :+ r(x)'],
   ['IR0514', 'c', 'channel c(x: int): a -> a stale\n~ c@me(x) :~ r(x)'],
+  ['IR0515', 'g', 'param g = 2\nrole c of a groups g {\n}\n~ r(x) :+ r(x)'],
+  ['IR0516', 'g', 'role b groups g {\n}\n~ r(x) :+ r(x)'],
+  [
+    'IR0517',
+    'c',
+    'param g = 2\nrole b groups g {\n}\nrole e external\nchannel c(x: int): e -> b\n~ r(x) :+ r(x)',
+  ],
+  ['IR0518', 'c', 'param g = 2\nrole b groups g {\n}\nchannel c(): a -> b\n~ c@y() :~ r(_), b(y)'],
 
   // Invariants, history and workload.
   ['IR0601', '!r(x)', 'invariant i: s(x), !r(x) => false\n~ r(x) :+ r(x)'],

@@ -17,6 +17,7 @@ import { parsePeers } from '../../../src/service/wire/peers.ts';
 import { printAddress } from '../../../src/service/wire/stream.ts';
 import { engineCache } from '../../../src/tools/cli/input/dfir-engine.ts';
 import { compiledPath } from '../../support/compiled.ts';
+import { groupedVoting } from '../../support/grouped.ts';
 import { integration } from '../../support/tiers.ts';
 import { freshFolder, run, runProcess } from '../../tools/cli/support.ts';
 import { optimized } from '../migrate/support.ts';
@@ -74,6 +75,23 @@ test(
     expect(await cluster.finish()).toEqual([]);
     expect(cluster.supervisor.failures).toEqual([]);
     expect(cluster.nodes.filter(({ status }) => status?.counters.malformed !== 0)).toEqual([]);
+  },
+);
+
+test.for(['dfir', 'both'] as const)(
+  'the engines (%s) route to groups alike',
+  integration,
+  async (engines) => {
+    const program = programOf(groupedVoting);
+    const cluster = new TestCluster(program, entry, await runningOn(engines, program));
+    onTestFinished(() => cluster.remove());
+    await cluster.start();
+    for (const [id, key] of [0, 1, -1, 4].entries()) {
+      const request = { channel: 'request', fact: [0, id, key], members: 1 };
+      const reply = await cluster.request(request, { channel: 'reply', client: 0, id });
+      expect(reply).toEqual([id, key]);
+    }
+    await cluster.until((nodes) => nodes.every(({ status }) => (status?.counters.sent ?? 0) >= 2));
   },
 );
 

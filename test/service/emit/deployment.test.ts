@@ -15,6 +15,7 @@ import {
 } from '../../../src/service/emit/deployment.ts';
 import { kubernetesFiles } from '../../../src/service/emit/kubernetes.ts';
 import { parsePeers } from '../../../src/service/wire/peers.ts';
+import { groupedVoting } from '../../support/grouped.ts';
 import { programOf } from '../../support/protocols.ts';
 import { samplePlan } from '../../support/sample-plan.ts';
 
@@ -181,4 +182,16 @@ test('on DFIR, nodes start the binary without a plan, and gateways stay on Node.
   expect(new Set(starts.map((argv) => argv.slice(0, 2).join(' ')))).toEqual(
     new Set(['/app/compart-node --peers=peers.json', 'gateway plan.json']),
   );
+});
+
+test('each group has its own sets of containers, which link only within it', () => {
+  const grouped = wireTopology(programOf({ name: 'grouped.ir', text: groupedVoting }), {});
+  const { groups } = describeDeployment(samplePlan, grouped, { ...deployment, name: 'x' });
+  expect(groups.map(({ name, base, linked }) => [name, base, ...linked])).toEqual([
+    ['x-router', 'x-router', 'x-leader-0', 'x-leader-1'],
+    ['x-leader-0', 'x-leader-0', 'x-voter-0'],
+    ['x-leader-1', 'x-leader-1', 'x-voter-1'],
+    ['x-voter-0', 'x-voter-0', 'x-leader-0'],
+    ['x-voter-1', 'x-voter-1', 'x-leader-1'],
+  ]);
 });

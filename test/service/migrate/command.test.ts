@@ -142,6 +142,12 @@ test.each<[string, () => unknown, number, RegExp]>([
   ['nodes of two deployments', mixDeployments, 2, /knew server:1 with another folder/],
   ['an old copy', () => replace(`${first}/node.json`, '"life": 0', '"life": 7'), 2, /old copy/],
   ['another program', () => replace('p.ir', 'persist seen', ''), 2, /ran another program/],
+  [
+    'groups',
+    () => fs.appendFileSync('p.ir', 'role spare groups n {\n}\n'),
+    2,
+    /`spare` has groups/,
+  ],
   ['other parameters', () => replace('p.ir', 'n = 2', 'n = 3'), 2, /give the target --set n=2/],
   ['a target with data', () => fs.mkdirSync('new/x', { recursive: true }), 2, /new is not empty/],
   ['a target that is a file', () => fs.writeFileSync('new', ''), 2, /new is a file/],

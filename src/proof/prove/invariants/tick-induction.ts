@@ -66,7 +66,10 @@ export async function proveByTicks(
   signal?: AbortSignal,
 ): Promise<ReadonlyMap<Invariant, TickProof>> {
   // The processes of a member share one id, so the history cannot record which of them held a fact.
-  if (program.roles.some(({ of, parts }) => of !== null || parts !== null)) return new Map();
+  const isDivided = program.roles.some(
+    ({ of, parts, groups }) => of !== null || parts !== null || groups !== undefined,
+  );
+  if (isDivided) return new Map();
   const induction = new Induction(program);
   const search = new Search(induction, solver, signal);
   await search.run();

@@ -5,7 +5,7 @@ import { constantIn } from '../../../language/ir/constant.ts';
 import type { Expression } from '../../../language/ir/expression.ts';
 import type { Program, Role } from '../../../language/ir/program.ts';
 import { baseRole, roleNamed } from '../../../language/ir/schema.ts';
-import { partitionsOf } from '../../../language/ir/size.ts';
+import { entersFamily, groupsOf, partitionsOf } from '../../../language/ir/size.ts';
 import { printType } from '../../../language/ir/type.ts';
 import { type ClauseCode, emitClause } from './clause.ts';
 import { borrowed, type Code, emitExpression, itemOf, owned } from './expression.ts';
@@ -178,7 +178,7 @@ function emitHostLink(context: RoleContext, clauses: readonly ClauseCode[]): Lin
     const { name, channel, types } = outbox;
     const value = `Outbox::new(${channelNumber(program, channel.name)}, ${channel.flags.ordered})`;
     fields.push(`${name}: Outbox<${rowType(types)}> = ${value};`);
-    return `db.${name}.flush(outcome, |row| ${emitRoute(context, outbox)});`;
+    return `db.${name}.flush(outcome, |row| ${emitPart(context, outbox)});`;
   });
   const searches = clauses.flatMap(({ plan: { index }, name, faultSearch }) =>
     faultSearch === null ? [] : [`${index} => faults::${name}(db, search),`],
@@ -296,6 +296,17 @@ function emitInitialFacts(context: RoleContext): Lines {
     const insert = withFact(context, table, args, (fact) => `db.${table.name}.insert(${fact});`);
     return layout.stable.has(table.slot) ? block('if !is_restart', [insert]) : [insert];
   });
+}
+
+/** Emits `Outgoing::partition` for the message `row`. It includes a group that `row` selects. */
+function emitPart(context: RoleContext, outbox: Outbox): string {
+  const { program } = context;
+  const partition = emitRoute(context, outbox);
+  if (!entersFamily(program, outbox.channel)) return partition;
+  const { to } = outbox.channel;
+  const selector = itemOf(rowCode('row', outbox), 0).text;
+  const group = `partition((${selector},), ${groupsOf(program, to)})`;
+  return `${partition}.map(|part: u32| ${group} * ${partitionsOf(program, to)} + part)`;
 }
 
 /** Emits the partition that receives the message `row`, or `None` if it has none. */

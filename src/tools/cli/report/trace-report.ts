@@ -114,7 +114,7 @@ export function whyReport(document: PlanDocument, roleName: string, stream: Stre
     role.utilization === undefined
       ? ''
       : `, busy ${Math.round(role.utilization * 100)}% of the time at the predicted throughput`;
-  const size = `${counted(role.instances * role.of, 'machine')}${use}`;
+  const size = `${counted(role.instances * role.of * (role.groups ?? 1), 'machine')}${use}`;
   let history = `was split from ${role.origin}`;
   if (steps.length === 0) history = 'is unchanged';
   else if (roleName === role.origin) history = 'is what remains of the original role';

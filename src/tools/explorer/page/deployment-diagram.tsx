@@ -30,7 +30,13 @@ export function timeOf({ predicted }: DeploymentSummary, role?: Role): number {
   return (1e6 * utilization) / predicted.throughput;
 }
 
-function sizeText({ instances, of, partitionKey }: Role): string {
+function sizeText(role: Role): string {
+  return role.groups === undefined
+    ? groupSizeText(role)
+    : `${role.groups} groups × ${groupSizeText(role)}`;
+}
+
+function groupSizeText({ instances, of, partitionKey }: Role): string {
   if (instances === 1) return counted(of, of === 1 ? 'process' : 'member');
   const members = of === 1 ? '' : `${of} members × `;
   return `${members}${instances} partitions by ${partitionKey.join(', ')}`;

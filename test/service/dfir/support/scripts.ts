@@ -24,6 +24,7 @@ import type { Fact } from '../../../../src/engine/exec/value.ts';
 import { constantIn } from '../../../../src/language/ir/constant.ts';
 import type { Program } from '../../../../src/language/ir/program.ts';
 import { roleNamed } from '../../../../src/language/ir/schema.ts';
+import { entersFamily, groupsOf } from '../../../../src/language/ir/size.ts';
 import type { Column } from '../../../../src/language/ir/type.ts';
 import { ByteWriter } from '../../../../src/service/wire/byte-writer.ts';
 import { type FactCodec, factCodec } from '../../../../src/service/wire/fact-codec.ts';
@@ -190,7 +191,9 @@ export class Script {
     const parts = roleNamed(program, channel.to)?.parts;
     const count = parts == null ? 1 : constantIn(program, parts);
     const key = count === 1 ? [] : compilePartitionKey(program, channel, functions)(fact);
-    const partition = key === null ? '?' : partitionOf(key, count);
+    const groups = entersFamily(program, channel) ? groupsOf(program, channel.to) : 1;
+    const group = partitionOf(fact.slice(0, 1), groups);
+    const partition = key === null ? '?' : group * count + partitionOf(key, count);
     return `send:${index}:${destination}:${partition}:${this.#hex(channel.columns, fact)}`;
   }
 

@@ -67,6 +67,7 @@ pub struct Outgoing {
     /// The receiving member or client. The host checks that it exists.
     pub member: u32,
     /// The partition of that member, or `None` if the partition key cannot be evaluated.
+    /// On a channel that enters a family, it is `group * partitions + partition`.
     pub partition: Option<u32>,
     /// Indexes `Outcome::facts`.
     pub fact: u32,

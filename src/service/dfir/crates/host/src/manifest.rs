@@ -22,8 +22,9 @@ pub struct Role {
     pub name: String,
     pub members: u64,
     pub is_external: bool,
-    /// Its nodes are numbered from here, by member and then by partition.
+    /// Its nodes are numbered from here, by group, then by member, and then by partition.
     pub first_node: usize,
+    pub groups: usize,
     pub parts: usize,
     pub timers_ms: Vec<f64>,
     pub delays_ms: Vec<f64>,
@@ -44,6 +45,8 @@ pub struct Channel {
     /// True if its messages are numbered, and retransmitted until they are acknowledged.
     pub is_sequenced: bool,
     pub is_lossy: bool,
+    /// True if both ends are in one family, so that the receiver has the sender's group.
+    pub stays_in_group: bool,
     /// The place at which a request names its client.
     pub sender_path: Option<Path>,
 }
@@ -58,6 +61,8 @@ pub struct NodeInfo {
     pub name: String,
     pub role: usize,
     pub member: u64,
+    pub group: usize,
+    /// `group * partitions + partition`.
     pub part: u64,
     /// The fault domain, which all nodes of one member share.
     pub domain: usize,
@@ -102,10 +107,10 @@ impl Manifest {
         self.nodes.iter().filter(is_sibling).map(|each| each.index).collect()
     }
 
-    /// Counts the members of a role that have a node among `nodes`.
-    pub fn count_members(&self, nodes: &[usize], role: usize) -> u64 {
-        let of_role =
-            nodes.iter().map(|&index| &self.nodes[index]).filter(|node| node.role == role);
+    /// Counts the members with the role and group of `like` that have a node among `nodes`.
+    pub fn count_members(&self, nodes: &[usize], like: &NodeInfo) -> u64 {
+        let is_alike = |node: &&NodeInfo| node.role == like.role && node.group == like.group;
+        let of_role = nodes.iter().map(|&index| &self.nodes[index]).filter(is_alike);
         let members: std::collections::BTreeSet<u64> = of_role.map(|node| node.member).collect();
         members.len() as u64
     }

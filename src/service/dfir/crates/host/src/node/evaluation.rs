@@ -252,10 +252,14 @@ impl Node {
             self.inbound.send_to_client(index, member, fact, &mut self.env);
             return Ok(());
         }
-        let part = partition.filter(|&part| (part as usize) < role.parts);
+        let part = partition.filter(|&part| (part as usize) < role.groups * role.parts);
         let part =
             part.ok_or_else(|| format!("the partition key of `{name}` cannot be evaluated"))?;
-        let to = role.first_node + member as usize * role.parts + part as usize;
+        let (selected, part) = (part as usize / role.parts, part as usize % role.parts);
+        let group = if channel.stays_in_group { me.group } else { selected };
+        let to = role.first_node
+            + (group * role.members as usize + member as usize) * role.parts
+            + part;
         if to == me.index {
             self.inbox.push(InputKind::Message(index), fact);
         } else {

@@ -284,10 +284,12 @@ impl Node {
         } else {
             let away: Vec<usize> =
                 me.links.iter().copied().filter(|&peer| !self.links[peer].is_open()).collect();
-            let mut roles = manifest.roles.iter().enumerate();
-            let (_, scarce) =
-                roles.find(|(at, role)| 2 * manifest.count_members(&away, *at) > role.members)?;
-            return Some(format!("half of the members of {}", scarce.name));
+            let scarce = away.iter().map(|&peer| &manifest.nodes[peer]).find(|peer| {
+                2 * manifest.count_members(&away, peer) > manifest.roles[peer.role].members
+            })?;
+            let role = &manifest.roles[scarce.role];
+            let group = if role.groups > 1 { format!(".{}", scarce.group) } else { String::new() };
+            return Some(format!("half of the members of {}{group}", role.name));
         };
         Some(what.into())
     }

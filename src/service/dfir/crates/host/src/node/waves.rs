@@ -31,10 +31,9 @@ struct Wave {
 
 impl Wave {
     fn is_done(&self, manifest: &Manifest) -> bool {
-        let mut roles = self.unanswered.iter().map(|&node| manifest.nodes[node].role);
-        roles.all(|role| {
-            2 * manifest.count_members(&self.unanswered, role)
-                <= manifest.count_members(&self.awaited, role)
+        self.unanswered.iter().map(|&node| &manifest.nodes[node]).all(|late| {
+            2 * manifest.count_members(&self.unanswered, late)
+                <= manifest.count_members(&self.awaited, late)
         })
     }
 }
