@@ -215,6 +215,10 @@ function emitCall(
 /** Rust has no overloading, so the kind of the first argument prefixes an overloaded name. */
 function builtinCallee(name: string, [first]: readonly Code[]): Callee {
   invariant(isBuiltin(name), 'the checker resolves every function name');
+  if (name === 'unpack' && first !== undefined) {
+    const item = printRustType(at(itemTypes(first.type), 0));
+    return { path: `builtin::unpack::<${item}>`, canFail: false };
+  }
   const overload = builtins[name].signatures.length > 1 ? `${first?.type.kind.toLowerCase()}_` : '';
   const path = `builtin::${overload}${name === 'toList' ? 'to_list' : name}`;
   return { path, canFail: name === 'single' || name === 'concat' };

@@ -12,7 +12,17 @@ import { type Lattice, latticeType, type Type } from '../../../language/ir/type.
 import { elementOf } from '../../../language/ir/typing.ts';
 import { tupleType } from './rust-source.ts';
 
-type Constructor = 'i64' | 'bool' | 'Text' | 'Id' | 'Any' | 'tuple' | 'List' | 'Set' | 'Map';
+type Constructor =
+  | 'i64'
+  | 'bool'
+  | 'Text'
+  | 'Packed'
+  | 'Id'
+  | 'Any'
+  | 'tuple'
+  | 'List'
+  | 'Set'
+  | 'Map';
 
 /** A type whose lattices are replaced by their elements. A `hole` is not known yet. */
 export type RustType =
@@ -36,6 +46,7 @@ export function rustTypeOf(type: Type, program: Program): RustType {
     return typeNamed('Map', of(lattice.key), of(latticeType(lattice.value)));
   };
   if (type.kind === 'tuple') return typeNamed('tuple', ...type.items.map(of));
+  if (type.kind === 'string' && type.packs) return typeNamed('Packed', of(type.packs));
   if (type.kind === 'list') return typeNamed('List', of(type.item));
   return type.kind === 'lattice' ? ofLattice(type.lattice) : typeNamed(scalars[type.kind]);
 }
@@ -50,6 +61,7 @@ function resolved(type: RustType): RustType {
 export function printRustType(type: RustType): string {
   const { kind, args } = resolved(type);
   if (kind === 'hole') return 'i64';
+  if (kind === 'Packed') return 'Text';
   if (kind === 'tuple') return args.length === 0 ? 'Unit' : rowType(args);
   return args.length === 0 ? kind : `${kind}<${args.map(printRustType).join(', ')}>`;
 }
@@ -199,7 +211,7 @@ function instantiate(shape: Shape, bound: Map<string, RustType>): RustType {
   if (shape === 'T' || shape === 'K' || shape === 'V') return remembered(bound, shape, hole());
   if (typeof shape === 'string') return typeNamed(scalars[shape]);
   if ('list' in shape) return typeNamed('List', of(shape.list));
-  if ('packed' in shape) return typeNamed(scalars.string);
+  if ('packed' in shape) return typeNamed('Packed', of(shape.packed));
   if ('set' in shape) return typeNamed('Set', of(shape.set));
   if ('map' in shape) return typeNamed('Map', ...shape.map.map(of));
   return typeNamed('tuple', ...shape.tuple.map(of));

@@ -21,6 +21,10 @@ function randomValue(type: Type, program: Program, prng: Prng, integers: number)
   const several = <T>(item: () => T): T[] => Array.from({ length: prng.below(3) }, item);
   if (type.kind === 'int') return prng.below(integers) - 1;
   if (type.kind === 'bool') return prng.chance(0.5);
+  if (type.kind === 'string' && type.packs !== undefined) {
+    const { packs } = type;
+    return several(() => `,${JSON.stringify(of(packs))}`).join('');
+  }
   if (type.kind === 'string') return at(texts, prng.below(texts.length));
   if (type.kind === 'id') return prng.below(memberCount(program, type.role, 2));
   if (type.kind === 'tuple') return type.items.map(of);

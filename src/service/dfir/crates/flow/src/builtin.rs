@@ -132,6 +132,9 @@ pub fn text_concat(a: &Text, b: &Text) -> Result<Text, Undefined> {
     Ok([&**a, &**b].concat().into())
 }
 
+pub use crate::packed::{pack, unpack};
+pub use text_concat as packed_concat;
+
 /// Undefined beyond 2^22 items.
 pub fn list_concat<T: Value>(a: &List<T>, b: &List<T>) -> Result<List<T>, Undefined> {
     if a.0.len() + b.0.len() > 1 << 22 {

@@ -15,6 +15,7 @@ pub mod int;
 mod lattice;
 pub mod merge;
 mod outbox;
+mod packed;
 mod records;
 mod recursion;
 mod relation;

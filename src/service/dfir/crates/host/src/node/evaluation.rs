@@ -257,9 +257,8 @@ impl Node {
             part.ok_or_else(|| format!("the partition key of `{name}` cannot be evaluated"))?;
         let (selected, part) = (part as usize / role.parts, part as usize % role.parts);
         let group = if channel.stays_in_group { me.group } else { selected };
-        let to = role.first_node
-            + (group * role.members as usize + member as usize) * role.parts
-            + part;
+        let to =
+            role.first_node + (group * role.members as usize + member as usize) * role.parts + part;
         if to == me.index {
             self.inbox.push(InputKind::Message(index), fact);
         } else {
