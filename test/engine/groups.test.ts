@@ -53,7 +53,7 @@ describe('the simulator', () => {
   test('crashes up to `f` members in each group', () => {
     const rates = { ...defaultFaultRates, betweenUs: 500, lastsUs: 100, eachMax: 9 };
     const options = { ...defaultSimulationOptions, rates, faults: ['crash'] as const };
-    expect(simulate(load(groupedVoting), options).counters.crashes).toBe(2);
+    expect(simulate(load(groupedVoting), options).figures.crashes).toBe(2);
   });
 
   test('checks the key of a channel within a family for each group', () => {

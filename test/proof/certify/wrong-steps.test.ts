@@ -7,6 +7,7 @@ import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { commandSet, load } from '../../engine/verify/support.ts';
 import { applyChanges, type Change } from '../../rules/broken-plans/plan.ts';
 import { verifyTiny } from '../../rules/support/apply-rules.ts';
+import { groupedVoting } from '../../support/grouped.ts';
 import { soak } from '../../support/tiers.ts';
 import { ruleNamed, stepsOf } from './support/steps.ts';
 
@@ -217,4 +218,13 @@ channel has(n: int, count: int): store -> client reliable
       expect((await certifyStep(before, after, witness, solver)).status).toBe('uncertified');
     }
   });
+});
+
+test('a step must keep the family of each role', async () => {
+  const text = `${groupedVoting}param others = 2\n`;
+  const witness = { subject: 'voter', roles: {}, argument: { kind: 'equivalent' } } as const;
+  const statusAfter = async (plan: string): Promise<string> =>
+    (await certifyStep(load(text), load(plan), witness, solver)).status;
+  expect(await statusAfter(text)).toBe('certified');
+  expect(await statusAfter(text.replaceAll('groups shards', 'groups others'))).toBe('refuted');
 });
