@@ -51,10 +51,8 @@ export class SimulationRecorder {
   #processesOf(members: string): readonly string[] {
     const { domains, processes } = this.#cluster.deployment;
     const listed = new Set(members.split(', '));
-    const isListed = (domain: number): boolean => {
-      const { role, member } = defined(domains[domain], 'a domain');
-      return listed.has(`${role}:${member}`);
-    };
+    const isListed = (domain: number): boolean =>
+      listed.has(defined(domains[domain], 'a domain').name);
     return processes.filter(({ domain }) => isListed(domain)).map(({ name }) => name);
   }
 

@@ -249,8 +249,8 @@ export function printYaml(...documents: readonly object[]): string {
 export function volumesScript(deployment: Deployment, engine: string): string {
   const { nodes, domains } = deployment.topology;
   const containers = new Map(containersOf(deployment).map(({ node, name }) => [node, name]));
-  const volumes = nodes.map(({ name, role, member, part, domain }) => {
-    const folder = `data/${at(domains, domain).role}-${member}/${role}-${part}`;
+  const volumes = nodes.map(({ name, role, part, domain }) => {
+    const folder = `data/${fileNameOf(at(domains, domain).name)}/${role}-${part}`;
     return `  '${containers.get(name)} ${folder}'`;
   });
   return `#!/usr/bin/env bash

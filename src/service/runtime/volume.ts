@@ -5,12 +5,13 @@
  */
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
+import { at } from '../../base/assert.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Topology, TopologyNode } from '../../engine/exec/topology.ts';
 import { printProgram } from '../../language/ir/print/program.ts';
 import type { Program } from '../../language/ir/program.ts';
-import { baseRole } from '../../language/ir/schema.ts';
 import type { StepRecord } from '../../language/plan/document.ts';
+import { fileNameOf } from '../wire/identity.ts';
 import type { Disk } from './log/disk.ts';
 
 export const VOLUME_FILE = 'node.json';
@@ -70,8 +71,8 @@ export function programRecord({ program, original, steps }: Lineage): ProgramRec
 }
 
 /** Returns the path of a node's folder within that of a deployment. Each member has a folder. */
-export function dataFolderOf({ program }: Topology, { role, member, part }: TopologyNode): string {
-  return join('data', `${baseRole(program, role)}-${member}`, `${role}-${part}`);
+export function dataFolderOf({ domains }: Topology, { role, part, domain }: TopologyNode): string {
+  return join('data', fileNameOf(at(domains, domain).name), `${role}-${part}`);
 }
 
 /** A folder remembers this many earlier lives, which must fit in a handshake. */

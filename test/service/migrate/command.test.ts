@@ -144,7 +144,7 @@ test.each<[string, () => unknown, number, RegExp]>([
   ['another program', () => replace('p.ir', 'persist seen', ''), 2, /ran another program/],
   [
     'groups',
-    () => fs.appendFileSync('p.ir', 'role spare groups n {\n}\n'),
+    () => fs.appendFileSync('p.ir', '\nrole spare groups n {\n}\n'),
     2,
     /`spare` has groups/,
   ],
