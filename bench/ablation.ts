@@ -1,5 +1,5 @@
 /**
- * Measures what each default rule earns: the share of predicted throughput that a plan loses if the
+ * Measures what each rule earns: the share of predicted throughput that a plan loses if the
  * search runs without the rule (ADR 44).
  *
  *     npx tsx bench/ablation.ts [FOLDER...] [--functions FILE.mjs]
@@ -15,11 +15,11 @@ import { publishedModel } from '../cost-models/index.ts';
 import type { Source } from '../src/base/source.ts';
 import type { ExternalFunctions } from '../src/engine/exec/functions.ts';
 import {
-  defaultRules,
   type OptimizeOptions,
   optimize,
   type PlanDocument,
   type Rule,
+  rules,
 } from '../src/index.ts';
 import { readFunctions } from '../src/tools/api/external-functions.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
@@ -33,7 +33,7 @@ const settings: Readonly<Record<string, OptimizeOptions>> = {
   routed: { routeClients: true, machinesMax: 8 },
 };
 
-/** A program with one of the settings, and its plan with all default rules. */
+/** A program with one of the settings, and its plan with all rules. */
 interface Baseline {
   readonly title: string;
   readonly source: Source;
@@ -79,8 +79,8 @@ function mayUse({ trace, search }: PlanDocument, rule: Rule): boolean {
 }
 
 async function lossWithout(rule: Rule, { source, options, document }: Baseline): Promise<number> {
-  const rules = defaultRules.filter((other) => other !== rule);
-  const result = await optimize(source, { ...options, rules });
+  const others = rules.filter((other) => other !== rule);
+  const result = await optimize(source, { ...options, rules: others });
   if (result.kind === 'err') throw new Error(`${source.name} has no plan without ${rule.name}`);
   return 1 - result.value.document.plan.predicted.throughput / document.plan.predicted.throughput;
 }
@@ -117,4 +117,4 @@ const baselines: Baseline[] = [];
 for (const source of programsIn(folders)) baselines.push(...(await baselinesOf(source, functions)));
 
 console.log(headerLines(['Rule', 'Published', 'Plans that may use it', 'Losses above 5 %']));
-for (const rule of defaultRules) console.log(await rowOf(rule, baselines));
+for (const rule of rules) console.log(await rowOf(rule, baselines));

@@ -1,5 +1,5 @@
 /**
- * Measures the time that each rule takes in a search with the default rules, and reports what the
+ * Measures the time that each rule takes in a search with all rules, and reports what the
  * search bounds left out.
  *
  *     npx tsx bench/rules.ts [PROGRAM] [--machines N] [--json]
@@ -10,7 +10,7 @@
  * search of its own.
  */
 import { parseArgs } from 'node:util';
-import { defaultRules } from '../rules/index.ts';
+import { rules } from '../rules/index.ts';
 import type { Program } from '../src/language/ir/program.ts';
 import type { ConditionalRule, Rule, Site } from '../src/optimizer/rewrite/rule.ts';
 import { saturate, searchLimits } from '../src/optimizer/rewrite/saturate.ts';
@@ -86,7 +86,7 @@ const { values: flags, positionals } = parseArgs({
   },
 });
 const [name = 'paxos'] = positionals;
-const measured = defaultRules.map((rule) => ({ rule, account: new RuleTimings() }));
+const measured = rules.map((rule) => ({ rule, account: new RuleTimings() }));
 const using = measured.map(({ rule, account: timings }) => withTimers(rule, timings));
 const { document, saturated } = await optimizeText(
   { name, machines: Number(flags.machines) },

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { publishedModel } from '../cost-models/index.ts';
 import { renderDiagnostics } from '../src/base/diagnostic-text.ts';
 import type { Source } from '../src/base/source.ts';
-import { defaultRules, type Optimized, type OptimizeOptions, optimize } from '../src/index.ts';
+import { rules as allRules, type Optimized, type OptimizeOptions, optimize } from '../src/index.ts';
 import { linkImports } from '../src/language/syntax/link.ts';
 import { importsBeside } from '../src/tools/api/import-files.ts';
 
@@ -45,7 +45,7 @@ export async function optimizeText(
   { name, machines, set = {} }: Case,
   text: string,
   onProgress: OptimizeOptions['onProgress'] = () => {},
-  rules: OptimizeOptions['rules'] = defaultRules,
+  rules: OptimizeOptions['rules'] = allRules,
 ): Promise<Optimized> {
   const source = { name: `${name}.ir`, text };
   const options = { set, rules, model: publishedModel, machinesMax: machines, onProgress };

@@ -5,22 +5,15 @@ import { alias } from './alias/rule.ts';
 import { decoupleAsymmetric } from './decouple/asymmetric/rule.ts';
 import { decoupleAsymmetricPartitioned } from './decouple/asymmetric-partitioned/rule.ts';
 import { decoupleFunctional } from './decouple/functional/rule.ts';
-import { decoupleJournal } from './decouple/journal/rule.ts';
 import { decoupleMonotonic } from './decouple/monotonic/rule.ts';
 import { decoupleMonotonicParts } from './decouple/monotonic-parts/rule.ts';
 import { decoupleMutuallyIndependent } from './decouple/mutually-independent/rule.ts';
 import { decoupleStateMachine } from './decouple/state-machine/rule.ts';
-import { askQuorum } from './normalize/ask-quorum/rule.ts';
-import { batchMessages } from './normalize/batch-messages/rule.ts';
 import { deadCode } from './normalize/dead-code/rule.ts';
 import { edgeTrigger } from './normalize/edge-trigger/rule.ts';
-import { flexibleQuorums } from './normalize/flexible-quorums/rule.ts';
 import { fuseClauses } from './normalize/fuse-clauses/rule.ts';
 import { fuseRoles } from './normalize/fuse-roles/rule.ts';
-import { gridQuorums } from './normalize/grid-quorums/rule.ts';
 import { joinRigidLast } from './normalize/join-rigid-last/rule.ts';
-import { quorumFirst } from './normalize/quorum-first/rule.ts';
-import { shareProxies } from './normalize/share-proxies/rule.ts';
 import { slowPath } from './normalize/slow-path/rule.ts';
 import { takeOnce } from './normalize/take-once/rule.ts';
 import { partitionCoHashing } from './partition/co-hashing/rule.ts';
@@ -32,17 +25,10 @@ import { replicateLattice } from './replicate/lattice/rule.ts';
 
 /** All rules. Passes and refinements are tried in this order. */
 export const rules: readonly Rule[] = [
-  // Whole-program passes. The quorum systems come first because their proofs need the program's
-  // lemmas, which every pass drops.
-  gridQuorums,
-  flexibleQuorums,
+  // Whole-program passes.
   fuseRoles,
   takeOnce,
   slowPath,
-  batchMessages,
-  shareProxies,
-  askQuorum,
-  quorumFirst,
   replicateLattice,
 
   // Equations, which expose places to cut a clause or a role.
@@ -59,7 +45,6 @@ export const rules: readonly Rule[] = [
   decoupleMonotonic,
   decoupleMonotonicParts,
   decoupleStateMachine,
-  decoupleJournal,
   decoupleAsymmetric,
   decoupleAsymmetricPartitioned,
   partitionCoHashing,
@@ -67,11 +52,6 @@ export const rules: readonly Rule[] = [
   partitionPartial,
   partitionSealing,
 ];
-
-/** The default rules: all except the passes that are used only on request. */
-export const defaultRules: readonly Rule[] = rules.filter(
-  (rule) => rule.kind !== 'program' || rule.taken !== 'on-request',
-);
 
 export const passes: readonly PassRule[] = rules.filter((rule) => rule.kind === 'program');
 

@@ -7,7 +7,7 @@
  */
 
 import { costModels, nodeModel } from '../cost-models/index.ts';
-import { defaultRules, rules } from '../rules/index.ts';
+import { rules } from '../rules/index.ts';
 import type { Diagnostic } from './base/diagnostic.ts';
 import { err, map, mapErr, ok, type Result } from './base/result.ts';
 import type { Source } from './base/source.ts';
@@ -74,7 +74,7 @@ export type {
   VerificationResult,
   VerifyOptions,
 };
-export { costModels, defaultRules, rules };
+export { costModels, rules };
 
 type Diagnostics = readonly Diagnostic[];
 
@@ -100,7 +100,7 @@ export type OptimizeOptions = Partial<Omit<OptimizeRequest, 'source'>> &
  * (SIGMOD 2024). The certificate checker then checks each step of the plan, and
  * `document.certificate` holds the result. A refuted step is never returned.
  *
- * @param options By default, predicted throughput is maximized with `defaultRules` on at most three
+ * @param options By default, predicted throughput is maximized with `rules` on at most three
  *   times the machines of the original. `target` is in commands per second. If `signal` aborts, the
  *   best plan so far is returned. `readImport` is as for `load`.
  * @returns `document` is the plan that `optimize --json` prints; its figures are predictions.
@@ -116,7 +116,7 @@ export async function optimize(
   const result = await runOptimizer({
     objective: 'throughput',
     model: nodeModel,
-    rules: defaultRules,
+    rules,
     machinesMax: null,
     target: null,
     seed: 0,
@@ -129,7 +129,7 @@ export async function optimize(
 }
 
 export interface AnalyzeOptions {
-  /** The rules whose legality is checked. The default is `defaultRules`. */
+  /** The rules whose legality is checked. The default is `rules`. */
   readonly rules?: readonly Rule[];
   /** Ends the analysis early. The result then covers the work done so far. */
   readonly signal?: AbortSignal;
@@ -143,7 +143,7 @@ export interface AnalyzeOptions {
  *   the rejected ones (`declined`), each with the side condition that fails.
  */
 export function analyze(program: Program, options: AnalyzeOptions = {}): Promise<Analysis> {
-  return analyzeWithRules(program, options.rules ?? defaultRules, options.signal ?? neverAborted());
+  return analyzeWithRules(program, options.rules ?? rules, options.signal ?? neverAborted());
 }
 
 /** The two modes of `prove`. */

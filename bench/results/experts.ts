@@ -9,11 +9,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { publishedModel } from '../../cost-models/index.ts';
-import { defaultRules, rules } from '../../rules/index.ts';
-import { flexibleQuorums } from '../../rules/normalize/flexible-quorums/rule.ts';
-import { gridQuorums } from '../../rules/normalize/grid-quorums/rule.ts';
 import type { PlanDocument } from '../../src/language/plan/document.ts';
-import type { Rule } from '../../src/optimizer/rewrite/rule.ts';
 import { busiestRole } from '../cost-model/fit.ts';
 import { workOfRoles } from '../cost-model/plan-load.ts';
 import { type Case, optimizeText, readSource } from '../shipped.ts';
@@ -28,10 +24,6 @@ interface LoadProgram {
 export interface ExpertsCase extends Case {
   readonly label: string;
   readonly set: Parameters;
-  /** An opt-in rule that is added to the default rules. */
-  readonly with?: Rule;
-  /** The file of the original, if it is not the shipped protocol. */
-  readonly file?: string;
   /** `machines` is counted by hand, because the program omits idle coordinators and proposers. */
   readonly experts: LoadProgram & { readonly machines: number };
   /** The published original and plan, if they differ from ours. Their replicas are not modelled. */
@@ -77,18 +69,6 @@ export const expertsCases: readonly ExpertsCase[] = [
   paxos('Paxos, 20 machines', { f: 1, machines: 20 }, { p2aProxies: 1, p2bProxies: 2, shards: 2 }),
   paxos('Paxos, 29 machines', { f: 1, machines: 29 }, { p2aProxies: 3, p2bProxies: 3, shards: 3 }),
   paxos('Paxos, f = 2', { f: 2, machines: 46 }, { p2aProxies: 3, p2bProxies: 3, shards: 3 }),
-  onBaseline(
-    gridQuorums,
-    paxos('Paxos, grid', { f: 1, machines: 20 }, { p2aProxies: 1, p2bProxies: 2, shards: 2 }),
-  ),
-  onBaseline(
-    flexibleQuorums,
-    paxos(
-      'Paxos, f = 2, flexible quorums',
-      { f: 2, machines: 46 },
-      { p2aProxies: 3, p2bProxies: 3, shards: 3 },
-    ),
-  ),
   {
     label: 'verified KVS',
     name: 'verified-kvs',
@@ -105,10 +85,9 @@ export const expertsCases: readonly ExpertsCase[] = [
 export async function compareWithExperts(
   each: ExpertsCase,
 ): Promise<ExpertsRow & { readonly document: PlanDocument }> {
-  const using = rules.filter((rule) => rule === each.with || defaultRules.includes(rule));
-  const { file = `protocols/${each.name}.ir` } = each;
+  const file = `protocols/${each.name}.ir`;
   const { text } = readSource(join(root, file));
-  const { document } = await optimizeText(each, text, undefined, using);
+  const { document } = await optimizeText(each, text);
   const { plan, original } = document;
   const before = busiestRoleOf({ file, set: each.set }, []);
   const after = busiestRoleOf(each.experts, []);
@@ -151,12 +130,6 @@ function rulesOf({ trace }: PlanDocument): readonly string[] {
 
 function calibration(name: string, set: Parameters, machines: number): ExpertsCase['experts'] {
   return { file: `cost-models/calibration/${name}.ir`, set, machines };
-}
-
-/** The search with an opt-in quorum rule takes many minutes on the expansion of `paxos.ir`. */
-function onBaseline(rule: Rule, each: ExpertsCase): ExpertsCase {
-  const experts = { ...each.experts, file: 'test/optimizer/experts/scalable-baseline.ir' };
-  return { ...each, with: rule, file: 'bench/baseline/paxos.ir', experts };
 }
 
 function paxos(

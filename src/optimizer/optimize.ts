@@ -18,7 +18,6 @@ import { CERTIFICATE_CONDITION } from '../base/search-record.ts';
 import type { Source } from '../base/source.ts';
 import { runTimeSliced } from '../base/time-slice.ts';
 import type { ExternalFunctions } from '../engine/exec/functions.ts';
-import { findAnswerDifference } from '../engine/sim/compare-answers.ts';
 import {
   measureAtLowRate,
   measureEach,
@@ -26,7 +25,6 @@ import {
 } from '../engine/sim/profile/measure-workload.ts';
 import type { MeasuredLoad } from '../engine/sim/profile/profiler.ts';
 import type { Program } from '../language/ir/program.ts';
-import { machinesOf } from '../language/ir/size.ts';
 import { staleStores } from '../language/ir/stale.ts';
 import { planProblems } from '../language/plan/check.ts';
 import type {
@@ -408,14 +406,11 @@ function saturateInput(
     rate: (role, clause) => rateOf(original, role, clause),
     facts: {
       ...factsOf(original),
-      difference: (before, after) => findAnswerDifference(before, after, request),
       rateWithTimeouts: (after, role, clause) => {
         const profile = slowProfile(after);
         return profile === null ? null : rateOf(profile, role, clause);
       },
       certify: certifyStep,
-      fits: (after) => machinesOf(after) <= (request.machinesMax ?? Number.POSITIVE_INFINITY),
-      optimizesLatency: request.objective === 'latency',
       replicas,
     },
     ...(request.signal === undefined ? {} : { signal: request.signal }),

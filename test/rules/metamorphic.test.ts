@@ -8,11 +8,11 @@
 import { expect, test } from 'vitest';
 import { optimizeText } from '../../bench/shipped.ts';
 import { Prng } from '../../src/base/prng.ts';
-import { findAnswerDifference } from '../../src/engine/sim/compare-answers.ts';
 import { printProgram } from '../../src/language/ir/print/program.ts';
 import { load } from '../engine/verify/support.ts';
 import { shipped, shippedServiceNames } from '../support/protocols.ts';
 import { soak } from '../support/tiers.ts';
+import { findAnswerDifference } from './support/compare-answers.ts';
 import { editNames, respell } from './support/respell.ts';
 
 const seed = 1;

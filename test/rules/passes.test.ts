@@ -4,7 +4,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { passes } from '../../rules/index.ts';
-import { askQuorum } from '../../rules/normalize/ask-quorum/rule.ts';
 import { CERTIFICATE_CONDITION } from '../../src/base/search-record.ts';
 import type { ClientCommand, CommandSet } from '../../src/engine/verify/model/command-set.ts';
 import { printProgram } from '../../src/language/ir/print/program.ts';
@@ -31,19 +30,7 @@ function alone(command: ClientCommand): CommandSet {
 
 /** The summaries of the steps that each pass takes on its examples, in order. */
 const summaries: Readonly<Record<string, readonly string[]>> = {
-  'normalize/grid-quorums': [
-    'uses 2 columns of 2 `store` members instead of 3: `copy` goes to one column, round-robin by `x`, and waits for 2 of one column; other quorums wait for 2 of one column and one member in each of 2 columns',
-  ],
-  'normalize/flexible-quorums': [
-    'uses 2 columns of 2 `store` members instead of 3: `copy` goes to one column, round-robin by `x`, and waits for any 2; other quorums wait for any 3',
-  ],
   'normalize/fuse-roles': ['runs `back` in `front`, and derives `passed` without a message'],
-  'normalize/batch-messages': [
-    'batches the `line` messages of a tick into one `lineBatch` per receiver',
-  ],
-  'normalize/share-proxies': [
-    'sends `copy` through the proxies of all 2 `front` members, round-robin by `x`, and through its own proxy after a retransmission',
-  ],
   'normalize/take-once': [
     'derives each `seen` fact from `kept` only once',
     'derives each `seen` fact from `kept` only once',
@@ -52,55 +39,16 @@ const summaries: Readonly<Record<string, readonly string[]>> = {
   'normalize/slow-path': Array(3).fill(
     'handles `put` at once unless it changes `terms`, and otherwise raises that first',
   ),
-  'normalize/ask-quorum': [
-    'sends `copy` to 2 of 3 members, round-robin by `x`, and to all after a retransmission',
-  ],
-  'normalize/quorum-first': [
-    '`store` processes `copy` immediately at 1 of 2 members, round-robin by `x`, and a second later at the others',
-  ],
-};
-
-const ofQuorumSystems = {
-  'hidden-members': 'clients see the members of `store` through `named`',
-  'only-majorities': '`front.18` uses `refusals` for more than waiting for a majority of `store`',
-  'invariants-kept':
-    '`onePlaced` is proved for majorities, but not when only quorums of different phases intersect',
 };
 
 /** The reason that each condition gives for rejecting its counterexample. */
 const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  'normalize/grid-quorums': ofQuorumSystems,
-  'normalize/flexible-quorums': ofQuorumSystems,
   'normalize/fuse-roles': {
     'one-process': '`back` is partitioned, and fusing would combine the facts of its partitions',
     redirectable: 'clients send `ask` to `back`',
     'owns-its-state': '`front` and `back` each declare their own `held`',
     'said-in-one-place': 'both send `size`, and equal messages of one tick would merge',
     'flushed-first': '`back` could take input in a tick whose flush `front` loses',
-  },
-  'normalize/batch-messages': {
-    unwatched: 'the invariant `told` refers to `line`',
-    'sent-together': '`shop.4` has no triggering event, so it sends only newly derived facts',
-    'nothing-lost': '`line` may lose the one message that replaces several',
-    'repeats-harmless': 'clients count duplicates of `packed`, because it is a `bag`',
-  },
-  'normalize/share-proxies': {
-    unwatched: 'the invariant `told` refers to `copy`',
-    'keeps-order': '`copy` is `ordered`, and the rewrite could reorder its messages',
-    'may-be-lost': '`copy` is not both lossy and duplicating',
-    'told-again': 'no timer retransmits `copy` if a member of the quorum has stopped',
-  },
-  'normalize/ask-quorum': {
-    unwatched: 'the invariant `everywhere` refers to `copy`',
-    'may-be-lost': '`copy` is not both lossy and duplicating',
-    'told-again': 'no timer retransmits `copy` if a member of the quorum has stopped',
-    'answers-alike': 'a client receives each(0, 11) from only one of the two programs',
-  },
-  'normalize/quorum-first': {
-    unwatched: 'the invariant `kept` refers to `copy`',
-    'keeps-order': '`copy` is `ordered`, and the rewrite could reorder its messages',
-    'may-be-lost': '`copy` is not both lossy and duplicating',
-    'told-again': 'no timer retransmits `copy` if a member of the quorum has stopped',
   },
   'replicate/lattice': {
     'merge-of-writes': 'a write to `best` reads `best`, so writes need not commute',
@@ -120,14 +68,7 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 };
 
 /** Model checking the examples of these passes takes up to a minute each. */
-const slowToCheck = [
-  'normalize/slow-path',
-  'normalize/ask-quorum',
-  'normalize/quorum-first',
-  'normalize/grid-quorums',
-  'normalize/flexible-quorums',
-  'normalize/share-proxies',
-];
+const slowToCheck = ['normalize/slow-path'];
 
 for (const rule of passes) {
   test(`${rule.name} applies to its examples and yields well-formed plans`, async () => {
@@ -180,13 +121,3 @@ for (const rule of passes) {
     expect(missing.filter((name) => !comment.includes(`\`${name}\``))).toEqual([]);
   });
 }
-
-test('a pass that omits messages does not apply to a program with an eventual property', async () => {
-  const property = 'eventually everywhere: heard(_, x), store(s) => heard(s, x)';
-  const program = load(`${askQuorum.examples.fires[0]?.program}\n${property}`);
-  const { steps, declined } = await rewritten(program, askQuorum);
-  expect(steps).toEqual([]);
-  expect(declined.map(({ reason }) => reason)).toContain(
-    'the eventual property `everywhere` may need every `copy` to arrive',
-  );
-});

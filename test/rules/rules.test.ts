@@ -75,9 +75,6 @@ const expectedSummaries: Readonly<Record<string, readonly string[]>> = {
     'keeps `owner` on a process of its own',
   ],
   'decouple/state-machine': ['sends `sum` from a process that gets `accepted`, `ask` in batches'],
-  'decouple/journal': [
-    'keeps `total` on a process that gets `accepted`, `ask` from a journal on disk',
-  ],
   'decouple/asymmetric': ['sends `told`, `again` from a process that forwards `alarm` in batches'],
   'decouple/asymmetric-partitioned': [
     'sends `alarm` in batches from processes partitioned by report(k), seen(k), and broadcasts `raise` in barrier rounds',
@@ -133,12 +130,6 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
       '`server.6` and `server.7` may send one `owns` in one tick, which its reader would get twice',
     'may-be-lost': '`owns` is reliable, but a crash could lose its messages',
     unwatched: 'an invariant mentions `member`',
-  },
-  'decouple/journal': {
-    'all-on-disk': 'a crash would lose `last`, but not the journal',
-    'may-be-lost': '`sum` is reliable, but a crash could lose its messages',
-    'may-be-repeated': 'a lost flush would send `sum` twice',
-    'entries-end': '`accepted` may hold forever, and would cause an entry in every tick',
   },
   'decouple/state-machine': {
     'nothing-on-disk': '`total` is on disk',
@@ -201,7 +192,6 @@ const slowToCheck = [
   'alias',
   'decouple/monotonic-parts',
   'partition/dependencies',
-  'decouple/journal',
   'decouple/state-machine',
   'decouple/asymmetric',
   'decouple/asymmetric-partitioned',

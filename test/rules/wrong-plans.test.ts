@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { defaultRules, rules } from '../../rules/index.ts';
+import { rules } from '../../rules/index.ts';
 import { fuseClauses } from '../../rules/normalize/fuse-clauses/rule.ts';
 import { Prng } from '../../src/base/prng.ts';
 import { printClause } from '../../src/language/ir/print/clause.ts';
@@ -68,8 +68,8 @@ test.each(['internal-error', 'textbook-paxos-internal-error'])(
   'every rewrite in the search space of %s has an application',
   soak,
   async (name) => {
-    const { space, applications } = await search(load(textOf(name)), defaultRules, solver);
-    const nodes = defaultRules.flatMap((rule) => [...space.egraph.nodesWith(rule.name)]);
+    const { space, applications } = await search(load(textOf(name)), rules, solver);
+    const nodes = rules.flatMap((rule) => [...space.egraph.nodesWith(rule.name)]);
     expect(nodes.filter((node) => !applications.has(node))).toEqual([]);
   },
 );
@@ -119,7 +119,7 @@ describe('generated names', () => {
       );
       const texts = new Set<string>();
       for (const program of [...shippedServiceNames().map((name) => shipped(name)), ...random]) {
-        const found = await search(program, defaultRules, solver);
+        const found = await search(program, rules, solver);
         const draw = randomChoices(found);
         // `planProgram` throws if the text differs from the plan.
         for (let left = 5; left > 0; left--)

@@ -7,7 +7,6 @@ import type { Clause } from '../../../src/language/ir/clause.ts';
 import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
 import { inboundChannels, roleNamed } from '../../../src/language/ir/schema.ts';
 import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
-import { channelUse, sends } from '../../shared/channel/channel-use.ts';
 
 /** The clauses of the component `part` move into `role`, the role that it is declared `of`. */
 export interface RoleFusion {
@@ -52,7 +51,7 @@ export function hasDisk({ relations }: Role): boolean {
 function localizableChannels(program: Program, from: Role, to: Role): readonly Channel[] {
   const sender = componentOfRole(program, from.name);
   return inboundChannels(program, to.name).filter((channel) => {
-    const { senders } = channelUse(program, channel);
+    const senders = sendersOf(program, channel);
     const isLocal = senders.every(
       ({ role, clause }) =>
         role === from && clause.head.destination?.kind === 'me' && eventClause(sender, clause),
@@ -106,4 +105,15 @@ function unionByName<T extends { readonly name: string }>(
   second: readonly T[],
 ): readonly T[] {
   return [...first, ...second.filter(({ name }) => !first.some((each) => each.name === name))];
+}
+
+function sends(clause: Clause, channel: string): boolean {
+  return clause.kind === 'send' && clause.head.relation === channel;
+}
+
+/** Returns the clauses that send on the channel, each with its role. */
+function sendersOf({ roles }: Program, { name }: Channel) {
+  return roles.flatMap((role) =>
+    role.clauses.filter((clause) => sends(clause, name)).map((clause) => ({ role, clause })),
+  );
 }

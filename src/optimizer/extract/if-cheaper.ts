@@ -25,7 +25,7 @@ interface SearchOutcome extends PlanOutcome {
 }
 
 /**
- * Repeats the search without each default pass that the best plan so far uses, and greedily
+ * Repeats the search without each pass that the best plan so far uses, and greedily
  * keeps the better plan. Dropped passes are listed as rejected rewrites.
  */
 export async function onlyIfCheaper<Outcome extends SearchOutcome>(
@@ -37,7 +37,7 @@ export async function onlyIfCheaper<Outcome extends SearchOutcome>(
   let { rules } = request;
   const rejected: RejectedRewrite[] = [];
   for (const rule of request.rules) {
-    if (rule.kind !== 'program' || rule.taken === 'on-request') continue;
+    if (rule.kind !== 'program') continue;
     const steps = best.saturated.normalized.steps.filter((step) => step.rule === rule);
     if (steps.length === 0 || request.signal?.aborted === true) continue;
     const others = rules.filter((each) => each !== rule);

@@ -60,10 +60,7 @@ export async function decide<M, R extends ConditionalRule<M>>(
   const pending = new Map<Obligation, Promise<Verdict>>();
   for await (const { rule, match } of candidates) {
     await yieldToEventLoop();
-    const conditions =
-      signal?.aborted === true
-        ? null
-        : await evaluateConditions(rule, match, solver, signal, isLenient);
+    const conditions = signal?.aborted === true ? null : evaluateConditions(rule, match, isLenient);
     evaluated.push({ rule, match, conditions });
     // A match that a condition has already rejected needs no solver.
     if (conditions === null || conditions.some(rejects)) continue;
@@ -83,19 +80,16 @@ export async function decide<M, R extends ConditionalRule<M>>(
 }
 
 /** Evaluates the conditions in order, and stops at the first that fails. */
-async function evaluateConditions<M>(
+function evaluateConditions<M>(
   rule: ConditionalRule<M>,
   match: M,
-  solver: Solver,
-  signal: AbortSignal | undefined,
   isLenient: boolean,
-): Promise<readonly Evaluated[]> {
+): readonly Evaluated[] {
   const evaluated: Evaluated[] = [];
   for (const condition of rule.where) {
-    const result = condition.holds(match);
-    const found = result.kind === 'inquiry' ? await result.run(solver, signal) : [result];
+    const holds = condition.holds(match);
     const isWaived = isLenient && condition.isConservative === true;
-    evaluated.push(...found.map((holds) => ({ condition: condition.name, holds, isWaived })));
+    evaluated.push({ condition: condition.name, holds, isWaived });
     if (evaluated.some(rejects)) break;
   }
   return evaluated;

@@ -1,4 +1,4 @@
-/** Measurements, constraints and checks that passes use to decide on a rewrite. */
+/** Measurements and checks that passes use to decide on a rewrite. */
 
 import type { Program } from '../../language/ir/program.ts';
 import type { Witness } from '../../proof/certify/witness.ts';
@@ -10,11 +10,6 @@ export interface ProgramFacts {
   readonly topValueShare: (channel: string, column: number) => number | null;
   /** Facts that a clause of the role derives per command, on the busiest member. */
   readonly rate: (role: string, clause: string) => number | null;
-  /**
-   * Simulates both programs and describes a difference in the clients' replies, or returns null if
-   * there is none. The field itself is null if simulation is unavailable.
-   */
-  readonly difference: ((before: Program, after: Program) => string | null) | null;
   /** As `rate`, for a rewritten program in a run that is slow enough for timeouts to expire. */
   readonly rateWithTimeouts: (after: Program, role: string, clause: string) => number | null;
   /**
@@ -29,22 +24,15 @@ export interface ProgramFacts {
         signal?: AbortSignal,
       ) => Promise<{ readonly problems: readonly string[] }>)
     | null;
-  /** Whether a rewritten program stays within the machine limit. */
-  readonly fits: (after: Program) => boolean;
-  /** Whether the objective is latency. */
-  readonly optimizesLatency: boolean;
   /** The number of replicas that this search gives to state with stale reads. */
   readonly replicas: number;
 }
 
-/** No measurements and no machine limit. */
+/** No measurements. */
 export const NO_FACTS: ProgramFacts = {
   topValueShare: () => null,
   rate: () => null,
-  difference: null,
   rateWithTimeouts: () => null,
   certify: null,
-  fits: () => true,
-  optimizesLatency: false,
   replicas: 2,
 };

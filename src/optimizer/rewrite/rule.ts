@@ -12,8 +12,8 @@ import type { Rule as EGraphRule } from '../../egraph/rule.ts';
 import type { Term } from '../../egraph/term.ts';
 import type { Clause } from '../../language/ir/clause.ts';
 import type { Channel, Program, Relation } from '../../language/ir/program.ts';
-import type { Argument, JournalNames, ProtocolWitness } from '../../proof/certify/witness.ts';
-import type { ConditionResult, ProofProcedure } from '../../proof/prove/condition-result.ts';
+import type { Argument, ProtocolWitness } from '../../proof/certify/witness.ts';
+import type { ConditionResult } from '../../proof/prove/condition-result.ts';
 import type { ComponentView } from './component-view.ts';
 import type { Forward, Payload, Policy } from './language.ts';
 import type { ProgramFacts } from './program-facts.ts';
@@ -97,7 +97,7 @@ export type Proposal =
        */
       readonly partitioning?: Policy;
       /** The names of a generated protocol, which are the witness of the cut. */
-      readonly protocol?: ProtocolWitness | JournalNames;
+      readonly protocol?: ProtocolWitness;
       readonly summary: string;
     }
   | { readonly kind: 'partition'; readonly policy: Policy; readonly summary: string };
@@ -218,7 +218,7 @@ export interface PassMatch<Change = unknown> {
  */
 export interface PassCondition<Change> {
   readonly name: string;
-  readonly holds: (match: PassMatch<Change>) => ConditionResult | ProofProcedure;
+  readonly holds: (match: PassMatch<Change>) => ConditionResult;
 }
 
 /**
@@ -229,15 +229,13 @@ export interface PassDefinition<Change> {
   readonly name: string;
   readonly cites: readonly number[];
   /**
-   * When the pass is used:
+   * When a plan keeps the pass:
    *
-   * - `if-cheaper`: by default. It may prevent a cut, so the program is also searched without it.
-   * - `if-needed`: by default, but it only prepares a cut, so a plan must be better with it. The
-   *   certificate checker is its side condition, and `where` only spares the checker some matches.
-   * - `on-request`: only when named explicitly. One of its conditions is only tested by simulation,
-   *   its plans have too many states to model-check, or the cost model cannot predict its benefit.
+   * - `if-cheaper`: it may prevent a cut, so the program is also searched without it.
+   * - `if-needed`: it only prepares a cut, so a plan must be better with it. The certificate
+   *   checker is its side condition, and `where` only spares the checker some matches.
    */
-  readonly taken: 'if-cheaper' | 'if-needed' | 'on-request';
+  readonly taken: 'if-cheaper' | 'if-needed';
   /** True if the result depends on `facts.replicas`. The search then runs for several numbers. */
   readonly replicates?: true;
   /** See `RefinementRule`. */
@@ -264,7 +262,7 @@ export interface PassRule extends Omit<PassDefinition<unknown>, 'where' | 'witne
   witness(match: PassMatch): Argument;
   readonly where: readonly {
     readonly name: string;
-    holds(match: PassMatch): ConditionResult | ProofProcedure;
+    holds(match: PassMatch): ConditionResult;
   }[];
 }
 
@@ -274,7 +272,7 @@ export interface ConditionalRule<M> {
   readonly where: readonly {
     readonly name: string;
     readonly isConservative?: true;
-    readonly holds: (match: M) => ConditionResult | ProofProcedure;
+    readonly holds: (match: M) => ConditionResult;
   }[];
 }
 

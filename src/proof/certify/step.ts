@@ -15,7 +15,6 @@ import { relay, tail } from './forwarding.ts';
 import { checkFrame } from './frame.ts';
 import { fusion } from './fusion.ts';
 import { InferredPremises } from './inferred.ts';
-import { journal } from './journal.ts';
 import { lagging } from './lagging.ts';
 import { ownMessagesStay } from './own-messages.ts';
 import { partition, split } from './product.ts';
@@ -68,8 +67,7 @@ const withMemberIds = memoized(
 
 function argue(step: Step): Accounted {
   const { subject, argument } = step.witness;
-  // Nothing depends on the follower of a journal, and its argument excludes messages from it.
-  if (subject !== null && !['none', 'journal'].includes(argument.kind)) ownMessagesStay(step);
+  if (subject !== null && argument.kind !== 'none') ownMessagesStay(step);
   return match(argument)
     .with({ kind: 'none' }, () => {
       throw new NotCovered('the certificate checker has no argument for this rule');
@@ -80,7 +78,6 @@ function argue(step: Step): Accounted {
     .with({ kind: 'split' }, () => split(step))
     .with({ kind: 'partition' }, ({ keys }) => partition(step, keys))
     .with({ kind: 'protocol' }, (witness) => protocol(step, witness))
-    .with({ kind: 'journal' }, (names) => journal(step, names))
     .with({ kind: 'relay' }, () => relay(step))
     .with({ kind: 'tail' }, () => tail(step))
     .with({ kind: 'lagging' }, () => lagging(step))

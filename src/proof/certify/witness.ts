@@ -123,14 +123,6 @@ const stream: z.ZodType<StreamNames> = names(
     .nullable(),
 });
 
-const journalPart = names('stored', 'sent', 'received');
-
-const journal = names('writes', 'written', 'applied', 'ack').extend({
-  kind: z.literal('journal'),
-  header: journalPart,
-  crossings: list(journalPart.extend(names('of', 'size', 'receivedCount', 'taken').shape)),
-});
-
 const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('none') }),
   z.object({ kind: z.literal('equivalent') }),
@@ -146,7 +138,6 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
     order,
   }),
   z.object({ kind: z.literal('fusion'), first: name, second: name }),
-  journal,
   names('role', 'table').extend({
     kind: z.literal('replicated'),
     replicas: z.int().positive(),
@@ -179,7 +170,6 @@ export type Argument =
   /** The role `first` sends the messages that become facts, and `second` reads them. */
   | { readonly kind: 'fusion'; readonly first: string; readonly second: string }
   | ProtocolWitness
-  | JournalNames
   | Replicated
   | { readonly kind: 'partition'; readonly keys: Keys };
 
@@ -307,22 +297,6 @@ export interface StreamNames
   readonly acknowledgements:
     | (Names<'open' | 'closed' | 'waits' | 'done' | 'taken'> & { readonly held: readonly Copy[] })
     | null;
-}
-
-/** Numbered facts that the sender has on disk (`stored`) and sends. The receiver buffers them. */
-export type JournalPart = Names<'stored' | 'sent' | 'received'>;
-
-/**
- * The generated names of a journal, as `rules/decouple/journal/protocol.ts` describes them. The
- * sender adds an entry in each tick in which `writes` holds, and counts them in `written`. The
- * receiver counts them in `applied`, and reports that number on `ack`.
- */
-export interface JournalNames extends Names<'writes' | 'written' | 'applied' | 'ack'> {
-  readonly kind: 'journal';
-  /** The number of facts of each crossing in an entry. */
-  readonly header: JournalPart;
-  /** What an entry holds: the facts of `of` at the sender, which become `taken` at the receiver. */
-  readonly crossings: readonly (JournalPart & Names<'of' | 'size' | 'receivedCount' | 'taken'>)[];
 }
 
 /** The writes to `of` wait in `delta`. Their key is `dirty` until it is `due` to be sent on `gossip`. */

@@ -3,7 +3,6 @@
 import type { BlockingFlag } from '../../base/search-record.ts';
 import type { Channel } from '../../language/ir/program.ts';
 import type { Obligation } from '../smt/obligation.ts';
-import type { Solver } from '../smt/solver.ts';
 
 /** Whether a side condition holds, or what the solver must decide. */
 export type ConditionResult =
@@ -26,18 +25,6 @@ export type ConditionResult =
        */
       readonly assumed?: readonly string[];
     };
-
-/**
- * A proof procedure whose later queries depend on earlier verdicts, such as an induction. It runs
- * only if no syntactic condition has rejected the match.
- */
-export interface ProofProcedure {
-  readonly kind: 'inquiry';
-  readonly run: (
-    solver: Solver,
-    signal: AbortSignal | undefined,
-  ) => Promise<readonly ConditionResult[]>;
-}
 
 /** The result of a condition that holds, under the given assumptions. */
 export function yes(assumed: readonly string[] = []): ConditionResult {

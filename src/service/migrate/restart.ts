@@ -19,10 +19,10 @@ export interface Restart {
   readonly isGenerated: (channel: string) => boolean;
 }
 
-/** A journal needs a few hops, and so does a barrier round. This many show a cycle. */
+/** A barrier round needs a few hops. This many show a cycle. */
 const hopsMax = 10_000;
 
-/** A tick that receives a whole long journal could exceed the limit on the work of a join. */
+/** A tick that receives very many messages could exceed the limit on the work of a join. */
 const batchMax = 1024;
 
 /**

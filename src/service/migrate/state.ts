@@ -74,8 +74,6 @@ export function migrateState(
   if (source.kind === 'err') return source;
   const target = sideOf('target', to, options);
   if (target.kind === 'err') return target;
-  const quorums = quorumDifference(source.value, target.value);
-  if (quorums !== null) return err(quorums);
   const finished = finishWork(source.value, images);
   if (finished.kind === 'err') return finished;
   const state = gather(source.value, finished.value.images);
@@ -86,7 +84,7 @@ export function migrateState(
     images: distributed.value,
     relations: summary(source.value, target.value, state.value),
     completed: finished.value.completed,
-    lostMessages: factCount(source.value, finished.value.images, 'waiting'),
+    lostMessages: waitingCount(source.value, finished.value.images),
   });
 }
 
@@ -114,34 +112,22 @@ export function programDifference(source: Program, target: Program): string | nu
     : 'the source ran another program than the one that the target was made from; name that program, or the JSON of one of its plans';
 }
 
-/** A quorum of the target need not meet the quorums that have stored the source's facts. */
-function quorumDifference(source: Side, target: Side): string | null {
-  const [before, after] = [source, target].map(({ quorums }) => quorums.join(', ') || 'no step');
-  if (before === after) return null;
-  return `the plans have different members and quorums: ${before} changes those of the source, and ${after} those of the target; optimize the target with the same --rules`;
-}
-
 function storesAt({ stores }: Side, { role }: TopologyNode): Storage['stores'] {
   return stores.filter((store) => store.role === role);
 }
 
-function factCount(
-  side: Side,
-  images: Images,
-  kind: 'journal' | 'waiting',
-  nodes = side.topology.nodes,
-): number {
+function waitingCount(side: Side, images: Images, nodes = side.topology.nodes): number {
   const sizes = nodes.flatMap((node) =>
     storesAt(side, node)
-      .filter((store) => store.kind === kind)
+      .filter((store) => store.kind === 'waiting')
       .map(({ index }) => images.get(node.name)?.[index]?.length ?? 0),
   );
   return sum(sizes);
 }
 
 /**
- * Restarts the members that have journal entries or waiting messages. Others are left alone, because
- * a program may count its restarts.
+ * Restarts the members that have waiting messages. Others are left alone, because a program may
+ * count its restarts.
  */
 function finishWork(
   side: Side,
@@ -161,17 +147,15 @@ function finishWork(
   const completed: string[] = [];
   for (const domain of topology.domains) {
     const nodes = topology.nodes.filter((node) => node.domain === domain.index);
-    const count = (kind: 'journal' | 'waiting'): number => factCount(side, images, kind, nodes);
-    if (count('journal') + count('waiting') === 0) continue;
+    if (waitingCount(side, images, nodes) === 0) continue;
     const member = `${domain.role}:${domain.member}`;
-    const failure = (problem: string) =>
-      err(
-        `the unfinished work of ${member} cannot be completed, because ${problem}; check that the source still runs, let it become idle, and stop it again`,
-      );
     const restarted = restartMember(restart, domain, images);
-    if (restarted.kind === 'err') return failure(restarted.error);
+    if (restarted.kind === 'err') {
+      return err(
+        `the unfinished work of ${member} cannot be completed, because ${restarted.error}; check that the source still runs, let it become idle, and stop it again`,
+      );
+    }
     for (const [name, image] of restarted.value) images.set(name, image);
-    if (count('journal') > 0) return failure('its journal lacks an entry');
     completed.push(member);
   }
   return ok({ images, completed });

@@ -6,13 +6,13 @@
 
 import { defined } from '../../base/assert.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import { memberCount, type Topology, type TopologyNode } from '../../engine/exec/topology.ts';
+import type { Topology, TopologyNode } from '../../engine/exec/topology.ts';
 import { readsOf } from '../../language/ir/clause.ts';
 import type { Keys, KeyTerm } from '../../language/ir/partition-key.ts';
 import type { Program, Relation, Role } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
 import { printType } from '../../language/ir/type.ts';
-import { type Argument, parseWitness, type Witness } from '../../proof/certify/witness.ts';
+import { parseWitness, type Witness } from '../../proof/certify/witness.ts';
 import type { Lineage } from '../runtime/volume.ts';
 import { type FactCodec, factCodec } from '../wire/fact-codec.ts';
 
@@ -30,14 +30,8 @@ export interface Origin {
   readonly relation: string;
 }
 
-/** A generated durable relation. The original has none of its facts. */
-export type Generated =
-  /** Inputs that the original's state machine has applied, and the plan's has perhaps not. */
-  | 'journal'
-  /** The position in a journal. An empty journal needs none. */
-  | 'counter'
-  /** Messages on a slow path. */
-  | 'waiting';
+/** A generated durable relation: the messages on a slow path. The original has none of its facts. */
+type Generated = 'waiting';
 
 export interface OriginalStore extends Store {
   readonly kind: 'original';
@@ -48,8 +42,6 @@ export interface OriginalStore extends Store {
 
 export interface Storage {
   readonly stores: readonly (OriginalStore | (Store & { readonly kind: Generated }))[];
-  /** The steps that may have changed the members and their quorums. Empty if none did. */
-  readonly quorums: readonly string[];
 }
 
 /** A relation on its way through the steps: its name, and the roles that may declare it. */
@@ -68,7 +60,6 @@ export function storageOf(lineage: Lineage): Result<Storage, string> {
       track({ role: role.name, relation: name }, name, [role.name]),
     ),
   );
-  const unproved: string[] = [];
   for (const [at, step] of steps.entries()) {
     const witness = parseWitness(step.witness);
     if (witness.kind === 'err') {
@@ -76,7 +67,6 @@ export function storageOf(lineage: Lineage): Result<Storage, string> {
       return err(`this version cannot read step ${at + 1} (${witness.error}); ${advice}`);
     }
     tracked = [...tracked.map((each) => follow(each, witness.value)), ...added(witness.value)];
-    if (witness.value.argument.kind === 'none') unproved.push(`${step.rule} (${step.summary})`);
   }
   const stores: Storage['stores'][number][] = [];
   for (const role of program.roles) {
@@ -89,12 +79,7 @@ export function storageOf(lineage: Lineage): Result<Storage, string> {
       stores.push(store.value);
     }
   }
-  const hasSameMembers = original.roles.every(
-    ({ name }) =>
-      roleNamed(program, name) === undefined ||
-      memberCount(program, name, 0) === memberCount(original, name, 0),
-  );
-  return ok({ stores, quorums: hasSameMembers ? [] : unproved });
+  return ok({ stores });
 }
 
 /** Returns the codec of each relation on a node's disk. A node without a disk has none. */
@@ -128,19 +113,8 @@ function follow({ content, name, roles, keys }: Tracked, witness: Witness): Trac
   return { content, name, roles: rolesAfter, keys: keysAfter };
 }
 
-function added(witness: Witness): readonly Tracked[] {
-  const { argument, subject } = witness;
-  if (argument.kind === 'slow-path') return [track('waiting', argument.waiting, [argument.role])];
-  if (argument.kind !== 'journal' || subject === null) return [];
-  const roles = successors(witness, subject);
-  return [
-    ...journalRelations(argument).map((name) => track('journal', name, roles)),
-    ...[argument.written, argument.applied].map((name) => track('counter', name, roles)),
-  ];
-}
-
-function journalRelations(journal: Extract<Argument, { kind: 'journal' }>): readonly string[] {
-  return [journal.header, ...journal.crossings].map(({ stored }) => stored);
+function added({ argument }: Witness): readonly Tracked[] {
+  return argument.kind === 'slow-path' ? [track('waiting', argument.waiting, [argument.role])] : [];
 }
 
 function explain(

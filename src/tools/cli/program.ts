@@ -145,11 +145,7 @@ only where its side conditions hold.
     .addOption(routeClientsOption())
     .option('--target <rate>', 'commands per second to reach with the fewest machines')
     .addOption(setOption())
-    .option(
-      '--rules <list>',
-      'all (except opt-in rules), published, or comma-separated rule names',
-      'all',
-    )
+    .option('--rules <list>', 'all, published, or comma-separated rule names', 'all')
     .option('--certified-only', 'use no rewrite that the checker does not certify', false)
     .addOption(modelOption())
     .addOption(functionsOption())

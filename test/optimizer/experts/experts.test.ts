@@ -25,14 +25,7 @@ const rounding = 1 - 1e-5;
  * The results must equal those on the page, so that an improvement is noticed as well as a
  * regression. Paxos with 29 machines is omitted, because it repeats the search for 20.
  */
-const labels = [
-  'voting',
-  '2PC',
-  'Paxos, 20 machines',
-  'Paxos, grid',
-  'Paxos, f = 2',
-  'verified KVS',
-];
+const labels = ['voting', '2PC', 'Paxos, 20 machines', 'Paxos, f = 2', 'verified KVS'];
 
 for (const label of labels) {
   test(
@@ -48,9 +41,7 @@ for (const label of labels) {
 }
 
 test('the published speedup of Paxos exceeds the bound that unchanged replicas put on paxos.ir', () => {
-  const paxos = expertsCases.filter(
-    (each) => each.published !== undefined && each.with === undefined,
-  );
+  const paxos = expertsCases.filter((each) => each.published !== undefined);
   const figures = paxos.map((each) => publishedRatio(each)?.toFixed(2));
   expect(figures).toEqual(['2.60', '2.60', '3.55']);
   const { proposer = 0, store = 1 } = times('protocols/paxos.ir', {});

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { publishedModel } from '../../../cost-models/index.ts';
-import { defaultRules as rules } from '../../../rules/index.ts';
+import { rules } from '../../../rules/index.ts';
 import { optimize } from '../../../src/optimizer/optimize.ts';
 import { searchLimits } from '../../../src/optimizer/rewrite/saturate.ts';
 import { shippedSource } from '../../support/protocols.ts';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { publishedModel } from '../../../cost-models/index.ts';
-import { defaultRules as rules } from '../../../rules/index.ts';
+import { rules } from '../../../rules/index.ts';
 import { defaultLoadOptions, measureLoad } from '../../../src/engine/sim/profile/profiler.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import type { Objective, PlanDocument } from '../../../src/language/plan/document.ts';

@@ -3,7 +3,7 @@
  * unproved.
  */
 import { afterAll, expect, test } from 'vitest';
-import { defaultRules as rules } from '../../../rules/index.ts';
+import { rules } from '../../../rules/index.ts';
 import { renderDiagnostics } from '../../../src/base/diagnostic-text.ts';
 import type { ExternalFunctions } from '../../../src/engine/exec/functions.ts';
 import { loadProgram } from '../../../src/language/syntax/load.ts';

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { syntheticProgram } from '../../../bench/synthetic.ts';
 import { publishedModel } from '../../../cost-models/index.ts';
-import { defaultRules as rules } from '../../../rules/index.ts';
+import { rules } from '../../../rules/index.ts';
 import {
   measuredRoleClausesMax,
   measureWorkload,

@@ -6,7 +6,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { relay } from '../../../rules/relay/rule.ts';
 import { at } from '../../../src/base/assert.ts';
 import { sha256 } from '../../../src/base/digest.ts';
-import { defaultRules, type OptimizeOptions, optimize, prove } from '../../../src/index.ts';
+import { type OptimizeOptions, optimize, prove, rules } from '../../../src/index.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import type { PlanDocument, TraceStep } from '../../../src/language/plan/document.ts';
 import { passRule, type Rule } from '../../../src/optimizer/rewrite/rule.ts';
@@ -181,7 +181,7 @@ const wrongPass = passRule({
 });
 
 test('a refuted pass is reported as a bug, and the next best plan is emitted', soak, async () => {
-  const found = await planOf({ rules: [wrongPass, ...defaultRules] });
+  const found = await planOf({ rules: [wrongPass, ...rules] });
   expect(found.ir).toBe(plan.ir);
   expect(found.certificate).toEqual(plan.certificate);
   expect(refutedRewriteTexts(found)).toEqual([
@@ -192,7 +192,7 @@ test('a refuted pass is reported as a bug, and the next best plan is emitted', s
 /** The default rules, in which the rules of the default plan give this argument. */
 function arguing(kind: 'none' | 'equivalent'): readonly Rule[] {
   const used = new Set(plan.trace.map(({ rule }) => rule));
-  return defaultRules.map((rule) =>
+  return rules.map((rule) =>
     rule.kind !== 'equation' && used.has(rule.name) ? { ...rule, witness: () => ({ kind }) } : rule,
   );
 }

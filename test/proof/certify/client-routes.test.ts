@@ -6,11 +6,11 @@ import { publishedModel } from '../../../cost-models/index.ts';
 import { at } from '../../../src/base/assert.ts';
 import type { Source } from '../../../src/base/source.ts';
 import {
-  defaultRules,
   type OptimizeOptions,
   optimize,
   type PlanDocument,
   prove,
+  rules,
   simulate,
   verify,
 } from '../../../src/index.ts';
@@ -103,7 +103,7 @@ test('the flag adds no route that does not pay', soak, async () => {
   expect(declined.filter(({ reason }) => reason.includes('redirected'))).toEqual([]);
 });
 
-const blockedByClients = defaultRules.flatMap((rule) =>
+const blockedByClients = rules.flatMap((rule) =>
   rule.kind === 'refinement'
     ? rule.examples.rejects
         .filter(({ condition }) => condition === 'redirectable')

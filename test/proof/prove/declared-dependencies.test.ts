@@ -1,6 +1,6 @@
 /** Tests whether declared dependencies are classified as given, inferred, proved or monitored. */
 import { afterAll, expect, test } from 'vitest';
-import { defaultRules as rules } from '../../../rules/index.ts';
+import { rules } from '../../../rules/index.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import { checkDeclaredDependencies } from '../../../src/proof/prove/declared-dependencies.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
-import { defaultRules as rules } from '../../../rules/index.ts';
+import { rules } from '../../../rules/index.ts';
 import { analyzeProgram } from '../../../src/language/analysis/report.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import type { Saturated } from '../../../src/optimizer/rewrite/saturate.ts';

@@ -4,7 +4,6 @@
  */
 
 import type { Scope } from '../../../src/engine/verify/model/scope.ts';
-import { journalled } from '../mutants/journal.ts';
 import type { BrokenPlan } from './plan.ts';
 
 /** A program for one rule, with mutants of the plan that the rule makes of it. */
@@ -149,28 +148,6 @@ const puts = ['put(0, 1)'];
 const reads = ['put(0, 1)', 'get(0, 1)'];
 
 export const refinementPlanMutants: readonly PlanMutants[] = [
-  {
-    rule: 'decouple/journal',
-    program: journalled({}),
-    scope: { crashes: 1 },
-    broken: [
-      [
-        'the number of applied entries is not on disk',
-        [
-          ['durable relation serverApplied', 'relation serverApplied'],
-          ['stable serverApplied', 'serverApplied'],
-        ],
-        ['put(0, 1)', 'ask(0)'],
-        'violated',
-      ],
-      [
-        'an entry is applied before all its facts have arrived',
-        [[/,\s+freshHave\(x\d\)/, '']],
-        ['put(0, 1)', 'ask(0)'],
-        'violated',
-      ],
-    ],
-  },
   {
     rule: 'relay',
     program: relayed,

@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { root } from '../../support/files.ts';
 import { asymmetricPartitionedMutants } from './asymmetric-partitioned.ts';
 import type { ConditionMutant } from './condition-mutant.ts';
-import { journalMutants } from './journal.ts';
 import { monotonicPartsMutants } from './monotonic-parts.ts';
 import { partialPartitioningMutants } from './partial-partitioning.ts';
 import { partitioningMutants } from './partitioning.ts';
@@ -342,7 +341,6 @@ channel gap(x: int): server -> client
   },
   ...monotonicPartsMutants,
   ...stateMachineMutants,
-  ...journalMutants,
   ...asymmetricPartitionedMutants,
   ...partitioningMutants,
   ...partialPartitioningMutants,

@@ -3,8 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { publishedModel } from '../../../cost-models/index.ts';
-import { defaultRules as rules } from '../../../rules/index.ts';
-import { batchMessages } from '../../../rules/normalize/batch-messages/rule.ts';
+import { rules } from '../../../rules/index.ts';
 import { fuseRoles } from '../../../rules/normalize/fuse-roles/rule.ts';
 import { planProblems } from '../../../src/language/plan/check.ts';
 import type { PlanDocument } from '../../../src/language/plan/document.ts';
@@ -101,20 +100,6 @@ test('a badly cut pipeline is fused and then cut again', soak, async () => {
   expect(gain(plan)).toBeGreaterThan(1.3);
   expect(gain(await compiled('pipeline', without('normalize/fuse-roles'), undefined, 4))).toBe(1);
 });
-
-test(
-  'the parts of a kit are sent as one batch, and a single message is not batched',
-  soak,
-  async () => {
-    const plan = await compiled('picking', [batchMessages]);
-    expect(stepsOf(plan)).toEqual(['normalize/batch-messages']);
-    expect(gain(plan)).toBeGreaterThan(1.25);
-    const single = await compiled('picking', [batchMessages], (text) =>
-      text.replace('packer(p)', 'packer(p), part < 2'),
-    );
-    expect(single.declined.map(({ condition }) => condition)).toEqual(['sent-often']);
-  },
-);
 
 test('a role that is already partitioned is not cut', soak, async () => {
   const partitioned = (text: string): string =>

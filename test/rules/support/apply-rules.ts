@@ -1,6 +1,5 @@
 /** Helpers that apply rules to small programs and verify the resulting plans. */
 
-import { findAnswerDifference } from '../../../src/engine/sim/compare-answers.ts';
 import type { ClientCommand, CommandSet } from '../../../src/engine/verify/model/command-set.ts';
 import { defaultScope, type Scope } from '../../../src/engine/verify/model/scope.ts';
 import {
@@ -70,11 +69,10 @@ export async function queriesOf(
   );
 }
 
-/** Program facts without cost information. Conditions that are tested by simulation do run. */
+/** Program facts without cost information. */
 export const runFacts: ProgramFacts = {
   ...NO_FACTS,
   certify: certifyStep,
-  difference: (before, after) => findAnswerDifference(before, after, { seed: 0, functions: {} }),
 };
 
 /** Bounds under which a refinement check takes well under a second. */

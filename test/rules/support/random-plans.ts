@@ -97,8 +97,8 @@ export async function expectRandomPlansToRefine(crashes: 0 | 1, solver: Solver):
     `seed ${seed}: ${drawn} random plans of ${programs} programs; verified with ${crashes} crashes: ${list(verdicts)}; applied: ${list(applied)}\n`,
   );
   expect(verdicts.get('refines') ?? 0).toBeGreaterThan(programs);
-  // Passes run before the e-graph is built, and these programs have no disk. fuzz.test.ts covers both.
-  for (const rule of rules.filter(({ name }) => name !== 'decouple/journal')) {
+  // Passes run before the e-graph is built. fuzz.test.ts covers them.
+  for (const rule of rules) {
     const isInGraph = rule.kind !== 'equation' && rule.kind !== 'program';
     if (isInGraph) expect(applied.get(rule.name) ?? 0, rule.name).toBeGreaterThan(0);
   }

@@ -39,33 +39,6 @@ workload {
   keys 7
 }`;
 
-export const journal: Case = {
-  name: 'a journal',
-  rules: ['decouple/journal'],
-  text: behindFront(
-    `durable relation seen(id: int)
-    durable relation total(n: int)
-    init total(0)
-    accepted(id) :- put(_, id, _), !seen(id)
-    seen(id) :+ put(_, id, _)
-    persist seen
-    done@c(id) :~ put(c, id, _)
-    added(sum<id>) :- accepted(id)
-    total(n + m) :+ total(n), added(m)
-    total(n) :+ total(n), !accepted(_)
-    told@c(n) :~ ask(c), total(n)`,
-    'channel ask(c: client): client -> server\nchannel told(n: int): server -> client',
-  ),
-  invariant: (stored, acknowledged) => {
-    const seen = column(stored('server', 'seen'), 0);
-    const sum = seen.reduce((a, b) => a + b, 0);
-    return [
-      [stored('server', 'total'), missing(acknowledged, seen)],
-      [[[sum]], []],
-    ];
-  },
-};
-
 /** Every command has a higher term than the one before, so it takes the slow path. */
 export const slowPath: Case = {
   name: 'a slow path and barrier rounds',
@@ -103,7 +76,6 @@ const holdsAcknowledged =
   (stored, acknowledged) => [missing(acknowledged, column(stored(node, relation), 0)), []];
 
 export const cases: readonly Case[] = [
-  journal,
   slowPath,
   coHashing,
   {

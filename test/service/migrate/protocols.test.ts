@@ -1,10 +1,8 @@
 /** Migrations between the shipped protocols and their plans, in the simulator. */
 import { afterAll, expect, test } from 'vitest';
 import { shippedText } from '../../../bench/shipped.ts';
-import { publishedModel } from '../../../cost-models/index.ts';
-import { defaultRules, rules } from '../../../rules/index.ts';
+import { rules } from '../../../rules/index.ts';
 import { Prng } from '../../../src/base/prng.ts';
-import type { ExternalFunctions } from '../../../src/engine/exec/functions.ts';
 import type { ClientEvent } from '../../../src/engine/sim/history.ts';
 import { withFewerKeys } from '../../../src/engine/sim/workload.ts';
 import { roleModelOf } from '../../../src/engine/verify/history/role-model.ts';
@@ -15,7 +13,6 @@ import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { type Images, programDifference } from '../../../src/service/migrate/state.ts';
 import type { Lineage } from '../../../src/service/runtime/volume.ts';
 import { load } from '../../engine/verify/support.ts';
-import { costlyRaft } from '../../rules/support/costly-raft.ts';
 import { randomProgramFor } from '../../rules/support/fuzz.ts';
 import { shipped, shippedServiceNames } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
@@ -33,15 +30,14 @@ const commands = 40;
  * Serves one history of commands with the original, the plan, other numbers of partitions, and the
  * original again. Each is killed at a random event.
  */
-function tour(plan: Lineage, seed: number, functions: ExternalFunctions = {}): number {
+function tour(plan: Lineage, seed: number): void {
   const prng = Prng.fromSeed(seed);
   const original = asWritten(plan.original);
   const route = [original, plan, withPartitions(plan, 5), withPartitions(plan, 2), original];
   const history: ClientEvent[] = [];
   let images: Images | undefined;
-  let completed = 0;
   for (const [stage, from] of route.entries()) {
-    const options = { seed: seed + stage, commands, earlier: stage * commands, functions };
+    const options = { seed: seed + stage, commands, earlier: stage * commands };
     const program = withFewerKeys(from.program, 12);
     const run = new Run({ ...from, program }, { ...options, ...(images && { images }) });
     const answers = commands / 2 + prng.below(commands / 4);
@@ -49,21 +45,18 @@ function tour(plan: Lineage, seed: number, functions: ExternalFunctions = {}): n
     for (let events = prng.below(60); events > 0; events--) run.step();
     history.push(...run.history);
     const to = route[stage + 1] ?? plan;
-    const migrated = carry(from, run.images, to, functions);
-    ({ images } = migrated);
-    completed += migrated.completed.length;
-    expect(canonical(carry(to, images, original, functions).images), `seed ${seed}`).toEqual(
-      canonical(carry(from, run.images, original, functions).images),
+    ({ images } = carry(from, run.images, to));
+    expect(canonical(carry(to, images, original).images), `seed ${seed}`).toEqual(
+      canonical(carry(from, run.images, original).images),
     );
   }
   const check = checkSimulatedHistory(
     plan.original,
     { history, figures: { restarts: route.length } },
-    functions,
+    {},
   );
   const hasModel = plan.original.history !== null || roleModelOf(plan.original)?.kind === 'ok';
   if (hasModel) expect(check, `seed ${seed}`).toMatchObject({ kind: 'linearizable' });
-  return completed;
 }
 
 const durableNames = shippedServiceNames().filter((name) => isDurable(shipped(name)));
@@ -75,22 +68,13 @@ test.each(durableNames)('%s keeps its state through its plans', soak, async (nam
   for (const seed of seeds) tour(plan, seed);
 });
 
-test('Raft keeps its state through a plan with a journal', soak, async () => {
-  const functions = { execute: (value: unknown) => `${value}` };
-  const plan = await optimized(costlyRaft(), { functions, model: publishedModel });
-  const completed = seeds.map((seed) => tour(plan, seed, functions));
-  expect(Math.max(...completed)).toBeGreaterThan(0);
-});
-
 test('every rule leaves a plan whose durable relations are accounted for', soak, async () => {
   const seed = 33;
   const prng = Prng.fromSeed(seed);
   let checked = 0;
   for (const rule of rules.filter((each) => each.kind !== 'equation')) {
     const examples = rule.examples.fires.map(({ program }) => load(program));
-    const drawn = defaultRules.includes(rule)
-      ? [1, 2, 3].map(() => randomProgramFor(rule, prng))
-      : [];
+    const drawn = [1, 2, 3].map(() => randomProgramFor(rule, prng));
     for (const program of [...examples, ...drawn].flatMap(withDisks)) {
       const original = asWritten(program);
       for (const plan of await plansBy(rule.name, original, solver)) {

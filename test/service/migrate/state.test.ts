@@ -1,12 +1,11 @@
 /** What a migration means: each way in which a rule changes the stored state, in both directions. */
 import { afterAll, describe, expect, test } from 'vitest';
 import { at } from '../../../src/base/assert.ts';
-import { int } from '../../../src/language/ir/expression.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { type Images, migrateState } from '../../../src/service/migrate/state.ts';
 import type { Lineage } from '../../../src/service/runtime/volume.ts';
 import { load } from '../../engine/verify/support.ts';
-import { type Case, cases, coHashing, journal, slowPath } from './programs.ts';
+import { type Case, cases, coHashing, slowPath } from './programs.ts';
 import {
   asWritten,
   canonical,
@@ -82,7 +81,7 @@ function stopsOf(plan: Lineage): readonly Images[] {
 }
 
 test('only a member with unfinished work is restarted', async () => {
-  const plan = await planOf(journal);
+  const plan = await planOf(slowPath);
   const completed = stopsOf(plan).map((images) => carry(plan, images, plan).completed);
   expect(completed).toContainEqual(['server:0']);
   expect(completed.at(-1)).toEqual([]);
@@ -110,41 +109,13 @@ describe('a state that cannot be carried is refused', () => {
     expect(refusal(plan, swapped, plan)).toMatch(/server\/0 holds facts of `ids` that belong to/);
   });
 
-  test('a journal without one of its entries', async () => {
-    const plan = await planOf(journal);
-    const stop = stopsOf(plan).findLast((each) => carry(plan, each, plan).completed.length > 0);
-    const images = new Map(stop);
-    // The receiver's disk is put back to the start, and the sender has deleted the first entries.
-    const [name, image] = at([...at(stopsOf(plan), 0)], 1);
-    expect(refusal(plan, images.set(name, image), plan)).toMatch(/its journal lacks an entry/);
-  });
-
   test('a plan without its steps', async () => {
     for (const [example, reason] of [
       [coHashing, /`ids` of server is partitioned without a key/],
-      [journal, /no step of the plan says what it holds/],
+      [slowPath, /no step of the plan says what it holds/],
     ] as const) {
       const plan = await planOf(example);
       expect(refusal(plan, finalImages(plan), { ...plan, steps: [] })).toMatch(reason);
-    }
-  });
-
-  test('other members and quorums', () => {
-    const original = load(coHashing.text);
-    const roles = original.roles.map((role) =>
-      role.name === 'server' ? { ...role, size: int(4) } : role,
-    );
-    const witness = { roles: {}, subject: null, argument: { kind: 'none' } };
-    const by = (rule: string): Lineage => ({
-      original,
-      program: { ...original, roles },
-      steps: [{ rule, summary: 'adds members', witness }],
-    });
-    const [grid, flexible] = [by('normalize/grid-quorums'), by('normalize/flexible-quorums')];
-    const images = finalImages(grid);
-    expect(refusal(grid, images, grid)).toBe('no refusal');
-    for (const other of [flexible, asWritten(original)]) {
-      expect(refusal(grid, images, other)).toMatch(/different members and quorums/);
     }
   });
 });

@@ -43,16 +43,11 @@ export function backgroundAxioms(program: Program): readonly NamedFormula[] {
     .map(({ name, size }): NamedFormula => {
       const members = size === null ? integer(1) : encodeExpression(scope, size);
       return {
-        name: quorumIntersectionName(name),
+        name: `two sets of ${name}`,
         formula: quorumIntersection(namedSort(name), members),
       };
     });
   return [...defined, ...members];
-}
-
-/** Returns the name of the quorum intersection hypothesis of a role. */
-export function quorumIntersectionName(role: string): string {
-  return `two sets of ${role}`;
 }
 
 /** States that the history only grows after the current tick. */

@@ -65,9 +65,9 @@ export async function analyzeCommand(
   if (isSummary) out.write(textOf(verdicts));
 
   // The verdicts do not wait for the rules and the solver, not even for their modules to load.
-  const { defaultRules } = await import('../../../../rules/index.ts');
+  const { rules } = await import('../../../../rules/index.ts');
   const { analyzeWithRules } = await import('../../api/analyze.ts');
-  const analysis = await analyzeWithRules(subject, defaultRules, interrupt.signal);
+  const analysis = await analyzeWithRules(subject, rules, interrupt.signal);
   interrupt.dispose();
 
   const role = analysis.roles.find(({ name }) => name === roleName.value);

@@ -3,7 +3,7 @@
  */
 
 import { costModels } from '../../../../cost-models/index.ts';
-import { rules as allRules, defaultRules } from '../../../../rules/index.ts';
+import { rules as allRules } from '../../../../rules/index.ts';
 import { defaultLimits } from '../../../base/limits.ts';
 import { sortedStrings } from '../../../base/order.ts';
 import { err, mapErr, ok, type Result } from '../../../base/result.ts';
@@ -116,7 +116,7 @@ const objectives: readonly Objective[] = ['throughput', 'latency', 'machines', '
 
 /**
  * Parses a comma-separated list of rule names, rule families, `all` and `published`. Equations are
- * always included. An opt-in rule is selected only by its full name.
+ * always included.
  */
 export function readRules(text: string): Parsed<readonly Rule[]> {
   const names = text
@@ -125,7 +125,6 @@ export function readRules(text: string): Parsed<readonly Rule[]> {
     .filter((name) => name !== '');
   const matches = (rule: Rule, name: string): boolean => {
     if (rule.name === name) return true;
-    if (!defaultRules.includes(rule)) return false;
     const isPublished = rule.cites.length > 0;
     const isInFamily = rule.name.startsWith(`${name}/`);
     return name === 'all' || (name === 'published' && isPublished) || isInFamily;

@@ -1,6 +1,6 @@
 /** The text report of `trace --why-not`: what keeps a rule, or any rewrite of a role, out of a plan. */
 
-import { defaultRules, rules } from '../../../../rules/index.ts';
+import { rules } from '../../../../rules/index.ts';
 import { counted } from '../../../base/counted.ts';
 import { rate } from '../../../base/figures.ts';
 import type { PlanDocument, RoleDiagnosis, TraceStep } from '../../../language/plan/document.ts';
@@ -88,9 +88,6 @@ function unmatchedText({ search }: PlanDocument, name: string, where: string): s
   const subject = `${name} is not in the plan${where}`;
   if (rule?.kind === 'equation') {
     return `${subject}, because an equation is never a step. It only offers other rules more places to cut a clause (${rule.law}).`;
-  }
-  if (rule !== undefined && !defaultRules.includes(rule)) {
-    return `${subject}. It is used only on request (\`--rules all,${name}\`); if it was requested, no clause has the form that it rewrites.`;
   }
   if (search.stop !== 'saturated' && search.stop !== 'matches') {
     return `${subject}, because the search stopped early (${search.stop}) before it found a match.`;

@@ -6,7 +6,6 @@
 
 import { at } from '../../../../src/base/assert.ts';
 import { Prng } from '../../../../src/base/prng.ts';
-import { findAnswerDifference } from '../../../../src/engine/sim/compare-answers.ts';
 import { printProgram } from '../../../../src/language/ir/print/program.ts';
 import type { Program } from '../../../../src/language/ir/program.ts';
 import { loadProgram } from '../../../../src/language/syntax/load.ts';
@@ -84,7 +83,6 @@ const triesMax = 10;
 const facts: ProgramFacts = {
   ...NO_FACTS,
   certify: certifyStep,
-  difference: (before, after) => findAnswerDifference(before, after, { seed: 0, functions: {} }),
 };
 
 async function checkRule(

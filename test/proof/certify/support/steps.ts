@@ -1,5 +1,5 @@
 /** Makes single steps of rules, certifies them through their texts, and verifies them. */
-import { defaultRules, equations, rules } from '../../../../rules/index.ts';
+import { equations, rules } from '../../../../rules/index.ts';
 import { defined } from '../../../../src/base/assert.ts';
 import { defaultVerifyOptions, verify } from '../../../../src/engine/verify/verify.ts';
 import { printProgram } from '../../../../src/language/ir/print/program.ts';
@@ -13,10 +13,8 @@ import { load } from '../../../engine/verify/support.ts';
 import { runFacts, tinyScope } from '../../../rules/support/apply-rules.ts';
 import { type SingleStep, singleSteps } from './single-steps.ts';
 
-/** The default rules that make steps of their own. */
-export const steppingRules: readonly Rule[] = defaultRules.filter(
-  ({ kind }) => kind !== 'equation',
-);
+/** The rules that make steps of their own. */
+export const steppingRules: readonly Rule[] = rules.filter(({ kind }) => kind !== 'equation');
 
 /** Returns a rule, without the side condition of this name if one is given. */
 export function ruleNamed(name: string, without = ''): Rule {

@@ -1,14 +1,7 @@
 /** All mutants of whole-program passes. Each is a pass without one of its conditions. */
 
-import { askQuorumMutants } from './ask-quorum.ts';
 import { counterexampleMutants } from './counterexamples.ts';
 import type { PassMutant } from './mutant.ts';
-import { quorumFirstMutants } from './quorum-first.ts';
 import { takeOnceMutants } from './take-once.ts';
 
-export const passMutants: readonly PassMutant[] = [
-  ...takeOnceMutants,
-  ...counterexampleMutants,
-  ...askQuorumMutants,
-  ...quorumFirstMutants,
-];
+export const passMutants: readonly PassMutant[] = [...takeOnceMutants, ...counterexampleMutants];

@@ -11,15 +11,7 @@ type Case = readonly [
   scope?: Partial<Scope>,
 ];
 
-const ofQuorumSystems: readonly Case[] = [
-  ['hidden-members', ['put(1001)'], 'violated'],
-  ['only-majorities', ['cancel(1)'], 'violated'],
-  ['invariants-kept', ['put(1001)', 'put(1003)'], 'violated'],
-];
-
 const cases: Readonly<Record<string, readonly Case[]>> = {
-  'normalize/grid-quorums': ofQuorumSystems,
-  'normalize/flexible-quorums': ofQuorumSystems,
   'normalize/fuse-roles': [
     ['one-process', ['put(0, 1)', 'put(0, 2)'], 'violated'],
     ['redirectable', [], 'no program'],
@@ -27,22 +19,10 @@ const cases: Readonly<Record<string, readonly Case[]>> = {
     ['said-in-one-place', ['put(0, 1)'], 'stalls'],
     ['flushed-first', ['put(0, 1)', 'tap(1)', 'ask(0, 1)'], 'violated', { crashes: 1 }],
   ],
-  'normalize/batch-messages': [
-    ['unwatched', ['put(1)'], 'violated'],
-    ['sent-together', [], 'as it was'],
-    ['repeats-harmless', ['put(1)', 'put(1)', 'put(2)'], 'stalls'],
-    ['nothing-lost', ['put(1)'], 'stalls', { losses: 1 }],
-  ],
   // The certificate checker rejects what these conditions let through.
   'replicate/lattice': ['merge-of-writes', 'stale-reads', 'groups-by-replica', 'unwatched'].map(
     (without) => [without, [], 'as it was'],
   ),
-  'normalize/share-proxies': [
-    ['unwatched', ['put(1001)'], 'violated'],
-    ['keeps-order', ['begin()'], 'violated', { firings: 0, levels: 2 }],
-    ['may-be-lost', ['put(1001)'], 'stalls', { crashes: 1 }],
-    ['told-again', ['put(1)'], 'as it was'],
-  ],
 };
 
 export const counterexampleMutants: readonly PassMutant[] = rules.flatMap(

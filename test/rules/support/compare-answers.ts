@@ -3,12 +3,16 @@
  * answers that a client receives are compared. Agreement is evidence, not proof.
  */
 
-import { sortedStrings } from '../../base/order.ts';
-import type { Program } from '../../language/ir/program.ts';
-import { membersOf } from '../../language/ir/size.ts';
-import type { ExternalFunctions } from '../exec/functions.ts';
-import { defaultFaultRates } from './faults.ts';
-import { defaultSimulationOptions, type SimulationResult, simulate } from './simulate.ts';
+import { sortedStrings } from '../../../src/base/order.ts';
+import type { ExternalFunctions } from '../../../src/engine/exec/functions.ts';
+import { defaultFaultRates } from '../../../src/engine/sim/faults.ts';
+import {
+  defaultSimulationOptions,
+  type SimulationResult,
+  simulate,
+} from '../../../src/engine/sim/simulate.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
+import { membersOf } from '../../../src/language/ir/size.ts';
 
 /** Commands per run. One client issues them in sequence, so the answers do not depend on timing. */
 const commands = 30;
