@@ -9,7 +9,6 @@ import { factsOf, readFacts, type SourceFacts } from './support/source-facts.ts'
 /** The only files that may import these packages. Other packages may be imported anywhere. */
 const packageOwners: Readonly<Record<string, readonly string[]>> = {
   'z3-solver': ['src/proof/smt/z3-thread.ts', 'src/proof/smt/z3-worker.mjs'],
-  highs: ['src/egraph/extract/'],
   commander: ['src/tools/cli/'],
   picocolors: ['src/tools/cli/'],
   'cli-table3': ['src/tools/cli/'],
@@ -371,7 +370,7 @@ test('each check detects a violation', () => {
      import { readFileSync } from 'node:fs';
      export { map } from '../../base/result.ts';
      const text = 'Math.random() in a string'; // Date.now() in a comment
-     const again = require('highs');
+     const again = require('commander');
      const hidden = load('z3-solver/package.json');
      const later = async () => import('../../optimizer/rewrite/rule.ts');
      const worker = new URL('./worker.mjs', import.meta.url);
@@ -385,7 +384,7 @@ test('each check detects a violation', () => {
   expect(ownershipViolations(bad)).toEqual([
     'src/engine/exec/bad.ts imports z3-solver/build/low-level',
     'src/engine/exec/bad.ts imports node:fs',
-    'src/engine/exec/bad.ts imports highs',
+    'src/engine/exec/bad.ts imports commander',
     'src/engine/exec/bad.ts imports z3-solver/package.json',
   ]);
   expect(bannedUses(bad)).toEqual(
@@ -399,7 +398,7 @@ test('each check detects a violation', () => {
   expect(bad.reexports).toBe(true);
   const borrower = factsOf('rules/alias/rule.ts', "import { relay } from '../relay/rule.ts';");
   expect(crossRuleImports(borrower)).toEqual(['rules/alias/rule.ts imports rules/relay/rule.ts']);
-  expect([...packagesOf([bad])]).toEqual(['z3-solver', 'highs']);
+  expect([...packagesOf([bad])]).toEqual(['z3-solver', 'commander']);
   expect(layerViolations(factsOf('src/new-folder/a.ts', ''))).toEqual([
     'src/new-folder/a.ts is in no area',
   ]);

@@ -20,8 +20,9 @@ import { printPattern } from '../../src/egraph/match/pattern-text.ts';
 import type { Rule } from '../../src/egraph/rule.ts';
 import { type SaturateOptions, saturate } from '../../src/egraph/saturate.ts';
 import { simpleScheduler } from '../../src/egraph/scheduler.ts';
-import { type Language, languages } from '../../test/egraph/support/goal-proofs.ts';
 import * as goals from '../../test/egraph/support/goals.ts';
+import { lambdaGoalGraph, lambdaGoalRuleSet } from '../../test/egraph/support/lambda-goals.ts';
+import { mathGoalGraph, mathGoalRuleSet } from '../../test/egraph/support/math-goals.ts';
 import {
   mathGraph,
   mathRules,
@@ -32,7 +33,7 @@ import {
 import { pattern } from '../../test/egraph/support/read.ts';
 import { GoalRun } from '../../test/egraph/support/run-goal.ts';
 import { headerLines, tableLine } from '../markdown-table.ts';
-import { goalLines, runEgglogProgram, runEggProgram } from './egg-program.ts';
+import { goalLines, type Language, runEgglogProgram, runEggProgram } from './egg-program.ts';
 import { egglogProgram } from './egglog-program.ts';
 
 type Workload = {
@@ -53,9 +54,10 @@ type Measured = {
   readonly classes?: number;
 };
 
-function named(name: string, explanations: boolean): string {
-  return explanations ? `${name}, explanations` : name;
-}
+const languages = {
+  math: { graph: mathGoalGraph, rules: mathGoalRuleSet },
+  lambda: { graph: lambdaGoalGraph, rules: lambdaGoalRuleSet },
+};
 
 /** Runs `bench/egg` once per input, and sums the measurements. */
 function egg(texts: readonly (readonly string[])[]): OtherEngine {
@@ -66,9 +68,8 @@ function rewriteWorkload(
   name: string,
   rules: readonly Rule<number>[],
   terms: readonly string[],
-  make: (explanations: boolean) => EGraph<number>,
+  make: () => EGraph<number>,
   options: SaturateOptions,
-  explanations: boolean = false,
 ): Workload {
   const pairs = rules.flatMap(({ name: rule, left, right }) =>
     typeof right === 'function' ? [] : [{ name: rule, left, right }],
@@ -81,7 +82,6 @@ function rewriteWorkload(
     'language plain-math',
     'scheduler simple',
     'nodes 100000000',
-    `explanations ${explanations ? 'on' : 'off'}`,
     `iterations ${iterationsMax}`,
     ...terms.map((term) => `term ${term}`),
     ...lines,
@@ -89,10 +89,10 @@ function rewriteWorkload(
   const program = egglogProgram(terms.map(pattern), pairs, iterationsMax);
   const egglog = { name: 'egglog', run: () => runEgglogProgram(program) as Measured };
   return {
-    name: named(name, explanations),
-    others: explanations ? [egg([text])] : [egg([text]), egglog],
+    name,
+    others: [egg([text]), egglog],
     run: () => {
-      const egraph = make(explanations);
+      const egraph = make();
       const scheduler = simpleScheduler();
       saturate(egraph, rules, { nodesMax: 1e8, matchesMax: 1e9, ...options, scheduler });
       return [egraph];
@@ -100,13 +100,13 @@ function rewriteWorkload(
   };
 }
 
-function sum(leaves: number, explanations: boolean = false): Workload {
+function sum(leaves: number): Workload {
   const term = Array.from({ length: leaves }, (_, leaf) => `x${leaf}`).reduce(
     (inner, leaf) => `(+ ${leaf} ${inner})`,
   );
-  const make = (explained: boolean): EGraph<number> => sumGraph(leaves, explained);
+  const make = (): EGraph<number> => sumGraph(leaves);
   const options = { iterationsMax: 100 };
-  return rewriteWorkload(`sum of ${leaves} leaves`, sumRules, [term], make, options, explanations);
+  return rewriteWorkload(`sum of ${leaves} leaves`, sumRules, [term], make, options);
 }
 
 /** A workload that runs all the goals, `times` times over. */
@@ -114,24 +114,18 @@ function goalWorkload(
   name: string,
   wanted: readonly (readonly [Language, goals.GoalText])[],
   times: number,
-  explanations: boolean = false,
 ): Workload {
   return {
-    name: named(name, explanations),
+    name,
     others: [
-      egg(
-        wanted.map(([language, goal]) => [
-          `times ${times}`,
-          ...goalLines(language, goal, explanations),
-        ]),
-      ),
+      egg(wanted.map(([language, goal]) => [`times ${times}`, ...goalLines(language, goal)])),
     ],
     run: () => {
       const runs = wanted.map(([language, goal]) => ({ language, run: new GoalRun(goal) }));
       const round = (): readonly EGraph<number>[] =>
         runs.map(({ language, run }) => {
           const { graph, rules } = languages[language];
-          const egraph = graph(explanations);
+          const egraph = graph();
           run.run(egraph, rules);
           return egraph;
         });
@@ -160,10 +154,6 @@ const workloads: readonly Workload[] = [
     1000,
   ),
   goalWorkload('small goals, one round', smallGoals, 1),
-  rewriteWorkload('math, 11 iterations', mathRules, mathTerms, mathGraph, math, true),
-  sum(10, true),
-  goalWorkload('fibonacci', [['lambda', goals.lambdaFibonacci]], 1, true),
-  goalWorkload('repeat a function', [['lambda', goals.lambdaRepeat]], 1, true),
 ];
 
 const isJson = process.argv.includes('--json');

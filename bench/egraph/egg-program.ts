@@ -1,19 +1,21 @@
 /** Runs the Rust programs in `bench/egg` and `bench/egglog` through cargo. */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { Language } from '../../test/egraph/support/goal-proofs.ts';
 import * as goals from '../../test/egraph/support/goals.ts';
 
-/** Returns the program's JSON output. Throws if it exceeds `secondsMax` of CPU time. */
-function run(crate: 'egg' | 'egglog', input: string, secondsMax?: number): unknown {
+export type Language = 'math' | 'lambda';
+
+/** Returns the program's JSON output. */
+function run(crate: 'egg' | 'egglog', input: string): unknown {
   const cwd = fileURLToPath(new URL(`../${crate}`, import.meta.url));
-  const command = `ulimit -t ${secondsMax ?? 'unlimited'} && exec cargo run --release --quiet`;
-  return JSON.parse(execFileSync('sh', ['-c', command], { cwd, input, encoding: 'utf8' }));
+  return JSON.parse(
+    execFileSync('cargo', ['run', '--release', '--quiet'], { cwd, input, encoding: 'utf8' }),
+  );
 }
 
 /** Runs a workload in egg. The format of the lines is defined in `bench/egg/src/workload.rs`. */
-export function runEggProgram(lines: readonly string[], secondsMax?: number): unknown {
-  return run('egg', lines.join('\n'), secondsMax);
+export function runEggProgram(lines: readonly string[]): unknown {
+  return run('egg', lines.join('\n'));
 }
 
 export function runEgglogProgram(program: string): unknown {
@@ -21,16 +23,11 @@ export function runEgglogProgram(program: string): unknown {
 }
 
 /** The input lines for `runEggProgram` that run one goal. */
-export function goalLines(
-  language: Language,
-  goal: goals.GoalText,
-  explanations: boolean,
-): readonly string[] {
+export function goalLines(language: Language, goal: goals.GoalText): readonly string[] {
   const rules = language === 'math' ? goals.mathGoalRules : goals.lambdaGoalRules;
   const terms = [...(goal.extraTerm === undefined ? [] : [goal.extraTerm]), goal.start];
   return [
     `language ${language}`,
-    `explanations ${explanations ? 'on' : 'off'}`,
     `iterations ${goal.iterationsMax}`,
     `nodes ${goal.nodesMax}`,
     ...terms.map((term) => `term ${term}`),

@@ -12,8 +12,6 @@ import { at, grown, IntVector, noInts } from './typed-arrays.ts';
  * does not depend on `EGraph`; callers use the alias `Analysis<P, T>`.
  */
 export type AnalysisOver<G, T> = {
-  /** The label that proofs show for the unions made by `modify`. */
-  readonly name: string;
   /**
    * Computes the fact that one e-node contributes to its e-class, or `undefined` for bottom. It
    * must be monotone in the children's facts, which `of` reads. It may also read the children's
@@ -46,7 +44,6 @@ export type AnalysisFacts<T> = {
 type AnalyzedGraph = {
   readonly closure: CongruenceClosure;
   readonly find: (id: ClassId) => ClassId;
-  readonly withUnionLabel: <R>(label: string, body: () => R) => R;
 };
 
 /** The events that an attached analysis handles, with the type of its facts erased. */
@@ -117,7 +114,7 @@ class AnalysisState<G extends AnalyzedGraph, T> implements AttachedAnalysis, Ana
     const fact = this.of(id);
     const modify = this.analysis.modify;
     if (fact === undefined || modify === undefined) return;
-    this.#egraph.withUnionLabel(this.analysis.name, () => modify(this.#egraph, id, fact));
+    modify(this.#egraph, id, fact);
   }
 
   #join(left: T | undefined, right: T | undefined): T | undefined {

@@ -10,14 +10,11 @@ import { defined, invariant } from '../base/assert.ts';
 import { canonicalJson } from '../base/digest.ts';
 import type { AnalysisFacts, AnalysisOver } from './analysis.ts';
 import { Analyses } from './analysis.ts';
-import { CongruenceClosure, noApplication } from './core/congruence-closure.ts';
+import { CongruenceClosure } from './core/congruence-closure.ts';
 import type { NodeStore } from './core/node-store.ts';
 import { OpIndex } from './core/op-index.ts';
 import { SymbolTable } from './core/symbol-table.ts';
-import { UnionLog } from './core/union-log.ts';
 import {
-  type ApplicationId,
-  applicationId,
   type ClassId,
   classId,
   type NodeId,
@@ -35,11 +32,6 @@ export type EGraphOptions<P> = {
    * data.
    */
   readonly payloadKey?: PayloadKey<P>;
-  /**
-   * Records what `explain` and `originOf` need, at about 20 bytes per e-node and 30 per union. The
-   * default is true.
-   */
-  readonly explanations?: boolean;
 };
 
 /** An e-node as plain data. Its children are canonical if the e-graph is rebuilt. */
@@ -52,26 +44,19 @@ export type ENode<P> = {
 /** An e-class analysis with facts of type `T`, for e-graphs with payloads of type `P`. */
 export type Analysis<P, T> = AnalysisOver<EGraph<P>, T>;
 
-/** The default label of a union made outside any rule or analysis. */
-const defaultUnionLabel = 'given';
-
 /** An e-graph whose e-nodes may carry payloads of type `P`. */
 export class EGraph<P = never> {
-  /** Internal to the library, as are `symbols`, `log` and `searchIndex`. */
+  /** Internal to the library, as are `symbols` and `searchIndex`. */
   readonly closure: CongruenceClosure;
   readonly symbols: SymbolTable<P>;
-  /** The union log, or `undefined` when explanations are off. */
-  readonly log: UnionLog | undefined;
   readonly #store: NodeStore;
   readonly #index: OpIndex = new OpIndex();
   readonly #analyses: Analyses<EGraph<P>> = new Analyses<EGraph<P>>(this);
-  #unionLabel = defaultUnionLabel;
   #indexedVersion = -1;
 
   constructor(options: EGraphOptions<P> = {}) {
     this.symbols = new SymbolTable(options.payloadKey ?? canonicalJson);
-    this.log = (options.explanations ?? true) ? new UnionLog() : undefined;
-    this.closure = new CongruenceClosure(this.log, this.#analyses);
+    this.closure = new CongruenceClosure(this.#analyses);
     this.#store = this.closure.store;
   }
 
@@ -146,18 +131,9 @@ export class EGraph<P = never> {
     return this.#store.find(left) === this.#store.find(right);
   }
 
-  /**
-   * Merges two e-classes, and returns false if they were already equal. `label` is the reason shown
-   * in proofs. Without one, a union inside an applier or an analysis is attributed to that rule or
-   * analysis.
-   */
-  union(left: ClassId, right: ClassId, label?: string): boolean {
-    const { application } = this.closure;
-    if (label === undefined && application !== noApplication) {
-      return this.closure.unite(left, right, application);
-    }
-    const reason = this.log?.labelReason(label ?? this.#unionLabel) ?? 0;
-    return this.closure.unite(left, right, reason);
+  /** Merges two e-classes, and returns false if they were already equal. */
+  union(left: ClassId, right: ClassId): boolean {
+    return this.closure.unite(left, right);
   }
 
   /** Restores congruence and propagates the facts of analyses. */
@@ -260,22 +236,6 @@ export class EGraph<P = never> {
    */
   factsOf<T>(analysis: Analysis<P, T>): AnalysisFacts<T> | undefined {
     return this.#analyses.factsOf(analysis);
-  }
-
-  /** The rule application that created the e-node, or `undefined` if there is none on record. */
-  applicationOf(id: NodeId): ApplicationId | undefined {
-    const application = this.closure.originOf(id);
-    return application === noApplication ? undefined : applicationId(application);
-  }
-
-  /** Runs `body` with `label` as the default label of its unions. */
-  withUnionLabel<R>(label: string, body: () => R): R {
-    this.#unionLabel = label;
-    try {
-      return body();
-    } finally {
-      this.#unionLabel = defaultUnionLabel;
-    }
   }
 
   /** The index of visible e-nodes for e-matching. Refreshing it also flattens the union-find. */

@@ -7,7 +7,6 @@ declare const classBrand: unique symbol;
 declare const nodeBrand: unique symbol;
 declare const operatorBrand: unique symbol;
 declare const symbolBrand: unique symbol;
-declare const applicationBrand: unique symbol;
 
 /**
  * An e-class, identified by the id of any of its e-nodes, so the id stays valid across unions. Two
@@ -24,9 +23,6 @@ export type OpId = number & { readonly [operatorBrand]: true };
 /** An interned pair of operator and payload. Congruent e-nodes have the same symbol. */
 export type SymbolId = number & { readonly [symbolBrand]: true };
 
-/** One recorded application of a rule to a match. */
-export type ApplicationId = number & { readonly [applicationBrand]: true };
-
 export function classId(id: number): ClassId {
   return id as ClassId;
 }
@@ -41,8 +37,4 @@ export function opId(id: number): OpId {
 
 export function symbolId(id: number): SymbolId {
   return id as SymbolId;
-}
-
-export function applicationId(id: number): ApplicationId {
-  return id as ApplicationId;
 }

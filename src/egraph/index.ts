@@ -1,47 +1,10 @@
 /**
- * The entry point of `compart/egraph`: e-graphs, equality saturation, proofs and extraction for any
- * term language. See docs/egraph.md.
+ * The entry point of `compart/egraph`: e-graphs, equality saturation and extraction for any term
+ * language. See docs/egraph.md.
  */
 export type { AnalysisFacts } from './analysis.ts';
 export { type Analysis, EGraph, type EGraphOptions, type ENode } from './egraph.ts';
-export {
-  type CheckedProof,
-  checkProof,
-  type ProofChecks,
-  type ProofProblem,
-} from './explain/check-proof.ts';
-export {
-  Explainer,
-  type ExplainOptions,
-  explain,
-  explainTerms,
-  type Origin,
-  originOf,
-} from './explain/explain.ts';
-export { type Proof, type ProofStep, proofLength } from './explain/proof.ts';
 export { bestTrees, type TreeCosts, type TreeSpace } from './extract/best-trees.ts';
-export {
-  type ChoiceGraph,
-  type ChoiceNode,
-  type ChoiceProblem,
-  choiceGraph,
-} from './extract/dag/choice-graph.ts';
-export { type Choices, choicesOfEGraph, choicesOfSerialized } from './extract/dag/convert.ts';
-export { rankedSolutions } from './extract/dag/k-best.ts';
-export { type MinMaxSolution, solveMinMax } from './extract/dag/min-max.ts';
-export {
-  type ExactOptions,
-  type Solution,
-  type SolveOptions,
-  solveExact,
-  solveHeuristic,
-} from './extract/dag/solve.ts';
-export {
-  type DagExtraction,
-  extractDag,
-  extractOptimal,
-  type NodeCost,
-} from './extract/extract-dag.ts';
 export {
   type CostFunction,
   extractTree,

@@ -8,7 +8,7 @@ import type { Pattern } from './match/pattern.ts';
 import type { Substitution } from './match/substitution.ts';
 
 export type Rule<P> = {
-  /** Identifies the rule in proofs and reports. It must be unique within a run. */
+  /** Identifies the rule in reports. It must be unique within a run. */
   readonly name: string;
   readonly left: Pattern<P>;
   readonly right: Pattern<P> | Applier<P>;

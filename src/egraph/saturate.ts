@@ -88,7 +88,6 @@ export class Saturation<P> {
     const names = new Set(rules.map((rule) => rule.name));
     invariant(names.size === rules.length, 'the rules of a run have distinct names');
     this.#runners = rules.map((rule) => new RuleRunner(egraph, rule));
-    egraph.log?.addRules(this.#runners.map((runner) => runner.compiled));
     this.#scheduler = options.scheduler ?? backoffScheduler();
     this.#iterationsMax = options.iterationsMax ?? saturateDefaults.iterationsMax;
     this.#nodesMax = options.nodesMax ?? saturateDefaults.nodesMax;

@@ -1,7 +1,7 @@
 /**
  * Terms, independent of any e-graph. Equal subterms may be one shared object, and an extracted term
  * can be exponentially larger as a tree than as a DAG. Traversals must therefore memoize, as
- * `TermIndex` and `childrenFirst` do.
+ * `childrenFirst` does.
  */
 import { canonicalJson } from '../base/digest.ts';
 
@@ -24,56 +24,13 @@ export function term<P = never>(
 /** Maps a payload to a string that identifies it. It must be injective. */
 export type PayloadKey<P> = (payload: P) => string;
 
-/**
- * Hash-conses terms, so that equal terms get equal numbers. It takes time linear in the size of the
- * DAG and does not recurse.
- */
-export class TermIndex<P> {
-  readonly #payloadKey: PayloadKey<P>;
-  readonly #byKey = new Map<string, number>();
-  readonly #byObject = new Map<Term<P>, number>();
-
-  constructor(payloadKey: PayloadKey<P> = canonicalJson) {
-    this.#payloadKey = payloadKey;
-  }
-
-  same(left: Term<P>, right: Term<P>): boolean {
-    return left === right || this.number(left) === this.number(right);
-  }
-
-  number(root: Term<P>): number {
-    const known = this.#byObject.get(root);
-    if (known !== undefined) return known;
-    let number = -1;
-    for (const subterm of childrenFirst(root, (seen) => this.#byObject.has(seen))) {
-      number = this.#intern(subterm);
-      this.#byObject.set(subterm, number);
-    }
-    return number;
-  }
-
-  #intern(subterm: Term<P>): number {
-    const children = subterm.children.map((child) => this.#byObject.get(child));
-    const payload = subterm.payload === undefined ? '' : this.#payloadKey(subterm.payload);
-    const key = JSON.stringify([subterm.op, subterm.payload !== undefined, payload, children]);
-    const found = this.#byKey.get(key);
-    if (found !== undefined) return found;
-    const number = this.#byKey.size;
-    this.#byKey.set(key, number);
-    return number;
-  }
-}
-
-/** Lists the distinct subterm objects of `root` in post-order, skipping the `known` ones. */
-export function childrenFirst<P>(
-  root: Term<P>,
-  known: (subterm: Term<P>) => boolean = () => false,
-): readonly Term<P>[] {
+/** Lists the distinct subterm objects of `root` in post-order. */
+export function childrenFirst<P>(root: Term<P>): readonly Term<P>[] {
   const order: Term<P>[] = [];
   const seen = new Set<Term<P>>();
   const stack: { readonly subterm: Term<P>; next: number }[] = [];
   const open = (subterm: Term<P>): void => {
-    if (seen.has(subterm) || known(subterm)) return;
+    if (seen.has(subterm)) return;
     seen.add(subterm);
     stack.push({ subterm, next: 0 });
   };

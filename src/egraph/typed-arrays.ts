@@ -70,8 +70,3 @@ export class IntVector {
     return this.data[this.length] ?? 0;
   }
 }
-
-/** The counterpart of `at` for floating-point arrays. */
-export function valueAt(array: Float64Array, index: number): number {
-  return array[index] ?? 0;
-}

@@ -4,8 +4,6 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Analysis } from '../../src/egraph/egraph.ts';
 import { EGraph } from '../../src/egraph/egraph.ts';
-import { checkProof } from '../../src/egraph/explain/check-proof.ts';
-import { explainTerms } from '../../src/egraph/explain/explain.ts';
 import type { ClassId } from '../../src/egraph/ids.ts';
 import { rewrite } from '../../src/egraph/rule.ts';
 import { saturate } from '../../src/egraph/saturate.ts';
@@ -15,7 +13,6 @@ import { pattern, rule, termOf } from './support/read.ts';
 
 /** Constant folding: an e-class with a known value gets the e-node `num[value]`. */
 const folding: Analysis<number, number> = {
-  name: 'fold',
   make: (egraph, node, of) => {
     const payload = egraph.payloadOf(node);
     if (egraph.operatorName(egraph.opOf(node)) === 'num') return payload;
@@ -37,7 +34,6 @@ const folding: Analysis<number, number> = {
 
 /** The least depth of any term in the e-class. */
 const depth: Analysis<number, number> = {
-  name: 'depth',
   make: (egraph, node, of) => {
     const parts = egraph.childrenOf(node).map(of);
     return parts.some((part) => part === undefined)
@@ -54,22 +50,10 @@ test('constant folding propagates through unions', () => {
   const sum = egraph.addTerm(termOf('(+ (+ num[1] num[2]) x)'));
   expect(values.of(egraph.addTerm(termOf('(+ num[1] num[2])')))).toBe(3);
   expect(values.of(sum)).toBeUndefined();
-  egraph.union(egraph.add('x'), egraph.add('num', [], 4), 'axiom');
+  egraph.union(egraph.add('x'), egraph.add('num', [], 4));
   egraph.rebuild();
   expect(values.of(sum)).toBe(7);
   expect(egraph.same(sum, egraph.add('num', [], 7))).toBe(true);
-});
-
-test('a union made by an analysis is labelled with its name in proofs', () => {
-  const egraph = new EGraph<number>();
-  egraph.attach(folding);
-  egraph.addTerm(termOf('(+ num[1] num[2])'));
-  egraph.rebuild();
-  const proof = explainTerms(egraph, termOf('(+ num[1] num[2])'), termOf('num[3]'));
-  const labels: string[] = [];
-  const given = (label: string): boolean => labels.push(label) > 0;
-  expect(proof && checkProof(proof, [], { given }).kind).toBe('ok');
-  expect(labels).toEqual(['fold']);
 });
 
 test('analyses attached after the terms were added compute the same facts', () => {
@@ -138,7 +122,6 @@ test('an analysis can read another', () => {
   const egraph = new EGraph<number>();
   const values = egraph.attach(folding);
   const even: Analysis<number, boolean> = {
-    name: 'even',
     make: (graph, node) => {
       const parts = graph.childrenOf(node).map((child) => values.of(child));
       if (parts.length === 0 || parts.includes(undefined)) return undefined;
@@ -150,7 +133,7 @@ test('an analysis can read another', () => {
   const parity = egraph.attach(even);
   const sum = egraph.addTerm(termOf('(+ x num[3])'));
   expect(parity.of(sum)).toBeUndefined();
-  egraph.union(egraph.add('x'), egraph.add('num', [], 5), 'axiom');
+  egraph.union(egraph.add('x'), egraph.add('num', [], 5));
   egraph.rebuild();
   expect(parity.of(sum)).toBe(true);
 });

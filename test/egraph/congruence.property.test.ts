@@ -12,8 +12,8 @@ const seed = 20261122;
 test('random additions and unions give the partition of a naive congruence closure', () => {
   let merged = 0;
   fc.assert(
-    fc.property(commands, fc.boolean(), (script, explanations) => {
-      const egraph = new EGraph<number>({ explanations });
+    fc.property(commands, (script) => {
+      const egraph = new EGraph<number>();
       const ids = build(egraph, script);
       const leaders = naiveClosure(script);
       const wrong: string[] = [];

@@ -62,12 +62,12 @@ test.each([7, 8, 9])('a sum of %i leaves saturates to the closed form', (leaves)
   expect(egraph.nodeCount).toBe(3 ** leaves - 2 ** (leaves + 1) + 1 + leaves);
 });
 
-test('neither explanations nor the order of rules change the counts', () => {
+test('the order of rules does not change the counts', () => {
   const options = { iterationsMax: 8, nodesMax: 1_000_000 };
-  const explained = mathGraph(true);
-  saturate(explained, mathRules, { ...options, scheduler: simpleScheduler() });
+  const inOrder = mathGraph();
+  saturate(inOrder, mathRules, { ...options, scheduler: simpleScheduler() });
   const reversed = mathGraph();
   saturate(reversed, mathRules.toReversed(), { ...options, scheduler: simpleScheduler() });
-  expect([explained.nodeCount, explained.classCount]).toEqual([8113, 3576]);
+  expect([inOrder.nodeCount, inOrder.classCount]).toEqual([8113, 3576]);
   expect([reversed.nodeCount, reversed.classCount]).toEqual([8113, 3576]);
 });

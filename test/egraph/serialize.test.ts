@@ -10,7 +10,7 @@ import { termOf, unwrap } from './support/read.ts';
 test('an e-graph is written in the format of egraph-serialize', () => {
   const egraph = new EGraph<number>();
   const root = egraph.addTerm(termOf('(+ x num[2])'));
-  egraph.union(root, egraph.add('y'), 'axiom');
+  egraph.union(root, egraph.add('y'));
   egraph.rebuild();
   const text = printSerialized(
     serialize(egraph, {

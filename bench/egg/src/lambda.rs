@@ -81,11 +81,7 @@ impl Analysis<Lambda> for Scopes {
     fn modify(egraph: &mut EGraph<Lambda, Self>, id: Id) {
         if let Some(value) = egraph[id].data.value.clone() {
             let constant = egraph.add(value);
-            if egraph.are_explanations_enabled() {
-                egraph.union_trusted(id, constant, "evaluate");
-            } else {
-                egraph.union(id, constant);
-            }
+            egraph.union(id, constant);
         }
     }
 }

@@ -79,11 +79,7 @@ impl Analysis<Math> for Values {
     fn modify(egraph: &mut EGraph<Math, Self>, id: Id) {
         if let Some(value) = egraph[id].data {
             let constant = egraph.add(Math::Number(value));
-            if egraph.are_explanations_enabled() {
-                egraph.union_trusted(id, constant, "fold");
-            } else {
-                egraph.union(id, constant);
-            }
+            egraph.union(id, constant);
             egraph[id].nodes.retain(|node| node.is_leaf());
         }
     }

@@ -8,9 +8,6 @@ use std::fmt::Display;
 pub struct Workload {
     pub language: String,
     simple: bool,
-    explanations: bool,
-    /// If true, also report the lengths of the plain and the shortened proof of each goal.
-    lengths: bool,
     iterations: usize,
     nodes: usize,
     /// The number of repetitions. The reported time is their total.
@@ -41,8 +38,6 @@ impl Workload {
             match key {
                 "language" => workload.language = value.into(),
                 "scheduler" => workload.simple = value == "simple",
-                "explanations" => workload.explanations = value == "on",
-                "lengths" => workload.lengths = value == "on",
                 "iterations" => workload.iterations = count(),
                 "nodes" => workload.nodes = count(),
                 "times" => workload.times = count(),
@@ -95,51 +90,14 @@ where
     }
     let seconds = processor_seconds() - start;
     let (runner, proved) = last.expect("at least one run");
-    let sizes = format!(
-        "\"milliseconds\":{:.3},\"iterations\":{},\"nodes\":{},\"classes\":{},\"proved\":{}",
+    format!(
+        "{{\"milliseconds\":{:.3},\"iterations\":{},\"nodes\":{},\"classes\":{},\"proved\":{}}}",
         seconds * 1000.0,
         runner.iterations.len(),
         runner.egraph.total_number_of_nodes(),
         runner.egraph.number_of_classes(),
         proved,
-    );
-    if !workload.lengths || !proved {
-        return format!("{{{sizes}}}");
-    }
-    let start = terms.last().expect("a term");
-    let lengths = lengths(runner, start, &goals, &rules);
-    format!("{{{sizes},\"lengths\":{lengths:?}}}")
-}
-
-/// The length of each goal's flat explanation, plain and shortened, computed as in egg's tests.
-fn lengths<L, N>(
-    mut runner: Runner<L, N>,
-    start: &RecExpr<L>,
-    goals: &[Pattern<L>],
-    rules: &[Rewrite<L, N>],
-) -> Vec<[usize; 2]>
-where
-    L: Language + FromOp + Display + 'static,
-    N: Analysis<L> + Default + 'static,
-{
-    let root = *runner.roots.last().expect("a term");
-    let mut lengths = Vec::new();
-    for goal in goals {
-        let found = goal.search_eclass(&runner.egraph, root);
-        let substitution = found.expect("the goal is proved").substs[0].clone();
-        let mut steps = [0, 0];
-        for (is_short, steps) in steps.iter_mut().enumerate() {
-            runner = match is_short {
-                0 => runner.without_explanation_length_optimization(),
-                _ => runner.with_explanation_length_optimization(),
-            };
-            let mut explanation = runner.explain_matches(start, &goal.ast, &substitution);
-            explanation.check_proof(rules);
-            *steps = explanation.make_flat_explanation().len() - 1;
-        }
-        lengths.push(steps);
-    }
-    lengths
+    )
 }
 
 fn run_once<L, N>(
@@ -158,9 +116,6 @@ where
         .with_time_limit(std::time::Duration::from_secs(600));
     if workload.simple {
         runner = runner.with_scheduler(SimpleScheduler);
-    }
-    if workload.explanations {
-        runner = runner.with_explanations_enabled();
     }
     for term in terms {
         runner = runner.with_expr(term);

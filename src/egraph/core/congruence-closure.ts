@@ -11,11 +11,6 @@ import { grown, IntVector } from '../typed-arrays.ts';
 import { firstWord, Hashcons, secondWord } from './hashcons.ts';
 import { NodeStore } from './node-store.ts';
 
-/** The value of `CongruenceClosure.application` while no rule is being applied. */
-export const noApplication = -1;
-/** The union log's reason code for a union by congruence. */
-const congruence = -1;
-
 /** Receives each change synchronously. */
 export type ClosureListener = {
   readonly nodeAdded: (node: NodeId) => void;
@@ -24,26 +19,14 @@ export type ClosureListener = {
   readonly nodeRepaired: (node: NodeId) => void;
 };
 
-/** Records the reason of each union. There is none when explanations are off. */
-export type UnionRecorder = {
-  readonly recordUnion: (left: number, right: number, reason: number) => void;
-};
-
 export class CongruenceClosure {
-  readonly store: NodeStore;
+  readonly store: NodeStore = new NodeStore();
   /** Scratch buffer with the children for the next call of `intern` or `probe`. */
   arguments: Int32Array = new Int32Array(16);
-  /**
-   * The rule application in progress. It becomes the origin of new nodes and the default reason of
-   * unions.
-   */
-  application: number = noApplication;
   /** Increases on every change. */
   version = 0;
-  readonly #recorder: UnionRecorder | undefined;
   readonly #listener: ClosureListener;
   readonly #hashcons: Hashcons;
-  readonly #origins: IntVector = new IntVector();
   /**
    * The repair worklist. For each e-class that lost a union, it holds the first and the last slot
    * of that e-class's parent list.
@@ -51,20 +34,13 @@ export class CongruenceClosure {
   readonly #pending: IntVector = new IntVector();
   #canonical: Int32Array = new Int32Array(16);
 
-  constructor(recorder: UnionRecorder | undefined, listener: ClosureListener) {
-    this.store = new NodeStore(recorder !== undefined);
-    this.#recorder = recorder;
+  constructor(listener: ClosureListener) {
     this.#listener = listener;
     this.#hashcons = new Hashcons(this.store);
   }
 
   get isClosed(): boolean {
     return this.#pending.length === 0;
-  }
-
-  /** The rule application that added the node, or `noApplication`. */
-  originOf(node: number): number {
-    return this.#recorder === undefined ? noApplication : this.#origins.get(node);
   }
 
   /** Returns `arguments`, grown to hold `arity` children. It is valid until the next call. */
@@ -89,7 +65,7 @@ export class CongruenceClosure {
    * Merges the e-classes of two ids, and returns false if they were already equal. The leader with
    * more parents stays leader; on a tie, the older one does.
    */
-  unite(left: number, right: number, reason: number): boolean {
+  unite(left: number, right: number): boolean {
     const store = this.store;
     const first = store.find(left);
     const second = store.find(right);
@@ -100,7 +76,6 @@ export class CongruenceClosure {
       firstParents === secondParents ? first < second : firstParents > secondParents;
     const winner = firstWins ? first : second;
     const loser = firstWins ? second : first;
-    this.#recorder?.recordUnion(left, right, reason);
     const tail = store.parentTails[loser] ?? 0;
     if (tail >= 0) {
       this.#pending.push(store.nextParents[tail] ?? 0);
@@ -135,11 +110,10 @@ export class CongruenceClosure {
   /** Adds a node for the symbol and `arguments`. `#canonical` must hold the arguments' leaders. */
   #add(symbol: number, arity: number): number {
     const canonical = this.#canonical;
-    const node = this.store.append(symbol, arity, canonical, this.arguments);
+    const node = this.store.append(symbol, arity, canonical);
     const first = firstWord(canonical, 0, arity);
     this.#hashcons.insert(node, symbol, first, secondWord(canonical, 0, arity));
     this.version++;
-    if (this.#recorder !== undefined) this.#origins.push(this.application);
     this.#listener.nodeAdded(nodeId(node));
     return node;
   }
@@ -174,7 +148,7 @@ export class CongruenceClosure {
     if (!moved) return;
     const duplicate = this.#hashcons.reinsert(node);
     if (duplicate >= 0) {
-      this.unite(duplicate, node, congruence);
+      this.unite(duplicate, node);
       const older = Math.min(duplicate, node);
       const newer = Math.max(duplicate, node);
       if (!store.isVisible(newer)) this.subsume(older);

@@ -41,9 +41,6 @@ export class NodeStore {
   owners: Int32Array = ints(initialSlots);
   /** For each slot, the next slot in the same parent list. */
   nextParents: Int32Array = ints(initialSlots);
-  /** The child in each slot as first given, for explanations. Empty when these are off. */
-  originals: Int32Array;
-  readonly keepsOriginals: boolean;
   /** The number of dead nodes at the last `#relink`. */
   #relinkedDead = 0;
   nodeCount = 0;
@@ -52,11 +49,6 @@ export class NodeStore {
   /** The number of live nodes that are subsumed. */
   subsumedCount = 0;
   classCount = 0;
-
-  constructor(keepsOriginals: boolean) {
-    this.keepsOriginals = keepsOriginals;
-    this.originals = ints(keepsOriginals ? initialSlots : 0);
-  }
 
   find(id: number): number {
     return this.classes.find(id);
@@ -90,9 +82,9 @@ export class NodeStore {
 
   /**
    * Appends a node in a new e-class and returns its id. `canonical` holds the leaders of its
-   * children, and `given` the children as the caller passed them.
+   * children.
    */
-  append(symbol: number, arity: number, canonical: Int32Array, given: Int32Array): number {
+  append(symbol: number, arity: number, canonical: Int32Array): number {
     const node = this.classes.makeSet();
     if (node === this.symbols.length) this.#growNodes(node + 1);
     const start = this.slotCount;
@@ -107,7 +99,6 @@ export class NodeStore {
       const child = canonical[position] ?? 0;
       this.children[slot] = child;
       this.owners[slot] = node;
-      if (this.keepsOriginals) this.originals[slot] = given[position] ?? 0;
       this.#addParent(child, slot);
     }
     this.slotCount = start + arity;
@@ -138,7 +129,7 @@ export class NodeStore {
     this.classCount--;
   }
 
-  /** Marks a live node as dead. Its slots are kept for explanations. */
+  /** Marks a live node as dead. */
   kill(node: number): void {
     if (!this.isVisible(node)) this.subsumedCount--;
     this.symbols[node] = ~(this.symbols[node] ?? 0);
@@ -204,6 +195,5 @@ export class NodeStore {
     this.children = grown(this.children, length);
     this.owners = grown(this.owners, length);
     this.nextParents = grown(this.nextParents, length);
-    if (this.keepsOriginals) this.originals = grown(this.originals, length);
   }
 }

@@ -1,4 +1,4 @@
-/** The result type of all extractors: one chosen e-node per e-class, from which terms are built. */
+/** The result of an extraction: one chosen e-node per e-class, from which terms are built. */
 import { defined, invariant } from '../../base/assert.ts';
 import type { EGraph } from '../egraph.ts';
 import type { ClassId, NodeId } from '../ids.ts';

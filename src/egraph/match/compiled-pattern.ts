@@ -3,8 +3,8 @@
  * is independent of any e-graph.
  *
  * A match is a row of registers that holds the root e-class, each variable, and the e-node matched
- * by each pattern node. The right side appends the e-nodes that it creates, so one row describes a
- * whole rule application. Fields named `slot` are register numbers.
+ * by each pattern node. The right side appends the e-nodes that it creates. Fields named `slot` are
+ * register numbers.
  */
 import { invariant } from '../../base/assert.ts';
 import type { Rule } from '../rule.ts';
@@ -38,7 +38,6 @@ export type Constant<P> =
   | { readonly kind: 'symbol'; readonly op: string; readonly payload: P | undefined };
 
 export type CompiledRule<P> = {
-  readonly rule: Rule<P>;
   readonly left: CompiledPattern;
   /** `undefined` if the right side is a function. */
   readonly right: CompiledPattern | undefined;
@@ -58,7 +57,7 @@ export function compileRule<P>(rule: Rule<P>): CompiledRule<P> {
   const right =
     typeof rule.right === 'function' ? undefined : compiler.compile(rule.right, 'right');
   const { constants, variables, width } = compiler;
-  return { rule, left, right, constants, variables, matchWidth, width };
+  return { left, right, constants, variables, matchWidth, width };
 }
 
 /** Tests whether a pattern has no variables or wildcards, and so matches at most one e-node. */

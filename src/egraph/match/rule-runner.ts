@@ -2,7 +2,6 @@
  * Runs one rule on one e-graph: searches, filters the matches by the condition, and applies them.
  */
 import { invariant } from '../../base/assert.ts';
-import { noApplication } from '../core/congruence-closure.ts';
 import type { OpIndex } from '../core/op-index.ts';
 import type { EGraph } from '../egraph.ts';
 import { type ClassId, classId } from '../ids.ts';
@@ -27,9 +26,9 @@ const rarityFactor = 4;
 
 export class RuleRunner<P> {
   readonly rule: Rule<P>;
-  readonly compiled: CompiledRule<P>;
   /** The number of current matches that changed the e-graph. */
   changes = 0;
+  readonly #compiled: CompiledRule<P>;
   readonly #egraph: EGraph<P>;
   readonly #searches: Searches;
   /** The e-graph's ids for the rule's constants. */
@@ -46,7 +45,7 @@ export class RuleRunner<P> {
     const { compiled, searches } = codeOf(rule);
     const constants = internConstants(egraph, compiled.constants);
     this.rule = rule;
-    this.compiled = compiled;
+    this.#compiled = compiled;
     this.#egraph = egraph;
     this.#searches = searches;
     this.#constants = constants;
@@ -110,42 +109,16 @@ export class RuleRunner<P> {
   /** Applies the current matches. Returns false if it stopped above `nodesMax` e-nodes. */
   apply(nodesMax: number): boolean {
     const egraph = this.#egraph;
-    const { closure, log } = egraph;
+    const { closure } = egraph;
     const { data, count, width } = this.#table;
     for (let offset = 0; offset < count * width; offset += width) {
       const before = closure.version;
-      const application = log?.applicationCount ?? 0;
-      closure.application = application;
-      // The union names the matched e-node rather than its e-class, so that a proof can start from
-      // the exact term that was rewritten.
-      const matched = at(data, offset + this.compiled.left.slot);
       const result = this.#addRightSide(offset);
-      if (result !== null) closure.unite(matched, result, application);
-      closure.application = noApplication;
-      if (closure.version !== before) {
-        this.changes++;
-        log?.recordApplication(this.compiled, data, offset, width);
-      }
+      if (result !== null) closure.unite(at(data, offset + rootSlot), result);
+      if (closure.version !== before) this.changes++;
       if (egraph.nodeCount > nodesMax) return false;
     }
     return true;
-  }
-
-  /**
-   * Returns the registers of the matches in an e-class whose instantiated right side already
-   * exists, in any e-class. Only the first `matchesMax` matches are considered.
-   */
-  existingInstancesIn(root: ClassId, matchesMax: number): readonly Int32Array[] {
-    const right = this.#right;
-    if (right === undefined) return [];
-    this.search(matchesMax, root);
-    this.filterByCondition();
-    const { data, count, width } = this.#table;
-    const rows: Int32Array[] = [];
-    for (let offset = 0; offset < count * width; offset += width) {
-      if (right.lookUp(data, offset)) rows.push(data.slice(offset, offset + width));
-    }
-    return rows;
   }
 
   clear(): void {
@@ -169,7 +142,7 @@ export class RuleRunner<P> {
     const { symbols } = this.#egraph;
     return {
       root: classId(at(data, offset + rootSlot)),
-      substitution: new RegisterSubstitution(symbols, this.compiled.variables, data, offset),
+      substitution: new RegisterSubstitution(symbols, this.#compiled.variables, data, offset),
     };
   }
 }

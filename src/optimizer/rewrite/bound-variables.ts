@@ -10,7 +10,6 @@ import type { Payload, ScanPayload } from './language.ts';
  * Equal bodies bind the same variables. The value is undefined for clauses, components and plans.
  */
 const columns: Analysis<Payload, readonly string[]> = {
-  name: 'columns',
   make: (egraph, node, of) => {
     const { op, payload, children } = egraph.node(node);
     const below = children.flatMap((child) => of(child) ?? []);

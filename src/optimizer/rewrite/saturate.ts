@@ -390,7 +390,7 @@ class Search {
     // Several matches may propose one cut, each with another partitioning of the moved component.
     const siblings = this.#addPartitioning(node, rule.name, match);
     if (isNew) {
-      egraph.union(plan, node, rule.name);
+      egraph.union(plan, node);
       this.#applications.set(node, { ...application, siblings });
       this.#count(rule.name, 1);
     }
@@ -436,7 +436,7 @@ class Search {
     const moved = this.#space.planNodes(plan).find((each) => each.kind === 'alone');
     const { component } = defined(moved, 'every plan class has its component on one process');
     const node = egraph.add(rule, [component], { rule, policy: proposal.partitioning });
-    egraph.union(plan, node, rule);
+    egraph.union(plan, node);
     return [node];
   }
 

@@ -65,7 +65,7 @@ export async function addSpellings(
         if (!found.has(added)) {
           const path = [...steps, { rule, summary, witness, view }];
           found.set(added, path);
-          space.egraph.union(written, added, rule);
+          space.egraph.union(written, added);
           await visit(added, path);
         }
         // Only the first certified spelling of each equation is used.

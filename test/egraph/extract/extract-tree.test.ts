@@ -56,7 +56,7 @@ test("a cost that is NaN or below a child's cost throws", () => {
 test('cycles are never chosen, even with zero costs', () => {
   const egraph = new EGraph<number>();
   const x = egraph.add('x');
-  egraph.union(x, egraph.add('id', [x]), 'axiom');
+  egraph.union(x, egraph.add('id', [x]));
   egraph.rebuild();
   expect(printTerm(extractTree(egraph, () => 0).termOf(x))).toBe('x');
   expect(printTerm(extractTree(egraph, (_, costs) => Math.max(0, ...costs)).termOf(x))).toBe('x');
@@ -68,7 +68,7 @@ test('ties are broken by the terms, not by insertion order', () => {
   const found = orders.map((order) => {
     const egraph = new EGraph<number>();
     const [first, ...others] = order.map((text) => egraph.addTerm(termOf(text)));
-    for (const other of others) if (first !== undefined) egraph.union(first, other, 'axiom');
+    for (const other of others) if (first !== undefined) egraph.union(first, other);
     egraph.rebuild();
     return first === undefined ? '' : printTerm(extractTree(egraph).termOf(first));
   });

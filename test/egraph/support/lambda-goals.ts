@@ -32,7 +32,6 @@ function unionOf(left: Names, right: Names): Names {
 
 /** The free variables of an e-class: the intersection over its terms. */
 const freeVariables: Analysis<number, Names> = {
-  name: 'free variables',
   make: (egraph, node, of) => {
     const arity = egraph.arityOf(node);
     const name = arity === 0 ? '' : egraph.operatorName(egraph.opOf(node));
@@ -55,7 +54,6 @@ const freeVariables: Analysis<number, Names> = {
 
 /** Constant folding for numbers and truth values. */
 const values: Analysis<number, number | boolean> = {
-  name: 'evaluate',
   make: (egraph, node, of) => {
     const name = egraph.operatorName(egraph.opOf(node));
     if (name === 'true' || name === 'false') return name === 'true';
@@ -77,8 +75,8 @@ const values: Analysis<number, number | boolean> = {
   },
 };
 
-export function lambdaGoalGraph(explanations: boolean = false): EGraph<number> {
-  const egraph = new EGraph<number>({ explanations });
+export function lambdaGoalGraph(): EGraph<number> {
+  const egraph = new EGraph<number>();
   egraph.attach(freeVariables);
   egraph.attach(values);
   return egraph;

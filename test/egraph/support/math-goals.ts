@@ -42,7 +42,6 @@ function meaningOf(name: string): Meaning {
 
 /** Constant folding. An e-class with a known value keeps only its leaves. */
 const values: Analysis<number, number> = {
-  name: 'fold',
   make: (egraph, node, of) => {
     const meaning = meaningOf(egraph.operatorName(egraph.opOf(node)));
     if (meaning.kind === 'number') return meaning.value;
@@ -67,7 +66,6 @@ const values: Analysis<number, number> = {
 
 /** Marks the e-classes that contain a variable name. */
 const names: Analysis<number, true> = {
-  name: 'names',
   make: (egraph, node) => {
     const isName =
       egraph.arityOf(node) === 0 &&
@@ -78,8 +76,8 @@ const names: Analysis<number, true> = {
   equals: () => true,
 };
 
-export function mathGoalGraph(explanations: boolean = false): EGraph<number> {
-  const egraph = new EGraph<number>({ explanations });
+export function mathGoalGraph(): EGraph<number> {
+  const egraph = new EGraph<number>();
   egraph.attach(values);
   egraph.attach(names);
   return egraph;

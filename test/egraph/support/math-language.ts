@@ -47,8 +47,8 @@ export const mathTerms: readonly string[] = [
   '(/ 1 (- (/ (+ 1 (sqrt five)) 2) (/ (- 1 (sqrt five)) 2)))',
 ];
 
-export function mathGraph(explanations: boolean = false): EGraph<number> {
-  const egraph = new EGraph<number>({ explanations });
+export function mathGraph(): EGraph<number> {
+  const egraph = new EGraph<number>();
   for (const text of mathTerms) egraph.addTerm(termOf(text));
   return egraph;
 }
@@ -59,8 +59,8 @@ export const sumRules: readonly Rule<number>[] = [
 ];
 
 /** A right-nested sum of `count` distinct leaves. */
-export function sumGraph(count: number, explanations: boolean = false): EGraph<number> {
-  const egraph = new EGraph<number>({ explanations });
+export function sumGraph(count: number): EGraph<number> {
+  const egraph = new EGraph<number>();
   let sum = egraph.add('x0');
   for (let leaf = 1; leaf < count; leaf++) sum = egraph.add('+', [egraph.add(`x${leaf}`), sum]);
   return egraph;

@@ -29,7 +29,6 @@ const folds: ReadonlyMap<string, (left: Truth, right: Truth) => Truth> = new Map
 ]);
 
 const truth: Analysis<number, boolean> = {
-  name: 'truth',
   make: (egraph, node, of) => {
     const { op, children } = egraph.node(node);
     const [left, right] = children.map(of);
@@ -46,7 +45,7 @@ const truth: Analysis<number, boolean> = {
 };
 
 export function propositionGraph(): EGraph<number> {
-  const egraph = new EGraph<number>({ explanations: false });
+  const egraph = new EGraph<number>();
   egraph.attach(truth);
   return egraph;
 }

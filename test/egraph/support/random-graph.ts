@@ -60,7 +60,7 @@ export function build(egraph: EGraph<number>, script: readonly Command[]): reado
       const children = ids.length === 0 ? [] : command.children.map(at);
       ids.push(egraph.add(command.op, children, payloadOf(command.payload)));
     } else if (ids.length > 0) {
-      egraph.union(at(command.left), at(command.right), 'axiom');
+      egraph.union(at(command.left), at(command.right));
     }
   }
   egraph.rebuild();

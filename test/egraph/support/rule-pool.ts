@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import type { Rule } from '../../../src/egraph/rule.ts';
 import { rule } from './read.ts';
 
-export const rulePool: readonly Rule<number>[] = [
+const rulePool: readonly Rule<number>[] = [
   rule('swap', '(f ?x ?y) => (f ?y ?x)'),
   rule('collapse', '(g (g ?x)) => ?x'),
   rule('lift', '(f (g ?x) ?y) => (g (f ?x ?y))'),
