@@ -1,6 +1,6 @@
 /** Simulates Paxos under faults: leader changes, bounded state, state transfer and hole filling. */
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { defaultFaultRates } from '../../src/engine/sim/faults.ts';
 import {
   defaultSimulationOptions,
@@ -94,6 +94,48 @@ test('with f = 2 Paxos stays safe and live under crashes and message loss', soak
     });
     expect(run.figures.crashes).toBeGreaterThan(0);
   }
+});
+
+describe('with five acceptors, of which phase 2 needs two', () => {
+  const flexible = shipped('paxos', { set: { acceptors: 5, phase2: 2 } });
+
+  /** Returns whether all commands are answered if some acceptors are cut off for good. */
+  function finishes(program: Program, lost: number, atUs: number): boolean {
+    const members = Array.from({ length: lost }, (_, member) => `acceptor:${member}`);
+    const others = ['proposer:0', 'proposer:1'];
+    const cut = { members, others, blocks: 'both', atUs, lastsUs: 1e12 } as const;
+    const options = { seed: 0, commands: 200, clients: 1, partitions: [cut], rates: slow };
+    const run = watch(program, options);
+    expect(run.violated).toEqual([]);
+    return run.stop === 'done';
+  }
+
+  test('a leader keeps committing with two acceptors, which are no majority', soak, () => {
+    const afterElectionUs = 1_000_000;
+    const majorities = shipped('paxos', { set: { acceptors: 5, phase2: 3 } });
+    expect(finishes(flexible, 3, afterElectionUs)).toBe(true);
+    expect(finishes(majorities, 3, afterElectionUs)).toBe(false);
+  });
+
+  test('an election needs four acceptors', soak, () => {
+    expect(finishes(flexible, 1, 0)).toBe(true);
+    expect(finishes(flexible, 2, 0)).toBe(false);
+  });
+
+  test('histories stay linearizable across leader changes', () => {
+    const changed = [0, 1, 2, 3].filter((seed) => {
+      const faults = ['restart', 'partition', 'loss'] as const;
+      const rates = { ...slow, betweenUs: 150_000 };
+      const run = terms(flexible, { seed, commands: 80, clients: 3, faults, rates });
+      expect({ seed, stop: run.result.stop }).toEqual({ seed, stop: 'done' });
+      expect(run.result.invariants.filter(({ verdict }) => verdict === 'violated')).toEqual([]);
+      expect(checkSimulatedHistory(flexible, run.result, {})).toMatchObject({
+        kind: 'linearizable',
+      });
+      return isHandedOver(run.terms);
+    });
+    expect(changed).not.toEqual([]);
+  });
 });
 
 test('no relation grows with history', soak, () => {

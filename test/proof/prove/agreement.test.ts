@@ -80,16 +80,24 @@ test.each(mutants)('agreement is not proved for the mutant: $name', soak, async 
   expect(await unproved(broken, limited)).toContain('agreement');
 });
 
-test('every invariant and lemma of the log paxos is proved, for any payload', soak, async () => {
-  const loaded = loadProgram(shippedSource('paxos'));
-  if (loaded.kind === 'err') throw new Error('paxos.ir does not load');
-  const contract = contractOf(loaded.value, 'paxos');
-  const { obligations } = await declaredProofs(contract, new AbortController().signal);
-  expect(obligations.filter(({ verdict }) => verdict !== 'proved')).toEqual([]);
-  expect(obligations.map(({ lemma }) => lemma)).toEqual(
-    expect.arrayContaining(['agreement', 'validity', 'paxosAgreement', 'safe']),
-  );
-});
+// A parameter that is set loses its definition, so the second proof holds for all quorum sizes.
+test.each([
+  ['majorities', {}],
+  ['flexible quorums', { acceptors: 5, phase2: 2 }],
+])(
+  'every invariant and lemma of the log paxos is proved, for any payload and %s',
+  soak,
+  async (_, set) => {
+    const loaded = loadProgram(shippedSource('paxos'), { set });
+    if (loaded.kind === 'err') throw new Error('paxos.ir does not load');
+    const contract = contractOf(loaded.value, 'paxos');
+    const { obligations } = await declaredProofs(contract, new AbortController().signal);
+    expect(obligations.filter(({ verdict }) => verdict !== 'proved')).toEqual([]);
+    expect(obligations.map(({ lemma }) => lemma)).toEqual(
+      expect.arrayContaining(['agreement', 'validity', 'paxosAgreement', 'safe']),
+    );
+  },
+);
 
 /** A program that elects a value once f + 1 voters have it on disk. */
 const election = (least: string): string => `

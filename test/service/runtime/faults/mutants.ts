@@ -364,7 +364,7 @@ const members: readonly Mutant[] = [
     name: 'one vote is enough',
     file: 'protocols/paxos.ir',
     edits: edit(
-      'commit(x, s) :- p2b(_, x, s, n), tally(k, s, n), k > f',
+      'commit(x, s) :- p2b(_, x, s, n), tally(k, s, n), k >= phase2',
       'commit(x, s) :- p2b(_, x, s, n), tally(k, s, n), k > 0',
     ),
     test: ' paxos stays correct on a faulty network',
