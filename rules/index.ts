@@ -1,7 +1,9 @@
 /** The rule book. To add a rule, create its folder and list it in `rules`. */
 
 import type { EquationRule, PassRule, Rule } from '../src/optimizer/rewrite/rule.ts';
+import type { ServiceRule } from '../src/optimizer/rewrite/services.ts';
 import { alias } from './alias/rule.ts';
+import { batchCommands } from './batch/commands/rule.ts';
 import { decoupleAsymmetric } from './decouple/asymmetric/rule.ts';
 import { decoupleAsymmetricPartitioned } from './decouple/asymmetric-partitioned/rule.ts';
 import { decoupleFunctional } from './decouple/functional/rule.ts';
@@ -18,6 +20,7 @@ import { slowPath } from './normalize/slow-path/rule.ts';
 import { takeOnce } from './normalize/take-once/rule.ts';
 import { partitionCoHashing } from './partition/co-hashing/rule.ts';
 import { partitionDependencies } from './partition/dependencies/rule.ts';
+import { partitionGroups } from './partition/groups/rule.ts';
 import { partitionPartial } from './partition/partial/rule.ts';
 import { partitionSealing } from './partition/sealing/rule.ts';
 import { relay } from './relay/rule.ts';
@@ -52,6 +55,9 @@ export const rules: readonly Rule[] = [
   partitionPartial,
   partitionSealing,
 ];
+
+/** The rules that choose how replicated roles are expanded, before `rules` apply to the result. */
+export const serviceRules: readonly ServiceRule[] = [batchCommands, partitionGroups];
 
 export const passes: readonly PassRule[] = rules.filter((rule) => rule.kind === 'program');
 

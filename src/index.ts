@@ -7,7 +7,7 @@
  */
 
 import { costModels, nodeModel } from '../cost-models/index.ts';
-import { rules } from '../rules/index.ts';
+import { rules, serviceRules } from '../rules/index.ts';
 import type { Diagnostic } from './base/diagnostic.ts';
 import { err, map, mapErr, ok, type Result } from './base/result.ts';
 import type { Source } from './base/source.ts';
@@ -74,7 +74,7 @@ export type {
   VerificationResult,
   VerifyOptions,
 };
-export { costModels, rules };
+export { costModels, rules, serviceRules };
 
 type Diagnostics = readonly Diagnostic[];
 
@@ -117,6 +117,7 @@ export async function optimize(
     objective: 'throughput',
     model: nodeModel,
     rules,
+    serviceRules,
     machinesMax: null,
     target: null,
     seed: 0,

@@ -23,10 +23,8 @@ import {
 } from '../../src/optimizer/extract/cost-model.ts';
 import { type Constraint, isFeasible, nearestTo } from './linear-program.ts';
 
-/** Six data points cannot tell the last three surcharges from the cost of all facts. */
-export const fittedTerms: readonly WorkTerm[] = workTerms.filter(
-  (term) => !['stored', 'retained', 'fullTick'].includes(term),
-);
+/** Six data points cannot tell the surcharges from `stored` on from the cost of all facts. */
+export const fittedTerms: readonly WorkTerm[] = workTerms.slice(0, workTerms.indexOf('stored'));
 
 /** A published plan, with its throughput and the work of its roles. */
 export interface PlanLoad {

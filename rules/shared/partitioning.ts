@@ -9,13 +9,20 @@ import { duplicateInsensitive } from '../../src/language/analysis/delivery.ts';
 import { inferDependencies } from '../../src/language/analysis/dependencies/inference.ts';
 import type { Finding } from '../../src/language/analysis/finding.ts';
 import { messagesFollowKey } from '../../src/language/analysis/partitioning/duplicate-sends.ts';
+import { partitioningPolicies } from '../../src/language/analysis/partitioning/policies.ts';
 import { type Clause, readsOf } from '../../src/language/ir/clause.ts';
 import { printKeys } from '../../src/language/ir/partition-key.ts';
 import type { Channel } from '../../src/language/ir/program.ts';
 import { channelNamed, visibleIn } from '../../src/language/ir/schema.ts';
 import { type ComponentView, externalInputs } from '../../src/optimizer/rewrite/component-view.ts';
 import type { Policy } from '../../src/optimizer/rewrite/language.ts';
-import type { Condition, Match } from '../../src/optimizer/rewrite/rule.ts';
+import type {
+  Condition,
+  Match,
+  Proposal,
+  RefinementRule,
+  Site,
+} from '../../src/optimizer/rewrite/rule.ts';
 import type { Argument } from '../../src/proof/certify/witness.ts';
 import { no, noBecauseOf, yes } from '../../src/proof/prove/condition-result.ts';
 import {
@@ -31,7 +38,7 @@ import {
   type PartitionKey,
 } from '../../src/proof/prove/lemmas/co-partition.ts';
 import { fromFinding } from '../../src/proof/prove/questions.ts';
-import { cachedLemmas, wholeProgram } from './conditions.ts';
+import { cachedLemmas, keepsOrder, ownMessagesStay, wholeProgram } from './conditions.ts';
 import { asComponent } from './cut.ts';
 
 /** Maximum number of partitioning policies proposed per component. */
@@ -163,3 +170,24 @@ export function lemmaCacheKey(
 export function partitionWitness({ proposal }: Match): Argument {
   return { kind: 'partition', keys: proposal.kind === 'partition' ? proposal.policy : {} };
 }
+
+/** Proposes the policies by plain columns that the key analysis finds. */
+function* columnPartitionings(site: Site): Iterable<Proposal> {
+  const limits = { policiesMax: POLICIES_MAX, stepsMax: 20_000 };
+  const component = asComponent(site.view);
+  const found = partitioningPolicies(component, undefined, limits).policies;
+  // If there is none, propose a plausible policy anyway. Its refutation shows the user two facts
+  // that must meet but would be on different partitions.
+  const proposed = found.length > 0 ? found : [plausiblePolicy(site.view)];
+  for (const policy of proposed) {
+    const text = printPolicy(site.view, policy);
+    yield { kind: 'partition', policy, summary: `partitions its facts by ${text}` };
+  }
+}
+
+/** Partitioning by plain columns. `partition/co-hashing` explains its conditions. */
+export const byColumns: Pick<RefinementRule, 'choose' | 'where' | 'witness'> = {
+  choose: columnPartitionings,
+  where: [keyedInputs, keepsOrder, ownMessagesStay, messagesCarryKey, coHashLemma],
+  witness: partitionWitness,
+};

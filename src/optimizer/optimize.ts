@@ -1,8 +1,9 @@
 /**
  * The optimizer's pipeline, from source text to a plan document:
  *
- *     load -> measure -> saturate -> measure the cuts -> extract -> certify -> advise
+ *     load -> design -> measure -> saturate -> measure the cuts -> extract -> certify -> advise
  *
+ * Each design of the replicated roles expands to a variant, and one extraction compares them all.
  * The search is repeated without each pass that was applied by default, and the better plan
  * is kept. With `routeClients`, it also runs with and without redirecting clients, because a relay
  * may still be the better choice. Only the best plan is certified. If the checker refuses one of its
@@ -14,7 +15,7 @@ import { counted } from '../base/counted.ts';
 import { type Diagnostic, hasErrors } from '../base/diagnostic.ts';
 import { memoized } from '../base/memoized.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import { CERTIFICATE_CONDITION } from '../base/search-record.ts';
+import { CERTIFICATE_CONDITION, type RejectedRewrite } from '../base/search-record.ts';
 import type { Source } from '../base/source.ts';
 import { runTimeSliced } from '../base/time-slice.ts';
 import type { ExternalFunctions } from '../engine/exec/functions.ts';
@@ -24,7 +25,9 @@ import {
   measureWorkload,
 } from '../engine/sim/profile/measure-workload.ts';
 import type { MeasuredLoad } from '../engine/sim/profile/profiler.ts';
+import { withParameters } from '../language/ir/constant.ts';
 import type { Program } from '../language/ir/program.ts';
+import { machinesOf } from '../language/ir/size.ts';
 import { staleStores } from '../language/ir/stale.ts';
 import { planProblems } from '../language/plan/check.ts';
 import type {
@@ -43,14 +46,16 @@ import { advise } from './advice/advise.ts';
 import type { TrialContext } from './advice/trials.ts';
 import { documentOf } from './extract/build-document.ts';
 import { predictClientRouting } from './extract/client-routing.ts';
+import type { Measured } from './extract/component-load.ts';
 import type { CostModel } from './extract/cost-model.ts';
-import { extractWithRouteCosts } from './extract/costly-routes.ts';
+import { tableWithRouteCosts } from './extract/costly-routes.ts';
 import { Exclusions, requiringWitness } from './extract/exclusions.ts';
-import type { Extracted } from './extract/extract.ts';
+import { type Extracted, extractPlan, machineCap } from './extract/extract.ts';
 import { isBetter, onlyIfCheaper } from './extract/if-cheaper.ts';
 import { functionKeys, instrument } from './extract/instrument.ts';
 import { factsOf, rateOf } from './extract/measured-facts.ts';
 import { stepsOf } from './extract/place.ts';
+import type { PlanRoot, PlanTable } from './extract/plan-table.ts';
 import { checkedPrediction } from './extract/predict.ts';
 import { bestReplicaCount } from './extract/replica-count.ts';
 import { checkLaws } from './lattice/check.ts';
@@ -62,7 +67,20 @@ import {
   type SearchLimits,
   saturate,
 } from './rewrite/saturate.ts';
+import {
+  type ServiceRule,
+  type ServiceSpace,
+  type ServiceTerm,
+  saturateServices,
+} from './rewrite/services.ts';
 import { usedCuts } from './rewrite/used-cuts.ts';
+import {
+  isWorthSearching,
+  lineageOf,
+  scalableRoles,
+  type Variant,
+  variantsOf,
+} from './variants.ts';
 
 export interface OptimizeRequest {
   /** The program's text, which includes the files that it imports (see `linkImports`). */
@@ -72,6 +90,8 @@ export interface OptimizeRequest {
   readonly objective: Objective;
   readonly model: CostModel;
   readonly rules: readonly Rule[];
+  /** The rules for replicated roles. Without any, those have the direct expansion. */
+  readonly serviceRules?: readonly ServiceRule[];
   /** The machine limit. Null means three times the machines of the original. */
   readonly machinesMax: number | null;
   /** The target throughput in commands per second. Null means as high as possible. */
@@ -101,6 +121,10 @@ export type OptimizeEvent =
 
 export interface Optimized {
   readonly document: PlanDocument;
+  /** The e-graph of the services, and the terms of it that the plan uses. */
+  readonly services: ServiceSpace;
+  readonly terms: readonly ServiceTerm[];
+  /** The search of their expansion. */
   readonly saturated: Saturated;
   readonly extracted: Extracted;
   /** False if no plan within the machine limit reaches the target throughput. */
@@ -129,7 +153,7 @@ export async function optimize(
     const laws = await checkLaws(loaded.value, solver, request.functions, request.signal);
     if (hasErrors(laws)) return err(laws);
     report(request, 'measure', `${base.name} as written`);
-    const input = await measuredInput(loaded.value, request);
+    const input = await measuredVariants(loaded.value, request, solver);
     if (input.kind === 'err') return input;
     return await bestCheckedPlan(input.value, request, solver);
   } finally {
@@ -141,32 +165,50 @@ function report(request: OptimizeRequest, phase: Phase, text: string): void {
   request.onProgress?.({ kind: 'phase', phase, text });
 }
 
-/** The original program with its profile. */
-interface Input {
-  readonly program: Program;
-  readonly profile: MeasuredLoad;
+function batchesInputs({ batching }: CostModel): boolean {
+  return batching.messages > 1;
 }
 
-/** An input with its source text. */
-interface LoadedInput extends Input {
-  readonly checked: Checked;
+/** The variants of a program, the original first, and the e-graph that they come from. */
+interface Variants {
+  readonly variants: readonly Variant[];
+  readonly services: ServiceSpace;
+  readonly declined: readonly RejectedRewrite[];
 }
 
-async function measuredInput(
+/** Profiles the original, and the expansions of its designs. */
+async function measuredVariants(
   checked: Checked,
   request: OptimizeRequest,
-): Promise<Result<LoadedInput, readonly Diagnostic[]>> {
-  const probesFastPath = request.model.work.fullTick > 0;
-  const profile = await measureWorkload(checked.program, { ...request, probesFastPath });
+  solver: Solver,
+): Promise<Result<Variants, readonly Diagnostic[]>> {
+  const { model, serviceRules = [], limits, signal } = request;
+  const saturates = batchesInputs(model);
+  const profile = await measureWorkload(checked.program, { ...request, saturates });
   if (profile.kind === 'err') return profile;
-  const input = { checked, program: checked.program, profile: profile.value };
-  const costs = checkedPrediction(input, request.model);
-  return costs.kind === 'err' ? costs : ok(input);
+  const measured = { program: checked.program, profile: profile.value };
+  const costs = checkedPrediction(measured, model);
+  if (costs.kind === 'err') return costs;
+  const services = await saturateServices(checked.written, serviceRules, {
+    solver,
+    limits,
+    ...(signal && { signal }),
+  });
+  const terms = services.services.map((each) => at(each, 0));
+  const original = { ...measured, checked, terms, design: {}, step: null };
+  const measure = async ({ program }: Checked): Promise<MeasuredLoad | null> => {
+    report(request, 'measure', `a design of ${program.name}`);
+    const found = await measureWorkload(program, { ...request, saturates, hasBursts: saturates });
+    return found.kind === 'ok' ? found.value : null;
+  };
+  const { variants, declined } = await variantsOf(original, services, { model, measure });
+  return ok({ variants, services, declined: [...services.declined, ...declined] });
 }
 
 /** The best plan of one search, before its steps are checked. */
 interface Candidate {
   readonly document: UncheckedPlan;
+  readonly variant: Variant;
   readonly saturated: Saturated;
   readonly extracted: Extracted;
   readonly reached: boolean;
@@ -176,12 +218,9 @@ interface Candidate {
   readonly ifClientsRouted: () => Promise<FrontierPoint | null>;
 }
 
-/** Extracts the best plan of a finished search. */
-type Extractor = (exclusions: Exclusions) => Promise<Candidate>;
-
 /** Extracts plans until the checker accepts one. Each round excludes a rewrite, so this ends. */
 async function bestCheckedPlan(
-  input: LoadedInput,
+  input: Variants,
   given: OptimizeRequest,
   solver: Solver,
 ): Promise<Result<Optimized, readonly Diagnostic[]>> {
@@ -212,28 +251,30 @@ async function bestCheckedPlan(
     const { after } = at(links, links.length - 1);
     const isRefuted = results.some(({ status }) => status === 'refuted');
     invariant(after.kind === 'ok' && !isRefuted, 'printing a program keeps its meaning');
-    const [problem] = planProblems(input.program, after.value, best.document.cost.routeClients);
+    const base = withParameters(best.variant.program, best.extracted.table.chosen);
+    const [problem] = planProblems(base, after.value, best.document.cost.routeClients);
     invariant(problem === undefined, problem ?? '');
     const { declined, search: stopped } = best.document;
     const plan: UncheckedPlan = {
       ...best.document,
-      ...(await adviceFor(best, input, request, solver)),
+      ...(await adviceFor(best, request, solver)),
       declined: [
         ...exclusions.rejected,
         ...declined.filter((each) => !exclusions.isOverruled(each)),
       ],
       search: signal?.aborted === true ? { ...stopped, stop: 'interrupted' } : stopped,
     };
-    const assumed = [...assumedBy(best, results), ...assumedOfLogs(input.program)];
+    const assumed = [...assumedBy(best, results), ...assumedOfLogs(base)];
     const document = withCertificate(plan, results, solver.engine, assumed);
-    const { saturated, extracted, reached } = best;
-    return ok({ document, saturated, extracted, reached, certificates: results });
+    const { variant, saturated, extracted, reached } = best;
+    const services = { services: input.services, terms: variant.terms };
+    return ok({ document, ...services, saturated, extracted, reached, certificates: results });
   }
 }
 
 /** Excludes the steps of a plan that the checker has refused. Returns true if there were any. */
 function excludeRefused(
-  { document, saturated, refinements }: Candidate,
+  { document, refinements }: Candidate,
   results: readonly StepCertificate[],
   exclusions: Exclusions,
   certifiedOnly: boolean,
@@ -241,8 +282,8 @@ function excludeRefused(
   let isAnyRefused = false;
   for (const [index, step] of document.trace.entries()) {
     const { status, problems } = at(results, index);
-    // The passes come first in the trace, and have no application.
-    const application = refinements[index - saturated.normalized.steps.length] ?? null;
+    // The designs and the passes come first in the trace, and have no application.
+    const application = refinements[index - (document.trace.length - refinements.length)] ?? null;
     if (application?.doubt != null) {
       exclusions.resolve(application.doubt, status === 'certified');
       if (status !== 'certified') isAnyRefused = true;
@@ -266,11 +307,11 @@ function excludeRefused(
 /** Finds the blocked rewrites of a plan. Edited programs are searched, but not certified. */
 function adviceFor(
   best: Candidate,
-  { checked, profile }: LoadedInput,
   request: OptimizeRequest,
   solver: Solver,
 ): ReturnType<typeof advise> {
   const { seed, functions, signal, routeClients = false } = request;
+  const { checked, profile } = best.variant;
   const load = (text: string): Checked | null => {
     const loaded = loadProgram({ ...request.source, text }, { set: request.set ?? {} });
     return loaded.kind === 'ok' ? loaded.value : null;
@@ -283,7 +324,7 @@ function adviceFor(
       routeClients: overrides?.routeClients ?? routeClients,
       onProgress: () => undefined,
     };
-    const input = await measuredInput(edited, silent);
+    const input = await measuredVariants(edited, silent, solver);
     if (input.kind === 'err') return null;
     const bestCandidate = candidateFinder(input.value, silent, solver);
     const found = await bestCandidate(Exclusions.withoutDoubted());
@@ -295,31 +336,42 @@ function adviceFor(
     signal,
     routeClients,
     replicates: request.rules.some(replicates),
+    scalable: scalableRoles(best.variant),
   };
   return advise({ ...best, ...options, checked, profile, solver, load, planOf });
 }
 
 /** Returns a function that finds the best plan without the excluded steps. It reuses searches. */
 function candidateFinder(
-  input: Input,
+  input: Variants,
   request: OptimizeRequest,
   solver: Solver,
 ): (exclusions: Exclusions) => Promise<Result<Candidate, readonly Diagnostic[]>> {
-  const searches = new Map<string, Result<Extractor, readonly Diagnostic[]>>();
+  const searches = new Map<string, Result<Searched, readonly Diagnostic[]>>();
+  const original = at(input.variants, 0);
+  const maximizes = request.objective === 'throughput' && request.target === null;
+  const cap = maximizes ? machineCap(request, machinesOf(original.program)) : null;
   // Three nested choices: the number of replicas, the default passes, and the plan of one search.
   const best = async (exclusions: Exclusions, { routeClients }: { routeClients: boolean }) => {
     const bestWith = async (rules: readonly Rule[], replicas: number) => {
-      const usedReplicas = rules.some(replicates) ? replicas : null;
-      const key = JSON.stringify([routeClients, usedReplicas, rules.map(({ name }) => name)]);
-      // The searches for further numbers of replicas share one line of progress.
-      const quiet = replicas > 2 ? { onProgress: () => undefined } : {};
-      const searched =
-        searches.get(key) ??
-        (await search(input, { ...request, rules, routeClients, ...quiet }, replicas, solver));
-      searches.set(key, searched);
-      if (searched.kind === 'err') return searched;
-      const extract = searched.value;
-      return ok(await extract(exclusions));
+      const variants = input.variants.filter((variant) =>
+        lineageOf(variant).every(({ step }) => exclusions.allows(step.rule)),
+      );
+      const found: Searched[] = [];
+      for (const variant of variants) {
+        const used = isWorthSearching(variant, variants, { ...request, cap }) ? rules : [];
+        const usedReplicas = used.some(replicates) ? replicas : null;
+        const names = used.map(({ name }) => name);
+        const key = JSON.stringify([variant.design, routeClients, usedReplicas, names]);
+        // The searches for further numbers of replicas share one line of progress.
+        const quiet = replicas > 2 || used.length === 0 ? { onProgress: () => undefined } : {};
+        const options = { ...request, rules: used, routeClients, ...quiet };
+        const searched = searches.get(key) ?? (await search(variant, options, replicas, solver));
+        searches.set(key, searched);
+        if (searched.kind === 'err') return searched;
+        found.push(searched.value);
+      }
+      return ok(await extract(found, input, exclusions, request));
     };
     const withBestPasses = async (rules: readonly Rule[], replicas: number) => {
       const found = await bestWith(rules, replicas);
@@ -327,9 +379,9 @@ function candidateFinder(
       const searchWith = (fewer: readonly Rule[]) => bestWith(fewer, replicas);
       return ok(await onlyIfCheaper(found.value, { ...request, rules }, searchWith));
     };
-    const rules = exclusions.rulesLeft(request.rules);
+    const rules = request.rules.filter(({ name }) => exclusions.allows(name));
     // A search with two replicas shows whether the pass applies, and so whether to try other numbers.
-    const twice = staleStores(input.program).length > 0 ? await bestWith(rules, 2) : null;
+    const twice = staleStores(original.program).length > 0 ? await bestWith(rules, 2) : null;
     const steps = twice?.kind === 'ok' ? twice.value.saturated.normalized.steps : [];
     if (!steps.some(({ rule }) => replicates(rule))) return withBestPasses(rules, 2);
     const withoutReplication = rules.filter((rule) => !replicates(rule));
@@ -360,11 +412,11 @@ function replicates(rule: Rule): boolean {
  * declared dependencies they use, so all unproved ones are listed.
  */
 function assumedBy(
-  { saturated, refinements }: Candidate,
+  { variant, saturated, refinements }: Candidate,
   results: readonly StepCertificate[],
 ): readonly string[] {
   const open = [...saturated.normalized.steps, ...refinements].filter(
-    (_, index) => at(results, index).status !== 'certified',
+    (_, index) => at(results, lineageOf(variant).length + index).status !== 'certified',
   );
   if (open.length === 0) return [];
   const declared = saturated.dependencies
@@ -382,7 +434,7 @@ function assumedOfLogs({ written }: Program): readonly string[] {
 
 /** Saturates with the request's rules, and gives them the measurements and the checker. */
 function saturateInput(
-  { program: base, profile: original }: Input,
+  { program: base, profile: original }: Variant,
   request: OptimizeRequest,
   replicas: number,
   solver: Solver,
@@ -418,61 +470,103 @@ function saturateInput(
   });
 }
 
-/** Saturates, and measures the cuts that were found. */
+/** A variant after saturation, with the profile of the cuts that were found. */
+interface Searched {
+  readonly variant: Variant;
+  readonly saturated: Saturated;
+  readonly roots: readonly PlanRoot[];
+  readonly measured: Measured;
+  /** The input of each pass. */
+  readonly passInputs: readonly Measured[];
+}
+
 async function search(
-  input: Input,
+  variant: Variant,
   request: OptimizeRequest,
   replicas: number,
   solver: Solver,
-): Promise<Result<Extractor, readonly Diagnostic[]>> {
-  const original = input.profile;
-  const saturated = await saturateInput(input, request, replicas, solver);
+): Promise<Result<Searched, readonly Diagnostic[]>> {
+  const saturated = await saturateInput(variant, request, replicas, solver);
   const { forwards, constructions } = usedCuts(saturated.space, saturated.applications.values());
   report(request, 'measure', counted(forwards.length + constructions.length, 'possible cut'));
   const { program, steps } = saturated.normalized;
   const keys = functionKeys(saturated.applications.values());
-  const { introduced } = saturated.space;
-  const observed = instrument(program, forwards, constructions, introduced, keys);
+  const observed = instrument(program, forwards, constructions, saturated.space.introduced, keys);
   const cuts = forwards.length + constructions.length + keys.length;
   const isAsWritten = cuts === 0 && steps.length === 0;
-  const profile = isAsWritten ? ok(original) : await measureWorkload(observed, request);
+  const options = { ...request, hasBursts: variant.step !== null && batchesInputs(request.model) };
+  const profile = isAsWritten ? ok(variant.profile) : await measureWorkload(observed, options);
   if (profile.kind === 'err') return profile;
   const betweenPasses = steps.slice(0, -1).map(({ match }) => match.after);
-  const intermediate = await measureEach(betweenPasses, request);
+  const intermediate = await measureEach(betweenPasses, options);
   if (intermediate.kind === 'err') return intermediate;
 
-  const roots = [...saturated.roots].map(([role, plan]) => ({ role, plan }));
-  // Observers would keep every input off the fast path, so changed programs inherit its shares.
-  const { fullTickShares = {} } = original;
-  const withShares = (each: Input): Input => ({
+  // Observers would keep every input off the fast path, so changed programs inherit the ticks.
+  const { saturated: ticks = {} } = variant.profile;
+  const { counts = [] } = variant;
+  const inheriting = (each: Measured): Measured => ({
     program: each.program,
-    profile: { ...each.profile, fullTickShares },
+    profile: { ...each.profile, saturated: ticks },
+    counts,
   });
-  const measured = withShares({ program, profile: profile.value });
-  return ok(async (exclusions) => {
-    report(request, 'extract', `the plan for ${request.objective}`);
-    const searched = { base: program, space: exclusions.spaceLeft(saturated), roots };
-    const extracted = await runTimeSliced(
-      extractWithRouteCosts(searched, measured, input, request),
-      request.signal,
-    );
-    const document = documentOf(extracted, saturated, {
-      source: request.source,
-      seed: request.seed,
-      print: printChecked,
-      run: original,
-      before: steps.length === 0 ? [] : [input, ...intermediate.value.map(withShares)],
-    });
-    const refinements = stepsOf(extracted.forest).flatMap(({ node }) => {
-      const application = defined(saturated.applications.get(node), 'a step has an application');
-      return [...application.respellings.map(() => application), application];
-    });
-    const ifClientsRouted = (): Promise<FrontierPoint | null> =>
-      runTimeSliced(
-        predictClientRouting(extracted, { ...searched, introduced }, measured, input),
-        request.signal,
-      );
-    const { reached } = extracted;
-    return { document, saturated, extracted, reached, refinements, ifClientsRouted };
+  return ok({
+    variant,
+    saturated,
+    roots: [...saturated.roots].map(([role, plan]) => ({ role, plan })),
+    measured: inheriting({ program, profile: profile.value }),
+    passInputs: steps.length === 0 ? [] : [variant, ...intermediate.value.map(inheriting)],
   });
+}
+
+/** Extracts the best plan of all variants. The first is the original. */
+async function extract(
+  searches: readonly Searched[],
+  { services, declined }: Variants,
+  exclusions: Exclusions,
+  request: OptimizeRequest,
+): Promise<Candidate> {
+  report(request, 'extract', `the plan for ${request.objective}`);
+  const original = at(searches, 0).variant;
+  const spaceOf = ({ measured, saturated, roots }: Searched) => {
+    return { base: measured.program, space: exclusions.spaceLeft(saturated), roots };
+  };
+  const tables: PlanTable[] = [];
+  for (const each of searches) {
+    const table = tableWithRouteCosts(spaceOf(each), each.measured, original, request);
+    tables.push(await runTimeSliced(table, request.signal));
+  }
+  const extracted = await runTimeSliced(extractPlan(tables, original, request), request.signal);
+  const chosen = defined(
+    searches.find(({ roots }) => roots === extracted.table.searched.roots),
+    'a plan belongs to a variant',
+  );
+  const { variant, saturated, measured, passInputs } = chosen;
+  const rewritten = lineageOf(variant);
+  const found = documentOf(extracted, saturated, {
+    source: request.source,
+    seed: request.seed,
+    print: printChecked,
+    run: original.profile,
+    serviceSteps: rewritten.map(({ step, design, program }) => {
+      return { rule: step.rule, at: step.role, summary: step.summary, design, after: program };
+    }),
+    before: [...rewritten.map(({ step }) => step.before), ...passInputs],
+  });
+  const document = {
+    ...found,
+    declined: [...declined, ...found.declined],
+    search: { ...found.search, rules: { ...services.applied, ...found.search.rules } },
+  };
+  const refinements = stepsOf(extracted.forest).flatMap(({ node }) => {
+    const application = defined(saturated.applications.get(node), 'a step has an application');
+    return [...application.respellings.map(() => application), application];
+  });
+  const ifClientsRouted = async (): Promise<FrontierPoint | null> => {
+    if (variant.step !== null) return null;
+    const searched = { ...spaceOf(chosen), introduced: saturated.space.introduced };
+    const routed = predictClientRouting(extracted, searched, measured, original);
+    return runTimeSliced(routed, request.signal);
+  };
+  const { reached } = extracted;
+  return { document, variant, saturated, extracted, reached, refinements, ifClientsRouted };
 }

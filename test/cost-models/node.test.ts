@@ -28,7 +28,7 @@ async function observed(): Promise<readonly Observed[]> {
     const profile = await measureWorkload(program, {
       seed: 0,
       functions: {},
-      probesFastPath: true,
+      saturates: true,
     });
     if (profile.kind === 'err' || profile.value.path === null) throw new Error(`${name} runs`);
     const { path } = profile.value;

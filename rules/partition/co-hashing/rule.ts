@@ -1,23 +1,7 @@
 /** The refinement rule `partition/co-hashing`. */
 
-import { partitioningPolicies } from '../../../src/language/analysis/partitioning/policies.ts';
-import {
-  type Proposal,
-  type RefinementRule,
-  refinement,
-  type Site,
-} from '../../../src/optimizer/rewrite/rule.ts';
-import { keepsOrder, ownMessagesStay } from '../../shared/conditions.ts';
-import { asComponent } from '../../shared/cut.ts';
-import {
-  coHashLemma,
-  keyedInputs,
-  messagesCarryKey,
-  POLICIES_MAX,
-  partitionWitness,
-  plausiblePolicy,
-  printPolicy,
-} from '../../shared/partitioning.ts';
+import { type RefinementRule, refinement } from '../../../src/optimizer/rewrite/rule.ts';
+import { byColumns } from '../../shared/partitioning.ts';
 
 /**
  * Partitions a component by key columns, chosen so that facts that meet are on the same partition.
@@ -49,10 +33,8 @@ export const partitionCoHashing: RefinementRule = refinement({
   cites: [1],
   theorem:
     'if all facts of every proof tree are on one partition, each partition derives what the original derives from its share, and the partitions interleave freely (technical report, B.1)',
-  choose: columnPartitionings,
-  where: [keyedInputs, keepsOrder, ownMessagesStay, messagesCarryKey, coHashLemma],
+  ...byColumns,
   keepsBatches: true,
-  witness: partitionWitness,
   // test/rules/wrong-plans.test.ts has a program that violates `own-messages-stay`.
   examples: {
     fires: [{ program: program({}), role: 'server' }],
@@ -78,20 +60,6 @@ export const partitionCoHashing: RefinementRule = refinement({
     ],
   },
 });
-
-/** Proposes the policies by plain columns that the key analysis finds. */
-function* columnPartitionings(site: Site): Iterable<Proposal> {
-  const limits = { policiesMax: POLICIES_MAX, stepsMax: 20_000 };
-  const component = asComponent(site.view);
-  const found = partitioningPolicies(component, undefined, limits).policies;
-  // If there is none, propose a plausible policy anyway. Its refutation shows the user two facts
-  // that must meet but would be on different partitions.
-  const proposed = found.length > 0 ? found : [plausiblePolicy(site.view)];
-  for (const policy of proposed) {
-    const text = printPolicy(site.view, policy);
-    yield { kind: 'partition', policy, summary: `partitions its facts by ${text}` };
-  }
-}
 
 /** The example program. The options introduce the counterexamples. */
 function program({ state = '', sent = 'k, x', also = '', flags = '', answers = '' }): string {

@@ -3,7 +3,7 @@
 import { assertNever, invariant } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import type { BinaryOperator, Expression } from './expression.ts';
+import { type BinaryOperator, type Expression, int } from './expression.ts';
 import type { Program } from './program.ts';
 
 export type Constant = number | boolean;
@@ -148,4 +148,20 @@ export function constantIn(program: Program, expression: Expression): number {
   const value = evaluateInteger(expression, parameterValues(program));
   invariant(value.kind === 'ok', 'the checker allows constant integers only here');
   return value.value;
+}
+
+/** Gives other values to parameters on which no other parameter depends. */
+export function withParameters(
+  program: Program,
+  values: Readonly<Record<string, number>>,
+): Program {
+  const given = new Map(Object.entries(values));
+  if (program.parameters.every(({ name, value }) => (given.get(name) ?? value) === value)) {
+    return program;
+  }
+  const parameters = program.parameters.map((each) => {
+    const value = given.get(each.name) ?? each.value;
+    return value === each.value ? each : { ...each, definition: int(value), value };
+  });
+  return { ...program, parameters };
 }

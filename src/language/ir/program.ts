@@ -46,6 +46,8 @@ export interface Program {
 export interface Display {
   /** Each generated relation that stands in for a written name, with that name. */
   readonly standIns: readonly (readonly [string, string])[];
+  /** Each replicated role, with the `f` of its log. */
+  readonly tolerated: readonly (readonly [string, number])[];
   /** The stand-ins for messages to be sent. Their first column is the receiver. */
   readonly addressed: readonly string[];
   /** The channels and relations that hold commands, with types that print a command as a message. */

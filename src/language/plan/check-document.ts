@@ -7,13 +7,20 @@ import type { Diagnostic } from '../../base/diagnostic.ts';
 import type { Program } from '../ir/program.ts';
 import { machinesOf } from '../ir/size.ts';
 import { planProblems, structureProblems } from './check.ts';
-import { describeChannels, describeRoles, type RoleDescription } from './describe.ts';
+import {
+  describeChannels,
+  describeGroups,
+  describeRoles,
+  type RoleDescription,
+} from './describe.ts';
 import type { Deployment, PlanDocument } from './document.ts';
 import { codecMessages } from './messages.ts';
 
 export interface DocumentPrograms {
   /** The program loaded from `program.text` with `program.parameters`. */
   readonly original: Program;
+  /** Its expansion by the document's design. The default is `original`. */
+  readonly base?: Program;
   /** The program loaded from `ir`. */
   readonly plan: Program;
 }
@@ -27,12 +34,12 @@ export type PlanUse = 'trusted' | 'to-verify';
 /** Returns the document's inconsistencies (PL0106, PL0107). `file` names it in diagnostics. */
 export function checkDocument(
   document: PlanDocument,
-  { original, plan }: DocumentPrograms,
+  { original, base = original, plan }: DocumentPrograms,
   file: string,
   use: PlanUse = 'trusted',
 ): readonly Diagnostic[] {
   const check = use === 'to-verify' ? structureProblems : planProblems;
-  const problems = check(original, plan, document.cost.routeClients).map((problem) =>
+  const problems = check(base, plan, document.cost.routeClients).map((problem) =>
     codecMessages.report('PL0106', undefined, { file, problem }),
   );
   if (problems.length > 0) return problems;
@@ -40,6 +47,11 @@ export function checkDocument(
     ...differences('program.parameters', document.program.parameters, parametersOf(original)),
     ...deploymentDifferences('original', document.original, original),
     ...deploymentDifferences('plan', document.plan, plan),
+    ...differences(
+      'plan.groups',
+      document.plan.groups ?? [],
+      describeGroups(plan, document.design ?? {}),
+    ),
     ...differences('plan.channels', document.plan.channels, describeChannels(original, plan)),
   ];
   return contradictions.map(({ field, found, expected }) =>

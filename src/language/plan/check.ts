@@ -5,6 +5,7 @@
  */
 
 import { groupBy } from '../../base/collections.ts';
+import { canonicalJson } from '../../base/digest.ts';
 import { readsOf } from '../ir/clause.ts';
 import type { Parameter, Program, Role } from '../ir/program.ts';
 import { baseRole, channelExposing } from '../ir/schema.ts';
@@ -76,7 +77,7 @@ function constantOf({ name, value }: Parameter): readonly [string, number] {
 }
 
 function isSame(a: unknown, b: unknown): boolean {
-  return JSON.stringify(a) === JSON.stringify(b);
+  return canonicalJson(a) === canonicalJson(b);
 }
 
 /**

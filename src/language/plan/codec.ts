@@ -43,7 +43,25 @@ const summary = z.object({
     .exactOptional(),
 });
 
-const deployment = summary.extend({ roles: z.array(role) });
+const replicaGroups = z.object({
+  role: z.string(),
+  log: z.string(),
+  tolerates: count,
+  count: z.int().positive(),
+  partitionKey: texts,
+  batched: z.boolean(),
+});
+
+const deployment = summary.extend({
+  roles: z.array(role),
+  groups: z.array(replicaGroups).exactOptional(),
+});
+
+/** The keys of groups are plain columns. */
+const design = z.record(
+  z.string(),
+  z.object({ isBatched: z.boolean(), keys: z.record(z.string(), z.array(count)).nullable() }),
+);
 
 const runnerUp = summary.extend({ lost: z.string() });
 
@@ -166,6 +184,7 @@ const schema: z.ZodType<PlanDocument> = z.object({
   }),
   ir: z.string(),
   cost,
+  design: design.exactOptional(),
   original: deployment,
   plan: deployment.extend({ channels: z.array(channel) }),
   runnerUp: runnerUp.exactOptional(),

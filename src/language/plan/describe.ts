@@ -1,5 +1,6 @@
 /** Describes the roles and channels of a program in the form that plan documents use. */
 
+import { type Design, designOf, routeOf } from '../ir/design.ts';
 import type { Expression } from '../ir/expression.ts';
 import { printClause } from '../ir/print/clause.ts';
 import { printExpression } from '../ir/print/expression.ts';
@@ -13,6 +14,7 @@ import type {
   DeploymentSummary,
   PlanChannel,
   PlanRole,
+  ReplicaGroups,
 } from './document.ts';
 
 /** The fields of a `PlanRole` that follow from the program alone. */
@@ -31,6 +33,27 @@ export function describeRoles(program: Program): readonly RoleDescription[] {
       partitionKey: partitionKey(program, role.name),
       clauses: role.clauses.map((clause) => printClause(clause)),
     }));
+}
+
+/** Describes the replicated roles of an expanded program. */
+export function describeGroups(program: Program, design: Design): readonly ReplicaGroups[] {
+  const { written, display } = program;
+  if (written === undefined) return [];
+  return written.roles.flatMap(({ name: role, log }) => {
+    if (log === undefined) return [];
+    const { isBatched = false, keys = null } = designOf(design, role) ?? {};
+    const routes = inboundChannels(written, role).flatMap((channel) =>
+      routeOf(channel, keys ?? {}),
+    );
+    return {
+      role,
+      log,
+      tolerates: new Map(display?.tolerated).get(role) ?? 0,
+      count: groupsOf(program, role),
+      partitionKey: [...new Set(routes.map(printExpression))],
+      batched: isBatched,
+    };
+  });
 }
 
 /** Describes every channel of `program`. Channels that `base` lacks are marked as introduced. */

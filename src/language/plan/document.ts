@@ -8,6 +8,7 @@
 
 import type { ObligationVerdict, RejectedRewrite, SearchReport } from '../../base/search-record.ts';
 import type { Span } from '../../base/source.ts';
+import type { Design } from '../ir/design.ts';
 
 export const PLAN_SCHEMA = 'compart/plan@1';
 
@@ -28,6 +29,8 @@ export interface PlanDocument {
   readonly certificate: Certificate;
   /** The objective and constraints that the plan was chosen for. */
   readonly cost: CostRequest;
+  /** How the replicated roles are expanded. Absent if all have the direct expansion. */
+  readonly design?: Design;
   /** The deployment of the original program. */
   readonly original: Deployment;
   /** The deployment of `ir`. */
@@ -171,6 +174,21 @@ export interface Deployment {
   readonly predicted: Prediction;
   /** Absent in plans of earlier versions. */
   readonly traffic?: readonly RoleTraffic[];
+  /** One entry for each replicated role. Absent if there is none. */
+  readonly groups?: readonly ReplicaGroups[];
+}
+
+/** How one replicated role is deployed. */
+export interface ReplicaGroups {
+  readonly role: string;
+  readonly log: string;
+  /** The number of replicas that each group may lose. */
+  readonly tolerates: number;
+  /** The number of groups, each with a log of its own. */
+  readonly count: number;
+  /** The expressions by which commands go to groups. Empty if there is one group. */
+  readonly partitionKey: readonly string[];
+  readonly batched: boolean;
 }
 
 /** A deployment without its clauses: enough to draw it. */

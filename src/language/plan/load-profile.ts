@@ -4,8 +4,8 @@
  */
 
 export interface LoadProfile {
-  /** By role: the fraction of its facts that the engine derives in full ticks, not on its fast path. */
-  readonly fullTickShares?: Readonly<Record<string, number>>;
+  /** By role. Absent unless the cost model describes an engine that batches its inputs. */
+  readonly saturated?: Readonly<Record<string, TickCounts>>;
   /** The number of commands that were counted. */
   readonly commands: number;
   /**
@@ -21,6 +21,17 @@ export interface LoadProfile {
    * began.
    */
   readonly path: CriticalPath | null;
+}
+
+/** What the busiest process of a role does per command when the deployment is saturated. */
+export interface TickCounts {
+  /** Inputs on the engine's fast path, which have a tick each. */
+  readonly fastTicks: number;
+  /** The other inputs. Several may share a full tick. */
+  readonly slowInputs: number;
+  readonly fullTicks: number;
+  /** Facts that are written to disk, or erased there. */
+  readonly records: number;
 }
 
 /** The chain of messages that a command waited for, from the client back to the client. */

@@ -7,15 +7,15 @@ import { defined } from '../../base/assert.ts';
 import { camelCase } from '../../base/unused-name.ts';
 import { binary, call, holds, is, now, variables } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
+import { routeOf, type ServiceDesign } from '../ir/design.ts';
 import { type Expression, int, variable } from '../ir/expression.ts';
-import { type Keys, keyExpression } from '../ir/partition-key.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import { INT, type Type } from '../ir/type.ts';
 import { typeOf } from '../ir/typing.ts';
-import type { ServiceDesign, ServiceParts } from './design.ts';
+import type { ServiceParts } from './design.ts';
 import type { Expansion, Module } from './expansion.ts';
-import { addLog, type CommandLog, type CommandLogOptions, type Log } from './ports.ts';
+import { addLog, type CommandLog, type CommandLogOptions } from './ports.ts';
 import { copyName, namesOf, tupleOf } from './rows.ts';
 import { relationOf, rowOf } from './state.ts';
 
@@ -51,7 +51,7 @@ export function addBatchedLog(
   const commands: Type = { kind: 'string', packs: layout.type };
   const payload: Type = { kind: 'tuple', items: [INT, INT, INT, INT, commands] };
   const group = addLog(expansion, log, { role, payload, isQualified });
-  const batchersMin = toleratedBy(log) + 1;
+  const batchersMin = group.tolerated + 1;
   const batchers = expansion.addParameter(camelCase(role, 'batchers'), batchersMin);
   const groups = design.keys && expansion.addParameter(camelCase(role, 'groups'), 2);
   const { leader, ...logPorts } = group.hostPorts;
@@ -71,11 +71,18 @@ export function addBatchedLog(
       ...(!design.isBatched && { batchSize: int(0) }),
     },
   });
-  const parts = { role, batcher: name('batcher'), batchers, groups, name };
-  addRoutes(expansion, parts, options);
+  const routes = routesOf(expansion, options);
+  const roles = { role, batcher: name('batcher'), entry: group.entry };
+  const parts = { ...roles, batchers, groups, routes, name };
+  addCommands(expansion, parts, options);
   const shared = Object.fromEntries(sharedWithReplica.map((each) => [each, name(each)]));
   const origin = rowOf(relationOf(expansion.role(role), name('origin')));
   expansion.services.push(parts);
+  expansion.change(role, ({ relations }) => ({
+    relations: relations.map((each) =>
+      each.name === name('savedOrigin') ? { ...each, durable: true } : each,
+    ),
+  }));
   return {
     front: parts.batcher,
     frontMin: batchersMin,
@@ -86,23 +93,34 @@ export function addBatchedLog(
     },
     state: [origin],
     finish: () => {
-      const roles = namesOf(log.program.roles).map(group.name);
-      if (groups !== null) expansion.program = inGroups(expansion, roles, groups);
+      const family = namesOf(log.program.roles).map(group.name);
+      if (groups !== null) expansion.program = inGroups(expansion, family, groups);
     },
   };
 }
 
-function toleratedBy({ program }: Log): number {
-  return defined(
-    program.parameters.find(({ name }) => name === 'f'),
-    'a log has the parameter f',
-  ).value;
+/** The inputs without a route belong to the sessions. */
+function routesOf(
+  { expiries }: Expansion,
+  { design: { keys }, inputs }: BatchOptions,
+): ServiceParts['routes'] {
+  const routes = new Map<string, readonly Expression[] | null>();
+  if (keys === null) return routes;
+  for (const channel of inputs) {
+    const name = expiries.get(channel.name) ?? channel.name;
+    if (Object.hasOwn(keys, name)) routes.set(channel.name, routeOf({ ...channel, name }, keys));
+    else if (expiries.has(channel.name)) routes.set(channel.name, null);
+  }
+  return routes;
 }
 
-/** Makes the batchers turn each input into a command for its group. */
-function addRoutes(expansion: Expansion, parts: ServiceParts, options: BatchOptions): void {
-  const { design, layout, inputs, horizon } = options;
-  const { batcher, groups, name } = parts;
+/**
+ * Makes the batchers turn each input into a command for its group. The first group hands out the
+ * request ids, and all groups hear how many there are.
+ */
+function addCommands(expansion: Expansion, parts: ServiceParts, options: BatchOptions): void {
+  const { layout, inputs, horizon } = options;
+  const { batcher, groups, routes, name } = parts;
   for (const [index, channel] of inputs.entries()) {
     const args = variables(namesOf(channel.columns));
     const toGroup = (group: Expression, ...body: Clause['body']): void => {
@@ -110,21 +128,16 @@ function addRoutes(expansion: Expansion, parts: ServiceParts, options: BatchOpti
       const clause = now(name('command'), head, [holds(channel.name, args), ...body]);
       expansion.addClauses(batcher, [clause], channel.name);
     };
-    if (groups === null || design.keys === null) toGroup(int(0));
-    else if (channel.name !== horizon) toGroup(groupOf(expansion, channel, design.keys, groups));
-    else toGroup(variable('g'), holds(addGroupList(expansion, batcher, groups), [variable('g')]));
+    const route = routes.get(channel.name) ?? [];
+    if (groups !== null && channel.name === horizon) {
+      toGroup(variable('g'), holds(addGroupList(expansion, batcher, groups), [variable('g')]));
+    } else if (groups === null || route.length === 0) toGroup(int(0));
+    else toGroup(groupOf(expansion.program, channel, tupleOf(route), groups));
   }
 }
 
-/**
- * Returns the group of a message. As for a partition, a single integer is taken modulo the number
- * of groups, and any other key is hashed. The first group hands out the request ids, which have no
- * key.
- */
-function groupOf({ program }: Expansion, channel: Channel, keys: Keys, groups: string): Expression {
-  const terms = Object.hasOwn(keys, channel.name) ? keys[channel.name] : undefined;
-  if (terms === undefined || terms.length === 0) return int(0);
-  const key = tupleOf(terms.map((term) => keyExpression(term, namesOf(channel.columns))));
+/** As for a partition, an integer is taken modulo the number of groups, and any other key is hashed. */
+function groupOf(program: Program, channel: Channel, key: Expression, groups: string): Expression {
   const role = defined(roleNamed(program, channel.to), 'a channel has a receiver');
   const types = new Map(channel.columns.map(({ name, type }) => [name, type]));
   const isInteger = typeOf(key, { program, role, types })?.kind === 'int';

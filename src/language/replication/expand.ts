@@ -8,12 +8,13 @@
 
 import { defined } from '../../base/assert.ts';
 import type { Span } from '../../base/source.ts';
+import { type Design, designOf } from '../ir/design.ts';
 import { withoutCapture } from '../ir/names.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { onceChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
 import { lowerDefaults, splitSums } from './aggregates.ts';
-import type { Design, ServiceParts } from './design.ts';
+import type { ServiceParts } from './design.ts';
 import { Expansion, type Module } from './expansion.ts';
 import { addRejection, canFaultInHost } from './limits.ts';
 import { addLoopback } from './loopback.ts';
@@ -89,7 +90,7 @@ export function expand(
     expansion.change(name, (old) => ({
       relations: old.relations.map((each) => ({ ...each, durable: isCarried(old, each.name) })),
     }));
-    const chosen = Object.hasOwn(design, name) ? design[name] : undefined;
+    const chosen = designOf(design, name);
     const isPartitioned = chosen?.keys != null;
     const options = { suffix: suffixOf(role), isDurable: true, waitsForDisk: false, isPartitioned };
     const sessions = withSessions.includes(role)
@@ -135,8 +136,8 @@ function startExpansion(written: Program, { logs, templates }: Library): Expansi
 
 /** Simplifies the program, and numbers its clauses as the front end would number its text. */
 export function finishExpansion(expansion: Expansion): Expanded {
-  const { spans, standIns, addressed, carriers, services } = expansion;
-  const display = { standIns: [...standIns], addressed, carriers };
+  const { spans, standIns, tolerated, addressed, carriers, services } = expansion;
+  const display = { standIns: [...standIns], tolerated, addressed, carriers };
   const simplified = withoutCapture(simplify(expansion));
   const clauseOrigins = new Map<string, string | Span>();
   const roles = simplified.roles.map((role) => {

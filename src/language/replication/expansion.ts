@@ -64,8 +64,11 @@ export class Expansion {
   readonly aliases: Set<string> = new Set();
   /** The written name of each added relation that stands in for a relation or channel. */
   readonly standIns: Map<string, string> = new Map();
+  readonly tolerated: [role: string, f: number][] = [];
   readonly addressed: string[] = [];
   readonly carriers: Display['carriers'][number][] = [];
+  /** The channels of expiries, with the relation whose columns each one starts with. */
+  readonly expiries: Map<string, string> = new Map();
   readonly services: ServiceParts[] = [];
   readonly faultTests: FaultTest[] = [];
   readonly #taken: Set<string>;

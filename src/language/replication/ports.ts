@@ -1,5 +1,6 @@
 /** The ports through which a log and the replica talk. `protocols/std/contract.ir` has their laws. */
 
+import { defined } from '../../base/assert.ts';
 import { camelCase } from '../../base/unused-name.ts';
 import { holds, now, variables } from '../ir/build.ts';
 import type { Channel } from '../ir/program.ts';
@@ -52,6 +53,8 @@ export interface LogInstance {
   readonly propose: string;
   /** The names of the ports that the host has, by port. */
   readonly hostPorts: Readonly<Record<string, string>>;
+  /** The log's `f`. */
+  readonly tolerated: number;
   readonly name: Instance;
 }
 
@@ -74,7 +77,11 @@ export function addLog(
   const hostPorts = Object.entries(ports)
     .filter(isAtHost)
     .map(([port]) => [port, name(port)]);
+  const f = log.program.parameters.find((each) => each.name === 'f');
+  const tolerated = defined(f, 'the checker requires the parameter f').value;
+  expansion.tolerated.push([role, tolerated]);
   return {
+    tolerated,
     entry: name(log.entry),
     propose: name('propose'),
     hostPorts: Object.fromEntries(hostPorts),

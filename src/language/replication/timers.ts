@@ -47,7 +47,7 @@ export function delaysAsInputs(expansion: Expansion, role: string, template: Mod
       body: clause.body.map(replaced),
     });
     expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(withoutDelay) }));
-    expansion.instantiate(template, {
+    const name = expansion.instantiate(template, {
       existing: {
         server: role,
         [copyName('timed', row)]: row.name,
@@ -56,5 +56,6 @@ export function delaysAsInputs(expansion: Expansion, role: string, template: Mod
       constants: { delayMs },
       rows: { Row: [row] },
     });
+    expansion.expiries.set(name(copyName('expiry', row)), row.name);
   }
 }

@@ -5,11 +5,14 @@ import { type Diagnostic, hasErrors, inSourceOrder } from '../../base/diagnostic
 import { filesOf } from '../../base/linked-source.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
+import type { Design } from '../ir/design.ts';
 import { namesIn } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
+import { roleNamed } from '../ir/schema.ts';
 import type { SourceTypes } from '../ir/type.ts';
 import { validateProgram } from '../ir/validate.ts';
 import { contractProgram } from '../replication/contract.ts';
+import type { ServiceParts } from '../replication/design.ts';
 import { type Expanded, expand, type Library } from '../replication/expand.ts';
 import type { Module } from '../replication/expansion.ts';
 import type { Log } from '../replication/ports.ts';
@@ -142,6 +145,33 @@ export function contractOf(
   const programs = { program, specification: program, written: program };
   return { ...checked, ...programs, spans, writtenSpans: spans, contractOf: log };
 }
+
+/** A program whose replicated roles are expanded by a design. */
+export interface Designed extends Checked {
+  readonly services: readonly ServiceParts[];
+}
+
+/** Expands a loaded program again, by a design. Returns the reason if the design does not fit it. */
+export function withDesign(checked: Checked, design: Design): Result<Designed, string> {
+  const { written, library, writtenSpans } = checked;
+  const plain = Object.keys(design).find((name) => roleNamed(written, name)?.log === undefined);
+  if (plain !== undefined) return err(`\`${plain}\` is not a replicated role`);
+  const hidden = written.functions.find(({ name }) => builtinsOfBatching.includes(name));
+  if (hidden !== undefined) {
+    return err(`the function \`${hidden.name}\` hides the built-in one, which batching needs`);
+  }
+  const expanded = expand(written, library, { replicates: true, design });
+  const { services } = expanded;
+  const unrouted = services.find(({ routes }) => [...routes.values()].includes(null));
+  if (unrouted !== undefined) {
+    return err(`\`${unrouted.role}\` needs a generated delay, whose expiry has no key`);
+  }
+  const program = { ...expanded.program, name: checked.program.name, written };
+  validateProgram(program);
+  return ok({ ...checked, program, services, spans: spansAfter(expanded, writtenSpans) });
+}
+
+const builtinsOfBatching = ['pack', 'unpack', 'single', 'slice'];
 
 const noImports: ImportReader = () => err({ reason: 'this text is loaded without other files' });
 

@@ -38,6 +38,8 @@ export interface AdviceInput extends TrialContext {
   readonly ifClientsRouted: () => Promise<FrontierPoint | null>;
   /** True if the rules of the request include replication. */
   readonly replicates: boolean;
+  /** The roles that more batchers or groups would relieve. Nothing blocks that. */
+  readonly scalable: ReadonlySet<string>;
   readonly solver: Solver;
 }
 
@@ -50,7 +52,9 @@ export async function advise(input: AdviceInput): Promise<Advice> {
   const { extracted, signal } = input;
   const { table, forest } = extracted;
   const diagnosisOf = memoized((leaf: Leaf) =>
-    diagnose({ ...input, declined: input.document.declined }, leaf),
+    input.scalable.has(leaf.view.component.role)
+      ? null
+      : diagnose({ ...input, declined: input.document.declined }, leaf),
   );
   const { roles } = lowerPlacement(table.searched.base, placeForest(table, forest).placement);
   const diagnoses: RoleDiagnosis[] = [];

@@ -92,7 +92,7 @@ function classesOf({ roles }: PlanTable, { view }: Leaf): readonly PlanClass[] {
 }
 
 function fastest(table: PlanTable, limit: number): PlanForest | null {
-  return fastestWithin(sweep(table, limit), limit);
+  return fastestWithin(sweep([table], limit), limit);
 }
 
 function isNotable({ model }: PlanTable, plan: PlanForest, known: PlanForest): boolean {

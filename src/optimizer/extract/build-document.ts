@@ -7,10 +7,17 @@ import { at, defined } from '../../base/assert.ts';
 import { canonicalJson, sha256 } from '../../base/digest.ts';
 import type { Source } from '../../base/source.ts';
 import { runToCompletion } from '../../base/time-slice.ts';
+import { parameterValues, withParameters } from '../../language/ir/constant.ts';
+import type { Design } from '../../language/ir/design.ts';
 import { printProgram } from '../../language/ir/print/program.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
-import { describeChannels, describeRoles, summarize } from '../../language/plan/describe.ts';
+import {
+  describeChannels,
+  describeGroups,
+  describeRoles,
+  summarize,
+} from '../../language/plan/describe.ts';
 import {
   type BrokenDependencyText,
   type CostRequest,
@@ -33,11 +40,10 @@ import type { Application, Saturated } from '../rewrite/saturate.ts';
 import { baselineOf } from './baseline.ts';
 import { leavesOfTree, type PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
-import type { CostModel } from './cost-model.ts';
 import type { Extracted } from './extract.ts';
 import { forestAfterSteps, originalForest, placeForest, respelled, stepsOf } from './place.ts';
-import type { Leaf } from './plan-table.ts';
-import { type Forecast, predictPlacement } from './predict.ts';
+import type { Leaf, PlanTable } from './plan-table.ts';
+import { type Forecast, predictForest } from './predict.ts';
 import { passWitness, refinementWitness } from './step-witness.ts';
 import { trafficOf } from './traffic.ts';
 
@@ -48,10 +54,16 @@ export interface DocumentContext {
   readonly print: (plan: Program) => string;
   /** Findings from profiling the original program. */
   readonly run: RunFindings;
-  /**
-   * The input of each whole-program pass, starting with the original. Empty if no pass was applied.
-   */
+  /** The rewrites of services that lead from the original to the searched program. */
+  readonly serviceSteps: readonly DesignStep[];
+  /** The input of each of those steps and of each whole-program pass, starting with the original. */
   readonly before: readonly Measured[];
+}
+
+export interface DesignStep extends Pick<TraceStep, 'rule' | 'at' | 'summary'> {
+  /** The design after the step, and its expansion. */
+  readonly design: Design;
+  readonly after: Program;
 }
 
 export interface RunFindings {
@@ -68,19 +80,24 @@ type UncheckedStep = UncheckedPlan['trace'][number];
 export function documentOf(
   extracted: Extracted,
   saturated: Saturated,
-  { source, seed, print, before, run }: DocumentContext,
+  { source, seed, print, serviceSteps, before, run }: DocumentContext,
 ): UncheckedPlan {
   const { table, request } = extracted;
   const { base } = table.searched;
-  const uncut = lowerForest(extracted, originalForest(table));
-  const baselines = [...before.map((each) => lowerBaseline(each, table.model)), uncut];
+  const uncut = lowerForest(originalForest(table));
+  const baselines = [...before.map((each) => lowerBaseline(each, table)), uncut];
   const original = baselines[0] ?? uncut;
   const refinements = traceOf(extracted, saturated);
   // Without a refinement, the plan is exactly the program that the last pass produced.
   const plan =
     refinements.length === 0
       ? { ...uncut, program: { ...base, lemmas: [] } }
-      : lowerForest(extracted, extracted.forest);
+      : lowerForest(extracted.forest);
+  const design = serviceSteps.at(-1)?.design ?? {};
+  const changes = [
+    ...serviceSteps.map(designChange),
+    ...saturated.normalized.steps.map(passChange),
+  ];
   const cost: CostRequest = {
     objective: request.objective,
     model: table.model.name,
@@ -96,23 +113,47 @@ export function documentOf(
     seed,
     program: {
       name: base.name,
-      parameters: Object.fromEntries(base.parameters.map(({ name, value }) => [name, value])),
+      parameters: Object.fromEntries(parameterValues(original.base)),
       sha256: sha256(source.text),
       text: source.text,
     },
     ir: print(plan.program),
     cost,
-    original: deploymentOf(original),
-    plan: { ...deploymentOf(plan), channels: describeChannels(original.program, plan.program) },
+    ...(serviceSteps.length > 0 && { design }),
+    original: { ...deploymentOf(original), ...groupsIn(original.base, {}) },
+    plan: {
+      ...deploymentOf(withServiceRules(plan, original.base, serviceSteps)),
+      ...groupsIn(plan.base, design),
+      channels: describeChannels(original.program, plan.program),
+    },
     ...runnerUpOf(extracted, plan, cost),
-    frontier: extracted.front.map((forest) => frontierPoint(lowerForest(extracted, forest))),
-    trace: [...passSteps(saturated.normalized.steps, baselines), ...refinements],
+    frontier: extracted.front.map((forest) => frontierPoint(lowerForest(forest))),
+    trace: [...wholeProgramSteps(changes, baselines, table), ...refinements],
     declined: saturated.declined,
     ...(run.brokenDependencies.length === 0 ? {} : { brokenDependencies: run.brokenDependencies }),
     search: searchReportOf(extracted, saturated, run),
     blocked: [],
     diagnoses: [],
   };
+}
+
+/** Attributes the batchers to the first step that has them. */
+function withServiceRules(
+  plan: LoweredPlan,
+  original: Program,
+  steps: readonly DesignStep[],
+): LoweredPlan {
+  const added = plan.base.roles.filter(({ name }) => roleNamed(original, name) === undefined);
+  const creators = added.flatMap(({ name }) => {
+    const step = steps.find(({ after }) => roleNamed(after, name) !== undefined);
+    return step === undefined ? [] : [[name, step.rule] as const];
+  });
+  return { ...plan, by: new Map([...plan.by, ...creators]) };
+}
+
+function groupsIn(program: Program, design: Design): Pick<Deployment, 'groups'> {
+  const groups = describeGroups(program, design);
+  return groups.length === 0 ? {} : { groups };
 }
 
 function redirectsClients(base: Program, plan: Program): boolean {
@@ -165,7 +206,7 @@ function runnerUpOf(
   );
   const next = extracted.runnerUp ?? (cost.target === undefined ? slower.at(-1) : undefined);
   if (next === undefined || !extracted.reached) return {};
-  const second = lowerForest(extracted, next);
+  const second = lowerForest(next);
   const lost = explainRunnerUp(deploymentOf(plan), deploymentOf(second), cost);
   return { runnerUp: { ...summaryOfPlan(second), lost } };
 }
@@ -217,45 +258,52 @@ interface LoweredPlan {
 /**
  * Lowers a plan to a program, and predicts its performance from the loads that it was chosen by.
  */
-function lowerForest(
-  { table, path }: Pick<Extracted, 'table' | 'path'>,
-  forest: PlanForest,
-): LoweredPlan {
+function lowerForest(forest: PlanForest): LoweredPlan {
+  const { table } = forest;
   const { base } = table.searched;
   const placed = placeForest(table, forest);
   const { program, roles } = lowerPlacement(base, placed.placement);
   const { components } = placed.placement;
   const by = new Map(roles.map((role, index) => [role, at(components, index).by]));
-  const forecast = predictPlacement(base, placed, path, table.model);
+  const forecast = predictForest(forest);
   const inOrder = forest.trees.flatMap(leavesOfTree);
   const leaves = new Map(roles.map((role, index) => [role, at(inOrder, index).leaf]));
   return { program, forecast, roles, by, leaves, base };
 }
 
-function lowerBaseline(measured: Measured, model: CostModel): LoweredPlan {
-  const baseline = runToCompletion(baselineOf(measured, model));
-  return lowerForest(baseline, baseline.forest);
+function lowerBaseline(measured: Measured, { model, chosen }: PlanTable): LoweredPlan {
+  return lowerForest(runToCompletion(baselineOf(measured, model, chosen)));
 }
 
-/**
- * Returns the trace steps of the whole-program passes. `baselines` has one more entry than `steps`.
- */
-function passSteps(
-  steps: readonly PassStep[],
+/** A step that changes the whole program. */
+interface Change extends Pick<TraceStep, 'rule' | 'at' | 'summary' | 'witness'> {
+  readonly after: Program;
+}
+
+function designChange({ design, ...step }: DesignStep): Change {
+  return { ...step, witness: { subject: null, roles: {}, argument: { kind: 'design', design } } };
+}
+
+function passChange(step: PassStep): Change {
+  const { rule, at: role, summary, match } = step;
+  return { rule: rule.name, at: role, summary, witness: passWitness(step), after: match.after };
+}
+
+/** Returns the trace steps of the changes. `baselines` has one more entry than `changes`. */
+function wholeProgramSteps(
+  changes: readonly Change[],
   baselines: readonly LoweredPlan[],
+  { chosen }: PlanTable,
 ): readonly UncheckedStep[] {
-  return steps.map((step, index): UncheckedStep => {
+  return changes.map(({ after: program, ...step }, index): UncheckedStep => {
     const before = defined(baselines[index], 'the program before each step is measured');
     const after = defined(baselines[index + 1], 'the program after each step is measured');
     return {
-      rule: step.rule.name,
-      at: step.at,
-      summary: step.summary,
-      witness: passWitness(step),
+      ...step,
       before: figures(before),
       after: figures(after),
       deployment: summaryOfPlan(after),
-      ir: printProgram(step.match.after),
+      ir: printProgram(withParameters(program, chosen)),
     };
   });
 }
@@ -267,10 +315,10 @@ function passSteps(
 function traceOf(extracted: Extracted, saturated: Saturated): readonly UncheckedStep[] {
   const { table, forest } = extracted;
   const steps = stepsOf(forest);
-  let before = lowerForest(extracted, forestAfterSteps(table, forest, 0));
+  let before = lowerForest(forestAfterSteps(table, forest, 0));
   const trace: UncheckedStep[] = [];
   for (const [index, step] of steps.entries()) {
-    const after = lowerForest(extracted, forestAfterSteps(table, forest, index + 1));
+    const after = lowerForest(forestAfterSteps(table, forest, index + 1));
     const application = defined(
       saturated.applications.get(step.node),
       'every step has an application',

@@ -69,6 +69,7 @@ export interface Choice {
 
 /** The plan of a whole program: one tree per role, in the order of the table. */
 export interface PlanForest {
+  readonly table: PlanTable;
   readonly trees: readonly PlanTree[];
   readonly machines: number;
   /** Picoseconds per command on the busiest process of all. */
@@ -122,7 +123,7 @@ function costsAt(period: number): TreeCosts<ClassId, Leaf | Cut, Choice> {
 export function cheapestForest(table: PlanTable, period: number): PlanForest | null {
   const choices = table.roles.map((role) => bestOfRole(role, period, 1)[0]);
   const trees = choices.flatMap((choice) => (choice === undefined ? [] : [choice.tree]));
-  return trees.length < choices.length ? null : forestOf(trees);
+  return trees.length < choices.length ? null : forestOf(table, trees);
 }
 
 /**
@@ -139,16 +140,17 @@ export function secondCheapestForest(table: PlanTable, period: number): PlanFore
     if (second !== undefined) substitutions.push({ at, first, second });
   }
   const [least] = sorted(substitutions, compareSubstitutions);
-  return least === undefined ? null : forestOf(trees.with(least.at, least.second.tree));
+  return least === undefined ? null : forestOf(table, trees.with(least.at, least.second.tree));
 }
 
 export function leavesOfTree(tree: PlanTree): readonly PlacedLeaf[] {
   return tree.kind === 'leaf' ? [tree] : [...leavesOfTree(tree.stay), ...leavesOfTree(tree.move)];
 }
 
-export function forestOf(trees: readonly PlanTree[]): PlanForest {
+export function forestOf(table: PlanTable, trees: readonly PlanTree[]): PlanForest {
   const leaves = trees.flatMap(leavesOfTree);
   return {
+    table,
     trees,
     machines: sum(leaves.map(({ leaf, processes }) => leaf.machines * processes)),
     period: leaves.reduce((longest, each) => Math.max(longest, each.period), 0),

@@ -9,8 +9,8 @@ import type { TimeSliced } from '../../base/time-slice.ts';
 import type { FrontierPoint } from '../../language/plan/document.ts';
 import { type Introduced, viewComponent } from '../rewrite/component-view.ts';
 import type { Measured } from './component-load.ts';
-import { extractWithRouteCosts, outcomeOf } from './costly-routes.ts';
-import type { Extracted } from './extract.ts';
+import { outcomeOf, tableWithRouteCosts } from './costly-routes.ts';
+import { type Extracted, extractPlan } from './extract.ts';
 import type { PlanRoot, PlanSpace, SearchedSpace } from './plan-table.ts';
 
 /**
@@ -33,7 +33,8 @@ export function* predictClientRouting(
     viewOf: (id) =>
       viewComponent(base, introduced, { ...searched.viewOf(id).component, relayed: [] }),
   };
-  const routed = yield* extractWithRouteCosts({ base, space, roots }, measured, given, request);
+  const table = yield* tableWithRouteCosts({ base, space, roots }, measured, given, request);
+  const routed = yield* extractPlan([table], given, request);
   const { machines, predicted } = outcomeOf(routed).document.plan;
   const notable =
     outcomeOf(chosen).document.plan.predicted.throughput * (1 + request.model.tolerance);

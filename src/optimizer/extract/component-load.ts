@@ -11,7 +11,8 @@ import { memoized } from '../../base/memoized.ts';
 import type { Clause } from '../../language/ir/clause.ts';
 import { atomsOf } from '../../language/ir/clause.ts';
 import { eventRelations } from '../../language/ir/events.ts';
-import type { Expression } from '../../language/ir/expression.ts';
+import { callsIn, type Expression } from '../../language/ir/expression.ts';
+import { expressionsOf } from '../../language/ir/pattern.ts';
 import type { Channel, Program } from '../../language/ir/program.ts';
 import { channelNamed, inboundChannels, roleNamed } from '../../language/ir/schema.ts';
 import { partitionsOf } from '../../language/ir/size.ts';
@@ -19,12 +20,14 @@ import type {
   KeyDistribution,
   LoadProfile,
   RoleLoad,
+  TickCounts,
   Traffic,
 } from '../../language/plan/load-profile.ts';
 import type { ComponentView } from '../rewrite/component-view.ts';
 import { mapWork, type Work } from './cost-model.ts';
 import { functionTime, type RouteTimes } from './function-time.ts';
 import { observedChannel, observedKey } from './instrument.ts';
+import type { Count } from './service-counts.ts';
 
 /** A program with its load profile. */
 export interface Measured {
@@ -33,6 +36,8 @@ export interface Measured {
   readonly profile: LoadProfile;
   /** The cost of routes that a plan adds to the program. */
   readonly routeTimes?: RouteTimes;
+  /** The numbers of batchers and groups that extraction may choose. */
+  readonly counts?: readonly Count[];
 }
 
 export interface ComponentLoad {
@@ -66,15 +71,21 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
   if (load === undefined) return { work: mapWork(() => 0), functionTime: 0, arrivals: [] };
   const isExternal = (role: string | undefined): boolean =>
     role !== undefined && roleNamed(measured.program, role)?.external === true;
-  const received = readChannels(view).map((channel) =>
+  const arriving = readChannels(view).map((channel) =>
     receivedOn(channel, view, {
       ...measured,
       load,
       isNew: channelNamed(measured.program, channel.name) === undefined,
     }),
   );
+  const isOwn = (name: string): boolean => {
+    const senders = view.component.clauses.filter(({ head }) => head.relation === name);
+    const isRead = arriving.some(({ channel }) => channel.name === name);
+    return isRead && senders.length > 0 && senders.every(isAddressedToSelf);
+  };
+  const received = arriving.filter(({ channel }) => !isOwn(channel.name));
   const fromClients = received.filter(({ channel }) => isExternal(channel.from));
-  const sends = sentBy(view, load);
+  const sends = sentBy(view, load).filter(({ channel }) => !isOwn(channel?.name ?? ''));
   const toClients = sends.filter(({ channel }) => isExternal(channel?.to));
   const facts = view.component.clauses.filter((clause) => clause.kind !== 'send');
   const durable = durableOf(view);
@@ -83,6 +94,10 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
   const processes = partitionsOf(measured.program, view.component.role);
   const count = (clauses: readonly Clause[]): number =>
     sum(clauses.map((clause) => load.derived[clause.id] ?? 0));
+  const inputs = sum(arriving.map((each) => each.traffic.messages));
+  const ticks = ticksOf(measured.profile, load, inputs);
+  const writes = count(facts.filter((clause) => writesToDisk(durable, clause)));
+  const packs = (clause: Clause) => expressionsOf(clause).flatMap(callsIn).includes('pack');
   const work: Work = {
     wake: Math.min(1, messages * processes) / processes,
     receive: messages,
@@ -93,18 +108,44 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     byte: sum([...received, ...sends].map((each) => each.traffic.bytes)),
     fact: count(facts),
     aggregate: count(facts.filter(({ head }) => head.args.some((arg) => arg.kind !== 'plain'))),
-    sync: Math.min(load.syncs, count(facts.filter((clause) => writesToDisk(durable, clause)))),
+    sync: Math.min(load.syncs, writes),
     stored: count(insertions(facts)),
     retained: retainedFacts(view, load),
-    fullTick: count(facts) * (measured.profile.fullTickShares?.[view.component.role] ?? 0),
+    own: inputs - messages,
+    pack: count(facts.filter(packs)),
+    record: Math.min(ticks.records, 2 * writes),
+    fastTick: ticks.fastTicks,
+    fullTick: ticks.fullTicks * view.component.clauses.length,
+    slowFact: count(facts) * (ticks.slowInputs / (ticks.slowInputs + ticks.fastTicks) || 0),
   };
-  const arrivals = received.map(({ channel, traffic, keys }) => {
+  const arrivals = arriving.map(({ channel, traffic, keys }) => {
     const functions = (of: Expression): KeyDistribution | undefined =>
       measured.profile.keys[observedKey(channel.name, of)]?.at(-1);
     return { channel: channel.name, messages: traffic.messages, keys, functions };
   });
   const time = functionTime(view, load, measured.routeTimes);
   return { work, functionTime: time, arrivals, sent: load.sent };
+}
+
+function isAddressedToSelf({ head }: Clause): boolean {
+  return head.destination?.kind === 'me';
+}
+
+/**
+ * Returns the ticks of a component with this many inputs per command. It has the role's ticks per
+ * input, and all of its records.
+ */
+function ticksOf({ saturated }: LoadProfile, load: RoleLoad, inputs: number): TickCounts {
+  const none = { fastTicks: 0, slowInputs: 0, fullTicks: 0, records: 0 };
+  const { fastTicks, slowInputs, fullTicks, records } = saturated?.[load.role] ?? none;
+  const share = inputs / sum(Object.values(load.received).map(({ messages }) => messages));
+  if (!Number.isFinite(share)) return { ...none, records };
+  return {
+    fastTicks: share * fastTicks,
+    slowInputs: share * slowInputs,
+    fullTicks: share * fullTicks,
+    records,
+  };
 }
 
 /** Returns the load of each role of the profiled program itself, except for the clients. */

@@ -19,7 +19,12 @@ export const workTerms = [
   'sync',
   'stored',
   'retained',
+  'own',
+  'pack',
+  'record',
+  'fastTick',
   'fullTick',
+  'slowFact',
 ] as const;
 
 /**
@@ -40,7 +45,12 @@ export const workTerms = [
  * - `stored`: a surcharge for a fact that outlives its tick, and so is indexed and later deleted.
  * - `retained`: a further surcharge for a fact that outlives many commands, such as an entry of a
  *   log. Its table outgrows the caches, and the garbage collector copies and traces it.
- * - `fullTick`: a surcharge for a fact whose input leaves the engine's fast path. Such a fact passes
+ * - `own`: a message of a process to itself, which is neither sent nor received.
+ * - `pack`: a value that is packed.
+ * - `record`: a fact that is written to disk or erased there.
+ * - `fastTick`: an input on the engine's fast path.
+ * - `fullTick`: one clause in a full tick, which at least tests whether the clause has work.
+ * - `slowFact`: a surcharge for a fact whose input leaves the engine's fast path. Such a fact passes
  *   through tables instead of local variables.
  */
 export type WorkTerm = (typeof workTerms)[number];

@@ -14,7 +14,7 @@ import type { Measured } from './component-load.ts';
 import { type Extracted, type ExtractRequest, extractPlan } from './extract.ts';
 import { declaresCosts, evaluationTimer, type RouteTimes } from './function-time.ts';
 import { isBetter, type PlanOutcome } from './if-cheaper.ts';
-import { placeForest, stepsOf } from './place.ts';
+import { stepsOf } from './place.ts';
 import {
   leavesOf,
   type PlanTable,
@@ -22,43 +22,44 @@ import {
   type SearchedSpace,
   spaceWithout,
 } from './plan-table.ts';
-import { predictPlacement } from './predict.ts';
+import { predictForest } from './predict.ts';
 
-/** Like `extractPlan`, but the senders of a plan pay for the routes that it adds. */
-export function* extractWithRouteCosts(
+/** Like `planTable`, but with the expensive routes of the best plan, for which its senders pay. */
+export function* tableWithRouteCosts(
   searched: SearchedSpace,
   measured: Measured,
   given: Measured,
   request: ExtractRequest,
-): TimeSliced<Extracted> {
-  const routes = declaresCosts(searched.base)
-    ? costlyRoutes(yield* planTable(searched, measured, request.model))
-    : new Map<NodeId, RouteTimes>();
-  const extractWith = (allowed: readonly NodeId[]): TimeSliced<Extracted> => {
+): TimeSliced<PlanTable> {
+  const whole = yield* planTable(searched, measured, request.model);
+  const routes = declaresCosts(searched.base) ? costlyRoutes(whole) : new Map<NodeId, RouteTimes>();
+  if (routes.size === 0) return whole;
+  function* extractWith(allowed: readonly NodeId[]): TimeSliced<[PlanTable, Extracted]> {
     const routeTimes = new Map<string, number>();
     for (const [channel, time] of allowed.flatMap((node) => [...(routes.get(node) ?? [])])) {
       routeTimes.set(channel, Math.max(time, routeTimes.get(channel) ?? 0));
     }
     const isExcluded = (node: NodeId): boolean => routes.has(node) && !allowed.includes(node);
     const space = spaceWithout(searched.space, isExcluded);
-    return extractPlan({ ...searched, space }, { ...measured, routeTimes }, given, request);
-  };
-  const free = yield* extractWith([]);
+    const loads = { ...measured, routeTimes };
+    const table = yield* planTable({ ...searched, space }, loads, request.model);
+    return [table, yield* extractPlan([table], given, request)];
+  }
+  const [freeTable, free] = yield* extractWith([]);
   for (let allowed = [...routes.keys()]; allowed.length > 0; ) {
-    const paid = yield* extractWith(allowed);
+    const [paidTable, paid] = yield* extractWith(allowed);
     const used = stepsOf(paid.forest).flatMap(({ node }) => (routes.has(node) ? [node] : []));
     if (used.length === allowed.length) {
-      return isBetter(outcomeOf(paid), outcomeOf(free), request) ? paid : free;
+      return isBetter(outcomeOf(paid), outcomeOf(free), request) ? paidTable : freeTable;
     }
     allowed = used;
   }
-  return free;
+  return freeTable;
 }
 
 /** Returns the machines and predictions of an extracted plan, without building its document. */
-export function outcomeOf({ table, forest, path, reached }: Extracted): PlanOutcome {
-  const placed = placeForest(table, forest);
-  const { machines, prediction } = predictPlacement(table.searched.base, placed, path, table.model);
+export function outcomeOf({ forest, reached }: Extracted): PlanOutcome {
+  const { machines, prediction } = predictForest(forest);
   return { reached, document: { plan: { machines, predicted: prediction } } };
 }
 

@@ -57,7 +57,7 @@ export class Exclusions {
   }
 
   /**
-   * Excludes a step. `application` is null for a pass. Later passes build on its result, so a pass
+   * Excludes a step. `application` is null for a pass or a design. Later passes build on its result, so a pass
    * is excluded as a whole and the search is repeated.
    */
   add(record: RejectedRewrite, application: Application | null): void {
@@ -66,9 +66,9 @@ export class Exclusions {
     else this.#applications.add(application);
   }
 
-  /** Returns the rules to search with. */
-  rulesLeft(rules: readonly Rule[]): readonly Rule[] {
-    return rules.filter(({ name }) => !this.#passes.has(name));
+  /** Checks whether the search may still use a rule. */
+  allows(rule: string): boolean {
+    return !this.#passes.has(rule);
   }
 
   /** Returns the searched space without the excluded refinements. */

@@ -3,19 +3,19 @@
  * front of machines against throughput (docs/correctness.md#extraction).
  */
 
-import { compareNumbers, sorted } from '../../base/order.ts';
+import { at } from '../../base/assert.ts';
+import { compareNumbers, sorted, sortedBy } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
 import type { Objective } from '../../language/plan/document.ts';
 import { baselineOf } from './baseline.ts';
-import { cheapestForest, type PlanForest, secondCheapestForest } from './cheapest-plan.ts';
+import { type PlanForest, secondCheapestForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
 import { type CostModel, toleranceOf } from './cost-model.ts';
-import { type CommandPath, commandPath } from './critical-path.ts';
 import { searchByLatencyTimeSliced } from './latency.ts';
-import { originalForest, placeForest } from './place.ts';
-import type { SearchedSpace } from './plan-table.ts';
-import { type PlanTable, planTable } from './plan-table.ts';
-import { predictPlacement } from './predict.ts';
+import { originalForest } from './place.ts';
+import type { PlanTable } from './plan-table.ts';
+import { predictForest } from './predict.ts';
+import { cheapestOfEach, cheapestPlan } from './service-counts.ts';
 import { fastestWithin, paretoFrontTimeSliced, type Sweep, sweep } from './throughput.ts';
 
 export interface ExtractRequest {
@@ -31,6 +31,7 @@ export interface ExtractRequest {
 }
 
 export interface Extracted {
+  /** The table of the chosen plan, with its numbers of batchers and groups. */
   readonly table: PlanTable;
   readonly request: ExtractRequest;
   /** The machine cap, with the default applied. */
@@ -45,8 +46,6 @@ export interface Extracted {
   readonly pointsLeftOut: boolean;
   /** True if the caller interrupted the extraction. */
   readonly interrupted: boolean;
-  /** The critical path of a command in the base program. */
-  readonly path: CommandPath | null;
   /** False if no plan under the cap reaches the target. */
   readonly reached: boolean;
   /** The second-best plan under the cap, or null if there is none. */
@@ -66,52 +65,52 @@ const PICOSECONDS_PER_SECOND = 1e12;
  * Extracts the best plan. An interruption thins out the Pareto front and cuts the latency search
  * short.
  *
- * `measured` is the base program of the searched space. `given` is the original before any
- * whole-program pass, which sets the default cap and the throughput to keep.
+ * `tables` has one table for each variant of the program, that of the original first. `given` is the
+ * original before any whole-program pass, which sets the default cap and the throughput to keep.
  */
 export function* extractPlan(
-  searched: SearchedSpace,
-  measured: Measured,
+  tables: readonly PlanTable[],
   given: Measured,
   request: ExtractRequest,
 ): TimeSliced<Extracted> {
-  const table = yield* planTable(searched, measured, request.model);
-  const original = originalForest(table);
   const baseline = yield* baselineOf(given, request.model);
-  const machinesMax = request.machinesMax ?? DEFAULT_CAP_FACTOR * baseline.forest.machines;
-  const periodSweep = sweep(table, FRONT_FACTOR * machinesMax);
+  const machinesMax = machineCap(request, baseline.machines);
+  const periodSweep = sweep(tables, FRONT_FACTOR * machinesMax);
   const { points, complete } = yield* paretoFrontTimeSliced(
     periodSweep,
     FRONT_FACTOR * machinesMax,
     machinesMax,
   );
-  const path = commandPath(measured);
   const problem = {
-    table,
+    tables,
     request,
     machinesMax,
-    path,
-    period: baseline.forest.period,
+    period: baseline.period,
     periodSweep,
     front: points,
   };
   const { ranked, optimal } = yield* rankPlans(problem);
   const isInterrupted = yield;
   const [best, second] = ranked;
+  const forest = best ?? originalForest(at(tables, 0));
   return {
-    table,
+    table: forest.table,
     request,
     machinesMax,
     isCapped: isCapped(request),
     front: best === undefined ? points : withPlan(points, best),
     pointsLeftOut: !complete,
     interrupted: isInterrupted,
-    path,
-    forest: best ?? original,
+    forest,
     reached: best !== undefined,
     runnerUp: second ?? null,
     optimal,
   };
+}
+
+/** Returns the machine cap for an original with this many machines. */
+export function machineCap(request: ExtractRequest, machines: number): number {
+  return request.machinesMax ?? DEFAULT_CAP_FACTOR * machines;
 }
 
 /**
@@ -132,10 +131,9 @@ function isCapped({ objective, machinesMax, target }: ExtractRequest): boolean {
 }
 
 interface Problem {
-  readonly table: PlanTable;
+  readonly tables: readonly PlanTable[];
   readonly request: ExtractRequest;
   readonly machinesMax: number;
-  readonly path: CommandPath | null;
   /** The original's picoseconds per command. */
   readonly period: number;
   readonly periodSweep: Sweep;
@@ -149,7 +147,7 @@ interface Ranking {
 }
 
 function* rankPlans(problem: Problem): TimeSliced<Ranking> {
-  const { request, machinesMax, table } = problem;
+  const { request, machinesMax, tables } = problem;
   const { objective, target } = request;
   if (objective === 'latency') return yield* rankByLatency(problem);
   if (objective === 'throughput' && target === null) {
@@ -159,9 +157,9 @@ function* rankPlans(problem: Problem): TimeSliced<Ranking> {
   const period = target === null ? problem.period : PICOSECONDS_PER_SECOND / target;
   const cap = isCapped(request) ? machinesMax : Number.POSITIVE_INFINITY;
   // Of the plans with the fewest machines, only the fastest is not dominated.
-  const fewest = cheapestForest(table, period)?.machines;
-  const fastest = fewest === undefined ? null : fastestWithin(sweep(table, fewest), fewest);
-  const ranked = cheapestAt(table, Math.min(period, fastest?.period ?? period), cap);
+  const fewest = cheapestPlan(tables, period)?.machines;
+  const fastest = fewest === undefined ? null : fastestWithin(sweep(tables, fewest), fewest);
+  const ranked = cheapestAt(tables, Math.min(period, fastest?.period ?? period), cap);
   return { ranked, optimal: true };
 }
 
@@ -172,7 +170,7 @@ function* rankPlans(problem: Problem): TimeSliced<Ranking> {
  * over in this way is the runner-up.
  */
 function rankByThroughput({
-  table,
+  tables,
   request,
   machinesMax,
   periodSweep,
@@ -181,7 +179,7 @@ function rankByThroughput({
   if (best === null) return [];
   const margin = 1 + toleranceOf(request.model, request.machinesMax);
   const smallestNear = ({ period }: PlanForest): PlanForest => {
-    const machines = cheapestForest(table, period * margin)?.machines ?? machinesMax;
+    const machines = cheapestPlan(tables, period * margin)?.machines ?? machinesMax;
     return fastestWithin(periodSweep, machines) ?? best;
   };
   const nearBest = smallestNear(best);
@@ -190,38 +188,37 @@ function rankByThroughput({
   const keepsOriginal = isOriginal && nearThat.machines < nearBest.machines;
   const chosen = keepsOriginal ? nearThat : nearBest;
   const larger = keepsOriginal ? nearBest : best;
-  const [first, second] = cheapestAt(table, chosen.period, machinesMax);
+  const [first, second] = cheapestAt(tables, chosen.period, machinesMax);
   const next = chosen.machines < larger.machines ? larger : second;
   return [first, next].filter((forest) => forest !== undefined);
 }
 
 /** Returns the two cheapest plans for a period, as far as they fit under the cap. */
-function cheapestAt(table: PlanTable, period: number, cap: number): readonly PlanForest[] {
-  return [cheapestForest(table, period), secondCheapestForest(table, period)]
-    .filter((forest) => forest !== null)
-    .filter((forest) => forest.machines <= cap);
+function cheapestAt(
+  tables: readonly PlanTable[],
+  period: number,
+  cap: number,
+): readonly PlanForest[] {
+  const [first, ...others] = cheapestOfEach(tables, period);
+  if (first === undefined) return [];
+  const seconds = [secondCheapestForest(first.table, period) ?? [], others].flat();
+  const [second] = sortedBy(seconds, ({ machines }) => machines);
+  return [first, ...(second ? [second] : [])].filter((forest) => forest.machines <= cap);
 }
 
-function* rankByLatency({
-  table,
-  request,
-  machinesMax,
-  path,
-  front,
-}: Problem): TimeSliced<Ranking> {
-  const { base } = table.searched;
+/** Only the original's cuts are enumerated. A design adds a hop, so it helps only to meet a target. */
+function* rankByLatency({ tables, request, machinesMax, front }: Problem): TimeSliced<Ranking> {
   const period =
     request.target === null ? Number.POSITIVE_INFINITY : PICOSECONDS_PER_SECOND / request.target;
   const latencyOf = (forest: PlanForest): number => {
-    const { prediction } = predictPlacement(base, placeForest(table, forest), path, table.model);
-    return prediction.latencyMs ?? 0;
+    return predictForest(forest).prediction.latencyMs ?? 0;
   };
-  const { ranked, complete } = yield* searchByLatencyTimeSliced(table, {
+  const { ranked, complete } = yield* searchByLatencyTimeSliced(at(tables, 0), {
     cap: machinesMax,
     period,
     tolerance: toleranceOf(request.model, request.machinesMax),
     latencyOf,
-    known: front,
+    known: [...front, ...cheapestOfEach(tables.slice(1), period)],
   });
   return { ranked, optimal: complete };
 }

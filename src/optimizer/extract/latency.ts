@@ -61,7 +61,8 @@ export function* searchByLatencyTimeSliced(
   }
   // Including the cheapest plan ensures a result whenever some plan meets the target.
   const cheapest = cheapestForest(table, period);
-  const found = [...forests.map(forestOf), ...(cheapest === null ? [] : [cheapest]), ...known];
+  const enumerated = forests.map((trees) => forestOf(table, trees));
+  const found = [...enumerated, ...(cheapest === null ? [] : [cheapest]), ...known];
   const rated: RatedPlan[] = [];
   for (const [index, forest] of found.entries()) {
     if (forest.machines > cap || forest.period > period) continue;
@@ -159,7 +160,7 @@ function cheapestLeaf(nodes: readonly (Leaf | Cut)[], period: number): PlanTree 
 function distinct(forests: readonly PlanForest[]): readonly PlanForest[] {
   const seen = new Set<string>();
   return forests.filter((forest) => {
-    const key = forest.trees.map(treeKey).join(' ');
+    const key = `${forest.machines} ${forest.trees.map(treeKey).join(' ')}`;
     if (seen.has(key)) return false;
     seen.add(key);
     return true;

@@ -128,12 +128,15 @@ export function forestAfterSteps(table: PlanTable, forest: PlanForest, count: nu
   // A role without steps is as written, although its first step may match another spelling.
   const treeOf = (role: RoleTable, index: number): PlanTree =>
     remaining === 0 ? unsplit(role, role.root) : keepSteps(at(forest.trees, index), role);
-  return forestOf(table.roles.map(treeOf));
+  return forestOf(table, table.roles.map(treeOf));
 }
 
 /** Returns the plan without any rewrite. */
 export function originalForest(table: PlanTable): PlanForest {
-  return forestOf(table.roles.map((role) => unsplit(role, role.root)));
+  return forestOf(
+    table,
+    table.roles.map((role) => unsplit(role, role.root)),
+  );
 }
 
 function undoSteps(role: RoleTable, tree: PlanTree): PlanTree {

@@ -10,12 +10,14 @@ import { stronglyConnected } from '../../base/graph.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
 import type { ClassId, NodeId } from '../../egraph/ids.ts';
 import type { Channel, Program } from '../../language/ir/program.ts';
-import { membersOf, partitionsOf } from '../../language/ir/size.ts';
+import { groupsOf, membersOf, partitionsOf } from '../../language/ir/size.ts';
 import type { ComponentView } from '../rewrite/component-view.ts';
 import type { Forward, Policy } from '../rewrite/language.ts';
 import type { PlanNode } from '../rewrite/space.ts';
 import { type ComponentLoad, componentLoad, type Measured } from './component-load.ts';
 import { type CostModel, timeOf, unitCosts } from './cost-model.ts';
+import { type CommandPath, commandPath } from './critical-path.ts';
+import type { Count, Counts } from './service-counts.ts';
 import { busiestShare, heaviestShare } from './skew.ts';
 
 /**
@@ -110,6 +112,11 @@ export interface PlanTable {
   readonly searched: SearchedSpace;
   readonly model: CostModel;
   readonly roles: readonly RoleTable[];
+  /** The critical path of a command in the base program. */
+  readonly path: CommandPath | null;
+  /** The numbers that are still open, and those that `withCounts` has fixed. */
+  readonly counts: readonly Count[];
+  readonly chosen: Counts;
 }
 
 /** Builds the plan table, with one plan class per time slice. */
@@ -121,7 +128,8 @@ export function* planTable(
   const context: Context = { searched, measured, model, leaves: new Map() };
   const roles: RoleTable[] = [];
   for (const { role, plan } of searched.roots) roles.push(yield* roleTable(role, plan, context));
-  return { searched, model, roles };
+  const { counts = [] } = measured;
+  return { searched, model, roles, path: commandPath(measured), counts, chosen: {} };
 }
 
 function* roleTable(role: string, plan: ClassId, context: Context): TimeSliced<RoleTable> {
@@ -151,7 +159,7 @@ export function periodOf(leaf: Leaf, processes: number): number {
   return leaf.picoseconds * leaf.shareOf(processes);
 }
 
-export function leavesOf(table: PlanTable): readonly Leaf[] {
+export function leavesOf(table: Pick<PlanTable, 'roles'>): readonly Leaf[] {
   return table.roles
     .flatMap(({ classes }) => classes)
     .flatMap(({ nodes }) => nodes)
@@ -164,6 +172,10 @@ interface Context {
   readonly model: CostModel;
   /** Unpartitioned leaves by component id. Several plan nodes share one component. */
   readonly leaves: Map<string, Leaf>;
+}
+
+function copiesOf(program: Program, role: string): number {
+  return groupsOf(program, role) * membersOf(program, role);
 }
 
 function childrenOf(node: Leaf | Cut): readonly ClassId[] {
@@ -179,7 +191,7 @@ function nodesOf(plan: ClassId, context: Context): readonly (Leaf | Cut)[] {
     const unpartitioned = unpartitionedLeaf(found.component, context);
     if (found.kind === 'alone') return unpartitioned;
     const { node, rule, policy } = found;
-    const machines = membersOf(context.searched.base, unpartitioned.view.component.role);
+    const machines = copiesOf(context.searched.base, unpartitioned.view.component.role);
     const key = `${unpartitioned.key} ${canonicalJson(policy)}`;
     const heaviest = Math.round(heaviestShare(unpartitioned.load, policy) * 1e6);
     const keyColumns = Object.values(policy).reduce((sum, columns) => sum + columns.length, 0);
@@ -207,7 +219,7 @@ function unpartitionedLeaf(component: NodeId, context: Context): Leaf {
     partitioning: null,
     load,
     picoseconds: Math.round((timeOf(load.work, unitCosts(model)) + load.functionTime) * 1e6),
-    machines: membersOf(searched.base, role) * partitionsOf(searched.base, role),
+    machines: copiesOf(searched.base, role) * partitionsOf(searched.base, role),
     shareOf: () => 1,
     heaviest: 0,
     keyColumns: 0,

@@ -12,11 +12,12 @@ import { machinesOf } from '../../language/ir/size.ts';
 import type { Prediction } from '../../language/plan/document.ts';
 import type { CriticalPath } from '../../language/plan/load-profile.ts';
 import { lowerPlacement } from '../../language/plan/lower.ts';
+import type { PlanForest } from './cheapest-plan.ts';
 import { type Measured, roleLoads } from './component-load.ts';
 import { type CostModel, timeOf, unitCosts } from './cost-model.ts';
-import { type CommandPath, pathCost } from './critical-path.ts';
+import { pathCost } from './critical-path.ts';
 import { costModelMessages } from './messages.ts';
-import type { Placed } from './place.ts';
+import { placeForest } from './place.ts';
 
 export interface RolePrediction {
   readonly role: string;
@@ -54,16 +55,11 @@ export function checkedPrediction(
   return err([costModelMessages.report('CM0006', undefined, parameters)]);
 }
 
-/**
- * Predicts a placement's performance from the loads that it was chosen by. `path` is the base
- * program's critical path.
- */
-export function predictPlacement(
-  base: Program,
-  placed: Placed,
-  path: CommandPath | null,
-  model: CostModel,
-): Forecast {
+/** Predicts a plan's performance from the loads that it was chosen by. */
+export function predictForest(forest: PlanForest): Forecast {
+  const { searched, path, model } = forest.table;
+  const { base } = searched;
+  const placed = placeForest(forest.table, forest);
   const { program, roles } = lowerPlacement(base, placed.placement);
   const times = roles.map((role, index) => ({
     role,

@@ -6,7 +6,7 @@
 import { at } from '../../base/assert.ts';
 import { counted } from '../../base/counted.ts';
 import type { ClassId, NodeId } from '../../egraph/ids.ts';
-import { printSerialized, serialize } from '../../egraph/serialize.ts';
+import { printSerialized, type SerializedEGraph, serialize } from '../../egraph/serialize.ts';
 import { term } from '../../egraph/term.ts';
 import { clauseOperators, printHead, printLiteral } from '../../language/ir/print/clause.ts';
 import {
@@ -16,6 +16,7 @@ import {
   type Payload,
 } from '../rewrite/language.ts';
 import type { Saturated } from '../rewrite/saturate.ts';
+import type { ServiceSpace, ServiceTerm } from '../rewrite/services.ts';
 import type { SearchSpace } from '../rewrite/space.ts';
 import { machinesByNode, type PlanTree } from './cheapest-plan.ts';
 import type { Extracted } from './extract.ts';
@@ -33,7 +34,15 @@ export interface ENodeNotes {
   readonly microseconds?: number;
 }
 
-export function printEGraph(saturated: Saturated, extracted: Extracted): string {
+export interface SearchedGraphs {
+  readonly services: ServiceSpace;
+  /** The term of each service that the plan uses. `saturated` is the search of their expansion. */
+  readonly terms: readonly ServiceTerm[];
+  readonly saturated: Saturated;
+  readonly extracted: Extracted;
+}
+
+export function printEGraph({ services, terms, saturated, extracted }: SearchedGraphs): string {
   const { space, roots } = saturated;
   const { egraph } = space;
   const notes = notesOf(space, extracted);
@@ -43,7 +52,50 @@ export function printEGraph(saturated: Saturated, extracted: Extracted): string 
     typeOf: (id) => sortOf(egraph.node(space.oldest(id)).op),
     extraOf: (id) => notes.get(id) ?? {},
   });
-  return printSerialized(graph);
+  return printSerialized(terms.length === 0 ? graph : joined(servicesOf(services, terms), graph));
+}
+
+const serviceSorts: Readonly<Record<string, string>> = {
+  replicated: 'service',
+  partitioned: 'service',
+  batched: 'log',
+  keyed: 'role',
+};
+
+function servicesOf(
+  { egraph, root }: ServiceSpace,
+  terms: readonly ServiceTerm[],
+): SerializedEGraph {
+  const roles = egraph.nodesWith('role');
+  const chosen = new Set([root, ...roles, ...terms.flatMap(({ nodes }) => nodes)]);
+  return serialize(egraph, {
+    roots: [root],
+    opText: ({ op, payload }) => {
+      if (payload === undefined) return op;
+      return `${op}: ${typeof payload === 'string' ? payload : JSON.stringify(payload)}`;
+    },
+    typeOf: (id) => {
+      const { op } = egraph.node(at(egraph.nodesOf(id), 0));
+      return serviceSorts[op] ?? op;
+    },
+    extraOf: (id): ENodeNotes => (chosen.has(id) ? { chosen: true } : {}),
+  });
+}
+
+/** Puts the services before the plans, and keeps the names of their e-classes apart. */
+function joined(services: SerializedEGraph, plans: SerializedEGraph): SerializedEGraph {
+  const renamed = (name: string): string => `s${name}`;
+  const nodes = [...services.nodes].map(([id, node]) => {
+    const { eclass, children } = node;
+    const moved = { ...node, eclass: renamed(eclass), children: children.map(renamed) };
+    return [renamed(id), moved] as const;
+  });
+  const types = [...services.classTypes].map(([id, type]) => [renamed(id), type] as const);
+  return {
+    nodes: new Map([...nodes, ...plans.nodes]),
+    rootClasses: [...services.rootClasses.map(renamed), ...plans.rootClasses],
+    classTypes: new Map([...types, ...plans.classTypes]),
+  };
 }
 
 function sortOf(op: string): string {

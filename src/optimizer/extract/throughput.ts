@@ -8,8 +8,9 @@
 
 import { compareNumbers, sorted } from '../../base/order.ts';
 import type { TimeSliced } from '../../base/time-slice.ts';
-import { cheapestForest, type PlanForest, processesMax } from './cheapest-plan.ts';
-import { leavesOf, type PlanTable, periodOf } from './plan-table.ts';
+import type { PlanForest } from './cheapest-plan.ts';
+import type { PlanTable } from './plan-table.ts';
+import { breakpointsOf, cheapestPlan } from './service-counts.ts';
 
 /** The cheapest plan at each breakpoint, computed lazily and cached. */
 export interface Sweep {
@@ -20,19 +21,14 @@ export interface Sweep {
 }
 
 /** Collects the breakpoints of all process counts that fit in `machinesMax` machines. */
-export function sweep(table: PlanTable, machinesMax: number): Sweep {
-  const found = new Set<number>();
-  for (const leaf of leavesOf(table)) {
-    const affordable = Math.floor(machinesMax / leaf.machines);
-    const most = leaf.partitioning === null ? 1 : Math.min(affordable, processesMax);
-    for (let processes = 1; processes <= most; processes++) found.add(periodOf(leaf, processes));
-  }
+export function sweep(tables: readonly PlanTable[], machinesMax: number): Sweep {
+  const found = new Set(tables.flatMap((table) => breakpointsOf(table, machinesMax)));
   const periods = sorted(found, compareNumbers);
   const cache = new Map<number, PlanForest | null>();
   const at = (index: number): PlanForest | null => {
     const cached = cache.get(index);
     if (cached !== undefined) return cached;
-    const forest = cheapestForest(table, periods[index] ?? 0);
+    const forest = cheapestPlan(tables, periods[index] ?? 0);
     cache.set(index, forest);
     return forest;
   };

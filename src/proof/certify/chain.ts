@@ -8,6 +8,7 @@
 import { at } from '../../base/assert.ts';
 import { canonicalJson, sha256 } from '../../base/digest.ts';
 import { err, mapErr, ok, type Result } from '../../base/result.ts';
+import type { Design } from '../../language/ir/design.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type {
   PlanDocument,
@@ -15,9 +16,10 @@ import type {
   TraceStep,
   UncheckedPlan,
 } from '../../language/plan/document.ts';
-import { loadProgram } from '../../language/syntax/load.ts';
+import { type Checked, loadProgram } from '../../language/syntax/load.ts';
 import type { Solver } from '../smt/solver.ts';
 import { withInheritedDependencies } from './dependencies.ts';
+import { certifyDesign } from './design.ts';
 import { type StepCertificate, withoutChecks } from './proof.ts';
 import { certifyStep } from './step.ts';
 import { parseWitness, type Witness } from './witness.ts';
@@ -34,27 +36,33 @@ export interface Link {
   readonly before: Result<Program, string>;
   readonly after: Result<Program, string>;
   readonly witness: unknown;
+  /** The user's program, which a design expands anew. Absent if it does not load. */
+  readonly original?: Checked;
 }
 
 const unchanged: Witness = { subject: null, roles: {}, argument: { kind: 'equivalent' } };
 
 /** Returns one link per step. A plan without steps has one link, from the program to `ir`. */
 export function linksOf({ program, trace, ir }: Chain): readonly Link[] {
-  const load = (text: string, set: ProgramReference['parameters']): Link['after'] => {
-    const loaded = loadProgram({ name: `${program.name}.ir`, text }, { set });
+  const load = (text: string, set: ProgramReference['parameters']) =>
+    loadProgram({ name: `${program.name}.ir`, text }, { set });
+  const programOf = (loaded: ReturnType<typeof load>): Link['after'] => {
     if (loaded.kind === 'ok') return ok(loaded.value.program);
     return mapErr(loaded, (all) => all.find((each) => each.severity === 'error')?.message ?? '');
   };
   const steps = trace.length === 0 ? [{ witness: unchanged, ir }] : trace;
   const links: Link[] = [];
-  let before = load(program.text, program.parameters);
+  const first = load(program.text, program.parameters);
+  const original = first.kind === 'ok' ? { original: first.value } : {};
+  let before = programOf(first);
   for (const step of steps) {
-    let after = load(step.ir, {});
+    let after = programOf(load(step.ir, {}));
+    const isDesign = designIn(step.witness) !== null;
     // A text that does not load refutes its step, so what follows it does not matter.
-    if (before.kind === 'ok' && after.kind === 'ok') {
+    if (before.kind === 'ok' && after.kind === 'ok' && !isDesign) {
       after = ok(withInheritedDependencies(before.value, after.value));
     }
-    links.push({ before, after, witness: step.witness });
+    links.push({ before, after, witness: step.witness, ...original });
     before = after;
   }
   return links;
@@ -69,9 +77,16 @@ function readWitness(json: unknown): Result<Witness, string> {
   }
 }
 
+function designIn(json: unknown): Design | null {
+  const parsed = readWitness(json);
+  return parsed.kind === 'ok' && parsed.value.argument.kind === 'design'
+    ? parsed.value.argument.design
+    : null;
+}
+
 /** Checks one link. It never throws, because a link may come from an edited file. */
 export async function certifyLink(
-  { before, after, witness }: Link,
+  { before, after, witness, original }: Link,
   solver: Solver,
   signal?: AbortSignal,
 ): Promise<StepCertificate> {
@@ -86,7 +101,10 @@ export async function certifyLink(
   const interrupted = 'the check was interrupted';
   if (isAborted()) return withoutChecks('uncertified', interrupted);
   try {
-    const found = await certifyStep(before.value, after.value, parsed.value, solver, signal);
+    const design = designIn(witness);
+    const found = await (design !== null && original !== undefined
+      ? certifyDesign(original, after.value, design, solver, signal)
+      : certifyStep(before.value, after.value, parsed.value, solver, signal));
     // The checker cannot tell a query that was cut short from one that has no proof.
     if (found.status !== 'uncertified' || !isAborted()) return found;
     return { ...found, problems: [interrupted] };

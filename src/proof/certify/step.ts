@@ -72,6 +72,9 @@ function argue(step: Step): Accounted {
     .with({ kind: 'none' }, () => {
       throw new NotCovered('the certificate checker has no argument for this rule');
     })
+    .with({ kind: 'design' }, () => {
+      throw new Mismatch('a design needs the text of the original');
+    })
     .with({ kind: 'equivalent' }, () => ({ roles: [], channels: [] }))
     .with({ kind: 'dead-code' }, (names) => deadCode(step, names))
     .with({ kind: 'triggered' }, (names) => triggered(step, names))

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { err, ok, type Result } from '../../base/result.ts';
+import type { Design } from '../../language/ir/design.ts';
 import type { Expression } from '../../language/ir/expression.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
 
@@ -146,6 +147,10 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
   }),
   z.object({ kind: z.literal('partition'), keys }),
   z.object({
+    kind: z.literal('design'),
+    design: byName(z.object({ isBatched: z.boolean(), keys: keys.nullable() })),
+  }),
+  z.object({
     kind: z.literal('protocol'),
     keys,
     barrier: barrier.nullable(),
@@ -157,6 +162,8 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
 export type Argument =
   /** The checker has no argument for the rule, so the step stays uncertified. */
   | { readonly kind: 'none' }
+  /** The program is the expansion of the original by this design. */
+  | { readonly kind: 'design'; readonly design: Design }
   /** Only the spelling of clauses changed. */
   | { readonly kind: 'equivalent' }
   | DeadCode

@@ -22,7 +22,17 @@ export interface BenchSide {
 export interface BenchDocument extends Pick<DeploymentOptions, 'batching' | 'durability' | 'seed'> {
   readonly schema: 'compart/bench@1';
   readonly verdict: Comparison['verdict'];
-  readonly ratio: Comparison['ratio'] & { readonly predicted: number };
+  readonly ratio: Comparison['ratio'] & {
+    readonly predicted: number;
+    readonly capacityPerProcess: number;
+    /**
+     * For a partitioned plan: its capacity over that of as many originals as it has groups. Those
+     * share nothing, so they are taken to serve that multiple of the measured original.
+     */
+    readonly capacityPerGroup?: number;
+  };
+  /** The most groups of any replicated role of the plan. */
+  readonly groups: number;
   readonly program: string;
   readonly parameters: Readonly<Record<string, number>>;
   readonly engine: 'node' | 'dfir';
@@ -53,11 +63,15 @@ export function benchDocument(
   }: DeploymentOptions & Pick<BenchDocument, 'engine'> & { readonly cores: number },
 ): BenchDocument {
   const predicted = plan.plan.predicted.throughput / plan.original.predicted.throughput;
+  const capacityPerProcess = (ratio.capacity * plan.original.machines) / plan.plan.machines;
+  const groups = Math.max(1, ...(plan.plan.groups ?? []).map(({ count }) => count));
+  const perGroup = groups > 1 && { capacityPerGroup: ratio.capacity / groups };
   return {
     schema: 'compart/bench@1',
     // Whatever the rounds show, a program is as fast as itself.
     verdict: plan.trace.length === 0 ? 'same' : verdict,
-    ratio: { ...ratio, predicted },
+    ratio: { ...ratio, predicted, capacityPerProcess, ...perGroup },
+    groups,
     program: plan.program.name,
     parameters: plan.program.parameters,
     engine,

@@ -12,7 +12,7 @@ import { at } from '../../base/assert.ts';
 import { retryMsOf } from '../../engine/sim/workload.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
-import { partitionsOf } from '../../language/ir/size.ts';
+import { groupsOf, partitionsOf } from '../../language/ir/size.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import type { ThrottleSetting } from '../runtime/throttle.ts';
 import { systemClock } from '../wire/sockets.ts';
@@ -308,10 +308,11 @@ class Run {
   }
 }
 
-/** Returns the number of partitions among which clients divide their commands. */
+/** Returns the number of partitions or groups among which the commands are divided. */
 function entryPartitions(program: Program): number {
   const requests = program.channels.filter(({ from }) => roleNamed(program, from)?.external);
-  return Math.max(1, ...requests.map(({ to }) => partitionsOf(program, to)));
+  const groups = program.roles.map(({ name }) => groupsOf(program, name));
+  return Math.max(...groups, ...requests.map(({ to }) => partitionsOf(program, to)));
 }
 
 function retryPolicyOf(program: Program, timeFactor: number): RetryPolicy {

@@ -3,7 +3,7 @@
 import { at, defined } from '../../base/assert.ts';
 import { groupBy, sum } from '../../base/collections.ts';
 import { measureWorkload } from '../../engine/sim/profile/measure-workload.ts';
-import type { Program } from '../../language/ir/program.ts';
+import type { Channel, Program } from '../../language/ir/program.ts';
 import type { CriticalPath } from '../../language/plan/load-profile.ts';
 import { roleLoads } from '../../optimizer/extract/component-load.ts';
 import { type CostModel, mapWork, timeOf, unitCosts } from '../../optimizer/extract/cost-model.ts';
@@ -53,7 +53,8 @@ export async function observe(
     const { sweep, windows, unloaded } = at(trials, index);
     const profile = await measureWorkload(program, {
       ...settings.deployment,
-      probesFastPath: true,
+      saturates: true,
+      hasBursts: program.channels.some(isPacking),
     });
     const latencyMs = unloaded?.latencyMs?.p50;
     if (profile.kind === 'err' || latencyMs === undefined || windows.some((w) => !w.commands)) {
@@ -174,4 +175,8 @@ export function fitModel(
 
 function rounded(value: number): number {
   return Number(value.toPrecision(3));
+}
+
+function isPacking({ columns }: Channel): boolean {
+  return columns.some(({ type }) => type.kind === 'string' && type.packs !== undefined);
 }

@@ -20,7 +20,8 @@ export function placeOfSpan(source: Source, span: Span): string {
  * Locates the clauses that run. A clause of a plan stands for its source in the original. A
  * template that sends one of the user's messages stands for the declaration of that channel.
  */
-export function clausePlaces({ running, original }: Texts): ClausePlaces {
+export function clausePlaces(texts: Texts): ClausePlaces {
+  const { running, base: original = texts.original } = texts;
   const spanOf = (role: Role, clause: Clause): Span | undefined => {
     const source = running === original ? clause : sourceClause(original.program, role, clause);
     if (source === null) return undefined;

@@ -5,12 +5,14 @@ import { defaultLimits } from '../../base/limits.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
+import { parameterValues, withParameters } from '../../language/ir/constant.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { machinesOf } from '../../language/ir/size.ts';
 import type { SourceTypes } from '../../language/ir/type.ts';
 import { checkDocument, type PlanUse } from '../../language/plan/check-document.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
-import { type Checked, loadProgram } from '../../language/syntax/load.ts';
+import { codecMessages } from '../../language/plan/messages.ts';
+import { type Checked, loadProgram, withDesign } from '../../language/syntax/load.ts';
 import { testLaws } from '../../optimizer/lattice/counterexample.ts';
 import { apiMessages } from './messages.ts';
 
@@ -61,6 +63,8 @@ export async function checkLattices(
 export interface Texts {
   readonly running: Checked;
   readonly original: Checked;
+  /** The expansion that the plan's rewrites start from, if it is not `original`. */
+  readonly base?: Checked;
 }
 
 export interface LoadedPlan {
@@ -92,14 +96,34 @@ export function loadPlan(
   if (broken.length > 0) return err({ diagnostics: broken, source: original.value.source });
   const plan = loadField(file, 'ir', document.ir, document, {});
   if (plan.kind === 'err') return plan;
-  const { written, display } = original.value.program;
+  const base = baseOf(original.value, document, plan.value.program);
+  if (base.kind === 'err') {
+    const problem = codecMessages.report('PL0106', undefined, { file, problem: base.error });
+    return err({ diagnostics: [problem], source: null });
+  }
+  const { written, display } = base.value.program;
   const program = { ...plan.value.program, ...(written && display && { written, display }) };
-  const programs = { original: original.value.program, plan: program };
+  const programs = { original: original.value.program, base: base.value.program, plan: program };
   const problems = checkDocument(document, programs, file, use);
   if (problems.length > 0) return err({ diagnostics: problems, source: null });
   const { types } = original.value;
-  const texts = { running: { ...plan.value, program }, original: original.value };
+  const texts = { running: { ...plan.value, program }, original: original.value, base: base.value };
   return ok({ document, file, texts, original: programs.original, program, types });
+}
+
+/** Expands the original by the plan's design, with the plan's numbers of batchers and groups. */
+function baseOf(
+  original: Checked,
+  { design }: PlanDocument,
+  plan: Program,
+): Result<Checked, string> {
+  if (design === undefined) return ok(original);
+  const designed = withDesign(original, design);
+  if (designed.kind === 'err') return designed;
+  const { services, program } = designed.value;
+  const free = services.flatMap(({ batchers, groups }) => [batchers, groups]);
+  const counts = [...parameterValues(plan)].filter(([name]) => free.includes(name));
+  return ok({ ...designed.value, program: withParameters(program, Object.fromEntries(counts)) });
 }
 
 /** Returns the program whose histories a plan may have: its original, without replication. */

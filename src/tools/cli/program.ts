@@ -21,6 +21,7 @@ import {
   limitTicksOption,
   machinesOption,
   modelOption,
+  noPartitionOption,
   repeatable,
   routeClientsOption,
   setOption,
@@ -143,6 +144,7 @@ only where its side conditions hold.
     .option('-c, --cost <objective>', 'throughput, latency, machines or dollars', 'throughput')
     .addOption(machinesOption())
     .addOption(routeClientsOption())
+    .addOption(noPartitionOption())
     .option('--target <rate>', 'commands per second to reach with the fewest machines')
     .addOption(setOption())
     .option('--rules <list>', 'all, published, or comma-separated rule names', 'all')
@@ -193,6 +195,7 @@ playground. Without an argument, it opens the latest saved run, if there is one.
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
     .addOption(routeClientsOption())
+    .addOption(noPartitionOption())
     .addOption(setOption())
     .addOption(modelOption())
     .action(async (file, flags) => {
@@ -224,6 +227,7 @@ predicted effect.
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
     .addOption(routeClientsOption())
+    .addOption(noPartitionOption())
     .addOption(setOption())
     .addOption(functionsOption())
     .action(async (file, flags) => {
@@ -449,6 +453,7 @@ invariants of a program for every run and any number of nodes.
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
     .addOption(routeClientsOption())
+    .addOption(noPartitionOption())
     .addOption(setOption())
     .addOption(functionsOption())
     .action(async (file, flags) => {

@@ -92,7 +92,7 @@ const published: readonly {
 
 const read = readRules('published');
 // The published Paxos does not raise its ballot on `p2a`, so the papers needed no rule for that.
-const rules = read.kind === 'ok' ? [...read.value, slowPath] : [];
+const rules = read.kind === 'ok' ? [...read.value.rules, slowPath] : [];
 
 for (const { name, machines, plan, never } of published) {
   test(

@@ -27,7 +27,9 @@ function compareRanks(a: PlanTree, b: PlanTree): number {
 }
 
 function bestByEnumeration(role: RoleTable, period: number): readonly PlanTree[] {
-  const fitting = allTrees(role, 4).filter((tree) => forestOf([tree]).period <= period);
+  const fitting = allTrees(role, 4).filter(
+    (tree) => forestOf(tableOf([role]), [tree]).period <= period,
+  );
   // Trees that differ only in surplus processes count as one plan.
   const seen = new Set<string>();
   return [...fitting].sort(compareRanks).filter((tree) => {

@@ -22,9 +22,9 @@ test('the plan found under a cap is the cheapest of the fastest plans', () => {
   fc.assert(
     fc.property(roleTables({ cyclic: false }), fc.integer({ min: 1, max: 8 }), (role, cap) => {
       const table = tableOf([role]);
-      const all = allTrees(role, 4).map((tree) => forestOf([tree]));
+      const all = allTrees(role, 4).map((tree) => forestOf(tableOf([role]), [tree]));
       const fitting = all.filter((forest) => forest.machines <= cap);
-      const found = fastestWithin(sweep(table, cap), cap);
+      const found = fastestWithin(sweep([table], cap), cap);
       if (fitting.length === 0) {
         expect(found).toBe(null);
         return;
@@ -56,7 +56,7 @@ test('the Pareto front has exactly the fastest plan for each machine count', () 
           expected.push({ machines: Math.min(...fast), period });
         }
       }
-      const front = paretoFront(sweep(table, 8), 8);
+      const front = paretoFront(sweep([table], 8), 8);
       expect(front.map(({ machines, period }) => ({ machines, period }))).toEqual(expected);
     }),
     { seed: 13, numRuns: 60 },
@@ -72,7 +72,7 @@ interface Outcome {
 function outcomes(role: RoleTable): readonly Outcome[] {
   const found = new Map<string, Outcome>();
   for (const tree of allTrees(role, 4)) {
-    const { machines, period } = forestOf([tree]);
+    const { machines, period } = forestOf(tableOf([role]), [tree]);
     found.set(`${machines} ${period}`, { machines, period });
   }
   return [...found.values()];
@@ -89,8 +89,8 @@ test('raising the cap beyond the largest useful plan does not change the Pareto 
     ],
   };
   const table = tableOf([role]);
-  const few = paretoFront(sweep(table, 8), 8);
+  const few = paretoFront(sweep([table], 8), 8);
   expect(few.map(({ machines }) => machines)).toEqual([2, 4]);
-  const many = paretoFront(sweep(table, 100_000), 100_000);
+  const many = paretoFront(sweep([table], 100_000), 100_000);
   expect(many.map(({ machines }) => machines)).toEqual([2, 4]);
 });

@@ -21,7 +21,8 @@ interface MeasureOptions {
   readonly functions: ExternalFunctions;
   /** Once it aborts, each phase of the run stops after one command. */
   readonly signal?: AbortSignal;
-  readonly probesFastPath?: boolean;
+  readonly saturates?: boolean;
+  readonly hasBursts?: boolean;
 }
 
 /**
@@ -50,7 +51,7 @@ export const measuredRoleClausesMax = 5_000;
  */
 export async function measureWorkload(
   program: Program,
-  { seed, functions, signal, probesFastPath = false }: MeasureOptions,
+  { seed, functions, signal, saturates = false, hasBursts = false }: MeasureOptions,
 ): Promise<Result<MeasuredLoad, readonly Diagnostic[]>> {
   const { name, roles, workload } = program;
   if (workload === null) return err([planMessages.report('PL0001', undefined, { program: name })]);
@@ -64,7 +65,8 @@ export async function measureWorkload(
     ...(program.channels.some(isStale) ? gossipingRun : { commands }),
     seed,
     functions,
-    probesFastPath,
+    saturates,
+    hasBursts,
   };
   if (isTooLong) return ok(nominalLoad(program, options.commands));
   const profile = await runTimeSliced(measureLoadTimeSliced(program, options), signal);

@@ -8,11 +8,12 @@
  */
 
 import { at } from '../../../base/assert.ts';
-import { groupBy, sum } from '../../../base/collections.ts';
+import { groupBy } from '../../../base/collections.ts';
 import { compareStrings } from '../../../base/order.ts';
 import { Prng } from '../../../base/prng.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { runToCompletion, type TimeSliced } from '../../../base/time-slice.ts';
+import { namesReadBy } from '../../../language/ir/clause.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import type { BrokenDependencyText } from '../../../language/plan/document.ts';
 import type { CriticalPath, LoadProfile } from '../../../language/plan/load-profile.ts';
@@ -32,8 +33,8 @@ import {
 import { type Deployment, deployTimeSliced, type Process } from '../deployment.ts';
 import { EventQueue } from '../event-queue.ts';
 import { retryMsOf } from '../workload.ts';
-import { FastPathProbe } from './fast-path-probe.ts';
 import { LoadCounter } from './load-counter.ts';
+import { countTicks, type Started } from './saturated-run.ts';
 
 export interface LoadOptions {
   /** The number of commands to count. */
@@ -46,8 +47,12 @@ export interface LoadOptions {
   readonly functions: ExternalFunctions;
   /** Commands per second of simulated time, which determines the timers' share of the work. */
   readonly nominalRate: number;
-  /** Whether to measure `fullTickShares`, for which every role is compiled a second time. */
-  readonly probesFastPath: boolean;
+  /**
+   * Whether to add the counts of a saturated run, for which every role is compiled a second time.
+   */
+  readonly saturates: boolean;
+  /** Whether many clients send at once, so that batchers have something to batch. */
+  readonly hasBursts: boolean;
   readonly limits: LoadLimits;
 }
 
@@ -81,7 +86,8 @@ export const defaultLoadOptions: LoadOptions = {
   functions: {},
   // The rate of the systems that the cost model is fitted to.
   nominalRate: 50_000,
-  probesFastPath: false,
+  saturates: false,
+  hasBursts: false,
   limits: { messagesMax: 100_000, timersMax: 2_000, workMax: 5_000_000 },
 };
 
@@ -104,30 +110,61 @@ export function* measureLoadTimeSliced(
   program: Program,
   options: LoadOptions,
 ): TimeSliced<Result<MeasuredLoad, RuntimeFault>> {
-  const clients = Math.max(1, Math.min(program.workload?.clients ?? 1, options.clientsMax));
-  const { functions } = options;
-  const deployed = (measure: boolean): TimeSliced<Deployment> =>
-    deployTimeSliced(program, { clients, functions, measure, limits: defaultExecLimits });
-  const probe = options.probesFastPath ? new FastPathProbe(yield* deployed(false)) : null;
-  const run = new LoadRun(yield* deployed(true), probe, options);
+  const { functions, saturates, hasBursts } = options;
+  const few = Math.max(1, Math.min(program.workload?.clients ?? 1, options.clientsMax));
+  const clients = hasBursts ? clientsPerBurst : few;
+  const limits = defaultExecLimits;
+  const deployment = yield* deployTimeSliced(program, {
+    clients,
+    functions,
+    measure: true,
+    limits,
+  });
+  const run = new LoadRun(deployment, options);
   yield* run.boot();
   yield* run.commands(1);
   yield* run.chooseMember();
   yield* run.commands(options.warmup);
+  const pathsOfWarmup = run.paths;
+  if (hasBursts) yield* run.bursts(clients);
   run.startCounting();
-  const { issued, answered } = yield* run.commands(options.commands);
+  const counted = hasBursts ? run.bursts(options.commands) : run.commands(options.commands);
+  const { issued, answered } = yield* counted;
   if (run.fault !== null) return err(run.fault);
+  const isWhole = answered === options.commands;
+  const saturated = saturates && isWhole ? yield* saturatedCounts(deployment, run, options) : null;
   return ok({
     commands: issued,
     answered,
     roles: run.counter.roles(issued),
     keys: run.counter.keys(),
-    ...(probe === null ? {} : { fullTickShares: probe.fullTickShares() }),
-    path: mostFrequent(run.paths),
+    ...(saturated === null ? {} : { saturated }),
+    path: mostFrequent(hasBursts ? pathsOfWarmup : run.paths),
     brokenDependencies: run.brokenDependencies.map(describeBrokenDependency),
     commandsLeftOut: options.commands - issued,
     isNominal: false,
   });
+}
+
+/** Enough for the cost of a batch to be a small part of that of its commands. */
+const clientsPerBurst = 300;
+/** The clients of a saturated run. They fill the runtime's batches, also at two batchers. */
+const saturatingClients = { flat: 1024, batched: 2048 };
+
+function* saturatedCounts(
+  { program, clients: few }: Deployment,
+  run: LoadRun,
+  { functions, hasBursts }: LoadOptions,
+): ReturnType<typeof countTicks> {
+  const read = new Set(program.roles.flatMap(({ clauses }) => clauses.flatMap(namesReadBy)));
+  // The work of a program that lists its clients depends on their number.
+  const isFixed = program.roles.some(
+    ({ name, external, size }) => external && (size !== null || read.has(name)),
+  );
+  const many = hasBursts ? saturatingClients.batched : saturatingClients.flat;
+  const limits = { ...defaultExecLimits, onFault: 'skip' } as const;
+  const options = { clients: isFixed ? few : many, functions, measure: false, limits };
+  return yield* countTicks(yield* deployTimeSliced(program, options), run.started());
 }
 
 export function describeLoadFault(fault: RuntimeFault): string {
@@ -160,7 +197,6 @@ class LoadRun {
   readonly #dependencies: DependencyMonitor;
   readonly #options: LoadOptions;
   readonly #cluster: Cluster;
-  readonly #probe: FastPathProbe | null;
   readonly #clients: Clients;
   readonly #clientCount: number;
   readonly #events = new EventQueue();
@@ -169,13 +205,13 @@ class LoadRun {
   #inFlight: InFlightMessage[] = [];
   #issued = 0;
   #work = 0;
+  #member = 0;
 
-  constructor(deployment: Deployment, probe: FastPathProbe | null, options: LoadOptions) {
+  constructor(deployment: Deployment, options: LoadOptions) {
     const { program, clients } = deployment;
     const commands = Number.POSITIVE_INFINITY;
     const retryMs = retryMsOf(program);
     this.#options = options;
-    this.#probe = probe;
     this.#dependencies = new DependencyMonitor(program, (broken) =>
       this.brokenDependencies.push(broken),
     );
@@ -194,7 +230,17 @@ class LoadRun {
       );
     this.counter = new LoadCounter(this.#cluster.deployment, carriedSizes);
     this.paths = [];
-    this.#probe?.startCounting();
+  }
+
+  /** Returns what a saturated run needs to go on from here. */
+  started(): Started {
+    const { processes } = this.#cluster.deployment;
+    return {
+      states: processes.map(({ index }) => this.#cluster.machine(index).save()),
+      member: this.#member,
+      firstId: this.#issued,
+      prng: Prng.fromState(this.#clients.prngState),
+    };
   }
 
   /**
@@ -214,6 +260,7 @@ class LoadRun {
       const hops = this.paths.length < issued ? Number.POSITIVE_INFINITY : longest;
       if (hops < best.hops) best = { member, hops };
     }
+    this.#member = best.member;
     this.#clients.targetAll(best.member);
   }
 
@@ -256,6 +303,27 @@ class LoadRun {
       if (!isAnswered) break;
     }
     return { issued: count, answered: answeredSoFar() };
+  }
+
+  /** Like `commands`, but all clients send before any message is delivered. */
+  *bursts(count: number): TimeSliced<{ readonly issued: number; readonly answered: number }> {
+    const before = this.#clients.answered;
+    let issued = 0;
+    while (issued < count && this.#clients.answered - before === issued) {
+      const isInterrupted = yield;
+      if (isInterrupted && issued > 0) break;
+      for (let client = 0; client < this.#clientCount && issued < count; client++, issued++) {
+        const message = this.#clients.issue(client, this.#events.now);
+        if (message !== null) this.#send(message);
+        this.#issued += 1;
+      }
+      yield* this.#drain();
+      const isWaiting = () => this.#clients.answered - before < issued;
+      for (let fired = 0; isWaiting() && fired < this.#options.limits.timersMax; fired++) {
+        if (!(yield* this.#fireNext())) break;
+      }
+    }
+    return { issued, answered: this.#clients.answered - before };
   }
 
   /** Fires timers and retries until the command is answered. Returns false if it never is. */
@@ -308,6 +376,11 @@ class LoadRun {
   }
 
   *#post(message: ClientMessage): TimeSliced<void> {
+    this.#send(message);
+    yield* this.#drain();
+  }
+
+  #send(message: ClientMessage): void {
     const { channels, resolve } = this.#cluster.deployment;
     const { destination, fact } = message;
     const channel = channels.get(message.channel)?.channel;
@@ -318,7 +391,6 @@ class LoadRun {
     this.#dependencies.afterSend(channel.name, fact, 0);
     const cause = { channels: [channel.name], processes: [], flushes: 0 };
     this.#inFlight.push({ sent: { channel, fact, address }, cause });
-    yield* this.#drain();
   }
 
   /** Delivers all messages in flight, breadth first and in the order in which they were sent. */
@@ -370,7 +442,6 @@ class LoadRun {
       return;
     }
     this.counter.recordTicks(process, ticks);
-    this.#probe?.repeat(index, inputs, ticks.length, derivedFactCount(ticks));
     let flushed = 0;
     for (const tick of ticks) {
       for (const sent of tick.sent) {
@@ -395,10 +466,6 @@ class LoadRun {
   }
 }
 
-function derivedFactCount(ticks: readonly TickOutput[]): number {
-  return sum(ticks.flatMap(({ stats }) => stats?.derived ?? []));
-}
-
 function extendChain(
   cause: CausalChain | null,
   process: Process,
@@ -408,6 +475,9 @@ function extendChain(
   if (cause === null) return { channels: [], processes: [], flushes: 0 };
   // A chain that began with a timer stays empty, which is how `#answer` recognizes it.
   if (cause.channels.length === 0) return cause;
+  // A message of a process to itself is no hop.
+  const isOwn = sent.address.kind === 'process' && sent.address.process === process.index;
+  if (isOwn) return { ...cause, flushes: cause.flushes + flushes };
   return {
     channels: [...cause.channels, sent.channel.name],
     processes: [...cause.processes, process.name],

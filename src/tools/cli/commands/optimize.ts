@@ -60,7 +60,7 @@ async function writeResults(
   const status = written?.kind === 'err' ? written.error.status : answer;
   const name = planName(document);
   const save = async (): Promise<Result<string, string>> => {
-    const egraph = printEGraph(optimized.saturated, optimized.extracted);
+    const egraph = printEGraph(optimized);
     // Compiling the plan as well would make the command noticeably slower.
     const title = 'The original (optimize explore adds runs of the plan)';
     const runs = interrupted === null ? await sampleRun(title, original, functions) : [];

@@ -72,9 +72,11 @@ export async function proveCommand(
 }
 
 /** Returns the first given flag that only makes sense if the program is optimized. */
-function optimizerFlagIn({ machines, routeClients, functions }: PlanFlags): string | null {
+function optimizerFlagIn(flags: PlanFlags): string | null {
+  const { machines, routeClients, partition, functions } = flags;
   if (machines !== undefined) return '--machines';
   if (routeClients === true) return '--route-clients';
+  if (partition === false) return '--no-partition';
   return functions === undefined ? null : '--functions';
 }
 

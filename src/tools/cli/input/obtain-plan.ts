@@ -19,13 +19,16 @@ export interface ObtainedPlan {
 }
 
 /** The flags that configure optimizing a program. Only `functions` also applies to a plan. */
-export type PlanFlags = Pick<JobFlags, 'set' | 'machines' | 'functions' | 'model' | 'routeClients'>;
+export type PlanFlags = Pick<
+  JobFlags,
+  'set' | 'machines' | 'functions' | 'model' | 'routeClients' | 'partition'
+>;
 
 /** Reads a plan or optimizes a program. `--set` and `--machines` are errors for a plan. */
 export async function obtainPlan(
   context: Context,
   file: string,
-  { set, machines, functions, model, routeClients = false }: PlanFlags,
+  { set, machines, functions, model, routeClients = false, partition = true }: PlanFlags,
   defaultModel?: string,
 ): Promise<Result<ObtainedPlan, Failure>> {
   const read = await readPlanOrProgram(file, context.replication);
@@ -35,6 +38,7 @@ export async function obtainPlan(
     if (fixed !== null) return err(fixed);
     if (model !== undefined) return err(fixedBy(file, 'cost model', `--model ${model}`));
     if (routeClients) return err(fixedBy(file, 'routes', '--route-clients'));
+    if (!partition) return err(fixedBy(file, 'groups', '--no-partition'));
     return ok({ plan: read.value.plan, finished: null, interrupted: null });
   }
   if (read.value.isShipped) noteShipped(context.terminal, file);
@@ -43,6 +47,7 @@ export async function obtainPlan(
     ...defaultJobFlags,
     set,
     routeClients,
+    partition,
     ...(machines === undefined ? {} : { machines }),
     ...(chosen === undefined ? {} : { model: chosen }),
     ...(functions === undefined ? {} : { functions }),

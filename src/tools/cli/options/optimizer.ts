@@ -3,7 +3,7 @@
  */
 
 import { costModels } from '../../../../cost-models/index.ts';
-import { rules as allRules } from '../../../../rules/index.ts';
+import { rules as flatRules, serviceRules } from '../../../../rules/index.ts';
 import { defaultLimits } from '../../../base/limits.ts';
 import { sortedStrings } from '../../../base/order.ts';
 import { err, mapErr, ok, type Result } from '../../../base/result.ts';
@@ -13,6 +13,7 @@ import { readCostModel } from '../../../optimizer/extract/cost-model-file.ts';
 import type { OptimizeRequest } from '../../../optimizer/optimize.ts';
 import type { Rule } from '../../../optimizer/rewrite/rule.ts';
 import { searchLimits } from '../../../optimizer/rewrite/saturate.ts';
+import type { ServiceRule } from '../../../optimizer/rewrite/services.ts';
 import { type Failure, inputError } from '../failure.ts';
 import { locate, readText } from '../input/files.ts';
 import { commandMessages } from '../messages.ts';
@@ -41,6 +42,7 @@ export interface JobFlags {
   readonly limitMs?: string;
   readonly certifiedOnly?: boolean;
   readonly routeClients?: boolean;
+  readonly partition?: boolean;
 }
 
 export const defaultJobFlags: JobFlags = {
@@ -82,7 +84,8 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     parsed.value;
   return ok({
     objective,
-    rules,
+    rules: rules.rules,
+    serviceRules: rules.serviceRules.filter(({ keys }) => flags.partition !== false || !keys),
     limits: { ...searchLimits, iterationsMax: iterations ?? searchLimits.iterationsMax },
     set,
     seed,
@@ -112,18 +115,20 @@ async function readModel(name: string): Promise<Result<CostModel, Failure>> {
   return model.kind === 'ok' ? model : err(inputError(...model.error));
 }
 
+const allRules = [...serviceRules, ...flatRules];
+
 const objectives: readonly Objective[] = ['throughput', 'latency', 'machines', 'dollars'];
 
 /**
  * Parses a comma-separated list of rule names, rule families, `all` and `published`. Equations are
  * always included.
  */
-export function readRules(text: string): Parsed<readonly Rule[]> {
+export function readRules(text: string): Parsed<Required<Pick<Job, 'rules' | 'serviceRules'>>> {
   const names = text
     .split(',')
     .map((name) => name.trim())
     .filter((name) => name !== '');
-  const matches = (rule: Rule, name: string): boolean => {
+  const matches = (rule: Rule | ServiceRule, name: string): boolean => {
     if (rule.name === name) return true;
     const isPublished = rule.cites.length > 0;
     const isInFamily = rule.name.startsWith(`${name}/`);
@@ -139,8 +144,11 @@ export function readRules(text: string): Parsed<readonly Rule[]> {
       ),
     );
   }
-  const isNamed = (rule: Rule): boolean => names.some((name) => matches(rule, name));
-  return ok(allRules.filter((rule) => rule.kind === 'equation' || isNamed(rule)));
+  const isNamed = (rule: Rule | ServiceRule): boolean => names.some((name) => matches(rule, name));
+  return ok({
+    rules: flatRules.filter((rule) => rule.kind === 'equation' || isNamed(rule)),
+    serviceRules: serviceRules.filter(isNamed),
+  });
 }
 
 /** Lists the names of all rules, sorted. */

@@ -35,6 +35,10 @@ export function routeClientsOption(): Option {
   );
 }
 
+export function noPartitionOption(): Option {
+  return new Option('--no-partition', 'keep each replicated role on one log');
+}
+
 export function verboseOption(details: string): Option {
   return new Option('-v, --verbose', `also print ${details}`).default(false);
 }

@@ -77,6 +77,13 @@ function sideTable(document: BenchDocument): readonly string[] {
       ratio(1, document.ratio.capacity),
       'with one core per process',
     ],
+    [
+      '    per process',
+      ...[original, optimized].map((side) => rate(side.measured.capacity / side.machines)),
+      ratio(1, document.ratio.capacityPerProcess),
+      '',
+    ],
+    ...groupRows(document),
     ...row('  predicted', (side) => side.predicted.throughput, rate, `by the model \`${model}\``),
     ['  bottleneck', original.measured.bottleneck, optimized.measured.bottleneck, '', ''],
     ['    predicted', original.predicted.bottleneck, optimized.predicted.bottleneck, '', ''],
@@ -90,6 +97,16 @@ function sideTable(document: BenchDocument): readonly string[] {
     ...row('on this machine', (side) => side.measured.throughput, rate, oneMachine),
   ];
   return table(rows, ['left', 'right', 'right', 'right', 'left']);
+}
+
+/** Shows what the plan adds to sharding, by comparing one of its groups with the original. */
+function groupRows({ original, optimized, groups, ratio: found }: BenchDocument) {
+  if (found.capacityPerGroup === undefined) return [];
+  const rates = [original.measured.capacity, optimized.measured.capacity / groups].map((each) =>
+    rate(each),
+  );
+  const remark = `against ${groups} independent originals`;
+  return [['    per group', ...rates, ratio(1, found.capacityPerGroup), remark]];
 }
 
 /** Shows the CPU time per command of the busiest process of each role. */

@@ -26,7 +26,7 @@ import {
   tally,
   textOf,
 } from './common.ts';
-import { markOf, planDiff, sizeOf } from './plan-diff.ts';
+import { markOf, originText, planDiff, sizeOf } from './plan-diff.ts';
 
 export interface ReportContext {
   readonly file: string;
@@ -74,6 +74,7 @@ export function optimizeReport(
   ];
   const closing = [
     ...limit(unsafeLines(document, stream), 4),
+    ...limit(field('Groups', groupTexts(document), columns), 4),
     ...limit(field('Replicas', document.replication ?? [], columns), 4),
     ...field('Rewrites', [rewritesText(document, verbose)], columns),
     ...certificateLines(document, columns, { verbose }),
@@ -168,8 +169,9 @@ function describeRole(
   const received = originalChannels.filter(({ to }) => to === role.name);
   const key = commandKey(role, plan.channels);
   const notes: string[] = [];
-  if (change.kind === 'new') notes.push(`split from ${role.origin}`);
+  if (change.kind === 'new') notes.push(originText(role));
   if (key.length > 0) notes.push(`partitioned by ${key.join(', ')}`);
+  if (role.groups !== undefined) notes.push(`in ${role.groups} groups`);
   const origin = notes.join(', ');
   if (sent.length > 0) return { verb: 'sends', channels: sent.map(({ name }) => name), origin };
   const verb = received.length > 0 ? 'receives' : 'internal messages';
@@ -217,6 +219,14 @@ function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): stri
   const details = verbose && declined.length > 0 ? `: ${verdicts}` : '';
   const hint = declined.length === 0 ? '' : ' (`trace --declined` says why)';
   return `${trace.length} applied, ${declined.length} rejected${details}${hint}`;
+}
+
+function groupTexts({ plan }: PlanDocument): readonly string[] {
+  return (plan.groups ?? []).map(({ role, log, tolerates, count, partitionKey, batched }) => {
+    const byKey = partitionKey.length > 0 ? ` by ${partitionKey.join(', ')}` : '';
+    const groups = `${counted(count, 'group')}${byKey} on ${batched ? 'batched ' : ''}${log}`;
+    return `${role}: ${groups}; a group tolerates ${counted(tolerates, 'failure')}`;
+  });
 }
 
 /** States the routes that clients must know. */

@@ -31,9 +31,15 @@ export function planDiff(document: PlanDocument, stream: Stream): readonly strin
   return [...lines, '', ...indented(wrap(totals(document, changes), columns - 2))];
 }
 
-/** Formats a process count: `3`, or `3 x 4` for 3 members with 4 partitions each. */
-export function sizeOf({ instances, of }: Pick<PlanRole, 'instances' | 'of'>): string {
-  return instances === 1 || of === 1 ? `${instances * of}` : `${of} x ${instances}`;
+/** Formats a process count as members, partitions and groups: `3`, or `3 x 4` if two exceed 1. */
+export function sizeOf(role: Pick<PlanRole, 'instances' | 'of' | 'groups'>): string {
+  const factors = [role.of, role.instances, role.groups ?? 1].filter((each) => each > 1);
+  return factors.join(' x ') || '1';
+}
+
+/** Says where a new role comes from. Only a batcher is no component of another role. */
+export function originText({ name, origin }: PlanRole): string {
+  return name === origin ? 'added' : `split from ${origin}`;
 }
 
 export function markOf(change: RoleChange, style: Style): string {
@@ -55,7 +61,7 @@ function headOf(change: RoleChange, document: PlanDocument): readonly string[] {
     steps.length === 0 ? '' : `${steps.length === 1 ? 'step' : 'steps'} ${steps.join(', ')}`;
   if (change.kind === 'kept') return [role.name, sizeOf(role), 'unchanged', ''];
   if (change.kind === 'new') {
-    return [role.name, sizeOf(role), `split from ${role.origin} by ${role.by}`, where];
+    return [role.name, sizeOf(role), `${originText(role)} by ${role.by}`, where];
   }
   const before = sizeOf(change.before);
   const after = sizeOf(role);

@@ -14,7 +14,7 @@ import { foldTable, indented, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
 import { certificateLines, unsafeLines } from './certificate.ts';
 import { textOf } from './common.ts';
-import { stepsOf } from './plan-diff.ts';
+import { originText, stepsOf } from './plan-diff.ts';
 
 export interface TraceView {
   readonly document: PlanDocument;
@@ -115,9 +115,10 @@ export function whyReport(document: PlanDocument, roleName: string, stream: Stre
       ? ''
       : `, busy ${Math.round(role.utilization * 100)}% of the time at the predicted throughput`;
   const size = `${counted(role.instances * role.of * (role.groups ?? 1), 'machine')}${use}`;
-  let history = `was split from ${role.origin}`;
+  let history = `was ${originText(role)}`;
   if (steps.length === 0) history = 'is unchanged';
-  else if (roleName === role.origin) history = 'is what remains of the original role';
+  else if (document.original.roles.some(({ name }) => name === roleName))
+    history = 'is what remains of the original role';
   const head = `${roleName} ${history}: ${size}`;
   const stepLines = steps.flatMap((number) => {
     const step = document.trace[number - 1];

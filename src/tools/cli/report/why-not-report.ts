@@ -1,6 +1,6 @@
 /** The text report of `trace --why-not`: what keeps a rule, or any rewrite of a role, out of a plan. */
 
-import { rules } from '../../../../rules/index.ts';
+import { rules, serviceRules } from '../../../../rules/index.ts';
 import { counted } from '../../../base/counted.ts';
 import { rate } from '../../../base/figures.ts';
 import type { PlanDocument, RoleDiagnosis, TraceStep } from '../../../language/plan/document.ts';
@@ -91,6 +91,9 @@ function unmatchedText({ search }: PlanDocument, name: string, where: string): s
   }
   if (search.stop !== 'saturated' && search.stop !== 'matches') {
     return `${subject}, because the search stopped early (${search.stop}) before it found a match.`;
+  }
+  if (search.rules[name] !== undefined && serviceRules.some((each) => each.name === name)) {
+    return `${subject}, because no better plan within the machine limit uses it.`;
   }
   if (name === 'relay') return `${subject}: no process there has a fixed address for clients.`;
   if (rule?.kind === 'program') {

@@ -91,7 +91,8 @@ export function cutOf(stay: number, move: number, forwards: number): Cut {
 
 export function tableOf(roles: readonly RoleTable[]): PlanTable {
   const space = { planNodes: () => [], viewOf: () => view };
-  return { searched: { base: program, space, roots: [] }, model: publishedModel, roles };
+  const searched = { base: program, space, roots: [] };
+  return { searched, model: publishedModel, roles, path: null, counts: [], chosen: {} };
 }
 
 /**

@@ -15,6 +15,7 @@ import {
   functionsOption,
   machinesOption,
   modelOption,
+  noPartitionOption,
   routeClientsOption,
   setOption,
 } from '../../options/shared.ts';
@@ -33,6 +34,7 @@ const defaultRounds = 8;
 const localOnly = [
   'machines',
   'routeClients',
+  'partition',
   'model',
   'engine',
   'batching',
@@ -60,6 +62,7 @@ the same share of a core. The default run takes at most 3 minutes.
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
     .addOption(routeClientsOption())
+    .addOption(noPartitionOption())
     .addOption(setOption())
     .addOption(modelOption())
     .optionsGroup('Processes:')

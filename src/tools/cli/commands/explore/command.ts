@@ -106,9 +106,7 @@ async function collect(
   }
   const optimized = finished?.optimized;
   const parts = {
-    egraph: optimized
-      ? JSON.parse(printEGraph(optimized.saturated, optimized.extracted))
-      : savedEGraph(plan.file, document),
+    egraph: optimized ? JSON.parse(printEGraph(optimized)) : savedEGraph(plan.file, document),
     runs: [...runs, ...(await sampleRuns(plan, functions.value))],
     bench: bench ?? savedBench(document),
   };

@@ -1,0 +1,23 @@
+/** The service rule `partition/groups`. */
+
+import { type ServiceRule, serviceRule } from '../../../src/optimizer/rewrite/services.ts';
+import { byColumns } from '../../shared/partitioning.ts';
+
+/**
+ * Partitions a replicated role by key, and gives each partition a log and replicas of its own.
+ *
+ *     before   client -> log -> replica
+ *     after    client -> batcher -> log of the key's group -> replica of that group
+ *
+ * Soundness: the partitions of the sequential role refine it, as for `partition/co-hashing`, and a
+ * group behaves like its partition. A retry has the key of its request, so it reaches the sessions
+ * that know it.
+ */
+export const partitionGroups: ServiceRule = serviceRule({
+  name: 'partition/groups',
+  cites: [],
+  pattern: '(replicated ?log (keyed[?keys] ?role)) => (partitioned[?keys] ?log ?role)',
+  theorem:
+    'if the partitions of a sequential role refine it, then so do groups that each replicate one partition',
+  keys: byColumns,
+});

@@ -1,0 +1,44 @@
+/**
+ * Designs: how the optimizer wants each replicated role to be expanded (ADR 46). A role without a
+ * design gets the direct expansion, with one group and one slot per command.
+ */
+
+import type { Expression } from './expression.ts';
+import { type Keys, keyExpression } from './partition-key.ts';
+import type { Channel, Program } from './program.ts';
+
+/** A role with a design is reached through batchers, which also route its commands. */
+export interface ServiceDesign {
+  /** False if each batch has one command. */
+  readonly isBatched: boolean;
+  /** The key of each input and relation, by which commands go to groups. Null for one group. */
+  readonly keys: Keys | null;
+}
+
+/** By the name of the role. */
+export type Design = Readonly<Record<string, ServiceDesign>>;
+
+export function designOf(design: Design, role: string): ServiceDesign | undefined {
+  return Object.hasOwn(design, role) ? design[role] : undefined;
+}
+
+/** Returns the key of a channel as expressions over its columns. It is empty if there is none. */
+export function routeOf({ name, columns }: Channel, keys: Keys): readonly Expression[] {
+  const terms = Object.hasOwn(keys, name) ? (keys[name] ?? []) : [];
+  const names = columns.map((column) => column.name);
+  return terms.map((term) => keyExpression(term, names));
+}
+
+/**
+ * Returns a written program in which each replicated role is one sequential process, and no channel
+ * is `once`. It has every run of the program, so its partitionings are those of the program too.
+ */
+export function asSequential(written: Program): Program {
+  const roles = written.roles.map(({ log, ...role }) =>
+    log === undefined ? role : { ...role, sequential: true as const },
+  );
+  const channels = written.channels.map(({ flags: { once: _, ...flags }, ...channel }) => {
+    return { ...channel, flags };
+  });
+  return { ...written, roles, channels };
+}

@@ -1,0 +1,138 @@
+/**
+ * Solves the numbers of batchers and groups of replicated services (ADR 46).
+ *
+ * Both are parameters of the program, and do not change its clauses. A table for other numbers is
+ * therefore the profiled table with scaled loads. Services share no role, so for a given period each
+ * one gets its own cheapest numbers.
+ */
+
+import { at, defined } from '../../base/assert.ts';
+import { sum } from '../../base/collections.ts';
+import { memoized } from '../../base/memoized.ts';
+import { by, inOrder, sorted } from '../../base/order.ts';
+import { withParameters } from '../../language/ir/constant.ts';
+import { familyOf } from '../../language/ir/size.ts';
+import { bestOfRole, cheapestForest, type PlanForest, processesMax } from './cheapest-plan.ts';
+import { leavesOf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
+
+/** A number that extraction may choose. */
+export interface Count {
+  /** The parameter that holds it. The program was profiled with the least value, `min`. */
+  readonly parameter: string;
+  readonly min: number;
+  /** The role whose members it counts. Null if it counts the groups of the parameter's family. */
+  readonly role: string | null;
+  /** Returns the busiest copy's share of the work. It does not increase with the number. */
+  readonly shareOf: (count: number) => number;
+}
+
+/** The values of counts, by parameter. */
+export type Counts = Readonly<Record<string, number>>;
+
+/** Returns the cheapest plan of any table that meets `period`. Ties go to the earlier table. */
+export function cheapestPlan(tables: readonly PlanTable[], period: number): PlanForest | null {
+  return cheapestOfEach(tables, period)[0] ?? null;
+}
+
+/** Returns the cheapest plan of each table that has one for `period`, best first. */
+export function cheapestOfEach(
+  tables: readonly PlanTable[],
+  period: number,
+): readonly PlanForest[] {
+  const found = tables.flatMap((table) => {
+    const counts = cheapestCounts(table, period);
+    return (counts && cheapestForest(withCounts(table, counts), period)) ?? [];
+  });
+  return sorted(found, inOrder<PlanForest>(by(({ machines }) => machines)));
+}
+
+function cheapestCounts(table: PlanTable, period: number): Counts | null {
+  const counts: Record<string, number> = {};
+  for (const count of table.counts) {
+    const value = cheapestValue(rolesOf(table, count), count, period);
+    if (value === null) return null;
+    counts[count.parameter] = value;
+  }
+  return counts;
+}
+
+/** More copies need fewer cuts each, so the search goes on until even uncut copies cost more. */
+function cheapestValue(roles: readonly RoleTable[], count: Count, period: number): number | null {
+  const machinesAt = (value: number, within: number): number =>
+    sum(
+      roles.map(
+        (role) => bestOfRole(scaled(role, count, value), within, 1)[0]?.cost.machines ?? Infinity,
+      ),
+    );
+  if (machinesAt(processesMax, period) === Infinity) return null;
+  let enough = processesMax;
+  for (let tooFew = count.min - 1; enough - tooFew > 1; ) {
+    const middle = Math.min(2 * tooFew + 1, (tooFew + enough) >> 1);
+    if (machinesAt(middle, period) < Infinity) enough = middle;
+    else tooFew = middle;
+  }
+  const uncutPerCopy = machinesAt(count.min, Infinity) / count.min;
+  let best = { value: enough, machines: machinesAt(enough, period) };
+  for (let value = enough + 1; value * uncutPerCopy < best.machines; value++) {
+    const machines = machinesAt(value, period);
+    if (machines < best.machines) best = { value, machines };
+  }
+  return best.value;
+}
+
+/** Returns the periods at which some component or count of the table needs another process. */
+export function breakpointsOf(table: PlanTable, machinesMax: number): readonly number[] {
+  const counted = table.counts.flatMap((count) => rolesOf(table, count));
+  const roles = table.roles.filter((role) => !counted.includes(role));
+  for (const count of table.counts) {
+    for (const role of rolesOf(table, count)) {
+      const perCopy = at(bestOfRole(role, Infinity, 1), 0).cost.machines / count.min;
+      const most = Math.min(processesMax, Math.max(count.min, machinesMax / perCopy));
+      for (let value = count.min; value <= most; value++) roles.push(scaled(role, count, value));
+    }
+  }
+  return leavesOf({ roles }).flatMap((leaf) => {
+    const affordable = Math.floor(machinesMax / leaf.machines);
+    const most = leaf.partitioning === null ? 1 : Math.min(affordable, processesMax);
+    return Array.from({ length: most }, (_, index) => periodOf(leaf, index + 1));
+  });
+}
+
+/** Returns the table for these values. It has no counts left to choose. */
+export function withCounts(table: PlanTable, counts: Counts): PlanTable {
+  if (table.counts.length === 0) return table;
+  const valueOf = ({ parameter, min }: Count): number => counts[parameter] ?? min;
+  const roles = table.roles.map((role) => {
+    const count = table.counts.find((each) => rolesOf(table, each).includes(role));
+    return count === undefined ? role : scaled(role, count, valueOf(count));
+  });
+  const chosen = Object.fromEntries(table.counts.map((each) => [each.parameter, valueOf(each)]));
+  const searched = { ...table.searched, base: withParameters(table.searched.base, chosen) };
+  return { ...table, searched, roles, counts: [], chosen };
+}
+
+function rolesOf({ roles, searched }: PlanTable, count: Count): readonly RoleTable[] {
+  return roles.filter(({ role }) =>
+    count.role === null ? familyOf(searched.base, role) === count.parameter : role === count.role,
+  );
+}
+
+const scaledRoles = memoized((_: RoleTable) => new Map<number, RoleTable>());
+
+function scaled(role: RoleTable, { min, shareOf }: Count, value: number): RoleTable {
+  if (value === min) return role;
+  const known = scaledRoles(role);
+  if (!known.has(value)) {
+    const share = shareOf(value) / shareOf(min);
+    const classes = role.classes.map(({ id, nodes }) => ({
+      id,
+      nodes: nodes.map((node) => {
+        if (node.kind === 'cut') return node;
+        const picoseconds = Math.round(node.picoseconds * share);
+        return { ...node, picoseconds, machines: (node.machines / min) * value };
+      }),
+    }));
+    known.set(value, { ...role, classes });
+  }
+  return defined(known.get(value), 'it was just added');
+}

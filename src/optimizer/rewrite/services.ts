@@ -1,0 +1,146 @@
+/**
+ * The e-graph of a program's replicated services, whose terms say how each one is expanded (ADR 46).
+ * The operators of each sort are:
+ *
+ * ```
+ * program  program(service...)
+ * service  replicated(log, role) | partitioned<keys>(log, role)
+ * log      log<name> | batched<name>
+ * role     role<name> | keyed<keys>(role)       the role, with keys by which it can be partitioned
+ * ```
+ *
+ * A term of the root is a design. Its expansion is a flat program, which `saturate.ts` searches.
+ */
+
+import { at, defined, invariant } from '../../base/assert.ts';
+import type { RejectedRewrite } from '../../base/search-record.ts';
+import { EGraph } from '../../egraph/egraph.ts';
+import type { ClassId, NodeId } from '../../egraph/ids.ts';
+import { parseRule } from '../../egraph/match/pattern-text.ts';
+import type { Rule as EGraphRule } from '../../egraph/rule.ts';
+import { saturate as saturateEGraph } from '../../egraph/saturate.ts';
+import { asSequential } from '../../language/ir/design.ts';
+import type { Keys } from '../../language/ir/partition-key.ts';
+import type { Program } from '../../language/ir/program.ts';
+import type { RefinementRule } from './rule.ts';
+import { type SaturateOptions, saturate } from './saturate.ts';
+
+/** A name, or the keys of a role's inputs and relations. */
+export type ServicePayload = string | Keys;
+
+export interface ServiceRuleDefinition {
+  readonly name: string;
+  /** Entries of rules/citations.md. */
+  readonly cites: readonly number[];
+  /** `left => right`, in the syntax of `egraph/match/pattern-text.ts`. */
+  readonly pattern: string;
+  /** Why the right side implements the left. It documents the rule. */
+  readonly theorem: string;
+  /** Finds the keys that the pattern needs, as partitionings of the role without its log. */
+  readonly keys?: Pick<RefinementRule, 'choose' | 'where' | 'witness'>;
+}
+
+export interface ServiceRule extends ServiceRuleDefinition {
+  readonly kind: 'service';
+  readonly rewrite: EGraphRule<ServicePayload>;
+}
+
+export function serviceRule(rule: ServiceRuleDefinition): ServiceRule {
+  const parsed = parseRule<ServicePayload>(rule.name, rule.pattern);
+  invariant(parsed.kind === 'ok', `the pattern of ${rule.name} is well-formed`);
+  return { kind: 'service', ...rule, rewrite: parsed.value };
+}
+
+/** One term of a service's e-class. */
+export interface ServiceTerm {
+  readonly role: string;
+  readonly isBatched: boolean;
+  readonly keys: Keys | null;
+  /** The e-nodes of the service and of its log. */
+  readonly nodes: readonly NodeId[];
+}
+
+export interface ServiceSpace {
+  readonly egraph: EGraph<ServicePayload>;
+  readonly root: ClassId;
+  /** The terms of each service. The first is the direct expansion. */
+  readonly services: readonly (readonly ServiceTerm[])[];
+  /** The rule that has added the e-nodes with an operator, by operator. */
+  readonly ruleOf: ReadonlyMap<string, ServiceRule>;
+  /** The number of e-nodes that each rule has added. */
+  readonly applied: Readonly<Record<string, number>>;
+  readonly declined: readonly RejectedRewrite[];
+}
+
+/** Saturates the e-graph of a program as it was written, before any expansion. */
+export async function saturateServices(
+  written: Program,
+  rules: readonly ServiceRule[],
+  options: Pick<SaturateOptions, 'solver' | 'limits' | 'signal'>,
+): Promise<ServiceSpace> {
+  const egraph = new EGraph<ServicePayload>();
+  const replicated = written.roles.filter(({ log }) => log !== undefined);
+  const { keysOf, declined } = await findKeys(written, replicated.length > 0 ? rules : [], options);
+  const services = replicated.map(({ name, log }) => {
+    const role = egraph.add('role', [], name);
+    for (const keys of keysOf(name)) egraph.union(role, egraph.add('keyed', [role], keys));
+    return egraph.add('replicated', [egraph.add('log', [], log), role]);
+  });
+  const root = egraph.add('program', services);
+  egraph.rebuild();
+  saturateEGraph(
+    egraph,
+    rules.map(({ rewrite }) => rewrite),
+  );
+  const operatorOf = ({ rewrite: { right } }: ServiceRule) => ('op' in right ? right.op : '');
+  const applied = rules.map(
+    (rule) => [rule.name, egraph.nodesWith(operatorOf(rule)).length] as const,
+  );
+  return {
+    applied: Object.fromEntries(applied.filter(([, count]) => count > 0)),
+    egraph,
+    root,
+    services: services.map((id, index) => termsOf(egraph, id, at(replicated, index).name)),
+    ruleOf: new Map(rules.map((rule) => [operatorOf(rule), rule])),
+    declined,
+  };
+}
+
+function termsOf(egraph: EGraph<ServicePayload>, id: ClassId, role: string): ServiceTerm[] {
+  const oldestFirst = (of: ClassId) => egraph.nodesOf(of).toSorted((a, b) => a - b);
+  return oldestFirst(id).flatMap((service) => {
+    const { payload, children } = egraph.node(service);
+    const keys = typeof payload === 'object' ? payload : null;
+    return oldestFirst(at(children, 0)).map((log) => {
+      const isBatched = egraph.node(log).op === 'batched';
+      return { role, isBatched, keys, nodes: [service, log] };
+    });
+  });
+}
+
+/** Searches the program without logs and sessions, in which clients may address partitions. */
+async function findKeys(
+  written: Program,
+  rules: readonly ServiceRule[],
+  options: Pick<SaturateOptions, 'solver' | 'limits' | 'signal'>,
+) {
+  const examples = { fires: [], rejects: [] };
+  const finders = rules.flatMap(({ name, cites, theorem, keys }): RefinementRule[] =>
+    keys
+      ? [{ kind: 'refinement', name, cites, theorem, examples, keepsBatches: true, ...keys }]
+      : [],
+  );
+  if (finders.length === 0) return { keysOf: () => [], declined: [] };
+  const search = { ...options, rules: finders, routeClients: true, rate: () => 1 };
+  const { applications, declined } = await saturate(asSequential(written), search);
+  const isReplicated = (name: string): boolean =>
+    defined(
+      written.roles.find((role) => role.name === name),
+      'a role',
+    ).log !== undefined;
+  const keysOf = (role: string): readonly Keys[] =>
+    [...applications.values()].flatMap(({ match: { site, proposal } }) =>
+      site.component.role === role && proposal.kind === 'partition' ? [proposal.policy] : [],
+    );
+  return { keysOf, declined: declined.filter(({ at: role }) => isReplicated(role)) };
+}

@@ -1,0 +1,202 @@
+/**
+ * Variants: the flat programs that the designs of a program expand to, each with its profile
+ * (ADR 46). The original is the variant without a design.
+ */
+
+import { at, defined } from '../base/assert.ts';
+import { sum } from '../base/collections.ts';
+import { sortedBy } from '../base/order.ts';
+import type { RejectedRewrite } from '../base/search-record.ts';
+import type { MeasuredLoad } from '../engine/sim/profile/profiler.ts';
+import type { Design } from '../language/ir/design.ts';
+import { type Keys, printKeys } from '../language/ir/partition-key.ts';
+import { channelNamed, roleNamed } from '../language/ir/schema.ts';
+import { machinesOf, membersOf } from '../language/ir/size.ts';
+import type { ServiceParts } from '../language/replication/design.ts';
+import { type Checked, type Designed, withDesign } from '../language/syntax/load.ts';
+import { type ComponentLoad, type Measured, roleLoads } from './extract/component-load.ts';
+import { type CostModel, timeOf, unitCosts } from './extract/cost-model.ts';
+import type { Count } from './extract/service-counts.ts';
+import { busiestShare, heaviestShare } from './extract/skew.ts';
+import type { ServiceSpace, ServiceTerm } from './rewrite/services.ts';
+
+export interface Variant extends Measured {
+  readonly checked: Checked;
+  readonly profile: MeasuredLoad;
+  /** One term for each service. */
+  readonly terms: readonly ServiceTerm[];
+  readonly design: Design;
+  /** The rewrite that leads here, or null for the original. */
+  readonly step: ServiceStep | null;
+}
+
+export interface ServiceStep {
+  readonly rule: string;
+  readonly role: string;
+  readonly summary: string;
+  readonly before: Variant;
+}
+
+export interface VariantOptions {
+  readonly model: CostModel;
+  /** Profiles a program, or returns null if that fails. */
+  readonly measure: (checked: Checked) => Promise<MeasuredLoad | null>;
+}
+
+/** Each variant is profiled, which takes about a second. */
+const variantsMax = 16;
+
+/**
+ * Returns the original and the variants that extraction must compare, each after the one that it
+ * is rewritten from. Of a service's keys, only those with the least skew are used. Groups are
+ * batched exactly if batching helps a single group.
+ */
+export async function variantsOf(
+  original: Variant,
+  space: ServiceSpace,
+  options: VariantOptions,
+): Promise<{ readonly variants: readonly Variant[]; readonly declined: RejectedRewrite[] }> {
+  const variants = [original];
+  const declined: RejectedRewrite[] = [];
+  const rewrite = async (before: Variant, index: number, term: ServiceTerm | undefined) => {
+    if (term === undefined || variants.length >= variantsMax) return null;
+    const rule = defined(space.ruleOf.get(term.keys ? 'partitioned' : 'batched'), 'a rule').name;
+    const found = await variantWith(before, before.terms.with(index, term), options);
+    if (typeof found !== 'string') {
+      const summary = summaryOf(original.checked, term);
+      return { ...found, step: { rule, role: term.role, summary, before } };
+    }
+    const refusal = { condition: 'expansion', reason: found, verdict: 'not-applicable' } as const;
+    declined.push({ rule, at: term.role, ...refusal, counterexample: [] });
+    return null;
+  };
+  for (const [index, terms] of space.services.entries()) {
+    const keys = leastSkewed(original, terms);
+    const termWith = (isBatched: boolean, by: Keys | null) =>
+      terms.find((each) => each.isBatched === isBatched && each.keys === by);
+    for (const before of [...variants]) {
+      const batched = await rewrite(before, index, termWith(true, null));
+      const helps = batched !== null && totalTime(batched, options) < totalTime(before, options);
+      if (helps) variants.push(batched);
+      const grouped =
+        keys && (await rewrite(helps ? batched : before, index, termWith(helps, keys)));
+      if (grouped !== null) variants.push(grouped);
+    }
+  }
+  return { variants, declined };
+}
+
+/** Returns the variants on the way from the original to this one, without the original. */
+export function lineageOf(variant: Variant): readonly (Variant & { step: ServiceStep })[] {
+  const { step } = variant;
+  return step === null ? [] : [...lineageOf(step.before), { ...variant, step }];
+}
+
+/** Returns the batchers and the roles that have groups. */
+export function scalableRoles({ program, counts = [] }: Variant): ReadonlySet<string> {
+  const grouped = program.roles.filter(({ groups }) => groups !== undefined);
+  return new Set([...grouped.map(({ name }) => name), ...counts.flatMap(({ role }) => role ?? [])]);
+}
+
+/** Expands and profiles the design of these terms. Returns the reason if that fails. */
+async function variantWith(
+  { checked: before }: Variant,
+  terms: readonly ServiceTerm[],
+  { measure }: VariantOptions,
+): Promise<Omit<Variant, 'step'> | string> {
+  const rewritten = terms.filter(({ isBatched, keys }) => isBatched || keys !== null);
+  const design = Object.fromEntries(
+    rewritten.map(({ role, isBatched, keys }) => [role, { isBatched, keys }]),
+  );
+  const designed = withDesign(before, design);
+  if (designed.kind === 'err') return designed.error;
+  const checked = designed.value;
+  const profile = await measure(checked);
+  if (profile === null) return 'its workload cannot be profiled';
+  const measured = { program: checked.program, profile };
+  const counts = checked.services.flatMap((parts) => countsOf(checked, measured, parts, design));
+  return { ...measured, counts, checked, terms, design };
+}
+
+function countsOf(
+  { program }: Designed,
+  measured: Measured,
+  { role, batcher, batchers, groups, name }: ServiceParts,
+  design: Design,
+): readonly Count[] {
+  const load = defined(roleLoads(measured).get(batcher), 'a batcher has a load');
+  const commands = load.arrivals.filter(
+    ({ channel }) => channel !== name('ordered') && channel !== name('close'),
+  );
+  const isFromClients = (channel: string): boolean =>
+    roleNamed(program, channelNamed(program, channel)?.from ?? '')?.external === true;
+  const requests = commands.filter(({ channel }) => isFromClients(channel));
+  // Other roles send to the first batchers only, so more batchers share only the clients' commands.
+  const shared = messagesOf(requests) / messagesOf(commands) || 0;
+  const min = membersOf(program, batcher);
+  const shareOf = (count: number): number => 1 - shared + (shared * min) / count;
+  const counts: Count[] = [{ parameter: batchers, min, role: batcher, shareOf }];
+  if (groups === null) return counts;
+  const byKey = busiestShare({ ...load, arrivals: commands }, design[role]?.keys ?? {});
+  return [...counts, { parameter: groups, min: 2, role: null, shareOf: byKey }];
+}
+
+function messagesOf(arrivals: ComponentLoad['arrivals']): number {
+  return sum(arrivals.map(({ messages }) => messages));
+}
+
+function leastSkewed(original: Variant, terms: readonly ServiceTerm[]): Keys | null {
+  const loads = [...roleLoads(original).values()];
+  const skewOf = (keys: Keys): number => {
+    const all = loads.flatMap((load) => load.arrivals);
+    const arrivals = all.filter(({ channel }) => Object.hasOwn(keys, channel));
+    return heaviestShare({ ...at(loads, 0), arrivals }, keys);
+  };
+  const candidates = terms.flatMap(({ keys }) => (keys === null ? [] : [keys]));
+  return sortedBy(candidates, skewOf)[0] ?? null;
+}
+
+function summaryOf({ written }: Checked, { role, keys }: ServiceTerm): string {
+  if (keys === null) return `orders the commands of \`${role}\` in batches`;
+  const { relations = [] } = roleNamed(written, role) ?? {};
+  const columnsOf = (name: string): readonly string[] =>
+    [...written.channels, ...relations]
+      .filter((each) => each.name === name)
+      .flatMap(({ columns }) => columns.map((column) => column.name));
+  return `gives each partition of \`${role}\` a log of its own, by ${printKeys(keys, columnsOf)}`;
+}
+
+/** The microseconds per command at each role's busiest process, and those in declared functions. */
+function timesOf(variant: Measured, model: CostModel) {
+  return [...roleLoads(variant)].map(([role, { work, functionTime }]) => {
+    return { role, time: timeOf(work, unitCosts(model)) + functionTime, functionTime };
+  });
+}
+
+function totalTime(variant: Measured, { model }: VariantOptions): number {
+  return sum(
+    timesOf(variant, model).map(({ role, time }) => time * membersOf(variant.program, role)),
+  );
+}
+
+/**
+ * Checks whether rewrites inside a variant can lead to the best plan. Every replica executes every
+ * command, so no cut takes more than its declared functions from it. The rest of its time bounds
+ * the variant's throughput. `cap` is the machine limit, or null if throughput is not maximized.
+ */
+export function isWorthSearching(
+  variant: Variant,
+  all: readonly Variant[],
+  { model, cap }: { readonly model: CostModel; readonly cap: number | null },
+): boolean {
+  const hosts = new Set(variant.terms.map(({ role }) => role));
+  const batchers = new Set(variant.counts?.map(({ role }) => role));
+  const times = timesOf(variant, model).filter(({ role }) => !batchers.has(role));
+  const replicas = times.filter(({ role }) => hosts.has(role));
+  const floor = Math.max(0, ...replicas.map(({ time, functionTime }) => time - functionTime));
+  if (variant.step !== null) return times.some(({ time }) => time > floor);
+  const beatsFloor = (other: Variant): boolean =>
+    machinesOf(other.program) <= (cap ?? 0) &&
+    timesOf(other, model).every(({ time }) => time < floor);
+  return !all.some((other) => other !== variant && beatsFloor(other));
+}

@@ -1,0 +1,276 @@
+/**
+ * The obligations of a batched log (`protocols/std/batched.ir`), on the clauses of the plan. Each is
+ * about one tick of a role, whose inputs and stored facts are arbitrary but for an invariant. All
+ * invariants hold of the initial facts, so they hold in every tick.
+ */
+
+import { at, defined } from '../../base/assert.ts';
+import { binary, call } from '../../language/ir/build.ts';
+import { type Expression, int, variable } from '../../language/ir/expression.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
+import type { ServiceParts } from '../../language/replication/design.ts';
+import { uninterpreted } from '../prove/encode/sorts.ts';
+import * as smt from '../smt/build.ts';
+import type { Formula, Term } from '../smt/formula.ts';
+import { boolSort, intSort } from '../smt/sort.ts';
+import { columnFunction, derivedBy, messageSorts, type Source } from './clause.ts';
+import { all, allIntegers, type Fact, type FactSet, hasSorts, some, someInteger } from './logic.ts';
+import type { Proof, Statement } from './proof.ts';
+import { arbitraryTick, clausesOf, relationNamed, type Tick, union } from './tick.ts';
+
+const { and, equal, implies, not, or } = smt;
+
+export function claimBatching(proof: Proof, program: Program, parts: ServiceParts): void {
+  claimRouting(proof, tickOf(program, parts.batcher), parts);
+  claimPacking(proof, tickOf(program, parts.batcher, [parts.name('command')]), parts);
+  claimProposing(proof, tickOf(program, parts.entry), parts);
+  const ports = [parts.name('deliverBatch'), parts.name('skipBatch')];
+  claimUnpacking(proof, tickOf(program, parts.role, ports), parts);
+}
+
+/** Returns a tick in which the `given` relations, and those that are no views, are arbitrary. */
+function tickOf(program: Program, name: string, given: readonly string[] = []): Tick {
+  const role = defined(roleNamed(program, name), 'the expansion has the role');
+  const tick: Tick = arbitraryTick(
+    program,
+    role,
+    (each) => given.includes(each) || !tick.isView(each),
+  );
+  return tick;
+}
+
+/** States a property of every fact of a relation. One that the expansion has removed has none. */
+function everyFact(tick: Tick, relation: string, facts: () => FactSet, holds: FactSet): Formula {
+  if (relationNamed(tick.role, relation) === undefined) return smt.truth;
+  return all(tick.sorts(relation), (fact) => implies(facts()(fact), holds(fact)));
+}
+
+function everyMessage(tick: Tick, channel: string, holds: FactSet): Formula {
+  const sent = union(tick.derivations('send', channel));
+  return all(messageSorts(tick, channel), (fact) => implies(sent(fact), holds(fact.slice(1))));
+}
+
+/** Properties of the facts of stored relations, by relation. */
+type Invariant = ReadonlyMap<string, FactSet>;
+
+function stated(tick: Tick, invariant: Invariant): readonly Statement[] {
+  return [...invariant].map(([relation, holds]) => ({
+    text: `the invariant of \`${relation}\``,
+    formula: everyFact(tick, relation, () => tick.facts(relation), holds),
+  }));
+}
+
+function preserved(tick: Tick, invariant: Invariant) {
+  return [...invariant].map(([relation, holds]) => {
+    const derived = [...tick.derivations('next', relation), ...tick.derivations('now', relation)];
+    const initial = tick.role.initial.filter((fact) => fact.relation === relation);
+    const starts = initial.map(({ args }) => holds(valueOf(tick, relation, args, [])));
+    return {
+      title: `every fact of \`${relation}\` keeps its invariant`,
+      goal: and([...starts, everyFact(tick, relation, () => union(derived), holds)]),
+    };
+  });
+}
+
+/** Evaluates expressions whose variables `v0`, `v1`, .. have the columns of a fact of `relation`. */
+function valueOf(tick: Tick, relation: string, values: readonly Expression[], fact: Fact): Fact {
+  const sorts = tick.sorts(relation);
+  const names = sorts.map((_, index) => `v${index}`);
+  const filled = sorts.map((sort, index) => fact[index] ?? smt.variable(`unused ${index}`, sort));
+  return columnFunction(tick, relation, names, values).of(filled);
+}
+
+const column = (index: number): Expression => variable(`v${index}`);
+
+/** Every input becomes a command, and inputs with equal keys go to the same group. */
+function claimRouting(proof: Proof, tick: Tick, { routes, name }: ServiceParts): void {
+  const [, commandSort] = tick.sorts(name('command'));
+  const clauses = clausesOf(tick.role, 'now', name('command'));
+  const goesTo = (channel: string, input: Fact, group: Term): Formula => {
+    const read = ({ relation }: Source): FactSet =>
+      relation === channel ? (fact) => smt.equalAll(fact, input) : () => smt.falsity;
+    const derived = clauses.map((clause) => derivedBy(tick, clause, read));
+    return some([defined(commandSort, 'a command')], (command) =>
+      or(derived.map((facts) => facts([group, ...command]))),
+    );
+  };
+  const keyOf = (channel: string, input: Fact): Fact => {
+    const names = tick.columns(channel).map((each) => each.name);
+    return columnFunction(tick, channel, names, routes.get(channel) ?? []).of(input);
+  };
+  const everyRouted = (channel: string, holds: (key: Fact, group: Term) => Formula): Formula =>
+    all([intSort, ...tick.sorts(channel)], (fact) => {
+      const [group, input] = [at(fact, 0), fact.slice(1)];
+      return implies(goesTo(channel, input, group), holds(keyOf(channel, input), group));
+    });
+  const channels = [...routes.keys()];
+  const parts = channels.flatMap((channel, index) => [
+    {
+      title: `every \`${channel}\` becomes a command`,
+      goal: all(tick.sorts(channel), (input) => someInteger((g) => goesTo(channel, input, g))),
+    },
+    ...channels.slice(index).map((other) => ({
+      title: `\`${channel}\` and \`${other}\` go to the same group if their keys are equal`,
+      goal: everyRouted(channel, (key, group) =>
+        everyRouted(other, (otherKey, otherGroup) => {
+          const sorts = key.map(({ sort }) => sort);
+          const isSame = hasSorts(otherKey, sorts) ? smt.equalAll(key, otherKey) : smt.falsity;
+          return implies(isSame, equal(group, otherGroup));
+        }),
+      ),
+    })),
+  ]);
+  proof.claimAll({ lemma: 'routing', title: 'commands go to the groups of their keys' }, parts);
+}
+
+/** A batch holds only commands that were received for its group, and no command is dropped. */
+function claimPacking(proof: Proof, tick: Tick, { name }: ServiceParts): void {
+  const [command, open] = [name('command'), name('open')];
+  const [commandSort, packedSort] = [at(tick.sorts(command), 1), at(tick.sorts(open), 1)];
+  const has = (batch: Term, x: Term): Formula => uninterpreted('has', [batch, x], boolSort);
+  const received: FactSet = (fact) => uninterpreted('was received', fact, boolSort);
+  const isValid = (group: Term, batch: Term): Formula =>
+    all([commandSort], (x) => implies(has(batch, at(x, 0)), received([group, ...x])));
+  const zero = smt.integer(0);
+  const pack = (x: Term): Term =>
+    at(valueOf(tick, command, [call('pack', column(1))], [zero, x]), 0);
+  const concat = (a: Term, b: Term): Term => uninterpreted('concat', [a, b], packedSort);
+  const laws = [
+    all([commandSort, commandSort], (pair) =>
+      smt.iff(has(pack(at(pair, 0)), at(pair, 1)), equal(at(pair, 0), at(pair, 1))),
+    ),
+    all([packedSort, packedSort, commandSort], (terms) => {
+      const [a, b, x] = [at(terms, 0), at(terms, 1), at(terms, 2)];
+      return smt.iff(has(concat(a, b), x), or([has(a, x), has(b, x)]));
+    }),
+  ];
+  const invariant: Invariant = new Map([
+    [open, (fact) => isValid(at(fact, 0), at(fact, 1))],
+    [name('probing'), (fact) => isValid(at(fact, 0), at(fact, 2))],
+  ]);
+  const given = [
+    { text: 'the elements of packed sequences', formula: and(laws) },
+    ...stated(tick, new Map([...invariant, [command, received]])),
+  ];
+  const grown = name('grown');
+  const everyGrown = (holds: FactSet) => everyFact(tick, grown, () => tick.facts(grown), holds);
+  const grows = ([group]: Fact): Formula =>
+    some([packedSort, intSort], (rest) => tick.facts(grown)([defined(group, 'a group'), ...rest]));
+  const hasCommand = (fact: Fact): Formula =>
+    some([commandSort], (x) =>
+      and([tick.facts(command)([at(fact, 0), ...x]), has(at(fact, 1), at(x, 0))]),
+    );
+  const staysOrLeaves = (fact: Fact): Formula =>
+    or([union(tick.derivations('next', open))(fact), tick.facts(name('closed'))(fact.slice(0, 2))]);
+  const title = 'batches hold the commands that were received';
+  proof.claimAll({ lemma: 'packing', title, given }, [
+    ...preserved(tick, invariant),
+    {
+      title: 'a submitted batch holds only commands that were received for its group',
+      goal: everyMessage(tick, name('submit'), (fact) => isValid(at(fact, 0), at(fact, 3))),
+    },
+    { title: 'a batch that grows has the new command', goal: everyGrown(hasCommand) },
+  ]);
+  proof.claimAll({ lemma: 'packing', title: 'no command is dropped' }, [
+    {
+      title: 'a command makes a batch of its group grow',
+      goal: everyFact(tick, command, () => tick.facts(command), grows),
+    },
+    { title: 'a batch that grows stays open, or is closed', goal: everyGrown(staysOrLeaves) },
+  ]);
+}
+
+/** The field `commands` of a `Batch`. */
+function commandsOf(tick: Tick, relation: string, fact: Fact, index: number): Term {
+  return at(valueOf(tick, relation, [{ kind: 'component', of: column(index), index: 4 }], fact), 0);
+}
+
+/** The entry role passes the packed commands on unchanged. */
+function claimProposing(proof: Proof, tick: Tick, { name }: ServiceParts): void {
+  const [submit, stamped] = [name('submit'), name('stamped')];
+  const wasSubmitted = (commands: Term): Formula =>
+    some(tick.sorts(submit), (fact) =>
+      and([tick.facts(submit)(fact), equal(at(fact, 3), commands)]),
+    );
+  proof.claim({
+    lemma: 'proposing',
+    title: 'the log gets the packed commands that were submitted',
+    goal: everyMessage(tick, stamped, (fact) => wasSubmitted(commandsOf(tick, stamped, fact, 0))),
+  });
+}
+
+/**
+ * The replica executes element i of slot s at the position `first(s) + i`, where `first` adds up the
+ * sizes of the earlier slots. It executes positions in order, and so the elements too.
+ */
+function claimUnpacking(proof: Proof, tick: Tick, { name }: ServiceParts): void {
+  const [delivered, skipped] = [name('deliverBatch'), name('skipBatch')];
+  const [origin, batch, unpacked] = [name('origin'), name('batch'), name('unpacked')];
+  const one = smt.integer(1);
+  const packedAt = (slot: Term): Term =>
+    uninterpreted('batch at', [slot], at(tick.sorts(batch), 1));
+  const isVacant = (slot: Term): Formula => uninterpreted('is vacant', [slot], boolSort);
+  const first = (slot: Term): Term => uninterpreted('first position', [slot], intSort);
+  const listAt = (slot: Term): Term =>
+    at(valueOf(tick, batch, [call('unpack', column(1))], [slot, packedAt(slot)]), 0);
+  const ofList = (value: Expression, index: Term, slot: Term): Term =>
+    at(valueOf(tick, unpacked, [value], [index, listAt(slot)]), 0);
+  const sizeAt = (slot: Term): Term => ofList(call('size', column(1)), slot, slot);
+  const element = call(
+    'single',
+    call('slice', column(1), column(0), binary(column(0), '+', int(1))),
+  );
+  const positions = allIntegers((slot) => {
+    const size = smt.ite(isVacant(slot), one, sizeAt(slot));
+    return equal(first(smt.add([slot, one])), smt.add([first(slot), size]));
+  });
+  const isFilled = (slot: Term, value: Term, expected: Term): Formula =>
+    and([not(isVacant(slot)), equal(value, expected)]);
+  const invariant: Invariant = new Map<string, FactSet>([
+    [origin, (fact) => equal(at(fact, 1), first(at(fact, 0)))],
+    [batch, (fact) => isFilled(at(fact, 0), at(fact, 1), packedAt(at(fact, 0)))],
+    [unpacked, (fact) => isFilled(at(fact, 0), at(fact, 1), listAt(at(fact, 0)))],
+    [name('vacant'), (fact) => isVacant(at(fact, 0))],
+  ]);
+  // The log's contract gives each slot one value, and the replica saves only facts of `origin`.
+  const assumed: Invariant = new Map<string, FactSet>([
+    [
+      delivered,
+      (fact) => isFilled(at(fact, 0), commandsOf(tick, delivered, fact, 1), packedAt(at(fact, 0))),
+    ],
+    [skipped, (fact) => isVacant(at(fact, 0))],
+    [name('savedOrigin'), (fact) => equal(at(fact, 2), first(at(fact, 1)))],
+  ]);
+  const given = [
+    { text: 'the first position of each slot', formula: positions },
+    { text: 'the first position', formula: equal(first(smt.integer(0)), smt.integer(0)) },
+    ...stated(tick, new Map([...invariant, ...assumed])),
+  ];
+  const isElement = (x: Term, position: Term): Formula =>
+    someInteger((slot) => {
+      const index = smt.subtract(position, first(slot));
+      return and([
+        someInteger((start) => tick.facts(origin)([slot, start])),
+        smt.atLeast(index, smt.integer(0)),
+        smt.less(index, sizeAt(slot)),
+        isFilled(slot, x, ofList(element, index, slot)),
+      ]);
+    });
+  const ofView = (relation: string, holds: FactSet): Formula =>
+    everyFact(tick, relation, () => union(tick.derivations('now', relation)), holds);
+  const title = 'the replica executes the elements of the batches in order';
+  proof.claimAll({ lemma: 'unpacking', title, given }, [
+    ...preserved(tick, invariant),
+    {
+      title: 'the command at a position is the element of its batch',
+      goal: ofView(name('execute'), (fact) => isElement(at(fact, 0), at(fact, 1))),
+    },
+    {
+      title: 'only the position of a vacant slot is skipped',
+      goal: ofView(name('skip'), (fact) =>
+        someInteger((slot) => and([isVacant(slot), equal(at(fact, 0), first(slot))])),
+      ),
+    },
+  ]);
+}

@@ -1,0 +1,97 @@
+/**
+ * The argument for a design (docs/correctness.md#designs): the plan refines the program without
+ * replication. The text after the step must be the expansion of the design. Z3 then proves that the
+ * sequential role can be partitioned by the keys, and `batching.ts` proves the generated clauses.
+ */
+
+import { at } from '../../base/assert.ts';
+import { withParameters } from '../../language/ir/constant.ts';
+import { asSequential, type Design, designOf, routeOf } from '../../language/ir/design.ts';
+import { changeRole } from '../../language/ir/edit.ts';
+import { int } from '../../language/ir/expression.ts';
+import type { Keys } from '../../language/ir/partition-key.ts';
+import { printProgram } from '../../language/ir/print/program.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { membersOf } from '../../language/ir/size.ts';
+import { type Checked, type Designed, withDesign } from '../../language/syntax/load.ts';
+import type { Solver } from '../smt/solver.ts';
+import { claimBatching } from './batching.ts';
+import { Proof, type StepCertificate, withoutChecks } from './proof.ts';
+import { certifyStep } from './step.ts';
+import type { Witness } from './witness.ts';
+
+/** Decides whether `after` implements the original by the design. */
+export async function certifyDesign(
+  original: Checked,
+  after: Program,
+  design: Design,
+  solver: Solver,
+  signal?: AbortSignal,
+): Promise<StepCertificate> {
+  const designed = withDesign(original, design);
+  if (designed.kind === 'err') return withoutChecks('refuted', designed.error);
+  const problem = findDifference(designed.value, after);
+  if (problem !== null) return withoutChecks('refuted', problem);
+  const proof = new Proof();
+  const partitionings: Promise<StepCertificate>[] = [];
+  for (const parts of designed.value.services) {
+    claimBatching(proof, after, parts);
+    const keys = designOf(design, parts.role)?.keys;
+    if (keys == null) continue;
+    proof.assume(`a retry of a request to \`${parts.role}\` repeats the request's key`);
+    partitionings.push(certifyKeys(original.written, parts.role, keys, solver, signal));
+  }
+  return combined(await Promise.all([proof.discharge('design', solver, signal), ...partitionings]));
+}
+
+/** Says how a text differs from the expansion, apart from its numbers of batchers and groups. */
+function findDifference({ program, services }: Designed, after: Program): string | null {
+  const free = services.flatMap(({ batchers, groups }) => [batchers, groups]);
+  const counts = after.parameters.filter(({ name }) => free.includes(name));
+  const values = Object.fromEntries(counts.map(({ name, value }) => [name, value]));
+  const expected = printProgram(withParameters(program, values)).split('\n');
+  const found = printProgram(after).split('\n');
+  const line = [...expected, ''].findIndex((text, index) => text !== (found[index] ?? ''));
+  if (line !== -1) {
+    const text = (found[line] || at(expected, line)).trim();
+    return `it is not the expansion of its design, from \`${text}\` on`;
+  }
+  const scarce = services.find(
+    ({ batcher }) => membersOf(after, batcher) < membersOf(program, batcher),
+  );
+  return scarce ? `\`${scarce.batcher}\` has too few members to outlast its log` : null;
+}
+
+/** Certifies that partitions of the sequential role refine it, if its inputs are routed by the keys. */
+async function certifyKeys(
+  written: Program,
+  role: string,
+  keys: Keys,
+  solver: Solver,
+  signal?: AbortSignal,
+): Promise<StepCertificate> {
+  const before = asSequential(written);
+  const channels = before.channels.map((channel) => {
+    if (channel.to !== role) return channel;
+    const route = routeOf(channel, keys);
+    return { ...channel, route: route.length > 0 ? route : [int(0)] };
+  });
+  const after = changeRole({ ...before, channels }, role, (old) => ({ ...old, parts: int(2) }));
+  const argument = { kind: 'partition', keys } as const;
+  const witness: Witness = { subject: role, roles: {}, argument, routeClients: true };
+  const found = await certifyStep(before, after, witness, solver, signal);
+  // The batchers route the requests, and that is proved.
+  const assumptions = found.assumptions.filter((each) => !each.startsWith('clients route'));
+  return { ...found, assumptions };
+}
+
+function combined(results: readonly StepCertificate[]): StepCertificate {
+  const has = (status: StepCertificate['status']) => results.some((each) => each.status === status);
+  const status = (['refuted', 'uncertified'] as const).find(has) ?? 'certified';
+  return {
+    status,
+    checks: results.flatMap(({ checks }) => checks),
+    assumptions: [...new Set(results.flatMap(({ assumptions }) => assumptions))],
+    problems: results.flatMap((each) => (each.status === status ? each.problems : [])),
+  };
+}
