@@ -16,7 +16,7 @@ import type { ServiceParts } from '../language/replication/design.ts';
 import { type Checked, type Designed, withDesign } from '../language/syntax/load.ts';
 import { type ComponentLoad, type Measured, roleLoads } from './extract/component-load.ts';
 import { type CostModel, timeOf, unitCosts } from './extract/cost-model.ts';
-import type { Count } from './extract/service-counts.ts';
+import type { Count } from './extract/count.ts';
 import { busiestShare, heaviestShare } from './extract/skew.ts';
 import type { ServiceSpace, ServiceTerm } from './rewrite/services.ts';
 

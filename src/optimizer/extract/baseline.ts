@@ -5,9 +5,10 @@ import { SearchSpace } from '../rewrite/space.ts';
 import type { PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
 import type { CostModel } from './cost-model.ts';
+import type { Counts } from './count.ts';
 import { originalForest } from './place.ts';
 import { planTable } from './plan-table.ts';
-import { type Counts, withCounts } from './service-counts.ts';
+import { withCounts } from './service-counts.ts';
 
 /** Returns the only plan of the unmodified program, with these numbers of batchers and groups. */
 export function* baselineOf(

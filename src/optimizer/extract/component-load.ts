@@ -25,9 +25,9 @@ import type {
 } from '../../language/plan/load-profile.ts';
 import type { ComponentView } from '../rewrite/component-view.ts';
 import { mapWork, type Work } from './cost-model.ts';
+import type { Count } from './count.ts';
 import { functionTime, type RouteTimes } from './function-time.ts';
 import { observedChannel, observedKey } from './instrument.ts';
-import type { Count } from './service-counts.ts';
 
 /** A program with its load profile. */
 export interface Measured {

@@ -16,8 +16,8 @@ import type { Forward, Policy } from '../rewrite/language.ts';
 import type { PlanNode } from '../rewrite/space.ts';
 import { type ComponentLoad, componentLoad, type Measured } from './component-load.ts';
 import { type CostModel, timeOf, unitCosts } from './cost-model.ts';
+import type { Count, Counts } from './count.ts';
 import { type CommandPath, commandPath } from './critical-path.ts';
-import type { Count, Counts } from './service-counts.ts';
 import { busiestShare, heaviestShare } from './skew.ts';
 
 /**

@@ -13,21 +13,8 @@ import { by, inOrder, sorted } from '../../base/order.ts';
 import { withParameters } from '../../language/ir/constant.ts';
 import { familyOf } from '../../language/ir/size.ts';
 import { bestOfRole, cheapestForest, type PlanForest, processesMax } from './cheapest-plan.ts';
+import type { Count, Counts } from './count.ts';
 import { leavesOf, type PlanTable, periodOf, type RoleTable } from './plan-table.ts';
-
-/** A number that extraction may choose. */
-export interface Count {
-  /** The parameter that holds it. The program was profiled with the least value, `min`. */
-  readonly parameter: string;
-  readonly min: number;
-  /** The role whose members it counts. Null if it counts the groups of the parameter's family. */
-  readonly role: string | null;
-  /** Returns the busiest copy's share of the work. It does not increase with the number. */
-  readonly shareOf: (count: number) => number;
-}
-
-/** The values of counts, by parameter. */
-export type Counts = Readonly<Record<string, number>>;
 
 /** Returns the cheapest plan of any table that meets `period`. Ties go to the earlier table. */
 export function cheapestPlan(tables: readonly PlanTable[], period: number): PlanForest | null {
@@ -101,12 +88,12 @@ export function breakpointsOf(table: PlanTable, machinesMax: number): readonly n
 /** Returns the table for these values. It has no counts left to choose. */
 export function withCounts(table: PlanTable, counts: Counts): PlanTable {
   if (table.counts.length === 0) return table;
-  const valueOf = ({ parameter, min }: Count): number => counts[parameter] ?? min;
+  const valueFor = ({ parameter, min }: Count): number => counts[parameter] ?? min;
   const roles = table.roles.map((role) => {
     const count = table.counts.find((each) => rolesOf(table, each).includes(role));
-    return count === undefined ? role : scaled(role, count, valueOf(count));
+    return count === undefined ? role : scaled(role, count, valueFor(count));
   });
-  const chosen = Object.fromEntries(table.counts.map((each) => [each.parameter, valueOf(each)]));
+  const chosen = Object.fromEntries(table.counts.map((each) => [each.parameter, valueFor(each)]));
   const searched = { ...table.searched, base: withParameters(table.searched.base, chosen) };
   return { ...table, searched, roles, counts: [], chosen };
 }

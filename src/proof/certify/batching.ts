@@ -65,7 +65,7 @@ function preserved(tick: Tick, invariant: Invariant) {
   return [...invariant].map(([relation, holds]) => {
     const derived = [...tick.derivations('next', relation), ...tick.derivations('now', relation)];
     const initial = tick.role.initial.filter((fact) => fact.relation === relation);
-    const starts = initial.map(({ args }) => holds(valueOf(tick, relation, args, [])));
+    const starts = initial.map(({ args }) => holds(evaluate(tick, relation, args, [])));
     return {
       title: `every fact of \`${relation}\` keeps its invariant`,
       goal: and([...starts, everyFact(tick, relation, () => union(derived), holds)]),
@@ -74,7 +74,7 @@ function preserved(tick: Tick, invariant: Invariant) {
 }
 
 /** Evaluates expressions whose variables `v0`, `v1`, .. have the columns of a fact of `relation`. */
-function valueOf(tick: Tick, relation: string, values: readonly Expression[], fact: Fact): Fact {
+function evaluate(tick: Tick, relation: string, values: readonly Expression[], fact: Fact): Fact {
   const sorts = tick.sorts(relation);
   const names = sorts.map((_, index) => `v${index}`);
   const filled = sorts.map((sort, index) => fact[index] ?? smt.variable(`unused ${index}`, sort));
@@ -134,7 +134,7 @@ function claimPacking(proof: Proof, tick: Tick, { name }: ServiceParts): void {
     all([commandSort], (x) => implies(has(batch, at(x, 0)), received([group, ...x])));
   const zero = smt.integer(0);
   const pack = (x: Term): Term =>
-    at(valueOf(tick, command, [call('pack', column(1))], [zero, x]), 0);
+    at(evaluate(tick, command, [call('pack', column(1))], [zero, x]), 0);
   const concat = (a: Term, b: Term): Term => uninterpreted('concat', [a, b], packedSort);
   const laws = [
     all([commandSort, commandSort], (pair) =>
@@ -183,7 +183,10 @@ function claimPacking(proof: Proof, tick: Tick, { name }: ServiceParts): void {
 
 /** The field `commands` of a `Batch`. */
 function commandsOf(tick: Tick, relation: string, fact: Fact, index: number): Term {
-  return at(valueOf(tick, relation, [{ kind: 'component', of: column(index), index: 4 }], fact), 0);
+  return at(
+    evaluate(tick, relation, [{ kind: 'component', of: column(index), index: 4 }], fact),
+    0,
+  );
 }
 
 /** The entry role passes the packed commands on unchanged. */
@@ -213,9 +216,9 @@ function claimUnpacking(proof: Proof, tick: Tick, { name }: ServiceParts): void 
   const isVacant = (slot: Term): Formula => uninterpreted('is vacant', [slot], boolSort);
   const first = (slot: Term): Term => uninterpreted('first position', [slot], intSort);
   const listAt = (slot: Term): Term =>
-    at(valueOf(tick, batch, [call('unpack', column(1))], [slot, packedAt(slot)]), 0);
+    at(evaluate(tick, batch, [call('unpack', column(1))], [slot, packedAt(slot)]), 0);
   const ofList = (value: Expression, index: Term, slot: Term): Term =>
-    at(valueOf(tick, unpacked, [value], [index, listAt(slot)]), 0);
+    at(evaluate(tick, unpacked, [value], [index, listAt(slot)]), 0);
   const sizeAt = (slot: Term): Term => ofList(call('size', column(1)), slot, slot);
   const element = call(
     'single',
