@@ -1,6 +1,6 @@
 /**
  * Measures the model checker on the plans of the shipped protocols: states, client histories and
- * CPU seconds, with each search algorithm and with each reduction switched off (ADR 18).
+ * CPU seconds, with each reduction switched off (ADR 18).
  *
  *     node --import tsx bench/verify.ts [CASE ..] [--variants A,B] [--states N] [--batch N]
  *     node --import tsx bench/verify.ts --ablation [CASE ..] [--variants A,B]
@@ -72,7 +72,6 @@ const ablationCases: readonly Case[] = [
  */
 const variants: Readonly<Record<string, () => Partial<Scope>>> = {
   all: () => ({ reductions: 'all' }),
-  members: () => ({ reductions: 'members' }),
   eager: () => ({ reductions: 'eager' }),
   none: () => ({ reductions: 'none' }),
   'no-ample-sets': () =>

@@ -27,7 +27,7 @@ describe('the model checker', () => {
   const commands = [commandSet('take(0, 0)', '1: take(1, 1)', 'take(0, 2)')];
   const faultless = { retries: 0, duplicates: 0, losses: 0, crashes: 0 };
 
-  test.each(['none', 'eager', 'members'] as const)(
+  test.each(['none', 'eager'] as const)(
     'finds that a batch is no run of a sequential role, with reductions %s',
     (reductions) => {
       const scope = { ...faultless, reductions };

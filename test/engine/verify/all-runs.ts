@@ -157,7 +157,7 @@ function searched({ system, environment, ampleSets, free }: Search): Runs {
  * Returns whether `more` subsumes `less`: the same sends, at least its outputs, and at least its
  * outputs before each send.
  */
-export function covers(more: Seen, less: Seen): boolean {
+function covers(more: Seen, less: Seen): boolean {
   return (
     more.sends.size === less.sends.size &&
     less.emitted.every((output) => more.emitted.includes(output)) &&

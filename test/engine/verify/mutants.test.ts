@@ -27,7 +27,6 @@ for (const each of mutantCases) {
   test.each([
     ['without reductions', 'none'],
     ['with ample sets', 'eager'],
-    ['with the compositional search', 'members'],
   ] as const)(`${each.name}: the verdicts are the same %s`, soak, (_, reductions) => {
     const scope = { ...each.scope, reductions };
     const wrong = checkPlan(each.original, each.wrong, each.commandSets, {

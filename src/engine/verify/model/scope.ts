@@ -3,14 +3,13 @@
 import type { NamedCommand } from './command-set.ts';
 
 /**
- * Selects the search algorithm and its reductions (docs/testing.md#verification).
+ * Selects the reductions of the search (docs/testing.md#verification).
  *
- * - `all`: every reduction. Large searches are compositional, and smaller ones are explicit-state.
- * - `members`: the compositional search, even for small searches.
- * - `eager`: the explicit-state search with partial-order reduction, even for small searches.
- * - `none`: the explicit-state search without any reduction.
+ * - `all`: every reduction. The shallow first pass omits partial-order reduction.
+ * - `eager`: partial-order reduction in the shallow pass too.
+ * - `none`: no reduction.
  */
-export type Reductions = 'all' | 'members' | 'eager' | 'none';
+export type Reductions = 'all' | 'eager' | 'none';
 
 /** The finite instance that is model-checked, and the limits on the work spent on it. */
 export interface Scope {

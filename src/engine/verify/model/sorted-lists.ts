@@ -22,18 +22,6 @@ export function without(all: readonly number[], others: readonly number[]): read
   return left;
 }
 
-/** Returns whether `some` is a sub-multiset of `all`. */
-export function isWithin(some: ArrayLike<number>, all: ArrayLike<number>): boolean {
-  let next = 0;
-  for (let at = 0; at < some.length; at++) {
-    const item = some[at] as number;
-    while (next < all.length && (all[next] as number) < item) next++;
-    if (all[next] !== item) return false;
-    next++;
-  }
-  return true;
-}
-
 export function sameNumbers(a: readonly number[], b: readonly number[]): boolean {
   return a.length === b.length && a.every((item, at) => item === b[at]);
 }

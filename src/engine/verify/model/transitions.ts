@@ -50,7 +50,7 @@ export interface Environment {
 export const noDuplicate = -1;
 
 /** The label of a transition: a process consumes a batch, a message is lost, or a crash occurs. */
-export type Move =
+type Move =
   | {
       readonly kind: 'take';
       readonly process: number;

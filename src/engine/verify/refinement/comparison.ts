@@ -1,6 +1,6 @@
 /**
- * The on-the-fly refinement check that both search algorithms use. It compares each history and
- * each terminal state of the plan with the original, and records the first violation of each kind.
+ * The on-the-fly refinement check of the model checker. It compares each history and each terminal
+ * state of the plan with the original, and records the first violation of each kind.
  */
 
 import type { GlobalState } from '../model/global-state.ts';
@@ -18,10 +18,6 @@ import type { SetId, Specification, TerminalCondition } from './specification.ts
 export interface HistoryState {
   readonly set: SetId;
   readonly history: number;
-  /**
-   * Returns true if the original is already known to meet the terminal condition with this history.
-   */
-  readonly isCached?: (terminal: TerminalCondition) => boolean;
 }
 
 export interface ComparisonOptions {
@@ -128,20 +124,12 @@ export class Comparison {
     return matched === null ? null : { set: matched, history };
   }
 
-  /** Like `after`, for a history that the original is already known to have. */
-  afterKnown(before: HistoryState, events: readonly MarkedEvent[]): HistoryState {
-    return {
-      set: this.#options.specification.unsearched,
-      history: this.#historyAfter(before, events),
-    };
-  }
-
   /**
    * Checks liveness: if the plan's run can end in this state, the original must be able to end with
-   * the same history. Returns whether the run can end here.
+   * the same history.
    */
-  checkTerminal(historyState: HistoryState, state: GlobalState, run: () => Trail): boolean {
-    if (this.#stall !== null || !this.#options.specification.checksLiveness) return false;
+  checkTerminal(historyState: HistoryState, state: GlobalState, run: () => Trail): void {
+    if (this.#stall !== null || !this.#options.specification.checksLiveness) return;
     const { environment, planFree, originalFree } = this.#options;
     for (let lossesMax = 0; lossesMax <= environment.bounds.losses; lossesMax++) {
       const complete = this.#quiescence.isComplete(state, { lossesMax, free: planFree });
@@ -150,9 +138,8 @@ export class Comparison {
       const allowance = { lossesMax, free: originalFree };
       const quiet = complete === 'quiet' ? 'as quiet' : 'not';
       this.#match(historyState, state, { emitted: state.emitted, allowance, quiet }, run);
-      return true;
+      return;
     }
-    return false;
   }
 
   #match(
@@ -165,7 +152,6 @@ export class Comparison {
     const isQuiet = terminal.quiet !== 'not';
     if (isQuiet) this.#quietCompletions++;
     else this.#completions++;
-    if (historyState.isCached?.(terminal)) return;
     const answer = specification.completes(historyState.set, terminal);
     if (answer === 'unknown') this.#leaveOpen(historyState, terminal, run);
     if (answer !== 'no') return;
@@ -185,7 +171,6 @@ export class Comparison {
     const { specification } = this.#options;
     const staying: TerminalCondition = { ...terminal, quiet: 'staying' };
     const isMatched = (): boolean =>
-      historyState.isCached?.(staying) ||
       specification.completes(historyState.set, staying) === 'yes' ||
       checkCompleteHistory(specification, run().marked, staying) === 'matched';
     if (terminal.quiet !== 'not' || !isMatched()) {

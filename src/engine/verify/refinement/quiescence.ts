@@ -104,11 +104,7 @@ export class QuiescenceChecker {
  * Counts the messages that must be lost for a run to end in this state. Returns infinity if it
  * cannot end: a reliable message is in flight, or a process is about to restart.
  */
-export function lossesToEnd(
-  system: System,
-  state: GlobalState,
-  free: LossAllowance['free'],
-): number {
+function lossesToEnd(system: System, state: GlobalState, free: LossAllowance['free']): number {
   const pending = [...state.flight, ...state.queued].map((id) => system.input(id));
   const counted = pending.filter((info) => !free(info, state));
   const mayEnd = counted.every(isLossy) && !system.hasPendingCrash(state);

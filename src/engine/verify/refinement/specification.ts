@@ -150,11 +150,6 @@ export class Specification {
     return this.#setOf({ level, states: this.#starts(), exact: true });
   }
 
-  /** The empty inexact set. A history that continues from it is searched from the start. */
-  get unsearched(): SetId {
-    return this.#inexact(0, []);
-  }
-
   isEmpty(set: SetId): boolean {
     return this.#sets.at(set).states.length === 0;
   }

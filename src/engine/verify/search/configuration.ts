@@ -1,15 +1,12 @@
 /**
- * Enumerates the configurations of a scope, and searches one of them with the appropriate
- * algorithm. A *configuration* fixes a command set, a fault assignment, the member whose timers
- * fire, and a start state.
+ * Enumerates the configurations of a scope, and searches one of them. A *configuration* fixes a
+ * command set, a fault assignment, the member whose timers fire, and a start state.
  */
 
 import { at, defined } from '../../../base/assert.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { safetyProperties } from '../../../language/ir/schema.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
-import { exploreCompositionally } from '../compositional/explore.ts';
-import type { Setting } from '../compositional/member.ts';
 import { addressedProgram, ClientInterface, sendChoices } from '../model/client-interface.ts';
 import { ClosedLoopClients } from '../model/closed-loop-clients.ts';
 import type { CommandSet } from '../model/command-set.ts';
@@ -142,61 +139,14 @@ function startAt(path: readonly WarmUpState[], original: readonly WarmUpState[])
 }
 
 /**
- * The state budget from which the compositional search is used. Below it the explicit-state search
- * gets further, because it also reduces the interleavings within a member.
- */
-const compositionalFrom = 100_000;
-
-/**
- * The state limit of the explicit-state search that follows a truncated compositional search. It
- * amounts to a few minutes.
- */
-const secondTryMax = 400_000;
-
-/**
- * Searches one configuration.
- *
- * A deep search with a large budget is compositional, unless crashes are marked. All other searches
- * are explicit-state, and the deep ones use partial-order reduction. A truncated compositional
- * search is followed by an explicit-state one, because a member that sends messages to itself can
- * use up the budget before its first action.
+ * Searches one configuration, and repeats the search until its result is valid. A deep search uses
+ * partial-order reduction.
  */
 export function runSearch(
   systems: Systems,
   configuration: Configuration,
   scope: Scope,
   depth: 'shallow' | 'deep',
-): Exploration {
-  const { reductions } = scope;
-  const usesAmpleSets = reductions === 'eager' || (reductions === 'all' && depth === 'deep');
-  const isLarge = depth === 'deep' && scope.statesPerSearchMax >= compositionalFrom;
-  const prefersCompositional = reductions === 'members' || (reductions === 'all' && isLarge);
-  const isCompositional = prefersCompositional && configuration.mode !== 'marked';
-  const first = searchUntilValid(systems, configuration, scope, { usesAmpleSets, isCompositional });
-  if (!isCompositional || isConclusive(first)) return first;
-  const smaller = { ...scope, statesMax: Math.min(scope.statesMax, secondTryMax) };
-  const explicit = { usesAmpleSets, isCompositional: false };
-  const second = searchUntilValid(systems, configuration, smaller, explicit);
-  if (isConclusive(second)) return { ...second, stall: second.stall ?? first.stall };
-  return { ...first, stall: first.stall ?? second.stall, unknown: first.unknown ?? second.unknown };
-}
-
-function isConclusive({ complete, violation, broken }: Exploration): boolean {
-  return complete || violation !== null || broken !== null;
-}
-
-interface Algorithm {
-  /** Applies to all explicit-state searches involved. */
-  readonly usesAmpleSets: boolean;
-  readonly isCompositional: boolean;
-}
-
-/** Runs one algorithm, and repeats it until its result is valid. */
-function searchUntilValid(
-  systems: Systems,
-  configuration: Configuration,
-  scope: Scope,
-  { usesAmpleSets, isCompositional }: Algorithm,
 ): Exploration {
   const { original, plan } = systems;
   const { assignment, from, mode } = configuration;
@@ -206,6 +156,7 @@ function searchUntilValid(
   const planFree = crashLossesInPlan(plan, assignment);
   const { reductions } = scope;
   const symmetry = new Symmetry(plan, { bounds, crashes, enabled: reductions !== 'none' });
+  const usesAmpleSets = reductions === 'eager' || (reductions === 'all' && depth === 'deep');
   const reduction = { enabled: usesAmpleSets };
   const ampleSets = new AmpleSets(plan, { ...environment, free: planFree, symmetry, ...reduction });
   const specificationOptions = specificationOptionsOf(systems, configuration, scope, reduction);
@@ -233,29 +184,13 @@ function searchUntilValid(
       from,
       limits: scope,
     };
-    const found = isCompositional
-      ? exploreCompositionally(options, plainRunsOf(original, specificationOptions))
-      : explore(options);
+    const found = explore(options);
     if (found !== null && (found.unknown === null || isLast)) return found;
     // Null means that an ample set was invalid, and the search is repeated with the same limits.
     if (found !== null) attempt++;
     ampleSets.restart();
     for (const each of specificationOptions.ampleSets) each.restart();
   }
-}
-
-/**
- * Returns a cheap setting that has nearly all histories of the original: the plan's bounds, with
- * one input per tick.
- */
-function plainRunsOf(
-  system: System,
-  specificationOptions: Omit<SpecificationOptions, 'limits'>,
-): Setting {
-  const { levels, crashes, choices, free, starts } = specificationOptions;
-  const environment = { bounds: { ...at(levels, 0), batch: 1 }, crashes, choices };
-  const from = defined(starts.at(-1), 'the original has a start state');
-  return { system, environment, free, from };
 }
 
 /**

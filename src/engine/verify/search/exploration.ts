@@ -1,12 +1,10 @@
-/** The result of searching one configuration, with either algorithm. */
+/** The result of searching one configuration. */
 
 import type { Violation } from '../../sim/invariant-monitor.ts';
 import type { Trail } from '../model/trail.ts';
 
 export interface Exploration extends Compared {
-  /**
-   * The number of states stored. The compositional search counts member states and product states.
-   */
+  /** The number of states stored. */
   readonly states: number;
   /** False if the search stopped early. */
   readonly complete: boolean;
