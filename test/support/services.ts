@@ -2,9 +2,18 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { map } from '../../src/base/result.ts';
+import type { Design } from '../../src/language/ir/design.ts';
+import type { Keys } from '../../src/language/ir/partition-key.ts';
 import type { ImportReader } from '../../src/language/syntax/link.ts';
-import { type Checked, loadProgram } from '../../src/language/syntax/load.ts';
+import {
+  type Checked,
+  type Designed,
+  loadProgram,
+  withDesign,
+} from '../../src/language/syntax/load.ts';
 import { root } from './files.ts';
+import { mutated } from './log-mutants.ts';
 import { readImport } from './protocols.ts';
 
 export function servicePath(name: string): string {
@@ -21,4 +30,28 @@ export function loadService(
   const loaded = loadProgram({ name: `${name}.ir`, text }, { readImport: read });
   if (loaded.kind === 'ok') return loaded.value;
   throw new Error(loaded.error.map(({ message }) => `${name}: ${message}`).join('\n'));
+}
+
+/** The keys by which the bank of `accounts.ir` can be partitioned. */
+export const accountKeys: Keys = {
+  deposit: [2],
+  withdraw: [2],
+  balance: [0],
+  before: [0],
+  changed: [0],
+};
+
+/** Expands a program by a design, and throws if the design does not fit. */
+export function designed(checked: Checked, design: Design): Designed {
+  const found = withDesign(checked, design);
+  if (found.kind === 'err') throw new Error(found.error);
+  return found.value;
+}
+
+/** Returns a reader in which the only occurrence of `from` in a template is replaced. */
+export function withTemplateChange(template: string, from: string, to: string): ImportReader {
+  return (path) =>
+    map(readImport(path), (text) =>
+      path.endsWith(`std/${template}.ir`) ? mutated({ name: path, text }, [[from, to]]).text : text,
+    );
 }

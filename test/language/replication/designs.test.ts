@@ -1,0 +1,90 @@
+/** Batched logs and groups behave like the unreplicated role, over every log and with faults. */
+
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { faultNames } from '../../../src/engine/sim/faults.ts';
+import type { Design } from '../../../src/language/ir/design.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
+import { type Checked, loadProgram } from '../../../src/language/syntax/load.ts';
+import { printChecked } from '../../../src/language/syntax/round-trip.ts';
+import { simulateAndCheck } from '../../../src/tools/api/simulate.ts';
+import { filesUnder, root } from '../../support/files.ts';
+import { readImport, shippedSource } from '../../support/protocols.ts';
+import { accountKeys, designed, loadService } from '../../support/services.ts';
+import { soak, soakUnless } from '../../support/tiers.ts';
+
+const logs = {
+  paxos: 'replicate all by paxos tolerating 1',
+  raft: 'replicate all by raft tolerating 1',
+  vr: 'replicate all by vr tolerating 1',
+  textbook: 'import "tutorial/textbook.ir"\nreplicate all by textbook tolerating 1',
+};
+
+const designs: Readonly<Record<string, Design>> = {
+  batches: { bank: { isBatched: true, keys: null } },
+  groups: { bank: { isBatched: false, keys: accountKeys } },
+  'batches and groups': { bank: { isBatched: true, keys: accountKeys } },
+};
+
+for (const [log, declaration] of Object.entries(logs)) {
+  for (const [name, design] of Object.entries(designs)) {
+    const isQuick = log === 'paxos' && name === 'batches and groups';
+    const seeds = isQuick ? [0] : [0, 1, 2];
+    test(`${name} over ${log} are linearizable (seeds ${seeds})`, soakUnless(isQuick), async () => {
+      const { program } = designed(loadService('accounts', declaration), design);
+      for (const seed of seeds) {
+        const options = { seed, commands: 100, keys: 4, faults: faultNames };
+        const { verdict, linearizable } = await simulateAndCheck(program, options);
+        expect([verdict, linearizable?.verdict]).toEqual(['ok', 'linearizable']);
+      }
+    });
+  }
+}
+
+test('many commands share a slot (seed 0)', async () => {
+  const original = loadService('counter');
+  const { program } = designed(original, { counter: { isBatched: true, keys: null } });
+  const proposals = async (each: Program): Promise<number> => {
+    const { verdict, figures } = await simulateAndCheck(each, { seed: 0, commands: 400 });
+    expect(verdict).toBe('ok');
+    return figures.sent;
+  };
+  expect(await proposals(program)).toBeLessThan(await proposals(original.program));
+});
+
+/** Batches every replicated role. */
+function batched(checked: Checked): Program {
+  const roles = checked.written.roles.filter(({ log }) => log !== undefined);
+  const design = roles.map(({ name }) => [name, { isBatched: true, keys: null }]);
+  const { program } = designed(checked, Object.fromEntries(design));
+  // A plan is printed and loaded again, so the expansion must be a valid program.
+  printChecked(program);
+  return program;
+}
+
+function load(name: string, text: string, set: Record<string, number> = {}): Checked {
+  const loaded = loadProgram({ name, text }, { readImport, set });
+  if (loaded.kind === 'err') throw new Error(loaded.error.map(({ message }) => message).join('\n'));
+  return loaded.value;
+}
+
+test.for(filesUnder('test/cases/replication', ['.ir']))(
+  '%s answers as its role does when it is batched (seed 0)',
+  soak,
+  async (path) => {
+    const name = basename(path);
+    const set = name === 'never-settles.ir' ? { commandTicksMax: 50 } : {};
+    const program = batched(load(name, readFileSync(join(root, path), 'utf8'), set));
+    expect((await simulateAndCheck(program, { seed: 0, commands: 12 })).verdict).toBe('ok');
+  },
+);
+
+test('a batched coordinator still talks to its participants (seeds 0 to 2)', soak, async () => {
+  const { name, text } = shippedSource('2pc-replicated');
+  const program = batched(load(name, text));
+  for (const seed of [0, 1, 2]) {
+    const faults = ['loss', 'duplicate', 'reorder', 'restart'] as const;
+    expect((await simulateAndCheck(program, { seed, commands: 20, faults })).verdict).toBe('ok');
+  }
+});

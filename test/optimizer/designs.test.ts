@@ -1,0 +1,39 @@
+/** The optimizer chooses the design of a replicated role, and its numbers of groups and batchers. */
+
+import { expect, test } from 'vitest';
+import { type OptimizeOptions, optimize, type PlanDocument } from '../../src/index.ts';
+import { loadService } from '../support/services.ts';
+import { soak } from '../support/tiers.ts';
+
+async function planOf(name: string, options: OptimizeOptions = {}): Promise<PlanDocument> {
+  const result = await optimize(loadService(name).source, options);
+  if (result.kind === 'err') throw new Error(result.error.map(({ message }) => message).join('\n'));
+  return result.value.document;
+}
+
+test('a keyed role is batched and partitioned, with a certificate', async () => {
+  const { trace, plan, certificate } = await planOf('accounts');
+  expect(trace.map(({ rule }) => rule)).toEqual(['batch/commands', 'partition/groups']);
+  expect(plan.groups).toMatchObject([{ role: 'bank', batched: true, partitionKey: ['account'] }]);
+  expect(certificate.steps.map(({ status }) => status)).not.toContain('uncertified');
+});
+
+test('a role with one order for all commands is only batched', soak, async () => {
+  const { plan } = await planOf('counter');
+  expect(plan.groups).toMatchObject([{ count: 1, batched: true }]);
+});
+
+test('more machines buy more groups, and no plan exceeds its limit', soak, async () => {
+  const counts: number[] = [];
+  for (const machinesMax of [10, 20, 45]) {
+    const { plan } = await planOf('accounts', { machinesMax });
+    expect(plan.machines).toBeLessThanOrEqual(machinesMax);
+    counts.push(plan.groups?.[0]?.count ?? 0);
+  }
+  expect(counts).toEqual([1, 2, 5]);
+});
+
+test('a target that the original meets needs no design', soak, async () => {
+  const { trace, design } = await planOf('accounts', { objective: 'machines', target: 1000 });
+  expect([trace, design]).toEqual([[], undefined]);
+});
