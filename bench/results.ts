@@ -6,7 +6,7 @@
  *
  * The sections `measured`, `larger` and `replicas` need an idle machine. All others are
  * deterministic, except for dates and the seconds in `certificates`. The sections `paxos` and
- * `summary` present the runs that are recorded in `results/paxos-runs.json`.
+ * `summary` present the runs that `record-runs.ts` has recorded.
  */
 
 import { writeFileSync } from 'node:fs';

@@ -15,7 +15,7 @@ test('a keyed role is batched and partitioned, with a certificate', async () => 
   const { trace, plan, certificate } = await planOf('accounts');
   expect(trace.map(({ rule }) => rule)).toEqual(['batch/commands', 'partition/groups']);
   expect(plan.groups).toMatchObject([{ role: 'bank', batched: true, partitionKey: ['account'] }]);
-  expect(certificate.steps.map(({ status }) => status)).not.toContain('uncertified');
+  expect(certificate.verdict).toBe('certified');
 });
 
 test('a role with one order for all commands is only batched', soak, async () => {

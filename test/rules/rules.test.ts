@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { rules } from '../../rules/index.ts';
+import { rules, serviceRules } from '../../rules/index.ts';
 import type { Program } from '../../src/language/ir/program.ts';
 import type { Rule } from '../../src/optimizer/rewrite/rule.ts';
 import type { Saturated } from '../../src/optimizer/rewrite/saturate.ts';
@@ -47,12 +47,12 @@ test('every rule.ts exports one documented rule named after its folder, and the 
     expect(text).toMatch(/\n \*\/\nexport const /);
     if (rule !== undefined) named.set(name, rule);
   }
-  expect(new Set(rules)).toEqual(new Set(named.values()));
+  expect(new Set([...rules, ...serviceRules])).toEqual(new Set(named.values()));
 });
 
 test('every citation of a rule is listed in rules/citations.md', () => {
   const listed = readFileSync(join(root, 'rules/citations.md'), 'utf8');
-  for (const { name, cites } of rules) {
+  for (const { name, cites } of [...rules, ...serviceRules]) {
     for (const number of cites) expect(listed, name).toContain(`\n${number}. `);
   }
   expect(refinements.filter((rule) => rule.cites.length === 0)).toEqual([]);

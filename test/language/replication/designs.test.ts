@@ -4,10 +4,12 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { faultNames } from '../../../src/engine/sim/faults.ts';
+import { measureWorkload } from '../../../src/engine/sim/profile/measure-workload.ts';
 import type { Design } from '../../../src/language/ir/design.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import { type Checked, loadProgram } from '../../../src/language/syntax/load.ts';
 import { printChecked } from '../../../src/language/syntax/round-trip.ts';
+import { roleLoads } from '../../../src/optimizer/extract/component-load.ts';
 import { simulateAndCheck } from '../../../src/tools/api/simulate.ts';
 import { filesUnder, root } from '../../support/files.ts';
 import { readImport, shippedSource } from '../../support/protocols.ts';
@@ -36,21 +38,21 @@ for (const [log, declaration] of Object.entries(logs)) {
       for (const seed of seeds) {
         const options = { seed, commands: 100, keys: 4, faults: faultNames };
         const { verdict, linearizable } = await simulateAndCheck(program, options);
-        expect([verdict, linearizable?.verdict]).toEqual(['ok', 'linearizable']);
+        expect([verdict, linearizable?.kind]).toEqual(['ok', 'linearizable']);
       }
     });
   }
 }
 
-test('many commands share a slot (seed 0)', async () => {
-  const original = loadService('counter');
-  const { program } = designed(original, { counter: { isBatched: true, keys: null } });
-  const proposals = async (each: Program): Promise<number> => {
-    const { verdict, figures } = await simulateAndCheck(each, { seed: 0, commands: 400 });
-    expect(verdict).toBe('ok');
-    return figures.sent;
-  };
-  expect(await proposals(program)).toBeLessThan(await proposals(original.program));
+test('under load, many commands share a slot (seed 0)', async () => {
+  const { program } = designed(loadService('counter'), {
+    counter: { isBatched: true, keys: null },
+  });
+  const profile = await measureWorkload(program, { seed: 0, functions: {}, hasBursts: true });
+  if (profile.kind === 'err') throw new Error('the workload can be profiled');
+  const acceptor = roleLoads({ program, profile: profile.value }).get('acceptor');
+  expect(acceptor?.work.receive).toBeGreaterThan(0);
+  expect(acceptor?.work.receive).toBeLessThan(0.1);
 });
 
 /** Batches every replicated role. */

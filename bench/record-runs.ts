@@ -1,0 +1,51 @@
+/**
+ * Runs `optimize bench` several times in a row, and records the series for `npm run results`. It
+ * needs a build of a clean commit, and an idle machine. Each run takes about 3 minutes.
+ *
+ *     npx tsx bench/record-runs.ts 5 paxos.ir
+ *     npx tsx bench/record-runs.ts 3 paxos.ir --no-partition
+ */
+
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { BenchDocument } from '../src/service/measure/bench-document.ts';
+import { recordedSeries, type Series, seriesFile } from './results/paxos-runs.ts';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+const [count = '', ...args] = process.argv.slice(2);
+
+function runOnce(): BenchDocument {
+  const cwd = mkdtempSync(join(tmpdir(), 'compart-'));
+  const argv = [join(root, 'dist/src/tools/cli/main.js'), 'bench', ...args, '--json'];
+  try {
+    return JSON.parse(execFileSync(process.execPath, argv, { cwd, stdio: 'pipe' }).toString());
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}
+
+if (!/^[1-9]\d*$/.test(count) || args.length === 0) {
+  console.error('Give the number of runs, and then the arguments of `optimize bench`.');
+  process.exit(2);
+}
+
+const commit = execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: root }).toString();
+const earlier = recordedSeries();
+const runs: Series['runs'][number][] = [];
+while (runs.length < Number(count)) {
+  const { ratio, verdict, original, optimized } = runOnce();
+  runs.push({ ratio: Number(ratio.capacity.toFixed(2)), verdict });
+  console.log(runs.at(-1));
+  // Writing after each run keeps an interrupted series from hiding its results.
+  const series: Series = {
+    command: args.join(' '),
+    commit: commit.trim(),
+    machines: [original.machines, optimized.machines],
+    predicted: Number(ratio.predicted.toFixed(2)),
+    runs,
+  };
+  writeFileSync(seriesFile, `${JSON.stringify([...earlier, series], null, 2)}\n`);
+}
