@@ -85,7 +85,9 @@ const mutants: Readonly<Record<string, readonly [from: string, to: string]>> = {
 };
 
 test.for(Object.entries(mutants))('Z3 does not certify that %s', soak, async ([, [from, to]]) => {
-  const original = loadService('accounts', undefined, withTemplateChange('batched', from, to));
+  // Unlike Paxos, Raft has slots without a batch.
+  const read = withTemplateChange('batched', from, to);
+  const original = loadService('accounts', 'replicate all by raft tolerating 1', read);
   const { status, problems } = await certify(original);
   expect(status).not.toBe('certified');
   expect(problems.join()).not.toContain('expansion');
