@@ -98,6 +98,7 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
   const ticks = ticksOf(measured.profile, load, inputs);
   const writes = count(facts.filter((clause) => writesToDisk(durable, clause)));
   const packs = (clause: Clause) => expressionsOf(clause).flatMap(callsIn).includes('pack');
+  const slowFacts = count(facts) * (ticks.slowInputs / (ticks.slowInputs + ticks.fastTicks) || 0);
   const work: Work = {
     wake: Math.min(1, messages * processes) / processes,
     receive: messages,
@@ -115,8 +116,9 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     pack: count(facts.filter(packs)),
     record: Math.min(ticks.records, 2 * writes),
     fastTick: ticks.fastTicks,
-    fullTick: ticks.fullTicks * view.component.clauses.length,
-    slowFact: count(facts) * (ticks.slowInputs / (ticks.slowInputs + ticks.fastTicks) || 0),
+    // A full tick skips the clauses without work, so at most one runs for each fact.
+    fullTick: Math.min(ticks.fullTicks * view.component.clauses.length, slowFacts),
+    slowFact: slowFacts,
   };
   const arrivals = arriving.map(({ channel, traffic, keys }) => {
     const functions = (of: Expression): KeyDistribution | undefined =>

@@ -49,7 +49,7 @@ export const workTerms = [
  * - `pack`: a value that is packed.
  * - `record`: a fact that is written to disk or erased there.
  * - `fastTick`: an input on the engine's fast path.
- * - `fullTick`: one clause in a full tick, which at least tests whether the clause has work.
+ * - `fullTick`: one clause that runs in a full tick. All its facts of that tick share this cost.
  * - `slowFact`: a surcharge for a fact whose input leaves the engine's fast path. Such a fact passes
  *   through tables instead of local variables.
  */
