@@ -17,7 +17,7 @@ export interface Series {
   readonly runs: readonly { readonly ratio: number; readonly verdict: string }[];
 }
 
-export const seriesFile = new URL('paxos-runs.json', import.meta.url);
+export const seriesFile: URL = new URL('paxos-runs.json', import.meta.url);
 
 /** Returns all series, the oldest first. */
 export function recordedSeries(): readonly Series[] {

@@ -66,6 +66,10 @@ export function storageOf(lineage: Lineage): Result<Storage, string> {
       const advice = 'migrate with the version of compart that made the plan';
       return err(`this version cannot read step ${at + 1} (${witness.error}); ${advice}`);
     }
+    if (witness.value.argument.kind === 'design') {
+      const remedy = 'keep the old plan, or start the new one on an empty folder';
+      return err(`step ${at + 1} batches a log, whose data cannot be moved; ${remedy}`);
+    }
     tracked = [...tracked.map((each) => follow(each, witness.value)), ...added(witness.value)];
   }
   const stores: Storage['stores'][number][] = [];

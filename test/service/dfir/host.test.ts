@@ -20,7 +20,7 @@ import { compiledPath } from '../../support/compiled.ts';
 import { groupedVoting } from '../../support/grouped.ts';
 import { integration } from '../../support/tiers.ts';
 import { freshFolder, run, runProcess } from '../../tools/cli/support.ts';
-import { optimized } from '../migrate/support.ts';
+import { compartmentalized, optimized } from '../migrate/support.ts';
 import { FaultCluster } from '../runtime/faults/fault-cluster.ts';
 import { TestCluster } from '../runtime/support/cluster.ts';
 import { programOf } from '../runtime/support/values.ts';
@@ -33,7 +33,7 @@ test(
   `an optimized Paxos on both engines stays linearizable (seed ${seed})`,
   integration,
   async () => {
-    const { program } = await optimized(shippedText('paxos'));
+    const { program } = await optimized(shippedText('paxos'), compartmentalized);
     // Small limits make fragments, snapshots and acknowledgements common.
     const limits = { ...defaultRuntimeLimits, frameBytesMax: 256, logBytesMax: 4096, ackEvery: 8 };
     const deployment = { limits, startMs: 300_000, ...(await runningOn('both', program)) };

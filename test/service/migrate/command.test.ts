@@ -164,6 +164,15 @@ test.each<[string, () => unknown, number, RegExp]>([
   expect(contents('.')).toEqual(before);
 });
 
+test('it refuses a plan with a batched log', () => {
+  const argument = { kind: 'design', design: { server: { isBatched: true, keys: null } } } as const;
+  const witness = { subject: null, roles: {}, argument };
+  const target = { ...lineage, steps: [{ rule: 'batch/commands', summary: '', witness }] };
+  const result = migrate({ ...migrationOptions, from: 'old', to: 'new', target });
+  expect(JSON.stringify(result)).toContain('step 1 batches a log');
+  expect(fs.existsSync('new')).toBe(false);
+});
+
 describe('at each file operation', () => {
   const operations = [
     'mkdirSync',

@@ -11,7 +11,13 @@ import { integration, soak } from '../../support/tiers.ts';
 import { type Engines, runningOn } from '../dfir/support/binaries.ts';
 import { TestCluster } from '../runtime/support/cluster.ts';
 import { valueInReply } from '../runtime/support/paxos.ts';
-import { asWritten, migrationOptions, optimized, withPartitions } from './support.ts';
+import {
+  asWritten,
+  compartmentalized,
+  migrationOptions,
+  optimized,
+  withPartitions,
+} from './support.ts';
 
 const clients = [0, 1, 2, 3, 4, 5, 6, 7];
 const putsPerClient = 25;
@@ -25,7 +31,7 @@ test('the same holds with both engines in each deployment', integration, () =>
 );
 
 async function migrateAround(engines: Engines): Promise<void> {
-  const plan = await optimized(shippedText('paxos'));
+  const plan = await optimized(shippedText('paxos'), compartmentalized);
   const original = asWritten(plan.original);
   const root = mkdtempSync(join(tmpdir(), 'compart-migrate-'));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));

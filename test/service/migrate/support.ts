@@ -1,5 +1,6 @@
 /** Builds plans step by step, and runs them in the simulator from the disks of a migration. */
 
+import { publishedModel } from '../../../cost-models/index.ts';
 import { at, defined } from '../../../src/base/assert.ts';
 import { FactSet } from '../../../src/engine/exec/fact-set.ts';
 import type { ExternalFunctions } from '../../../src/engine/exec/functions.ts';
@@ -33,9 +34,12 @@ export function asWritten(original: Program): Lineage {
   return { original, program: original, steps: [] };
 }
 
-/** Returns the optimizer's plan, as read from its document. */
+/** Selects the plan of Paxos that splits its proposers and acceptors. */
+export const compartmentalized: OptimizeOptions = { model: publishedModel, machinesMax: 18 };
+
+/** Returns the optimizer's plan, as read from its document. Migrations refuse batches and groups. */
 export async function optimized(text: string, options: OptimizeOptions = {}): Promise<Lineage> {
-  const result = await optimize({ name: 'program.ir', text }, options);
+  const result = await optimize({ name: 'program.ir', text }, { serviceRules: [], ...options });
   if (result.kind === 'err') throw new Error(result.error[0]?.message);
   const loaded = loadPlan(result.value.document, 'plan.json');
   if (loaded.kind === 'err') throw new Error(loaded.error.diagnostics[0]?.message);

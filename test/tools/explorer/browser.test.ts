@@ -13,7 +13,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { root } from '../../support/files.ts';
 import { integration } from '../../support/tiers.ts';
 import { freshFolder, runProcess } from '../cli/support.ts';
-import { attack, hostileProgram, Served } from './support.ts';
+import { attack, fixedModel, hostileProgram, Served } from './support.ts';
 
 /** Playwright waits for a condition this long. The limit only ends a test that hangs. */
 const timeout = 180_000;
@@ -90,7 +90,7 @@ describe('in Chromium', integration, () => {
     freshFolder();
     const executablePath = execFileSync('which', ['chromium'], { encoding: 'utf8' }).trim();
     browser = await chromium.launch({ executablePath });
-    await cli('voting.ir', '--out', 'voting.json');
+    await cli('voting.ir', ...fixedModel, '--out', 'voting.json');
     // A recorded output of `bench`, so that the charts are the same in every run.
     const bench = JSON.parse(readFileSync(join(root, 'test/data/voting-bench.json'), 'utf8'));
     const plan = JSON.parse(readFileSync('voting.json', 'utf8')).certificate.digest;
@@ -98,9 +98,12 @@ describe('in Chromium', integration, () => {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, 'bench.json'), JSON.stringify({ ...bench, plan }));
     await cli('explore', 'latest', '--out', 'voting.html');
-    await Promise.all(
-      ['paxos', 'raft'].map((p) => cli('explore', `${p}.ir`, '--out', `${p}.html`)),
-    );
+    // Paxos is split into components here. Raft has its default plan, with batches and groups.
+    const split = ['--model', 'published', '--no-partition', '--machines', '18'];
+    await Promise.all([
+      cli('explore', 'paxos.ir', ...split, '--out', 'paxos.html'),
+      cli('explore', 'raft.ir', '--out', 'raft.html'),
+    ]);
   }, 900_000);
 
   afterEach(async () => {
@@ -198,7 +201,9 @@ describe('in Chromium', integration, () => {
     await page.locator('.points circle').last().click();
     await see(/This plan is not certified.*passed over/);
     const [, target = ''] = /--target (\d+)/.exec(await page.locator('main').innerText()) ?? [];
-    expect(await cli('voting.ir', '--target', target, '--no-save')).toContain('on 10 machines');
+    expect(await cli('voting.ir', ...fixedModel, '--target', target, '--no-save')).toContain(
+      'on 10 machines',
+    );
     await see(/6 partitions by id/, region('Alternative'));
     await button('4 machines').press('Enter');
     await region('Original').waitFor();

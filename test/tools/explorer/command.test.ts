@@ -7,7 +7,7 @@ import { at, defined } from '../../../src/base/assert.ts';
 import { sum } from '../../../src/base/collections.ts';
 import type { ExplorerDocument } from '../../../src/tools/explorer/document.ts';
 import { freshFolder, run } from '../cli/support.ts';
-import { attack, hostileProgram } from './support.ts';
+import { attack, fixedModel, hostileProgram } from './support.ts';
 
 function dataOf(file: string): ExplorerDocument {
   const [, text = ''] = /id="data">(.*?)<\/script>/.exec(readFileSync(file, 'utf8')) ?? [];
@@ -19,7 +19,7 @@ let saved: ExplorerDocument;
 beforeAll(async () => {
   freshFolder();
   writeFileSync('hostile.ir', hostileProgram);
-  await run('voting.ir', '--out', 'plan.json');
+  await run('voting.ir', ...fixedModel, '--out', 'plan.json');
   saved = dataOf(`.compart/runs/${at(readdirSync('.compart/runs'), 0)}/explorer.html`);
 });
 

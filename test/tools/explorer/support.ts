@@ -2,7 +2,9 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { join } from 'node:path';
 import { compiledPath } from '../../support/compiled.ts';
+import { root } from '../../support/files.ts';
 
 /** Text that would run or show as markup if any view pasted it into the page. */
 export const attack = '</script><img src=x onerror=alert(1)><!--<script>`"\'&';
@@ -46,3 +48,6 @@ export class Served {
     return (await once(this.child, 'exit'))[0];
   }
 }
+
+/** A cost model that is never fitted again, so that the plan of voting keeps its roles. */
+export const fixedModel: readonly string[] = ['--model', join(root, 'test/data/voting-model.json')];
