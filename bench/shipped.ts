@@ -17,6 +17,8 @@ export interface Case {
   readonly machines: number;
   /** Overrides parameters of the program. */
   readonly set?: Readonly<Record<string, number>>;
+  /** True if a replicated role keeps its one log, without batches. */
+  readonly keepsLog?: boolean;
 }
 
 /** Reads a program with the files that it imports. Throws if one is missing. */
@@ -42,14 +44,14 @@ export function baselineText(): string {
 
 /** Optimizes `text` for throughput under the published cost model. Throws if that fails. */
 export async function optimizeText(
-  { name, machines, set = {} }: Case,
+  { name, machines, set = {}, keepsLog = false }: Case,
   text: string,
   onProgress: OptimizeOptions['onProgress'] = () => {},
   rules: OptimizeOptions['rules'] = allRules,
 ): Promise<Optimized> {
   const source = { name: `${name}.ir`, text };
   const options = { set, rules, model: publishedModel, machinesMax: machines, onProgress };
-  const result = await optimize(source, options);
+  const result = await optimize(source, { ...options, ...(keepsLog && { serviceRules: [] }) });
   if (result.kind === 'err') throw new Error(renderDiagnostics(result.error, source));
   return result.value;
 }

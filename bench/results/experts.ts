@@ -87,7 +87,8 @@ export async function compareWithExperts(
 ): Promise<ExpertsRow & { readonly document: PlanDocument }> {
   const file = `protocols/${each.name}.ir`;
   const { text } = readSource(join(root, file));
-  const { document } = await optimizeText(each, text);
+  // The experts split the roles of one log, so groups would make the comparison unfair.
+  const { document } = await optimizeText({ ...each, keepsLog: true }, text);
   const { plan, original } = document;
   const before = busiestRoleOf({ file, set: each.set }, []);
   const after = busiestRoleOf(each.experts, []);

@@ -100,7 +100,7 @@ for (const { name, machines, plan, never } of published) {
     soakUnless(name === 'voting'),
     async () => {
       const { saturated } = await optimizeText(
-        { name, machines },
+        { name, machines, keepsLog: true },
         shippedText(name),
         () => {},
         rules,

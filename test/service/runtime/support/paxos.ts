@@ -17,7 +17,7 @@ export async function paxosAs(form: PaxosForm): Promise<Program> {
   const text = shippedText('paxos');
   if (form === 'original') return programOf(text, 'paxos');
   if (planText === null) {
-    const { document } = await optimizeText({ name: 'paxos', machines }, text);
+    const { document } = await optimizeText({ name: 'paxos', machines, keepsLog: true }, text);
     if (document.plan.machines !== machines) throw new Error('the plan splits no role');
     planText = document.ir;
   }
