@@ -116,11 +116,12 @@ export class FaultyCluster {
   #react(index: number, inputs: readonly NodeInput[]): void {
     const { ticks, fault } = defined(this.#machines[index], 'a process').evaluate(inputs);
     if (fault !== null) throw new Error(fault.message);
-    for (const { outbox } of ticks) for (const each of outbox) this.#send(each);
+    const { group } = defined(this.#deployment.processes[index], 'a process');
+    for (const { outbox } of ticks) for (const each of outbox) this.#send(each, group);
   }
 
-  #send({ channel, destination, fact }: Outgoing): void {
-    const address = this.#deployment.resolve(channel, destination, fact);
+  #send({ channel, destination, fact }: Outgoing, group = 0): void {
+    const address = this.#deployment.resolve(channel, destination, fact, group);
     if (address.kind === 'nowhere') throw new Error(address.fault.message);
     const isReliable =
       this.#program.channels.find(({ name }) => name === channel)?.flags.lossy !== true;

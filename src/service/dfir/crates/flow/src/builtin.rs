@@ -134,6 +134,7 @@ pub fn text_concat(a: &Text, b: &Text) -> Result<Text, Undefined> {
 
 pub use crate::packed::{pack, unpack};
 pub use text_concat as packed_concat;
+pub use text_size as packed_size;
 
 /// Undefined beyond 2^22 items.
 pub fn list_concat<T: Value>(a: &List<T>, b: &List<T>) -> Result<List<T>, Undefined> {
