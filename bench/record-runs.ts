@@ -15,7 +15,7 @@ import type { BenchDocument } from '../src/service/measure/bench-document.ts';
 import { recordedSeries, type Series, seriesFile } from './results/paxos-runs.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const [count = '', ...args] = process.argv.slice(2);
+const [runsText = '', ...args] = process.argv.slice(2);
 
 function runOnce(): BenchDocument {
   const cwd = mkdtempSync(join(tmpdir(), 'compart-'));
@@ -27,25 +27,28 @@ function runOnce(): BenchDocument {
   }
 }
 
-if (!/^[1-9]\d*$/.test(count) || args.length === 0) {
-  console.error('Give the number of runs, and then the arguments of `optimize bench`.');
-  process.exit(2);
+function record(count: number): void {
+  const commit = execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: root }).toString();
+  const earlier = recordedSeries();
+  const runs: Series['runs'][number][] = [];
+  while (runs.length < count) {
+    const { ratio, verdict, original, optimized } = runOnce();
+    runs.push({ ratio: Number(ratio.capacity.toFixed(2)), verdict });
+    console.log(runs.at(-1));
+    // Writing after each run keeps an interrupted series from hiding its results.
+    const series: Series = {
+      command: args.join(' '),
+      commit: commit.trim(),
+      machines: [original.machines, optimized.machines],
+      predicted: Number(ratio.predicted.toFixed(2)),
+      runs,
+    };
+    writeFileSync(seriesFile, `${JSON.stringify([...earlier, series], null, 2)}\n`);
+  }
 }
 
-const commit = execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: root }).toString();
-const earlier = recordedSeries();
-const runs: Series['runs'][number][] = [];
-while (runs.length < Number(count)) {
-  const { ratio, verdict, original, optimized } = runOnce();
-  runs.push({ ratio: Number(ratio.capacity.toFixed(2)), verdict });
-  console.log(runs.at(-1));
-  // Writing after each run keeps an interrupted series from hiding its results.
-  const series: Series = {
-    command: args.join(' '),
-    commit: commit.trim(),
-    machines: [original.machines, optimized.machines],
-    predicted: Number(ratio.predicted.toFixed(2)),
-    runs,
-  };
-  writeFileSync(seriesFile, `${JSON.stringify([...earlier, series], null, 2)}\n`);
+if (/^[1-9]\d*$/.test(runsText) && args.length > 0) record(Number(runsText));
+else {
+  console.error('Give the number of runs, and then the arguments of `optimize bench`.');
+  process.exitCode = 2;
 }
