@@ -251,7 +251,7 @@ function fires(run: Watched, step: Step, premises: readonly Step[]): boolean {
     each.kind === 'negated' ? actual(each.atom.relation) : [],
   );
   const destination =
-    step.kind === 'send' ? [Number(/^\w+@\w+:(\d+)/.exec(step.fact)?.[1] ?? 0)] : [];
+    step.kind === 'send' ? [Number(/^\w+@[\w.]+:(\d+)/.exec(step.fact)?.[1] ?? 0)] : [];
   const alone = {
     ...role,
     relations: [],
