@@ -23,6 +23,7 @@ import { partitionDependencies } from './partition/dependencies/rule.ts';
 import { partitionGroups } from './partition/groups/rule.ts';
 import { partitionPartial } from './partition/partial/rule.ts';
 import { partitionSealing } from './partition/sealing/rule.ts';
+import { readMarkers } from './read/markers/rule.ts';
 import { relay } from './relay/rule.ts';
 import { replicateLattice } from './replicate/lattice/rule.ts';
 
@@ -57,7 +58,7 @@ export const rules: readonly Rule[] = [
 ];
 
 /** The rules that choose how replicated roles are expanded, before `rules` apply to the result. */
-export const serviceRules: readonly ServiceRule[] = [batchCommands, partitionGroups];
+export const serviceRules: readonly ServiceRule[] = [batchCommands, readMarkers, partitionGroups];
 
 export const passes: readonly PassRule[] = rules.filter((rule) => rule.kind === 'program');
 

@@ -43,13 +43,15 @@ export interface VariantOptions {
   readonly measure: (checked: Checked) => Promise<MeasuredLoad | null>;
 }
 
+type Change = Partial<Pick<ServiceTerm, 'isBatched' | 'keys' | 'reads'>>;
+
 /** Each variant is profiled, which takes about a second. */
 const variantsMax = 16;
 
 /**
  * Returns the original and the variants that extraction must compare, each after the one that it
- * is rewritten from. Of a service's keys, only those with the least skew are used. Groups are
- * batched exactly if batching helps a single group.
+ * is rewritten from. Of a service's keys, only those with the least skew are used. Groups have
+ * batches and markers exactly if those help a single group.
  */
 export async function variantsOf(
   original: Variant,
@@ -58,9 +60,13 @@ export async function variantsOf(
 ): Promise<{ readonly variants: readonly Variant[]; readonly declined: RejectedRewrite[] }> {
   const variants = [original];
   const declined: RejectedRewrite[] = [];
-  const rewrite = async (before: Variant, index: number, term: ServiceTerm | undefined) => {
+  const rewrite = async (before: Variant, index: number, operator: string, change: Change) => {
+    const { isBatched, keys, reads } = { ...at(before.terms, index), ...change };
+    const term = at(space.services, index).find(
+      (each) => each.isBatched === isBatched && each.keys === keys && each.reads === reads,
+    );
     if (term === undefined || variants.length >= variantsMax) return null;
-    const rule = defined(space.ruleOf.get(term.keys ? 'partitioned' : 'batched'), 'a rule').name;
+    const rule = defined(space.ruleOf.get(operator), 'a rule has added the term').name;
     const found = await variantWith(before, before.terms.with(index, term), options);
     if (typeof found !== 'string') {
       const summary = summaryOf(original.checked, term);
@@ -70,16 +76,18 @@ export async function variantsOf(
     declined.push({ rule, at: term.role, ...refusal, counterexample: [] });
     return null;
   };
+  const ifItHelps = (before: Variant, after: Variant | null): Variant => {
+    if (after === null || totalTime(after, options) >= totalTime(before, options)) return before;
+    variants.push(after);
+    return after;
+  };
   for (const [index, terms] of space.services.entries()) {
     const keys = leastSkewed(original, terms);
-    const termWith = (isBatched: boolean, by: Keys | null) =>
-      terms.find((each) => each.isBatched === isBatched && each.keys === by);
+    const reads = terms.find((each) => each.reads !== null)?.reads;
     for (const before of [...variants]) {
-      const batched = await rewrite(before, index, termWith(true, null));
-      const helps = batched !== null && totalTime(batched, options) < totalTime(before, options);
-      if (helps) variants.push(batched);
-      const grouped =
-        keys && (await rewrite(helps ? batched : before, index, termWith(helps, keys)));
+      let best = ifItHelps(before, await rewrite(before, index, 'batched', { isBatched: true }));
+      if (reads) best = ifItHelps(best, await rewrite(best, index, 'marked', { reads }));
+      const grouped = keys && (await rewrite(best, index, 'partitioned', { keys }));
       if (grouped !== null) variants.push(grouped);
     }
   }
@@ -106,7 +114,10 @@ async function variantWith(
 ): Promise<Omit<Variant, 'step'> | string> {
   const rewritten = terms.filter(({ isBatched, keys }) => isBatched || keys !== null);
   const design = Object.fromEntries(
-    rewritten.map(({ role, isBatched, keys }) => [role, { isBatched, keys }]),
+    rewritten.map(({ role, isBatched, keys, reads }) => [
+      role,
+      { isBatched, keys, ...(reads && { reads }) },
+    ]),
   );
   const designed = withDesign(before, design);
   if (designed.kind === 'err') return designed.error;
@@ -156,7 +167,10 @@ function leastSkewed(original: Variant, terms: readonly ServiceTerm[]): Keys | n
   return sortedBy(candidates, skewOf)[0] ?? null;
 }
 
-function summaryOf({ written }: Checked, { role, keys }: ServiceTerm): string {
+function summaryOf({ written }: Checked, { role, keys, reads }: ServiceTerm): string {
+  if (keys === null && reads !== null) {
+    return `lets one replica of \`${role}\` execute each batch of \`${reads.join('`, `')}\``;
+  }
   if (keys === null) return `orders the commands of \`${role}\` in batches`;
   const { relations = [] } = roleNamed(written, role) ?? {};
   const columnsOf = (name: string): readonly string[] =>

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { type OptimizeOptions, optimize, type PlanDocument } from '../../src/index.ts';
-import { loadService } from '../support/services.ts';
+import { catalogReads, loadService } from '../support/services.ts';
 import { soak } from '../support/tiers.ts';
 
 async function planOf(name: string, options: OptimizeOptions = {}): Promise<PlanDocument> {
@@ -36,4 +36,16 @@ test('more machines buy more groups, and no plan exceeds its limit', soak, async
 test('a target that the original meets needs no design', soak, async () => {
   const { trace, design } = await planOf('accounts', { objective: 'machines', target: 1000 });
   expect([trace, design]).toEqual([[], undefined]);
+});
+
+test('reads without once travel in markers, with a certificate', soak, async () => {
+  const { trace, design, certificate } = await planOf('catalog');
+  expect(trace.map(({ rule }) => rule)).toContain('read/markers');
+  expect(design).toMatchObject({ catalog: { reads: catalogReads } });
+  expect(certificate.verdict).toBe('certified');
+});
+
+test('a read that is once is declined, with the remedy', soak, async () => {
+  const { declined } = await planOf('store');
+  expect(declined.find(({ rule }) => rule === 'read/markers')?.reason).toContain('Remove `once`');
 });

@@ -41,6 +41,9 @@ export const accountKeys: Keys = {
   changed: [0],
 };
 
+/** The requests of `catalog.ir` that change no state. */
+export const catalogReads: readonly string[] = ['quote', 'survey'];
+
 /** Expands a program by a design, and throws if the design does not fit. */
 export function designed(checked: Checked, design: Design): Designed {
   const found = withDesign(checked, design);

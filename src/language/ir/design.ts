@@ -13,6 +13,8 @@ export interface ServiceDesign {
   readonly isBatched: boolean;
   /** The key of each input and relation, by which commands go to groups. Null for one group. */
   readonly keys: Keys | null;
+  /** The requests that travel in markers, which one replica executes. */
+  readonly reads?: readonly string[];
 }
 
 /** By the name of the role. */

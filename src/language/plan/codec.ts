@@ -50,6 +50,7 @@ const replicaGroups = z.object({
   count: z.int().positive(),
   partitionKey: texts,
   batched: z.boolean(),
+  reads: texts.exactOptional(),
 });
 
 const deployment = summary.extend({
@@ -60,7 +61,11 @@ const deployment = summary.extend({
 /** The keys of groups are plain columns. */
 const design = z.record(
   z.string(),
-  z.object({ isBatched: z.boolean(), keys: z.record(z.string(), z.array(count)).nullable() }),
+  z.object({
+    isBatched: z.boolean(),
+    keys: z.record(z.string(), z.array(count)).nullable(),
+    reads: texts.exactOptional(),
+  }),
 );
 
 const runnerUp = summary.extend({ lost: z.string() });

@@ -41,7 +41,7 @@ export function describeGroups(program: Program, design: Design): readonly Repli
   if (written === undefined) return [];
   return written.roles.flatMap(({ name: role, log }) => {
     if (log === undefined) return [];
-    const { isBatched = false, keys = null } = designOf(design, role) ?? {};
+    const { isBatched = false, keys = null, reads } = designOf(design, role) ?? {};
     const routes = inboundChannels(written, role).flatMap((channel) =>
       routeOf(channel, keys ?? {}),
     );
@@ -52,6 +52,7 @@ export function describeGroups(program: Program, design: Design): readonly Repli
       count: groupsOf(program, role),
       partitionKey: [...new Set(routes.map(printExpression))],
       batched: isBatched,
+      ...(reads && { reads }),
     };
   });
 }

@@ -189,6 +189,8 @@ export interface ReplicaGroups {
   /** The expressions by which commands go to groups. Empty if there is one group. */
   readonly partitionKey: readonly string[];
   readonly batched: boolean;
+  /** The requests that only one replica executes. Absent if there are none. */
+  readonly reads?: readonly string[];
 }
 
 /** A deployment without its clauses: enough to draw it. */

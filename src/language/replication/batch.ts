@@ -3,7 +3,7 @@
  * command to one of several groups, and each group has a log and replicas of its own.
  */
 
-import { defined } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import { camelCase } from '../../base/unused-name.ts';
 import { binary, call, holds, is, now, variables } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
@@ -30,6 +30,8 @@ const sharedWithReplica = [
   'execute',
   'skips',
   'serving',
+  'marked',
+  'passes',
 ];
 
 export interface BatchOptions extends CommandLogOptions {
@@ -37,6 +39,9 @@ export interface BatchOptions extends CommandLogOptions {
   readonly design: ServiceDesign;
   /** The channel that tells every group how many request ids are handed out, if there is one. */
   readonly horizon: string | null;
+  /** The relation through which the role reads each input, and the relations of its state. */
+  readonly commands: readonly string[];
+  readonly state: readonly string[];
   /** Returns the preferred name of a relation of the replica. */
   readonly hint: (name: string) => string;
 }
@@ -49,7 +54,7 @@ export function addBatchedLog(
 ): CommandLog {
   const { log, template, design, layout, isQualified } = options;
   const commands: Type = { kind: 'string', packs: layout.type };
-  const payload: Type = { kind: 'tuple', items: [INT, INT, INT, INT, commands] };
+  const payload: Type = { kind: 'tuple', items: [INT, INT, INT, INT, commands, INT] };
   const group = addLog(expansion, log, { role, payload, isQualified });
   const batchersMin = group.tolerated + 1;
   const batchers = expansion.addParameter(camelCase(role, 'batchers'), batchersMin);
@@ -68,12 +73,13 @@ export function addBatchedLog(
     types: { Command: layout.type },
     constants: {
       batchers: { kind: 'parameter', name: batchers },
+      queues: int(design.reads === undefined ? 1 : 2),
       ...(!design.isBatched && { batchSize: int(0) }),
     },
   });
   const routes = routesOf(expansion, options);
   const roles = { role, batcher: name('batcher'), entry: group.entry };
-  const parts = { ...roles, batchers, groups, routes, name };
+  const parts = { ...roles, batchers, groups, routes, name, ...commandsOf(options) };
   addCommands(expansion, parts, options);
   const shared = Object.fromEntries(sharedWithReplica.map((each) => [each, name(each)]));
   const origin = rowOf(relationOf(expansion.role(role), name('origin')));
@@ -99,6 +105,17 @@ export function addBatchedLog(
   };
 }
 
+function commandsOf({
+  design,
+  inputs,
+  commands,
+  state,
+}: BatchOptions): Pick<ServiceParts, 'reads' | 'writes' | 'state'> {
+  const isRead = (tag: number): boolean => design.reads?.includes(at(inputs, tag).name) === true;
+  const reads = commands.flatMap((relation, tag) => (isRead(tag) ? [{ tag, relation }] : []));
+  return { reads, writes: commands.filter((_, tag) => !isRead(tag)), state };
+}
+
 /** The inputs without a route belong to the sessions. */
 function routesOf(
   { expiries }: Expansion,
@@ -115,7 +132,7 @@ function routesOf(
 }
 
 /**
- * Makes the batchers turn each input into a command for its group. The first group hands out the
+ * Makes the batchers turn each input into a command for a queue of its group. The first group hands out the
  * request ids, and all groups hear how many there are.
  */
 function addCommands(expansion: Expansion, parts: ServiceParts, options: BatchOptions): void {
@@ -124,7 +141,7 @@ function addCommands(expansion: Expansion, parts: ServiceParts, options: BatchOp
   for (const [index, channel] of inputs.entries()) {
     const args = variables(namesOf(channel.columns));
     const toGroup = (group: Expression, ...body: Clause['body']): void => {
-      const head = [group, layout.pack(index, args)];
+      const head = [queueOf(group, channel, options.design), layout.pack(index, args)];
       const clause = now(name('command'), head, [holds(channel.name, args), ...body]);
       expansion.addClauses(batcher, [clause], channel.name);
     };
@@ -134,6 +151,12 @@ function addCommands(expansion: Expansion, parts: ServiceParts, options: BatchOp
     } else if (groups === null || route.length === 0) toGroup(int(0));
     else toGroup(groupOf(expansion.program, channel, tupleOf(route), groups));
   }
+}
+
+function queueOf(group: Expression, { name }: Channel, { reads }: ServiceDesign): Expression {
+  if (reads === undefined) return group;
+  const first = binary(int(2), '*', group);
+  return reads.includes(name) ? binary(first, '+', int(1)) : first;
 }
 
 /** As for a partition, an integer is taken modulo the number of groups, and any other key is hashed. */

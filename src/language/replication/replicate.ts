@@ -73,10 +73,11 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
 
   const horizon = sessions?.horizon ?? null;
   const ordering = { log, layout, inputs, isQualified };
+  const names = { commands: commands.map(({ relation }) => relation), state: namesOf(state) };
   const group =
     batching === null
       ? addDirectLog(expansion, role, ordering)
-      : addBatchedLog(expansion, role, { ...ordering, ...batching, horizon, hint });
+      : addBatchedLog(expansion, role, { ...ordering, ...batching, ...names, horizon, hint });
   const rows = [...state, ...group.state];
   const unreplicated = expansion.role(role);
   keepInMemory(expansion, role, new Set(namesOf(rows)), restore);

@@ -59,7 +59,9 @@ const serviceSorts: Readonly<Record<string, string>> = {
   replicated: 'service',
   partitioned: 'service',
   batched: 'log',
+  marked: 'log',
   keyed: 'role',
+  reading: 'role',
 };
 
 function servicesOf(

@@ -5,8 +5,9 @@
  * ```
  * program  program(service...)
  * service  replicated(log, role) | partitioned<keys>(log, role)
- * log      log<name> | batched<name>
+ * log      log<name> | batched<name> | marked<reads>(log)
  * role     role<name> | keyed<keys>(role)       the role, with keys by which it can be partitioned
+ *          | reading<reads>(role)               the role, with requests that change no state
  * ```
  *
  * A term of the root is a design. Its expansion is a flat program, which `saturate.ts` searches.
@@ -16,17 +17,19 @@ import { at, defined, invariant } from '../../base/assert.ts';
 import type { RejectedRewrite } from '../../base/search-record.ts';
 import { EGraph } from '../../egraph/egraph.ts';
 import type { ClassId, NodeId } from '../../egraph/ids.ts';
+import type { Pattern } from '../../egraph/match/pattern.ts';
 import { parseRule } from '../../egraph/match/pattern-text.ts';
 import type { Rule as EGraphRule } from '../../egraph/rule.ts';
 import { saturate as saturateEGraph } from '../../egraph/saturate.ts';
 import { asSequential } from '../../language/ir/design.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
-import type { Program } from '../../language/ir/program.ts';
+import type { Program, Role } from '../../language/ir/program.ts';
+import { readsOf } from '../../language/replication/reads.ts';
 import type { RefinementRule } from './rule.ts';
 import { type SaturateOptions, saturate } from './saturate.ts';
 
-/** A name, or the keys of a role's inputs and relations. */
-export type ServicePayload = string | Keys;
+/** A name, the keys of a role's inputs and relations, or the names of its reads. */
+export type ServicePayload = string | Keys | readonly string[];
 
 export interface ServiceRuleDefinition {
   readonly name: string;
@@ -38,6 +41,8 @@ export interface ServiceRuleDefinition {
   readonly theorem: string;
   /** Finds the keys that the pattern needs, as partitionings of the role without its log. */
   readonly keys?: Pick<RefinementRule, 'choose' | 'where' | 'witness'>;
+  /** True if the pattern needs the role's reads. */
+  readonly needsReads?: true;
 }
 
 export interface ServiceRule extends ServiceRuleDefinition {
@@ -56,6 +61,7 @@ export interface ServiceTerm {
   readonly role: string;
   readonly isBatched: boolean;
   readonly keys: Keys | null;
+  readonly reads: readonly string[] | null;
   /** The e-nodes of the service and of its log. */
   readonly nodes: readonly NodeId[];
 }
@@ -81,8 +87,13 @@ export async function saturateServices(
   const egraph = new EGraph<ServicePayload>();
   const replicated = written.roles.filter(({ log }) => log !== undefined);
   const { keysOf, declined } = await findKeys(written, replicated.length > 0 ? rules : [], options);
-  const services = replicated.map(({ name, log }) => {
+  const reader = rules.find(({ needsReads }) => needsReads);
+  const services = replicated.map((declared) => {
+    const { name, log } = declared;
     const role = egraph.add('role', [], name);
+    const { reads, refused } = findReads(written, declared, reader);
+    if (reads.length > 0) egraph.union(role, egraph.add('reading', [role], reads));
+    declined.push(...refused);
     for (const keys of keysOf(name)) egraph.union(role, egraph.add('keyed', [role], keys));
     return egraph.add('replicated', [egraph.add('log', [], log), role]);
   });
@@ -92,7 +103,6 @@ export async function saturateServices(
     egraph,
     rules.map(({ rewrite }) => rewrite),
   );
-  const operatorOf = ({ rewrite: { right } }: ServiceRule) => ('op' in right ? right.op : '');
   const applied = rules.map(
     (rule) => [rule.name, egraph.nodesWith(operatorOf(rule)).length] as const,
   );
@@ -106,16 +116,44 @@ export async function saturateServices(
   };
 }
 
+/** Returns the operator that a rule introduces. */
+function operatorOf({ rewrite: { left, right } }: ServiceRule): string {
+  const operatorsIn = (pattern: Pattern<ServicePayload>): readonly string[] =>
+    'op' in pattern ? [pattern.op, ...pattern.children.flatMap(operatorsIn)] : [];
+  const used = 'op' in right ? operatorsIn(right) : [];
+  const added = used.find((op) => !operatorsIn(left).includes(op));
+  return defined(added, 'a service rule adds an operator');
+}
+
 function termsOf(egraph: EGraph<ServicePayload>, id: ClassId, role: string): ServiceTerm[] {
   const oldestFirst = (of: ClassId) => egraph.nodesOf(of).toSorted((a, b) => a - b);
   return oldestFirst(id).flatMap((service) => {
     const { payload, children } = egraph.node(service);
-    const keys = typeof payload === 'object' ? payload : null;
+    const keys = typeof payload === 'object' && !isNames(payload) ? payload : null;
     return oldestFirst(at(children, 0)).map((log) => {
-      const isBatched = egraph.node(log).op === 'batched';
-      return { role, isBatched, keys, nodes: [service, log] };
+      const { op, payload: names, children: inner } = egraph.node(log);
+      const batched = inner.flatMap((each) => oldestFirst(each).slice(-1));
+      const reads = isNames(names) ? names : null;
+      return { role, isBatched: op !== 'log', keys, reads, nodes: [service, log, ...batched] };
     });
   });
+}
+
+function isNames(payload: ServicePayload | undefined): payload is readonly string[] {
+  return Array.isArray(payload);
+}
+
+/** Returns the reads that one replica may execute, and the reasons against the other reads. */
+function findReads(written: Program, role: Role, rule: ServiceRule | undefined) {
+  const reads: string[] = [];
+  const refused: RejectedRewrite[] = [];
+  if (rule === undefined) return { reads, refused };
+  for (const { channel, obstacle: reason } of readsOf(written, role)) {
+    const where = { rule: rule.name, at: role.name, condition: 'no state' };
+    if (reason === null) reads.push(channel);
+    else refused.push({ ...where, reason, verdict: 'not-applicable', counterexample: [] });
+  }
+  return { reads, refused };
 }
 
 /** Searches the program without logs and sessions, in which clients may address partitions. */

@@ -17,6 +17,7 @@ import { boolSort, intSort } from '../smt/sort.ts';
 import { columnFunction, derivedBy, messageSorts, type Source } from './clause.ts';
 import { all, allIntegers, type Fact, type FactSet, hasSorts, some, someInteger } from './logic.ts';
 import type { Proof, Statement } from './proof.ts';
+import { isRead } from './reads.ts';
 import { arbitraryTick, clausesOf, relationNamed, type Tick, union } from './tick.ts';
 
 const { and, equal, implies, not, or } = smt;
@@ -83,16 +84,28 @@ function evaluate(tick: Tick, relation: string, values: readonly Expression[], f
 
 const column = (index: number): Expression => variable(`v${index}`);
 
+/** A group has one queue, or two if the second one holds its reads. */
+function queuesOf({ reads }: ServiceParts) {
+  const hasMarkers = reads.length > 0;
+  return {
+    groupOf: (queue: Term): Term => (hasMarkers ? smt.div(queue, 2) : queue),
+    holdsReads: (queue: Term): Formula =>
+      hasMarkers ? equal(smt.mod(queue, 2), smt.integer(1)) : smt.falsity,
+  };
+}
+
 /** Every input becomes a command, and inputs with equal keys go to the same group. */
-function claimRouting(proof: Proof, tick: Tick, { routes, name }: ServiceParts): void {
+function claimRouting(proof: Proof, tick: Tick, service: ServiceParts): void {
+  const { routes, name } = service;
+  const { groupOf, holdsReads } = queuesOf(service);
   const [, commandSort] = tick.sorts(name('command'));
   const clauses = clausesOf(tick.role, 'now', name('command'));
-  const goesTo = (channel: string, input: Fact, group: Term): Formula => {
+  const goesTo = (channel: string, input: Fact, queue: Term): Formula => {
     const read = ({ relation }: Source): FactSet =>
       relation === channel ? (fact) => smt.equalAll(fact, input) : () => smt.falsity;
     const derived = clauses.map((clause) => derivedBy(tick, clause, read));
     return some([defined(commandSort, 'a command')], (command) =>
-      or(derived.map((facts) => facts([group, ...command]))),
+      or(derived.map((facts) => facts([queue, ...command]))),
     );
   };
   const keyOf = (channel: string, input: Fact): Fact => {
@@ -101,8 +114,8 @@ function claimRouting(proof: Proof, tick: Tick, { routes, name }: ServiceParts):
   };
   const everyRouted = (channel: string, holds: (key: Fact, group: Term) => Formula): Formula =>
     all([intSort, ...tick.sorts(channel)], (fact) => {
-      const [group, input] = [at(fact, 0), fact.slice(1)];
-      return implies(goesTo(channel, input, group), holds(keyOf(channel, input), group));
+      const [queue, input] = [at(fact, 0), fact.slice(1)];
+      return implies(goesTo(channel, input, queue), holds(keyOf(channel, input), groupOf(queue)));
     });
   const channels = [...routes.keys()];
   const parts = channels.flatMap((channel, index) => [
@@ -122,16 +135,25 @@ function claimRouting(proof: Proof, tick: Tick, { routes, name }: ServiceParts):
     })),
   ]);
   proof.claimAll({ lemma: 'routing', title: 'commands go to the groups of their keys' }, parts);
+  const relation = name('command');
+  const isMarked = (fact: Fact): Formula =>
+    implies(holdsReads(at(fact, 0)), isRead(tick, service, { relation, fact, column: 1 }));
+  proof.claim({
+    lemma: 'routing',
+    title: 'only reads go to the queue of the markers',
+    goal: everyFact(tick, relation, () => tick.facts(relation), isMarked),
+  });
 }
 
-/** A batch holds only commands that were received for its group, and no command is dropped. */
-function claimPacking(proof: Proof, tick: Tick, { name }: ServiceParts): void {
+/** A batch holds only commands that were received for its queue, and no command is dropped. */
+function claimPacking(proof: Proof, tick: Tick, service: ServiceParts): void {
+  const { name } = service;
   const [command, open] = [name('command'), name('open')];
   const [commandSort, packedSort] = [at(tick.sorts(command), 1), at(tick.sorts(open), 1)];
   const has = (batch: Term, x: Term): Formula => uninterpreted('has', [batch, x], boolSort);
   const received: FactSet = (fact) => uninterpreted('was received', fact, boolSort);
-  const isValid = (group: Term, batch: Term): Formula =>
-    all([commandSort], (x) => implies(has(batch, at(x, 0)), received([group, ...x])));
+  const isValid = (queue: Term, batch: Term): Formula =>
+    all([commandSort], (x) => implies(has(batch, at(x, 0)), received([queue, ...x])));
   const zero = smt.integer(0);
   const pack = (x: Term): Term =>
     at(evaluate(tick, command, [call('pack', column(1))], [zero, x]), 0);
@@ -155,51 +177,60 @@ function claimPacking(proof: Proof, tick: Tick, { name }: ServiceParts): void {
   ];
   const grown = name('grown');
   const everyGrown = (holds: FactSet) => everyFact(tick, grown, () => tick.facts(grown), holds);
-  const grows = ([group]: Fact): Formula =>
-    some([packedSort, intSort], (rest) => tick.facts(grown)([defined(group, 'a group'), ...rest]));
+  const grows = ([queue]: Fact): Formula =>
+    some([packedSort, intSort], (rest) => tick.facts(grown)([defined(queue, 'a queue'), ...rest]));
   const hasCommand = (fact: Fact): Formula =>
     some([commandSort], (x) =>
       and([tick.facts(command)([at(fact, 0), ...x]), has(at(fact, 1), at(x, 0))]),
     );
   const staysOrLeaves = (fact: Fact): Formula =>
     or([union(tick.derivations('next', open))(fact), tick.facts(name('closed'))(fact.slice(0, 2))]);
+  const isAddressed = (fact: Fact): Formula => {
+    const { groupOf, holdsReads } = queuesOf(service);
+    const batch = [at(fact, 1), at(fact, 4)];
+    const [size] = evaluate(tick, open, [call('size', call('unpack', column(1)))], batch);
+    const reads = smt.ite(holdsReads(at(fact, 1)), defined(size, 'it was evaluated'), zero);
+    return and([equal(at(fact, 0), groupOf(at(fact, 1))), equal(at(fact, 5), reads)]);
+  };
   const title = 'batches hold the commands that were received';
   proof.claimAll({ lemma: 'packing', title, given }, [
     ...preserved(tick, invariant),
     {
-      title: 'a submitted batch holds only commands that were received for its group',
-      goal: everyMessage(tick, name('submit'), (fact) => isValid(at(fact, 0), at(fact, 3))),
+      title: 'a submitted batch holds only commands that were received for its queue',
+      goal: everyMessage(tick, name('submit'), (fact) => isValid(at(fact, 1), at(fact, 4))),
+    },
+    {
+      title: 'a batch goes to the group of its queue, and only a marker has a number of reads',
+      goal: everyMessage(tick, name('submit'), isAddressed),
     },
     { title: 'a batch that grows has the new command', goal: everyGrown(hasCommand) },
   ]);
   proof.claimAll({ lemma: 'packing', title: 'no command is dropped' }, [
     {
-      title: 'a command makes a batch of its group grow',
+      title: 'a command makes a batch of its queue grow',
       goal: everyFact(tick, command, () => tick.facts(command), grows),
     },
     { title: 'a batch that grows stays open, or is closed', goal: everyGrown(staysOrLeaves) },
   ]);
 }
 
-/** The field `commands` of a `Batch`. */
-function commandsOf(tick: Tick, relation: string, fact: Fact, index: number): Term {
-  return at(
-    evaluate(tick, relation, [{ kind: 'component', of: column(index), index: 4 }], fact),
-    0,
-  );
+/** Returns the fields `commands` and `reads` of the `Batch` in a column. */
+function contentsOf(tick: Tick, relation: string, fact: Fact, index: number): Fact {
+  const field = (at: number): Expression => ({ kind: 'component', of: column(index), index: at });
+  return evaluate(tick, relation, [field(4), field(5)], fact);
 }
 
-/** The entry role passes the packed commands on unchanged. */
+/** The entry role passes the packed commands and their number of reads on unchanged. */
 function claimProposing(proof: Proof, tick: Tick, { name }: ServiceParts): void {
   const [submit, stamped] = [name('submit'), name('stamped')];
-  const wasSubmitted = (commands: Term): Formula =>
+  const wasSubmitted = (contents: Fact): Formula =>
     some(tick.sorts(submit), (fact) =>
-      and([tick.facts(submit)(fact), equal(at(fact, 3), commands)]),
+      and([tick.facts(submit)(fact), smt.equalAll(fact.slice(4), contents)]),
     );
   proof.claim({
     lemma: 'proposing',
     title: 'the log gets the packed commands that were submitted',
-    goal: everyMessage(tick, stamped, (fact) => wasSubmitted(commandsOf(tick, stamped, fact, 0))),
+    goal: everyMessage(tick, stamped, (fact) => wasSubmitted(contentsOf(tick, stamped, fact, 0))),
   });
 }
 
@@ -214,6 +245,7 @@ function claimUnpacking(proof: Proof, tick: Tick, { name }: ServiceParts): void 
   const packedAt = (slot: Term): Term =>
     uninterpreted('batch at', [slot], at(tick.sorts(batch), 1));
   const isVacant = (slot: Term): Formula => uninterpreted('is vacant', [slot], boolSort);
+  const readsAt = (slot: Term): Term => uninterpreted('reads at', [slot], intSort);
   const first = (slot: Term): Term => uninterpreted('first position', [slot], intSort);
   const listAt = (slot: Term): Term =>
     at(evaluate(tick, batch, [call('unpack', column(1))], [slot, packedAt(slot)]), 0);
@@ -230,24 +262,36 @@ function claimUnpacking(proof: Proof, tick: Tick, { name }: ServiceParts): void 
   });
   const isFilled = (slot: Term, value: Term, expected: Term): Formula =>
     and([not(isVacant(slot)), equal(value, expected)]);
+  const isMarker = (slot: Term): Formula =>
+    and([not(isVacant(slot)), smt.less(smt.integer(0), readsAt(slot))]);
+  const markers = allIntegers((slot) =>
+    implies(isMarker(slot), equal(readsAt(slot), sizeAt(slot))),
+  );
+  const isDelivered = (fact: Fact): Formula => {
+    const slot = at(fact, 0);
+    const contents = contentsOf(tick, delivered, fact, 1);
+    return and([not(isVacant(slot)), smt.equalAll(contents, [packedAt(slot), readsAt(slot)])]);
+  };
   const invariant: Invariant = new Map<string, FactSet>([
     [origin, (fact) => equal(at(fact, 1), first(at(fact, 0)))],
     [batch, (fact) => isFilled(at(fact, 0), at(fact, 1), packedAt(at(fact, 0)))],
     [unpacked, (fact) => isFilled(at(fact, 0), at(fact, 1), listAt(at(fact, 0)))],
     [name('vacant'), (fact) => isVacant(at(fact, 0))],
+    [
+      name('marker'),
+      (fact) => and([isMarker(at(fact, 0)), equal(at(fact, 1), readsAt(at(fact, 0)))]),
+    ],
   ]);
   // The log's contract gives each slot one value, and the replica saves only facts of `origin`.
   const assumed: Invariant = new Map<string, FactSet>([
-    [
-      delivered,
-      (fact) => isFilled(at(fact, 0), commandsOf(tick, delivered, fact, 1), packedAt(at(fact, 0))),
-    ],
+    [delivered, isDelivered],
     [skipped, (fact) => isVacant(at(fact, 0))],
     [name('savedOrigin'), (fact) => equal(at(fact, 2), first(at(fact, 1)))],
   ]);
   const given = [
     { text: 'the first position of each slot', formula: positions },
     { text: 'the first position', formula: equal(first(smt.integer(0)), smt.integer(0)) },
+    { text: 'the number of reads in a marker', formula: markers },
     ...stated(tick, new Map([...invariant, ...assumed])),
   ];
   const isElement = (x: Term, position: Term): Formula =>
@@ -273,6 +317,19 @@ function claimUnpacking(proof: Proof, tick: Tick, { name }: ServiceParts): void 
       title: 'only the position of a vacant slot is skipped',
       goal: ofView(name('skip'), (fact) =>
         someInteger((slot) => and([isVacant(slot), equal(at(fact, 0), first(slot))])),
+      ),
+    },
+    {
+      title: 'the replica passes only to the end of its current slot, if that holds a marker',
+      goal: ofView(name('passes'), (fact) =>
+        some([intSort, intSort], (current) => {
+          const end = first(smt.add([at(current, 0), one]));
+          return and([
+            tick.facts(origin)(current),
+            isMarker(at(current, 0)),
+            equal(at(fact, 0), end),
+          ]);
+        }),
       ),
     },
   ]);

@@ -17,6 +17,7 @@ import { type Checked, type Designed, withDesign } from '../../language/syntax/l
 import type { Solver } from '../smt/solver.ts';
 import { claimBatching } from './batching.ts';
 import { Proof, type StepCertificate, withoutChecks } from './proof.ts';
+import { claimReadsKeepState } from './reads.ts';
 import { certifyStep } from './step.ts';
 import type { Witness } from './witness.ts';
 
@@ -36,6 +37,7 @@ export async function certifyDesign(
   const partitionings: Promise<StepCertificate>[] = [];
   for (const parts of designed.value.services) {
     claimBatching(proof, after, parts);
+    if (parts.reads.length > 0) claimReadsKeepState(proof, after, parts);
     const keys = designOf(design, parts.role)?.keys;
     if (keys == null) continue;
     proof.assume(`a retry of a request to \`${parts.role}\` repeats the request's key`);

@@ -148,7 +148,13 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('partition'), keys }),
   z.object({
     kind: z.literal('design'),
-    design: byName(z.object({ isBatched: z.boolean(), keys: keys.nullable() })),
+    design: byName(
+      z.object({
+        isBatched: z.boolean(),
+        keys: keys.nullable(),
+        reads: z.array(z.string()).exactOptional(),
+      }),
+    ),
   }),
   z.object({
     kind: z.literal('protocol'),

@@ -13,7 +13,7 @@ import { roleLoads } from '../../../src/optimizer/extract/component-load.ts';
 import { simulateAndCheck } from '../../../src/tools/api/simulate.ts';
 import { filesUnder, root } from '../../support/files.ts';
 import { readImport, shippedSource } from '../../support/protocols.ts';
-import { accountKeys, designed, loadService } from '../../support/services.ts';
+import { accountKeys, catalogReads, designed, loadService } from '../../support/services.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
 
 const logs = {
@@ -43,6 +43,31 @@ for (const [log, declaration] of Object.entries(logs)) {
     });
   }
 }
+
+const markers: Design = { catalog: { isBatched: true, keys: null, reads: catalogReads } };
+
+for (const [log, declaration] of Object.entries(logs)) {
+  const seeds = log === 'paxos' ? [0] : [0, 1, 2];
+  test(
+    `markers over ${log} are linearizable (seeds ${seeds})`,
+    soakUnless(log === 'paxos'),
+    async () => {
+      const { program } = designed(loadService('catalog', declaration), markers);
+      for (const seed of seeds) {
+        const options = { seed, commands: 300, keys: 4, faults: faultNames };
+        const { verdict, linearizable } = await simulateAndCheck(program, options);
+        expect([verdict, linearizable?.kind]).toEqual(['ok', 'linearizable']);
+      }
+    },
+  );
+}
+
+test('a write in a marker makes the replicas diverge (seed 0)', async () => {
+  const wrong = { catalog: { isBatched: true, keys: null, reads: ['list'] } };
+  const { program } = designed(loadService('catalog'), wrong);
+  const { linearizable } = await simulateAndCheck(program, { seed: 0, commands: 3000, keys: 4 });
+  expect(linearizable?.kind).toBe('violated');
+});
 
 test('under load, many commands share a slot (seed 0)', async () => {
   const { program } = designed(loadService('counter'), {

@@ -10,7 +10,13 @@ import type { Checked } from '../../../src/language/syntax/load.ts';
 import { certifyDesign } from '../../../src/proof/certify/design.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { programOf } from '../../support/protocols.ts';
-import { accountKeys, designed, loadService, withTemplateChange } from '../../support/services.ts';
+import {
+  accountKeys,
+  catalogReads,
+  designed,
+  loadService,
+  withTemplateChange,
+} from '../../support/services.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
 
 const solver = createSolver({ workersMax: 1 });
@@ -71,17 +77,17 @@ const mutants: Readonly<Record<string, readonly [from: string, to: string]>> = {
     'skip(p) :- origin(s, p), vacant(s)',
     'skip(p) :- origin(s, p), vacant(_)',
   ],
-  'a growing batch drops the new command': ['grown(g, concat(b, p),', 'grown(g, b,'],
+  'a growing batch drops the new command': ['grown(q, concat(b, p),', 'grown(q, b,'],
   'a command joins the batch of another group': [
-    'piece(g, p), open(g, b, n)',
-    'piece(g, p), open(_, b, n)',
+    'piece(q, p), open(q, b, n)',
+    'piece(q, p), open(_, b, n)',
   ],
-  'a full batch is dropped': ['grown(g, b, n), n >= batchSize', 'grown(g, b, n), n > batchSize'],
+  'a full batch is dropped': ['grown(q, b, n), n >= batchSize', 'grown(q, b, n), n > batchSize'],
   'a batch is repeated for another group': [
-    'late(g), probing(g, n, b)',
-    'late(g), probing(_, n, b)',
+    'late(q), probing(q, n, b)',
+    'late(q), probing(_, n, b)',
   ],
-  'the entry doubles a batch': ['commands: b}', 'commands: concat(b, b)}'],
+  'the entry doubles a batch': ['commands: b,', 'commands: concat(b, b),'],
 };
 
 test.for(Object.entries(mutants))('Z3 does not certify that %s', soak, async ([, [from, to]]) => {
@@ -89,6 +95,49 @@ test.for(Object.entries(mutants))('Z3 does not certify that %s', soak, async ([,
   const read = withTemplateChange('batched', from, to);
   const original = loadService('accounts', 'replicate all by raft tolerating 1', read);
   const { status, problems } = await certify(original);
+  expect(status).not.toBe('certified');
+  expect(problems.join()).not.toContain('expansion');
+});
+
+const withMarkers = (reads: readonly string[]): Design => ({
+  catalog: { isBatched: true, keys: null, reads },
+});
+
+test('markers are certified for reads that scan, aggregate and may fault', async () => {
+  const { status, problems } = await certify(loadService('catalog'), withMarkers(catalogReads));
+  expect({ status, problems }).toEqual({ status: 'certified', problems: [] });
+});
+
+test('a write in a marker is refuted', async () => {
+  const { status, problems } = await certify(loadService('catalog'), withMarkers(['list']));
+  expect(status).toBe('refuted');
+  expect(problems.join()).toContain('a read does not change');
+});
+
+test('a read that is once is refuted, because it changes the sessions', soak, async () => {
+  const once = { store: { isBatched: true, keys: null, reads: ['get'] } };
+  const { problems } = await certify(loadService('store'), once);
+  expect(problems.join()).toContain('refuted: a read does not change');
+});
+
+const markerMutants: Readonly<Record<string, readonly [from: string, to: string]>> = {
+  'a batch of writes counts as a marker': ['q % queues == 1', 'q % queues == 0'],
+  'a marker goes to another group': ['q / queues', 'q'],
+  'the entry changes the number of reads': ['reads: k}', 'reads: k + 1}'],
+  'a replica passes over a write after the marker': [
+    'marked(s, first + k)',
+    'marked(s, first + k + 1)',
+  ],
+  'a replica takes any batch for a marker': ['x.reads > 0', 'x.reads >= 0'],
+  'a replica uses the marker of another slot': [
+    'marker(s, k), !unpacked',
+    'marker(_, k), !unpacked',
+  ],
+};
+
+test.for(Object.entries(markerMutants))('Z3 refuses that %s', soak, async ([, [from, to]]) => {
+  const original = loadService('catalog', undefined, withTemplateChange('batched', from, to));
+  const { status, problems } = await certify(original, withMarkers(catalogReads));
   expect(status).not.toBe('certified');
   expect(problems.join()).not.toContain('expansion');
 });

@@ -4,14 +4,13 @@
  */
 
 import { at } from '../../../base/assert.ts';
-import { reachable } from '../../../base/graph.ts';
 import { sortedBy } from '../../../base/order.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { componentOfRole } from '../../../language/analysis/component.ts';
 import { partitioningPolicies } from '../../../language/analysis/partitioning/policies.ts';
-import { derivedFrom } from '../../../language/ir/clause.ts';
 import type { Program, Role } from '../../../language/ir/program.ts';
 import { inboundChannels, outboundChannels, roleNamed } from '../../../language/ir/schema.ts';
+import { changesState } from '../../../language/replication/reads.ts';
 import { type Fact, printValue } from '../../exec/value.ts';
 
 export interface RoleModel {
@@ -81,13 +80,4 @@ function obstacleIn(program: Program, role: Role): string | null {
   const hasDelays = role.clauses.some(({ body }) => body.some(({ kind }) => kind === 'expired'));
   if (hasDelays || role.timers.length > 0) return 'has timers';
   return outputs.some(({ flags }) => flags.stale) ? 'may give stale replies' : null;
-}
-
-/** Checks whether an input can reach a fact that outlasts its tick. */
-function changesState({ clauses, relations }: Role, input: string): boolean {
-  const affected = reachable([input], (name) => derivedFrom(clauses, name));
-  return (
-    clauses.some(({ kind, head }) => kind === 'next' && affected.has(head.relation)) ||
-    relations.some(({ name, durable }) => durable && affected.has(name))
-  );
 }

@@ -222,11 +222,14 @@ function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): stri
 }
 
 function groupTexts({ plan }: PlanDocument): readonly string[] {
-  return (plan.groups ?? []).map(({ role, log, tolerates, count, partitionKey, batched }) => {
-    const byKey = partitionKey.length > 0 ? ` by ${partitionKey.join(', ')}` : '';
-    const groups = `${counted(count, 'group')}${byKey} on ${batched ? 'batched ' : ''}${log}`;
-    return `${role}: ${groups}; a group tolerates ${counted(tolerates, 'failure')}`;
-  });
+  return (plan.groups ?? []).map(
+    ({ role, log, tolerates, count, partitionKey, batched, reads }) => {
+      const byKey = partitionKey.length > 0 ? ` by ${partitionKey.join(', ')}` : '';
+      const groups = `${counted(count, 'group')}${byKey} on ${batched ? 'batched ' : ''}${log}`;
+      const shared = reads === undefined ? '' : `; one replica executes each ${reads.join(' or ')}`;
+      return `${role}: ${groups}${shared}; a group tolerates ${counted(tolerates, 'failure')}`;
+    },
+  );
 }
 
 /** States the routes that clients must know. */
