@@ -4,7 +4,8 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { at, defined } from '../../src/base/assert.ts';
+import { defined } from '../../src/base/assert.ts';
+import { median } from '../../src/service/measure/statistics.ts';
 import { headerLines, tableLine } from '../markdown-table.ts';
 
 /** Consecutive runs of one command. All figures are the plan's capacity over the original's. */
@@ -12,8 +13,9 @@ export interface Series {
   /** The arguments of `optimize bench`. */
   readonly command: string;
   readonly commit: string;
-  readonly machines: readonly [original: number, plan: number];
-  readonly predicted: number;
+  /** The processes and the prediction were not recorded for the oldest runs. */
+  readonly machines?: readonly [original: number, plan: number];
+  readonly predicted?: number;
   readonly runs: readonly { readonly ratio: number; readonly verdict: string }[];
 }
 
@@ -27,23 +29,21 @@ export function recordedSeries(): readonly Series[] {
 const times = (ratio: number): string => `${ratio.toFixed(2)}x`;
 
 function figuresOf({ runs }: Series): { readonly median: string; readonly range: string } {
-  const sorted = runs.map(({ ratio }) => ratio).sort((a, b) => a - b);
-  const middle = (sorted.length - 1) / 2;
-  const median = (at(sorted, Math.floor(middle)) + at(sorted, Math.ceil(middle))) / 2;
-  const range = `${times(Math.min(...sorted))} to ${times(Math.max(...sorted))}`;
-  return { median: times(median), range };
+  const ratios = runs.map(({ ratio }) => ratio);
+  const range = `${times(Math.min(...ratios))} to ${times(Math.max(...ratios))}`;
+  return { median: times(median(ratios)), range };
 }
 
 /** The latest series of the default plan of Paxos, for the README. */
 export function paxosSummary(): string {
   const found = recordedSeries().findLast(({ command }) => command === 'paxos.ir');
   const series = defined(found, 'Paxos has been measured');
-  const { median, range } = figuresOf(series);
-  const [before, after] = series.machines;
+  const figures = figuresOf(series);
+  const [before, after] = defined(series.machines, 'new series have their processes');
   return [
-    `The optimized Paxos measured **${median}** the original's capacity, on ${after} processes instead of ${before}.`,
-    `That is the median of ${series.runs.length} consecutive runs, which range from ${range}.`,
-    `The optimizer predicted ${times(series.predicted)}.`,
+    `The optimized Paxos measured **${figures.median}** the original's capacity, on ${after} processes instead of ${before}.`,
+    `That is the median of ${series.runs.length} consecutive runs, which range from ${figures.range}.`,
+    `The optimizer predicted ${times(defined(series.predicted, 'and their prediction'))}.`,
   ].join('\n');
 }
 
@@ -53,8 +53,8 @@ export function paxosTable(): string {
   const rows = recordedSeries().map((series) => [
     `\`${series.command}\``,
     series.commit,
-    series.machines.join(' to '),
-    times(series.predicted),
+    series.machines?.join(' to ') ?? '',
+    series.predicted === undefined ? '' : times(series.predicted),
     figuresOf(series).median,
     series.runs.map(({ ratio, verdict }) => `${times(ratio)} ${verdict}`).join(', '),
   ]);

@@ -50,10 +50,17 @@ import type { Measured } from './extract/component-load.ts';
 import type { CostModel } from './extract/cost-model.ts';
 import { tableWithRouteCosts } from './extract/costly-routes.ts';
 import { Exclusions, requiringWitness } from './extract/exclusions.ts';
-import { type Extracted, extractPlan, machineCap } from './extract/extract.ts';
+import { type Extracted, machineCap } from './extract/extract.ts';
 import { isBetter, onlyIfCheaper } from './extract/if-cheaper.ts';
 import { functionKeys, instrument } from './extract/instrument.ts';
 import { factsOf, rateOf } from './extract/measured-facts.ts';
+import {
+  type Cluster,
+  extractFitting,
+  findShortage,
+  machineLimit,
+  onCluster,
+} from './extract/on-machines.ts';
 import { stepsOf } from './extract/place.ts';
 import type { PlanRoot, PlanTable } from './extract/plan-table.ts';
 import { checkedPrediction } from './extract/predict.ts';
@@ -78,6 +85,7 @@ import {
   isWorthSearching,
   lineageOf,
   scalableRoles,
+  sparesOf,
   type Variant,
   variantsOf,
 } from './variants.ts';
@@ -94,6 +102,8 @@ export interface OptimizeRequest {
   readonly serviceRules?: readonly ServiceRule[];
   /** The machine limit. Null means three times the machines of the original. */
   readonly machinesMax: number | null;
+  /** The most processes on one machine. If it is given, the plan has a placement. */
+  readonly cores?: number;
   /** The target throughput in commands per second. Null means as high as possible. */
   readonly target: number | null;
   readonly seed: number;
@@ -145,6 +155,12 @@ export async function optimize(
   const loaded = loadProgram(request.source, { set: request.set ?? {} });
   if (loaded.kind === 'err') return loaded;
   const base = loaded.value.program;
+  const { cores } = request;
+  const machines = cores === undefined ? request.machinesMax : machineLimit(base, request, cores);
+  // Without cores or logs, a program that is too large may still shrink by fusion.
+  const mustFit = cores !== undefined || loaded.value.written.roles.some(({ log }) => log);
+  const shortage = mustFit && machines !== null ? findShortage(base, machines, cores ?? 1) : null;
+  if (shortage !== null) return err([shortage]);
 
   // The solver takes a second to start, so start it while the program is being measured.
   const solver = createSolver();
@@ -155,7 +171,10 @@ export async function optimize(
     report(request, 'measure', `${base.name} as written`);
     const input = await measuredVariants(loaded.value, request, solver);
     if (input.kind === 'err') return input;
-    return await bestCheckedPlan(input.value, request, solver);
+    if (cores === undefined) return await bestCheckedPlan(input.value, request, solver);
+    const cluster = { cores, machines, spares: sparesOf(input.value.variants) };
+    const inCores = { ...request, machinesMax: machines && machines * cores };
+    return await bestCheckedPlan({ ...input.value, cluster }, inCores, solver);
   } finally {
     await solver.dispose();
   }
@@ -174,6 +193,8 @@ interface Variants {
   readonly variants: readonly Variant[];
   readonly services: ServiceSpace;
   readonly declined: readonly RejectedRewrite[];
+  /** Present if the plan must be placed. The request's machine limit then counts cores. */
+  readonly cluster?: Cluster;
 }
 
 /** Profiles the original, and the expansions of its designs. */
@@ -265,7 +286,8 @@ async function bestCheckedPlan(
       search: signal?.aborted === true ? { ...stopped, stop: 'interrupted' } : stopped,
     };
     const assumed = [...assumedBy(best, results), ...assumedOfLogs(base)];
-    const document = withCertificate(plan, results, solver.engine, assumed);
+    const placed = input.cluster ? onCluster(plan, input.cluster) : plan;
+    const document = withCertificate(placed, results, solver.engine, assumed);
     const { variant, saturated, extracted, reached } = best;
     const services = { services: input.services, terms: variant.terms };
     return ok({ document, ...services, saturated, extracted, reached, certificates: results });
@@ -521,7 +543,7 @@ async function search(
 /** Extracts the best plan of all variants. The first is the original. */
 async function extract(
   searches: readonly Searched[],
-  { services, declined }: Variants,
+  { services, declined, cluster }: Variants,
   exclusions: Exclusions,
   request: OptimizeRequest,
 ): Promise<Candidate> {
@@ -535,7 +557,8 @@ async function extract(
     const table = tableWithRouteCosts(spaceOf(each), each.measured, original, request);
     tables.push(await runTimeSliced(table, request.signal));
   }
-  const extracted = await runTimeSliced(extractPlan(tables, original, request), request.signal);
+  const extraction = extractFitting(tables, original, request, cluster ?? null);
+  const extracted = await runTimeSliced(extraction, request.signal);
   const chosen = defined(
     searches.find(({ roots }) => roots === extracted.table.searched.roots),
     'a plan belongs to a variant',

@@ -106,6 +106,12 @@ export function scalableRoles({ program, counts = [] }: Variant): ReadonlySet<st
   return new Set([...grouped.map(({ name }) => name), ...counts.flatMap(({ role }) => role ?? [])]);
 }
 
+/** Returns the batchers of all variants, with the number of them that must be on different machines. */
+export function sparesOf(variants: readonly Variant[]): ReadonlyMap<string, number> {
+  const counts = variants.flatMap((variant) => variant.counts ?? []);
+  return new Map(counts.flatMap(({ role, min }) => (role === null ? [] : [[role, min]])));
+}
+
 /** Expands and profiles the design of these terms. Returns the reason if that fails. */
 async function variantWith(
   { checked: before }: Variant,
@@ -132,7 +138,7 @@ async function variantWith(
 function countsOf(
   { program }: Designed,
   measured: Measured,
-  { role, batcher, batchers, groups, name }: ServiceParts,
+  { role, batcher, batchers, batchersMin: min, groups, name }: ServiceParts,
   design: Design,
 ): readonly Count[] {
   const load = defined(roleLoads(measured).get(batcher), 'a batcher has a load');
@@ -144,7 +150,6 @@ function countsOf(
   const requests = commands.filter(({ channel }) => isFromClients(channel));
   // Other roles send to the first batchers only, so more batchers share only the clients' commands.
   const shared = messagesOf(requests) / messagesOf(commands) || 0;
-  const min = membersOf(program, batcher);
   const shareOf = (count: number): number => 1 - shared + (shared * min) / count;
   const counts: Count[] = [{ parameter: batchers, min, role: batcher, shareOf }];
   if (groups === null) return counts;

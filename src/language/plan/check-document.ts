@@ -14,6 +14,7 @@ import {
   type RoleDescription,
 } from './describe.ts';
 import type { Deployment, PlanDocument } from './document.ts';
+import { findMisplaced, type Hardware, placeOnMachines } from './machines.ts';
 import { codecMessages } from './messages.ts';
 
 export interface DocumentPrograms {
@@ -23,6 +24,8 @@ export interface DocumentPrograms {
   readonly base?: Program;
   /** The program loaded from `ir`. */
   readonly plan: Program;
+  /** The batchers of the design, which may share machines. */
+  readonly spares?: Hardware['spares'];
 }
 
 /**
@@ -31,10 +34,10 @@ export interface DocumentPrograms {
  */
 export type PlanUse = 'trusted' | 'to-verify';
 
-/** Returns the document's inconsistencies (PL0106, PL0107). `file` names it in diagnostics. */
+/** Returns the document's inconsistencies (PL0106, PL0107, PL0109). `file` names it in diagnostics. */
 export function checkDocument(
   document: PlanDocument,
-  { original, base = original, plan }: DocumentPrograms,
+  { original, base = original, plan, spares = new Map() }: DocumentPrograms,
   file: string,
   use: PlanUse = 'trusted',
 ): readonly Diagnostic[] {
@@ -43,10 +46,20 @@ export function checkDocument(
     codecMessages.report('PL0106', undefined, { file, problem }),
   );
   if (problems.length > 0) return problems;
+  const { cores } = document.cost;
+  const { placement = [] } = document.plan;
+  const misplaced = cores && findMisplaced(placement, describeRoles(plan), { cores, spares });
+  if (misplaced) return [codecMessages.report('PL0109', undefined, { file, problem: misplaced })];
+  const machines = cores
+    ? [placeOnMachines(describeRoles(original), { cores, spares }).length, placement.length]
+    : [machinesOf(original), machinesOf(plan)];
   const contradictions = [
     ...differences('program.parameters', document.program.parameters, parametersOf(original)),
     ...deploymentDifferences('original', document.original, original),
     ...deploymentDifferences('plan', document.plan, plan),
+    ...differences('original.machines', document.original.machines, machines[0]),
+    ...differences('plan.machines', document.plan.machines, machines[1]),
+    ...(cores ? [] : differences('plan.placement', document.plan.placement, undefined)),
     ...differences(
       'plan.groups',
       document.plan.groups ?? [],
@@ -68,13 +81,12 @@ interface Difference {
 
 function deploymentDifferences(
   field: 'original' | 'plan',
-  { machines, roles, predicted }: Deployment,
+  { roles, predicted }: Deployment,
   program: Program,
 ): readonly Difference[] {
   const described = describeRoles(program);
   const found = [
     ...differences(`${field}.roles`, roles.map(comparedFields), described.map(comparedFields)),
-    ...differences(`${field}.machines`, machines, machinesOf(program)),
   ];
   const names = described.map((role) => role.name);
   if (!names.includes(predicted.bottleneck)) {

@@ -68,6 +68,10 @@ const design = z.record(
   }),
 );
 
+const machine = z.array(
+  z.object({ role: z.string(), group: count, member: count, partition: count }),
+);
+
 const runnerUp = summary.extend({ lost: z.string() });
 
 const channel = z.object({
@@ -171,6 +175,7 @@ const cost = z.object({
   objective: z.enum(['throughput', 'latency', 'machines', 'dollars']),
   model: z.string(),
   machinesMax: count.exactOptional(),
+  cores: z.int().positive().exactOptional(),
   target: amount.exactOptional(),
   routeClients: z.literal(true).exactOptional(),
 });
@@ -191,7 +196,10 @@ const schema: z.ZodType<PlanDocument> = z.object({
   cost,
   design: design.exactOptional(),
   original: deployment,
-  plan: deployment.extend({ channels: z.array(channel) }),
+  plan: deployment.extend({
+    channels: z.array(channel),
+    placement: z.array(machine).exactOptional(),
+  }),
   runnerUp: runnerUp.exactOptional(),
   frontier: z.array(frontierPoint),
   trace: z.array(step),

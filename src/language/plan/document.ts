@@ -34,7 +34,11 @@ export interface PlanDocument {
   /** The deployment of the original program. */
   readonly original: Deployment;
   /** The deployment of `ir`. */
-  readonly plan: Deployment & { readonly channels: readonly PlanChannel[] };
+  readonly plan: Deployment & {
+    readonly channels: readonly PlanChannel[];
+    /** The processes of each machine. Present exactly if `cost.cores` is. */
+    readonly placement?: readonly Machine[];
+  };
   /** The second-best plan. Absent if no other plan was found. */
   readonly runnerUp?: RunnerUp;
   /** The Pareto front of machines against throughput, by ascending machines. */
@@ -148,6 +152,8 @@ export interface CostRequest {
   readonly model: string;
   /** The machine cap. Absent if the request was for the fewest machines that reach the target. */
   readonly machinesMax?: number;
+  /** The most processes on one machine. Absent if each process has a machine of its own. */
+  readonly cores?: number;
   /** The required throughput, in commands per second. */
   readonly target?: number;
   /** Present if clients must follow the receivers and routes of the plan's channels. */
@@ -168,7 +174,7 @@ export interface Prediction {
 
 /** The roles of a program, with its machine count and predicted performance. */
 export interface Deployment {
-  /** The number of machines: one per process, excluding clients. */
+  /** The number of machines, excluding clients. Without `cost.cores`, each has one process. */
   readonly machines: number;
   readonly roles: readonly PlanRole[];
   readonly predicted: Prediction;
@@ -176,6 +182,16 @@ export interface Deployment {
   readonly traffic?: readonly RoleTraffic[];
   /** One entry for each replicated role. Absent if there is none. */
   readonly groups?: readonly ReplicaGroups[];
+}
+
+export type Machine = readonly PlacedProcess[];
+
+/** One process of a role. All numbers start at 0. */
+export interface PlacedProcess {
+  readonly role: string;
+  readonly group: number;
+  readonly member: number;
+  readonly partition: number;
 }
 
 /** How one replicated role is deployed. */
@@ -217,7 +233,7 @@ export interface PlanRole {
   readonly by: string;
   /** The number of partitions (processes) per member. */
   readonly instances: number;
-  /** The number of members. Each group of the role uses `instances * of` machines. */
+  /** The number of members. Each group of the role has `instances * of` processes. */
   readonly of: number;
   /** The number of groups. Absent if it is 1. */
   readonly groups?: number;

@@ -58,6 +58,7 @@ type CodecMessages = {
     readonly expected: string;
   };
   readonly PL0108: { readonly file: string; readonly problem: string };
+  readonly PL0109: { readonly file: string; readonly problem: string };
 };
 
 const regenerateHelp = 'regenerate the plan: `optimize PROGRAM --out plan.json`';
@@ -113,6 +114,13 @@ export const codecMessages: Messages<CodecMessages> = defineMessages<CodecMessag
     title: 'a plan that does not match its certificate',
     render: ({ file, problem }) => ({
       message: `${file} does not match its certificate: ${problem}`,
+      help: [regenerateHelp],
+    }),
+  },
+  PL0109: {
+    title: 'a placement that does not fit its plan',
+    render: ({ file, problem }) => ({
+      message: `${file}: \`plan.placement\` is wrong: ${problem}`,
       help: [regenerateHelp],
     }),
   },

@@ -79,7 +79,7 @@ export function addBatchedLog(
   });
   const routes = routesOf(expansion, options);
   const roles = { role, batcher: name('batcher'), entry: group.entry };
-  const parts = { ...roles, batchers, groups, routes, name, ...commandsOf(options) };
+  const parts = { ...roles, batchers, batchersMin, groups, routes, name, ...commandsOf(options) };
   addCommands(expansion, parts, options);
   const shared = Object.fromEntries(sharedWithReplica.map((each) => [each, name(each)]));
   const origin = rowOf(relationOf(expansion.role(role), name('origin')));

@@ -11,6 +11,8 @@ export interface ServiceParts {
   /** The parameters that hold the number of batchers, and that of groups if there are keys. */
   readonly batchers: string;
   readonly groups: string | null;
+  /** The fewest batchers, of which one outlasts the log. */
+  readonly batchersMin: number;
   /**
    * If there are groups, the key of each channel that brings commands to one of them. It is null for
    * a generated channel whose facts have no key.

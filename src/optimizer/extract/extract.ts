@@ -126,7 +126,7 @@ function withPlan(front: readonly PlanForest[], plan: PlanForest): readonly Plan
 }
 
 /** A target lifts the default cap, except for the `latency` objective. */
-function isCapped({ objective, machinesMax, target }: ExtractRequest): boolean {
+export function isCapped({ objective, machinesMax, target }: ExtractRequest): boolean {
   return machinesMax !== null || target === null || objective === 'latency';
 }
 

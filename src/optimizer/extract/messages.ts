@@ -1,6 +1,12 @@
-/** Diagnostics for cost models (CM00xx). */
+/** Diagnostics for cost models and machine limits (CM00xx). */
 
+import { counted } from '../../base/counted.ts';
 import { defineMessages, type Messages } from '../../base/diagnostic.ts';
+
+interface Configuration {
+  readonly machines: number;
+  readonly cores: number;
+}
 
 type Table = {
   readonly CM0001: { readonly file: string; readonly problem: string };
@@ -14,6 +20,17 @@ type Table = {
     readonly expected: string;
   };
   readonly CM0006: { readonly program: string; readonly model: string };
+  readonly CM0007: {
+    readonly program: string;
+    readonly given: Configuration;
+    readonly processes: number;
+    /** The role with the most members. */
+    readonly widest: { readonly role: string; readonly members: number };
+    /** The fewest machines, but not fewer than were given, and the cores that they need. */
+    readonly fewest: Configuration;
+    /** The machines that are needed with the given cores. */
+    readonly withSameCores: number;
+  };
 };
 
 export const costModelMessages: Messages<Table> = defineMessages<Table>()({
@@ -60,5 +77,23 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
       message: `\`${program}\` has zero cost under the cost model \`${model}\`, so no plan is cheaper`,
       help: ['give a cost to `wake`, `send` or `fact`, which every program has'],
     }),
+  },
+  CM0007: {
+    title: 'too few machines or cores for a program',
+    render: ({ program, given, processes, widest, fewest, withSameCores }) => {
+      const cause =
+        given.machines < widest.members
+          ? `the ${widest.members} members of \`${widest.role}\` must not share a machine`
+          : `it has ${processes} processes, and each needs a core`;
+      const flags = (machines: number, cores: number): string =>
+        `\`--machines ${machines}${cores > 1 ? ` --cores ${cores}` : ''}\``;
+      const more = withSameCores > fewest.machines ? [flags(withSameCores, given.cores)] : [];
+      return {
+        message: `\`${program}\` does not fit on ${counted(given.machines, 'machine')} with ${counted(given.cores, 'core')}: ${cause}`,
+        help: [
+          `it needs at least ${[flags(fewest.machines, fewest.cores), ...more].join(', or ')}`,
+        ],
+      };
+    },
   },
 });

@@ -58,9 +58,7 @@ function findDifference({ program, services }: Designed, after: Program): string
     const text = (found[line] || at(expected, line)).trim();
     return `it is not the expansion of its design, from \`${text}\` on`;
   }
-  const scarce = services.find(
-    ({ batcher }) => membersOf(after, batcher) < membersOf(program, batcher),
-  );
+  const scarce = services.find((each) => membersOf(after, each.batcher) < each.batchersMin);
   return scarce ? `\`${scarce.batcher}\` has too few members to outlast its log` : null;
 }
 

@@ -5,7 +5,9 @@ import {
   credentialsOf,
   type Deployment,
   type Files,
+  type Group,
   gatewayArguments,
+  machineLabel,
   nodeArguments,
   nodeEntryPoint,
   paths,
@@ -34,6 +36,7 @@ export function composeFiles(deployment: Deployment, user: string): Files {
     {
       ...service(nodeArguments(deployment, each.node), ports.metrics),
       entrypoint: nodeEntryPoint(deployment),
+      ...pinned(deployment, each.group),
       networks: ['nodes'],
       volumes: [
         { type: 'volume', source: each.name, target: paths.volume },
@@ -69,6 +72,11 @@ attach() { :; }
 inside() { compose run --rm -T --entrypoint "$2" "$1" "\${@:3}"; }`,
     ),
   };
+}
+
+/** Compose runs everything on one host, so a label only records the machine. */
+function pinned(deployment: Deployment, { machine }: Group): object {
+  return machine === undefined ? {} : { labels: { [machineLabel(deployment)]: `${machine}` } };
 }
 
 /** Docker would create a missing source as an empty folder that belongs to root. */

@@ -17,7 +17,8 @@ import {
 } from '../../engine/exec/topology.ts';
 import { awaitedCounts } from '../../language/ir/awaited-counts.ts';
 import { parameterValues } from '../../language/ir/constant.ts';
-import type { PlanDocument } from '../../language/plan/document.ts';
+import { partitionsOf } from '../../language/ir/size.ts';
+import type { Machine, PlacedProcess, PlanDocument } from '../../language/plan/document.ts';
 import { fileNameOf } from '../wire/identity.ts';
 import { printPeers } from '../wire/peers.ts';
 
@@ -35,7 +36,10 @@ const nodeFolder = `${paths.volume}/node`;
 /** The user and group of the image. */
 export const USER_ID = 1000;
 
-/** The nodes that run one partition of one role in one of its groups: one for each member. */
+/**
+ * The nodes that run one partition of one role in one of its groups: one for each member. If the
+ * plan has a placement, each node is a group of its own, because it needs a machine of its own.
+ */
 export interface Group {
   /** A DNS label. The container of member 2 is `NAME-2`. */
   readonly name: string;
@@ -48,6 +52,8 @@ export interface Group {
   /** The names of the groups that these nodes connect to. */
   readonly linked: readonly string[];
   readonly isClientFacing: boolean;
+  /** The number of its machine, if the plan has a placement. */
+  readonly machine?: number;
 }
 
 export interface Deployment {
@@ -98,15 +104,20 @@ export function describeDeployment(
     return name;
   };
   const firstMembers = topology.domains.filter(({ member }) => member === 0);
-  const bases = new Map(firstMembers.map((domain) => [domain.index, claimName(baseNames, domain)]));
-  const partitions = groupBy(topology.nodes, ({ role, part }) => `${role}/${part}`);
+  const keyOf = ({ role, group }: FaultDomain): string => `${role}/${group}`;
+  const bases = new Map(
+    firstMembers.map((domain) => [keyOf(domain), claimName(baseNames, domain)]),
+  );
+  const { placement } = plan;
+  const partitions = groupBy(topology.nodes, ({ name, role, part }) =>
+    placement ? name : `${role}/${part}`,
+  );
   const named = [...partitions.values()].map((nodes) => {
     const first = at(nodes, 0);
     const [, partition] = first.name.split('/');
-    return {
-      name: claimName(groupNames, first, partition === undefined ? '' : `-p${partition}`),
-      nodes,
-    };
+    const ofPartition = partition === undefined ? '' : `-p${partition}`;
+    const ofMember = placement ? `-m${first.member}` : '';
+    return { name: claimName(groupNames, first, ofPartition + ofMember), nodes };
   });
   const clientFacing = new Set(clientFacingNodes(topology));
   const groups = named.map(({ name, nodes }): Group => {
@@ -116,15 +127,35 @@ export function describeDeployment(
     const targets = named.filter((other) => other.nodes.some((node) => linked.has(node)));
     return {
       name,
-      base: defined(bases.get(first.domain), 'base roles have names'),
+      base: defined(bases.get(keyOf(at(topology.domains, first.domain))), 'base roles have names'),
       nodes: nodes.map((node) => node.name),
       secondsPerCommand: utilization / plan.predicted.throughput,
       linked: targets.map((target) => target.name),
       isClientFacing: clientFacing.has(first),
+      ...(placement && { machine: machineOf(first, placement, topology) }),
     };
   });
   const hasGateway = options.gatewayIdentities.length > 0;
   return { ...options, topology, groups, gateway: hasGateway ? gateway : null };
+}
+
+function machineOf(
+  node: TopologyNode,
+  placement: readonly Machine[],
+  { program }: Topology,
+): number {
+  const partition = node.part % partitionsOf(program, node.role);
+  const isNode = (each: PlacedProcess): boolean =>
+    each.role === node.role &&
+    each.group === node.group &&
+    each.member === node.member &&
+    each.partition === partition;
+  return placement.findIndex((machine) => machine.some(isNode));
+}
+
+/** The label that gives a host its number in the placement. */
+export function machineLabel({ name }: Pick<Deployment, 'name'>): string {
+  return `compart/${name}-machine`;
 }
 
 /** Returns the base roles that have one member, or all of whose members some clause waits for. */

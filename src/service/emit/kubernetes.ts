@@ -2,7 +2,8 @@
  * Prints a deployment as Kubernetes manifests (ADR 35).
  *
  * Each partition of each role is a StatefulSet whose ordinals are the member numbers. The label
- * with the ordinal thus names a pod's member, which the affinities use.
+ * with the ordinal thus names a pod's member, which the affinities use. With a placement, each pod is
+ * a StatefulSet instead, and selects its machine by a label (ADR 49).
  */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
@@ -23,6 +24,7 @@ import {
   type Files,
   type Group,
   gatewayArguments,
+  machineLabel,
   nodeArguments,
   nodeEntryPoint,
   paths,
@@ -45,7 +47,7 @@ export interface KubernetesOptions {
 type Settings = Deployment & KubernetesOptions;
 
 /** A StatefulSet's name, and the name of its base role or of the gateways. */
-type Names = Pick<Group, 'name' | 'base'>;
+type Names = Pick<Group, 'name' | 'base' | 'machine'>;
 
 const labels = {
   deployment: 'app.kubernetes.io/name',
@@ -187,12 +189,13 @@ function budget(settings: Settings, base: string): PodDisruptionBudget {
 /** Returns a StatefulSet whose pods meet the Pod Security level `restricted`. */
 function statefulSet(
   settings: Settings,
-  { name, base }: Names,
+  { name, base, machine }: Names,
   replicas: number,
   pod: Omit<PodSpec, 'containers'>,
   container: Container,
 ): StatefulSet {
   const matchLabels = { ...ofBase(settings, base), [labels.group]: name };
+  const onMachine = machine === undefined ? null : { [machineLabel(settings)]: `${machine}` };
   const secured: Container = {
     ...container,
     image: settings.image,
@@ -214,7 +217,7 @@ function statefulSet(
       podManagementPolicy: 'Parallel',
       selector: { matchLabels },
       template: {
-        metadata: { labels: matchLabels },
+        metadata: { labels: { ...matchLabels, ...onMachine } },
         spec: {
           automountServiceAccountToken: false,
           enableServiceLinks: false,
@@ -226,7 +229,7 @@ function statefulSet(
             fsGroupChangePolicy: 'OnRootMismatch',
             seccompProfile: { type: 'RuntimeDefault' },
           },
-          ...placement(settings, { name, base }),
+          ...(onMachine ? { nodeSelector: onMachine } : placement(settings, { name, base })),
           ...pod,
           containers: [secured],
         },
@@ -327,7 +330,7 @@ function withVolumes(
 function nodeSet(settings: Settings, group: Group): StatefulSet {
   const { pod, container } = serving(group.name, 'metrics');
   const command = nodeEntryPoint(settings);
-  return withVolumes(settings, group, pod, {
+  const set = withVolumes(settings, group, pod, {
     name: 'node',
     ...(command === undefined ? {} : { command }),
     args: nodeArguments(settings, at(group.nodes, 0).replace(':0', ':$(MEMBER)')),
@@ -337,6 +340,10 @@ function nodeSet(settings: Settings, group: Group): StatefulSet {
     ],
     ...container,
   });
+  if (group.machine === undefined) return set;
+  // Each pod is a StatefulSet, so a rolling update would restart all members at once.
+  const updateStrategy = { type: 'OnDelete' };
+  return { ...set, spec: { ...defined(set.spec, 'it has a spec'), updateStrategy } };
 }
 
 /** Idle pods that claim the same volumes in the same zones as the nodes, for `volumes.sh`. */

@@ -3,6 +3,7 @@
 import { at } from '../../base/assert.ts';
 import { grouped } from '../../base/counted.ts';
 import type { Deployment, PlanDocument, Prediction } from '../../language/plan/document.ts';
+import { processesOf } from '../../language/plan/machines.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import type { CapacityRun } from './capacity.ts';
 import type { Comparison, Measured } from './comparison.ts';
@@ -10,6 +11,7 @@ import type { HistoryVerdict } from './load-protocol.ts';
 
 export interface BenchSide {
   readonly machines: number;
+  readonly processes: number;
   readonly predicted: Prediction & {
     /** CPU time per command at the busiest process of each role, in microseconds. */
     readonly roles: Readonly<Record<string, number>>;
@@ -63,7 +65,8 @@ export function benchDocument(
   }: DeploymentOptions & Pick<BenchDocument, 'engine'> & { readonly cores: number },
 ): BenchDocument {
   const predicted = plan.plan.predicted.throughput / plan.original.predicted.throughput;
-  const capacityPerProcess = (ratio.capacity * plan.original.machines) / plan.plan.machines;
+  const capacityPerProcess =
+    (ratio.capacity * processesOf(plan.original.roles)) / processesOf(plan.plan.roles);
   const groups = Math.max(1, ...(plan.plan.groups ?? []).map(({ count }) => count));
   const perGroup = groups > 1 && { capacityPerGroup: ratio.capacity / groups };
   return {
@@ -97,6 +100,7 @@ function sideOf(
   );
   return {
     machines,
+    processes: processesOf(roles),
     predicted: { ...predicted, roles: Object.fromEntries(times) },
     measured,
     ...(history === null ? {} : { history }),

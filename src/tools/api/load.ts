@@ -12,7 +12,12 @@ import type { SourceTypes } from '../../language/ir/type.ts';
 import { checkDocument, type PlanUse } from '../../language/plan/check-document.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
 import { codecMessages } from '../../language/plan/messages.ts';
-import { type Checked, loadProgram, withDesign } from '../../language/syntax/load.ts';
+import {
+  type Checked,
+  type Designed,
+  loadProgram,
+  withDesign,
+} from '../../language/syntax/load.ts';
 import { testLaws } from '../../optimizer/lattice/counterexample.ts';
 import { apiMessages } from './messages.ts';
 
@@ -104,7 +109,8 @@ export function loadPlan(
   const { written, display } = base.value.program;
   const program = { ...plan.value.program, ...(written && display && { written, display }) };
   const programs = { original: original.value.program, base: base.value.program, plan: program };
-  const problems = checkDocument(document, programs, file, use);
+  const spares = new Map(base.value.services.map((each) => [each.batcher, each.batchersMin]));
+  const problems = checkDocument(document, { ...programs, spares }, file, use);
   if (problems.length > 0) return err({ diagnostics: problems, source: null });
   const { types } = original.value;
   const texts = { running: { ...plan.value, program }, original: original.value, base: base.value };
@@ -116,8 +122,8 @@ function baseOf(
   original: Checked,
   { design }: PlanDocument,
   plan: Program,
-): Result<Checked, string> {
-  if (design === undefined) return ok(original);
+): Result<Designed, string> {
+  if (design === undefined) return ok({ ...original, services: [] });
   const designed = withDesign(original, design);
   if (designed.kind === 'err') return designed;
   const { services, program } = designed.value;

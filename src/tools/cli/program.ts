@@ -17,6 +17,7 @@ import { engineOption } from './options/engine.ts';
 import { addReplicationOptions, type ReplicationFlags } from './options/replication.ts';
 import {
   contractOption,
+  coresOption,
   functionsOption,
   limitTicksOption,
   machinesOption,
@@ -143,6 +144,7 @@ only where its side conditions hold.
     .optionsGroup('What to optimize:')
     .option('-c, --cost <objective>', 'throughput, latency, machines or dollars', 'throughput')
     .addOption(machinesOption())
+    .addOption(coresOption())
     .addOption(routeClientsOption())
     .addOption(noPartitionOption())
     .option('--target <rate>', 'commands per second to reach with the fewest machines')
@@ -194,6 +196,7 @@ playground. Without an argument, it opens the latest saved run, if there is one.
     .addOption(functionsOption())
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
+    .addOption(coresOption())
     .addOption(routeClientsOption())
     .addOption(noPartitionOption())
     .addOption(setOption())
@@ -226,6 +229,7 @@ predicted effect.
     .option('--json', 'print JSON', false)
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
+    .addOption(coresOption())
     .addOption(routeClientsOption())
     .addOption(noPartitionOption())
     .addOption(setOption())
@@ -452,6 +456,7 @@ invariants of a program for every run and any number of nodes.
     .option('--json', 'print JSON', false)
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
+    .addOption(coresOption())
     .addOption(routeClientsOption())
     .addOption(noPartitionOption())
     .addOption(setOption())

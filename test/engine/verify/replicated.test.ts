@@ -1,6 +1,5 @@
 /** Compares replicated deployments with their unreplicated programs, and refutes template mutants. */
 import { describe, expect, test } from 'vitest';
-import { map } from '../../../src/base/result.ts';
 import { defaultScope, type Scope } from '../../../src/engine/verify/model/scope.ts';
 import {
   defaultVerifyOptions,
@@ -11,7 +10,7 @@ import {
 import type { ImportReader } from '../../../src/language/syntax/link.ts';
 import { type Checked, loadProgram } from '../../../src/language/syntax/load.ts';
 import { readImport } from '../../support/protocols.ts';
-import { loadService } from '../../support/services.ts';
+import { loadService, withTemplateChange } from '../../support/services.ts';
 import { soak } from '../../support/tiers.ts';
 
 interface Mutant {
@@ -48,12 +47,7 @@ const mutants = {
 } as const satisfies Record<string, Mutant>;
 
 function readerOf({ template, from, to }: Mutant): ImportReader {
-  return (path) =>
-    map(readImport(path), (text) => {
-      if (!path.endsWith(`std/${template}.ir`)) return text;
-      expect(text).toContain(from);
-      return text.replace(from, to);
-    });
+  return withTemplateChange(template, from, to);
 }
 
 function check(

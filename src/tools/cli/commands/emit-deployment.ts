@@ -17,6 +17,7 @@ import {
   enginePaths,
   type Files,
   imageFiles,
+  machineLabel,
   rolesWithoutSpare,
   USER_ID,
 } from '../../../service/emit/deployment.ts';
@@ -207,6 +208,14 @@ interface Summary {
   readonly sizedFor: number | null;
 }
 
+function labelSteps(deployment: Deployment): readonly string[] {
+  const machines = new Set(deployment.groups.flatMap(({ machine }) => machine ?? []));
+  if (machines.size === 0) return [];
+  return [
+    `for N from 0 to ${machines.size - 1}: kubectl label node NODE ${machineLabel(deployment)}=N`,
+  ];
+}
+
 function report(deployment: Deployment, { out, plan, sizedFor }: Summary, stream: Stream): string {
   const { topology, gateway, image } = deployment;
   const { columns } = stream;
@@ -217,6 +226,7 @@ function report(deployment: Deployment, { out, plan, sizedFor }: Summary, stream
     `optimize credentials ${plan} --out ${join(out, 'credentials')}`,
     ...(gateway === null ? [] : [`openssl rand -hex 32 > ${join(out, 'credentials/token')}`]),
     `docker build --tag ${image} ${out}`,
+    ...(sizedFor === null ? [] : labelSteps(deployment)),
     ...(sizedFor === null
       ? [`docker compose --project-directory ${out} up --wait`]
       : [`push or load the image into the cluster, then kubectl apply -k ${out}`]),

@@ -73,8 +73,9 @@ export async function proveCommand(
 
 /** Returns the first given flag that only makes sense if the program is optimized. */
 function optimizerFlagIn(flags: PlanFlags): string | null {
-  const { machines, routeClients, partition, functions } = flags;
+  const { machines, cores, routeClients, partition, functions } = flags;
   if (machines !== undefined) return '--machines';
+  if (cores !== undefined) return '--cores';
   if (routeClients === true) return '--route-clients';
   if (partition === false) return '--no-partition';
   return functions === undefined ? null : '--functions';

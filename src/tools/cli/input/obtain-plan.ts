@@ -21,14 +21,14 @@ export interface ObtainedPlan {
 /** The flags that configure optimizing a program. Only `functions` also applies to a plan. */
 export type PlanFlags = Pick<
   JobFlags,
-  'set' | 'machines' | 'functions' | 'model' | 'routeClients' | 'partition'
+  'set' | 'machines' | 'cores' | 'functions' | 'model' | 'routeClients' | 'partition'
 >;
 
 /** Reads a plan or optimizes a program. `--set` and `--machines` are errors for a plan. */
 export async function obtainPlan(
   context: Context,
   file: string,
-  { set, machines, functions, model, routeClients = false, partition = true }: PlanFlags,
+  { set, machines, cores, functions, model, routeClients = false, partition = true }: PlanFlags,
   defaultModel?: string,
 ): Promise<Result<ObtainedPlan, Failure>> {
   const read = await readPlanOrProgram(file, context.replication);
@@ -36,6 +36,7 @@ export async function obtainPlan(
   if (read.value.kind === 'plan') {
     const fixed = rejectPlanFlags(file, set, machines);
     if (fixed !== null) return err(fixed);
+    if (cores !== undefined) return err(fixedBy(file, 'placement', `--cores ${cores}`));
     if (model !== undefined) return err(fixedBy(file, 'cost model', `--model ${model}`));
     if (routeClients) return err(fixedBy(file, 'routes', '--route-clients'));
     if (!partition) return err(fixedBy(file, 'groups', '--no-partition'));
@@ -49,6 +50,7 @@ export async function obtainPlan(
     routeClients,
     partition,
     ...(machines === undefined ? {} : { machines }),
+    ...(cores === undefined ? {} : { cores }),
     ...(chosen === undefined ? {} : { model: chosen }),
     ...(functions === undefined ? {} : { functions }),
   });

@@ -32,6 +32,7 @@ import {
 export interface JobFlags {
   readonly cost: string;
   readonly machines?: string;
+  readonly cores?: string;
   readonly target?: string;
   readonly set: readonly string[];
   readonly rules: string;
@@ -57,6 +58,8 @@ export type Job = Omit<OptimizeRequest, 'source' | 'signal' | 'searchSignal' | '
   readonly limitMs: number | null;
 };
 
+const coresMax = 256;
+
 /** Validates the optimizer's flags and reports all errors together. */
 export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
   const parsed = allParsed({
@@ -70,6 +73,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     machines: optional(flags.machines, (text) =>
       readInteger('--machines', text, 1, defaultLimits.machinesMax),
     ),
+    cores: optional(flags.cores, (text) => readInteger('--cores', text, 1, coresMax)),
     target: optional(flags.target, (text) => readRate('--target', text)),
     limitMs: optional(flags.limitMs, (text) => readInteger('--limit-ms', text, 1, 2 ** 31 - 1)),
     functions: await readFunctionsFlag(flags.functions),
@@ -80,7 +84,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     return err({ ...model.error, diagnostics: [...problems, ...model.error.diagnostics] });
   }
   if (parsed.kind === 'err') return err(inputError(...parsed.error));
-  const { objective, rules, iterations, set, seed, machines, target, limitMs, functions } =
+  const { objective, rules, iterations, set, seed, machines, cores, target, limitMs, functions } =
     parsed.value;
   return ok({
     objective,
@@ -90,6 +94,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     set,
     seed,
     machinesMax: machines,
+    ...(cores !== null && { cores }),
     target,
     limitMs,
     certifiedOnly: flags.certifiedOnly ?? false,

@@ -28,6 +28,10 @@ export function machinesOption(): Option {
   return new Option('--machines <n>', text);
 }
 
+export function coresOption(): Option {
+  return new Option('--cores <n>', 'place up to n processes on each machine (default: 1)');
+}
+
 export function routeClientsOption(): Option {
   return new Option(
     '--route-clients',

@@ -79,7 +79,7 @@ function sideTable(document: BenchDocument): readonly string[] {
     ],
     [
       '    per process',
-      ...[original, optimized].map((side) => rate(side.measured.capacity / side.machines)),
+      ...[original, optimized].map((side) => rate(side.measured.capacity / side.processes)),
       ratio(1, document.ratio.capacityPerProcess),
       '',
     ],

@@ -10,6 +10,7 @@ import { dollars, milliseconds, percent, rate } from '../../../base/figures.ts';
 import { changedRole, type RoleChange, roleChanges } from '../../../language/plan/changes.ts';
 import { commandKey } from '../../../language/plan/describe.ts';
 import type { FrontierPoint, PlanDocument } from '../../../language/plan/document.ts';
+import { processName } from '../../../language/plan/machines.ts';
 import { failureText, gainText, whyUnchanged } from '../../../language/plan/wording.ts';
 import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
@@ -75,6 +76,7 @@ export function optimizeReport(
   const closing = [
     ...limit(unsafeLines(document, stream), 4),
     ...limit(field('Groups', groupTexts(document), columns), 4),
+    ...limit(field('Placement', placementTexts(document), columns), 4),
     ...limit(field('Replicas', document.replication ?? [], columns), 4),
     ...field('Rewrites', [rewritesText(document, verbose)], columns),
     ...certificateLines(document, columns, { verbose }),
@@ -105,14 +107,15 @@ function headline(
   { file, reached }: ReportContext,
   { style }: Stream,
 ): string {
-  const { original, plan, search } = document;
+  const { original, plan, search, cost } = document;
   if (!reached) {
     return `${file}: ${style.error(failureText(document))}; the original is shown below`;
   }
   const early = earlyStopText(search.stop);
   if (document.trace.length === 0)
     return `${file}: ${style.strong('no better plan')} was found${early}`;
-  const machines = `${counted(plan.machines, 'machine')} (was ${original.machines})`;
+  const cores = cost.cores === undefined ? '' : ` with ${counted(cost.cores, 'core')}`;
+  const machines = `${counted(plan.machines, 'machine')}${cores} (was ${original.machines})`;
   return `${file}: ${style.strong(gainText(document))} on ${machines}${early}`;
 }
 
@@ -229,6 +232,13 @@ function groupTexts({ plan }: PlanDocument): readonly string[] {
       const shared = reads === undefined ? '' : `; one replica executes each ${reads.join(' or ')}`;
       return `${role}: ${groups}${shared}; a group tolerates ${counted(tolerates, 'failure')}`;
     },
+  );
+}
+
+function placementTexts({ plan: { placement = [], roles } }: PlanDocument): readonly string[] {
+  return placement.map(
+    (machine, index) =>
+      `machine ${index}: ${machine.map((each) => processName(each, roles)).join(', ')}`,
   );
 }
 

@@ -5,6 +5,7 @@ import { Prng } from '../../../../src/base/prng.ts';
 import type { EvaluatorFactory, TickOutcome } from '../../../../src/engine/exec/evaluator.ts';
 import type { NodeInput } from '../../../../src/engine/exec/node-state.ts';
 import { optimize } from '../../../../src/index.ts';
+import type { Program } from '../../../../src/language/ir/program.ts';
 import { FaultyCluster } from '../../../engine/exec/support/faulty-cluster.ts';
 import { programOf, shipped, shippedSource } from '../../../support/protocols.ts';
 import { expectSameEffects } from './compare.ts';
@@ -55,11 +56,15 @@ function recorder(its: Case, prng: Prng): EvaluatorFactory {
 }
 
 export async function expectEnginesToAgree(name: string): Promise<void> {
-  const prng = Prng.fromSeed(seed);
   const optimized = await optimize(shippedSource(name));
   if (optimized.kind === 'err') throw new Error(`${name} has no plan`);
   const plan = programOf({ name: 'plan.ir', text: optimized.value.document.ir });
-  const cases = [shipped(name), plan].map((program): Case => ({ name, program, scripts: [] }));
+  await expectSameTicks(name, [shipped(name), plan]);
+}
+
+export async function expectSameTicks(name: string, programs: readonly Program[]): Promise<void> {
+  const prng = Prng.fromSeed(seed);
+  const cases = programs.map((program): Case => ({ name, program, scripts: [] }));
   for (const its of cases) {
     let answers = 0;
     for (let run = 0; run < 5; run++) {

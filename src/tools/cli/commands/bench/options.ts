@@ -12,6 +12,7 @@ import { type Failure, inputError } from '../../failure.ts';
 import type { PlanFlags } from '../../input/obtain-plan.ts';
 import { type Engine, engineOption, readEngine } from '../../options/engine.ts';
 import {
+  coresOption,
   functionsOption,
   machinesOption,
   modelOption,
@@ -61,6 +62,7 @@ the same share of a core. The default run takes at most 3 minutes.
     .argument('<plan>', 'a program, a plan, or latest')
     .optionsGroup('When the input is a program:')
     .addOption(machinesOption())
+    .addOption(coresOption())
     .addOption(routeClientsOption())
     .addOption(noPartitionOption())
     .addOption(setOption())

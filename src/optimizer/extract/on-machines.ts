@@ -1,0 +1,148 @@
+/**
+ * Plans for machines with several cores (ADR 49). Extraction gives each process a machine of its
+ * own, so its "machines" are cores. This module translates the request, and then the result.
+ */
+
+import { defined } from '../../base/assert.ts';
+import type { Diagnostic } from '../../base/diagnostic.ts';
+import { sortedBy } from '../../base/order.ts';
+import type { TimeSliced } from '../../base/time-slice.ts';
+import type { Program } from '../../language/ir/program.ts';
+import { describeRoles } from '../../language/plan/describe.ts';
+import type {
+  DeploymentSummary,
+  FrontierPoint,
+  UncheckedPlan,
+} from '../../language/plan/document.ts';
+import { lowerPlacement } from '../../language/plan/lower.ts';
+import { type Hardware, placeOnMachines, processesOf } from '../../language/plan/machines.ts';
+import { explainRunnerUp } from '../../language/plan/runner-up.ts';
+import type { PlanForest } from './cheapest-plan.ts';
+import type { Measured } from './component-load.ts';
+import {
+  type Extracted,
+  type ExtractRequest,
+  extractPlan,
+  isCapped,
+  machineCap,
+} from './extract.ts';
+import { costModelMessages } from './messages.ts';
+import { placeForest } from './place.ts';
+import type { PlanTable } from './plan-table.ts';
+
+/** The machines that a plan may use. */
+export interface Cluster extends Hardware {
+  /** Null if any number of machines may be used to reach a target. */
+  readonly machines: number | null;
+}
+
+/** Returns the machine limit, which by default is a multiple of the machines of the original. */
+export function machineLimit(
+  original: Program,
+  request: ExtractRequest,
+  cores: number,
+): number | null {
+  const needed = placeOnMachines(describeRoles(original), { cores, spares: new Map() }).length;
+  return isCapped(request) ? machineCap(request, needed) : null;
+}
+
+/** Returns CM0007 if the program as it is written does not fit, and otherwise null. */
+export function findShortage(program: Program, machines: number, cores: number): Diagnostic | null {
+  const roles = describeRoles(program);
+  const processes = processesOf(roles);
+  const machinesWith = (count: number): number =>
+    placeOnMachines(roles, { cores: count, spares: new Map() }).length;
+  if (machinesWith(cores) <= machines) return null;
+  const widest = defined(
+    sortedBy(roles, ({ of }) => -of)[0],
+    'a program that needs machines has a role',
+  );
+  const fewest = Math.max(machines, widest.of);
+  let enough = Math.ceil(processes / fewest);
+  while (machinesWith(enough) > fewest) enough += 1;
+  return costModelMessages.report('CM0007', undefined, {
+    program: program.name,
+    given: { machines, cores },
+    processes,
+    widest: { role: widest.origin, members: widest.of },
+    fewest: { machines: fewest, cores: enough },
+    withSameCores: machinesWith(cores),
+  });
+}
+
+/** Extracts ever smaller plans, until one can be placed on the cluster. The original can. */
+export function* extractFitting(
+  tables: readonly PlanTable[],
+  given: Measured,
+  request: ExtractRequest,
+  cluster: Cluster | null,
+): TimeSliced<Extracted> {
+  const fits = (forest: PlanForest): boolean => {
+    if (cluster?.machines == null) return true;
+    const { placement } = placeForest(forest.table, forest);
+    const { program } = lowerPlacement(forest.table.searched.base, placement);
+    return placeOnMachines(describeRoles(program), cluster).length <= cluster.machines;
+  };
+  let found = yield* extractPlan(tables, given, request);
+  while (found.reached && !fits(found.forest)) {
+    const smaller = { ...request, machinesMax: found.forest.machines - 1 };
+    // Another plan with as many processes might fit.
+    found = { ...(yield* extractPlan(tables, given, smaller)), optimal: false };
+  }
+  return found;
+}
+
+/** Restates all machine counts and prices of a document, and adds the placement of its plan. */
+export function onCluster(document: UncheckedPlan, cluster: Cluster): UncheckedPlan {
+  const { cores } = cluster;
+  const placed = <D extends DeploymentSummary>(deployment: D): D => {
+    const machines = placeOnMachines(deployment.roles, cluster).length;
+    const { predicted } = deployment;
+    if (predicted.dollarsPerHour === undefined) return { ...deployment, machines };
+    // The cost model prices one core, and idle cores are paid too.
+    const dollarsPerHour = (predicted.dollarsPerHour / deployment.machines) * machines * cores;
+    return { ...deployment, machines, predicted: { ...predicted, dollarsPerHour } };
+  };
+  const [original, plan] = [placed(document.original), placed(document.plan)];
+  const limit = cluster.machines === null ? {} : { machinesMax: cluster.machines };
+  const cost = { ...document.cost, ...limit, cores };
+  const second = document.runnerUp && placed(document.runnerUp);
+
+  const points = document.frontier.map((point): FrontierPoint => {
+    const deployment = placed(defined(point.deployment, 'a new front has its deployments'));
+    const { dollarsPerHour } = deployment.predicted;
+    const price = dollarsPerHour === undefined ? {} : { dollarsPerHour };
+    return { ...point, ...price, machines: deployment.machines, deployment };
+  });
+  const isDominated = (point: FrontierPoint): boolean =>
+    point.throughput !== plan.predicted.throughput &&
+    points.some((other) => other.machines <= point.machines && other.throughput > point.throughput);
+
+  const steps = document.trace.map((step) =>
+    placed(defined(step.deployment, 'a new step has one')),
+  );
+  const trace = document.trace.map((step, index) => {
+    const [before = original, deployment = plan] = [steps[index - 1], steps[index]];
+    return {
+      ...step,
+      before: { ...step.before, machines: before.machines },
+      after: { ...step.after, machines: deployment.machines },
+      deployment,
+    };
+  });
+  return {
+    ...document,
+    cost,
+    original,
+    plan: { ...plan, placement: placeOnMachines(plan.roles, cluster) },
+    ...(second && { runnerUp: { ...second, lost: explainRunnerUp(plan, second, cost) } }),
+    frontier: sortedBy(
+      points.filter((point) => !isDominated(point)),
+      ({ machines }) => machines,
+    ),
+    trace,
+    blocked: document.blocked.map((each) => {
+      return { ...each, machines: Math.max(original.machines, Math.ceil(each.machines / cores)) };
+    }),
+  };
+}

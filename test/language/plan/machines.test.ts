@@ -1,0 +1,87 @@
+/** Processes are placed on few machines, and the loss of one costs each group at most one member. */
+
+import { expect, test } from 'vitest';
+import { Prng } from '../../../src/base/prng.ts';
+import type { Machine } from '../../../src/language/plan/document.ts';
+import {
+  findMisplaced,
+  placeOnMachines,
+  processesOf,
+  type RoleSize,
+} from '../../../src/language/plan/machines.ts';
+
+function role(name: string, of: number, more: Partial<RoleSize> = {}): RoleSize {
+  return { name, origin: name, of, instances: 1, ...more };
+}
+
+function paxos(groups: number, batchers: number): readonly RoleSize[] {
+  const log = [role('store', 3), role('proposer', 2), role('acceptor', 3)];
+  return [...log.map((each) => ({ ...each, groups })), role('batcher', batchers)];
+}
+
+const spares = new Map([['batcher', 2]]);
+
+function machinesOfMember(machines: readonly Machine[], name: string, number: number): number[] {
+  return machines.flatMap((machine, index) =>
+    machine.filter((each) => each.role === name && each.member === number).map(() => index),
+  );
+}
+
+test('three groups and six batchers fill three machines with ten cores', () => {
+  const machines = placeOnMachines(paxos(3, 6), { cores: 10, spares });
+  expect(machines.map(({ length }) => length)).toEqual([10, 10, 10]);
+});
+
+test('members with the same number are on different machines in different groups', () => {
+  const machines = placeOnMachines(paxos(3, 2), { cores: 16, spares });
+  for (const name of ['store', 'proposer']) {
+    for (const member of [0, 1])
+      expect(machinesOfMember(machines, name, member)).toEqual([0, 1, 2]);
+  }
+});
+
+test('a member with more processes than cores takes several machines of its own', () => {
+  const roles = [role('server', 3), role('shard', 3, { origin: 'server', instances: 5 })];
+  expect(placeOnMachines(roles, { cores: 4, spares })).toHaveLength(6);
+});
+
+test('a large single member leaves room for a group on every machine', () => {
+  const roles = [role('leader', 1, { instances: 6 }), role('participant', 3)];
+  expect(placeOnMachines(roles, { cores: 3, spares })).toHaveLength(3);
+});
+
+test('no machine holds two members of a group, for random plans (seed 0)', () => {
+  const prng = Prng.fromSeed(0);
+  const upTo = (most: number): number => 1 + prng.below(most);
+  for (let run = 0; run < 300; run++) {
+    const roles = ['a', 'b', 'c'].flatMap((origin) => {
+      const base = role(origin, upTo(5), { groups: upTo(3) });
+      return [base, { ...base, name: `${origin}2`, instances: upTo(6) }].slice(0, upTo(2));
+    });
+    const hardware = { cores: upTo(12), spares };
+    const machines = placeOnMachines(roles, hardware);
+    expect(new Set(machines.flat().map((each) => JSON.stringify(each))).size).toBe(
+      processesOf(roles),
+    );
+    for (const machine of machines) {
+      expect(machine.length).toBeLessThanOrEqual(hardware.cores);
+      const groups = machine.map((each) => `${each.role[0]} ${each.group}`);
+      const members = machine.map((each) => `${each.role[0]} ${each.group} ${each.member}`);
+      expect(new Set(members).size).toBe(new Set(groups).size);
+    }
+    expect(findMisplaced(machines, roles, hardware)).toBeNull();
+  }
+});
+
+test('an edited placement is refused with its fault', () => {
+  const roles = paxos(1, 2);
+  const [first = [], second = [], third = []] = placeOnMachines(roles, { cores: 4, spares });
+  const problemOf = (cores: number, ...machines: Machine[]) =>
+    findMisplaced(machines, roles, { cores, spares });
+  expect(problemOf(8, [...first, ...second], third)).toBe(
+    'store:0 and store:1 would fail together on machine 0',
+  );
+  expect(problemOf(3, first, second, third)).toBe('machine 0 has more processes than its 3 cores');
+  expect(problemOf(4, first, second)).toBe('store:2 is on no machine');
+  expect(problemOf(4, first, second, third, third)).toContain('twice');
+});

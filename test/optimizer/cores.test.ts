@@ -1,0 +1,113 @@
+/** `--cores` gives plans for whole machines, and the manifests carry their placement. */
+
+import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
+import { expect, test } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import { publishedModel } from '../../cost-models/index.ts';
+import type { Source } from '../../src/base/source.ts';
+import { wireTopology } from '../../src/engine/exec/topology.ts';
+import { type OptimizeOptions, optimize, type PlanDocument } from '../../src/index.ts';
+import { processName } from '../../src/language/plan/machines.ts';
+import { describeDeployment } from '../../src/service/emit/deployment.ts';
+import { kubernetesFiles } from '../../src/service/emit/kubernetes.ts';
+import { type LoadedPlan, loadPlan } from '../../src/tools/api/load.ts';
+import { shippedSource } from '../support/protocols.ts';
+import { soak } from '../support/tiers.ts';
+
+async function planOf(source: Source, options: OptimizeOptions): Promise<LoadedPlan> {
+  const result = await optimize(source, options);
+  const loaded = result.kind === 'ok' ? loadPlan(result.value.document, source.name) : result;
+  if (loaded.kind === 'err') throw new Error(JSON.stringify(loaded.error));
+  return loaded.value;
+}
+
+/** Returns the machine that each pod selects, by the name of its node. */
+function selectedMachines({ document, program }: LoadedPlan): ReadonlyMap<string, number> {
+  const options = {
+    name: 'it',
+    image: 'it:1',
+    functions: null,
+    isCompiled: false,
+    gatewayIdentities: [],
+  };
+  const deployment = describeDeployment(document, wireTopology(program, {}), options);
+  const files = kubernetesFiles(deployment, { namespace: null, rate: 1, storage: '1Gi' });
+  const manifests = parseAllDocuments(files['manifests/nodes.yaml'] ?? '').map((each) =>
+    each.toJS(),
+  );
+  const sets: StatefulSet[] = manifests.filter(({ kind }) => kind === 'StatefulSet');
+  const pairs = sets.map(({ spec }) => {
+    expect(spec).toMatchObject({ replicas: 1, updateStrategy: { type: 'OnDelete' } });
+    const pod = spec?.template.spec;
+    const node = pod?.containers[0]?.args?.at(-1)?.replace('--name=', '') ?? '';
+    return [
+      node.replace('$(MEMBER)', '0'),
+      Number(pod?.nodeSelector?.['compart/it-machine']),
+    ] as const;
+  });
+  return new Map(pairs);
+}
+
+function placedMachines({
+  plan: { placement = [], roles },
+}: PlanDocument): ReadonlyMap<string, number> {
+  return new Map(
+    placement.flatMap((machine, index) =>
+      machine.map((each) => [processName(each, roles), index] as const),
+    ),
+  );
+}
+
+test('a plan fills the cores of its machines, and each pod selects its machine', async () => {
+  const plan = await planOf(shippedSource('voting'), { machinesMax: 3, cores: 3 });
+  const { document } = plan;
+  expect([document.original.machines, document.plan.machines]).toEqual([3, 3]);
+  expect(document.plan.placement?.flat().length).toBeGreaterThan(7);
+  expect(document.trace.at(-1)?.after.machines).toBe(3);
+  expect(selectedMachines(plan)).toEqual(placedMachines(document));
+
+  const placement = [document.plan.placement?.flat() ?? []];
+  const crowded = {
+    ...document,
+    cost: { ...document.cost, cores: 9 },
+    plan: { ...document.plan, placement },
+  };
+  expect(loadPlan(crowded, 'plan.json')).toMatchObject({
+    error: { diagnostics: [{ code: 'PL0109' }] },
+  });
+});
+
+test('three large machines hold several groups of Paxos', soak, async () => {
+  const plan = await planOf(shippedSource('paxos'), { machinesMax: 3, cores: 10 });
+  expect(plan.document.plan).toMatchObject({ machines: 3, groups: [{ count: 3 }] });
+  expect(selectedMachines(plan)).toEqual(placedMachines(plan.document));
+});
+
+const echo = `role client external
+role server[3] {
+  ok@c(id) :~ ping(c, id)
+}
+channel ping(c: client, id: int): client -> server
+channel ok(id: int): server -> client
+workload {
+  issue ping(me, id) to any server until ok(id)
+}`;
+
+test('a plan that has enough cores but cannot be placed gives way to a smaller one', async () => {
+  // Five partitions per member would fit 16 cores, but each member would need two machines.
+  const options = { machinesMax: 4, cores: 4, routeClients: true, model: publishedModel };
+  const { document } = await planOf({ name: 'echo.ir', text: echo }, options);
+  expect(document.plan).toMatchObject({ machines: 3, roles: [{ instances: 4 }] });
+  expect(document.search.optimal).toBe(false);
+});
+
+test.for([
+  [{ machinesMax: 2, cores: 4 }, '`--machines 3 --cores 3`'],
+  [{ machinesMax: 3 }, '`--machines 3 --cores 3`, or `--machines 8`'],
+  [{ machinesMax: 3, cores: 2 }, '`--machines 3 --cores 3`, or `--machines 4 --cores 2`'],
+  [{ machinesMax: 4, set: { f: 2 } }, '`--machines 5 --cores 3`, or `--machines 13`'],
+] as const)('Paxos does not fit on %j', async ([options, remedy]) => {
+  expect(await optimize(shippedSource('paxos'), options)).toMatchObject({
+    error: [{ code: 'CM0007', help: [`it needs at least ${remedy}`] }],
+  });
+});
