@@ -61,8 +61,7 @@ export class InputLog {
     this.processes.set(node, log);
     const tick = log.ticks.push({ at: now, inputs }) - 1;
     this.#outbox = sent.toReversed();
-    if (!inputs.some(({ kind }) => kind === 'message')) return;
-    for (const { reads } of this.#inbox(node).splice(0)) reads.push({ at: now, tick });
+    for (const { reads } of this.#take(node, inputs)) reads.push({ at: now, tick });
   }
 
   crash(node: string, now: number, lastFlush: 'kept' | 'lost'): void {
@@ -75,8 +74,9 @@ export class InputLog {
   fail(node: string, now: number, inputs: readonly NodeInput[], fault: string): void {
     const log = this.processes.get(node);
     if (log !== undefined) log.fault = fault;
-    if (!inputs.some(({ kind }) => kind === 'message')) return;
-    for (const message of this.#inbox(node).splice(0))
+    // If a later tick has failed, the first one has read the messages.
+    if (log?.ticks.some((tick) => tick.inputs === inputs)) return;
+    for (const message of this.#take(node, inputs))
       message.loss = { at: now, reason: 'failed', fault };
   }
 
@@ -97,6 +97,11 @@ export class InputLog {
       if (this.processes.has(event.node)) this.#inbox(event.node).push(message);
       else message.reads.push({ at: event.at });
     }
+  }
+
+  /** Removes the oldest messages, one for each input. A sequential role leaves the others waiting. */
+  #take(node: string, inputs: readonly NodeInput[]): readonly LoggedMessage[] {
+    return this.#inbox(node).splice(0, inputs.filter(({ kind }) => kind === 'message').length);
   }
 
   #inbox(node: string): LoggedMessage[] {

@@ -86,6 +86,11 @@ test.each(['voting', '2pc-recovery'])('%s with faults, seed 1', async (name) => 
   expect(await checkRun(shipped(name), 1)).toContain('send');
 });
 
+test('a sequential role that wakes up to several messages, seed 0', async () => {
+  const text = readFileSync(join(root, 'cost-models/calibration/node/ticks.ir'), 'utf8');
+  expect(await checkRun(checkedOf(text), 0)).toContain('send');
+});
+
 const texts = [
   ...shippedNames().map((name) => [name, shippedSource(name).text] as const),
   ...['test/cases/lattices', 'cost-models/calibration']
