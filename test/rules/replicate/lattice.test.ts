@@ -8,6 +8,8 @@ import { type OptimizeOptions, optimize, type PlanDocument } from '../../../src/
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import { storesOf } from '../../../src/language/ir/stale.ts';
 import { applyReplacements } from '../../../src/language/plan/changes.ts';
+import type { CostModel } from '../../../src/optimizer/extract/cost-model.ts';
+import { readCostModel } from '../../../src/optimizer/extract/cost-model-file.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { checkPlan, commandSet, load } from '../../engine/verify/support.ts';
 import { certify, differenceOf, ruleNamed, stepsOf } from '../../proof/certify/support/steps.ts';
@@ -22,6 +24,13 @@ const rule = ruleNamed('replicate/lattice');
 const register = at(rule.examples.fires, 0).program;
 const textOf = (path: string): string => readFileSync(join(root, path), 'utf8');
 const stepOf = async (text: string) => at(await stepsOf(rule, load(text), solver), 0);
+
+/** The numbers of replicas depend on the unit costs, which every calibration changes. */
+function fixedModel(): CostModel {
+  const model = readCostModel(textOf('test/data/voting-model.json'), 'voting-model.json');
+  if (model.kind === 'err') throw new Error(JSON.stringify(model.error));
+  return model.value;
+}
 
 async function planOf(text: string, options: OptimizeOptions = {}): Promise<PlanDocument> {
   const result = await optimize({ name: 'store.ir', text }, options);
@@ -50,11 +59,11 @@ test(
 
 test.each([
   ['keys 1000', 'none', 'k'],
-  ['keys 1000 zipf 1.3', '4 replicas', 'k % 65521 * 4 + ordinal(c) % 4'],
+  ['keys 1000 zipf 1.3', '8 replicas', 'k % 65521 * 8 + ordinal(c) % 8'],
   ['keys 1', '8 replicas', 'ordinal(c) % 8'],
 ])('with %s, the replicas are: %s', soak, async (keys, replicas, key) => {
   const text = textOf('protocols/calm/kvs-lww.ir').replace('keys 1000', keys);
-  const document = await planOf(text, { routeClients: true, machinesMax: 8 });
+  const document = await planOf(text, { routeClients: true, machinesMax: 8, model: fixedModel() });
   expect(document.replication).toEqual([expect.stringContaining(replicas)]);
   expect(at(document.plan.roles, 0).partitionKey[0]).toBe(key);
   expect(document.certificate.verdict).toBe('certified');
@@ -151,7 +160,11 @@ test.each<readonly [Change, string]>([
 
 test('a target gets no more replicas than it needs', soak, async () => {
   const text = textOf('protocols/calm/kvs-lww-hot.ir');
-  const { plan } = await planOf(text, { routeClients: true, target: 2_600_000 });
+  const { plan } = await planOf(text, {
+    routeClients: true,
+    target: 2_600_000,
+    model: fixedModel(),
+  });
   expect(plan.machines).toBe(5);
 });
 

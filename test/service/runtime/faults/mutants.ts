@@ -373,7 +373,7 @@ const members: readonly Mutant[] = [
   {
     name: 'a retried request is executed again',
     file: 'protocols/std/sessions.ir',
-    edits: edit('last < id, id < n', 'last <= id, id < n'),
+    edits: edit('last < id,', 'last <= id,'),
     test: 'a request is executed once',
     testFile: faults('hostile'),
   },
