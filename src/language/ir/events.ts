@@ -6,7 +6,8 @@
  * facts, and whose `:-` clauses each require an event. A send clause that reads an event sends in
  * every tick in which it holds. Any other send clause sends only when it becomes true.
  */
-import { type Clause, defaultAtoms, type Literal } from './clause.ts';
+import { reachable } from '../../base/graph.ts';
+import { type Clause, defaultAtoms, derivedFrom, type Literal } from './clause.ts';
 import type { Program, Role } from './program.ts';
 import { inboundChannels } from './schema.ts';
 
@@ -68,4 +69,18 @@ function addToGroup<T>(groups: Map<string, T[]>, name: string, item: T): void {
   const group = groups.get(name);
   if (group === undefined) groups.set(name, [item]);
   else group.push(item);
+}
+
+/** Checks whether an input can reach a fact that outlasts its tick. */
+export function changesState(role: Role, input: string): boolean {
+  const affected = affectedBy(role, input);
+  return (
+    role.clauses.some(({ kind, head }) => kind === 'next' && affected.has(head.relation)) ||
+    role.relations.some(({ name, durable }) => durable && affected.has(name))
+  );
+}
+
+/** Returns the input, and all relations and channels that are derived from it. */
+export function affectedBy({ clauses }: Role, input: string): ReadonlySet<string> {
+  return reachable([input], (name) => derivedFrom(clauses, name));
 }

@@ -1,20 +1,10 @@
 /** Finds the requests of a replicated role that a single replica may execute (ADR 48). */
 
-import { reachable } from '../../base/graph.ts';
-import { derivedFrom } from '../ir/clause.ts';
+import { affectedBy, changesState } from '../ir/events.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
 import { inboundChannels, onceChannels, roleNamed } from '../ir/schema.ts';
 import { repliesTo } from './once.ts';
 import { canFaultLate } from './undo.ts';
-
-/** Checks whether an input can reach a fact that outlasts its tick. */
-export function changesState(role: Role, input: string): boolean {
-  const affected = affectedBy(role, input);
-  return (
-    role.clauses.some(({ kind, head }) => kind === 'next' && affected.has(head.relation)) ||
-    role.relations.some(({ name, durable }) => durable && affected.has(name))
-  );
-}
 
 export interface Read {
   readonly channel: string;
@@ -50,8 +40,4 @@ function obstacleTo(written: Program, role: Role, { name, flags }: Channel): str
   if (isDelayed || loops)
     return `\`${name}\` starts a delay or a message to \`${role.name}\` itself`;
   return canFaultLate(written, role) ? `\`${role.name}\` keeps an undo log for its commands` : null;
-}
-
-function affectedBy({ clauses }: Role, input: string): ReadonlySet<string> {
-  return reachable([input], (name) => derivedFrom(clauses, name));
 }

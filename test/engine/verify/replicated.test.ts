@@ -25,8 +25,8 @@ const mutants = {
   'a retry is executed again': { template: 'sessions', from: 'last < id', to: 'last <= id' },
   'a slot is executed before those below it': {
     template: 'replica',
-    from: 'execute(x, s) :- deliver(s, x), next(s),',
-    to: 'execute(x, s) :- deliver(s, x), next(t), t <= s,',
+    from: 'deliver(s, x), next(s), serving(), !report(), isPaced == 0',
+    to: 'deliver(s, x), next(t), t <= s, serving(), !report(), isPaced == 0',
   },
   'the sessions are not in the snapshot': {
     template: 'sessions',

@@ -8,9 +8,9 @@ import { sortedBy } from '../../../base/order.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { componentOfRole } from '../../../language/analysis/component.ts';
 import { partitioningPolicies } from '../../../language/analysis/partitioning/policies.ts';
+import { changesState } from '../../../language/ir/events.ts';
 import type { Program, Role } from '../../../language/ir/program.ts';
 import { inboundChannels, outboundChannels, roleNamed } from '../../../language/ir/schema.ts';
-import { changesState } from '../../../language/replication/reads.ts';
 import { type Fact, printValue } from '../../exec/value.ts';
 
 export interface RoleModel {
