@@ -77,8 +77,8 @@ test('the profile tells which facts leave the fast path, and which accumulate', 
   const samples = (await observed()).flatMap((each) => each.samples);
   const workOf = (name: string) => samples.find(({ role }) => role === name)?.work;
   // The checker derives several facts of one relation per message, which needs a table.
-  expect(workOf('checker')?.slowFact).toBeCloseTo(workOf('checker')?.fact ?? 0);
-  expect(workOf('register')).toMatchObject({ slowFact: 0, retained: 0 });
+  expect(workOf('checker')?.block).toBeGreaterThan(5 * (workOf('register')?.block ?? Infinity));
+  expect(workOf('register')).toMatchObject({ fullTick: 0, retained: 0 });
   expect(workOf('collector')).toMatchObject({ stored: 3, retained: 0 });
   expect(workOf('vault')).toMatchObject({ retained: 1 });
 });

@@ -32,6 +32,8 @@ export interface CompileOptions {
   readonly members: (role: string) => number;
   /** Whether to count the facts that each clause derives. This makes the code slower. */
   readonly measure: boolean;
+  /** Whether to count the blocks of code that run. Unlike `measure`, it disables no optimization. */
+  readonly countsBlocks?: boolean;
   readonly limits: ExecLimits;
   /** The result of `roleSource` for the same role and limits. It saves generating the code. */
   readonly source?: RoleSource | undefined;

@@ -87,8 +87,7 @@ const coldInputs = 2048;
 /** Runs the compiled code of a role. */
 export class CompiledEvaluator implements BatchEvaluator {
   readonly code: NodeCode;
-  /** The inputs on the fast path and in full ticks so far, and the full ticks. */
-  readonly counts = { fastTicks: 0, slowInputs: 0, fullTicks: 0 };
+  #fullTicks = 0;
   #machine: Machine;
   /** The number of inputs left until the code may be specialized. */
   #coldInputs = coldInputs;
@@ -125,6 +124,11 @@ export class CompiledEvaluator implements BatchEvaluator {
     this.#machine.load({ ...state, carried });
   }
 
+  /** The full ticks so far, and the blocks that the current code has run if it counts them. */
+  get counts(): { readonly fullTicks: number; readonly blocks: number } {
+    return { fullTicks: this.#fullTicks, blocks: this.#machine.blocks };
+  }
+
   /** Continues from the state of a process that has run for a long time. */
   resume(state: NodeState): void {
     this.#machine.load(state);
@@ -157,10 +161,8 @@ export class CompiledEvaluator implements BatchEvaluator {
         const batch = inputs.slice(at, Math.min(end, at + this.#sizeAfterMiss()));
         fault = this.#settle(this.#withoutCancelled(batch), progress);
         at += batch.length;
-        this.counts.slowInputs += batch.length;
       } else {
         at += taken;
-        this.counts.fastTicks += taken;
         if (taken >= fullTickCost) this.#misses = 0;
         this.#recordFastPathRun(ticks);
         if (!machine.settled) fault = this.#settle([], progress);
@@ -252,7 +254,7 @@ export class CompiledEvaluator implements BatchEvaluator {
     machine.isLimited = isServing || inputs.length === 0;
     let input = inputs;
     for (let count = 1; ; count++) {
-      this.counts.fullTicks += 1;
+      this.#fullTicks += 1;
       const result = machine.tick(input);
       if (result.kind === 'fault') {
         if (rejection === null) return this.#isolate(result.fault, input, progress);

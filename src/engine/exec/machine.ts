@@ -70,6 +70,11 @@ export class Machine {
     this.#pending = this.#known;
   }
 
+  /** The blocks of code that have run, if the code counts them. */
+  get blocks(): number {
+    return this.#meter.blocks;
+  }
+
   /** Whether an empty tick would change and send nothing. */
   get settled(): boolean {
     return this.#settled;

@@ -25,10 +25,9 @@ export interface LoadProfile {
 
 /** What the busiest process of a role does per command when the deployment is saturated. */
 export interface TickCounts {
-  /** Inputs on the engine's fast path, which have a tick each. */
-  readonly fastTicks: number;
-  /** The other inputs. Several may share a full tick. */
-  readonly slowInputs: number;
+  /** The function calls, iterations and branches of the generated code, in all kinds of tick. */
+  readonly blocks: number;
+  /** The ticks off the fast path. Several inputs may share one. */
   readonly fullTicks: number;
   /** Facts that are written to disk, or erased there. */
   readonly records: number;

@@ -30,6 +30,7 @@ const sharedWithReplica = [
   'execute',
   'skips',
   'serving',
+  'atBatch',
   'marked',
   'passes',
 ];

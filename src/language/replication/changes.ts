@@ -12,6 +12,7 @@ import { type Atom, type Clause, defaultAtoms, presentAtoms, widthOf } from '../
 import { isEventClause } from '../ir/events.ts';
 import { type Expression, variablesOf, WILDCARD } from '../ir/expression.ts';
 import { boundBy } from '../ir/pattern.ts';
+import { printClause } from '../ir/print/clause.ts';
 import type { Role } from '../ir/program.ts';
 import type { Expansion } from './expansion.ts';
 import { keyIn, type Row } from './rows.ts';
@@ -21,16 +22,19 @@ export interface Tracked {
   readonly row: Row;
   /** The event relations of the role. */
   readonly events: ReadonlySet<string>;
-  /** The template's relation of changed keys. */
+  /** The template's relation of changed keys. Tracked relations with the same key can share one. */
   readonly changed: string;
 }
 
-/** Replaces the comparison if it can. `role` has the clauses from before the replica was added. */
-export function trackChanges(expansion: Expansion, role: Role, tracked: Tracked): void {
+/**
+ * Replaces the comparison if it can, and returns whether it has. `role` has the clauses from before
+ * the replica was added.
+ */
+export function trackChanges(expansion: Expansion, role: Role, tracked: Tracked): boolean {
   const { row, events, changed } = tracked;
   const clauses = role.clauses.filter(({ head }) => head.relation === row.name);
   const frame = clauses.find((clause) => isFrame(clause, events));
-  if (frame === undefined) return;
+  if (frame === undefined) return false;
   const noted = (key: readonly Expression[], { id, body }: Pick<Clause, 'id' | 'body'>): Clause =>
     next(changed, key, [...body, lacks(changed, key)], id);
 
@@ -44,7 +48,7 @@ export function trackChanges(expansion: Expansion, role: Role, tracked: Tracked)
   });
   for (const writer of clauses.filter((clause) => !isFrame(clause, events))) {
     const written = writtenKey(writer, row);
-    if (written === null || !isEventClause(writer, events)) return;
+    if (written === null || !isEventClause(writer, events)) return false;
     const isNoted = removals.some((removal) => overwrites(writer, written, removal, key));
     if (!isNoted) notes.push(noted(written, writer));
   }
@@ -54,9 +58,15 @@ export function trackChanges(expansion: Expansion, role: Role, tracked: Tracked)
     .map(({ args }) => ({ relation: changed, args: keyIn(row, args) }));
   const compares = ({ kind, head }: Clause): boolean => kind === 'now' && head.relation === changed;
   expansion.change(role.name, (old) => ({
-    clauses: [...old.clauses.filter((clause) => !compares(clause)), ...notes],
+    clauses: [
+      ...old.clauses.filter((clause) => !compares(clause)),
+      ...notes.filter((note) =>
+        old.clauses.every((each) => printClause(each) !== printClause(note)),
+      ),
+    ],
     initial: [...old.initial, ...initialKeys],
   }));
+  return true;
 }
 
 /** Returns the key of the facts that a clause derives, or null if its body does not determine it. */

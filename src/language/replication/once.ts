@@ -56,6 +56,8 @@ const idsAhead = 2 ** 28;
 export interface Sessions {
   /** Keeps the role's replies from being sent. */
   readonly silent: string;
+  /** The table of the sessions, whose key is the client. */
+  readonly table: string;
   /** The stored replies, whose first column is the client. A request may have several. */
   readonly stored: readonly string[];
   /** The channel on which the groups of a partitioned role hear of the request ids, or null. */
@@ -131,7 +133,8 @@ export function addSessions(
   });
   expansion.program = { ...expansion.program, channels };
   const stored = [...replies.values()].map((reply) => instance(copyName('stored', reply)));
-  return { silent: instance('silent'), stored, horizon: isPartitioned ? horizon : null };
+  const [silent, table] = [instance('silent'), instance('session')];
+  return { silent, table, stored, horizon: isPartitioned ? horizon : null };
 }
 
 /** Removes a channel on which nothing is sent, with the clauses that need it and its negations. */

@@ -101,9 +101,16 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
   });
   expansion.aliases.add(replica('deliver'));
   noteCarriers(expansion, layout);
+  // A session and its stored replies change together, so a command notes its client only once.
+  const tracked = new Set<string>();
   for (const row of rows) {
-    const changed = replica(copyName('changed', row));
-    trackChanges(expansion, unreplicated, { row, events, changed });
+    const isOfSession = sessions?.stored.includes(row.name) === true && tracked.has(sessions.table);
+    const owner = isOfSession ? { name: sessions.table } : row;
+    const changed = replica(copyName('changed', owner));
+    if (!trackChanges(expansion, unreplicated, { row, events, changed })) continue;
+    tracked.add(row.name);
+    const savingOf = (each: typeof owner): string => replica(copyName('saving', each));
+    if (isOfSession) expansion.readInstead(role, savingOf(row), savingOf(owner));
   }
 
   const command = variable('x');

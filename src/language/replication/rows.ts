@@ -68,6 +68,7 @@ export function withRows(template: Program, type: string, rows: readonly Row[]):
   return {
     ...template,
     opaqueTypes: template.opaqueTypes.filter((name) => !types.includes(name)),
+    parameters: template.parameters.filter(({ name }) => name !== 'table'),
     functions: template.functions.filter(({ name }) => name !== 'keyOf'),
     channels: template.channels.flatMap(tables),
     roles: template.roles.map((role) => ({

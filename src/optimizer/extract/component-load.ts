@@ -95,10 +95,10 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
   const count = (clauses: readonly Clause[]): number =>
     sum(clauses.map((clause) => load.derived[clause.id] ?? 0));
   const inputs = sum(arriving.map((each) => each.traffic.messages));
-  const ticks = ticksOf(measured.profile, load, inputs);
+  const sent = sum(sentBy(view, load).map((each) => each.traffic.messages));
+  const ticks = ticksOf(measured, load, { inputs, facts: count(facts) + sent });
   const writes = count(facts.filter((clause) => writesToDisk(durable, clause)));
   const packs = (clause: Clause) => expressionsOf(clause).flatMap(callsIn).includes('pack');
-  const slowFacts = count(facts) * (ticks.slowInputs / (ticks.slowInputs + ticks.fastTicks) || 0);
   const work: Work = {
     wake: Math.min(1, messages * processes) / processes,
     receive: messages,
@@ -115,10 +115,8 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     own: inputs - messages,
     pack: count(facts.filter(packs)),
     record: Math.min(ticks.records, 2 * writes),
-    fastTick: ticks.fastTicks,
-    // A full tick skips the clauses without work, so at most one runs for each fact.
-    fullTick: Math.min(ticks.fullTicks * view.component.clauses.length, slowFacts),
-    slowFact: slowFacts,
+    block: ticks.blocks,
+    fullTick: ticks.fullTicks * view.component.clauses.length,
   };
   const arrivals = arriving.map(({ channel, traffic, keys }) => {
     const functions = (of: Expression): KeyDistribution | undefined =>
@@ -134,18 +132,22 @@ function isAddressedToSelf({ head }: Clause): boolean {
 }
 
 /**
- * Returns the ticks of a component with this many inputs per command. It has the role's ticks per
- * input, and all of its records.
+ * Returns the counts of a component with this many inputs and derived facts per command. It has the
+ * role's full ticks per input, its blocks per input or fact, and all of its records.
  */
-function ticksOf({ saturated }: LoadProfile, load: RoleLoad, inputs: number): TickCounts {
-  const none = { fastTicks: 0, slowInputs: 0, fullTicks: 0, records: 0 };
-  const { fastTicks, slowInputs, fullTicks, records } = saturated?.[load.role] ?? none;
-  const share = inputs / sum(Object.values(load.received).map(({ messages }) => messages));
-  if (!Number.isFinite(share)) return { ...none, records };
+function ticksOf(
+  { program, profile }: Measured,
+  load: RoleLoad,
+  { inputs, facts }: { readonly inputs: number; readonly facts: number },
+): TickCounts {
+  const { blocks = 0, fullTicks = 0, records = 0 } = profile.saturated?.[load.role] ?? {};
+  const allInputs = sum(Object.values(load.received).map(({ messages }) => messages));
+  const { clauses = [] } = roleNamed(program, load.role) ?? {};
+  const allFacts = sum(clauses.map(({ id }) => load.derived[id] ?? load.sent[id]?.messages ?? 0));
+  if (allInputs === 0) return { blocks: 0, fullTicks: 0, records };
   return {
-    fastTicks: share * fastTicks,
-    slowInputs: share * slowInputs,
-    fullTicks: share * fullTicks,
+    blocks: (blocks * (inputs + facts)) / (allInputs + allFacts),
+    fullTicks: (fullTicks * inputs) / allInputs,
     records,
   };
 }

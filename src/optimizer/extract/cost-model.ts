@@ -22,9 +22,8 @@ export const workTerms = [
   'own',
   'pack',
   'record',
-  'fastTick',
+  'block',
   'fullTick',
-  'slowFact',
 ] as const;
 
 /**
@@ -48,10 +47,8 @@ export const workTerms = [
  * - `own`: a message of a process to itself, which is neither sent nor received.
  * - `pack`: a value that is packed.
  * - `record`: a fact that is written to disk or erased there.
- * - `fastTick`: an input on the engine's fast path.
- * - `fullTick`: one clause that runs in a full tick. All its facts of that tick share this cost.
- * - `slowFact`: a surcharge for a fact whose input leaves the engine's fast path. Such a fact passes
- *   through tables instead of local variables.
+ * - `block`: a function call, iteration or branch of the generated code.
+ * - `fullTick`: one clause that a full tick runs or skips.
  */
 export type WorkTerm = (typeof workTerms)[number];
 
@@ -72,7 +69,7 @@ export interface LatencyCosts {
  * has a queue, so each command bears only a small part of them.
  */
 export interface Batching {
-  /** The received messages that share a tick at a saturated process. It is 1 without batching. */
+  /** The received and own messages that share a tick at a saturated process. It is 1 without batching. */
   readonly messages: number;
   /** Microseconds per tick: waking up, reading the sockets and writing to them. */
   readonly tick: number;
@@ -111,7 +108,8 @@ export function mapWork(value: (term: WorkTerm) => number): Work {
 /** Returns the microseconds per unit of each term at a saturated process. */
 export function unitCosts({ work, batching }: Pick<CostModel, 'work' | 'batching'>): Work {
   const { messages, tick, flush } = batching;
-  return { ...work, receive: work.receive + tick / messages, sync: work.sync + flush / messages };
+  const [receive, own] = [work.receive + tick / messages, work.own + tick / messages];
+  return { ...work, receive, own, sync: work.sync + flush / messages };
 }
 
 /** Returns the relative gain that does not justify more machines under the given cap, or none. */

@@ -9,6 +9,7 @@
 
 import { join } from 'node:path';
 import { at } from '../../base/assert.ts';
+import { sum } from '../../base/collections.ts';
 import { retryMsOf } from '../../engine/sim/workload.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
@@ -26,7 +27,10 @@ export interface CapacitySettings {
   readonly share: number | null;
   /** The number of closed-loop clients. Null chooses enough to saturate each program. */
   readonly clients: number | null;
-  /** The longest unthrottled run of each program before it is measured, for the JIT compiler. */
+  /**
+   * The longest unthrottled run of a program before it is measured, on average. Each process has
+   * its own code to compile, so the programs share the total in proportion to their processes.
+   */
   readonly warmupMs: number;
   readonly windowMs: number;
   /** The number of windows per program. */
@@ -98,8 +102,8 @@ export async function measureCapacity(
   return { share: run.share, trials: run.trials };
 }
 
-/** V8 has optimized the code of every process after about this many commands. */
-const warmupCommands = 300_000;
+/** After about this many commands, V8 has optimized all code, including that of checkpoints. */
+const warmupCommands = 1_200_000;
 const warmupWindowMs = 2_000;
 const rampMs = 700;
 /** An estimate of the time that a window spends on readings and on its last commands. */
@@ -197,7 +201,9 @@ class Run {
   async #warmUp(index: number): Promise<void> {
     const system = at(this.systems, index);
     const trial = at(this.trials, index);
-    const { warmupMs, measuresLatency } = this.#settings;
+    const { measuresLatency } = this.#settings;
+    const sizes = this.systems.map(({ supervisor }) => supervisor.nodes.length);
+    const warmupMs = (this.#settings.warmupMs * sizes.length * at(sizes, index)) / sum(sizes);
     this.#step(`warm up ${system.name}`, warmupMs + (measuresLatency ? unloadedMs : 0));
     await targetLeader(system);
     const until = systemClock.now() + warmupMs;
@@ -215,12 +221,10 @@ class Run {
   }
 
   /**
-   * Lowers the share until the program saturates it. A process that waits for the load generator
-   * has small batches, so the warm-up overrates its CPU time per command, and with it the share.
+   * Lowers the share until the program saturates it. A process that waits for a core or for the load
+   * generator has small batches, so the warm-up overrates its CPU time per command, and the share.
    */
   async #lowerShare(index: number): Promise<void> {
-    const { generatorCores = 0, busiestCores = 0 } = at(this.trials, index).unthrottled ?? {};
-    if (generatorCores < 2 * busiestCores) return;
     for (let left = correctionsMax; left > 0; left--) {
       const clients = this.#saturatingClients(index);
       const window = await this.#window(at(this.systems, index), clients, rampMs, sweepMs);

@@ -20,8 +20,8 @@ type ReplyKind = Exclude<FromLoad['kind'], 'progress' | 'failed'>;
 
 /** With a large young generation, the requests of thousands of clients die before they are copied. */
 const collectorFlags = [
-  '--min-semi-space-size=64',
-  '--max-semi-space-size=64',
+  '--min-semi-space-size=128',
+  '--max-semi-space-size=128',
   '--single-threaded-gc',
 ];
 

@@ -10,7 +10,7 @@ import { systemClock, wallClockMs } from '../wire/sockets.ts';
 import type { FromNode, StartNode, ToNode } from './control.ts';
 import { type Logger, newLogger } from './logger.ts';
 import { cpuUs } from './metrics.ts';
-import { heapGrowthFlag, type NodeFailure, type ServedNode, serveNode } from './serve-node.ts';
+import { type NodeFailure, type ServedNode, serveNode, v8Flags } from './serve-node.ts';
 import { Throttle } from './throttle.ts';
 
 /** The path of this module. */
@@ -117,7 +117,7 @@ function handleControlMessage(message: ToNode): void {
 }
 
 if (process.argv[2] === NODE_FLAG && process.send !== undefined) {
-  setFlagsFromString(heapGrowthFlag);
+  setFlagsFromString(v8Flags);
   process.on('message', handleControlMessage);
   process.on('disconnect', () => process.exit(0));
   process.on('SIGTERM', stop);

@@ -29,11 +29,14 @@ import { type HostFailure, NodeHost, orSystemError } from './node/host.ts';
 import { lacksDurableWitness } from './node/membership.ts';
 import { type ProgramRecord, writeRecord } from './volume.ts';
 
-/**
- * By default V8 lets garbage accumulate for several hundred thousand commands, which inflates
- * resident memory. With a much smaller value, a growing log is traced again and again.
- */
-export const heapGrowthFlag = '--heap-growing-percent=100';
+/** The settings of V8 that a node makes when it starts. */
+export const v8Flags: string = [
+  // By default V8 lets garbage accumulate for several hundred thousand commands, which inflates
+  // resident memory. With a much smaller value, a growing log is traced again and again.
+  '--heap-growing-percent=100',
+  // A fast path exceeds the budget for inlining. Its hashes and overflow checks must count as small.
+  '--max-inlined-bytecode-size-small=60',
+].join(' ');
 
 /** Which node to run, and how. This is plain data, which a supervisor can send to a process. */
 export interface NodeSettings {

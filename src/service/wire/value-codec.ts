@@ -10,7 +10,7 @@
  * - list, set, map: a varint count, then the items. Sets and maps are in canonical order.
  * - opaque types: a tag byte before each value.
  */
-import { isUtf8 } from 'node:buffer';
+import { isAscii, isUtf8 } from 'node:buffer';
 import { isWellFormed } from '../../base/unicode.ts';
 import { opaqueDepthMax } from '../../engine/exec/message-limits.ts';
 import {
@@ -108,17 +108,21 @@ const asciiDecoders: readonly ((bytes: Buffer, at: number) => string)[] = Array.
   },
 );
 
+/** From this size in bytes, a native test for ASCII is faster than a loop. */
+const scannedMax = 256;
+
 export function getString(from: ByteReader): string {
   const size = from.count();
   const { bytes, at } = from;
   const end = at + size;
   from.at = end;
-  let offset = at;
-  while (offset < end && (bytes[offset] as number) < 0x80) offset += 1;
-  if (offset === end) {
-    const short = asciiDecoders[size];
-    return short === undefined ? bytes.toString('latin1', at, end) : short(bytes, at);
-  }
+  if (size < scannedMax) {
+    let offset = at;
+    while (offset < end && (bytes[offset] as number) < 0x80) offset += 1;
+    const short = offset === end ? asciiDecoders[size] : undefined;
+    if (short !== undefined) return short(bytes, at);
+    if (offset === end) return bytes.toString('latin1', at, end);
+  } else if (isAscii(bytes.subarray(at, end))) return bytes.toString('latin1', at, end);
   if (!isUtf8(bytes.subarray(at, end))) throw new WireFault('bad-value');
   return bytes.toString('utf8', at, end);
 }

@@ -71,7 +71,7 @@ export async function observe(
       samples: [...saturated, ...rising].filter(({ microseconds }) => microseconds > 0),
       latencyMs,
       path: profile.value.path ?? { hops: 2, flushes: 0 },
-      batch: bottleneck.work.receive / bottleneck.ticks,
+      batch: (bottleneck.work.receive + bottleneck.work.own) / bottleneck.ticks,
     });
   }
   return observed;

@@ -13,7 +13,7 @@ import { instantiate, type Kernel } from './kernel.ts';
 import { makeContext } from './module-context.ts';
 import { planRole, type RolePlan } from './plan/role-plan.ts';
 import { GroupTable } from './runtime/group-table.ts';
-import type { Meter } from './runtime/meter.ts';
+import { type Meter, withBlockCounts } from './runtime/meter.ts';
 
 /** The generated code of a role, as plain data that can be sent to another process. */
 export interface RoleSource {
@@ -27,6 +27,7 @@ export interface RoleSource {
 
 export interface ModuleOptions {
   readonly measure: boolean;
+  readonly countsBlocks?: boolean;
   readonly limits: ExecLimits;
   readonly constant: (expression: Expression) => number;
   /** Code that was already generated for this role with these options. */
@@ -116,7 +117,7 @@ export function moduleOf(
   program: Program,
   role: Role,
   layout: Layout,
-  { limits, measure, constant, source }: ModuleOptions,
+  { limits, measure, countsBlocks = false, constant, source }: ModuleOptions,
 ): CompiledModule {
   const known = modules.get(role) ?? [];
   modules.set(role, known);
@@ -124,7 +125,7 @@ export function moduleOf(
   const { factsPerTickMax, factsHeldMax, joinStepsMax, settleTicksMax, onFault } = limits;
   const bounds = [factsPerTickMax, factsHeldMax, joinStepsMax, settleTicksMax];
   const parts = [parameters, functions, lattices, roles, channels, invariants];
-  const inputs = [...parts, measure, ...bounds, onFault];
+  const inputs = [...parts, measure, countsBlocks, ...bounds, onFault];
   const found = known.find((each) => each.inputs.every((input, at) => input === inputs[at]));
   if (found !== undefined) return found.compiled;
   const plan = planRole(program, role, layout, constant, measure);
@@ -132,7 +133,7 @@ export function moduleOf(
   // Parse lazily: some callers only read the code.
   let built: ReturnType<typeof instantiate> | null = null;
   const build = (): ReturnType<typeof instantiate> => {
-    built ??= instantiate(text);
+    built ??= instantiate(countsBlocks ? withBlockCounts(text) : text);
     return built;
   };
   const compiled = { plan, text, calledFunctions, build };

@@ -5,6 +5,7 @@
 
 import { assertNever, at, defined, invariant } from '../../../base/assert.ts';
 import { isBuiltin } from '../../../language/ir/builtins.ts';
+import { constantIn } from '../../../language/ir/constant.ts';
 import { type Expression, subexpressions, variablesOf } from '../../../language/ir/expression.ts';
 import { LIST } from '../../../language/ir/notation.ts';
 import type { Program, Role } from '../../../language/ir/program.ts';
@@ -121,13 +122,7 @@ function write(expression: Expression, state: EmitState): string {
     case 'if':
       return `(${of(expression.condition)} === true ? ${of(expression.then)} : ${of(expression.otherwise)})`;
     case 'call':
-      if (expression.function === LIST) return `[${expression.args.map(of).join(', ')}]`;
-      if (expression.function === 'defined') {
-        // A closure in the join itself would move the variables that it captures to the heap.
-        const test = (operand: string): string => `isDefined(attempt(() => ${operand}))`;
-        return writeSplit(at(expression.args, 0), state, test);
-      }
-      return context.functions.call(expression.function, expression.args.map(of));
+      return writeCall(expression, of, state);
     case 'tuple':
       return `[${expression.items.map(of).join(', ')}]`;
     case 'component': {
@@ -148,6 +143,31 @@ function write(expression: Expression, state: EmitState): string {
   }
 }
 
+function writeCall(
+  { function: name, args }: Extract<Expression, { kind: 'call' }>,
+  of: (sub: Expression) => string,
+  state: EmitState,
+): string {
+  const { bindings, context } = state;
+  if (name === LIST) return `[${args.map(of).join(', ')}]`;
+  if (name === 'defined') {
+    // A closure in the join itself would move the variables that it captures to the heap.
+    const test = (operand: string): string => `isDefined(attempt(() => ${operand}))`;
+    return writeSplit(at(args, 0), state, test);
+  }
+  // A replica takes each command from its batch with these functions.
+  const [first] = args;
+  const isCalled = (called: string, builtin: string): boolean =>
+    called === builtin && context.program.functions.every((each) => each.name !== builtin);
+  if (isCalled(name, 'single') && first?.kind === 'call' && isCalled(first.function, 'slice')) {
+    return `element(${first.args.map(of).join(', ')})`;
+  }
+  if (isCalled(name, 'size') && first && typeUnder(first, bindings, context)?.kind === 'list') {
+    return `${of(first)}.length`;
+  }
+  return context.functions.call(name, args.map(of));
+}
+
 function writeBinary(
   expression: Extract<Expression, { kind: 'binary' }>,
   of: (sub: Expression) => string,
@@ -157,17 +177,18 @@ function writeBinary(
   const type =
     typeUnder(expression.left, bindings, context) ?? typeUnder(expression.right, bindings, context);
   const native = isPrimitive(type);
+  const by = smallConstant(expression.right, context.program);
   switch (expression.operator) {
     case '+':
-      return `add(${a}, ${b})`;
     case '-':
-      return `sub(${a}, ${b})`;
+      return `whole(${a} ${expression.operator} ${b})`;
     case '*':
       return `mul(${a}, ${b})`;
+    // In place, V8 sees the constant and the range of the dividend, and avoids floating point.
     case '/':
-      return `div(${a}, ${b})`;
+      return by === null ? `div(${a}, ${b})` : `Math.floor(${a} / ${by})`;
     case '%':
-      return `mod(${a}, ${b})`;
+      return by === null ? `mod(${a}, ${b})` : `((${a} % ${by} + ${by}) % ${by})`;
     case '==':
       return `(${emitEquals(type, a, b)})`;
     case '!=':
@@ -185,6 +206,21 @@ function writeBinary(
     default:
       return assertNever(expression.operator);
   }
+}
+
+/** Returns the value of a sum or product of constants if it is from 1 to 2^30, else null. */
+function smallConstant(expression: Expression, program: Program): number | null {
+  let value: number | undefined;
+  if (expression.kind === 'int') value = expression.value;
+  else if (expression.kind === 'parameter') value = constantIn(program, expression);
+  else if (expression.kind === 'binary' && ['+', '*'].includes(expression.operator)) {
+    const [a, b] = [
+      smallConstant(expression.left, program),
+      smallConstant(expression.right, program),
+    ];
+    if (a !== null && b !== null) value = expression.operator === '+' ? a + b : a * b;
+  }
+  return value !== undefined && value >= 1 && value <= 2 ** 30 ? value : null;
 }
 
 /**

@@ -71,6 +71,7 @@ function siteTable(context: ModuleContext, number: number): Table {
     title: `timers of ${title}`,
     types,
     keyColumns: types.map((_, column) => column),
+    removedBy: [],
     isEvent: false,
     carry: 'given',
     mayRepeat: false,

@@ -12,7 +12,7 @@ import type { ExecLimits } from '../node-code.ts';
 import { type ExpressionContext, FunctionWriter } from './emit-expression.ts';
 import type { JoinContext, JoinWriter } from './join-writer.ts';
 import { type Lines, list, literal, range } from './js-source.ts';
-import { accessesOf, probedColumns } from './plan/access-patterns.ts';
+import { accessesOf, probedColumns, removalColumns } from './plan/access-patterns.ts';
 import type { ClausePlan } from './plan/clause-plan.ts';
 import { joinOrderIn } from './plan/delta-join.ts';
 import { logClause, tailColumn } from './plan/logs.ts';
@@ -59,6 +59,7 @@ export function makeContext(plan: RolePlan, limits: ExecLimits, measure: boolean
       types,
       carry,
       keyColumns: range(types.length),
+      removedBy: [],
       isEvent: false,
       mayRepeat: false,
       isRaw: false,
@@ -142,6 +143,7 @@ function slotTables(plan: RolePlan, slot: number, make: MakeTable): SlotTables {
   const isLog = !isRecursive && logClause(plan, slot) !== null;
   const table = make(name, slot, carry, {
     ...extra,
+    removedBy: removalColumns(plan, slot),
     isLongLived: isLog || (!isRecursive && layout.stable.has(stableOf ?? slot)),
     tailBy: isLog ? tailColumn(plan, slot) : null,
   });

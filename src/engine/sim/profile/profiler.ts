@@ -163,7 +163,8 @@ function* saturatedCounts(
   );
   const many = hasBursts ? saturatingClients.batched : saturatingClients.flat;
   const limits = { ...defaultExecLimits, onFault: 'skip' } as const;
-  const options = { clients: isFixed ? few : many, functions, measure: false, limits };
+  const clients = isFixed ? few : many;
+  const options = { clients, functions, measure: false, countsBlocks: true, limits };
   return yield* countTicks(yield* deployTimeSliced(program, options), run.started());
 }
 

@@ -27,8 +27,9 @@ export interface Started {
   readonly prng: Prng;
 }
 
-/** The runtime's default for the most inputs of a batch. */
+/** The runtime's defaults for the most inputs of a batch, and the most own messages after them. */
 const batchMax = 1024;
+const ownMax = 4096;
 /** The most timers that may fire, and rounds that may pass, while clients wait. */
 const waitsMax = 500;
 
@@ -50,15 +51,14 @@ export function* countTicks(
     const growth = (of: keyof TickCounts): number => (now[of] - old[of]) / commands;
     return {
       role: node.process.role,
-      fastTicks: growth('fastTicks'),
+      blocks: growth('blocks'),
       fullTicks: growth('fullTicks'),
-      slowInputs: growth('slowInputs'),
       records: growth('records'),
     };
   });
   const busiest = [...groupBy(counts, ({ role }) => role).values()].map((members) =>
     at(
-      sortedBy(members, (each) => -(each.fastTicks + each.slowInputs + each.fullTicks)),
+      sortedBy(members, (each) => -each.blocks),
       0,
     ),
   );
@@ -127,7 +127,7 @@ class SaturatedRun {
 
   #evaluate(node: RunningNode): void {
     const { evaluator, inbox, process } = node;
-    const { ticks, fault, own } = evaluator.evaluate(inbox.splice(0, batchMax), batchMax);
+    const { ticks, fault, own } = evaluator.evaluate(inbox.splice(0, batchMax), ownMax);
     this.#hasFaulted ||= fault !== null;
     inbox.push(...(own?.left ?? []));
     for (const { outbox, changes } of ticks) {

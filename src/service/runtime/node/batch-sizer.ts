@@ -4,6 +4,9 @@ import type { RuntimeLimits } from '../limits.ts';
 /** A slow batch, perhaps one with a garbage collection, does not shrink the next below this size. */
 const batchMin = 16;
 
+/** A batch may have this many times more own messages than inputs. */
+const ownPerInput = 4;
+
 type Limits = Pick<RuntimeLimits, 'batchMax' | 'batchMs' | 'inboxHigh' | 'behindMs'>;
 
 export class BatchSizer {
@@ -27,6 +30,14 @@ export class BatchSizer {
     const { batchMax, inboxHigh } = this.#limits;
     const share = Math.min(1, backlog / inboxHigh);
     return Math.max(Math.min(batchMax, this.#affordable), Math.ceil(share * backlog));
+  }
+
+  /**
+   * The most messages to itself that the node takes after a batch. They have not waited in the inbox,
+   * and each pause for the network costs as much as a hundred of them.
+   */
+  get ownMax(): number {
+    return Math.min(ownPerInput * this.#limits.batchMax, this.#affordable);
   }
 
   /** Records that a batch of `size` inputs took `tookMs`, and ended at `nowMs`. */

@@ -455,7 +455,7 @@ export class Node {
       const batch = this.#inbox.take(size);
       this.#count(batch);
       const began = clock.now();
-      const evaluated = this.#evaluate(batch, isUnbatched ? 0 : size);
+      const evaluated = this.#evaluate(batch, isUnbatched ? 0 : this.#sizer.ownMax);
       if (this.#isEnded()) return;
       const tookMs = clock.now() - began;
       timings.batch(tookMs);

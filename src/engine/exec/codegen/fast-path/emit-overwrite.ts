@@ -12,6 +12,7 @@ import { boundOf } from '../emit-delta-join.ts';
 import { JoinWriter, type LocalFact } from '../join-writer.ts';
 import { block, type Lines, range } from '../js-source.ts';
 import type { ModuleContext } from '../module-context.ts';
+import { pinnedColumns } from '../plan/access-patterns.ts';
 import type { ClausePlan } from '../plan/clause-plan.ts';
 import { matchesEvent } from '../plan/idle-tick.ts';
 import { emitRetraction, type Retraction } from './emit-retraction.ts';
@@ -32,7 +33,11 @@ export function emitOverwrite(
   const table = join.tableOf(slot);
   const isRegister = plan.transient.registers.has(slot);
   // The columns on which the old and the new fact agree.
-  const fixed = isRegister ? [] : table.options.keyColumns;
+  const { keyColumns } = table.options;
+  const hasKey = keyColumns.length < table.arity;
+  const identifying = hasKey ? keyColumns : pinnedColumns(retraction.own, retraction.negated);
+  if (!isRegister && identifying.length === 0) return [];
+  const fixed = isRegister ? [] : identifying;
   if (table.tail !== null || !isDeterminedBy(retraction, fixed)) return [];
   const stable = plan.layout.stable.get(slot);
   const view = stable !== undefined && plan.watched.has(stable) ? [stable] : [];

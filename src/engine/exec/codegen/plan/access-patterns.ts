@@ -4,8 +4,9 @@
  */
 import { defined } from '../../../../base/assert.ts';
 import { type Expression, variablesOf } from '../../../../language/ir/expression.ts';
-import { bindingOf, isKnown, orderGoals } from '../../goal.ts';
+import { type AbsentGoal, bindingOf, isKnown, type MatchGoal, orderGoals } from '../../goal.ts';
 import type { ClausePlan } from './clause-plan.ts';
+import { repeatsGoal } from './solutions.ts';
 
 /** One relational goal at its position in the join order. */
 export interface Access {
@@ -59,4 +60,26 @@ export function probedColumns(
     (column) => args[column] !== undefined && variablesOf(args[column]).length === 0,
   );
   return isFixed && known.length < args.length ? [] : known;
+}
+
+/** Returns the columns of a carried fact that a negation names: `k` in `r(k, v) :+ r(k, v), !e(k)`. */
+export function pinnedColumns(own: MatchGoal, negated: AbsentGoal): readonly number[] {
+  const names = negated.args.flatMap((arg) => (arg.kind === 'variable' ? [arg.name] : []));
+  return own.args.flatMap((arg, column) =>
+    arg.kind === 'variable' && names.includes(arg.name) ? [column] : [],
+  );
+}
+
+/** Returns the columns by which the first negation that names any removes a slot's carried facts. */
+export function removalColumns(
+  { clauses }: { readonly clauses: readonly ClausePlan[] },
+  slot: number,
+): readonly number[] {
+  const carrying = clauses.filter((plan) => plan.slot === slot && plan.clause.kind === 'next');
+  const removals = carrying.flatMap((plan) => {
+    const own = plan.goals.find((goal) => goal.kind === 'match' && goal.slot === slot);
+    if (own?.kind !== 'match' || !repeatsGoal(plan, own)) return [];
+    return plan.goals.flatMap((goal) => (goal.kind === 'absent' ? [pinnedColumns(own, goal)] : []));
+  });
+  return removals.find((columns) => columns.length > 0) ?? [];
 }

@@ -78,8 +78,8 @@ export interface Runtime {
   readonly mix: (hash: number, column: number) => number;
   readonly eq: (a: Value, b: Value) => boolean;
   readonly cmp: (a: Value, b: Value) => number;
-  readonly add: (a: Value, b: Value) => number;
-  readonly sub: (a: Value, b: Value) => number;
+  /** Returns a sum or difference of two integers, or aborts if it may have been rounded. */
+  readonly whole: (result: number) => number;
   readonly mul: (a: Value, b: Value) => number;
   readonly div: (a: Value, b: Value) => number;
   readonly mod: (a: Value, b: Value) => number;
@@ -91,6 +91,8 @@ export interface Runtime {
   /** Returns the value that `attempt` returned, or throws its failure. */
   readonly operand: (outcome: Value | EvaluationAbort) => Value;
   readonly item: (of: Value, index: number) => Value;
+  /** Computes `single(slice(of, from, to))` without the slice. */
+  readonly element: (of: readonly Value[], from: number, to: number) => Value;
   readonly isTuple: (value: Value, length: number) => boolean;
   readonly makeSet: (items: readonly Value[]) => Value;
   readonly makeMap: (entries: readonly (readonly [Value, Value])[]) => Value;
@@ -156,13 +158,8 @@ export const runtime: Runtime = {
   mix,
   eq: equalValues,
   cmp: compareValues,
-  // Addition is the most common operation, and V8 inlines only a limited number of calls into one
-  // function.
-  add: (a, b) =>
-    typeof a === 'number' && typeof b === 'number' && Number.isSafeInteger(a + b)
-      ? a + b
-      : exact(integer(a) + integer(b)),
-  sub: (a, b) => exact(integer(a) - integer(b)),
+  // The test for 32 bits is free where V8 knows that the result is a small integer.
+  whole: (result) => ((result | 0) === result ? result : exact(result)),
   mul: (a, b) => exact(integer(a) * integer(b)),
   div: (a, b) => floorDivide(integer(a), divisor(b)),
   mod: (a, b) => floorModulo(integer(a), divisor(b)),
@@ -185,6 +182,9 @@ export const runtime: Runtime = {
     if (item === undefined) throw new EvaluationAbort('expression', `no component ${index}`);
     return item;
   },
+  element: (of, from, to) =>
+    (to === from + 1 ? of[from] : undefined) ??
+    builtinFunctions.single(builtinFunctions.slice(of, from, to), 0, 0),
   isTuple: (value, length) =>
     typeof value === 'object' && isTuple(value) && value.length === length,
   makeSet,

@@ -15,6 +15,8 @@ interface Counter {
 
 /** The counters of one machine. Generated code calls `row`, `found` and `redo` by name. */
 export class Meter {
+  /** The blocks that code from `withBlockCounts` has entered. */
+  blocks = 0;
   readonly #counters: readonly Counter[];
   /** The clauses whose counts changed in this tick. A message affects few of possibly thousands. */
   #changed: number[] = [];
@@ -90,4 +92,14 @@ function countNewFacts({ times, before, isEvent }: Counter): number {
   }
   before.clear();
   return fresh;
+}
+
+/**
+ * Makes generated code count each function call, iteration and branch that it enters. Only the
+ * record classes come before the factory, which declares `METER`.
+ */
+export function withBlockCounts(text: string): string {
+  const factory = text.indexOf('\nreturn (function');
+  const opening = /^ *(?:function \w+\([^)]*\) \{|(?:if|for|while) \(.*\) \{$)/gm;
+  return text.slice(0, factory) + text.slice(factory).replace(opening, '$& METER.blocks += 1;');
 }

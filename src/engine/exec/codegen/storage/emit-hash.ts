@@ -50,12 +50,16 @@ function emitQuickHash(type: Type | null, value: string): string | null {
  */
 export type Hashes = readonly string[];
 
-/** Returns the alternative hashes of the named values. */
-export function hashesOf(types: readonly (Type | null)[], names: readonly string[]): Hashes {
+/** Returns the alternative hashes of the named values. The first uses a `preferred` one if it can. */
+export function hashesOf(
+  types: readonly (Type | null)[],
+  names: readonly string[],
+  preferred: readonly string[] = [],
+): Hashes {
   const numbers = names.flatMap((name, at) => emitQuickHash(types[at] ?? null, name) ?? []);
-  const firstOfKind = (kind: Type['kind']): string | undefined =>
-    names.find((_, at) => types[at]?.kind === kind);
-  const unmixed = firstOfKind('int') ?? firstOfKind('id');
+  const ofKind = (kind: Type['kind']) => names.filter((_, at) => types[at]?.kind === kind);
+  const integers = [...ofKind('int'), ...ofKind('id')];
+  const unmixed = integers.find((name) => preferred.includes(name)) ?? integers[0];
   const quicker: string[] = [];
   if (unmixed !== undefined) quicker.push(`${unmixed} | 0`);
   if (numbers.length > 0) quicker.push(emitMix(7, numbers));

@@ -25,6 +25,8 @@ export interface TableOptions {
   readonly types: readonly (Type | null)[];
   /** The columns of the primary hash. They should be a key, but need not be. */
   readonly keyColumns: readonly number[];
+  /** The columns by which facts are removed. If the first hash uses one, that needs no index. */
+  readonly removedBy: readonly number[];
   /** The table grows when it has fewer buckets than this per record. */
   readonly bucketsPerFact: number;
   /** Whether the table holds only the facts of one tick, and is emptied before the next. */

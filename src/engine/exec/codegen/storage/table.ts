@@ -398,6 +398,7 @@ export class Table {
     return hashesOf(
       columns.map((column) => this.options.types[column] ?? null),
       columns.map((column) => `c${column}`),
+      this.options.removedBy.map((column) => `c${column}`),
     );
   }
 

@@ -9,10 +9,10 @@ import { err, ok, type Result } from '../../../../base/result.ts';
 import { wireTopology } from '../../../../engine/exec/topology.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
 import {
-  heapGrowthFlag,
   type NodeFailure,
   type NodeSettings,
   serveNode,
+  v8Flags,
 } from '../../../../service/runtime/serve-node.ts';
 import { programRecord } from '../../../../service/runtime/volume.ts';
 import {
@@ -56,7 +56,7 @@ export async function nodeCommand(
   const read = await readNode(context, file, flags);
   if (read.kind === 'err') return reportFailure(context.terminal, read.error, false);
   const { settings, peers } = read.value;
-  setFlagsFromString(heapGrowthFlag);
+  setFlagsFromString(v8Flags);
   const logger = newLogger(settings.name, systemClock);
   const fail = ({ kind, message }: NodeFailure): never => {
     logger.error({ kind }, message);
