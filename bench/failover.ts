@@ -14,7 +14,7 @@ import { parseArgs } from 'node:util';
 import { at, defined } from '../src/base/assert.ts';
 import { sampleOf, scrape } from '../src/service/measure/cpu-meter.ts';
 import { median } from '../src/service/measure/statistics.ts';
-import { eventually, type HttpStore, Lab, putFor } from './http-service.ts';
+import { eventually, type HttpStore, Lab, loadFor } from './http-service.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
 const { values, positionals } = parseArgs({
@@ -42,7 +42,7 @@ async function findLeader(lab: Lab, store: HttpStore, leading: string): Promise<
     }
   };
   await count(-1);
-  await putFor(store, { ...load, seconds: 3 });
+  await loadFor(store, { ...load, seconds: 3 });
   await count(1);
   return sent.indexOf(Math.max(...sent));
 }
@@ -60,7 +60,7 @@ await Lab.run(async (lab) => {
       .nodesOf('paxos')
       .find((node) => node.role === leading && node.member === member);
     const { name, pid } = defined(leader, 'the plan keeps the name of the leading role');
-    const running = putFor(store, { ...load, seconds: (beforeMs + afterMs) / 1000 });
+    const running = loadFor(store, { ...load, seconds: (beforeMs + afterMs) / 1000 });
     await sleep(beforeMs);
     const killedAt = performance.now();
     process.kill(pid, 'SIGKILL');

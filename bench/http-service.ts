@@ -1,4 +1,4 @@
-/** What `etcd.ts` and `failover.ts` share: Paxos behind its gateway, and an HTTP load generator. */
+/** What `peers.ts` and `failover.ts` share: Paxos behind its gateway, and an HTTP load generator. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -16,12 +16,17 @@ const cli = fileURLToPath(new URL('../dist/src/tools/cli/main.js', import.meta.u
 const host = '127.0.0.1';
 const startMs = 90_000;
 
-/** A key-value store that takes puts over HTTP. */
+export interface Post {
+  readonly path: string;
+  readonly body: string;
+}
+
+/** A key-value store that takes puts and gets over HTTP. */
 export interface HttpStore {
   readonly port: number;
-  readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
-  readonly body: (key: number, value: string) => string;
+  readonly put: (key: number, value: string) => Post;
+  readonly get: (key: number) => Post;
   /** Where each process serves `/metrics`, by name. */
   readonly metrics: ReadonlyMap<string, Address>;
 }
@@ -85,12 +90,12 @@ export class Lab {
     );
     const store: HttpStore = {
       port,
-      path: '/v1/put',
       headers: { authorization: `Bearer ${token}` },
-      body: (k, v) => JSON.stringify({ k, v }),
+      put: (k, v) => ({ path: '/v1/put', body: JSON.stringify({ k, v }) }),
+      get: (k) => ({ path: '/v1/get', body: JSON.stringify({ k }) }),
       metrics: new Map([...nodes, ['gateway', loopback(port)]]),
     };
-    await eventually(`${name} answers`, () => post(store, store.body(0, 'first'), false));
+    await eventually(`${name} answers`, () => post(store, store.put(0, 'first'), false));
     return store;
   }
 
@@ -131,8 +136,8 @@ export async function eventually<T>(what: string, attempt: () => Promise<T>): Pr
 
 /** Sends one request, and returns the response's body. Rejects unless its status is 200. */
 export function post(
-  { port, path, headers }: Pick<HttpStore, 'port' | 'path' | 'headers'>,
-  body: string,
+  { port, headers }: Pick<HttpStore, 'port' | 'headers'>,
+  { path, body }: Post,
   agent: Agent | false,
 ): Promise<string> {
   const all = { ...headers, 'content-type': 'application/json' };
@@ -151,30 +156,43 @@ export function post(
   });
 }
 
-export interface PutLoad {
+export interface HttpLoad {
   readonly clients: number;
   readonly bytes: number;
   readonly seconds: number;
+  /** True if every second command is a get, and false if all are puts. */
+  readonly hasGets?: boolean;
 }
 
-/**
- * Runs closed-loop clients that put to 100 keys, each over a connection of its own. Returns the time
- * of each answer on the clock of `performance.now`, and the number of failed requests.
- */
-export async function putFor(
+export interface Answers {
+  /** The time of each answer, on the clock of `performance.now`. */
+  readonly answeredAt: readonly number[];
+  readonly latenciesMs: readonly number[];
+  /** The number of failed requests. */
+  readonly failed: number;
+}
+
+/** Runs closed-loop clients on 100 keys, each over a connection of its own. */
+export async function loadFor(
   store: HttpStore,
-  { clients, bytes, seconds }: PutLoad,
-): Promise<{ readonly answeredAt: readonly number[]; readonly failed: number }> {
+  { clients, bytes, seconds, hasGets = false }: HttpLoad,
+): Promise<Answers> {
   const agent = new Agent({ keepAlive: true });
   const end = performance.now() + 1000 * seconds;
   const answeredAt: number[] = [];
+  const latenciesMs: number[] = [];
   let [sent, failed] = [0, 0];
   const client = async (): Promise<void> => {
     while (performance.now() < end) {
       sent += 1;
+      const key = Math.floor(sent / 2) % 100;
+      const isGet = hasGets && sent % 2 === 0;
+      const command = isGet ? store.get(key) : store.put(key, String(sent).padStart(bytes, 'v'));
+      const began = performance.now();
       try {
-        await post(store, store.body(sent % 100, String(sent).padStart(bytes, 'v')), agent);
+        await post(store, command, agent);
         answeredAt.push(performance.now());
+        latenciesMs.push(performance.now() - began);
       } catch {
         failed += 1;
         await sleep(10);
@@ -183,5 +201,5 @@ export async function putFor(
   };
   await Promise.all(Array.from({ length: clients }, client));
   agent.destroy();
-  return { answeredAt, failed };
+  return { answeredAt, latenciesMs, failed };
 }

@@ -1,6 +1,6 @@
 /** Runs `optimize bench` on the shipped protocols, and tabulates predicted beside measured gains. */
 
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -39,6 +39,12 @@ export function measuredReplicas(): Promise<string> {
     ['kvs-lww.ir', ...flags, '--target', '5000000'],
     ['kvs-lww-hot.ir', ...flags],
   ]);
+}
+
+/** Paxos and its plan beside other systems. It needs Go. */
+export async function measuredPeers(): Promise<string> {
+  const argv = [...process.execArgv, join(root, 'bench/peers.ts')];
+  return execFileSync(process.execPath, argv, { cwd: root, encoding: 'utf8' }).trimEnd();
 }
 
 async function measuredTable(cases: readonly Case[]): Promise<string> {

@@ -15,7 +15,7 @@ import { headerLines, tableLine } from '../markdown-table.ts';
 import { paxosScope } from '../paxos-scope.ts';
 import { type Case, optimizeText, readSource, shippedText } from '../shipped.ts';
 import { compareWithExperts, type ExpertsRow, expertsCases } from './experts.ts';
-import { measuredDefaults, measuredLarger, measuredReplicas } from './measured.ts';
+import { measuredDefaults, measuredLarger, measuredPeers, measuredReplicas } from './measured.ts';
 import { paxosSummary, paxosTable } from './paxos-runs.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -214,6 +214,7 @@ export const sections: readonly Section[] = [
     measured: measuredDefaults,
     larger: measuredLarger,
     replicas: measuredReplicas,
+    peers: measuredPeers,
   }).map(([name, compute]) => ({ name, document: 'docs/results.md', compute })),
 ];
 
