@@ -145,6 +145,13 @@ const blocked = obstacle.extend({
 
 const diagnosis = z.object({ role: z.string(), legal: texts, obstacles: z.array(obstacle) });
 
+const measuredPlan = z.object({
+  machines: z.number(),
+  predictedGain: z.number(),
+  gain: z.number(),
+  verdict: z.enum(['faster', 'same', 'slower', 'inconclusive', 'violated']),
+});
+
 const brokenDependency = z.object({
   relation: z.string(),
   dependency: z.string(),
@@ -201,6 +208,7 @@ const schema: z.ZodType<PlanDocument> = z.object({
     placement: z.array(machine).exactOptional(),
   }),
   runnerUp: runnerUp.exactOptional(),
+  measured: z.array(measuredPlan).exactOptional(),
   frontier: z.array(frontierPoint),
   trace: z.array(step),
   declined: z.array(declined),

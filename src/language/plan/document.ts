@@ -41,6 +41,8 @@ export interface PlanDocument {
   };
   /** The second-best plan. Absent if no other plan was found. */
   readonly runnerUp?: RunnerUp;
+  /** The plans that `--measure` has benchmarked, in the order of their discovery. */
+  readonly measured?: readonly MeasuredPlan[];
   /** The Pareto front of machines against throughput, by ascending machines. */
   readonly frontier: readonly FrontierPoint[];
   /** The rewrites that lead from the original to the plan, in order. */
@@ -60,6 +62,15 @@ export interface PlanDocument {
   readonly diagnoses: readonly RoleDiagnosis[];
   /** Sentences on how lattice state is replicated, or why it is not. Absent if there is none. */
   readonly replication?: readonly string[];
+}
+
+/** A plan that has run beside the original. Gains are its capacity over that of the original. */
+export interface MeasuredPlan {
+  readonly machines: number;
+  readonly predictedGain: number;
+  readonly gain: number;
+  /** As in `bench`, or `violated` if its client history was wrong. */
+  readonly verdict: 'faster' | 'same' | 'slower' | 'inconclusive' | 'violated';
 }
 
 /** A part of the original program that prevents a rewrite. */

@@ -45,6 +45,8 @@ type CommandMessages = {
   readonly CF0022: { readonly flag: string };
   readonly CF0040: { readonly target: string };
   readonly CF0041: { readonly flag: string; readonly target: string };
+  readonly CF0044: { readonly flag: string };
+  readonly CF0045: { readonly problem: string };
   readonly CF0042: { readonly file: string };
   readonly CF0043: Readonly<Record<never, never>>;
   readonly CF0015: { readonly folder: string };
@@ -223,6 +225,20 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
     render: () => ({
       message: 'the code for the container image has not been built',
       help: ['run `npm run build`'],
+    }),
+  },
+  CF0044: {
+    title: 'an objective that cannot be measured',
+    render: ({ flag }) => ({
+      message: `--measure chooses the plan with the highest throughput, so it cannot be used with ${flag}`,
+      help: ['leave out one of the two, and measure the plan with `optimize bench`'],
+    }),
+  },
+  CF0045: {
+    title: 'a failed measurement',
+    render: ({ problem }) => ({
+      message: `the plans could not be measured: ${problem}`,
+      help: ['leave out --measure, and run `optimize bench`, which keeps the logs'],
     }),
   },
   CF0022: {

@@ -151,6 +151,11 @@ only where its side conditions hold.
     .addOption(setOption())
     .option('--rules <list>', 'all, published, or comma-separated rule names', 'all')
     .option('--certified-only', 'use no rewrite that the checker does not certify', false)
+    .option(
+      '--measure',
+      'benchmark the best few plans for some minutes, and take the fastest',
+      false,
+    )
     .addOption(modelOption())
     .addOption(functionsOption())
     .optionsGroup('Search limits:')

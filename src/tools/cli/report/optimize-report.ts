@@ -6,10 +6,10 @@
 import stringWidth from 'string-width';
 import { counted, grouped } from '../../../base/counted.ts';
 import { sha256 } from '../../../base/digest.ts';
-import { dollars, milliseconds, percent, rate } from '../../../base/figures.ts';
+import { dollars, milliseconds, percent, rate, ratio } from '../../../base/figures.ts';
 import { changedRole, type RoleChange, roleChanges } from '../../../language/plan/changes.ts';
 import { commandKey } from '../../../language/plan/describe.ts';
-import type { FrontierPoint, PlanDocument } from '../../../language/plan/document.ts';
+import type { FrontierPoint, MeasuredPlan, PlanDocument } from '../../../language/plan/document.ts';
 import { processName } from '../../../language/plan/machines.ts';
 import { failureText, gainText, whyUnchanged } from '../../../language/plan/wording.ts';
 import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts';
@@ -58,10 +58,10 @@ export function optimizeReport(
   const limit = (lines: readonly string[], max: number, indent?: number): readonly string[] =>
     verbose ? lines : limitLines(lines, max, indent);
   const isChanged = document.trace.length > 0;
-  const why = isChanged || !context.reached ? null : whyUnchanged(document);
+  const why = isChanged || !context.reached || document.measured ? null : whyUnchanged(document);
   const reasons = why === null ? [] : labelled('', why, columns, 2);
   const body = isChanged ? roleTable(document, stream) : reasons;
-  const caveat = `All figures are predictions of the cost model \`${document.cost.model}\`, not measurements.`;
+  const caveat = `${document.measured ? 'These' : 'All'} figures are predictions of the cost model \`${document.cost.model}\`, not measurements.`;
   const bodyMax = document.blocked.length > 0 ? bodyLinesMax.withAdvice : bodyLinesMax.alone;
   const predictions = [
     ...predictionTable(document, verbose, columns - 2),
@@ -78,6 +78,7 @@ export function optimizeReport(
     ...limit(field('Groups', groupTexts(document), columns), 4),
     ...limit(field('Placement', placementTexts(document), columns), 4),
     ...limit(field('Replicas', document.replication ?? [], columns), 4),
+    ...field('Measured', measuredTexts(document), columns),
     ...field('Rewrites', [rewritesText(document, verbose)], columns),
     ...certificateLines(document, columns, { verbose }),
     ...field('Faults', ['the plan assumes crash faults, not Byzantine ones'], columns),
@@ -112,11 +113,28 @@ function headline(
     return `${file}: ${style.error(failureText(document))}; the original is shown below`;
   }
   const early = earlyStopText(search.stop);
+  if (document.trace.length === 0 && document.measured !== undefined)
+    return `${file}: ${style.strong('no plan was measured to be faster')}, so the original is kept`;
   if (document.trace.length === 0)
     return `${file}: ${style.strong('no better plan')} was found${early}`;
   const cores = cost.cores === undefined ? '' : ` with ${counted(cost.cores, 'core')}`;
   const machines = `${counted(plan.machines, 'machine')}${cores} (was ${original.machines})`;
-  return `${file}: ${style.strong(gainText(document))} on ${machines}${early}`;
+  const measured = document.measured?.find((each) => isPlanOf(document, each));
+  const gain = measured ? `${ratio(1, measured.gain)} measured capacity` : gainText(document);
+  return `${file}: ${style.strong(gain)} on ${machines}${early}`;
+}
+
+function isPlanOf({ plan, original }: PlanDocument, measured: MeasuredPlan): boolean {
+  const predictedGain = plan.predicted.throughput / original.predicted.throughput;
+  return measured.machines === plan.machines && measured.predictedGain === predictedGain;
+}
+
+function measuredTexts(document: PlanDocument): readonly string[] {
+  return (document.measured ?? []).map((each) => {
+    const gains = `${ratio(1, each.gain)} (predicted ${ratio(1, each.predictedGain)})`;
+    const chosen = isPlanOf(document, each) ? ' (plan)' : '';
+    return `${gains} on ${counted(each.machines, 'machine')}: ${each.verdict}${chosen}`;
+  });
 }
 
 /** The minimum number of columns that are worth giving to a role's list of channels. */

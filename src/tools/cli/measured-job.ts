@@ -1,0 +1,172 @@
+/** `optimize --measure`: benchmarks the best few plans, and chooses the one that is fastest. */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { at } from '../../base/assert.ts';
+import { sortedBy } from '../../base/order.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import type { Source } from '../../base/source.ts';
+import type { Program } from '../../language/ir/program.ts';
+import type { MeasuredPlan, PlanDocument } from '../../language/plan/document.ts';
+import { type CapacityRun, measureCapacity } from '../../service/measure/capacity.ts';
+import { compare } from '../../service/measure/comparison.ts';
+import { MeasurementFailure } from '../../service/measure/window.ts';
+import { defaultDeploymentOptions } from '../../service/runtime/supervisor/deployment-options.ts';
+import { loadPlan } from '../api/load.ts';
+import type { Context } from './context.ts';
+import { EXIT } from './exit-status.ts';
+import { type Failure, loadFailure } from './failure.ts';
+import { obtainBinaries } from './input/dfir-engine.ts';
+import { commandMessages } from './messages.ts';
+import { type JobResult, runJob } from './optimizer-job.ts';
+import type { Job } from './options/optimizer.ts';
+import { watchInterrupts } from './terminal/interrupt.ts';
+import { Countdown, localHost } from './terminal/measurement-host.ts';
+
+/** All plans run at the same time, so each further one costs memory and time. */
+const plansMax = 3;
+
+const settings = {
+  share: null,
+  clients: null,
+  warmupMs: 35_000,
+  windowMs: 3_000,
+  rounds: 6,
+  budgetMs: Number.POSITIVE_INFINITY,
+  measuresLatency: false,
+};
+
+/**
+ * Optimizes a program, and measures the model's choice beside the other fastest plans of the Pareto
+ * front. Returns the original unless a plan is shown to be faster. After an interrupt, it returns the
+ * model's choice.
+ */
+export async function runMeasuredJob(
+  context: Context,
+  source: Source,
+  job: Job,
+  functionsFile: string | undefined,
+): Promise<Result<JobResult, Failure>> {
+  const first = await runJob(context, source, job);
+  if (first.kind === 'err' || first.value.interrupted !== null) return first;
+  const candidates = first.value.document.trace.length > 0 ? [first.value] : [];
+  for (const machinesMax of otherSizes(first.value.document, plansMax - candidates.length)) {
+    // A plan whose gain is within the model's error is a candidate too.
+    const model = { ...job.model, tolerance: 0 };
+    const other = await runJob(context, source, { ...job, model, machinesMax });
+    if (other.kind === 'err') return other;
+    const { document, interrupted } = other.value;
+    if (interrupted !== null) return ok({ ...first.value, interrupted });
+    const isNew = candidates.every((each) => each.document.ir !== document.ir);
+    if (isNew && document.trace.length > 0) candidates.push(other.value);
+  }
+  if (candidates.length === 0) return first;
+
+  const interrupt = watchInterrupts(context.terminal, null, 'stopping all processes');
+  const run = await benchmark(context, candidates, {
+    job,
+    functionsFile,
+    signal: interrupt.signal,
+  });
+  const interrupted = interrupt.status();
+  interrupt.dispose();
+  if (interrupted !== null) return ok({ ...first.value, interrupted });
+  if (run.kind === 'err') return run;
+  const measured = run.value;
+  const fastest = fastestOf(measured);
+  const chosen =
+    fastest === null
+      ? await runJob(context, source, { ...job, rules: [], serviceRules: [] })
+      : ok(at(candidates, measured.indexOf(fastest)));
+  if (chosen.kind === 'err') return chosen;
+  // The plan answers the user's request, and not the one with which it was found.
+  const { cost, frontier } = first.value.document;
+  const { runnerUp: _, ...document } = chosen.value.document;
+  const { routeClients: _routes, ...request } = cost;
+  const answered = { ...document, cost: { ...document.cost, ...request }, frontier, measured };
+  return ok({ ...chosen.value, document: answered });
+}
+
+/** Returns the machines of the fastest other plans within the limit that may beat the original. */
+export function otherSizes(
+  { frontier, cost, original, plan }: PlanDocument,
+  count: number,
+): readonly number[] {
+  const others = frontier.filter(
+    ({ machines, throughput }) =>
+      machines <= (cost.machinesMax ?? Number.POSITIVE_INFINITY) &&
+      throughput > original.predicted.throughput &&
+      throughput !== plan.predicted.throughput,
+  );
+  const fastestFirst = sortedBy(others, ({ throughput }) => -throughput);
+  return fastestFirst.slice(0, count).map(({ machines }) => machines);
+}
+
+/** Returns the plan with the highest capacity of those that are faster than the original, or null. */
+export function fastestOf(measured: readonly MeasuredPlan[]): MeasuredPlan | null {
+  const faster = measured.filter(({ verdict }) => verdict === 'faster');
+  return sortedBy(faster, ({ gain }) => -gain)[0] ?? null;
+}
+
+interface BenchmarkOptions {
+  readonly job: Job;
+  readonly functionsFile: string | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** Measures the original and all candidates side by side, on the engine of the cost model. */
+async function benchmark(
+  context: Context,
+  candidates: readonly JobResult[],
+  { job, functionsFile, signal }: BenchmarkOptions,
+): Promise<Result<readonly MeasuredPlan[], Failure>> {
+  const programs = new Map<string, Program>([['original', at(candidates, 0).original]]);
+  for (const [index, { document }] of candidates.entries()) {
+    const loaded = loadPlan(document, document.program.name);
+    if (loaded.kind === 'err') return err(loadFailure(loaded.error));
+    programs.set(`plan ${index + 1}`, loaded.value.program);
+  }
+  const functions = functionsFile === undefined ? null : resolve(functionsFile);
+  const engine = job.model.name === 'dfir' ? 'dfir' : 'node';
+  const binaryOf = await obtainBinaries(context, engine, [...programs.values()], functions);
+  if (binaryOf.kind === 'err') return binaryOf;
+  const folder = mkdtempSync(join(tmpdir(), 'compart-measure-'));
+  const deployment = {
+    ...defaultDeploymentOptions,
+    folder,
+    functions: job.functions,
+    functionsFile: functions,
+    binaryOf: binaryOf.value,
+  };
+  const countdown = new Countdown(context.terminal);
+  const host = localHost(signal, countdown.step);
+  try {
+    const run = await measureCapacity(programs, { ...settings, deployment }, host);
+    return ok(candidates.map(({ document }, index) => resultOf(document, run, index, host.cores)));
+  } catch (thrown) {
+    if (!(thrown instanceof MeasurementFailure)) throw thrown;
+    const problem = commandMessages.report('CF0045', undefined, { problem: thrown.message });
+    return err({ diagnostics: [problem], source: null, status: EXIT.environment });
+  } finally {
+    countdown.end();
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function resultOf(
+  { plan, original }: PlanDocument,
+  { share, trials }: CapacityRun,
+  index: number,
+  cores: number,
+): MeasuredPlan {
+  const trial = at(trials, index + 1);
+  const found = compare({ share, trials: [at(trials, 0), trial] }, cores);
+  return {
+    machines: plan.machines,
+    predictedGain: plan.predicted.throughput / original.predicted.throughput,
+    gain: found?.ratio.capacity ?? 0,
+    verdict:
+      trial.history?.verdict === 'violated' ? 'violated' : (found?.verdict ?? 'inconclusive'),
+  };
+}
