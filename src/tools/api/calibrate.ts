@@ -132,7 +132,8 @@ export function fitModel(
   dollarsPerMachineHour: number,
 ): { readonly model: CostModel; readonly residuals: readonly Residual[] } {
   const { work, tick, flush } = fitCosts(observed.flatMap(({ samples }) => samples));
-  const messages = Math.max(1, Math.round(median(observed.map(({ batch }) => batch))));
+  // A bottleneck that waits for its disk or its peers has smaller batches than a saturated process.
+  const messages = Math.max(1, ...observed.map(({ batch }) => Math.round(batch)));
   const costs = {
     work: mapWork((term) => rounded(work[term])),
     batching: { messages, tick: rounded(tick), flush: rounded(flush) },

@@ -6,11 +6,11 @@ import { compareFastPath } from './support/compare-fast-path.ts';
 import { type ChannelInput, messages } from './support/compare-reference.ts';
 
 /** A store with a version register. `add` violates the declared key, which is not trusted. */
-function storeWith(extra: string): string {
+function storeWith(extra: string, key = 'key (k)'): string {
   return `
 role other external
 role n {
-  durable relation cell(k: int, v: int) key (k)
+  durable relation cell(k: int, v: int) ${key}
   durable relation version(n: int)
   relation watch(x: int)
   relation some(k: int)
@@ -40,9 +40,11 @@ test.each([
   ['stable views', 'seen@o(v + n) :~ mark(k), stable cell(k, v), stable version(n), other(o)'],
   ['a rising and falling lower bound', 'persist watch(x) until version(n), x < n'],
   ['a rising and falling upper bound', 'persist watch(x) until version(n), x >= n'],
-])('%s', (_, extra) => {
-  const code = codeOf(programOf(storeWith(extra)), 'n');
-  expect(code.text).toContain('replace_');
+  ['no declared key', 'seen@o(v) :~ mark(k), stable cell(k, v), other(o)', ''],
+  ['no declared key, and a reader', 'some(k) :- cell(k, _)  seen@o(k) :~ some(k), other(o)', ''],
+])('%s', (_, extra, key?: string) => {
+  const code = codeOf(programOf(storeWith(extra, key)), 'n');
+  expect(code.text).toMatch(/replace_t\d+__cell\(old/);
   const prng = Prng.fromSeed(1);
   const input = (): ChannelInput => {
     const kind = prng.below(10);
