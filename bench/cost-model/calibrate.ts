@@ -48,7 +48,6 @@ function modelOf(work: Work, source: string, rows: readonly ComparisonRow[]): Co
     name: 'published',
     machine: 'n2-standard-4 (4 virtual processors, 16 GB), network round trip 0.22 ms',
     work,
-    batching: { messages: 1, tick: 0, flush: 0 },
     latency: { hopMs: 0.24, jitterMs: 0.07, syncMs: 3.9 },
     dollarsPerMachineHour: 0.1942,
     tolerance: Number(rmsError(residuals).toFixed(3)),

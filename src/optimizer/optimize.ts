@@ -184,8 +184,8 @@ function report(request: OptimizeRequest, phase: Phase, text: string): void {
   request.onProgress?.({ kind: 'phase', phase, text });
 }
 
-function batchesInputs({ batching }: CostModel): boolean {
-  return batching.messages > 1;
+function batchesInputs({ work }: CostModel): boolean {
+  return work.batch > 0;
 }
 
 /** The variants of a program, the original first, and the e-graph that they come from. */

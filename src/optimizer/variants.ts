@@ -15,7 +15,7 @@ import { machinesOf, membersOf } from '../language/ir/size.ts';
 import type { ServiceParts } from '../language/replication/design.ts';
 import { type Checked, type Designed, withDesign } from '../language/syntax/load.ts';
 import { type ComponentLoad, type Measured, roleLoads } from './extract/component-load.ts';
-import { type CostModel, timeOf, unitCosts } from './extract/cost-model.ts';
+import { type CostModel, timeOf } from './extract/cost-model.ts';
 import type { Count } from './extract/count.ts';
 import { busiestShare, heaviestShare } from './extract/skew.ts';
 import type { ServiceSpace, ServiceTerm } from './rewrite/services.ts';
@@ -188,7 +188,7 @@ function summaryOf({ written }: Checked, { role, keys, reads }: ServiceTerm): st
 /** The microseconds per command at each role's busiest process, and those in declared functions. */
 function timesOf(variant: Measured, model: CostModel) {
   return [...roleLoads(variant)].map(([role, { work, functionTime }]) => {
-    return { role, time: timeOf(work, unitCosts(model)) + functionTime, functionTime };
+    return { role, time: timeOf(work, model.work) + functionTime, functionTime };
   });
 }
 

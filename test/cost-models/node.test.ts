@@ -7,7 +7,7 @@ import { nodeModel } from '../../cost-models/index.ts';
 import { measureWorkload } from '../../src/engine/sim/profile/measure-workload.ts';
 import { type OptimizeOptions, optimize } from '../../src/index.ts';
 import { roleLoads } from '../../src/optimizer/extract/component-load.ts';
-import { mapWork, timeOf, unitCosts, workTerms } from '../../src/optimizer/extract/cost-model.ts';
+import { mapWork, timeOf, workTerms } from '../../src/optimizer/extract/cost-model.ts';
 import { readCostModel, writeCostModel } from '../../src/optimizer/extract/cost-model-file.ts';
 import { fitModel, type Observed } from '../../src/tools/api/calibrate.ts';
 import { load } from '../engine/verify/support.ts';
@@ -17,6 +17,8 @@ import { soak } from '../support/tiers.ts';
 const folder = join(root, 'cost-models/calibration/node');
 const truth = mapWork((term) => {
   if (term === 'wake') return 0;
+  if (term === 'batch') return 80;
+  if (term === 'flush') return 200;
   return term === 'byte' ? 0.004 : 0.3;
 });
 
@@ -34,22 +36,15 @@ async function observed(): Promise<readonly Observed[]> {
     const { path } = profile.value;
     const samples = [...roleLoads({ program, profile: profile.value })].flatMap(
       ([role, { work }]) =>
-        [500, 20].map((batch) => {
-          const [ticks, flushes] = [work.receive / batch, work.sync / batch];
-          const microseconds = timeOf(work, truth) + 80 * ticks + 200 * flushes;
-          return {
-            role,
-            work,
-            ticks,
-            flushes,
-            microseconds,
-            weight: 1,
-            isSaturated: batch === 500,
-          };
+        [1, 25].map((factor) => {
+          const [batches, flushes] = [factor * work.batch, factor * work.flush];
+          const microseconds = timeOf({ ...work, batch: batches, flush: flushes }, truth);
+          const isSaturated = factor === 1;
+          return { role, work, batches, flushes, microseconds, weight: 1, isSaturated };
         }),
     );
     const latencyMs = 0.05 * path.hops + 2 * path.flushes;
-    found.push({ program: name, samples, path, latencyMs, batch: 500 });
+    found.push({ program: name, samples, path, latencyMs });
   }
   return found;
 }
@@ -62,10 +57,9 @@ test(
     const samples = all.flatMap((each) => each.samples);
     expect(workTerms.filter((term) => samples.every(({ work }) => work[term] === 0))).toEqual([]);
     const { model } = fitModel(all, 'test', 1);
-    expect(model.batching).toEqual({ messages: 500, tick: 80, flush: 200 });
+    expect(model.work).toMatchObject({ batch: 80, flush: 200 });
     expect(model.latency).toMatchObject({ hopMs: 0.05, syncMs: 2 });
     expect(model.tolerance).toBeLessThan(0.01);
-    expect(unitCosts(model).receive).toBeCloseTo(0.3 + 80 / 500);
     expect(readCostModel(writeCostModel(model), 'model.json')).toEqual({
       kind: 'ok',
       value: model,

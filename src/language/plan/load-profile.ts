@@ -31,6 +31,9 @@ export interface TickCounts {
   readonly fullTicks: number;
   /** Facts that are written to disk, or erased there. */
   readonly records: number;
+  /** The times that the process takes its waiting inputs, and those of them that end in a flush. */
+  readonly batches: number;
+  readonly flushes: number;
 }
 
 /** The chain of messages that a command waited for, from the client back to the client. */

@@ -85,7 +85,8 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
   };
   const received = arriving.filter(({ channel }) => !isOwn(channel.name));
   const fromClients = received.filter(({ channel }) => isExternal(channel.from));
-  const sends = sentBy(view, load).filter(({ channel }) => !isOwn(channel?.name ?? ''));
+  const allSends = sentBy(view, load);
+  const sends = allSends.filter(({ channel }) => !isOwn(channel?.name ?? ''));
   const toClients = sends.filter(({ channel }) => isExternal(channel?.to));
   const facts = view.component.clauses.filter((clause) => clause.kind !== 'send');
   const durable = durableOf(view);
@@ -95,7 +96,7 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
   const count = (clauses: readonly Clause[]): number =>
     sum(clauses.map((clause) => load.derived[clause.id] ?? 0));
   const inputs = sum(arriving.map((each) => each.traffic.messages));
-  const sent = sum(sentBy(view, load).map((each) => each.traffic.messages));
+  const sent = sum(allSends.map((each) => each.traffic.messages));
   const ticks = ticksOf(measured, load, { inputs, facts: count(facts) + sent });
   const writes = count(facts.filter((clause) => writesToDisk(durable, clause)));
   const packs = (clause: Clause) => expressionsOf(clause).flatMap(callsIn).includes('pack');
@@ -116,7 +117,10 @@ export function componentLoad(view: ComponentView, measured: Measured): Componen
     pack: count(facts.filter(packs)),
     record: Math.min(ticks.records, 2 * writes),
     block: ticks.blocks,
-    fullTick: ticks.fullTicks * view.component.clauses.length,
+    fullTick: ticks.fullTicks,
+    clause: ticks.fullTicks * view.component.clauses.length,
+    batch: ticks.batches,
+    flush: Math.min(ticks.flushes, writes),
   };
   const arrivals = arriving.map(({ channel, traffic, keys }) => {
     const functions = (of: Expression): KeyDistribution | undefined =>
@@ -133,22 +137,25 @@ function isAddressedToSelf({ head }: Clause): boolean {
 
 /**
  * Returns the counts of a component with this many inputs and derived facts per command. It has the
- * role's full ticks per input, its blocks per input or fact, and all of its records.
+ * role's batches and full ticks per input, its blocks per input or fact, and all of its writes.
  */
 function ticksOf(
   { program, profile }: Measured,
   load: RoleLoad,
   { inputs, facts }: { readonly inputs: number; readonly facts: number },
 ): TickCounts {
-  const { blocks = 0, fullTicks = 0, records = 0 } = profile.saturated?.[load.role] ?? {};
+  const counts = profile.saturated?.[load.role];
   const allInputs = sum(Object.values(load.received).map(({ messages }) => messages));
   const { clauses = [] } = roleNamed(program, load.role) ?? {};
   const allFacts = sum(clauses.map(({ id }) => load.derived[id] ?? load.sent[id]?.messages ?? 0));
-  if (allInputs === 0) return { blocks: 0, fullTicks: 0, records };
+  if (counts === undefined || allInputs === 0) {
+    return { blocks: 0, fullTicks: 0, records: 0, batches: 0, flushes: 0 };
+  }
   return {
-    blocks: (blocks * (inputs + facts)) / (allInputs + allFacts),
-    fullTicks: (fullTicks * inputs) / allInputs,
-    records,
+    ...counts,
+    blocks: (counts.blocks * (inputs + facts)) / (allInputs + allFacts),
+    fullTicks: (counts.fullTicks * inputs) / allInputs,
+    batches: (counts.batches * inputs) / allInputs,
   };
 }
 

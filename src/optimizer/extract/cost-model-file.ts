@@ -18,8 +18,6 @@ const costMax = 1e9;
 
 const cost = z.number().nonnegative().max(costMax);
 
-const batching = z.strictObject({ messages: cost.min(1), tick: cost, flush: cost });
-
 const schema = z.strictObject({
   schema: z.literal(COST_MODEL_SCHEMA),
   name: z.string(),
@@ -42,8 +40,10 @@ const schema = z.strictObject({
     record: cost.default(0),
     block: cost.default(0),
     fullTick: cost.default(0),
+    clause: cost.default(0),
+    batch: cost.default(0),
+    flush: cost.default(0),
   } satisfies Record<keyof Work, z.ZodType<number>>),
-  batching: batching.default({ messages: 1, tick: 0, flush: 0 }),
   latency: z.strictObject({ hopMs: cost, jitterMs: cost, syncMs: cost }),
   dollarsPerMachineHour: cost,
   // By default, every gain counts.
@@ -116,15 +116,12 @@ function problemsOf(issue: z.core.$ZodIssue, data: unknown, file: string): reado
 function knownKeys(path: readonly PropertyKey[]): readonly string[] {
   const [group] = path;
   if (group === 'work') return Object.keys(mapWork(() => 0));
-  if (group === 'batching') return Object.keys(batching.shape);
   return Object.keys(group === 'latency' ? schema.shape.latency.shape : schema.shape);
 }
 
 const range = `a number from 0 to ${costMax}`;
 
 function expectedOf(issue: z.core.$ZodIssue): string {
-  if (issue.path.at(-1) === 'commands' || issue.path.at(-1) === 'messages')
-    return `a number from 1 to ${costMax}`;
   if (issue.code === 'too_small' || issue.code === 'too_big') return range;
   if (issue.code !== 'invalid_type') return 'another value';
   if (issue.expected === 'number') return range;

@@ -24,6 +24,9 @@ export const workTerms = [
   'record',
   'block',
   'fullTick',
+  'clause',
+  'batch',
+  'flush',
 ] as const;
 
 /**
@@ -48,7 +51,10 @@ export const workTerms = [
  * - `pack`: a value that is packed.
  * - `record`: a fact that is written to disk or erased there.
  * - `block`: a function call, iteration or branch of the generated code.
- * - `fullTick`: one clause that a full tick runs or skips.
+ * - `fullTick`: a tick off the fast path.
+ * - `clause`: one clause that such a tick runs or skips.
+ * - `batch`: waking up, reading the sockets and writing to them, for all inputs that have queued up.
+ * - `flush`: one group commit.
  */
 export type WorkTerm = (typeof workTerms)[number];
 
@@ -64,19 +70,6 @@ export interface LatencyCosts {
   readonly syncMs: number;
 }
 
-/**
- * The costs that an engine pays once for all inputs that have queued up. A saturated process always
- * has a queue, so each command bears only a small part of them.
- */
-export interface Batching {
-  /** The received and own messages that share a tick at a saturated process. It is 1 without batching. */
-  readonly messages: number;
-  /** Microseconds per tick: waking up, reading the sockets and writing to them. */
-  readonly tick: number;
-  /** Microseconds per flush of the log. */
-  readonly flush: number;
-}
-
 /** A cost model. The field names are those of the `compart/cost-model@1` file format. */
 export interface CostModel {
   readonly name: string;
@@ -84,7 +77,6 @@ export interface CostModel {
   readonly machine: string;
   /** Microseconds of processor time per unit of each term. */
   readonly work: Work;
-  readonly batching: Batching;
   readonly latency: LatencyCosts;
   readonly dollarsPerMachineHour: number;
   /**
@@ -103,13 +95,6 @@ export const NO_WORK: Work = mapWork(() => 0);
 export function mapWork(value: (term: WorkTerm) => number): Work {
   const entries = workTerms.map((term) => [term, value(term)] as const);
   return Object.fromEntries(entries) as Record<WorkTerm, number>;
-}
-
-/** Returns the microseconds per unit of each term at a saturated process. */
-export function unitCosts({ work, batching }: Pick<CostModel, 'work' | 'batching'>): Work {
-  const { messages, tick, flush } = batching;
-  const [receive, own] = [work.receive + tick / messages, work.own + tick / messages];
-  return { ...work, receive, own, sync: work.sync + flush / messages };
 }
 
 /** Returns the relative gain that does not justify more machines under the given cap, or none. */

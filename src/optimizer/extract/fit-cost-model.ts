@@ -2,23 +2,19 @@
 
 import { at } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
-import { type Batching, mapWork, type Work, workTerms } from './cost-model.ts';
+import { mapWork, type Work, workTerms } from './cost-model.ts';
 
 /** One process in one measurement window. All figures are per command. */
 export interface Sample {
-  /** The work that the simulator counted for the process's role. */
+  /** The work that the simulator counted for the process's role at saturation. */
   readonly work: Work;
-  /** The batches that the process evaluated, and the flushes that it completed. */
-  readonly ticks: number;
+  /** The batches and flushes that the process really had. The fit uses these instead. */
+  readonly batches: number;
   readonly flushes: number;
   /** The measured CPU time. */
   readonly microseconds: number;
   /** The relative importance of the sample. */
   readonly weight: number;
-}
-
-export interface FittedCosts extends Pick<Batching, 'tick' | 'flush'> {
-  readonly work: Work;
 }
 
 /** The rounds of reweighting after which the costs no longer change. */
@@ -29,18 +25,14 @@ const reweightings = 8;
  * error is relative to the geometric mean of the measured and the fitted time. Relative to the
  * measured time alone, a fit that is far too low would count less than one that is a little high.
  */
-export function fitCosts(samples: readonly Sample[]): FittedCosts {
+export function fitCosts(samples: readonly Sample[]): Work {
   let costs: readonly number[] | null = null;
   for (let round = 0; round <= reweightings; round++) {
     const rows = samples.map((sample) => rowOf(sample, costs));
-    costs = nonNegativeLeastSquares(rows, workTerms.length + 2);
+    costs = nonNegativeLeastSquares(rows, workTerms.length);
   }
   const fitted = costs ?? [];
-  return {
-    work: mapWork((term) => at(fitted, workTerms.indexOf(term))),
-    tick: at(fitted, workTerms.length),
-    flush: at(fitted, workTerms.length + 1),
-  };
+  return mapWork((term) => at(fitted, workTerms.indexOf(term)));
 }
 
 interface Row {
@@ -51,8 +43,8 @@ interface Row {
 /** Scales a sample by its weight and its size under the `costs` of the previous round. */
 function rowOf(sample: Sample, costs: readonly number[] | null): Row {
   // A process wakes up for a batch, not for a command.
-  const work = workTerms.map((term) => (term === 'wake' ? 0 : sample.work[term]));
-  const units = [...work, sample.ticks, sample.flushes];
+  const work = { ...sample.work, wake: 0, batch: sample.batches, flush: sample.flushes };
+  const units = workTerms.map((term) => work[term]);
   const fitted = costs === null ? 0 : sum(units.map((each, term) => each * at(costs, term)));
   // The measured time stands in for the fitted one until there is a fit.
   const squaredMean = sample.microseconds * (fitted || sample.microseconds);

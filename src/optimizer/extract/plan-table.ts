@@ -15,7 +15,7 @@ import type { ComponentView } from '../rewrite/component-view.ts';
 import type { Forward, Policy } from '../rewrite/language.ts';
 import type { PlanNode } from '../rewrite/space.ts';
 import { type ComponentLoad, componentLoad, type Measured } from './component-load.ts';
-import { type CostModel, timeOf, unitCosts } from './cost-model.ts';
+import { type CostModel, timeOf } from './cost-model.ts';
 import type { Count, Counts } from './count.ts';
 import { type CommandPath, commandPath } from './critical-path.ts';
 import { busiestShare, heaviestShare } from './skew.ts';
@@ -218,7 +218,7 @@ function unpartitionedLeaf(component: NodeId, context: Context): Leaf {
     view: { component: view.component, role: view.role, channels: view.program.channels },
     partitioning: null,
     load,
-    picoseconds: Math.round((timeOf(load.work, unitCosts(model)) + load.functionTime) * 1e6),
+    picoseconds: Math.round((timeOf(load.work, model.work) + load.functionTime) * 1e6),
     machines: copiesOf(searched.base, role) * partitionsOf(searched.base, role),
     shareOf: () => 1,
     heaviest: 0,

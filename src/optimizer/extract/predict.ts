@@ -14,7 +14,7 @@ import type { CriticalPath } from '../../language/plan/load-profile.ts';
 import { lowerPlacement } from '../../language/plan/lower.ts';
 import type { PlanForest } from './cheapest-plan.ts';
 import { type Measured, roleLoads } from './component-load.ts';
-import { type CostModel, timeOf, unitCosts } from './cost-model.ts';
+import { type CostModel, timeOf } from './cost-model.ts';
 import { pathCost } from './critical-path.ts';
 import { costModelMessages } from './messages.ts';
 import { placeForest } from './place.ts';
@@ -38,7 +38,7 @@ export interface Forecast {
 export function predict(measured: Measured, model: CostModel): Forecast {
   const { program, profile } = measured;
   const times = [...roleLoads(measured)].map(([role, { work, functionTime }]) => {
-    return { role, microseconds: timeOf(work, unitCosts(model)) + functionTime };
+    return { role, microseconds: timeOf(work, model.work) + functionTime };
   });
   // The path was measured in this program, so it needs no extra hops.
   return forecast({ program, times, path: profile.path, model, senderOf: () => null });

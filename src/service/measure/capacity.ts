@@ -105,6 +105,8 @@ export async function measureCapacity(
 /** After about this many commands, V8 has optimized all code, including that of checkpoints. */
 const warmupCommands = 1_200_000;
 const warmupWindowMs = 2_000;
+/** Code that runs once per batch or per checkpoint gets hot only in windows with few clients. */
+const lightClients = 16;
 const rampMs = 700;
 /** An estimate of the time that a window spends on readings and on its last commands. */
 const drainMs = 600;
@@ -197,7 +199,7 @@ class Run {
     this.#dilate(system, { share: null, timeFactor: crowdingOf(system, this.#host.cores) });
   }
 
-  /** Runs a program unthrottled, with more clients in each window until the latency is reached. */
+  /** Runs a program unthrottled, in turn with few clients and with enough to reach the latency. */
   async #warmUp(index: number): Promise<void> {
     const system = at(this.systems, index);
     const trial = at(this.trials, index);
@@ -211,11 +213,14 @@ class Run {
     let clients = Math.min(64, this.#settings.clients ?? 64);
     let answered = 0;
     do {
+      if (trial.unthrottled !== null) {
+        await this.#window(system, Math.min(clients, lightClients), 0, warmupWindowMs);
+      }
       const window = await this.#window(system, clients, 0, warmupWindowMs);
       trial.unthrottled = window;
       answered += window.commands;
       clients = this.#clientsFor(window.throughput);
-    } while (answered < commands && systemClock.now() + warmupWindowMs < until);
+    } while (answered < commands && systemClock.now() + 2 * warmupWindowMs < until);
     if (answered === 0) throw new MeasurementFailure(`${system.name} answered no command`);
     if (measuresLatency) trial.unloaded = await this.#window(system, 1, 0, unloadedMs);
   }

@@ -6,7 +6,7 @@ import { measureWorkload } from '../../engine/sim/profile/measure-workload.ts';
 import type { Channel, Program } from '../../language/ir/program.ts';
 import type { CriticalPath } from '../../language/plan/load-profile.ts';
 import { roleLoads } from '../../optimizer/extract/component-load.ts';
-import { type CostModel, mapWork, timeOf, unitCosts } from '../../optimizer/extract/cost-model.ts';
+import { type CostModel, mapWork, timeOf } from '../../optimizer/extract/cost-model.ts';
 import { fitCosts, type Sample } from '../../optimizer/extract/fit-cost-model.ts';
 import {
   type CapacitySettings,
@@ -23,8 +23,6 @@ export interface Observed {
   /** The median latency of a single client, and the chain of messages that it waited for. */
   readonly latencyMs: number;
   readonly path: Pick<CriticalPath, 'hops' | 'flushes'>;
-  /** The messages per batch at the busiest process, at saturation. */
-  readonly batch: number;
 }
 
 interface RoleSample extends Sample {
@@ -65,13 +63,11 @@ export async function observe(
       roleSamples(window, loads, { isSaturated: true }),
     );
     const rising = sweep.flatMap((window) => roleSamples(window, loads, { isSaturated: false }));
-    const bottleneck = saturated.reduce((a, b) => (b.microseconds > a.microseconds ? b : a));
     observed.push({
       program: program.name,
       samples: [...saturated, ...rising].filter(({ microseconds }) => microseconds > 0),
       latencyMs,
       path: profile.value.path ?? { hops: 2, flushes: 0 },
-      batch: (bottleneck.work.receive + bottleneck.work.own) / bottleneck.ticks,
     });
   }
   return observed;
@@ -89,7 +85,7 @@ function roleSamples(
       role,
       isSaturated,
       work: defined(loads.get(role), 'every role has a load').work,
-      ticks: busiest.batchesPerCommand,
+      batches: busiest.batchesPerCommand,
       flushes: busiest.flushesPerCommand,
       microseconds: 1000 * busiest.cpuMsPerCommand,
       weight: isSaturated ? 1 : sweepWeight,
@@ -109,11 +105,11 @@ function pooled(
     samplesOf(window).map((sample) => ({ commands: window.commands, sample })),
   );
   return Array.from(groupBy(all, ({ sample }) => sample.role).values(), (group) => {
-    const mean = (of: 'ticks' | 'flushes' | 'microseconds'): number =>
+    const mean = (of: 'batches' | 'flushes' | 'microseconds'): number =>
       sum(group.map(({ commands, sample }) => commands * sample[of])) /
       sum(group.map(({ commands }) => commands));
-    const [ticks, flushes, microseconds] = [mean('ticks'), mean('flushes'), mean('microseconds')];
-    return { ...at(group, 0).sample, ticks, flushes, microseconds };
+    const [batches, flushes] = [mean('batches'), mean('flushes')];
+    return { ...at(group, 0).sample, batches, flushes, microseconds: mean('microseconds') };
   });
 }
 
@@ -131,17 +127,12 @@ export function fitModel(
   machine: string,
   dollarsPerMachineHour: number,
 ): { readonly model: CostModel; readonly residuals: readonly Residual[] } {
-  const { work, tick, flush } = fitCosts(observed.flatMap(({ samples }) => samples));
-  // A bottleneck that waits for its disk or its peers has smaller batches than a saturated process.
-  const messages = Math.max(1, ...observed.map(({ batch }) => Math.round(batch)));
-  const costs = {
-    work: mapWork((term) => rounded(work[term])),
-    batching: { messages, tick: rounded(tick), flush: rounded(flush) },
-  };
+  const fitted = fitCosts(observed.flatMap(({ samples }) => samples));
+  const work = mapWork((term) => rounded(fitted[term]));
   const residuals: Residual[] = [];
   for (const { program, samples } of observed) {
     for (const sample of samples.filter(({ isSaturated }) => isSaturated)) {
-      const predicted = timeOf(sample.work, unitCosts(costs));
+      const predicted = timeOf(sample.work, work);
       residuals.push({ program, role: sample.role, measured: sample.microseconds, predicted });
     }
   }
@@ -157,15 +148,13 @@ export function fitModel(
   const model: CostModel = {
     name: 'node',
     machine,
-    ...costs,
+    work,
     latency: { hopMs: rounded(hopMs), jitterMs: 0, syncMs: rounded(syncMs) },
     dollarsPerMachineHour,
     tolerance: rounded(Math.sqrt(sum(squares) / squares.length)),
     spendsWholeCap: false,
     provenance: {
       work: `microseconds; fitted by \`optimize calibrate\` to the CPU time of the processes of ${names}`,
-      batching:
-        'the messages per batch at a saturated process, and microseconds per batch and flush',
       latency: 'milliseconds; from the median latency of a single client on loopback',
       dollarsPerMachineHour: 'the price in the model `published`',
       tolerance: 'a fraction; the root-mean-square relative error of the fitted CPU times',

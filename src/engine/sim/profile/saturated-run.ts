@@ -1,5 +1,5 @@
 /**
- * Counts the ticks and log records of a saturated deployment (ADR 47).
+ * Counts the batches, ticks and log records of a saturated deployment (ADR 47).
  *
  * Every process runs the code and the evaluator of `optimize run`. Many clients send at once, and a
  * process takes all inputs that wait for it. Timers fire only while nothing else can happen.
@@ -54,6 +54,8 @@ export function* countTicks(
       blocks: growth('blocks'),
       fullTicks: growth('fullTicks'),
       records: growth('records'),
+      batches: growth('batches'),
+      flushes: growth('flushes'),
     };
   });
   const busiest = [...groupBy(counts, ({ role }) => role).values()].map((members) =>
@@ -70,10 +72,12 @@ interface RunningNode {
   readonly evaluator: CompiledEvaluator;
   readonly inbox: NodeInput[];
   records: number;
+  batches: number;
+  flushes: number;
 }
 
-function totalsOf({ evaluator, records }: RunningNode): TickCounts {
-  return { ...evaluator.counts, records };
+function totalsOf({ evaluator, records, batches, flushes }: RunningNode): TickCounts {
+  return { ...evaluator.counts, records, batches, flushes };
 }
 
 class SaturatedRun {
@@ -95,7 +99,7 @@ class SaturatedRun {
       for (const [timer, { periodMs }] of code.timers) {
         this.#timers.after(1000 * periodMs, { kind: 'timer', process: index, epoch: 0, timer });
       }
-      return { process, evaluator, inbox: [], records: 0 };
+      return { process, evaluator, inbox: [], records: 0, batches: 0, flushes: 0 };
     });
   }
 
@@ -130,6 +134,8 @@ class SaturatedRun {
     const { ticks, fault, own } = evaluator.evaluate(inbox.splice(0, batchMax), ownMax);
     this.#hasFaulted ||= fault !== null;
     inbox.push(...(own?.left ?? []));
+    node.batches += 1;
+    if (ticks.some(({ changes }) => changes !== null)) node.flushes += 1;
     for (const { outbox, changes } of ticks) {
       node.records += sum((changes ?? []).map((each) => each.added.length + each.removed.length));
       for (const message of outbox) this.#post(message, process.group);

@@ -61,7 +61,7 @@ export async function calibrateCommand(
   const settings = {
     share: null,
     clients: null,
-    warmupMs: 10_000,
+    warmupMs: 15_000,
     windowMs: 2_000,
     rounds: rounds.value,
     budgetMs: Number.POSITIVE_INFINITY,
