@@ -85,6 +85,7 @@ import {
   isWorthSearching,
   lineageOf,
   scalableRoles,
+  smallestExpansion,
   sparesOf,
   type Variant,
   variantsOf,
@@ -159,8 +160,11 @@ export async function optimize(
   const machines = cores === undefined ? request.machinesMax : machineLimit(base, request, cores);
   // Without cores or logs, a program that is too large may still shrink by fusion.
   const mustFit = cores !== undefined || loaded.value.written.roles.some(({ log }) => log);
-  const shortage = mustFit && machines !== null ? findShortage(base, machines, cores ?? 1) : null;
-  if (shortage !== null) return err([shortage]);
+  if (mustFit && machines !== null) {
+    const smallest = smallestExpansion(loaded.value, usableRules(request));
+    const shortage = findShortage(smallest, machines, cores ?? 1);
+    if (shortage !== null) return err([shortage]);
+  }
 
   // The solver takes a second to start, so start it while the program is being measured.
   const solver = createSolver();
@@ -184,6 +188,14 @@ function report(request: OptimizeRequest, phase: Phase, text: string): void {
   request.onProgress?.({ kind: 'phase', phase, text });
 }
 
+/** Fused roles pause and restart together, so the request must be about saving machines (ADR 51). */
+function usableRules(request: OptimizeRequest): readonly ServiceRule[] {
+  const { serviceRules = [], objective, machinesMax, cores } = request;
+  const isLimited = machinesMax !== null || cores !== undefined;
+  const savesMachines = isLimited || objective === 'machines' || objective === 'dollars';
+  return serviceRules.filter((rule) => savesMachines || !rule.fuses);
+}
+
 function batchesInputs({ work }: CostModel): boolean {
   return work.batch > 0;
 }
@@ -203,7 +215,8 @@ async function measuredVariants(
   request: OptimizeRequest,
   solver: Solver,
 ): Promise<Result<Variants, readonly Diagnostic[]>> {
-  const { model, serviceRules = [], limits, signal } = request;
+  const { model, limits, signal } = request;
+  const serviceRules = usableRules(request);
   const saturates = batchesInputs(model);
   const profile = await measureWorkload(checked.program, { ...request, saturates });
   if (profile.kind === 'err') return profile;
@@ -278,7 +291,7 @@ async function bestCheckedPlan(
     const { declined, search: stopped } = best.document;
     const plan: UncheckedPlan = {
       ...best.document,
-      ...(await adviceFor(best, request, solver)),
+      ...(await adviceFor(best, input, request, solver)),
       declined: [
         ...exclusions.rejected,
         ...declined.filter((each) => !exclusions.isOverruled(each)),
@@ -329,6 +342,7 @@ function excludeRefused(
 /** Finds the blocked rewrites of a plan. Edited programs are searched, but not certified. */
 function adviceFor(
   best: Candidate,
+  { variants }: Variants,
   request: OptimizeRequest,
   solver: Solver,
 ): ReturnType<typeof advise> {
@@ -358,7 +372,7 @@ function adviceFor(
     signal,
     routeClients,
     replicates: request.rules.some(replicates),
-    scalable: scalableRoles(best.variant),
+    scalable: new Set(variants.flatMap(scalableRoles)),
   };
   return advise({ ...best, ...options, checked, profile, solver, load, planOf });
 }

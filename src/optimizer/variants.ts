@@ -10,6 +10,7 @@ import type { RejectedRewrite } from '../base/search-record.ts';
 import type { MeasuredLoad } from '../engine/sim/profile/profiler.ts';
 import type { Design } from '../language/ir/design.ts';
 import { type Keys, printKeys } from '../language/ir/partition-key.ts';
+import type { Program } from '../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../language/ir/schema.ts';
 import { machinesOf, membersOf } from '../language/ir/size.ts';
 import type { ServiceParts } from '../language/replication/design.ts';
@@ -17,8 +18,9 @@ import { type Checked, type Designed, withDesign } from '../language/syntax/load
 import { type ComponentLoad, type Measured, roleLoads } from './extract/component-load.ts';
 import { type CostModel, timeOf } from './extract/cost-model.ts';
 import type { Count } from './extract/count.ts';
+import { fusedProfile } from './extract/fused-profile.ts';
 import { busiestShare, heaviestShare } from './extract/skew.ts';
-import type { ServiceSpace, ServiceTerm } from './rewrite/services.ts';
+import type { ServiceRule, ServiceSpace, ServiceTerm } from './rewrite/services.ts';
 
 export interface Variant extends Measured {
   readonly checked: Checked;
@@ -43,7 +45,9 @@ export interface VariantOptions {
   readonly measure: (checked: Checked) => Promise<MeasuredLoad | null>;
 }
 
-type Change = Partial<Pick<ServiceTerm, 'isBatched' | 'keys' | 'reads'>>;
+const choices = ['isBatched', 'keys', 'reads', 'isFused'] as const;
+
+type Change = Partial<Pick<ServiceTerm, (typeof choices)[number]>>;
 
 /** Each variant is profiled, which takes about a second. */
 const variantsMax = 16;
@@ -61,19 +65,21 @@ export async function variantsOf(
   const variants = [original];
   const declined: RejectedRewrite[] = [];
   const rewrite = async (before: Variant, index: number, operator: string, change: Change) => {
-    const { isBatched, keys, reads } = { ...at(before.terms, index), ...change };
-    const term = at(space.services, index).find(
-      (each) => each.isBatched === isBatched && each.keys === keys && each.reads === reads,
+    const wanted = { ...at(before.terms, index), ...change };
+    const term = at(space.services, index).find((each) =>
+      choices.every((choice) => each[choice] === wanted[choice]),
     );
     if (term === undefined || variants.length >= variantsMax) return null;
     const rule = defined(space.ruleOf.get(operator), 'a rule has added the term').name;
-    const found = await variantWith(before, before.terms.with(index, term), options);
+    const found = await variantWith(before, term, options);
     if (typeof found !== 'string') {
-      const summary = summaryOf(original.checked, term);
+      const summary = summaryOf(before.checked, found.checked, term);
       return { ...found, step: { rule, role: term.role, summary, before } };
     }
     const refusal = { condition: 'expansion', reason: found, verdict: 'not-applicable' } as const;
-    declined.push({ rule, at: term.role, ...refusal, counterexample: [] });
+    if (declined.every((each) => each.reason !== found)) {
+      declined.push({ rule, at: term.role, ...refusal, counterexample: [] });
+    }
     return null;
   };
   const ifItHelps = (before: Variant, after: Variant | null): Variant => {
@@ -91,7 +97,27 @@ export async function variantsOf(
       if (grouped !== null) variants.push(grouped);
     }
   }
+  // Fusion comes last, so that it cannot crowd out the variants of a later service.
+  for (const index of space.services.keys()) {
+    for (const before of [...variants]) {
+      const fused = await rewrite(before, index, 'fused', { isFused: true });
+      if (fused !== null) variants.push(fused);
+    }
+  }
   return { variants, declined };
+}
+
+/** Returns the expansion with the fewest processes that the rules allow. */
+export function smallestExpansion(checked: Checked, rules: readonly ServiceRule[]): Program {
+  if (!rules.some(({ fuses }) => fuses)) return checked.program;
+  let smallest = { design: {}, program: checked.program };
+  for (const { name } of checked.written.roles.filter(({ log }) => log !== undefined)) {
+    const direct = { isBatched: false, keys: null, isFused: true } as const;
+    const design = { ...smallest.design, [name]: direct };
+    const designed = withDesign(checked, design);
+    if (designed.kind === 'ok') smallest = { design, program: designed.value.program };
+  }
+  return smallest.program;
 }
 
 /** Returns the variants on the way from the original to this one, without the original. */
@@ -101,9 +127,9 @@ export function lineageOf(variant: Variant): readonly (Variant & { step: Service
 }
 
 /** Returns the batchers and the roles that have groups. */
-export function scalableRoles({ program, counts = [] }: Variant): ReadonlySet<string> {
+export function scalableRoles({ program, counts = [] }: Variant): readonly string[] {
   const grouped = program.roles.filter(({ groups }) => groups !== undefined);
-  return new Set([...grouped.map(({ name }) => name), ...counts.flatMap(({ role }) => role ?? [])]);
+  return [...grouped.map(({ name }) => name), ...counts.flatMap(({ role }) => role ?? [])];
 }
 
 /** Returns the batchers of all variants, with the number of them that must be on different machines. */
@@ -112,23 +138,26 @@ export function sparesOf(variants: readonly Variant[]): ReadonlyMap<string, numb
   return new Map(counts.flatMap(({ role, min }) => (role === null ? [] : [[role, min]])));
 }
 
-/** Expands and profiles the design of these terms. Returns the reason if that fails. */
+/** Expands and profiles the design with another term for one service. Returns the reason if that fails. */
 async function variantWith(
-  { checked: before }: Variant,
-  terms: readonly ServiceTerm[],
+  before: Variant,
+  term: ServiceTerm,
   { measure }: VariantOptions,
 ): Promise<Omit<Variant, 'step'> | string> {
-  const rewritten = terms.filter(({ isBatched, keys }) => isBatched || keys !== null);
+  const terms = before.terms.map((each) => (each.role === term.role ? term : each));
+  const rewritten = terms.filter((term) => term.isBatched || term.keys !== null || term.isFused);
   const design = Object.fromEntries(
-    rewritten.map(({ role, isBatched, keys, reads }) => [
+    rewritten.map(({ role, isBatched, keys, reads, isFused }) => [
       role,
-      { isBatched, keys, ...(reads && { reads }) },
+      { isBatched, keys, ...(reads && { reads }), ...(isFused && { isFused }) },
     ]),
   );
-  const designed = withDesign(before, design);
+  const designed = withDesign(before.checked, design);
   if (designed.kind === 'err') return designed.error;
   const checked = designed.value;
-  const profile = await measure(checked);
+  const profile = term.isFused
+    ? fusedProfile(before, checked.program, term.role)
+    : await measure(checked);
   if (profile === null) return 'its workload cannot be profiled';
   const measured = { program: checked.program, profile };
   const counts = checked.services.flatMap((parts) => countsOf(checked, measured, parts, design));
@@ -172,7 +201,13 @@ function leastSkewed(original: Variant, terms: readonly ServiceTerm[]): Keys | n
   return sortedBy(candidates, skewOf)[0] ?? null;
 }
 
-function summaryOf({ written }: Checked, { role, keys, reads }: ServiceTerm): string {
+function summaryOf({ written, program }: Checked, after: Checked, term: ServiceTerm): string {
+  const { role, keys, reads } = term;
+  if (term.isFused) {
+    const gone = program.roles.filter(({ name }) => roleNamed(after.program, name) === undefined);
+    const parts = gone.map(({ name }) => `\`${name}\``).join(' and ');
+    return `runs ${parts} in the processes of \`${role}\``;
+  }
   if (keys === null && reads !== null) {
     return `lets one replica of \`${role}\` execute each batch of \`${reads.join('`, `')}\``;
   }

@@ -83,6 +83,13 @@ test('three large machines hold several groups of Paxos', soak, async () => {
   expect(selectedMachines(plan)).toEqual(placedMachines(plan.document));
 });
 
+test('acceptors and replicas share their processes where cores are scarce', soak, async () => {
+  const { document } = await planOf(shippedSource('paxos'), { machinesMax: 3, cores: 2 });
+  expect(document.trace.map(({ rule }) => rule)).toContain('fuse/log-roles');
+  expect(document.plan.placement?.flat()).toHaveLength(5);
+  expect(document.certificate.verdict).toBe('certified');
+});
+
 const echo = `role client external
 role server[3] {
   ok@c(id) :~ ping(c, id)
@@ -102,10 +109,13 @@ test('a plan that has enough cores but cannot be placed gives way to a smaller o
 });
 
 test.for([
-  [{ machinesMax: 2, cores: 4 }, '`--machines 3 --cores 3`'],
-  [{ machinesMax: 3 }, '`--machines 3 --cores 3`, or `--machines 8`'],
-  [{ machinesMax: 3, cores: 2 }, '`--machines 3 --cores 3`, or `--machines 4 --cores 2`'],
-  [{ machinesMax: 4, set: { f: 2 } }, '`--machines 5 --cores 3`, or `--machines 13`'],
+  [{ machinesMax: 2, cores: 4 }, '`--machines 3 --cores 2`'],
+  [{ machinesMax: 3 }, '`--machines 3 --cores 2`, or `--machines 5`'],
+  [{ machinesMax: 4, set: { f: 2 } }, '`--machines 5 --cores 2`, or `--machines 8`'],
+  [
+    { machinesMax: 3, cores: 2, set: { acceptors: 4 } },
+    '`--machines 4 --cores 3`, or `--machines 5 --cores 2`',
+  ],
 ] as const)('Paxos does not fit on %j', async ([options, remedy]) => {
   expect(await optimize(shippedSource('paxos'), options)).toMatchObject({
     error: [{ code: 'CM0007', help: [`it needs at least ${remedy}`] }],

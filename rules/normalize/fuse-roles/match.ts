@@ -2,8 +2,8 @@
 
 import { componentOfRole } from '../../../src/language/analysis/component.ts';
 import { eventClause } from '../../../src/language/analysis/events.ts';
-import { volatile } from '../../../src/language/ir/build.ts';
 import type { Clause } from '../../../src/language/ir/clause.ts';
+import { fused } from '../../../src/language/ir/fuse.ts';
 import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
 import { inboundChannels, roleNamed } from '../../../src/language/ir/schema.ts';
 import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
@@ -30,10 +30,12 @@ export function* proposeFusions(program: Program): Iterable<PassProposal<RoleFus
     const localized = local
       .map(({ name }) => `, and derives \`${name}\` without a message`)
       .join('');
+    // The clauses get new ids, because their measured load belongs to the old role.
+    const clauses = part.clauses.map((clause) => ({ ...clause, id: `${clause.id}Fused` }));
     yield {
       at: role.name,
       change: { role: role.name, part: part.name, first, second },
-      after: renameRole(fuseInto(program, role, part, local), part.name, role.name),
+      after: fused(program, role, { ...part, clauses }, local),
       summary: `runs \`${part.name}\` in \`${role.name}\`${localized}`,
     };
   }
@@ -58,53 +60,6 @@ function localizableChannels(program: Program, from: Role, to: Role): readonly C
     );
     return senders.length > 0 && isLocal;
   });
-}
-
-function fuseInto(program: Program, role: Role, part: Role, local: readonly Channel[]): Program {
-  const derived = (clause: Clause): Clause =>
-    local.some(({ name }) => sends(clause, name))
-      ? { ...clause, kind: 'now', head: { ...clause.head, destination: null } }
-      : clause;
-  const relations = local.map(({ name, columns, dependencies }) => ({
-    ...volatile(name, columns),
-    dependencies,
-  }));
-  const whole: Role = {
-    ...role,
-    relations: unionByName(role.relations, [...part.relations, ...relations]),
-    statics: unionByName(role.statics, part.statics),
-    timers: unionByName(role.timers, part.timers),
-    initial: [...role.initial, ...part.initial],
-    // The clauses get new ids, because their measured load belongs to the old role.
-    clauses: [
-      ...role.clauses,
-      ...part.clauses.map((clause) => ({ ...clause, id: `${clause.id}Fused` })),
-    ].map(derived),
-  };
-  const redirected = (channel: Channel): Channel => {
-    const from = channel.from === part.name ? role.name : channel.from;
-    if (channel.to !== part.name) return from === channel.from ? channel : { ...channel, from };
-    return { ...channel, from, to: role.name, route: [] };
-  };
-  const channels = program.channels.filter((channel) => !local.includes(channel)).map(redirected);
-  const roles = program.roles
-    .filter((each) => each !== part)
-    .map((each) => (each === role ? whole : each));
-  return { ...program, roles, channels };
-}
-
-/** Replaces the component's name wherever it denotes member ids, in types and in clause bodies. */
-function renameRole(program: Program, part: string, role: string): Program {
-  return JSON.parse(JSON.stringify(program), (key, value: unknown) =>
-    (key === 'role' || key === 'relation') && value === part ? role : value,
-  ) as Program;
-}
-
-function unionByName<T extends { readonly name: string }>(
-  first: readonly T[],
-  second: readonly T[],
-): readonly T[] {
-  return [...first, ...second.filter(({ name }) => !first.some((each) => each.name === name))];
 }
 
 function sends(clause: Clause, channel: string): boolean {

@@ -7,7 +7,7 @@ import type { Expression } from './expression.ts';
 import { type Keys, keyExpression } from './partition-key.ts';
 import type { Channel, Program } from './program.ts';
 
-/** A role with a design is reached through batchers, which also route its commands. */
+/** A role with batches or keys is reached through batchers, which also route its commands. */
 export interface ServiceDesign {
   /** False if each batch has one command. */
   readonly isBatched: boolean;
@@ -15,6 +15,8 @@ export interface ServiceDesign {
   readonly keys: Keys | null;
   /** The requests that travel in markers, which one replica executes. */
   readonly reads?: readonly string[];
+  /** True if the replicas also run the roles of the log that have as many members. */
+  readonly isFused?: true;
 }
 
 /** By the name of the role. */

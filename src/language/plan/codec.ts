@@ -65,6 +65,7 @@ const design = z.record(
     isBatched: z.boolean(),
     keys: z.record(z.string(), z.array(count)).nullable(),
     reads: texts.exactOptional(),
+    isFused: z.literal(true).exactOptional(),
   }),
 );
 
@@ -149,7 +150,8 @@ const measuredPlan = z.object({
   machines: z.number(),
   predictedGain: z.number(),
   gain: z.number(),
-  verdict: z.enum(['faster', 'same', 'slower', 'inconclusive', 'violated']),
+  verdict: z.enum(['faster', 'same', 'slower', 'inconclusive']),
+  isChosen: z.boolean(),
 });
 
 const brokenDependency = z.object({

@@ -69,8 +69,10 @@ export interface MeasuredPlan {
   readonly machines: number;
   readonly predictedGain: number;
   readonly gain: number;
-  /** As in `bench`, or `violated` if its client history was wrong. */
-  readonly verdict: 'faster' | 'same' | 'slower' | 'inconclusive' | 'violated';
+  /** As in `bench`. */
+  readonly verdict: 'faster' | 'same' | 'slower' | 'inconclusive';
+  /** True for the plan of this document. */
+  readonly isChosen: boolean;
 }
 
 /** A part of the original program that prevents a rewrite. */

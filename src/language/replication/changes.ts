@@ -57,12 +57,12 @@ export function trackChanges(expansion: Expansion, role: Role, tracked: Tracked)
     .filter(({ relation }) => relation === row.name)
     .map(({ args }) => ({ relation: changed, args: keyIn(row, args) }));
   const compares = ({ kind, head }: Clause): boolean => kind === 'now' && head.relation === changed;
+  const earlier = expansion.role(role.name).clauses.filter(({ head }) => head.relation === changed);
+  const known = new Set(earlier.map((clause) => printClause(clause)));
   expansion.change(role.name, (old) => ({
     clauses: [
       ...old.clauses.filter((clause) => !compares(clause)),
-      ...notes.filter((note) =>
-        old.clauses.every((each) => printClause(each) !== printClause(note)),
-      ),
+      ...notes.filter((note) => !known.has(printClause(note))),
     ],
     initial: [...old.initial, ...initialKeys],
   }));

@@ -16,6 +16,7 @@ import { sessionChannelNames } from '../ir/sessions.ts';
 import { lowerDefaults, splitSums } from './aggregates.ts';
 import type { ServiceParts } from './design.ts';
 import { Expansion, type Module } from './expansion.ts';
+import { type Fusion, possibleFusions, withFusion } from './fusion.ts';
 import { addRejection, canFaultInHost } from './limits.ts';
 import { addLoopback } from './loopback.ts';
 import { addSessions } from './once.ts';
@@ -50,8 +51,9 @@ export interface Expanded {
   readonly clauseOrigins: ReadonlyMap<string, string | Span>;
   /** The spans of the declarations that come from modules, by name. */
   readonly declarations: ReadonlyMap<string, Span>;
-  /** One entry for each role that has a design. */
+  /** One entry for each role that has batchers. */
   readonly services: readonly ServiceParts[];
+  readonly fusions: readonly Fusion[];
 }
 
 /** Expands a program that has passed `checkServices`. Without `replicates`, only `once` is expanded. */
@@ -101,7 +103,10 @@ export function expand(
     addReplica(expansion, name, {
       log: defined(library.logs.get(role.log ?? ''), 'the checker has resolved the log'),
       template: template('replica'),
-      batching: chosen ? { design: chosen, template: template('batched') } : null,
+      batching:
+        chosen?.isBatched || chosen?.keys
+          ? { design: chosen, template: template('batched') }
+          : null,
       isPaced,
       isQualified: replicated.length > 1,
       sessions,
@@ -113,7 +118,7 @@ export function expand(
     ({ log, ...role }): Role => (log === undefined ? role : { ...role, sequential: true }),
   );
   expansion.program = { ...expansion.program, roles, lemmas: [] };
-  return finishExpansion(expansion);
+  return finishExpansion(expansion, design);
 }
 
 /** The replica paces the role, so the process may take several inputs in a tick. */
@@ -134,13 +139,16 @@ function startExpansion(written: Program, { logs, templates }: Library): Expansi
   );
 }
 
-/** Simplifies the program, and numbers its clauses as the front end would number its text. */
-export function finishExpansion(expansion: Expansion): Expanded {
+/** Simplifies and fuses the program, and numbers its clauses as the front end would number its text. */
+export function finishExpansion(expansion: Expansion, design: Design = {}): Expanded {
   const { spans, standIns, tolerated, addressed, carriers, services } = expansion;
   const display = { standIns: [...standIns], tolerated, addressed, carriers };
-  const simplified = withoutCapture(simplify(expansion));
+  const simplified: Program = { ...withoutCapture(simplify(expansion)), display };
+  const candidates = expansion.logRoles.filter(({ host }) => designOf(design, host)?.isFused);
+  const fusions = possibleFusions(simplified, candidates);
+  const program = fusions.reduce(withFusion, simplified);
   const clauseOrigins = new Map<string, string | Span>();
-  const roles = simplified.roles.map((role) => {
+  const roles = program.roles.map((role) => {
     const clauses = role.clauses.map((clause, index) => {
       const id = `${role.name}.${index + 1}`;
       clauseOrigins.set(id, spans.get(clause.id) ?? clause.id);
@@ -148,10 +156,5 @@ export function finishExpansion(expansion: Expansion): Expanded {
     });
     return { ...role, clauses };
   });
-  return {
-    program: { ...simplified, roles, display },
-    clauseOrigins,
-    declarations: spans,
-    services,
-  };
+  return { program: { ...program, roles }, clauseOrigins, declarations: spans, services, fusions };
 }

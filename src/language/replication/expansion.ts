@@ -12,6 +12,7 @@ import type { Display, Program, Role } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import type { Column, Type } from '../ir/type.ts';
 import type { ServiceParts } from './design.ts';
+import type { Fusion } from './fusion.ts';
 import {
   type ClauseMap,
   mapClause,
@@ -70,6 +71,8 @@ export class Expansion {
   /** The channels of expiries, with the relation whose columns each one starts with. */
   readonly expiries: Map<string, string> = new Map();
   readonly services: ServiceParts[] = [];
+  /** The roles of each log other than its host. */
+  readonly logRoles: Fusion[] = [];
   readonly faultTests: FaultTest[] = [];
   readonly #taken: Set<string>;
   readonly #parameters: ReadonlySet<string>;

@@ -80,6 +80,8 @@ export function addLog(
   const f = log.program.parameters.find((each) => each.name === 'f');
   const tolerated = defined(f, 'the checker requires the parameter f').value;
   expansion.tolerated.push([role, tolerated]);
+  const others = namesOf(log.program.roles).filter((each) => each !== log.host);
+  expansion.logRoles.push(...others.map((each) => ({ host: role, part: name(each) })));
   return {
     tolerated,
     entry: name(log.entry),

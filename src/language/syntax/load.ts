@@ -15,6 +15,7 @@ import { contractProgram } from '../replication/contract.ts';
 import type { ServiceParts } from '../replication/design.ts';
 import { type Expanded, expand, type Library } from '../replication/expand.ts';
 import type { Module } from '../replication/expansion.ts';
+import type { Fusion } from '../replication/fusion.ts';
 import type { Log } from '../replication/ports.ts';
 import type { LogItem } from './ast.ts';
 import type { TypeListener } from './check/context.ts';
@@ -149,6 +150,7 @@ export function contractOf(
 /** A program whose replicated roles are expanded by a design. */
 export interface Designed extends Checked {
   readonly services: readonly ServiceParts[];
+  readonly fusions: readonly Fusion[];
 }
 
 /** Expands a loaded program again, by a design. Returns the reason if the design does not fit it. */
@@ -161,14 +163,21 @@ export function withDesign(checked: Checked, design: Design): Result<Designed, s
     return err(`the function \`${hidden.name}\` hides the built-in one, which batching needs`);
   }
   const expanded = expand(written, library, { replicates: true, design });
-  const { services } = expanded;
+  const { services, fusions } = expanded;
+  const isFused = (role: string): boolean => fusions.some(({ host }) => host === role);
+  const unfused = Object.keys(design).find((role) => design[role]?.isFused && !isFused(role));
+  if (unfused !== undefined) {
+    return err(
+      `no other role of the log has as many members as \`${unfused}\` and only its own names`,
+    );
+  }
   const unrouted = services.find(({ routes }) => [...routes.values()].includes(null));
   if (unrouted !== undefined) {
     return err(`\`${unrouted.role}\` needs a generated delay, whose expiry has no key`);
   }
   const program = { ...expanded.program, name: checked.program.name, written };
   validateProgram(program);
-  return ok({ ...checked, program, services, spans: spansAfter(expanded, writtenSpans) });
+  return ok({ ...checked, program, services, fusions, spans: spansAfter(expanded, writtenSpans) });
 }
 
 const builtinsOfBatching = ['pack', 'unpack', 'single', 'slice'];

@@ -46,7 +46,7 @@ export function machineLimit(
   return isCapped(request) ? machineCap(request, needed) : null;
 }
 
-/** Returns CM0007 if the program as it is written does not fit, and otherwise null. */
+/** Returns CM0007 if the smallest form of a program does not fit, and otherwise null. */
 export function findShortage(program: Program, machines: number, cores: number): Diagnostic | null {
   const roles = describeRoles(program);
   const processes = processesOf(roles);
@@ -70,7 +70,7 @@ export function findShortage(program: Program, machines: number, cores: number):
   });
 }
 
-/** Extracts ever smaller plans, until one can be placed on the cluster. The original can. */
+/** Extracts ever smaller plans, until one can be placed on the cluster. Some plan can. */
 export function* extractFitting(
   tables: readonly PlanTable[],
   given: Measured,

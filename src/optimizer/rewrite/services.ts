@@ -8,6 +8,7 @@
  * log      log<name> | batched<name> | marked<reads>(log)
  * role     role<name> | keyed<keys>(role)       the role, with keys by which it can be partitioned
  *          | reading<reads>(role)               the role, with requests that change no state
+ *          | fused<name>                        the role, whose processes also run roles of its log
  * ```
  *
  * A term of the root is a design. Its expansion is a flat program, which `saturate.ts` searches.
@@ -43,6 +44,8 @@ export interface ServiceRuleDefinition {
   readonly keys?: Pick<RefinementRule, 'choose' | 'where' | 'witness'>;
   /** True if the pattern needs the role's reads. */
   readonly needsReads?: true;
+  /** True if the rule puts several roles into one process. */
+  readonly fuses?: true;
 }
 
 export interface ServiceRule extends ServiceRuleDefinition {
@@ -62,7 +65,8 @@ export interface ServiceTerm {
   readonly isBatched: boolean;
   readonly keys: Keys | null;
   readonly reads: readonly string[] | null;
-  /** The e-nodes of the service and of its log. */
+  readonly isFused: boolean;
+  /** The e-nodes of the service, of its log, and of a fused role. */
   readonly nodes: readonly NodeId[];
 }
 
@@ -130,12 +134,20 @@ function termsOf(egraph: EGraph<ServicePayload>, id: ClassId, role: string): Ser
   return oldestFirst(id).flatMap((service) => {
     const { payload, children } = egraph.node(service);
     const keys = typeof payload === 'object' && !isNames(payload) ? payload : null;
-    return oldestFirst(at(children, 0)).map((log) => {
+    const fusions = egraph
+      .nodesOf(at(children, 1))
+      .filter((node) => egraph.node(node).op === 'fused');
+    const terms = oldestFirst(at(children, 0)).map((log): ServiceTerm => {
       const { op, payload: names, children: inner } = egraph.node(log);
       const batched = inner.flatMap((each) => oldestFirst(each).slice(-1));
       const reads = isNames(names) ? names : null;
-      return { role, isBatched: op !== 'log', keys, reads, nodes: [service, log, ...batched] };
+      const nodes = [service, log, ...batched];
+      return { role, isBatched: op !== 'log', keys, reads, isFused: false, nodes };
     });
+    const fused = fusions.flatMap((node) =>
+      terms.map((term) => ({ ...term, isFused: true, nodes: [...term.nodes, node] })),
+    );
+    return [...terms, ...fused];
   });
 }
 

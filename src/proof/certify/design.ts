@@ -4,7 +4,7 @@
  * sequential role can be partitioned by the keys, and `batching.ts` proves the generated clauses.
  */
 
-import { at } from '../../base/assert.ts';
+import { at, invariant } from '../../base/assert.ts';
 import { withParameters } from '../../language/ir/constant.ts';
 import { asSequential, type Design, designOf, routeOf } from '../../language/ir/design.ts';
 import { changeRole } from '../../language/ir/edit.ts';
@@ -13,12 +13,13 @@ import type { Keys } from '../../language/ir/partition-key.ts';
 import { printProgram } from '../../language/ir/print/program.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { membersOf } from '../../language/ir/size.ts';
+import { withFusion } from '../../language/replication/fusion.ts';
 import { type Checked, type Designed, withDesign } from '../../language/syntax/load.ts';
 import type { Solver } from '../smt/solver.ts';
 import { claimBatching } from './batching.ts';
 import { Proof, type StepCertificate, withoutChecks } from './proof.ts';
 import { claimReadsKeepState } from './reads.ts';
-import { certifyStep } from './step.ts';
+import { certifyFusion, certifyStep } from './step.ts';
 import type { Witness } from './witness.ts';
 
 /** Decides whether `after` implements the original by the design. */
@@ -33,32 +34,57 @@ export async function certifyDesign(
   if (designed.kind === 'err') return withoutChecks('refuted', designed.error);
   const problem = findDifference(designed.value, after);
   if (problem !== null) return withoutChecks('refuted', problem);
+  const { fusions } = designed.value;
+  const unfused = fusions.length === 0 ? after : withoutFusion(original, design, after);
   const proof = new Proof();
-  const partitionings: Promise<StepCertificate>[] = [];
+  const others: Promise<StepCertificate>[] = [];
   for (const parts of designed.value.services) {
-    claimBatching(proof, after, parts);
-    if (parts.reads.length > 0) claimReadsKeepState(proof, after, parts);
+    claimBatching(proof, unfused, parts);
+    if (parts.reads.length > 0) claimReadsKeepState(proof, unfused, parts);
     const keys = designOf(design, parts.role)?.keys;
     if (keys == null) continue;
     proof.assume(`a retry of a request to \`${parts.role}\` repeats the request's key`);
-    partitionings.push(certifyKeys(original.written, parts.role, keys, solver, signal));
+    others.push(certifyKeys(original.written, parts.role, keys, solver, signal));
   }
-  return combined(await Promise.all([proof.discharge('design', solver, signal), ...partitionings]));
+  let before = unfused;
+  for (const fusion of fusions) {
+    const next = fusion === fusions.at(-1) ? after : withFusion(before, fusion);
+    proof.assume(`\`${fusion.part}\` and \`${fusion.host}\` may fail together, member by member`);
+    others.push(certifyFusion(before, next, fusion, solver, signal));
+    before = next;
+  }
+  return combined(await Promise.all([proof.discharge('design', solver, signal), ...others]));
+}
+
+/** Expands a design with all roles apart, and with the numbers of batchers and groups of `after`. */
+function withoutFusion(original: Checked, design: Design, after: Program): Program {
+  const apart = Object.entries(design).map(([role, { isFused: _, ...rest }]) => [role, rest]);
+  const designed = withDesign(original, Object.fromEntries(apart));
+  invariant(designed.kind === 'ok', 'fusion is the last step of an expansion');
+  return withCountsOf(after, designed.value);
+}
+
+function withCountsOf(after: Program, { program, services }: Designed): Program {
+  const free = services.flatMap(({ batchers, groups }) => [batchers, groups]);
+  const counts = after.parameters.filter(({ name }) => free.includes(name));
+  return withParameters(
+    program,
+    Object.fromEntries(counts.map(({ name, value }) => [name, value])),
+  );
 }
 
 /** Says how a text differs from the expansion, apart from its numbers of batchers and groups. */
-function findDifference({ program, services }: Designed, after: Program): string | null {
-  const free = services.flatMap(({ batchers, groups }) => [batchers, groups]);
-  const counts = after.parameters.filter(({ name }) => free.includes(name));
-  const values = Object.fromEntries(counts.map(({ name, value }) => [name, value]));
-  const expected = printProgram(withParameters(program, values)).split('\n');
+function findDifference(designed: Designed, after: Program): string | null {
+  const expected = printProgram(withCountsOf(after, designed)).split('\n');
   const found = printProgram(after).split('\n');
   const line = [...expected, ''].findIndex((text, index) => text !== (found[index] ?? ''));
   if (line !== -1) {
     const text = (found[line] || at(expected, line)).trim();
     return `it is not the expansion of its design, from \`${text}\` on`;
   }
-  const scarce = services.find((each) => membersOf(after, each.batcher) < each.batchersMin);
+  const scarce = designed.services.find(
+    (each) => membersOf(after, each.batcher) < each.batchersMin,
+  );
   return scarce ? `\`${scarce.batcher}\` has too few members to outlast its log` : null;
 }
 

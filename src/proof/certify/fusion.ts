@@ -16,8 +16,16 @@ import { covered, demand } from './proof.ts';
 import { type Accounted, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
 import { clausesOf, hasDelays, sentBy } from './tick.ts';
 
-/** The argument for fusing two roles. The channels that the step removes become relations. */
-export function fusion(step: Step, firstName: string, secondName: string): Accounted {
+/**
+ * The argument for fusing two roles. The channels that the step removes become relations. Roles that
+ * `wereApart` have members of their own in the original, so each can lose its last flush.
+ */
+export function fusion(
+  step: Step,
+  firstName: string,
+  secondName: string,
+  { wereApart }: { readonly wereApart: boolean },
+): Accounted {
   const { before, after } = step;
   const [first, second] = [firstName, secondName].map((name) => roleNamed(before, name));
   demand(first !== undefined && second !== undefined && first !== second, 'two roles are needed');
@@ -25,12 +33,13 @@ export function fusion(step: Step, firstName: string, secondName: string): Accou
   demand(image === onlyImageOf(step, second) && !image.external, 'the roles are not fused');
   covered(partitionsOf(after, image.name) === 1, `\`${image.name}\` is partitioned`);
   const local = before.channels.filter(({ name }) => channelNamed(after, name) === undefined);
+  demand(!wereApart || local.length === 0, 'a channel between two members is missing');
   // After a tick whose flush is lost, a member takes only its own messages.
   const inputs = [...inboundChannels(before, second.name), ...second.timers];
   const hasOtherInput =
     inputs.some((input) => local.every(({ name }) => name !== input.name)) || hasDelays(second);
   covered(
-    !hasOtherInput || first.relations.every(({ durable }) => !durable),
+    wereApart || !hasOtherInput || first.relations.every(({ durable }) => !durable),
     `\`${second.name}\` could take input in a tick whose flush \`${first.name}\` loses`,
   );
   for (const channel of local) checkLocal(before, channel, first, second);

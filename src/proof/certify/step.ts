@@ -7,8 +7,10 @@
 import { match } from 'ts-pattern';
 import { InvariantError } from '../../base/assert.ts';
 import { memoized } from '../../base/memoized.ts';
+import { changeRole } from '../../language/ir/edit.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { baseRole } from '../../language/ir/schema.ts';
+import type { Fusion } from '../../language/replication/fusion.ts';
 import type { Solver } from '../smt/solver.ts';
 import { withInheritedDependencies } from './dependencies.ts';
 import { relay, tail } from './forwarding.ts';
@@ -28,10 +30,37 @@ import { deadCode, triggered } from './spelling.ts';
 import type { Witness } from './witness.ts';
 
 /** Decides whether `after` refines `before`. Never throws because of a wrong witness. */
-export async function certifyStep(
+export function certifyStep(
   before: Program,
   after: Program,
   witness: Witness,
+  solver: Solver,
+  signal?: AbortSignal,
+): Promise<StepCertificate> {
+  return certify({ before, after, witness }, argue, solver, signal);
+}
+
+/**
+ * Decides whether `after` refines `before`, if the members of the two roles with the same number
+ * fail together. No witness can ask for this, because only a design may assume it.
+ */
+export function certifyFusion(
+  apart: Program,
+  after: Program,
+  { host, part }: Fusion,
+  solver: Solver,
+  signal?: AbortSignal,
+): Promise<StepCertificate> {
+  const before = changeRole(apart, part, (role) => ({ ...role, of: host }));
+  const argument = { kind: 'fusion', first: host, second: part } as const;
+  const witness = { subject: null, roles: { [part]: [host] }, argument };
+  const ofTwoMembers = (step: Step): Accounted => fusion(step, host, part, { wereApart: true });
+  return certify({ before, after, witness }, ofTwoMembers, solver, signal);
+}
+
+async function certify(
+  { before, after, witness }: Pick<Step, 'before' | 'after' | 'witness'>,
+  account: (step: Step) => Accounted,
   solver: Solver,
   signal?: AbortSignal,
 ): Promise<StepCertificate> {
@@ -42,7 +71,7 @@ export async function certifyStep(
     const premises = witness.inferred && new InferredPremises(original, witness.inferred);
     const inferred: Step['inferred'] = (tick) => premises?.about(tick) ?? [];
     const step: Step = { before: original, after: plan, witness, proof, inferred };
-    checkFrame(step, argue(step));
+    checkFrame(step, account(step));
     return await proof.discharge(witness.argument.kind, solver, signal);
   } catch (error) {
     if (error instanceof Mismatch) return withoutChecks('refuted', error.message);
@@ -86,7 +115,9 @@ function argue(step: Step): Accounted {
     .with({ kind: 'lagging' }, () => lagging(step))
     .with({ kind: 'derived-once' }, (names) => derivedOnce(step, names))
     .with({ kind: 'slow-path' }, (names) => slowPath(step, names))
-    .with({ kind: 'fusion' }, ({ first, second }) => fusion(step, first, second))
+    .with({ kind: 'fusion' }, ({ first, second }) =>
+      fusion(step, first, second, { wereApart: false }),
+    )
     .with({ kind: 'replicated' }, (names) => replicated(step, names))
     .exhaustive();
 }

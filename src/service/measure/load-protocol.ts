@@ -139,3 +139,9 @@ export interface LoadTotals extends Readonly<Record<Rejection, number>> {
   /** Replies that match no outstanding or recent request. */
   readonly stray: number;
 }
+
+/** Returns true if the check of a history has found a lost, repeated or misanswered command. */
+export function isWrong(history: HistoryVerdict | null | undefined): boolean {
+  if (history == null) return false;
+  return history.lost > 0 || history.duplicated > 0 || history.verdict === 'violated';
+}

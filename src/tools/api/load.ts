@@ -123,7 +123,7 @@ function baseOf(
   { design }: PlanDocument,
   plan: Program,
 ): Result<Designed, string> {
-  if (design === undefined) return ok({ ...original, services: [] });
+  if (design === undefined) return ok({ ...original, services: [], fusions: [] });
   const designed = withDesign(original, design);
   if (designed.kind === 'err') return designed;
   const { services, program } = designed.value;

@@ -11,11 +11,12 @@ import type { Program } from '../../language/ir/program.ts';
 import type { MeasuredPlan, PlanDocument } from '../../language/plan/document.ts';
 import { type CapacityRun, measureCapacity } from '../../service/measure/capacity.ts';
 import { compare } from '../../service/measure/comparison.ts';
+import { isWrong } from '../../service/measure/load-protocol.ts';
 import { MeasurementFailure } from '../../service/measure/window.ts';
 import { defaultDeploymentOptions } from '../../service/runtime/supervisor/deployment-options.ts';
 import { loadPlan } from '../api/load.ts';
 import type { Context } from './context.ts';
-import { EXIT } from './exit-status.ts';
+import { EXIT, type ExitStatus } from './exit-status.ts';
 import { type Failure, loadFailure } from './failure.ts';
 import { obtainBinaries } from './input/dfir-engine.ts';
 import { commandMessages } from './messages.ts';
@@ -26,6 +27,8 @@ import { Countdown, localHost } from './terminal/measurement-host.ts';
 
 /** All plans run at the same time, so each further one costs memory and time. */
 const plansMax = 3;
+
+type Gain = Omit<MeasuredPlan, 'isChosen'>;
 
 const settings = {
   share: null,
@@ -50,42 +53,55 @@ export async function runMeasuredJob(
 ): Promise<Result<JobResult, Failure>> {
   const first = await runJob(context, source, job);
   if (first.kind === 'err' || first.value.interrupted !== null) return first;
-  const candidates = first.value.document.trace.length > 0 ? [first.value] : [];
-  for (const machinesMax of otherSizes(first.value.document, plansMax - candidates.length)) {
-    // A plan whose gain is within the model's error is a candidate too.
-    const model = { ...job.model, tolerance: 0 };
-    const other = await runJob(context, source, { ...job, model, machinesMax });
-    if (other.kind === 'err') return other;
-    const { document, interrupted } = other.value;
-    if (interrupted !== null) return ok({ ...first.value, interrupted });
-    const isNew = candidates.every((each) => each.document.ir !== document.ir);
-    if (isNew && document.trace.length > 0) candidates.push(other.value);
-  }
-  if (candidates.length === 0) return first;
+  const candidates = await candidatesOf(context, source, job, first.value);
+  if (candidates.kind === 'err') return candidates;
+  const stopped = candidates.value.find(({ interrupted }) => interrupted !== null);
+  if (stopped !== undefined) return ok({ ...first.value, interrupted: stopped.interrupted });
+  if (candidates.value.length === 0) return first;
 
   const interrupt = watchInterrupts(context.terminal, null, 'stopping all processes');
-  const run = await benchmark(context, candidates, {
-    job,
-    functionsFile,
-    signal: interrupt.signal,
-  });
-  const interrupted = interrupt.status();
-  interrupt.dispose();
-  if (interrupted !== null) return ok({ ...first.value, interrupted });
-  if (run.kind === 'err') return run;
-  const measured = run.value;
-  const fastest = fastestOf(measured);
+  const options = { job, functionsFile, signal: interrupt.signal };
+  const results = await benchmark(context, candidates.value, options).finally(interrupt.dispose);
+  if (interrupt.status() !== null) return ok({ ...first.value, interrupted: interrupt.status() });
+  if (results.kind === 'err') return results;
+
+  const fastest = fastestOf(results.value);
   const chosen =
     fastest === null
       ? await runJob(context, source, { ...job, rules: [], serviceRules: [] })
-      : ok(at(candidates, measured.indexOf(fastest)));
+      : ok(at(candidates.value, results.value.indexOf(fastest)));
   if (chosen.kind === 'err') return chosen;
-  // The plan answers the user's request, and not the one with which it was found.
-  const { cost, frontier } = first.value.document;
-  const { runnerUp: _, ...document } = chosen.value.document;
+  const measured = results.value.map((each) => ({ ...each, isChosen: each === fastest }));
+  const document = { ...asAnswerTo(first.value.document, chosen.value.document), measured };
+  return ok({ ...chosen.value, document });
+}
+
+/** Returns the distinct plans to measure, without the original. The last may be interrupted. */
+async function candidatesOf(
+  context: Context,
+  source: Source,
+  job: Job,
+  first: JobResult,
+): Promise<Result<readonly JobResult[], Failure>> {
+  const candidates = first.document.trace.length > 0 ? [first] : [];
+  // A plan whose gain is within the model's error is a candidate too.
+  const model = { ...job.model, tolerance: 0 };
+  for (const machinesMax of otherSizes(first.document, plansMax - candidates.length)) {
+    const other = await runJob(context, source, { ...job, model, machinesMax });
+    if (other.kind === 'err') return other;
+    const { document, interrupted } = other.value;
+    if (interrupted !== null) return ok([...candidates, other.value]);
+    const isNew = candidates.every((each) => each.document.ir !== document.ir);
+    if (isNew && document.trace.length > 0) candidates.push(other.value);
+  }
+  return ok(candidates);
+}
+
+/** Gives a plan the request and the front of the user's search, instead of those that found it. */
+function asAnswerTo({ cost, frontier }: PlanDocument, plan: PlanDocument): PlanDocument {
+  const { runnerUp: _, ...document } = plan;
   const { routeClients: _routes, ...request } = cost;
-  const answered = { ...document, cost: { ...document.cost, ...request }, frontier, measured };
-  return ok({ ...chosen.value, document: answered });
+  return { ...document, cost: { ...document.cost, ...request }, frontier };
 }
 
 /** Returns the machines of the fastest other plans within the limit that may beat the original. */
@@ -104,7 +120,7 @@ export function otherSizes(
 }
 
 /** Returns the plan with the highest capacity of those that are faster than the original, or null. */
-export function fastestOf(measured: readonly MeasuredPlan[]): MeasuredPlan | null {
+export function fastestOf(measured: readonly Gain[]): Gain | null {
   const faster = measured.filter(({ verdict }) => verdict === 'faster');
   return sortedBy(faster, ({ gain }) => -gain)[0] ?? null;
 }
@@ -115,12 +131,15 @@ interface BenchmarkOptions {
   readonly signal: AbortSignal;
 }
 
-/** Measures the original and all candidates side by side, on the engine of the cost model. */
+/**
+ * Measures the original and all candidates side by side, on the engine of the cost model.
+ * A failure keeps the logs and the histories.
+ */
 async function benchmark(
   context: Context,
   candidates: readonly JobResult[],
   { job, functionsFile, signal }: BenchmarkOptions,
-): Promise<Result<readonly MeasuredPlan[], Failure>> {
+): Promise<Result<readonly Gain[], Failure>> {
   const programs = new Map<string, Program>([['original', at(candidates, 0).original]]);
   for (const [index, { document }] of candidates.entries()) {
     const loaded = loadPlan(document, document.program.name);
@@ -139,18 +158,23 @@ async function benchmark(
     functionsFile: functions,
     binaryOf: binaryOf.value,
   };
+  const failure = (code: 'CF0045' | 'CF0046', cause: string, status: ExitStatus) => {
+    const diagnostics = [commandMessages.report(code, undefined, { cause, folder })];
+    return err({ diagnostics, source: null, status });
+  };
   const countdown = new Countdown(context.terminal);
   const host = localHost(signal, countdown.step);
   try {
     const run = await measureCapacity(programs, { ...settings, deployment }, host);
+    const wrong = [...programs.keys()].find((_, index) => isWrong(at(run.trials, index).history));
+    if (wrong !== undefined) return failure('CF0046', `the ${wrong}`, EXIT.no);
+    rmSync(folder, { recursive: true, force: true });
     return ok(candidates.map(({ document }, index) => resultOf(document, run, index, host.cores)));
   } catch (thrown) {
     if (!(thrown instanceof MeasurementFailure)) throw thrown;
-    const problem = commandMessages.report('CF0045', undefined, { problem: thrown.message });
-    return err({ diagnostics: [problem], source: null, status: EXIT.environment });
+    return failure('CF0045', thrown.message, EXIT.environment);
   } finally {
     countdown.end();
-    rmSync(folder, { recursive: true, force: true });
   }
 }
 
@@ -159,14 +183,12 @@ function resultOf(
   { share, trials }: CapacityRun,
   index: number,
   cores: number,
-): MeasuredPlan {
-  const trial = at(trials, index + 1);
-  const found = compare({ share, trials: [at(trials, 0), trial] }, cores);
+): Gain {
+  const found = compare({ share, trials: [at(trials, 0), at(trials, index + 1)] }, cores);
   return {
     machines: plan.machines,
     predictedGain: plan.predicted.throughput / original.predicted.throughput,
     gain: found?.ratio.capacity ?? 0,
-    verdict:
-      trial.history?.verdict === 'violated' ? 'violated' : (found?.verdict ?? 'inconclusive'),
+    verdict: found?.verdict ?? 'inconclusive',
   };
 }

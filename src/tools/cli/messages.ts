@@ -46,7 +46,8 @@ type CommandMessages = {
   readonly CF0040: { readonly target: string };
   readonly CF0041: { readonly flag: string; readonly target: string };
   readonly CF0044: { readonly flag: string };
-  readonly CF0045: { readonly problem: string };
+  readonly CF0045: { readonly cause: string; readonly folder: string };
+  readonly CF0046: { readonly cause: string; readonly folder: string };
   readonly CF0042: { readonly file: string };
   readonly CF0043: Readonly<Record<never, never>>;
   readonly CF0015: { readonly folder: string };
@@ -236,9 +237,16 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
   },
   CF0045: {
     title: 'a failed measurement',
-    render: ({ problem }) => ({
-      message: `the plans could not be measured: ${problem}`,
-      help: ['leave out --measure, and run `optimize bench`, which keeps the logs'],
+    render: ({ cause, folder }) => ({
+      message: `the plans could not be measured: ${cause}`,
+      help: [`the logs are in ${folder}; without --measure, the cost model chooses the plan`],
+    }),
+  },
+  CF0046: {
+    title: 'wrong answers during a measurement',
+    render: ({ cause, folder }) => ({
+      message: `${cause} lost, repeated or misanswered commands, so no plan is returned`,
+      help: [`the histories and logs are in ${folder}; \`optimize verify\` looks for the cause`],
     }),
   },
   CF0022: {

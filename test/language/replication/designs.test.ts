@@ -7,7 +7,7 @@ import { faultNames } from '../../../src/engine/sim/faults.ts';
 import { measureWorkload } from '../../../src/engine/sim/profile/measure-workload.ts';
 import type { Design } from '../../../src/language/ir/design.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
-import { type Checked, loadProgram } from '../../../src/language/syntax/load.ts';
+import { type Checked, loadProgram, withDesign } from '../../../src/language/syntax/load.ts';
 import { printChecked } from '../../../src/language/syntax/round-trip.ts';
 import { roleLoads } from '../../../src/optimizer/extract/component-load.ts';
 import { simulateAndCheck } from '../../../src/tools/api/simulate.ts';
@@ -42,6 +42,38 @@ for (const [log, declaration] of Object.entries(logs)) {
       }
     });
   }
+}
+
+const fusedDesigns: Readonly<Record<string, Design>> = {
+  'fused roles': { bank: { isBatched: false, keys: null, isFused: true } },
+  'fused groups': { bank: { isBatched: true, keys: accountKeys, isFused: true } },
+};
+
+for (const [name, design] of Object.entries(fusedDesigns)) {
+  const isQuick = name === 'fused roles';
+  const seeds = isQuick ? [0] : [0, 1, 2];
+  test(`${name} of Paxos are linearizable (seeds ${seeds})`, soakUnless(isQuick), async () => {
+    const { program } = designed(loadService('accounts'), design);
+    expect(program.roles.map((role) => role.name)).not.toContain('acceptor');
+    for (const seed of seeds) {
+      const options = { seed, commands: 100, keys: 4, faults: faultNames };
+      const { verdict, linearizable } = await simulateAndCheck(program, options);
+      expect([verdict, linearizable?.kind]).toEqual(['ok', 'linearizable']);
+    }
+  });
+}
+
+test('roles of different sizes are not fused', () => {
+  const checked = shippedWith('paxos', { acceptors: 4 });
+  const design = { store: { isBatched: false, keys: null, isFused: true } } as const;
+  expect(withDesign(checked, design)).toMatchObject({
+    error: expect.stringMatching(/no other role/),
+  });
+});
+
+function shippedWith(protocol: string, set: Record<string, number>): Checked {
+  const { name, text } = shippedSource(protocol);
+  return load(name, text, set);
 }
 
 const markers: Design = { catalog: { isBatched: true, keys: null, reads: catalogReads } };

@@ -8,6 +8,7 @@ import { printProgram } from '../../../src/language/ir/print/program.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
 import type { Checked } from '../../../src/language/syntax/load.ts';
 import { certifyDesign } from '../../../src/proof/certify/design.ts';
+import { certifyFusion } from '../../../src/proof/certify/step.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { programOf } from '../../support/protocols.ts';
 import {
@@ -57,6 +58,22 @@ test('a single batcher is refuted, because the log would outlast it', async () =
 test('a key that separates the commands of an account is not certified', async () => {
   const byClient = inGroups({ ...accountKeys, withdraw: [1] });
   expect((await certify(loadService('accounts'), byClient)).status).not.toBe('certified');
+});
+
+/** Changes to the fused text. Z3 must find them without the comparison with the expansion. */
+test.for([
+  ['nothing changes', '', '', 'certified'],
+  ['an acceptor votes before its flush', 's, n) :~ stable log(', 's, n) :~ log(', 'refuted'],
+  ['an acceptor keeps its floor in memory', 'durable relation cuts', 'relation cuts', 'refuted'],
+  ['a replica makes its acceptor forget', 'cuts(s) :- cut(s)', 'cuts(s) :- next(s)', 'refuted'],
+] as const)('a fusion in which %s', soak, async ([, from, to, expected]) => {
+  const original = loadService('accounts');
+  const fused = designed(original, { bank: { isBatched: false, keys: null, isFused: true } });
+  const text = printProgram(fused.program);
+  expect(text).toContain(from);
+  const after = programOf({ name: 'plan.ir', text: text.replace(from, to) });
+  const fusion = { host: 'bank', part: 'acceptor' };
+  expect((await certifyFusion(original.program, after, fusion, solver)).status).toBe(expected);
 });
 
 /** Changes to `std/batched.ir`, which the checker's own expansion then has too. */

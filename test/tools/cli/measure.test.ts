@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { MeasuredPlan, PlanDocument } from '../../../src/language/plan/document.ts';
+import type { PlanDocument } from '../../../src/language/plan/document.ts';
 import { fastestOf, otherSizes } from '../../../src/tools/cli/measured-job.ts';
 import { soak } from '../../support/tiers.ts';
 import { expectOneScreen, freshFolder, run, runProcess } from './support.ts';
@@ -28,12 +28,11 @@ test('the other candidates are the fastest plans within the limit', async () => 
 });
 
 test('the measured gain decides, and only among plans that are shown to be faster', () => {
-  const plans: readonly MeasuredPlan[] = [
+  const plans = [
     { machines: 9, predictedGain: 5, gain: 1.5, verdict: 'faster' },
     { machines: 8, predictedGain: 4, gain: 2, verdict: 'faster' },
     { machines: 7, predictedGain: 3, gain: 3, verdict: 'inconclusive' },
-    { machines: 6, predictedGain: 2, gain: 4, verdict: 'violated' },
-  ];
+  ] as const;
   expect(fastestOf(plans)?.machines).toBe(8);
   expect(fastestOf(plans.slice(2))).toBeNull();
 });
@@ -52,6 +51,7 @@ test('the plan that is written is the one that the benchmark chose', soak, async
   }: PlanDocument = JSON.parse(readFileSync('plan.json', 'utf8'));
   expect(measured.length).toBeGreaterThan(1);
   expect(plan.machines).toBe(fastestOf(measured)?.machines ?? original.machines);
+  expect(measured.find(({ isChosen }) => isChosen) ?? null).toBe(fastestOf(measured));
   expect(cost.machinesMax).toBe(7);
   expect((await run('prove', 'plan.json')).status).toBe(0);
 });

@@ -5,7 +5,7 @@
 
 import { assertNever, at, defined, invariant } from '../../../base/assert.ts';
 import { isBuiltin } from '../../../language/ir/builtins.ts';
-import { constantIn } from '../../../language/ir/constant.ts';
+import { evaluateInteger, parameterValues } from '../../../language/ir/constant.ts';
 import { type Expression, subexpressions, variablesOf } from '../../../language/ir/expression.ts';
 import { LIST } from '../../../language/ir/notation.ts';
 import type { Program, Role } from '../../../language/ir/program.ts';
@@ -177,7 +177,6 @@ function writeBinary(
   const type =
     typeUnder(expression.left, bindings, context) ?? typeUnder(expression.right, bindings, context);
   const native = isPrimitive(type);
-  const by = smallConstant(expression.right, context.program);
   switch (expression.operator) {
     case '+':
     case '-':
@@ -185,10 +184,14 @@ function writeBinary(
     case '*':
       return `mul(${a}, ${b})`;
     // In place, V8 sees the constant and the range of the dividend, and avoids floating point.
-    case '/':
+    case '/': {
+      const by = smallConstant(expression.right, context.program);
       return by === null ? `div(${a}, ${b})` : `Math.floor(${a} / ${by})`;
-    case '%':
+    }
+    case '%': {
+      const by = smallConstant(expression.right, context.program);
       return by === null ? `mod(${a}, ${b})` : `((${a} % ${by} + ${by}) % ${by})`;
+    }
     case '==':
       return `(${emitEquals(type, a, b)})`;
     case '!=':
@@ -208,19 +211,10 @@ function writeBinary(
   }
 }
 
-/** Returns the value of a sum or product of constants if it is from 1 to 2^30, else null. */
+/** Returns the value of an expression if it is a constant from 1 to 2^30, and otherwise null. */
 function smallConstant(expression: Expression, program: Program): number | null {
-  let value: number | undefined;
-  if (expression.kind === 'int') value = expression.value;
-  else if (expression.kind === 'parameter') value = constantIn(program, expression);
-  else if (expression.kind === 'binary' && ['+', '*'].includes(expression.operator)) {
-    const [a, b] = [
-      smallConstant(expression.left, program),
-      smallConstant(expression.right, program),
-    ];
-    if (a !== null && b !== null) value = expression.operator === '+' ? a + b : a * b;
-  }
-  return value !== undefined && value >= 1 && value <= 2 ** 30 ? value : null;
+  const found = evaluateInteger(expression, parameterValues(program));
+  return found.kind === 'ok' && found.value >= 1 && found.value <= 2 ** 30 ? found.value : null;
 }
 
 /**

@@ -9,7 +9,7 @@ import { sha256 } from '../../../base/digest.ts';
 import { dollars, milliseconds, percent, rate, ratio } from '../../../base/figures.ts';
 import { changedRole, type RoleChange, roleChanges } from '../../../language/plan/changes.ts';
 import { commandKey } from '../../../language/plan/describe.ts';
-import type { FrontierPoint, MeasuredPlan, PlanDocument } from '../../../language/plan/document.ts';
+import type { FrontierPoint, PlanDocument } from '../../../language/plan/document.ts';
 import { processName } from '../../../language/plan/machines.ts';
 import { failureText, gainText, whyUnchanged } from '../../../language/plan/wording.ts';
 import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts';
@@ -119,20 +119,15 @@ function headline(
     return `${file}: ${style.strong('no better plan')} was found${early}`;
   const cores = cost.cores === undefined ? '' : ` with ${counted(cost.cores, 'core')}`;
   const machines = `${counted(plan.machines, 'machine')}${cores} (was ${original.machines})`;
-  const measured = document.measured?.find((each) => isPlanOf(document, each));
+  const measured = document.measured?.find(({ isChosen }) => isChosen);
   const gain = measured ? `${ratio(1, measured.gain)} measured capacity` : gainText(document);
   return `${file}: ${style.strong(gain)} on ${machines}${early}`;
-}
-
-function isPlanOf({ plan, original }: PlanDocument, measured: MeasuredPlan): boolean {
-  const predictedGain = plan.predicted.throughput / original.predicted.throughput;
-  return measured.machines === plan.machines && measured.predictedGain === predictedGain;
 }
 
 function measuredTexts(document: PlanDocument): readonly string[] {
   return (document.measured ?? []).map((each) => {
     const gains = `${ratio(1, each.gain)} (predicted ${ratio(1, each.predictedGain)})`;
-    const chosen = isPlanOf(document, each) ? ' (plan)' : '';
+    const chosen = each.isChosen ? ' (plan)' : '';
     return `${gains} on ${counted(each.machines, 'machine')}: ${each.verdict}${chosen}`;
   });
 }
@@ -181,7 +176,9 @@ function describeRole(
   { plan }: PlanDocument,
 ): { readonly verb: string; readonly channels: readonly string[]; readonly origin: string } {
   if (change.kind === 'kept') return { verb: 'unchanged', channels: [], origin: '' };
-  if (change.kind === 'removed') return { verb: 'removed', channels: [], origin: '' };
+  if (change.kind === 'removed') {
+    return { verb: 'fused into another role', channels: [], origin: '' };
+  }
   const { role } = change;
   const originalChannels = plan.channels.filter(({ introduced }) => !introduced);
   const sent = originalChannels.filter(({ name }) =>

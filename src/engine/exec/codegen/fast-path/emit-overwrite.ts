@@ -90,12 +90,13 @@ export function emitOverwrite(
 function isDeterminedBy({ plan, own, negated }: Retraction, fixed: readonly number[]): boolean {
   const names = own.args.flatMap(variablesOf);
   const read = plan.goals.flatMap((goal) => (goal === own ? [] : namesIn(goal)));
-  const isPinned = (name: string): boolean =>
-    negated.args.some((arg) => arg.kind === 'variable' && arg.name === name);
+  const pinned = pinnedColumns(own, negated);
   return (
     fixed.length < names.length &&
     new Set(names).size === names.length &&
-    names.every((name, column) => (fixed.includes(column) ? isPinned(name) : !read.includes(name)))
+    names.every((name, column) =>
+      fixed.includes(column) ? pinned.includes(column) : !read.includes(name),
+    )
   );
 }
 

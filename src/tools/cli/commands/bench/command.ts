@@ -6,6 +6,7 @@ import { jsonText } from '../../../../base/json-document.ts';
 import { type BenchDocument, benchDocument } from '../../../../service/measure/bench-document.ts';
 import { type CapacitySettings, measureCapacity } from '../../../../service/measure/capacity.ts';
 import { compare } from '../../../../service/measure/comparison.ts';
+import { isWrong } from '../../../../service/measure/load-protocol.ts';
 import { MeasurementFailure } from '../../../../service/measure/window.ts';
 import { makeFolder } from '../../../../service/runtime/make-folder.ts';
 import type { LoadedPlan } from '../../../api/load.ts';
@@ -150,12 +151,7 @@ function report(
 }
 
 function statusOf({ original, optimized }: BenchDocument): ExitStatus {
-  const isWrong = [original, optimized].some(
-    ({ history }) =>
-      history !== undefined &&
-      (history.lost > 0 || history.duplicated > 0 || history.verdict === 'violated'),
-  );
-  return isWrong ? EXIT.no : EXIT.yes;
+  return [original, optimized].some(({ history }) => isWrong(history)) ? EXIT.no : EXIT.yes;
 }
 
 function freshFolder(program: string): string {
