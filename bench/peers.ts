@@ -9,7 +9,6 @@
  *
  * docs/results.md says what each system does in addition.
  */
-import { execFileSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -17,6 +16,7 @@ import { at } from '../src/base/assert.ts';
 import { sum } from '../src/base/collections.ts';
 import { CpuMeter } from '../src/service/measure/cpu-meter.ts';
 import { median } from '../src/service/measure/statistics.ts';
+import { currentCommit } from './commit.ts';
 import { type HttpLoad, type HttpStore, Lab, loadFor } from './http-service.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 import { startEtcd, startMinimal, versionOf } from './peers/clusters.ts';
@@ -117,8 +117,7 @@ await Lab.run(async (lab) => {
     const failed = sum(rounds.map((each) => each.failed));
     console.log(tableLine([name, `${store.metrics.size}`, ...cells, `${failed}`]));
   }
-  const commit = execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], { encoding: 'utf8' });
   const settings = `${load.clients} clients, ${load.bytes}-byte values, ${availableParallelism()} cores`;
   const rounds = `the median and the range of ${values.rounds} rounds of ${load.seconds} s`;
-  console.log(`\nCommit ${commit.trim()}; ${settings}; ${rounds}.`);
+  console.log(`\nCommit ${currentCommit()}; ${settings}; ${rounds}.`);
 });

@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { BenchDocument } from '../src/service/measure/bench-document.ts';
+import { currentCommit } from './commit.ts';
 import { recordedSeries, type Series, seriesFile } from './results/paxos-runs.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -28,7 +29,7 @@ function runOnce(): BenchDocument {
 }
 
 function record(count: number): void {
-  const commit = execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: root }).toString();
+  const commit = currentCommit();
   const earlier = recordedSeries();
   const runs: Series['runs'][number][] = [];
   while (runs.length < count) {
@@ -38,12 +39,13 @@ function record(count: number): void {
     // Writing after each run keeps an interrupted series from hiding its results.
     const series: Series = {
       command: args.join(' '),
-      commit: commit.trim(),
+      commit,
       machines: [original.machines, optimized.machines],
       predicted: Number(ratio.predicted.toFixed(2)),
       runs,
     };
     writeFileSync(seriesFile, `${JSON.stringify([...earlier, series], null, 2)}\n`);
+    execFileSync('npx', ['biome', 'format', '--write', fileURLToPath(seriesFile)], { cwd: root });
   }
 }
 

@@ -5,8 +5,10 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { percent } from '../../src/base/figures.ts';
 import type { PlanDocument } from '../../src/language/plan/document.ts';
 import type { BenchDocument, BenchSide } from '../../src/service/measure/bench-document.ts';
+import { median } from '../../src/service/measure/statistics.ts';
 import { headerLines, tableLine } from '../markdown-table.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -15,10 +17,12 @@ const costly = join(root, 'test/cases/scaling/costly-functions');
 /** A program, and the flags of `optimize` for it. */
 type Case = readonly [file: string, ...flags: string[]];
 
-/** The default plan of every shipped protocol. */
+/** The default plan of every shipped protocol that has a service to measure. */
 export function measuredDefaults(): Promise<string> {
-  const files = readdirSync(join(root, 'protocols')).filter((file) => file.endsWith('.ir'));
-  // vr.ir has only a log, and so no service to measure.
+  const files = ['protocols', 'protocols/calm'].flatMap((folder) =>
+    readdirSync(join(root, folder)).filter((file) => file.endsWith('.ir')),
+  );
+  // vr.ir has only a log.
   return measuredTable(files.filter((file) => file !== 'vr.ir').map((file) => [file]));
 }
 
@@ -47,19 +51,41 @@ export async function measuredPeers(): Promise<string> {
   return execFileSync(process.execPath, argv, { cwd: root, encoding: 'utf8' }).trimEnd();
 }
 
+/** An unchanged program runs against itself, only to measure its rate. */
+const briefly = ['--repeats', '3', '--duration', '2', '--warmup', '7'];
+
 async function measuredTable(cases: readonly Case[]): Promise<string> {
-  const header = ['Program', 'Machines', 'Predicted', 'Measured', '95 % interval', 'Verdict'];
-  const lines = [headerLines([...header, 'Original: predicted, measured', 'Plan: the same'])];
+  const gains = ['Predicted', 'Measured', 'Error', '95 % interval', 'Verdict'];
+  const rates = ['Original: predicted, measured', 'Plan: the same'];
+  const lines = [headerLines(['Program', 'Machines', ...gains, ...rates])];
+  const sides: BenchSide[] = [];
   for (const each of cases) {
-    lines.push(tableLine(rowOf(each)));
+    const row = measure(each);
+    sides.push(...row.sides);
+    lines.push(tableLine(row.cells));
     console.error(lines.at(-1));
   }
-  const date = new Date().toISOString().slice(0, 10);
-  const footer = `Measured on ${date} with ${availableParallelism()} cores and Node ${process.version}.`;
-  return [...lines, '', footer].join('\n');
+  const errors = sides.map((side) =>
+    Math.abs(side.predicted.throughput / side.measured.capacity - 1),
+  );
+  const [typical, largest] = [median(errors), Math.max(...errors)].map((each) =>
+    Math.round(100 * each),
+  );
+  return [
+    ...lines,
+    '',
+    `The median error of the ${sides.length} predicted rates is ${typical} %, and the largest is ${largest} %.`,
+    `The machine had ${availableParallelism()} cores and Node ${process.version}.`,
+  ].join('\n');
 }
 
-function rowOf([file, ...flags]: Case): readonly string[] {
+interface Row {
+  readonly cells: readonly string[];
+  /** The deployments that were measured. */
+  readonly sides: readonly BenchSide[];
+}
+
+function measure([file, ...flags]: Case): Row {
   const cwd = mkdtempSync(join(tmpdir(), 'compart-'));
   const run = (...argv: readonly string[]) =>
     spawnSync(process.execPath, [join(root, 'dist/src/tools/cli/main.js'), ...argv], {
@@ -71,20 +97,28 @@ function rowOf([file, ...flags]: Case): readonly string[] {
   try {
     run(file, ...flags, '--out', 'plan.json');
     const plan: PlanDocument = JSON.parse(readFileSync(join(cwd, 'plan.json'), 'utf8'));
-    const machines = `${plan.original.machines} to ${plan.plan.machines}`;
-    if (plan.trace.length === 0) return [label, machines, '1.00x', '', '', 'unchanged', '', ''];
-    const { status, stdout } = run('bench', 'plan.json', ...flags.slice(functionsAt), '--json');
-    if (status !== 0) return [label, machines, '', '', '', `exit status ${status}`, '', ''];
+    const isUnchanged = plan.trace.length === 0;
+    const head = [label, `${plan.original.machines} to ${plan.plan.machines}`];
+    const settings = [...flags.slice(functionsAt), ...(isUnchanged ? briefly : [])];
+    const { status, stdout } = run('bench', 'plan.json', ...settings, '--json');
+    const noGain = ['', '', '', ''];
+    if (status !== 0)
+      return { cells: [...head, ...noGain, `exit status ${status}`, '', ''], sides: [] };
     const { ratio, verdict, original, optimized }: BenchDocument = JSON.parse(stdout);
+    if (isUnchanged) {
+      return { cells: [...head, ...noGain, 'unchanged', ratesOf(original), ''], sides: [original] };
+    }
     const gains = [ratio.predicted, ratio.capacity].map((each) => `${each.toFixed(2)}x`);
+    const error = percent(ratio.capacity, ratio.predicted);
     const interval = ratio.interval?.map((bound) => bound.toFixed(2)).join(' to ') ?? '';
-    return [label, machines, ...gains, interval, verdict, rates(original), rates(optimized)];
+    const sides = [original, optimized];
+    return { cells: [...head, ...gains, error, interval, verdict, ...sides.map(ratesOf)], sides };
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }
 }
 
-function rates({ predicted, measured }: BenchSide): string {
+function ratesOf({ predicted, measured }: BenchSide): string {
   const thousands = (rate: number): number => Number((rate / 1000).toPrecision(3));
   return `${thousands(predicted.throughput)}, ${thousands(measured.capacity)} k/s`;
 }

@@ -7,6 +7,7 @@ import { memoized } from '../../src/base/memoized.ts';
 import { defaultScope, type Scope } from '../../src/engine/verify/model/scope.ts';
 import { type PlanDocument, verify } from '../../src/index.ts';
 import { planProofs } from '../../src/tools/api/plan-proofs.ts';
+import { currentCommit } from '../commit.ts';
 import { compareWithPublished } from '../cost-model/comparison.ts';
 import { fitCosts } from '../cost-model/fit.ts';
 import { readLoads } from '../cost-model/published.ts';
@@ -193,27 +194,33 @@ export interface Section {
   readonly compute: () => Promise<string>;
 }
 
-/** Adds the date to a table that no test recomputes, so that a reader can tell its age. */
-function dated(compute: Section['compute']): Section['compute'] {
+/** Adds the commit and the date to a table, so that a reader can tell its age. */
+function stamped(compute: Section['compute']): Section['compute'] {
   return async () => {
+    const commit = currentCommit();
     const today = new Date().toISOString().slice(0, 10);
-    return `${await compute()}\n\nComputed on ${today}.`;
+    return `${await compute()}\n\nCommit ${commit}, ${today}.`;
   };
+}
+
+/** Returns a section without the line that names its commit. */
+export function withoutStamp(content: string): string {
+  return content.replace(/\n\nCommit .*$/, '');
 }
 
 export const sections: readonly Section[] = [
   { name: 'summary', document: 'README.md', compute: async () => paxosSummary() },
   ...Object.entries({
     paxos: async () => paxosTable(),
-    plans,
-    others,
-    published,
-    experts,
-    certificates: dated(certificates),
-    verification: dated(verification),
-    measured: measuredDefaults,
-    larger: measuredLarger,
-    replicas: measuredReplicas,
+    plans: stamped(plans),
+    others: stamped(others),
+    published: stamped(published),
+    experts: stamped(experts),
+    certificates: stamped(certificates),
+    verification: stamped(verification),
+    measured: stamped(measuredDefaults),
+    larger: stamped(measuredLarger),
+    replicas: stamped(measuredReplicas),
     peers: measuredPeers,
   }).map(([name, compute]) => ({ name, document: 'docs/results.md', compute })),
 ];

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { locate, sections } from '../../bench/results/tables.ts';
+import { locate, sections, withoutStamp } from '../../bench/results/tables.ts';
 import { filesUnder, root } from '../support/files.ts';
 import { soakUnless } from '../support/tiers.ts';
 
@@ -15,7 +15,7 @@ for (const section of sections) {
   const isQuick = quick.includes(section.name);
   if (!isQuick && !slow.includes(section.name)) continue;
   test(`\`npm run results -- ${section.name}\` changes nothing`, soakUnless(isQuick), async () => {
-    expect(locate(section).content).toBe(await section.compute());
+    expect(withoutStamp(locate(section).content)).toBe(withoutStamp(await section.compute()));
   });
 }
 

@@ -151,13 +151,14 @@ export function fitModel(
     work,
     latency: { hopMs: rounded(hopMs), jitterMs: 0, syncMs: rounded(syncMs) },
     dollarsPerMachineHour,
-    tolerance: rounded(Math.sqrt(sum(squares) / squares.length)),
+    // A gain is the ratio of two predictions, and each has the error of the fit.
+    tolerance: rounded(Math.SQRT2 * Math.sqrt(sum(squares) / squares.length)),
     spendsWholeCap: false,
     provenance: {
       work: `microseconds; fitted by \`optimize calibrate\` to the CPU time of the processes of ${names}`,
       latency: 'milliseconds; from the median latency of a single client on loopback',
       dollarsPerMachineHour: 'the price in the model `published`',
-      tolerance: 'a fraction; the root-mean-square relative error of the fitted CPU times',
+      tolerance: 'a fraction; the root-mean-square relative error of a ratio of two fitted CPU times',
     },
   };
   return { model, residuals };

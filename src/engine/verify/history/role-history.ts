@@ -99,6 +99,9 @@ function callText({ program }: RoleModel, { request, reply }: Call): string {
 /** Running the role once takes about as long as this many steps of a register, plus one per fact. */
 const workPerRun = 50;
 
+/** The trail keeps a copy of each changed relation, so this also bounds the search's memory. */
+const workPerCopiedFact = 16;
+
 /** The work that each call adds to the limit. */
 const workPerCall = 10 * workPerRun;
 
@@ -233,6 +236,9 @@ class RoleReplay implements Replay<Call> {
       sent.push(...result.outbox);
       this.work++;
     }
-    return { state: machine.save(), sent };
+    const state = machine.save();
+    const copied = state.carried.filter((facts, slot) => facts !== from.carried[slot]);
+    this.work += workPerCopiedFact * sum(copied.map(({ size }) => size));
+    return { state, sent };
   }
 }

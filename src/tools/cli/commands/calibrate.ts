@@ -34,8 +34,8 @@ export interface CalibrateFlags {
   readonly repeats: string;
 }
 
-/** A fit with a larger relative error says more about the machine's other work than about it. */
-const errorMax = 0.5;
+/** A fit with a larger error of gains says more about the machine's other work than about it. */
+const errorMax = 0.7;
 
 export async function calibrateCommand(
   context: Context,
@@ -109,7 +109,7 @@ function reportLines(
   stream: Stream,
 ): readonly string[] {
   const error = `${Math.round(100 * model.tolerance)} %`;
-  const sentence = `${file} fits the CPU time of this machine's processes with an error of ${error}.`;
+  const sentence = `${file} fits this machine's processes. Its error in a gain is about ${error}.`;
   const rows = residuals.map(({ program, role, measured, predicted }) => [
     `  ${program}: ${role}`,
     microseconds(measured),

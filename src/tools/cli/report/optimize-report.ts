@@ -176,9 +176,8 @@ function describeRole(
   { plan }: PlanDocument,
 ): { readonly verb: string; readonly channels: readonly string[]; readonly origin: string } {
   if (change.kind === 'kept') return { verb: 'unchanged', channels: [], origin: '' };
-  if (change.kind === 'removed') {
-    return { verb: 'fused into another role', channels: [], origin: '' };
-  }
+  if (change.kind === 'removed')
+    return { verb: 'fused', channels: [], origin: 'runs in another role' };
   const { role } = change;
   const originalChannels = plan.channels.filter(({ introduced }) => !introduced);
   const sent = originalChannels.filter(({ name }) =>
