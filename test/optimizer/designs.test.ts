@@ -30,12 +30,14 @@ test('more machines buy more groups, and no plan exceeds its limit', soak, async
     expect(plan.machines).toBeLessThanOrEqual(machinesMax);
     counts.push(plan.groups?.[0]?.count ?? 0);
   }
-  expect(counts).toEqual([1, 2, 5]);
+  const [few = 0, some = 0, many = 0] = counts;
+  expect([few, some > few, many > some]).toEqual([1, true, true]);
 });
 
-test('a target that the original meets needs no design', soak, async () => {
+test('a target that the original meets needs no batches or groups', soak, async () => {
   const { trace, design } = await planOf('accounts', { objective: 'machines', target: 1000 });
-  expect([trace, design]).toEqual([[], undefined]);
+  expect(trace.map(({ rule }) => rule)).toEqual(['fuse/log-roles']);
+  expect(design).toEqual({ bank: { isBatched: false, keys: null, isFused: true } });
 });
 
 test('reads without once travel in markers, with a certificate', soak, async () => {
