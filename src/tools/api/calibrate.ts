@@ -158,7 +158,8 @@ export function fitModel(
       work: `microseconds; fitted by \`optimize calibrate\` to the CPU time of the processes of ${names}`,
       latency: 'milliseconds; from the median latency of a single client on loopback',
       dollarsPerMachineHour: 'the price in the model `published`',
-      tolerance: 'a fraction; the root-mean-square relative error of a ratio of two fitted CPU times',
+      tolerance:
+        'a fraction; the root-mean-square relative error of a ratio of two fitted CPU times',
     },
   };
   return { model, residuals };
