@@ -56,3 +56,12 @@ export function repeatUntilStable(collection: { readonly size: number }, step: (
     step();
   } while (collection.size !== sizeBefore);
 }
+
+/** Returns `first`, followed by the items of `second` whose names it does not have. */
+export function unionByName<T extends { readonly name: string }>(
+  first: readonly T[],
+  second: readonly T[],
+): readonly T[] {
+  const known = new Set(first.map(({ name }) => name));
+  return [...first, ...second.filter(({ name }) => !known.has(name))];
+}

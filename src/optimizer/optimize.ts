@@ -160,7 +160,7 @@ export async function optimize(
   const machines = cores === undefined ? request.machinesMax : machineLimit(base, request, cores);
   // Without cores or logs, a program that is too large may still shrink by fusion.
   const mustFit = cores !== undefined || loaded.value.written.roles.some(({ log }) => log);
-  if (mustFit && machines !== null) {
+  if (mustFit && machines !== null && findShortage(base, machines, cores ?? 1) !== null) {
     const smallest = smallestExpansion(loaded.value, usableRules(request));
     const shortage = findShortage(smallest, machines, cores ?? 1);
     if (shortage !== null) return err([shortage]);
@@ -189,7 +189,7 @@ function report(request: OptimizeRequest, phase: Phase, text: string): void {
 }
 
 /** Fused roles pause and restart together, so the request must be about saving machines (ADR 51). */
-function usableRules(request: OptimizeRequest): readonly ServiceRule[] {
+export function usableRules(request: Omit<OptimizeRequest, 'source'>): readonly ServiceRule[] {
   const { serviceRules = [], objective, machinesMax, cores } = request;
   const isLimited = machinesMax !== null || cores !== undefined;
   const savesMachines = isLimited || objective === 'machines' || objective === 'dollars';

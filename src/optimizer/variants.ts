@@ -73,7 +73,7 @@ export async function variantsOf(
     const rule = defined(space.ruleOf.get(operator), 'a rule has added the term').name;
     const found = await variantWith(before, term, options);
     if (typeof found !== 'string') {
-      const summary = summaryOf(before.checked, found.checked, term);
+      const summary = summaryOf(found.checked, term);
       return { ...found, step: { rule, role: term.role, summary, before } };
     }
     const refusal = { condition: 'expansion', reason: found, verdict: 'not-applicable' } as const;
@@ -143,7 +143,7 @@ async function variantWith(
   before: Variant,
   term: ServiceTerm,
   { measure }: VariantOptions,
-): Promise<Omit<Variant, 'step'> | string> {
+): Promise<(Omit<Variant, 'step'> & { readonly checked: Designed }) | string> {
   const terms = before.terms.map((each) => (each.role === term.role ? term : each));
   const rewritten = terms.filter((term) => term.isBatched || term.keys !== null || term.isFused);
   const design = Object.fromEntries(
@@ -156,7 +156,7 @@ async function variantWith(
   if (designed.kind === 'err') return designed.error;
   const checked = designed.value;
   const profile = term.isFused
-    ? fusedProfile(before, checked.program, term.role)
+    ? fusedProfile(before, checked.program, term.role, fusedInto(term.role, checked))
     : await measure(checked);
   if (profile === null) return 'its workload cannot be profiled';
   const measured = { program: checked.program, profile };
@@ -201,12 +201,15 @@ function leastSkewed(original: Variant, terms: readonly ServiceTerm[]): Keys | n
   return sortedBy(candidates, skewOf)[0] ?? null;
 }
 
-function summaryOf({ written, program }: Checked, after: Checked, term: ServiceTerm): string {
+function fusedInto(role: string, { fusions }: Designed): readonly string[] {
+  return fusions.filter(({ host }) => host === role).map(({ part }) => part);
+}
+
+function summaryOf(designed: Designed, term: ServiceTerm): string {
+  const { written } = designed;
   const { role, keys, reads } = term;
   if (term.isFused) {
-    const gone = program.roles.filter(({ name }) => roleNamed(after.program, name) === undefined);
-    const parts = gone.map(({ name }) => `\`${name}\``).join(' and ');
-    return `runs ${parts} in the processes of \`${role}\``;
+    return `runs \`${fusedInto(role, designed).join('` and `')}\` in the processes of \`${role}\``;
   }
   if (keys === null && reads !== null) {
     return `lets one replica of \`${role}\` execute each batch of \`${reads.join('`, `')}\``;

@@ -1,5 +1,6 @@
 /** Moves the statements of one role into another. The caller must show that this is correct. */
 
+import { unionByName } from '../../base/collections.ts';
 import { volatile } from './build.ts';
 import type { Clause } from './clause.ts';
 import type { Channel, Program, Role } from './program.ts';
@@ -47,11 +48,4 @@ function renameRole(program: Program, part: string, role: string): Program {
   return JSON.parse(JSON.stringify(program), (key, value: unknown) =>
     (key === 'role' || key === 'relation') && value === part ? role : value,
   ) as Program;
-}
-
-function unionByName<T extends { readonly name: string }>(
-  first: readonly T[],
-  second: readonly T[],
-): readonly T[] {
-  return [...first, ...second.filter(({ name }) => !first.some((each) => each.name === name))];
 }

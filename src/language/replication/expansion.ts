@@ -1,6 +1,7 @@
 /** A program under expansion, to which modules are added. It tracks names and source spans. */
 
 import { defined } from '../../base/assert.ts';
+import { unionByName } from '../../base/collections.ts';
 import type { Span } from '../../base/source.ts';
 import { claimName, unusedName } from '../../base/unused-name.ts';
 import { volatile } from '../ir/build.ts';
@@ -211,10 +212,6 @@ export class Expansion {
 
   #merge(instance: Program): void {
     const { program } = this;
-    const union = <T extends { readonly name: string }>(old: readonly T[], added: readonly T[]) => {
-      const known = new Set(namesOf(old));
-      return [...old, ...added.filter(({ name }) => !known.has(name))];
-    };
     const joined = (old: Role, added: Role): Role => ({
       ...old,
       ...(added.size !== null && { size: added.size }),
@@ -230,12 +227,12 @@ export class Expansion {
       instance.roles.filter(({ name }) => name === old.name).reduce(joined, old);
     this.program = {
       ...program,
-      parameters: union(program.parameters, instance.parameters),
+      parameters: unionByName(program.parameters, instance.parameters),
       opaqueTypes: [...program.opaqueTypes, ...instance.opaqueTypes],
-      functions: union(program.functions, instance.functions),
-      lattices: union(program.lattices, instance.lattices),
-      roles: union(program.roles.map(merged), instance.roles),
-      channels: union(program.channels, instance.channels),
+      functions: unionByName(program.functions, instance.functions),
+      lattices: unionByName(program.lattices, instance.lattices),
+      roles: unionByName(program.roles.map(merged), instance.roles),
+      channels: unionByName(program.channels, instance.channels),
       invariants: [...program.invariants, ...instance.invariants],
     };
   }

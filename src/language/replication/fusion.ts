@@ -31,6 +31,10 @@ export function withFusion(program: Program, fusion: Fusion): Program {
   return fused(program, ...rolesOf(program, fusion));
 }
 
+/** What `canFuse` asks of a role, for users. */
+export const fusionCondition =
+  'it must have as many members, no partitions, no messages from clients and no shared relation names, and must not be sequential';
+
 function canFuse(program: Program, fusion: Fusion): boolean {
   const [host, part] = rolesOf(program, fusion);
   const isOneProcess =

@@ -5,6 +5,7 @@ import { type Diagnostic, hasErrors, inSourceOrder } from '../../base/diagnostic
 import { filesOf } from '../../base/linked-source.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
+import { parameterValues, withParameters } from '../ir/constant.ts';
 import type { Design } from '../ir/design.ts';
 import { namesIn } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
@@ -15,7 +16,7 @@ import { contractProgram } from '../replication/contract.ts';
 import type { ServiceParts } from '../replication/design.ts';
 import { type Expanded, expand, type Library } from '../replication/expand.ts';
 import type { Module } from '../replication/expansion.ts';
-import type { Fusion } from '../replication/fusion.ts';
+import { type Fusion, fusionCondition } from '../replication/fusion.ts';
 import type { Log } from '../replication/ports.ts';
 import type { LogItem } from './ast.ts';
 import type { TypeListener } from './check/context.ts';
@@ -153,6 +154,13 @@ export interface Designed extends Checked {
   readonly fusions: readonly Fusion[];
 }
 
+/** Returns the expansion of a design with the numbers of batchers and groups that `plan` has. */
+export function withCountsOf(plan: Program, { program, services }: Designed): Program {
+  const free = services.flatMap(({ batchers, groups }) => [batchers, groups]);
+  const counts = [...parameterValues(plan)].filter(([name]) => free.includes(name));
+  return withParameters(program, Object.fromEntries(counts));
+}
+
 /** Expands a loaded program again, by a design. Returns the reason if the design does not fit it. */
 export function withDesign(checked: Checked, design: Design): Result<Designed, string> {
   const { written, library, writtenSpans } = checked;
@@ -167,9 +175,7 @@ export function withDesign(checked: Checked, design: Design): Result<Designed, s
   const isFused = (role: string): boolean => fusions.some(({ host }) => host === role);
   const unfused = Object.keys(design).find((role) => design[role]?.isFused && !isFused(role));
   if (unfused !== undefined) {
-    return err(
-      `no other role of the log has as many members as \`${unfused}\` and only its own names`,
-    );
+    return err(`no role of the log fits into the processes of \`${unfused}\`: ${fusionCondition}`);
   }
   const unrouted = services.find(({ routes }) => [...routes.values()].includes(null));
   if (unrouted !== undefined) {

@@ -8,14 +8,14 @@ import type { Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
 import type { LoadProfile, RoleLoad, TickCounts } from '../../language/plan/load-profile.ts';
 
-/** `host` has its own clauses in `after`, followed by those of the roles that are gone. */
+/** `host` has its own clauses in `after`, followed by those of `parts` in their order. */
 export function fusedProfile<P extends LoadProfile>(
   { program: before, profile }: { readonly program: Program; readonly profile: P },
   after: Program,
   host: string,
+  parts: readonly string[],
 ): P {
-  const gone = before.roles.filter(({ name }) => roleNamed(after, name) === undefined);
-  const names = [host, ...gone.map(({ name }) => name)];
+  const names = [host, ...parts];
   const idsIn = (program: Program, role: string): readonly string[] =>
     defined(roleNamed(program, role), 'a fused role').clauses.map(({ id }) => id);
   const newIds = idsIn(after, host);

@@ -5,7 +5,6 @@
  */
 
 import { at, invariant } from '../../base/assert.ts';
-import { withParameters } from '../../language/ir/constant.ts';
 import { asSequential, type Design, designOf, routeOf } from '../../language/ir/design.ts';
 import { changeRole } from '../../language/ir/edit.ts';
 import { int } from '../../language/ir/expression.ts';
@@ -14,7 +13,12 @@ import { printProgram } from '../../language/ir/print/program.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { membersOf } from '../../language/ir/size.ts';
 import { withFusion } from '../../language/replication/fusion.ts';
-import { type Checked, type Designed, withDesign } from '../../language/syntax/load.ts';
+import {
+  type Checked,
+  type Designed,
+  withCountsOf,
+  withDesign,
+} from '../../language/syntax/load.ts';
 import type { Solver } from '../smt/solver.ts';
 import { claimBatching } from './batching.ts';
 import { Proof, type StepCertificate, withoutChecks } from './proof.ts';
@@ -62,15 +66,6 @@ function withoutFusion(original: Checked, design: Design, after: Program): Progr
   const designed = withDesign(original, Object.fromEntries(apart));
   invariant(designed.kind === 'ok', 'fusion is the last step of an expansion');
   return withCountsOf(after, designed.value);
-}
-
-function withCountsOf(after: Program, { program, services }: Designed): Program {
-  const free = services.flatMap(({ batchers, groups }) => [batchers, groups]);
-  const counts = after.parameters.filter(({ name }) => free.includes(name));
-  return withParameters(
-    program,
-    Object.fromEntries(counts.map(({ name, value }) => [name, value])),
-  );
 }
 
 /** Says how a text differs from the expansion, apart from its numbers of batchers and groups. */

@@ -5,7 +5,6 @@ import { defaultLimits } from '../../base/limits.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
-import { parameterValues, withParameters } from '../../language/ir/constant.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { machinesOf } from '../../language/ir/size.ts';
 import type { SourceTypes } from '../../language/ir/type.ts';
@@ -16,6 +15,7 @@ import {
   type Checked,
   type Designed,
   loadProgram,
+  withCountsOf,
   withDesign,
 } from '../../language/syntax/load.ts';
 import { testLaws } from '../../optimizer/lattice/counterexample.ts';
@@ -126,10 +126,7 @@ function baseOf(
   if (design === undefined) return ok({ ...original, services: [], fusions: [] });
   const designed = withDesign(original, design);
   if (designed.kind === 'err') return designed;
-  const { services, program } = designed.value;
-  const free = services.flatMap(({ batchers, groups }) => [batchers, groups]);
-  const counts = [...parameterValues(plan)].filter(([name]) => free.includes(name));
-  return ok({ ...designed.value, program: withParameters(program, Object.fromEntries(counts)) });
+  return ok({ ...designed.value, program: withCountsOf(plan, designed.value) });
 }
 
 /** Returns the program whose histories a plan may have: its original, without replication. */

@@ -9,6 +9,8 @@ import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { MeasuredPlan, PlanDocument } from '../../language/plan/document.ts';
+import { findShortage } from '../../optimizer/extract/on-machines.ts';
+import { usableRules } from '../../optimizer/optimize.ts';
 import { type CapacityRun, measureCapacity } from '../../service/measure/capacity.ts';
 import { compare } from '../../service/measure/comparison.ts';
 import { isWrong } from '../../service/measure/load-protocol.ts';
@@ -65,7 +67,7 @@ export async function runMeasuredJob(
   if (interrupt.status() !== null) return ok({ ...first.value, interrupted: interrupt.status() });
   if (results.kind === 'err') return results;
 
-  const fastest = fastestOf(results.value);
+  const fastest = fastestOf(results.value, { mayKeepOriginal: originalFits(first.value, job) });
   const chosen =
     fastest === null
       ? await runJob(context, source, { ...job, rules: [], serviceRules: [] })
@@ -86,8 +88,10 @@ async function candidatesOf(
   const candidates = first.document.trace.length > 0 ? [first] : [];
   // A plan whose gain is within the model's error is a candidate too.
   const model = { ...job.model, tolerance: 0 };
+  // The limits below only select a point of the front, so they must not allow further rules.
+  const serviceRules = usableRules(job);
   for (const machinesMax of otherSizes(first.document, plansMax - candidates.length)) {
-    const other = await runJob(context, source, { ...job, model, machinesMax });
+    const other = await runJob(context, source, { ...job, model, serviceRules, machinesMax });
     if (other.kind === 'err') return other;
     const { document, interrupted } = other.value;
     if (interrupted !== null) return ok([...candidates, other.value]);
@@ -119,10 +123,17 @@ export function otherSizes(
   return fastestFirst.slice(0, count).map(({ machines }) => machines);
 }
 
-/** Returns the plan with the highest capacity of those that are faster than the original, or null. */
-export function fastestOf(measured: readonly Gain[]): Gain | null {
-  const faster = measured.filter(({ verdict }) => verdict === 'faster');
-  return sortedBy(faster, ({ gain }) => -gain)[0] ?? null;
+function originalFits({ original }: JobResult, { machinesMax, cores = 1 }: Job): boolean {
+  return machinesMax === null || findShortage(original, machinesMax, cores) === null;
+}
+
+/** Returns the plan with the highest capacity, or null if the original is as good and may be kept. */
+export function fastestOf(
+  measured: readonly Gain[],
+  { mayKeepOriginal }: { readonly mayKeepOriginal: boolean },
+): Gain | null {
+  const eligible = measured.filter(({ verdict }) => verdict === 'faster' || !mayKeepOriginal);
+  return sortedBy(eligible, ({ gain }) => -gain)[0] ?? null;
 }
 
 interface BenchmarkOptions {

@@ -33,8 +33,9 @@ test('the measured gain decides, and only among plans that are shown to be faste
     { machines: 8, predictedGain: 4, gain: 2, verdict: 'faster' },
     { machines: 7, predictedGain: 3, gain: 3, verdict: 'inconclusive' },
   ] as const;
-  expect(fastestOf(plans)?.machines).toBe(8);
-  expect(fastestOf(plans.slice(2))).toBeNull();
+  expect(fastestOf(plans, { mayKeepOriginal: true })?.machines).toBe(8);
+  expect(fastestOf(plans.slice(2), { mayKeepOriginal: true })).toBeNull();
+  expect(fastestOf(plans.slice(2), { mayKeepOriginal: false })?.machines).toBe(7);
 });
 
 test('the plan that is written is the one that the benchmark chose', soak, async () => {
@@ -50,8 +51,9 @@ test('the plan that is written is the one that the benchmark chose', soak, async
     cost,
   }: PlanDocument = JSON.parse(readFileSync('plan.json', 'utf8'));
   expect(measured.length).toBeGreaterThan(1);
-  expect(plan.machines).toBe(fastestOf(measured)?.machines ?? original.machines);
-  expect(measured.find(({ isChosen }) => isChosen) ?? null).toBe(fastestOf(measured));
+  const fastest = fastestOf(measured, { mayKeepOriginal: true });
+  expect(plan.machines).toBe(fastest?.machines ?? original.machines);
+  expect(measured.find(({ isChosen }) => isChosen) ?? null).toBe(fastest);
   expect(cost.machinesMax).toBe(7);
   expect((await run('prove', 'plan.json')).status).toBe(0);
 });
