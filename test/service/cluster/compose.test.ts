@@ -52,7 +52,7 @@ describe('the operations guide on Docker Compose', integration, () => {
     sandbox.run(`docker compose --project-directory local ${command}`);
   afterEach(async ({ task }) => {
     if (task.result?.state === 'fail') process.stderr.write(await compose('logs --tail 3'));
-    await compose('down --timeout 0');
+    await compose('down --timeout 0 --volumes');
   });
 
   test('serves while a member of each role is killed', async () => {
@@ -65,6 +65,19 @@ describe('the operations guide on Docker Compose', integration, () => {
     );
     await clients.progress(100);
     await compose('kill paxos-proposer-0 paxos-acceptor-p1b-log-p0-1 paxos-store-2');
+    await clients.progress(100);
+    expect(await clients.finish()).toMatchObject(intact);
+  });
+
+  test('the default plan serves while a batcher and a member of each group are killed', async () => {
+    await sandbox.run('rm -rf local; npx optimize paxos.ir --out plan.json');
+    expect(await follow(sandbox, 'compose')).toContain('"v":"hello"');
+    const token = 'local/credentials/token';
+    const clients = new Clients(sandbox, 'http://127.0.0.1:8081', token, lightLoad);
+    await clients.progress(100);
+    const firstMembers = (await compose('config --services')).match(/^paxos-(?!gateway).*-0$/gm);
+    expect(firstMembers).toHaveLength(7);
+    await compose(`kill ${firstMembers?.join(' ')}`);
     await clients.progress(100);
     expect(await clients.finish()).toMatchObject(intact);
   });

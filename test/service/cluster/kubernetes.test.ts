@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { groupBy } from '../../../src/base/collections.ts';
+import type { PlanDocument } from '../../../src/language/plan/document.ts';
 import { integration } from '../../support/tiers.ts';
 import { type Clients, intact, lightLoad } from './support/clients.ts';
 import { follow, PaxosOnKubernetes, startWithPlan } from './support/guide.ts';
@@ -126,5 +127,28 @@ describe('the operations guide on Kubernetes', integration, () => {
     expect(zones.map((pods) => new Set(pods.map(({ member }) => member)).size)).toEqual(
       Array(8).fill(1),
     );
+  });
+
+  test('places each process of a plan with --cores on its machine', async () => {
+    const hosts = ['a1', 'b1', 'c1'];
+    const labels = hosts.map(
+      (host, machine) => `kubectl label node ${host} compart/paxos-machine=${machine}`,
+    );
+    await sandbox.run(`kubectl delete statefulsets,pods --all -n zones --force
+      npx optimize paxos.ir --machines 3 --cores 4 --out placed.json
+      npx optimize emit placed.json --target kubernetes --out placed
+      ${labels.join('; ')}
+      kubectl create namespace placed; kubectl -n placed apply -f placed/manifests/nodes.yaml`);
+    const { plan }: PlanDocument = JSON.parse(await sandbox.run('cat placed.json'));
+    const expected = (plan.placement ?? []).flatMap((processes, machine) =>
+      processes.map(({ role }) => `${role} ${hosts[machine]}`),
+    );
+    const columns = `'{range .items[*]}{.metadata.labels.compart/role} {.spec.nodeName}{"\\n"}{end}'`;
+    const scheduled = await sandbox.run(`
+      until [ $(kubectl -n placed get pods -o name --field-selector spec.nodeName!= | wc -l) = ${expected.length} ]
+      do sleep 1; done
+      kubectl -n placed get pods -o jsonpath=${columns}`);
+    expect(expected.length).toBeGreaterThan(8);
+    expect(scheduled.trim().split('\n').sort()).toEqual(expected.sort());
   });
 });
