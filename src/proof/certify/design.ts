@@ -11,6 +11,7 @@ import { int } from '../../language/ir/expression.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
 import { printProgram } from '../../language/ir/print/program.ts';
 import type { Program } from '../../language/ir/program.ts';
+import { onceChannels } from '../../language/ir/schema.ts';
 import { membersOf } from '../../language/ir/size.ts';
 import { withFusion } from '../../language/replication/fusion.ts';
 import {
@@ -48,6 +49,12 @@ export async function certifyDesign(
     const keys = designOf(design, parts.role)?.keys;
     if (keys == null) continue;
     proof.assume(`a retry of a request to \`${parts.role}\` repeats the request's key`);
+    // Each group has its own sessions, so none hears of a client's requests to the others.
+    if (onceChannels(original.written, parts.role).length > 0) {
+      proof.assume(
+        `no client of \`${parts.role}\` relies on the order of a request that it abandons`,
+      );
+    }
     others.push(certifyKeys(original.written, parts.role, keys, solver, signal));
   }
   let before = unfused;

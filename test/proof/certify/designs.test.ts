@@ -33,9 +33,10 @@ function certify(original: Checked, by = design, change = (program: Program) => 
 for (const log of ['paxos', 'raft', 'vr']) {
   test(`batches and groups over ${log} are certified`, soakUnless(log === 'paxos'), async () => {
     const original = loadService('accounts', `replicate all by ${log} tolerating 1`);
-    const { status, problems, checks } = await certify(original);
+    const { status, problems, checks, assumptions } = await certify(original);
     expect({ status, problems }).toEqual({ status: 'certified', problems: [] });
     expect(checks.length).toBeGreaterThan(5);
+    expect(assumptions).toContainEqual(expect.stringContaining('a request that it abandons'));
   });
 }
 
