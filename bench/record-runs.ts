@@ -33,7 +33,7 @@ function record(count: number): void {
   const earlier = recordedSeries();
   const runs: Series['runs'][number][] = [];
   while (runs.length < count) {
-    const { ratio, verdict, original, optimized } = runOnce();
+    const { ratio, verdict, original, optimized, groups } = runOnce();
     runs.push({ ratio: Number(ratio.capacity.toFixed(2)), verdict });
     console.log(runs.at(-1));
     // Writing after each run keeps an interrupted series from hiding its results.
@@ -42,6 +42,7 @@ function record(count: number): void {
       commit,
       machines: [original.machines, optimized.machines],
       predicted: Number(ratio.predicted.toFixed(2)),
+      groups,
       runs,
     };
     writeFileSync(seriesFile, `${JSON.stringify([...earlier, series], null, 2)}\n`);

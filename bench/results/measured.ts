@@ -17,13 +17,20 @@ const costly = join(root, 'test/cases/scaling/costly-functions');
 /** A program, and the flags of `optimize` for it. */
 type Case = readonly [file: string, ...flags: string[]];
 
-/** The default plan of every shipped protocol that has a service to measure. */
+/** The default plan of every shipped protocol. */
 export function measuredDefaults(): Promise<string> {
   const files = ['protocols', 'protocols/calm'].flatMap((folder) =>
     readdirSync(join(root, folder)).filter((file) => file.endsWith('.ir')),
   );
-  // vr.ir has only a log.
-  return measuredTable(files.filter((file) => file !== 'vr.ir').map((file) => [file]));
+  // vr.ir has only a log, so it gets a service.
+  const overVr: Case = [
+    join(root, 'test/cases/services/accounts.ir'),
+    '--tolerate',
+    '1',
+    '--log',
+    'vr',
+  ];
+  return measuredTable(files.map((file) => (file === 'vr.ir' ? overVr : [file])));
 }
 
 /** Plans with client routes, or with expensive functions. */
@@ -46,8 +53,17 @@ export function measuredReplicas(): Promise<string> {
 }
 
 /** Paxos and its plan beside other systems. It needs Go. */
-export async function measuredPeers(): Promise<string> {
-  const argv = [...process.execArgv, join(root, 'bench/peers.ts')];
+export function measuredPeers(): Promise<string> {
+  return outputOf('bench/peers.ts');
+}
+
+/** The original of `paxos.ir` beside the frozen baseline. */
+export function measuredExpansion(): Promise<string> {
+  return outputOf('bench/expansion.ts');
+}
+
+async function outputOf(script: string): Promise<string> {
+  const argv = [...process.execArgv, join(root, script)];
   return execFileSync(process.execPath, argv, { cwd: root, encoding: 'utf8' }).trimEnd();
 }
 

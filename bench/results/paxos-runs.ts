@@ -16,6 +16,7 @@ export interface Series {
   /** The processes and the prediction were not recorded for the oldest runs. */
   readonly machines?: readonly [original: number, plan: number];
   readonly predicted?: number;
+  readonly groups?: number;
   readonly runs: readonly { readonly ratio: number; readonly verdict: string }[];
 }
 
@@ -28,10 +29,15 @@ export function recordedSeries(): readonly Series[] {
 
 const times = (ratio: number): string => `${ratio.toFixed(2)}x`;
 
-function figuresOf({ runs }: Series): { readonly median: string; readonly range: string } {
+function figuresOf({ runs, machines, groups }: Series) {
   const ratios = runs.map(({ ratio }) => ratio);
-  const range = `${times(Math.min(...ratios))} to ${times(Math.max(...ratios))}`;
-  return { median: times(median(ratios)), range };
+  const middle = median(ratios);
+  return {
+    median: times(middle),
+    range: `${times(Math.min(...ratios))} to ${times(Math.max(...ratios))}`,
+    perProcess: machines === undefined ? '' : times((middle * machines[0]) / machines[1]),
+    perGroup: groups === undefined ? '' : times(middle / groups),
+  };
 }
 
 /** The latest series of the default plan of Paxos, for the README. */
@@ -49,13 +55,24 @@ export function paxosSummary(): string {
 
 /** One row per series. */
 export function paxosTable(): string {
-  const header = ['`optimize bench`', 'Commit', 'Processes', 'Predicted', 'Median', 'Runs'];
+  const header = [
+    '`optimize bench`',
+    'Commit',
+    'Processes',
+    'Predicted',
+    'Median',
+    'Per process',
+    'Per group',
+    'Runs',
+  ];
   const rows = recordedSeries().map((series) => [
     `\`${series.command}\``,
     series.commit,
     series.machines?.join(' to ') ?? '',
     series.predicted === undefined ? '' : times(series.predicted),
     figuresOf(series).median,
+    figuresOf(series).perProcess,
+    figuresOf(series).perGroup,
     series.runs.map(({ ratio, verdict }) => `${times(ratio)} ${verdict}`).join(', '),
   ]);
   return [headerLines(header), ...rows.map(tableLine)].join('\n');

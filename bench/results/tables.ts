@@ -16,7 +16,13 @@ import { headerLines, tableLine } from '../markdown-table.ts';
 import { paxosScope } from '../paxos-scope.ts';
 import { type Case, optimizeText, readSource, shippedText } from '../shipped.ts';
 import { compareWithExperts, type ExpertsRow, expertsCases } from './experts.ts';
-import { measuredDefaults, measuredLarger, measuredPeers, measuredReplicas } from './measured.ts';
+import {
+  measuredDefaults,
+  measuredExpansion,
+  measuredLarger,
+  measuredPeers,
+  measuredReplicas,
+} from './measured.ts';
 import { paxosSummary, paxosTable } from './paxos-runs.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -221,6 +227,7 @@ export const sections: readonly Section[] = [
     measured: stamped(measuredDefaults),
     larger: stamped(measuredLarger),
     replicas: stamped(measuredReplicas),
+    expansion: stamped(measuredExpansion),
     peers: measuredPeers,
   }).map(([name, compute]) => ({ name, document: 'docs/results.md', compute })),
 ];

@@ -4,6 +4,7 @@ import { defined } from '../../base/assert.ts';
 import { camelCase } from '../../base/unused-name.ts';
 import { holds, now, variables } from '../ir/build.ts';
 import type { Channel } from '../ir/program.ts';
+import { membersOf } from '../ir/size.ts';
 import type { Type } from '../ir/type.ts';
 import type { CommandLayout } from './command.ts';
 import type { Expansion, Instance, Module } from './expansion.ts';
@@ -79,7 +80,9 @@ export function addLog(
     .map(([port]) => [port, name(port)]);
   const f = log.program.parameters.find((each) => each.name === 'f');
   const tolerated = defined(f, 'the checker requires the parameter f').value;
-  expansion.tolerated.push([role, tolerated]);
+  // A role that has lost all its members stops the log, whatever `f` says.
+  const spares = log.program.roles.map((each) => membersOf(log.program, each.name) - 1);
+  expansion.tolerated.push([role, Math.min(tolerated, ...spares)]);
   const others = namesOf(log.program.roles).filter((each) => each !== log.host);
   expansion.logRoles.push(...others.map((each) => ({ host: role, part: name(each) })));
   return {

@@ -35,7 +35,7 @@ export interface CapacitySettings {
   readonly windowMs: number;
   /** The number of windows per program. */
   readonly rounds: number;
-  /** No round after the third starts if the run would then take longer than this. */
+  /** No round after the sixth starts if the run would then take longer than this. */
   readonly budgetMs: number;
   /** True if latency is measured too: with one client, and at several loads below saturation. */
   readonly measuresLatency: boolean;
@@ -114,6 +114,8 @@ const unloadedMs = 1_000;
 const sweepMs = 1_200;
 /** The loads below saturation, as divisors of the number of clients. */
 const sweepDivisors = [64, 16, 4];
+/** With fewer rounds, one that contains a checkpoint decides the ratio and the verdict. */
+const roundsMin = 6;
 /** Estimates for the progress display. */
 const startMs = 4_000;
 const checkMs = 5_000;
@@ -295,7 +297,7 @@ class Run {
     const order = [...this.systems.entries()];
     for (let round = 1; round <= rounds; round++) {
       const endMs = systemClock.now() - this.#began + order.length * this.#roundMs + checkMs;
-      if (round > 3 && endMs > budgetMs) return;
+      if (round > roundsMin && endMs > budgetMs) return;
       for (const [index, system] of order) {
         this.#step(`round ${round} of ${rounds}: ${system.name}`, this.#roundMs);
         const clients = this.#saturatingClients(index);

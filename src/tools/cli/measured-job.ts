@@ -58,13 +58,17 @@ export async function runMeasuredJob(
   const candidates = await candidatesOf(context, source, job, first.value);
   if (candidates.kind === 'err') return candidates;
   const stopped = candidates.value.find(({ interrupted }) => interrupted !== null);
-  if (stopped !== undefined) return ok({ ...first.value, interrupted: stopped.interrupted });
+  if (stopped !== undefined) return ok(unmeasured(first.value, stopped.interrupted));
   if (candidates.value.length === 0) return first;
 
-  const interrupt = watchInterrupts(context.terminal, null, 'stopping all processes');
+  const interrupt = watchInterrupts(
+    context.terminal,
+    null,
+    "taking the model's choice, unmeasured",
+  );
   const options = { job, functionsFile, signal: interrupt.signal };
   const results = await benchmark(context, candidates.value, options).finally(interrupt.dispose);
-  if (interrupt.status() !== null) return ok({ ...first.value, interrupted: interrupt.status() });
+  if (interrupt.status() !== null) return ok(unmeasured(first.value, interrupt.status()));
   if (results.kind === 'err') return results;
 
   const fastest = fastestOf(results.value, { mayKeepOriginal: originalFits(first.value, job) });
@@ -76,6 +80,12 @@ export async function runMeasuredJob(
   const measured = results.value.map((each) => ({ ...each, isChosen: each === fastest }));
   const document = { ...asAnswerTo(first.value.document, chosen.value.document), measured };
   return ok({ ...chosen.value, document });
+}
+
+/** Marks the model's choice, so that neither its report nor its file passes for a measured one. */
+function unmeasured(choice: JobResult, interrupted: JobResult['interrupted']): JobResult {
+  const search = { ...choice.document.search, stop: 'interrupted' } as const;
+  return { ...choice, document: { ...choice.document, search }, interrupted };
 }
 
 /** Returns the distinct plans to measure, without the original. The last may be interrupted. */

@@ -63,6 +63,17 @@ for (const [name, design] of Object.entries(fusedDesigns)) {
   });
 }
 
+test('a group tolerates no more failures than the smallest role of its log', () => {
+  const tolerated = (declaration: string) =>
+    loadService('accounts', declaration).program.display?.tolerated;
+  const textbook = readFileSync(join(root, 'protocols/tutorial/textbook.ir'), 'utf8');
+  const withOneProposer = textbook.replace('param proposers = f + 1', 'param proposers = 1');
+  expect(tolerated(logs.textbook)).toEqual([['bank', 1]]);
+  expect(tolerated(`${withOneProposer}\nreplicate all by textbook tolerating 1`)).toEqual([
+    ['bank', 0],
+  ]);
+});
+
 test('roles of different sizes are not fused', () => {
   const checked = shippedWith('paxos', { acceptors: 4 });
   const design = { store: { isBatched: false, keys: null, isFused: true } } as const;

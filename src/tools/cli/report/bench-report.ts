@@ -105,7 +105,7 @@ function groupRows({ original, optimized, groups, ratio: found }: BenchDocument)
   const rates = [original.measured.capacity, optimized.measured.capacity / groups].map((each) =>
     rate(each),
   );
-  const remark = `against ${groups} independent originals`;
+  const remark = `the plan's capacity divided by ${groups}`;
   return [['    per group', ...rates, ratio(1, found.capacityPerGroup), remark]];
 }
 

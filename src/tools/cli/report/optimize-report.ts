@@ -118,7 +118,9 @@ function headline(
   if (document.trace.length === 0)
     return `${file}: ${style.strong('no better plan')} was found${early}`;
   const cores = cost.cores === undefined ? '' : ` with ${counted(cost.cores, 'core')}`;
-  const machines = `${counted(plan.machines, 'machine')}${cores} (was ${original.machines})`;
+  const isTooLarge = original.machines > (cost.machinesMax ?? Number.POSITIVE_INFINITY);
+  const before = `${isTooLarge ? 'the original needs' : 'was'} ${original.machines}`;
+  const machines = `${counted(plan.machines, 'machine')}${cores} (${before})`;
   const measured = document.measured?.find(({ isChosen }) => isChosen);
   const gain = measured ? `${ratio(1, measured.gain)} measured capacity` : gainText(document);
   return `${file}: ${style.strong(gain)} on ${machines}${early}`;
@@ -292,7 +294,7 @@ function runnerUpTexts({ runnerUp }: PlanDocument): readonly string[] {
 
 /** Shows the machine limit if it is the default, and the Pareto front on either side of it. */
 function machineLines(
-  { frontier, plan, original, cost }: PlanDocument,
+  { frontier, plan, original, cost, measured }: PlanDocument,
   { isDefaultLimit, verbose }: ReportContext,
   columns: number,
 ): readonly string[] {
@@ -306,9 +308,19 @@ function machineLines(
   const over = frontier.filter(({ machines }) => machines > limit).map(pointText);
   const isLimitShown = isDefaultLimit && cost.machinesMax !== undefined;
   const limitText = `limit ${limit}, three times the original ${original.machines}; set another with --machines N`;
+  // With several cores, a plan with more processes can fit on the same machines.
+  const seemsBeaten =
+    cost.cores !== undefined &&
+    cost.objective === 'throughput' &&
+    cost.target === undefined &&
+    measured === undefined &&
+    frontier.some(
+      (point) => point.machines <= plan.machines && point.throughput > plan.predicted.throughput,
+    );
+  const why = seemsBeaten ? ["further processes gain less than the model's error"] : [];
   return [
     ...field('Machines', isLimitShown ? [limitText] : [], columns),
-    ...field('Pareto front', frontText(within, pointsMax), columns),
+    ...field('Pareto front', [...frontText(within, pointsMax), ...why], columns),
     ...field('Over limit', frontText(over, pointsMax), columns),
   ].map((line) => line.replaceAll(joiner, ' '));
 }

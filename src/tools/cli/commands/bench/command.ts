@@ -26,7 +26,7 @@ import { Countdown, localHost } from '../../terminal/measurement-host.ts';
 import { benchDeployed } from './deployed.ts';
 import { type BenchFlags, readBenchFlags } from './options.ts';
 
-/** The longest default run, with the optimizer but without cargo. It must stop within 3 minutes. */
+/** The time of a default run, with the optimizer but without cargo, that ends it within 3 minutes. */
 const defaultBudgetMs = 165_000;
 
 export async function benchCommand(

@@ -28,8 +28,8 @@ import {
   readInteger,
 } from '../../options/values.ts';
 
-const defaultWindowSeconds = 3;
-const defaultRounds = 8;
+const defaultWindowSeconds = 1.5;
+const defaultRounds = 12;
 
 /** The flags that mean nothing for a deployment that `bench` does not start. */
 const localOnly = [
@@ -52,7 +52,7 @@ export function defineBench(program: Command): Command {
     .description(
       `Measures how many commands per second a program and its plan serve with one core per
 process, and checks their answers. Both run on this machine, with every process throttled to
-the same share of a core. The default run takes at most 3 minutes.
+the same share of a core. The default run takes about 3 minutes.
 
   optimize bench paxos.ir
   optimize bench voting.ir --machines 26 --repeats 20
