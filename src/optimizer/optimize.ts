@@ -200,6 +200,10 @@ function batchesInputs({ work }: CostModel): boolean {
   return work.batch > 0;
 }
 
+function hasTicks({ saturated = {} }: MeasuredLoad): boolean {
+  return Object.keys(saturated).length > 0;
+}
+
 /** The variants of a program, the original first, and the e-graph that they come from. */
 interface Variants {
   readonly variants: readonly Variant[];
@@ -232,8 +236,10 @@ async function measuredVariants(
   const original = { ...measured, checked, terms, design: {}, step: null };
   const measure = async ({ program }: Checked): Promise<MeasuredLoad | null> => {
     report(request, 'measure', `a design of ${program.name}`);
-    const found = await measureWorkload(program, { ...request, saturates, hasBursts: saturates });
-    return found.kind === 'ok' ? found.value : null;
+    const options = { ...request, saturates: hasTicks(profile.value), hasBursts: saturates };
+    const found = await measureWorkload(program, options);
+    // A profile without ticks would seem far cheaper than one with them.
+    return found.kind === 'ok' && hasTicks(found.value) === options.saturates ? found.value : null;
   };
   const { variants, declined } = await variantsOf(original, services, { model, measure });
   return ok({ variants, services, declined: [...services.declined, ...declined] });

@@ -144,3 +144,20 @@ workload { issue ask(me, id) to a until answer(id) clients 1 }
   expect(at(1000)).toBeCloseTo(0.1, 1);
   expect(at(100)).toBeCloseTo(1, 1);
 });
+
+test('a run that spends its work budget still counts ticks, with fewer clients', () => {
+  const profileWith = (workMax: number) => {
+    const limits = { ...defaultLoadOptions.limits, workMax };
+    const found = measureLoad(programOf(shipped('voting')), {
+      ...defaultLoadOptions,
+      saturates: true,
+      limits,
+    });
+    if (found.kind === 'err') throw new Error('voting.ir faults');
+    return { leftOut: found.value.commandsLeftOut, ticks: found.value.saturated?.leader };
+  };
+  const [whole, partial] = [profileWith(1_000_000), profileWith(500)];
+  expect([whole.leftOut, partial.leftOut > 0]).toEqual([0, true]);
+  expect(partial.ticks?.blocks).toBeGreaterThan(0);
+  expect(partial.ticks?.batches).toBeGreaterThan(whole.ticks?.batches ?? 1);
+});

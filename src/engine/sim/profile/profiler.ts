@@ -131,8 +131,9 @@ export function* measureLoadTimeSliced(
   const counted = hasBursts ? run.bursts(options.commands) : run.commands(options.commands);
   const { issued, answered } = yield* counted;
   if (run.fault !== null) return err(run.fault);
-  const isWhole = answered === options.commands;
-  const saturated = saturates && isWhole ? yield* saturatedCounts(deployment, run, options) : null;
+  const isInterrupted = yield;
+  const isUsable = saturates && answered === issued && !isInterrupted;
+  const saturated = isUsable ? yield* saturatedCounts(deployment, run, options) : null;
   return ok({
     commands: issued,
     answered,
@@ -150,18 +151,22 @@ export function* measureLoadTimeSliced(
 const clientsPerBurst = 300;
 /** The clients of a saturated run. They fill the runtime's batches, also at two batchers. */
 const saturatingClients = { flat: 1024, batched: 2048 };
+/** A program that is costly to run gets fewer clients, whose commands take this many work budgets. */
+const saturatingBudgets = 4;
 
 function* saturatedCounts(
   { program, clients: few }: Deployment,
   run: LoadRun,
-  { functions, hasBursts }: LoadOptions,
+  { functions, hasBursts, limits: { workMax } }: LoadOptions,
 ): ReturnType<typeof countTicks> {
   const read = new Set(program.roles.flatMap(({ clauses }) => clauses.flatMap(namesReadBy)));
   // The work of a program that lists its clients depends on their number.
   const isFixed = program.roles.some(
     ({ name, external, size }) => external && (size !== null || read.has(name)),
   );
-  const many = hasBursts ? saturatingClients.batched : saturatingClients.flat;
+  const enough = hasBursts ? saturatingClients.batched : saturatingClients.flat;
+  const affordable = Math.ceil((saturatingBudgets * workMax) / run.workPerCommand);
+  const many = run.isOverBudget ? Math.min(enough, affordable) : enough;
   const limits = { ...defaultExecLimits, onFault: 'skip' } as const;
   const clients = isFixed ? few : many;
   const options = { clients, functions, measure: false, countsBlocks: true, limits };
@@ -222,6 +227,14 @@ class LoadRun {
     this.#retryUs = retryMs === null ? null : retryMs * 1000;
     // `startCounting` replaces this counter, so it needs no sizes of relations.
     this.counter = new LoadCounter(deployment, () => []);
+  }
+
+  get isOverBudget(): boolean {
+    return this.#work > this.#options.limits.workMax;
+  }
+
+  get workPerCommand(): number {
+    return this.#work / this.#issued;
   }
 
   startCounting(): void {
@@ -289,7 +302,7 @@ class LoadRun {
     const answeredSoFar = (): number => this.#clients.answered - before;
     for (let done = 0; done < count && this.fault === null; done++) {
       const isInterrupted = yield;
-      const shouldStop = isInterrupted || this.#work > this.#options.limits.workMax;
+      const shouldStop = isInterrupted || this.isOverBudget;
       if (done > 0 && shouldStop) return { issued: done, answered: answeredSoFar() };
       const due = (this.#issued + 1) * stepUs;
       yield* this.#fireUntil(due);
