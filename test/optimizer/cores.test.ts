@@ -80,7 +80,7 @@ test('a plan fills the cores of its machines, and each pod selects its machine',
 test('three large machines hold several groups of Paxos', soak, async () => {
   const plan = await planOf(shippedSource('paxos'), { machinesMax: 3, cores: 10 });
   expect(plan.document.plan.machines).toBe(3);
-  expect(plan.document.plan.groups?.[0]?.count).toBeGreaterThanOrEqual(3);
+  expect(plan.document.plan.groups?.[0]?.count).toBe(4);
   expect(selectedMachines(plan)).toEqual(placedMachines(plan.document));
 });
 

@@ -30,8 +30,7 @@ test('more machines buy more groups, and no plan exceeds its limit', soak, async
     expect(plan.machines).toBeLessThanOrEqual(machinesMax);
     counts.push(plan.groups?.[0]?.count ?? 0);
   }
-  const [few = 0, some = 0, many = 0] = counts;
-  expect([few, some > few, many > some]).toEqual([1, true, true]);
+  expect(counts).toEqual([1, 3, 7]);
 });
 
 test('a target that the original meets needs no batches or groups', soak, async () => {

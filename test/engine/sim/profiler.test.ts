@@ -154,7 +154,8 @@ test('a run that spends its work budget still counts ticks, with fewer clients',
       limits,
     });
     if (found.kind === 'err') throw new Error('voting.ir faults');
-    return { leftOut: found.value.commandsLeftOut, ticks: found.value.saturated?.leader };
+    const { leader } = found.value.saturated ?? {};
+    return { leftOut: found.value.commandsLeftOut, ticks: leader };
   };
   const [whole, partial] = [profileWith(1_000_000), profileWith(500)];
   expect([whole.leftOut, partial.leftOut > 0]).toEqual([0, true]);
