@@ -78,7 +78,7 @@ test('roles of different sizes are not fused', () => {
   const checked = shippedWith('paxos', { acceptors: 4 });
   const design = { store: { isBatched: false, keys: null, isFused: true } } as const;
   expect(withDesign(checked, design)).toMatchObject({
-    error: expect.stringMatching(/no other role/),
+    error: expect.stringMatching(/as many members/),
   });
 });
 
