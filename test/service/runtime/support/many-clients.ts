@@ -16,6 +16,8 @@ const retryMs = 2000;
 const firstClient = 16;
 /** As in `protocols/std/sessions.ir`. Up to twice as many clients are remembered. */
 const sessionsMax = 65_536;
+/** A replica takes a checkpoint in every third turn. */
+const checkpointSlots = 3 * 16_384;
 /**
  * The remembered clients and the log take up to about 400 MiB. A process that also kept 250 bytes for
  * each client would run out of memory, and be restarted.
@@ -91,11 +93,16 @@ export async function expectClientsForgotten(log: string): Promise<void> {
   expect(cluster.events).toEqual([]);
   await cluster.stop();
   const relations = program.roles.find(({ name }) => name === 'store')?.relations ?? [];
-  const onDisk = relations
-    .filter(({ durable }) => durable)
-    .flatMap(({ name }) => readDurableRelation(supervisor, folder, 'store', name));
-  const factsPerReplica = sum(onDisk.map(({ length }) => length)) / 3;
+  const durable = relations.filter((each) => each.durable).map(({ name }) => name);
+  const factsPerReplica = (names: readonly string[]): number => {
+    const onDisk = names.flatMap((name) => readDurableRelation(supervisor, folder, 'store', name));
+    return sum(onDisk.map(({ length }) => length)) / 3;
+  };
   // A remembered client has a session and a stored reply.
-  expect(factsPerReplica).toBeGreaterThan(sessionsMax);
-  expect(factsPerReplica).toBeLessThan(2 * 2 * sessionsMax);
+  const saved = factsPerReplica(durable.filter((name) => name.startsWith('saved')));
+  expect(saved).toBeGreaterThan(sessionsMax);
+  expect(saved).toBeLessThan(2 * 2 * sessionsMax);
+  // A replica of Raft also holds the log, back to the checkpoints of a majority.
+  const others = factsPerReplica(durable.filter((name) => !name.startsWith('saved')));
+  expect(others).toBeLessThan(2 * checkpointSlots);
 }
