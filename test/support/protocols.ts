@@ -14,7 +14,7 @@ import {
 } from '../../src/engine/sim/faults.ts';
 import type { Program } from '../../src/language/ir/program.ts';
 import { type ImportReader, linkImports } from '../../src/language/syntax/link.ts';
-import { type LoadOptions, loadProgram } from '../../src/language/syntax/load.ts';
+import { type Checked, type LoadOptions, loadProgram } from '../../src/language/syntax/load.ts';
 import { importsBeside } from '../../src/tools/api/import-files.ts';
 import { root } from './files.ts';
 
@@ -70,8 +70,13 @@ export function baseline(): Program {
 
 /** Loads a program, and throws if it has errors. */
 export function programOf(source: Source, options: LoadOptions = {}): Program {
+  return checkedOf(source, options).program;
+}
+
+/** Like `programOf`, but keeps the program as written, to which designs apply. */
+export function checkedOf(source: Source, options: LoadOptions = {}): Checked {
   const loaded = loadProgram(source, { readImport, ...options });
-  if (loaded.kind === 'ok') return loaded.value.program;
+  if (loaded.kind === 'ok') return loaded.value;
   throw new Error(loaded.error.map((found) => `${source.name}: ${found.message}`).join('\n'));
 }
 

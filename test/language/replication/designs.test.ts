@@ -7,12 +7,12 @@ import { faultNames } from '../../../src/engine/sim/faults.ts';
 import { measureWorkload } from '../../../src/engine/sim/profile/measure-workload.ts';
 import type { Design } from '../../../src/language/ir/design.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
-import { type Checked, loadProgram, withDesign } from '../../../src/language/syntax/load.ts';
+import { type Checked, withDesign } from '../../../src/language/syntax/load.ts';
 import { printChecked } from '../../../src/language/syntax/round-trip.ts';
 import { roleLoads } from '../../../src/optimizer/extract/component-load.ts';
 import { simulateAndCheck } from '../../../src/tools/api/simulate.ts';
 import { filesUnder, root } from '../../support/files.ts';
-import { readImport, shippedSource } from '../../support/protocols.ts';
+import { checkedOf, shippedSource } from '../../support/protocols.ts';
 import { accountKeys, catalogReads, designed, loadService } from '../../support/services.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
 
@@ -75,17 +75,12 @@ test('a group tolerates no more failures than the smallest role of its log', () 
 });
 
 test('roles of different sizes are not fused', () => {
-  const checked = shippedWith('paxos', { acceptors: 4 });
+  const checked = checkedOf(shippedSource('paxos'), { set: { acceptors: 4 } });
   const design = { store: { isBatched: false, keys: null, isFused: true } } as const;
   expect(withDesign(checked, design)).toMatchObject({
     error: expect.stringMatching(/as many members/),
   });
 });
-
-function shippedWith(protocol: string, set: Record<string, number>): Checked {
-  const { name, text } = shippedSource(protocol);
-  return load(name, text, set);
-}
 
 const markers: Design = { catalog: { isBatched: true, keys: null, reads: catalogReads } };
 
@@ -133,26 +128,21 @@ function batched(checked: Checked): Program {
   return program;
 }
 
-function load(name: string, text: string, set: Record<string, number> = {}): Checked {
-  const loaded = loadProgram({ name, text }, { readImport, set });
-  if (loaded.kind === 'err') throw new Error(loaded.error.map(({ message }) => message).join('\n'));
-  return loaded.value;
-}
-
 test.for(filesUnder('test/cases/replication', ['.ir']))(
   '%s answers as its role does when it is batched (seed 0)',
   soak,
   async (path) => {
     const name = basename(path);
     const set = name === 'never-settles.ir' ? { commandTicksMax: 50 } : {};
-    const program = batched(load(name, readFileSync(join(root, path), 'utf8'), set));
+    const program = batched(
+      checkedOf({ name, text: readFileSync(join(root, path), 'utf8') }, { set }),
+    );
     expect((await simulateAndCheck(program, { seed: 0, commands: 12 })).verdict).toBe('ok');
   },
 );
 
 test('a batched coordinator still talks to its participants (seeds 0 to 2)', soak, async () => {
-  const { name, text } = shippedSource('2pc-replicated');
-  const program = batched(load(name, text));
+  const program = batched(checkedOf(shippedSource('2pc-replicated')));
   for (const seed of [0, 1, 2]) {
     const faults = ['loss', 'duplicate', 'reorder', 'restart'] as const;
     expect((await simulateAndCheck(program, { seed, commands: 20, faults })).verdict).toBe('ok');

@@ -141,7 +141,7 @@ describe('the operations guide on Kubernetes', integration, () => {
       kubectl create namespace placed; kubectl -n placed apply -f placed/manifests/nodes.yaml`);
     const { plan }: PlanDocument = JSON.parse(await sandbox.run('cat placed.json'));
     const expected = (plan.placement ?? []).flatMap((processes, machine) =>
-      processes.map(({ role }) => `${role} ${hosts[machine]}`),
+      processes.map(({ role }) => `paxos-${role} ${hosts[machine]}`),
     );
     const columns = `'{range .items[*]}{.metadata.labels.compart/role} {.spec.nodeName}{"\\n"}{end}'`;
     const scheduled = await sandbox.run(`

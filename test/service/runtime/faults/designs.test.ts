@@ -1,9 +1,8 @@
 /** Plans with batches, groups and fused roles survive crashes on real processes of both engines. */
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { loadProgram } from '../../../../src/language/syntax/load.ts';
 import { defaultRuntimeLimits } from '../../../../src/service/runtime/limits.ts';
 import { compiledPath } from '../../../support/compiled.ts';
-import { shippedSource } from '../../../support/protocols.ts';
+import { checkedOf, shippedSource } from '../../../support/protocols.ts';
 import { designed } from '../../../support/services.ts';
 import { integration, soak } from '../../../support/tiers.ts';
 import { runningOn } from '../../dfir/support/binaries.ts';
@@ -19,9 +18,7 @@ describe.each([
   ['paxos', 'both', { isBatched: true, keys, isFused: true }, integration],
 ] as const)('%s on the engines (%s), as %j', (name, engines, design, tier) => {
   test(`stays linearizable while members are killed (seed ${seed})`, tier, async () => {
-    const loaded = loadProgram(shippedSource(name));
-    if (loaded.kind === 'err') throw new Error(`${name} does not load`);
-    const { program } = designed(loaded.value, { store: design });
+    const { program } = designed(checkedOf(shippedSource(name)), { store: design });
     // A small log makes the restarts read snapshots.
     const limits = { ...defaultRuntimeLimits, logBytesMax: 16_384 };
     const deployment = { limits, startMs: 300_000, ...(await runningOn(engines, program)) };

@@ -1,7 +1,10 @@
 /** Short-lived clients leave bounded state in a replicated store on real processes. */
+
 import { expect, onTestFinished } from 'vitest';
+import { defined } from '../../../../src/base/assert.ts';
 import { sum } from '../../../../src/base/collections.ts';
 import type { Fact } from '../../../../src/engine/exec/value.ts';
+import { parameterValues } from '../../../../src/language/ir/constant.ts';
 import { defaultRuntimeLimits } from '../../../../src/service/runtime/limits.ts';
 import { systemClock } from '../../../../src/service/wire/sockets.ts';
 import { compiledPath } from '../../../support/compiled.ts';
@@ -16,8 +19,6 @@ const retryMs = 2000;
 const firstClient = 16;
 /** As in `protocols/std/sessions.ir`. Up to twice as many clients are remembered. */
 const sessionsMax = 65_536;
-/** A replica takes a checkpoint in every third turn. */
-const checkpointSlots = 3 * 16_384;
 /**
  * The remembered clients and the log take up to about 400 MiB. A process that also kept 250 bytes for
  * each client would run out of memory, and be restarted.
@@ -104,5 +105,7 @@ export async function expectClientsForgotten(log: string): Promise<void> {
   expect(saved).toBeLessThan(2 * 2 * sessionsMax);
   // A replica of Raft also holds the log, back to the checkpoints of a majority.
   const others = factsPerReplica(durable.filter((name) => !name.startsWith('saved')));
+  const turnSlots = defined(parameterValues(program).get('turnSlots'), 'replicas take turns');
+  const checkpointSlots = 3 * turnSlots;
   expect(others).toBeLessThan(2 * checkpointSlots);
 }
