@@ -29,26 +29,18 @@ export function recordedSeries(): readonly Series[] {
 
 const times = (ratio: number): string => `${ratio.toFixed(2)}x`;
 
-function figuresOf({ runs, machines, groups }: Series) {
-  const ratios = runs.map(({ ratio }) => ratio);
-  const middle = median(ratios);
-  return {
-    median: times(middle),
-    range: `${times(Math.min(...ratios))} to ${times(Math.max(...ratios))}`,
-    perProcess: machines === undefined ? '' : times((middle * machines[0]) / machines[1]),
-    perGroup: groups === undefined ? '' : times(middle / groups),
-  };
-}
+const ratiosOf = ({ runs }: Series): number[] => runs.map(({ ratio }) => ratio);
 
 /** The latest series of the default plan of Paxos, for the README. */
 export function paxosSummary(): string {
   const found = recordedSeries().findLast(({ command }) => command === 'paxos.ir');
   const series = defined(found, 'Paxos has been measured');
-  const figures = figuresOf(series);
+  const ratios = ratiosOf(series);
+  const range = `${times(Math.min(...ratios))} to ${times(Math.max(...ratios))}`;
   const [before, after] = defined(series.machines, 'new series have their processes');
   return [
-    `The optimized Paxos measured **${figures.median}** the original's capacity, on ${after} processes instead of ${before}.`,
-    `That is the median of ${series.runs.length} consecutive runs, which range from ${figures.range}.`,
+    `The optimized Paxos measured **${times(median(ratios))}** the original's capacity, on ${after} processes instead of ${before}.`,
+    `That is the median of ${series.runs.length} consecutive runs, which range from ${range}.`,
     `The optimizer predicted ${times(defined(series.predicted, 'and their prediction'))}.`,
   ].join('\n');
 }
@@ -65,15 +57,19 @@ export function paxosTable(): string {
     'Per group',
     'Runs',
   ];
-  const rows = recordedSeries().map((series) => [
-    `\`${series.command}\``,
-    series.commit,
-    series.machines?.join(' to ') ?? '',
-    series.predicted === undefined ? '' : times(series.predicted),
-    figuresOf(series).median,
-    figuresOf(series).perProcess,
-    figuresOf(series).perGroup,
-    series.runs.map(({ ratio, verdict }) => `${times(ratio)} ${verdict}`).join(', '),
-  ]);
+  const rows = recordedSeries().map((series) => {
+    const { command, commit, machines, predicted, groups, runs } = series;
+    const middle = median(ratiosOf(series));
+    return [
+      `\`${command}\``,
+      commit,
+      machines?.join(' to ') ?? '',
+      predicted === undefined ? '' : times(predicted),
+      times(middle),
+      machines === undefined ? '' : times((middle * machines[0]) / machines[1]),
+      groups === undefined ? '' : times(middle / groups),
+      runs.map(({ ratio, verdict }) => `${times(ratio)} ${verdict}`).join(', '),
+    ];
+  });
   return [headerLines(header), ...rows.map(tableLine)].join('\n');
 }

@@ -234,12 +234,13 @@ async function measuredVariants(
   });
   const terms = services.services.map((each) => at(each, 0));
   const original = { ...measured, checked, terms, design: {}, step: null };
-  const measure = async ({ program }: Checked): Promise<MeasuredLoad | null> => {
+  const measure = async ({ program }: Checked): Promise<MeasuredLoad | string> => {
     report(request, 'measure', `a design of ${program.name}`);
     const options = { ...request, saturates: hasTicks(profile.value), hasBursts: saturates };
     const found = await measureWorkload(program, options);
     // A profile without ticks would seem far cheaper than one with them.
-    return found.kind === 'ok' && hasTicks(found.value) === options.saturates ? found.value : null;
+    if (found.kind === 'ok' && hasTicks(found.value) === options.saturates) return found.value;
+    return signal?.aborted ? 'the search stopped first' : 'its workload cannot be profiled';
   };
   const { variants, declined } = await variantsOf(original, services, { model, measure });
   return ok({ variants, services, declined: [...services.declined, ...declined] });

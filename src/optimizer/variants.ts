@@ -41,8 +41,8 @@ export interface ServiceStep {
 
 export interface VariantOptions {
   readonly model: CostModel;
-  /** Profiles a program, or returns null if that fails. */
-  readonly measure: (checked: Checked) => Promise<MeasuredLoad | null>;
+  /** Profiles a program, or returns the reason why that failed. */
+  readonly measure: (checked: Checked) => Promise<MeasuredLoad | string>;
 }
 
 const choices = ['isBatched', 'keys', 'reads', 'isFused'] as const;
@@ -158,7 +158,7 @@ async function variantWith(
   const profile = term.isFused
     ? fusedProfile(before, checked.program, term.role, fusedInto(term.role, checked))
     : await measure(checked);
-  if (profile === null) return 'its workload cannot be profiled';
+  if (typeof profile === 'string') return profile;
   const measured = { program: checked.program, profile };
   const counts = checked.services.flatMap((parts) => countsOf(checked, measured, parts, design));
   return { ...measured, counts, checked, terms, design };

@@ -61,6 +61,11 @@ export function failureText({ cost: { target, machinesMax } }: PlanDocument): st
   return `no plan ${target === undefined ? 'fits' : `reaches ${rate(target)}`}${within}`;
 }
 
+/** Returns false if the original needs more machines than the request allows. */
+export function originalFits({ original, cost }: PlanDocument): boolean {
+  return original.machines <= (cost.machinesMax ?? original.machines);
+}
+
 /** Returns false if the document holds the original only because no plan meets the request. */
 export function meetsRequest({ plan, cost }: PlanDocument): boolean {
   // Extraction compares whole picoseconds, so the throughput may fall short by a rounding error.

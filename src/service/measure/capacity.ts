@@ -114,7 +114,7 @@ const unloadedMs = 1_000;
 const sweepMs = 1_200;
 /** The loads below saturation, as divisors of the number of clients. */
 const sweepDivisors = [64, 16, 4];
-/** With fewer rounds, one that contains a checkpoint decides the ratio and the verdict. */
+/** Fewer rounds cannot be trimmed, so a single stalled window could decide the verdict. */
 const roundsMin = 6;
 /** Estimates for the progress display. */
 const startMs = 4_000;

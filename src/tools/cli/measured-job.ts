@@ -9,7 +9,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { MeasuredPlan, PlanDocument } from '../../language/plan/document.ts';
-import { findShortage } from '../../optimizer/extract/on-machines.ts';
+import { originalFits } from '../../language/plan/wording.ts';
 import { usableRules } from '../../optimizer/optimize.ts';
 import { type CapacityRun, measureCapacity } from '../../service/measure/capacity.ts';
 import { compare } from '../../service/measure/comparison.ts';
@@ -71,7 +71,7 @@ export async function runMeasuredJob(
   if (interrupt.status() !== null) return ok(unmeasured(first.value, interrupt.status()));
   if (results.kind === 'err') return results;
 
-  const fastest = fastestOf(results.value, { mayKeepOriginal: originalFits(first.value, job) });
+  const fastest = fastestOf(results.value, { mayKeepOriginal: originalFits(first.value.document) });
   const chosen =
     fastest === null
       ? await runJob(context, source, { ...job, rules: [], serviceRules: [] })
@@ -131,10 +131,6 @@ export function otherSizes(
   );
   const fastestFirst = sortedBy(others, ({ throughput }) => -throughput);
   return fastestFirst.slice(0, count).map(({ machines }) => machines);
-}
-
-function originalFits({ original }: JobResult, { machinesMax, cores = 1 }: Job): boolean {
-  return machinesMax === null || findShortage(original, machinesMax, cores) === null;
 }
 
 /** Returns the plan with the highest capacity, or null if the original is as good and may be kept. */

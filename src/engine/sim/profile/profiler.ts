@@ -151,8 +151,8 @@ export function* measureLoadTimeSliced(
 const clientsPerBurst = 300;
 /** The clients of a saturated run. They fill the runtime's batches, also at two batchers. */
 const saturatingClients = { flat: 1024, batched: 2048 };
-/** A program that is costly to run gets fewer clients, whose commands take this many work budgets. */
-const saturatingBudgets = 4;
+/** The work of a saturated run, in multiples of `workMax`. It limits the clients of a costly program. */
+const saturatedWorkFactor = 4;
 
 function* saturatedCounts(
   { program, clients: few }: Deployment,
@@ -165,7 +165,7 @@ function* saturatedCounts(
     ({ name, external, size }) => external && (size !== null || read.has(name)),
   );
   const enough = hasBursts ? saturatingClients.batched : saturatingClients.flat;
-  const affordable = Math.ceil((saturatingBudgets * workMax) / run.workPerCommand);
+  const affordable = Math.ceil((saturatedWorkFactor * workMax) / run.workPerCommand);
   const many = run.isOverBudget ? Math.min(enough, affordable) : enough;
   const limits = { ...defaultExecLimits, onFault: 'skip' } as const;
   const clients = isFixed ? few : many;

@@ -11,7 +11,12 @@ import { changedRole, type RoleChange, roleChanges } from '../../../language/pla
 import { commandKey } from '../../../language/plan/describe.ts';
 import type { FrontierPoint, PlanDocument } from '../../../language/plan/document.ts';
 import { processName } from '../../../language/plan/machines.ts';
-import { failureText, gainText, whyUnchanged } from '../../../language/plan/wording.ts';
+import {
+  failureText,
+  gainText,
+  originalFits,
+  whyUnchanged,
+} from '../../../language/plan/wording.ts';
 import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { blockedLines } from './blocked.ts';
@@ -118,8 +123,7 @@ function headline(
   if (document.trace.length === 0)
     return `${file}: ${style.strong('no better plan')} was found${early}`;
   const cores = cost.cores === undefined ? '' : ` with ${counted(cost.cores, 'core')}`;
-  const isTooLarge = original.machines > (cost.machinesMax ?? Number.POSITIVE_INFINITY);
-  const before = `${isTooLarge ? 'the original needs' : 'was'} ${original.machines}`;
+  const before = `${originalFits(document) ? 'was' : 'the original needs'} ${original.machines}`;
   const machines = `${counted(plan.machines, 'machine')}${cores} (${before})`;
   const measured = document.measured?.find(({ isChosen }) => isChosen);
   const gain = measured ? `${ratio(1, measured.gain)} measured capacity` : gainText(document);
