@@ -160,12 +160,14 @@ test.each<readonly [Change, string]>([
 
 test('a target gets no more replicas than it needs', soak, async () => {
   const text = textOf('protocols/calm/kvs-lww-hot.ir');
-  const { plan } = await planOf(text, {
-    routeClients: true,
-    target: 2_600_000,
-    model: fixedModel(),
-  });
-  expect(plan.machines).toBe(5);
+  const options = { routeClients: true, model: fixedModel() };
+  const target = 2_600_000;
+  const { plan } = await planOf(text, { ...options, target });
+  expect(plan.machines).toBe(6);
+  expect(plan.predicted.throughput).toBeGreaterThanOrEqual(target);
+  const fewer = await planOf(text, { ...options, machinesMax: 5 });
+  expect(fewer.plan.machines).toBe(5);
+  expect(fewer.plan.predicted.throughput).toBeLessThan(target);
 });
 
 test.each([
