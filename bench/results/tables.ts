@@ -33,7 +33,15 @@ interface Protocol extends Case {
   readonly scope?: Partial<Scope>;
 }
 
-const paxos: Protocol = { title: 'Multi-Paxos', name: 'paxos', machines: 20, scope: paxosScope };
+/** The limits for searches that are not known to end, and whose states are slow to compute. */
+const cutShort: Partial<Scope> = { statesMax: 100_000, statesPerSearchMax: 20_000 };
+
+const paxos: Protocol = {
+  title: 'Multi-Paxos',
+  name: 'paxos',
+  machines: 20,
+  scope: { ...paxosScope, ...cutShort },
+};
 
 const protocols: readonly Protocol[] = [
   paxos,
@@ -43,12 +51,7 @@ const protocols: readonly Protocol[] = [
   { title: '2PC with recovery', name: '2pc-recovery', machines: 46, scope: { retries: 0 } },
   { title: 'Verified key-value store', name: 'verified-kvs', machines: 20 },
   { title: 'Key-value store', name: 'kvs', machines: 8 },
-  {
-    title: 'ABD registers',
-    name: 'abd',
-    machines: 20,
-    scope: { statesMax: 100_000, statesPerSearchMax: 20_000 },
-  },
+  { title: 'ABD registers', name: 'abd', machines: 20, scope: cutShort },
   { title: 'Chain replication', name: 'chain', machines: 20 },
   { title: 'CORFU', name: 'corfu', machines: 20, scope: { retries: 0 } },
   { title: 'Rate limiter', name: 'quota', machines: 12 },
@@ -170,8 +173,8 @@ export function expertsCells(row: ExpertsRow): Row {
 }
 
 function verification(): Promise<string> {
-  // The same limit as `verify --exhaustive`.
-  const limits = { statesMax: 10_000_000, statesPerSearchMax: 10_000_000 };
+  // This is a tenth of the limit of `verify --exhaustive`, so that the table takes minutes.
+  const limits = { statesMax: 1_000_000, statesPerSearchMax: 1_000_000 };
   const header = ['Protocol', 'Verdict', 'Search', 'States', 'Client histories', 'Random runs'];
   return table(header, protocols, async (protocol) => {
     const scope = { ...defaultScope, ...limits, ...protocol.scope };

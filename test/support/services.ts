@@ -6,15 +6,10 @@ import { map } from '../../src/base/result.ts';
 import type { Design } from '../../src/language/ir/design.ts';
 import type { Keys } from '../../src/language/ir/partition-key.ts';
 import type { ImportReader } from '../../src/language/syntax/link.ts';
-import {
-  type Checked,
-  type Designed,
-  loadProgram,
-  withDesign,
-} from '../../src/language/syntax/load.ts';
+import { type Checked, type Designed, withDesign } from '../../src/language/syntax/load.ts';
 import { root } from './files.ts';
 import { mutated } from './log-mutants.ts';
-import { readImport } from './protocols.ts';
+import { checkedOf, readImport } from './protocols.ts';
 
 export function servicePath(name: string): string {
   return join(root, 'test/cases/services', `${name}.ir`);
@@ -27,9 +22,7 @@ export function loadService(
   read: ImportReader = readImport,
 ): Checked {
   const text = `${readFileSync(servicePath(name), 'utf8')}\n${appended}\n`;
-  const loaded = loadProgram({ name: `${name}.ir`, text }, { readImport: read });
-  if (loaded.kind === 'ok') return loaded.value;
-  throw new Error(loaded.error.map(({ message }) => `${name}: ${message}`).join('\n'));
+  return checkedOf({ name: `${name}.ir`, text }, { readImport: read });
 }
 
 /** The keys by which the bank of `accounts.ir` can be partitioned. */

@@ -34,7 +34,7 @@ export function blockedHeading({ cost }: PlanDocument, blocked: BlockedRewrite):
   if (rule.startsWith('replicate/')) action = 'Replicating';
   const what = `${action} ${role}`;
   const gain = `${gainIfUnblocked.toFixed(2)}x`;
-  const isOver = machines > (cost.machinesMax ?? machines);
+  const isOver = !isWithinLimit(machines, cost);
   const size = `on ${counted(machines, 'machine')}${isOver ? ' (over the limit)' : ''}`;
   if (basis === 'prediction') {
     const both = option !== undefined && blocked.edits !== undefined ? ' and the edit below' : '';
@@ -61,22 +61,27 @@ export function failureText({ cost: { target, machinesMax } }: PlanDocument): st
   return `no plan ${target === undefined ? 'fits' : `reaches ${rate(target)}`}${within}`;
 }
 
+/** Returns whether the request allows this many machines. */
+export function isWithinLimit(machines: number, { machinesMax }: PlanDocument['cost']): boolean {
+  return machinesMax === undefined || machines <= machinesMax;
+}
+
 /** Returns false if the original needs more machines than the request allows. */
 export function originalFits({ original, cost }: PlanDocument): boolean {
-  return original.machines <= (cost.machinesMax ?? original.machines);
+  return isWithinLimit(original.machines, cost);
 }
 
 /** Returns false if the document holds the original only because no plan meets the request. */
 export function meetsRequest({ plan, cost }: PlanDocument): boolean {
   // Extraction compares whole picoseconds, so the throughput may fall short by a rounding error.
   const isFastEnough = plan.predicted.throughput * 1.001 >= (cost.target ?? 0);
-  return isFastEnough && plan.machines <= (cost.machinesMax ?? plan.machines);
+  return isFastEnough && isWithinLimit(plan.machines, cost);
 }
 
 /** Says why a program is unchanged. Returns null if its blocked rewrites do. */
 export function whyUnchanged(document: PlanDocument): string | null {
   const { blocked, original, search, frontier, cost, runnerUp } = document;
-  const within = frontier.filter(({ machines }) => machines <= (cost.machinesMax ?? machines));
+  const within = frontier.filter(({ machines }) => isWithinLimit(machines, cost));
   const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
   // A smaller gain would be printed as 1.00x.
   const hasFasterPlan =

@@ -9,7 +9,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { MeasuredPlan, PlanDocument } from '../../language/plan/document.ts';
-import { originalFits } from '../../language/plan/wording.ts';
+import { isWithinLimit, originalFits } from '../../language/plan/wording.ts';
 import { usableRules } from '../../optimizer/optimize.ts';
 import { type CapacityRun, measureCapacity } from '../../service/measure/capacity.ts';
 import { compare } from '../../service/measure/comparison.ts';
@@ -125,7 +125,7 @@ export function otherSizes(
 ): readonly number[] {
   const others = frontier.filter(
     ({ machines, throughput }) =>
-      machines <= (cost.machinesMax ?? Number.POSITIVE_INFINITY) &&
+      isWithinLimit(machines, cost) &&
       throughput > original.predicted.throughput &&
       throughput !== plan.predicted.throughput,
   );

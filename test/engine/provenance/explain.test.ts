@@ -4,9 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { causeOf, type Step } from '../../../src/engine/provenance/explanation.ts';
 import { type FaultName, harshFaultRates } from '../../../src/engine/sim/faults.ts';
 import type { Explanation, SimulateOptions } from '../../../src/index.ts';
-import { shippedSource } from '../../support/protocols.ts';
+import { checkedOf, shippedSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
-import { check, checkedOf, valueIn, type Watched, watch } from './support.ts';
+import { check, valueIn, type Watched, watch } from './support.ts';
 
 /** Runs a server that receives `go(client:0, id)` for one id after the other. Its body is line 2. */
 function serve(body: string, options: SimulateOptions = {}, declarations = ''): Promise<Watched> {
@@ -18,7 +18,7 @@ channel go(c: client, id: int): client -> server
 channel ok(id: int): server -> client
 workload { issue go(me, id) to server until ok(id) retry 50 }
 ${declarations}`;
-  return watch(checkedOf(text), { clients: 1, ...options });
+  return watch(checkedOf({ name: 'test.ir', text }), { clients: 1, ...options });
 }
 
 function ask(run: Watched, fact: string): Explanation {
@@ -180,7 +180,7 @@ describe('why not', () => {
 
   test('a program without a workload is told to add one', async () => {
     const text = shippedSource('voting').text.replace(/^workload \{[^}]*\}/m, '');
-    expect(ask(await watch(checkedOf(text)), 'reply').summary).toMatch(
+    expect(ask(await watch(checkedOf({ name: 'test.ir', text })), 'reply').summary).toMatch(
       /no workload.*add a `workload`/,
     );
   });
@@ -229,7 +229,7 @@ describe('why not', () => {
     'each command that voting leaves unanswered under %s gets its own cause',
     async (fault, note) => {
       const limits = { traceMax: 1e6, ticksMax: fault === 'reorder' ? 200 : 20_000 };
-      const run = await watch(checkedOf(shippedSource('voting').text), {
+      const run = await watch(checkedOf(shippedSource('voting')), {
         faults: [fault],
         rates: harshFaultRates,
         commands: 2000,

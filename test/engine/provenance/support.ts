@@ -15,7 +15,6 @@ import {
   type ExplainedRun,
   type Explanation,
   explain,
-  load,
   type Result,
   type SimulateOptions,
 } from '../../../src/index.ts';
@@ -26,10 +25,6 @@ import { NaiveNode } from '../exec/support/naive-node.ts';
 export function valueIn<T>(result: Result<T, readonly { message: string }[]>): T {
   if (result.kind === 'ok') return result.value;
   throw new Error(result.error.map(({ message }) => message).join('\n'));
-}
-
-export function checkedOf(text: string): Checked {
-  return valueIn(load({ name: 'test.ir', text }));
 }
 
 type Snapshot = ReadonlyMap<string, readonly Fact[]>;

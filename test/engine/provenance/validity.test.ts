@@ -10,10 +10,10 @@ import { outline } from '../../../src/engine/provenance/outline.ts';
 import { faultNames, harshFaultRates } from '../../../src/engine/sim/faults.ts';
 import { type Checked, explain, load, optimize, simulate } from '../../../src/index.ts';
 import { filesUnder, root } from '../../support/files.ts';
-import { baselineSource, shippedNames, shippedSource } from '../../support/protocols.ts';
+import { baselineSource, checkedOf, shippedNames, shippedSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { randomRole } from '../exec/support/random-role.ts';
-import { check, checkedOf, newestFacts, valueIn, watch } from './support.ts';
+import { check, newestFacts, valueIn, watch } from './support.ts';
 
 /** Asks about a fact of every relation at every node, and about a similar one. Returns the kinds seen. */
 async function checkRun(
@@ -80,7 +80,7 @@ workload { issue go(id) to other until never(id) }`;
   return kinds;
 }
 
-const shipped = (name: string): Checked => checkedOf(shippedSource(name).text);
+const shipped = (name: string): Checked => checkedOf(shippedSource(name));
 
 test.each(['voting', '2pc-recovery'])('%s with faults, seed 1', async (name) => {
   expect(await checkRun(shipped(name), 1)).toContain('send');
@@ -88,7 +88,7 @@ test.each(['voting', '2pc-recovery'])('%s with faults, seed 1', async (name) => 
 
 test('a sequential role that wakes up to several messages, seed 0', async () => {
   const text = readFileSync(join(root, 'cost-models/calibration/node/ticks.ir'), 'utf8');
-  expect(await checkRun(checkedOf(text), 0)).toContain('send');
+  expect(await checkRun(checkedOf({ name: 'test.ir', text }), 0)).toContain('send');
 });
 
 const texts = [
@@ -100,14 +100,16 @@ const texts = [
 
 test.for(texts)('%s, seeds 0 and 2', soak, async ([, text]) => {
   expect([
-    ...(await checkRun(checkedOf(text), 0)),
-    ...(await checkRun(checkedOf(text), 2)),
+    ...(await checkRun(checkedOf({ name: 'test.ir', text }), 0)),
+    ...(await checkRun(checkedOf({ name: 'test.ir', text }), 2)),
   ]).toContain('send');
 });
 
 test('the plan of Paxos, seed 2', soak, async () => {
   const { document } = valueIn(await optimize(shippedSource('paxos')));
-  expect(await checkRun(checkedOf(document.ir), 2, 1200)).toContain('send');
+  expect(await checkRun(checkedOf({ name: 'plan.ir', text: document.ir }), 2, 1200)).toContain(
+    'send',
+  );
 });
 
 test('random programs, seed 1', async () => {
@@ -122,7 +124,7 @@ test('many random programs, seed 2', soak, async () => {
 });
 
 test('the check accepts a derivation in Paxos, and rejects damaged copies', async () => {
-  const run = await watch(checkedOf(baselineSource().text));
+  const run = await watch(checkedOf(baselineSource()));
   const answer = valueIn(run.why('answer(5, _)'));
   check(run, answer);
   const damages: readonly ((step: Step) => Partial<Step>)[] = [
@@ -140,7 +142,7 @@ test('the check accepts a derivation in Paxos, and rejects damaged copies', asyn
 });
 
 test('asking does not change the run, seed 3', soak, async () => {
-  const [paxos, options] = [checkedOf(baselineSource().text), { seed: 3, faults: faultNames }];
+  const [paxos, options] = [checkedOf(baselineSource()), { seed: 3, faults: faultNames }];
   const run = valueIn(await explain(paxos, options));
   expect(valueIn(run.why('answer(90, _)')).matches).toBe(1);
   expect(run.simulation).toEqual(valueIn(await simulate(paxos.program, options)));

@@ -14,6 +14,7 @@ import { processName } from '../../../language/plan/machines.ts';
 import {
   failureText,
   gainText,
+  isWithinLimit,
   originalFits,
   whyUnchanged,
 } from '../../../language/plan/wording.ts';
@@ -302,16 +303,15 @@ function machineLines(
   { isDefaultLimit, verbose }: ReportContext,
   columns: number,
 ): readonly string[] {
-  const limit = cost.machinesMax ?? Number.POSITIVE_INFINITY;
   const pointText = ({ machines, throughput }: FrontierPoint): string => {
     const isPlan = machines === plan.machines && throughput === plan.predicted.throughput;
     return `${rate(throughput)} on ${machines}${isPlan ? ' (plan)' : ''}`;
   };
   const pointsMax = verbose ? 12 : 4;
-  const within = frontier.filter(({ machines }) => machines <= limit).map(pointText);
-  const over = frontier.filter(({ machines }) => machines > limit).map(pointText);
+  const within = frontier.filter(({ machines }) => isWithinLimit(machines, cost)).map(pointText);
+  const over = frontier.filter(({ machines }) => !isWithinLimit(machines, cost)).map(pointText);
   const isLimitShown = isDefaultLimit && cost.machinesMax !== undefined;
-  const limitText = `limit ${limit}, three times the original ${original.machines}; set another with --machines N`;
+  const limitText = `limit ${cost.machinesMax}, three times the original ${original.machines}; set another with --machines N`;
   // With several cores, a plan with more processes can fit on the same machines.
   const seemsBeaten =
     cost.cores !== undefined &&

@@ -4,6 +4,7 @@ import { rules, serviceRules } from '../../../../rules/index.ts';
 import { counted } from '../../../base/counted.ts';
 import { rate } from '../../../base/figures.ts';
 import type { PlanDocument, RoleDiagnosis, TraceStep } from '../../../language/plan/document.ts';
+import { isWithinLimit } from '../../../language/plan/wording.ts';
 import { wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { blockedLines, obstacleLines } from './blocked.ts';
@@ -140,7 +141,7 @@ function unpaidText({ frontier, plan, cost }: PlanDocument): string {
   const faster = frontier.find(({ throughput }) => throughput > plan.predicted.throughput);
   if (faster === undefined) return 'They leave a process that is at least as busy.';
   const next = `The next faster plan has ${rate(faster.throughput)} on ${counted(faster.machines, 'machine')}`;
-  if (faster.machines > (cost.machinesMax ?? faster.machines)) {
+  if (!isWithinLimit(faster.machines, cost)) {
     return `${next}, but the limit is ${cost.machinesMax}.`;
   }
   return cost.objective === 'throughput' && cost.target === undefined

@@ -4,6 +4,7 @@ import * as Plot from '@observablehq/plot';
 import { counted } from '../../../base/counted.ts';
 import { dollars, milliseconds, rate, ratio } from '../../../base/figures.ts';
 import type { FrontierPoint, PlanDocument } from '../../../language/plan/document.ts';
+import { isWithinLimit } from '../../../language/plan/wording.ts';
 import { Chart } from './chart.tsx';
 import { TableHead } from './controls.tsx';
 import { DeploymentDiagram, marksAgainst, timeOf } from './deployment-diagram.tsx';
@@ -104,7 +105,7 @@ function caveatOf({ plan, cost }: PlanDocument, { machines, throughput }: Fronti
   const isFaster = throughput > plan.predicted.throughput;
   const maximizesThroughput = cost.objective === 'throughput' && cost.target === undefined;
   let reason = '';
-  if (machines > (cost.machinesMax ?? Infinity)) reason = ' It is over the machine limit.';
+  if (!isWithinLimit(machines, cost)) reason = ' It is over the machine limit.';
   else if (isFaster && maximizesThroughput) {
     reason = " It was passed over, because its gain is within the cost model's error.";
   }
