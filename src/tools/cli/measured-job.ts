@@ -11,6 +11,7 @@ import type { Program } from '../../language/ir/program.ts';
 import type { MeasuredPlan, PlanDocument } from '../../language/plan/document.ts';
 import { isWithinLimit, originalFits } from '../../language/plan/wording.ts';
 import { usableRules } from '../../optimizer/optimize.ts';
+import { historyText } from '../../service/measure/bench-document.ts';
 import { type CapacityRun, measureCapacity } from '../../service/measure/capacity.ts';
 import { compare } from '../../service/measure/comparison.ts';
 import { isWrong } from '../../service/measure/load-protocol.ts';
@@ -45,7 +46,7 @@ const settings = {
 /**
  * Optimizes a program, and measures the model's choice beside the other fastest plans of the Pareto
  * front. Returns the original unless a plan is shown to be faster. After an interrupt, it returns the
- * model's choice.
+ * model's choice, unless wrong answers have already been found.
  */
 export async function runMeasuredJob(
   context: Context,
@@ -68,18 +69,37 @@ export async function runMeasuredJob(
   );
   const options = { job, functionsFile, signal: interrupt.signal };
   const results = await benchmark(context, candidates.value, options).finally(interrupt.dispose);
-  if (interrupt.status() !== null) return ok(unmeasured(first.value, interrupt.status()));
+  const hasWrongAnswers = results.kind === 'err' && results.error.status === EXIT.no;
+  if (interrupt.status() !== null && !hasWrongAnswers) {
+    return ok(unmeasured(first.value, interrupt.status()));
+  }
   if (results.kind === 'err') return results;
 
   const fastest = fastestOf(results.value, { mayKeepOriginal: originalFits(first.value.document) });
   const chosen =
     fastest === null
-      ? await runJob(context, source, { ...job, rules: [], serviceRules: [] })
+      ? await keepingOriginal(context, source, job, first.value)
       : ok(at(candidates.value, results.value.indexOf(fastest)));
   if (chosen.kind === 'err') return chosen;
   const measured = results.value.map((each) => ({ ...each, isChosen: each === fastest }));
   const document = { ...asAnswerTo(first.value.document, chosen.value.document), measured };
   return ok({ ...chosen.value, document });
+}
+
+/** Returns the original as the result of the user's search, which `first` has concluded. */
+async function keepingOriginal(
+  context: Context,
+  source: Source,
+  job: Job,
+  first: JobResult,
+): Promise<Result<JobResult, Failure>> {
+  const { trace, search, declined } = first.document;
+  if (trace.length === 0) return ok(first);
+  const unchanged = await runJob(context, source, { ...job, rules: [], serviceRules: [] });
+  if (unchanged.kind === 'err') return unchanged;
+  // The advice of a search without rules would be wrong, and that of `first` is about its plan.
+  const document = { ...unchanged.value.document, search, declined, blocked: [], diagnoses: [] };
+  return ok({ ...unchanged.value, document });
 }
 
 /** Marks the model's choice, so that neither its report nor its file passes for a measured one. */
@@ -181,16 +201,22 @@ async function benchmark(
   };
   const countdown = new Countdown(context.terminal);
   const host = localHost(signal, countdown.step);
+  // A second signal exits without unwinding, and the folder holds keys and large logs.
+  const removeFolder = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  process.once('exit', removeFolder);
   try {
     const run = await measureCapacity(programs, { ...settings, deployment }, host);
-    const wrong = [...programs.keys()].find((_, index) => isWrong(at(run.trials, index).history));
-    if (wrong !== undefined) return failure('CF0046', `the ${wrong}`, EXIT.no);
-    rmSync(folder, { recursive: true, force: true });
+    for (const [index, name] of [...programs.keys()].entries()) {
+      const history = at(run.trials, index).history ?? undefined;
+      if (isWrong(history)) return failure('CF0046', `${name}: ${historyText(history)}`, EXIT.no);
+    }
+    removeFolder();
     return ok(candidates.map(({ document }, index) => resultOf(document, run, index, host.cores)));
   } catch (thrown) {
     if (!(thrown instanceof MeasurementFailure)) throw thrown;
     return failure('CF0045', thrown.message, EXIT.environment);
   } finally {
+    process.off('exit', removeFolder);
     countdown.end();
   }
 }

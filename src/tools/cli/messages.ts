@@ -245,7 +245,7 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
   CF0046: {
     title: 'wrong answers during a measurement',
     render: ({ cause, folder }) => ({
-      message: `${cause} lost, repeated or misanswered commands, so no plan is returned`,
+      message: `commands were lost, repeated or misanswered, so no plan is returned (${cause})`,
       help: [`the histories and logs are in ${folder}; \`optimize verify\` looks for the cause`],
     }),
   },

@@ -128,7 +128,8 @@ function headline(
   const machines = `${counted(plan.machines, 'machine')}${cores} (${before})`;
   const measured = document.measured?.find(({ isChosen }) => isChosen);
   const gain = measured ? `${ratio(1, measured.gain)} measured capacity` : gainText(document);
-  return `${file}: ${style.strong(gain)} on ${machines}${early}`;
+  const doubt = measured?.verdict === 'inconclusive' ? ' (inconclusive)' : '';
+  return `${file}: ${style.strong(gain)}${doubt} on ${machines}${early}`;
 }
 
 function measuredTexts(document: PlanDocument): readonly string[] {
