@@ -1,12 +1,12 @@
 /**
  * Regenerates the figures in `docs/results.md` and the README.
  *
- *     npm run results                  all sections, in about an hour
+ *     npm run results                  all sections, in about two hours
  *     npm run results -- plans experts only these sections
  *
  * The sections `measured`, `larger`, `replicas`, `expansion` and `peers` need an idle machine. All
- * others are deterministic, except for dates and the seconds in `certificates`. The sections `paxos` and
- * `summary` present the runs that `record-runs.ts` has recorded.
+ * others are deterministic, except for dates and the seconds in `certificates`. The sections `paxos`,
+ * `repeated` and `summary` present the runs that `record-runs.ts` has recorded.
  */
 
 import { writeFileSync } from 'node:fs';

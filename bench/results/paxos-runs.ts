@@ -45,8 +45,19 @@ export function paxosSummary(): string {
   ].join('\n');
 }
 
-/** One row per series. */
+const isOfPaxosOrRaft = ({ command }: Series): boolean => /^(paxos|raft)\.ir/.test(command);
+
+/** One row per series of Paxos or Raft. */
 export function paxosTable(): string {
+  return seriesTable(recordedSeries().filter(isOfPaxosOrRaft));
+}
+
+/** One row per series of any other program. */
+export function repeatedTable(): string {
+  return seriesTable(recordedSeries().filter((series) => !isOfPaxosOrRaft(series)));
+}
+
+function seriesTable(allSeries: readonly Series[]): string {
   const header = [
     '`optimize bench`',
     'Commit',
@@ -57,7 +68,7 @@ export function paxosTable(): string {
     'Per group',
     'Runs',
   ];
-  const rows = recordedSeries().map((series) => {
+  const rows = allSeries.map((series) => {
     const { command, commit, machines, predicted, groups, runs } = series;
     const middle = median(ratiosOf(series));
     return [

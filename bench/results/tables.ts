@@ -23,7 +23,7 @@ import {
   measuredPeers,
   measuredReplicas,
 } from './measured.ts';
-import { paxosSummary, paxosTable } from './paxos-runs.ts';
+import { paxosSummary, paxosTable, repeatedTable } from './paxos-runs.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -33,15 +33,7 @@ interface Protocol extends Case {
   readonly scope?: Partial<Scope>;
 }
 
-/** The limits for searches that are not known to end, and whose states are slow to compute. */
-const cutShort: Partial<Scope> = { statesMax: 100_000, statesPerSearchMax: 20_000 };
-
-const paxos: Protocol = {
-  title: 'Multi-Paxos',
-  name: 'paxos',
-  machines: 20,
-  scope: { ...paxosScope, ...cutShort },
-};
+const paxos: Protocol = { title: 'Multi-Paxos', name: 'paxos', machines: 20, scope: paxosScope };
 
 const protocols: readonly Protocol[] = [
   paxos,
@@ -51,7 +43,7 @@ const protocols: readonly Protocol[] = [
   { title: '2PC with recovery', name: '2pc-recovery', machines: 46, scope: { retries: 0 } },
   { title: 'Verified key-value store', name: 'verified-kvs', machines: 20 },
   { title: 'Key-value store', name: 'kvs', machines: 8 },
-  { title: 'ABD registers', name: 'abd', machines: 20, scope: cutShort },
+  { title: 'ABD registers', name: 'abd', machines: 20 },
   { title: 'Chain replication', name: 'chain', machines: 20 },
   { title: 'CORFU', name: 'corfu', machines: 20, scope: { retries: 0 } },
   { title: 'Rate limiter', name: 'quota', machines: 12 },
@@ -173,8 +165,8 @@ export function expertsCells(row: ExpertsRow): Row {
 }
 
 function verification(): Promise<string> {
-  // This is a tenth of the limit of `verify --exhaustive`, so that the table takes minutes.
-  const limits = { statesMax: 1_000_000, statesPerSearchMax: 1_000_000 };
+  // This is a tenth of the default limit of `verify`, so that the table takes minutes.
+  const limits = { statesMax: 100_000, statesPerSearchMax: 100_000 };
   const header = ['Protocol', 'Verdict', 'Search', 'States', 'Client histories', 'Random runs'];
   return table(header, protocols, async (protocol) => {
     const scope = { ...defaultScope, ...limits, ...protocol.scope };
@@ -228,6 +220,7 @@ export const sections: readonly Section[] = [
     certificates: stamped(certificates),
     verification: stamped(verification),
     measured: stamped(measuredDefaults),
+    repeated: async () => repeatedTable(),
     larger: stamped(measuredLarger),
     replicas: stamped(measuredReplicas),
     expansion: stamped(measuredExpansion),
