@@ -47,7 +47,7 @@ export function measuredReplicas(): Promise<string> {
   return measuredTable([
     ['kvs-lww.ir', ...flags],
     // The default plan leaves one machine unused, and this target needs all eight.
-    ['kvs-lww.ir', ...flags, '--target', '5000000'],
+    ['kvs-lww.ir', ...flags, '--target', '3500000'],
     ['kvs-lww-hot.ir', ...flags],
   ]);
 }
@@ -111,7 +111,9 @@ function measure([file, ...flags]: Case): Row {
   const functionsAt = flags.includes('--functions') ? flags.indexOf('--functions') : flags.length;
   const label = `\`${[basename(file), ...flags.slice(0, functionsAt)].join(' ')}\``;
   try {
-    run(file, ...flags, '--out', 'plan.json');
+    const search = run(file, ...flags, '--out', 'plan.json');
+    // A missed target also writes the original, which would pass for an unchanged program.
+    if (search.status !== 0) throw new Error(`${label}: ${search.stdout}${search.stderr}`);
     const plan: PlanDocument = JSON.parse(readFileSync(join(cwd, 'plan.json'), 'utf8'));
     const isUnchanged = plan.trace.length === 0;
     const head = [label, `${plan.original.machines} to ${plan.plan.machines}`];
