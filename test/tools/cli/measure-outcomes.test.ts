@@ -71,3 +71,11 @@ test.each([
   writeFileSync('plan.json', JSON.stringify(document));
   expect((await run('trace', 'plan.json')).status).toBe(0);
 });
+
+test('the headline says so if a plan is chosen on an inconclusive figure', soak, async () => {
+  benchmarkEnds(null);
+  // The original does not fit these machines, so it cannot be kept.
+  const machines = ['--machines', '3', '--cores', '2'];
+  const { out } = await run('paxos.ir', ...machines, '--measure', '--no-save');
+  expect(out).toMatch(/^paxos\.ir: .* measured capacity \(inconclusive\) on 3 machines/);
+});
