@@ -7,20 +7,22 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { BenchDocument } from '../src/service/measure/bench-document.ts';
 import { currentCommit } from './commit.ts';
-import { recordedSeries, type Series, seriesFile } from './results/paxos-runs.ts';
+import { recordedSeries, type Series, seriesFile } from './results/series.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const [runsText = '', ...args] = process.argv.slice(2);
 
 function runOnce(): BenchDocument {
   const cwd = mkdtempSync(join(tmpdir(), 'compart-'));
-  const argv = [join(root, 'dist/src/tools/cli/main.js'), 'bench', ...args, '--json'];
+  // The run has its own folder, so that it neither finds nor leaves a saved plan.
+  const absolute = args.map((arg) => (existsSync(arg) ? resolve(arg) : arg));
+  const argv = [join(root, 'dist/src/tools/cli/main.js'), 'bench', ...absolute, '--json'];
   try {
     return JSON.parse(execFileSync(process.execPath, argv, { cwd, stdio: 'pipe' }).toString());
   } finally {

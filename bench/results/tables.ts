@@ -23,7 +23,7 @@ import {
   measuredPeers,
   measuredReplicas,
 } from './measured.ts';
-import { paxosSummary, paxosTable, repeatedTable } from './paxos-runs.ts';
+import { paxosSummary, paxosTable, repeatedTable } from './series.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 

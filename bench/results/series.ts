@@ -20,7 +20,7 @@ export interface Series {
   readonly runs: readonly { readonly ratio: number; readonly verdict: string }[];
 }
 
-export const seriesFile: URL = new URL('paxos-runs.json', import.meta.url);
+export const seriesFile: URL = new URL('series.json', import.meta.url);
 
 /** Returns all series, the oldest first. */
 export function recordedSeries(): readonly Series[] {
@@ -78,7 +78,7 @@ function seriesTable(allSeries: readonly Series[]): string {
       predicted === undefined ? '' : times(predicted),
       times(middle),
       machines === undefined ? '' : times((middle * machines[0]) / machines[1]),
-      groups === undefined ? '' : times(middle / groups),
+      groups === undefined || groups === 1 ? '' : times(middle / groups),
       runs.map(({ ratio, verdict }) => `${times(ratio)} ${verdict}`).join(', '),
     ];
   });
