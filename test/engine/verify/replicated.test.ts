@@ -10,7 +10,7 @@ import {
 import type { ImportReader } from '../../../src/language/syntax/link.ts';
 import { type Checked, loadProgram } from '../../../src/language/syntax/load.ts';
 import { readImport } from '../../support/protocols.ts';
-import { loadService, withTemplateChange } from '../../support/services.ts';
+import { accountKeys, designed, loadService, withTemplateChange } from '../../support/services.ts';
 import { soak } from '../../support/tiers.ts';
 
 interface Mutant {
@@ -176,5 +176,28 @@ describe('a replicated role with timers and a peer', soak, () => {
     const { verdict, counterexample } = check({ specification, program }, options);
     expect(verdict).toBe('violated');
     expect(counterexample?.history.at(-1)).toBe('client:0 is sent answer(1, false)');
+  });
+});
+
+describe('batches of several commands', () => {
+  function checkBatched(read: ImportReader): VerificationResult {
+    const original = loadService('accounts', 'replicate all by paxos tolerating 1', read);
+    const { program } = designed(original, { bank: { isBatched: true, keys: accountKeys } });
+    return check({ ...original, program }, { seeds: 30, comparedSeeds: 0 });
+  }
+
+  test('a correct plan passes the crowded runs', soak, () => {
+    const { verdict, random } = checkBatched(readImport);
+    expect(verdict).toBe('no-violation-found');
+    expect(random).toMatchObject({ simulated: 32, linearizable: 32 });
+  });
+
+  test('a replica that reverses only large batches is refuted', soak, () => {
+    const index =
+      '(if ordinal(me) == 1 && size(xs) >= 8 then size(xs) - 1 - p + first else p - first)';
+    const [from, to] = ['slice(xs, p - first, p - first + 1)', `slice(xs, ${index}, ${index} + 1)`];
+    const { verdict, counterexample } = checkBatched(withTemplateChange('batched', from, to));
+    expect(verdict).toBe('violated');
+    expect(counterexample?.claim).toContain('not linearizable');
   });
 });

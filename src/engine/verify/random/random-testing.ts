@@ -55,6 +55,15 @@ const mixes: readonly (readonly FaultName[])[] = [
   ['loss', 'duplicate', 'reorder', 'crash', 'partition', 'one-way'],
 ];
 
+/**
+ * The size of a crowded run. With the usual few clients, a batch rarely holds more than one command.
+ * These runs have no faults, because the retries of so many clients overload the simulated replicas.
+ */
+const crowded = { clients: 256, commands: 512, faults: [], keptFaults: null } as const;
+
+/** A program that sends batches gets one crowded run for this many other runs. */
+const seedsPerCrowded = 15;
+
 /** A `raced` round is as much work as this many `compared` ones, and is run once for that many. */
 const comparedPerRaced = 4;
 
@@ -160,6 +169,10 @@ export function randomTasks(
     const isNeeded = faults.length < run.faults.length && eventualProperties(program).length > 0;
     return isNeeded ? [{ kind, run: { ...run, faults } }] : [];
   });
+  const crowds = Array.from(
+    { length: sendsBatches(program) ? Math.floor(seeds / seedsPerCrowded) : 0 },
+    (_, index): RandomTask => ({ kind: 'checked', run: { ...crowded, seed: seed + index } }),
+  );
   const rounds = (kind: 'compared' | 'raced', length: number): readonly RandomTask[] =>
     Array.from({ length }, (_, index) => roundTask(kind, seed + index, comparedCommands));
   const raced = invariants.length === 0 ? 0 : Math.floor(comparedSeeds / comparedPerRaced);
@@ -168,9 +181,15 @@ export function randomTasks(
     ...assumed(commands),
     ...checked,
     ...narrowed,
+    ...crowds,
     ...rounds('compared', comparedSeeds),
     ...rounds('raced', raced),
   ];
+}
+
+function sendsBatches({ channels }: Program): boolean {
+  const types = channels.flatMap(({ columns }) => columns.map(({ type }) => type));
+  return types.some((type) => type.kind === 'string' && type.packs !== undefined);
 }
 
 /**
