@@ -155,6 +155,11 @@ describe('in Chromium', integration, () => {
     await see(/^\s*tally\(count<src>/, page.locator('.source .current'));
   });
 
+  test('the summary of a plan names its batches and groups', async () => {
+    await open('raft.html');
+    await see(/The plan batches the commands of store and partitions store into 2 groups\./);
+  });
+
   test('the keyboard steps through the trace, and plumbing is folded at first', async () => {
     await open('paxos.html');
     await show('Trace');

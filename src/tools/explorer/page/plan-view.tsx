@@ -85,6 +85,14 @@ export function headline(document: PlanDocument): string {
   return `${gainText(document)} on ${counted(plan.machines, 'machine')} (was ${original.machines})`;
 }
 
+/** Says what a plan does to its replicated roles, as predicates of "the plan". */
+function designActions({ groups = [] }: PlanDocument['plan']): readonly string[] {
+  return groups.flatMap(({ role, batched, count }) => [
+    ...(batched ? [`batches the commands of \`${role}\``] : []),
+    ...(count > 1 ? [`partitions \`${role}\` into ${count} groups`] : []),
+  ]);
+}
+
 /** Says what limits the original, what the plan does about it, and what limits the plan. */
 function explanation(document: PlanDocument): string {
   const { original, plan, trace } = document;
@@ -95,13 +103,15 @@ function explanation(document: PlanDocument): string {
   if (trace.length === 0)
     return `The busiest process is ${before}. ${whyUnchanged(document) ?? ''}`;
   const known = new Map(original.roles.map((role) => [role.name, role.instances]));
-  const divided = plan.roles.filter(({ name, instances }) => known.get(name) !== instances);
+  // A role that a design adds, such as the batcher, has no work in the original.
+  const divided = plan.roles.filter(
+    ({ name, origin, instances }) => known.has(origin) && known.get(name) !== instances,
+  );
   const origins = [...new Set(divided.map(({ origin }) => `\`${origin}\``))];
-  const list =
-    origins.length > 4 ? `${origins.length} roles` : new Intl.ListFormat('en').format(origins);
-  const action =
-    origins.length === 0
-      ? 'changes the messages'
-      : `spreads the work of ${list} over more processes`;
+  const english = new Intl.ListFormat('en');
+  const list = origins.length > 4 ? `${origins.length} roles` : english.format(origins);
+  const spreads = origins.length === 0 ? [] : [`spreads the work of ${list} over more processes`];
+  const actions = [...designActions(plan), ...spreads];
+  const action = actions.length === 0 ? 'changes the messages' : english.format(actions);
   return `The original is limited by ${before}. The plan ${action}. Its busiest process is ${after}.`;
 }
