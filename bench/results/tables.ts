@@ -15,6 +15,7 @@ import { gainRange } from '../cost-model/ranges.ts';
 import { headerLines, tableLine } from '../markdown-table.ts';
 import { paxosScope } from '../paxos-scope.ts';
 import { type Case, optimizeText, readSource, shippedText } from '../shipped.ts';
+import { damageTable } from './damage.ts';
 import { compareWithExperts, type ExpertsRow, expertsCases } from './experts.ts';
 import {
   measuredDefaults,
@@ -225,6 +226,7 @@ export const sections: readonly Section[] = [
     replicas: stamped(measuredReplicas),
     expansion: stamped(measuredExpansion),
     peers: measuredPeers,
+    storage: stamped(damageTable),
   }).map(([name, compute]) => ({ name, document: 'docs/results.md', compute })),
 ];
 

@@ -12,13 +12,17 @@ import { loadProgram } from '../../language/syntax/load.ts';
 import { lockHolder } from '../runtime/folder-lock.ts';
 import { type Disk, folderDisk } from '../runtime/log/disk.ts';
 import { recover } from '../runtime/log/recovery.ts';
+import { Marks } from '../runtime/marks.ts';
 import {
   type Lineage,
   lacksLife,
+  lacksTick,
+  lastDurableTick,
   PROGRAM_FILE,
   readVolume,
   VOLUME_FILE,
   type VolumeRecord,
+  withNextLife,
 } from '../runtime/volume.ts';
 import { planHash } from '../wire/plan-hash.ts';
 import type { Image } from './restart.ts';
@@ -34,6 +38,8 @@ export interface Refusal {
 export function refuse(kind: Refusal['kind'], message: string): Result<never, Refusal> {
   return err({ kind, message });
 }
+
+const currentFoldersRemedy = 'keep only the current folders of one deployment';
 
 export interface NodeFolder {
   readonly disk: Disk;
@@ -68,7 +74,7 @@ export function openSource(folder: string): Result<Source, Refusal> {
     for (const other of nodes.values()) {
       const conflict = conflictOf(node, other);
       if (conflict === null) continue;
-      return refuse('input', `${conflict}; keep only the current folders of one deployment`);
+      return refuse('input', `${conflict}; ${currentFoldersRemedy}`);
     }
     nodes.set(volume.value.node, node);
   }
@@ -199,11 +205,21 @@ function readImage(source: Source, topology: Topology, node: TopologyNode): Resu
     return refuse('environment', `${disk.name} must not be used: ${volume.retired}`);
   }
   const owner = { plan: volume.plan, node: node.name };
-  const recovered = recover(disk, owner, diskCodecs(topology, node));
+  const marksOf = (folder: Disk): Marks => new Marks(folder, topology.nodes.length);
+  const last = lastDurableTick(disk, volume, marksOf(disk), node.index);
+  if (last.kind === 'err') return refuse('environment', last.error);
+  const recovered = recover(disk, owner, diskCodecs(topology, node), last.value);
   if (recovered.kind === 'err') return refuse('environment', recovered.error);
+  const restarted = withNextLife(volume, 0, recovered.value.tick);
+  for (const witness of source.nodes.values()) {
+    const mark = marksOf(witness.disk).get(node.index);
+    if (mark === null || !lacksTick(restarted, mark)) continue;
+    const reason = `${witness.disk.name} has seen later writes of ${node.name}`;
+    return refuse('input', `${disk.name} is an old copy, since ${reason}; ${currentFoldersRemedy}`);
+  }
   if (recovered.value.image !== null) return ok(recovered.value.image);
   return refuse(
     'input',
-    `${disk.name} has no log, so ${node.name} has never run or has lost its files; start the source once, or restore the folder from a copy`,
+    `${disk.name} has no log, so ${node.name} has never run or has lost its files; start the source once`,
   );
 }

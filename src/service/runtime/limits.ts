@@ -62,6 +62,8 @@ export interface RuntimeLimits extends WireLimits {
   readonly housekeepingMs: number;
   /** Interval at which a node checks its backlogs while it applies back-pressure or stops. */
   readonly pollMs: number;
+  /** A peer that gets no messages hears of a durable tick at most this much later. */
+  readonly announceMs: number;
   /** Interval between pings to the other processes of a member. */
   readonly pingMs: number;
   /** A member pauses if a ping or its answer is this late. */
@@ -97,6 +99,7 @@ export const defaultRuntimeLimits: RuntimeLimits = {
   ackBytes: 64 << 10,
   housekeepingMs: 1_000,
   pollMs: 50,
+  announceMs: 100,
   pingMs: 200,
   pongMs: 250,
   admissionMs: 200,

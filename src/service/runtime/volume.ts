@@ -1,7 +1,7 @@
 /**
  * What a node keeps in its folder besides its log (ADR 31). `node.json` has the numbers that must
  * rise from one start to the next, and the volumes of its peers. `program.json` tells `migrate`
- * what the log means.
+ * what the log means. `marks.ts` has the third file.
  */
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
@@ -11,12 +11,16 @@ import type { Topology, TopologyNode } from '../../engine/exec/topology.ts';
 import { printProgram } from '../../language/ir/print/program.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { StepRecord } from '../../language/plan/document.ts';
+import { viewOf } from '../wire/byte-writer.ts';
 import { fileNameOf } from '../wire/identity.ts';
+import { crc32c } from './log/crc32c.ts';
 import type { Disk } from './log/disk.ts';
+import { damagedFolderRemedy } from './log/recovery.ts';
+import { MARKS_FILE, type Mark, type Marks } from './marks.ts';
 
 export const VOLUME_FILE = 'node.json';
 export const PROGRAM_FILE = 'program.json';
-const VOLUME_SCHEMA = 'compart/node@1';
+const VOLUME_SCHEMA = 'compart/node@2';
 
 /** The contents of `node.json`. */
 export interface VolumeRecord {
@@ -33,6 +37,8 @@ export interface VolumeRecord {
   readonly incarnation: number;
   /** The latest lives before `life`, oldest first. */
   readonly earlierLives: readonly number[];
+  /** For each of those lives, the last tick that the next one recovered. */
+  readonly earlierTicks: readonly number[];
   /**
    * True once a majority of the node's peers have recorded `id`, and would thus notice the loss of
    * this folder. It stays false for a node without peers or without durable relations.
@@ -81,13 +87,15 @@ const earlierLivesMax = 100;
 /**
  * Returns the record for a node's next start. Lives follow the clock, so that two copies of one folder
  * begin different ones, and so that they increase even if a node returns with an empty folder.
+ * `tick` is the last tick that was recovered.
  */
-export function withNextLife(record: VolumeRecord, nowMs: number): VolumeRecord {
-  const { life, earlierLives, starts, incarnation } = record;
+export function withNextLife(record: VolumeRecord, nowMs: number, tick: number): VolumeRecord {
+  const { life, earlierLives, earlierTicks, starts, incarnation } = record;
   return {
     ...record,
     life: Math.max(life + 1, nowMs),
     earlierLives: life < 0 ? [] : [...earlierLives, life].slice(-earlierLivesMax),
+    earlierTicks: life < 0 ? [] : [...earlierTicks, tick].slice(-earlierLivesMax),
     starts: starts + 1,
     incarnation: incarnation + 1,
   };
@@ -106,9 +114,35 @@ export function lacksLife(
   return known >= 0 && known !== life && !earlierLives.includes(known) && !isForgotten;
 }
 
+/** Returns true if the folder lacks a tick that a peer has heard of from one of its earlier lives. */
+export function lacksTick(
+  { earlierLives, earlierTicks }: Pick<VolumeRecord, 'earlierLives' | 'earlierTicks'>,
+  known: Mark,
+): boolean {
+  const recovered = earlierTicks[earlierLives.indexOf(known.life)];
+  return recovered !== undefined && recovered < known.tick;
+}
+
+/**
+ * Returns the last tick that the folder itself knows to have been durable. `node` is the index of its
+ * owner. An error is a message for the user.
+ */
+export function lastDurableTick(
+  disk: Disk,
+  record: VolumeRecord,
+  marks: Marks,
+  node: number,
+): Result<number, string> {
+  const mark = marks.get(node);
+  if (mark === null && record.starts > 0) {
+    return err(`${disk.name}/${MARKS_FILE} is missing or damaged; ${damagedFolderRemedy}`);
+  }
+  return ok(Math.max(mark?.tick ?? 0, record.earlierTicks.at(-1) ?? 0));
+}
+
 /** Returns the record of a folder in which no node has started yet. */
 export function newVolume(node: string, plan: string): VolumeRecord {
-  const counters = { starts: 0, life: -1, earlierLives: [], incarnation: -1 };
+  const counters = { starts: 0, life: -1, earlierLives: [], earlierTicks: [], incarnation: -1 };
   const joining = { hasJoined: false, retired: null, peers: {} };
   return { schema: VOLUME_SCHEMA, node, plan, id: randomUUID(), ...counters, ...joining };
 }
@@ -119,19 +153,24 @@ export function newVolume(node: string, plan: string): VolumeRecord {
  */
 export function readVolume(disk: Disk): Result<VolumeRecord | null, string> {
   if (!disk.list().includes(VOLUME_FILE)) return ok(null);
-  const text = disk.read(VOLUME_FILE).toString();
-  try {
-    const record: VolumeRecord = JSON.parse(text);
-    // A new record serves as the schema. Its null fields may have any type.
-    const hasFields = Object.entries(newVolume('', '')).every(
-      ([name, value]) =>
-        value === null || typeof record[name as keyof VolumeRecord] === typeof value,
-    );
-    if (hasFields && record.schema === VOLUME_SCHEMA && record.peers !== null) return ok(record);
-  } catch {
-    // The message below covers text that is not JSON too.
+  const bytes = disk.read(VOLUME_FILE);
+  const body = bytes.subarray(0, Math.max(0, bytes.lastIndexOf(checksumKey)));
+  if (body.length > 0 && withChecksum(body).equals(bytes)) {
+    const record: VolumeRecord = JSON.parse(`${body}}`);
+    if (record.schema === VOLUME_SCHEMA) return ok(record);
   }
-  return err(`${disk.name}/${VOLUME_FILE} is damaged; restore the folder from a copy`);
+  const problem = 'is damaged, or was written by another version of compart';
+  return err(`${disk.name}/${VOLUME_FILE} ${problem}; ${damagedFolderRemedy}`);
+}
+
+const checksumKey = ',\n  "checksum": ';
+
+/**
+ * Closes a JSON object with a last member that holds the checksum of all earlier bytes. Without it,
+ * one wrong digit could make a node retire its intact peers.
+ */
+function withChecksum(body: Buffer): Buffer {
+  return Buffer.concat([body, Buffer.from(`${checksumKey}${crc32c(viewOf(body))}\n}\n`)]);
 }
 
 /** Replaces `node.json` or `program.json` atomically and durably. Throws system errors. */
@@ -149,5 +188,7 @@ export function writeRecord(disk: Disk, record: VolumeRecord | ProgramRecord): v
 
 /** Returns a record as its file holds it. */
 export function recordBytes(record: VolumeRecord | ProgramRecord): Buffer {
-  return Buffer.from(`${JSON.stringify(record, null, 2)}\n`);
+  const text = JSON.stringify(record, null, 2);
+  if (!('schema' in record)) return Buffer.from(`${text}\n`);
+  return withChecksum(Buffer.from(text.slice(0, -'\n}'.length)));
 }

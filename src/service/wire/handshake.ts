@@ -4,7 +4,7 @@
  * The connecting side sends `hello`. The node replies with `welcome`, or with `refused` and closes
  * the connection. Either side may also send `refused` later. These three frames carry JSON of at
  * most `handshakeBytesMax` bytes. Between nodes, `resume` and `ack` then carry sequence numbers of
- * reliable messages. `signals.ts` has the other control frames.
+ * reliable messages, and `mark` the sender's last durable tick (ADR 53). `signals.ts` has the other control frames.
  */
 import { parseJson } from '../../base/json-document.ts';
 import type { ByteReader } from './byte-reader.ts';
@@ -13,7 +13,7 @@ import { WireFault } from './wire-fault.ts';
 
 export const PROTOCOL_VERSION = 3;
 
-/** Tags of the control frames. */
+/** Tags of the control frames. The tag 9 is `FRAGMENT`. */
 export const TAG = {
   hello: 0,
   welcome: 1,
@@ -24,6 +24,7 @@ export const TAG = {
   pong: 6,
   probe: 7,
   echo: 8,
+  mark: 10,
 } as const;
 /** A message on the channel with index n has the tag `CHANNEL_0 + n`. */
 export const CHANNEL_0 = 16;
@@ -36,6 +37,8 @@ export interface ProcessIdentity {
   readonly life: number;
   /** The latest lives that the node's folder had before. An old copy lacks some. */
   readonly earlierLives: readonly number[];
+  /** For each of those lives, the last tick that the folder has kept. */
+  readonly earlierTicks: readonly number[];
   /** The id of the node's folder. */
   readonly volume: string;
   /** True if the node may restart without the rest of its member. */
@@ -92,6 +95,8 @@ export type Refusal =
   | 'not-ready'
   | 'lost-disk'
   | 'stale-process'
+  /** The sender's folder lacks a tick that it once announced as durable. */
+  | 'lost-writes'
   | 'clients-taken'
   | 'too-many-connections';
 
@@ -107,8 +112,8 @@ export function writeJsonFrame(to: ByteWriter, tag: number, body: Hello | Welcom
 }
 
 /**
- * Writes a `resume` frame (the number of the next reliable message) or an `ack` frame (the number
- * of the last one received).
+ * Writes a `resume` frame (the number of the next reliable message), an `ack` frame (the number of
+ * the last one received) or a `mark` frame (the number of the last durable tick).
  */
 export function writeSequenceFrame(to: ByteWriter, tag: number, value: number): void {
   const start = to.beginFrame(tag);
@@ -164,13 +169,10 @@ export function readRefused(payload: ByteReader): Refused {
 }
 
 function processOf(body: JsonObject): ProcessIdentity {
-  const { earlierLives: given, restartsAlone } = body;
-  const earlierLives = given ?? [];
-  if (!Array.isArray(earlierLives) || !earlierLives.every(Number.isSafeInteger)) {
-    throw new WireFault('bad-value');
-  }
+  const { restartsAlone } = body;
   return {
-    earlierLives,
+    earlierLives: integersField(body, 'earlierLives'),
+    earlierTicks: integersField(body, 'earlierTicks'),
     incarnation: naturalField(body, 'incarnation'),
     life: naturalField(body, 'life'),
     volume: stringField(body, 'volume'),
@@ -195,6 +197,12 @@ function naturalField(body: JsonObject, field: string): number {
   if (typeof value !== 'number' || !Number.isSafeInteger(value) || value < 0) {
     throw new WireFault('bad-value');
   }
+  return value;
+}
+
+function integersField(body: JsonObject, field: string): readonly number[] {
+  const value = body[field] ?? [];
+  if (!Array.isArray(value) || !value.every(Number.isSafeInteger)) throw new WireFault('bad-value');
   return value;
 }
 

@@ -161,6 +161,7 @@ export class ScriptedNodes {
         life: 1,
         volume: '',
         earlierLives: [],
+        earlierTicks: [],
         restartsAlone: false,
         received: 0,
       });

@@ -10,10 +10,13 @@ import { diskCodecs } from '../../../src/service/migrate/storage.ts';
 import { lockFolder } from '../../../src/service/runtime/folder-lock.ts';
 import { folderDisk } from '../../../src/service/runtime/log/disk.ts';
 import { DurableLog } from '../../../src/service/runtime/log/durable-log.ts';
+import { Marks } from '../../../src/service/runtime/marks.ts';
 import {
   dataFolderOf,
   newVolume,
   programRecord,
+  readVolume,
+  type VolumeRecord,
   writeRecord,
 } from '../../../src/service/runtime/volume.ts';
 import { planHash } from '../../../src/service/wire/plan-hash.ts';
@@ -48,7 +51,14 @@ function writeDeployment(folder: string): void {
     writeRecord(disk, { ...(volumes[node.index] ?? newVolume('', '')), life: 0, peers });
     writeRecord(disk, programRecord(lineage));
     const [owner, codecs] = [{ plan, node: node.name }, diskCodecs(topology, node)];
-    const opened = DurableLog.open({ disk, owner, codecs, durability: 'none', bytesMax: 1e6 });
+    const opened = DurableLog.open({
+      disk,
+      owner,
+      codecs,
+      durability: 'none',
+      tickMin: 0,
+      bytesMax: 1e6,
+    });
     if (opened.kind === 'err') throw new Error(opened.error);
     for (const fact of facts) {
       opened.value.log.append([{ added: [fact], removed: [] }]);
@@ -118,6 +128,19 @@ function flipByte(file: string, fromEnd: number): void {
   fs.writeFileSync(file, bytes);
 }
 
+function editVolume(changes: Partial<VolumeRecord>): void {
+  const disk = folderDisk(first);
+  const read = readVolume(disk);
+  if (read.kind === 'ok' && read.value !== null) writeRecord(disk, { ...read.value, ...changes });
+}
+
+/** Records in a folder that the first node has made this tick durable. */
+function markTick(folder: string, tick: number): void {
+  const marks = new Marks(folderDisk(folder), 2);
+  marks.set(0, { life: 0, tick });
+  marks.create(folderDisk(folder));
+}
+
 function mixDeployments(): void {
   writeDeployment('other');
   fs.cpSync(second.replace('old', 'other'), second, { recursive: true });
@@ -137,10 +160,12 @@ test.each<[string, () => unknown, number, RegExp]>([
     4,
     /damaged/,
   ],
-  ['a retired node', () => replace(`${first}/node.json`, 'null', '"lost"'), 4, /not be used: lost/],
+  ['a retired node', () => editVolume({ retired: 'lost' }), 4, /not be used: lost/],
   ['a node twice', () => fs.cpSync(first, 'old/copy', { recursive: true }), 2, /both belong to/],
   ['nodes of two deployments', mixDeployments, 2, /knew server:1 with another folder/],
-  ['an old copy', () => replace(`${first}/node.json`, '"life": 0', '"life": 7'), 2, /old copy/],
+  ['an old copy', () => editVolume({ life: 7 }), 2, /old copy/],
+  ['a log that ends before its mark', () => markTick(first, 4), 4, /has lost data/],
+  ["a log that ends before a peer's mark", () => markTick(second, 4), 2, /has seen later writes/],
   ['another program', () => replace('p.ir', 'persist seen', ''), 2, /ran another program/],
   [
     'groups',

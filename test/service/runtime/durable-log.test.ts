@@ -34,7 +34,14 @@ class Writer {
   failed: string | null = null;
 
   constructor(disk: Disk, durability: Durability, bytesMax = 1 << 20) {
-    const opened = DurableLog.open({ disk, owner, codecs: [codec], durability, bytesMax });
+    const opened = DurableLog.open({
+      disk,
+      owner,
+      codecs: [codec],
+      durability,
+      tickMin: 0,
+      bytesMax,
+    });
     if (opened.kind === 'err') throw new Error(opened.error);
     this.log = opened.value.log;
     this.truncated = opened.value.truncated;
@@ -71,8 +78,15 @@ class Writer {
   }
 }
 
-function openError(disk: Disk): string {
-  const options = { disk, owner, codecs: [codec], durability: 'group', bytesMax: 1 } as const;
+function openError(disk: Disk, tickMin = 0): string {
+  const options = {
+    disk,
+    owner,
+    codecs: [codec],
+    durability: 'group',
+    tickMin,
+    bytesMax: 1,
+  } as const;
   const opened = DurableLog.open(options);
   return opened.kind === 'err' ? opened.error : 'opened';
 }
@@ -250,7 +264,7 @@ describe('a damaged log', () => {
       // A flip in the length of the last record must not pass for a torn write.
       if (error === 'opened') throw new Error(`a flip at byte ${at} was not detected`);
       expect(error).toContain('disk/log-0000000000000000');
-      expect(error).toMatch(/at byte \d+.*restore the folder|belongs to/);
+      expect(error).toMatch(/at byte \d+.*leave this node stopped|belongs to/);
     }
   });
 
@@ -261,6 +275,17 @@ describe('a damaged log', () => {
       sizes.add(new Writer(diskWith(good.subarray(0, end)), 'each').image.size);
     }
     expect([...sizes]).toEqual([0, 1, 2, 3]);
+  });
+
+  test('a tail that was durable is lost data, wherever it is cut or zeroed', async () => {
+    const good = await written();
+    expect(openError(diskWith(good), 3)).toBe('opened');
+    for (let end = 1; end < good.length; end++) {
+      const disk = diskWith(good.subarray(0, end));
+      expect(openError(disk, 3)).toMatch(/has lost data: the log ends at tick [0-2], but tick 3/);
+      expect(disk.list()).toEqual(['log-0000000000000000']);
+      expect(openError(diskWith(Buffer.from(good).fill(0, end - 1)), 3)).not.toBe('opened');
+    }
   });
 
   test('zeroed sectors are a torn write at the end and corruption elsewhere', async () => {
@@ -283,6 +308,7 @@ describe('a damaged log', () => {
       disk: diskWith(good),
       codecs: [codec],
       durability: 'each',
+      tickMin: 0,
       bytesMax: 1,
     } as const;
     const other = DurableLog.open({ ...files, owner: { plan: 'q', node: 'acceptor:0' } });

@@ -225,7 +225,7 @@ test('acknowledged writes survive a restart of the deployment, and a corrupt log
   const third = new TestCluster(programOf(store), nodeEntry, { folder: cluster.folder });
   expect(await third.supervisor.start()).toEqual({
     kind: 'log',
-    message: expect.stringMatching(/server: .*corrupt at byte \d+.*restore the folder/),
+    message: expect.stringMatching(/server: .*corrupt at byte \d+.*leave this node stopped/),
   });
   third.remove();
 });

@@ -20,12 +20,14 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { makeFolder } from '../make-folder.ts';
 
-/** An append-only file. Every operation may throw or reject with a system error. */
+/** A file that is either appended to or overwritten. Every operation may throw or reject with a system error. */
 export interface DiskFile {
   readonly append: (bytes: Uint8Array) => Promise<void>;
   /** Resolves when all appended bytes are durable. */
   readonly sync: () => Promise<void>;
   readonly appendBlocking: (bytes: Uint8Array) => void;
+  /** Replaces the start of the file. */
+  readonly overwriteBlocking: (bytes: Uint8Array) => void;
   readonly syncBlocking: () => void;
   readonly close: () => void;
 }
@@ -101,6 +103,11 @@ function openedFile(handle: number): DiskFile {
     sync: () => fdatasyncAsync(handle),
     appendBlocking: (bytes) => {
       for (let at = 0; at < bytes.length; ) at += writeSync(handle, bytes, at, bytes.length - at);
+    },
+    overwriteBlocking: (bytes) => {
+      for (let at = 0; at < bytes.length; ) {
+        at += writeSync(handle, bytes, at, bytes.length - at, at);
+      }
     },
     syncBlocking: () => fdatasyncSync(handle),
     close: () => closeSync(handle),

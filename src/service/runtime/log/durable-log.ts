@@ -44,6 +44,8 @@ export interface LogOptions {
   /** One codec per durable relation. */
   readonly codecs: readonly FactCodec[];
   readonly durability: Durability;
+  /** A tick that is known to have been durable. A log that ends earlier is refused. */
+  readonly tickMin: number;
   /**
    * The log is replaced by a snapshot once it exceeds both this size and twice the last snapshot.
    */
@@ -94,8 +96,8 @@ export class DurableLog {
    * files are unusable. Throws system errors.
    */
   static open(options: LogOptions): Result<OpenLog, string> {
-    const { disk, owner, codecs } = options;
-    const recovered = recover(disk, owner, codecs);
+    const { disk, owner, codecs, tickMin } = options;
+    const recovered = recover(disk, owner, codecs, tickMin);
     if (recovered.kind === 'err') return recovered;
     const { image, tick, truncated } = recovered.value;
     // Recovery may have read data that was never flushed, so write all of it again.

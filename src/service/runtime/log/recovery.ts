@@ -1,7 +1,7 @@
 /**
  * Crash recovery: loads the latest snapshot and replays the logs. A torn last write is discarded.
  * Any other damage is an error, because continuing with less than was once durable could contradict
- * earlier replies.
+ * earlier replies. A lost tail looks like a torn write, and only the node's mark tells them apart.
  */
 import { err, ok, type Result } from '../../../base/result.ts';
 import { type Fact, keyOfFact } from '../../../engine/exec/value.ts';
@@ -20,6 +20,10 @@ import {
 } from './log-files.ts';
 import { type Scanned, scanRecords } from './record.ts';
 
+/** An older copy of the folder is no remedy, because it has lost state too. */
+export const damagedFolderRemedy =
+  'leave this node stopped; a member that has lost state could break earlier promises (docs/operations.md#a-damaged-folder)';
+
 export interface Recovered {
   /** The facts of each durable relation, or null if nothing was ever written. */
   readonly image: Image | null;
@@ -30,13 +34,14 @@ export interface Recovered {
 }
 
 /**
- * Reads the durable state. An error is a message that states the problem, its location and the
- * remedy.
+ * Reads the durable state, which must include the tick `tickMin`. An error is a message that states
+ * the problem, its location and the remedy.
  */
 export function recover(
   disk: Disk,
   owner: LogOwner,
   codecs: readonly FactCodec[],
+  tickMin: number,
 ): Result<Recovered, string> {
   const files = disk
     .list()
@@ -47,7 +52,7 @@ export function recover(
   const logs = files.filter(({ kind }) => kind === 'log');
   const missing = missingFile(snapshot, logs[0]);
   if (missing !== null) {
-    return err(`${disk.name}/${missing} is missing; restore the folder from a copy`);
+    return err(`${disk.name}/${missing} is missing; ${damagedFolderRemedy}`);
   }
   const recovery: Recovery = { disk, owner, codecs, image: codecs.map(() => new Map()), tick: 0 };
   if (snapshot !== null) {
@@ -59,6 +64,10 @@ export function recover(
     const read = readLog(recovery, log, log === logs.at(-1));
     if (read.kind === 'err') return read;
     truncated ??= read.value;
+  }
+  if (recovery.tick < tickMin) {
+    const end = `the log ends at tick ${recovery.tick}, but tick ${tickMin} was durable`;
+    return err(`${disk.name} has lost data: ${end}; ${damagedFolderRemedy}`);
   }
   const isEmpty = snapshot === null && recovery.tick === 0;
   const image = isEmpty ? null : recovery.image.map((facts) => [...facts.values()]);
@@ -194,5 +203,5 @@ function corruptionError(
   reason: string,
 ): Result<never, string> {
   const problem = `${disk.name}/${file.file} is corrupt at byte ${at}: ${reason}`;
-  return err(`${problem}; restore the folder from a copy`);
+  return err(`${problem}; ${damagedFolderRemedy}`);
 }

@@ -12,10 +12,20 @@ import { roleNamed } from '../../../language/ir/schema.ts';
 import { factCodec } from '../../wire/fact-codec.ts';
 import type { Accept, Address } from '../../wire/stream.ts';
 import type { Disk } from '../log/disk.ts';
-import { type Durability, DurableLog, type OpenLog } from '../log/durable-log.ts';
+import { DurableLog, type OpenLog } from '../log/durable-log.ts';
 import { parseFileName } from '../log/log-files.ts';
+import { damagedFolderRemedy } from '../log/recovery.ts';
+import { Marks } from '../marks.ts';
 import { type NodeStatus, newCounters } from '../status.ts';
-import { newVolume, readVolume, type VolumeRecord, withNextLife, writeRecord } from '../volume.ts';
+import {
+  lastDurableTick,
+  newVolume,
+  readVolume,
+  VOLUME_FILE,
+  type VolumeRecord,
+  withNextLife,
+  writeRecord,
+} from '../volume.ts';
 import { type EndReason, Node, type NodeOptions } from './node.ts';
 
 /** The reasons for which a node stays down: a restart would fail again, or do harm. */
@@ -32,10 +42,9 @@ export type HostFailure =
 export interface HostOptions
   extends Omit<
     NodeOptions,
-    'log' | 'volume' | 'counters' | 'rejected' | 'restartsAlone' | 'onEnded'
+    'log' | 'volume' | 'marks' | 'counters' | 'rejected' | 'restartsAlone' | 'onEnded'
   > {
   readonly disk: Disk;
-  readonly durability: Durability;
   /** True if the node is known to have written durable state, so an empty folder means its loss. */
   readonly expectsData: boolean;
   /** Returns the milliseconds since 1970. */
@@ -51,6 +60,7 @@ const lostDiskRemedy =
 
 export class NodeHost {
   readonly #options: HostOptions;
+  readonly #marks: Marks;
   readonly #counters = newCounters();
   readonly #rejected: Fact[] = [];
   #rejectedAtStart = 0;
@@ -68,13 +78,15 @@ export class NodeHost {
     return orSystemError(options.disk, () => {
       const record = checkedVolume(options);
       if (record.kind === 'err') return record;
-      const life = beginLife(options, record.value);
-      return life.kind === 'err' ? life : ok(new NodeHost(options, life.value));
+      const marks = new Marks(options.disk, options.topology.nodes.length);
+      const life = beginLife(options, record.value, marks);
+      return life.kind === 'err' ? life : ok(new NodeHost(options, marks, life.value));
     });
   }
 
-  private constructor(options: HostOptions, { record, log }: Life) {
+  private constructor(options: HostOptions, marks: Marks, { record, log }: Life) {
     this.#options = options;
+    this.#marks = marks;
     this.#record = record;
     this.#node = this.#newNode(log);
     this.truncated = log?.truncated ?? null;
@@ -106,6 +118,7 @@ export class NodeHost {
     const nodeOptions: NodeOptions = {
       ...options,
       log,
+      marks: this.#marks,
       counters: this.#counters,
       rejected: this.#rejected,
       restartsAlone: restartsAlone(options.topology.program, options.code),
@@ -152,7 +165,7 @@ export class NodeHost {
   #restart(): void {
     if (this.#isOver) return;
     const options = this.#options;
-    const life = orSystemError(options.disk, () => beginLife(options, this.#record));
+    const life = orSystemError(options.disk, () => beginLife(options, this.#record, this.#marks));
     if (life.kind === 'err') {
       options.onFailed('log', life.error);
       return;
@@ -187,7 +200,7 @@ function checkedVolume(options: HostOptions): Result<VolumeRecord, string> {
       `${disk.name} holds the state of another plan; carry it over with \`optimize migrate\``,
     );
   }
-  if (isDurable && !hasLog && (expectsData || (record?.starts ?? 0) > 0)) {
+  if (isDurable && !hasLog && (expectsData || record !== null)) {
     return err(
       `${disk.name} is empty, so the durable state of this node is lost; ${lostDiskRemedy}`,
     );
@@ -199,16 +212,28 @@ function checkedVolume(options: HostOptions): Result<VolumeRecord, string> {
 }
 
 /** Recovers the log, and makes the numbers of the next life durable before anyone can see them. */
-function beginLife(options: HostOptions, before: VolumeRecord): Result<Life, string> {
-  const opened = openLog(options);
+function beginLife(options: HostOptions, before: VolumeRecord, marks: Marks): Result<Life, string> {
+  const { disk, identity } = options;
+  const opened = openLog(options, before, marks);
   if (opened.kind === 'err') return opened;
   const log = opened.value;
-  const record = withNextLife(before, options.wallClockMs());
-  writeRecord(options.disk, record);
+  const tick = log?.log.flushed ?? 0;
+  // The first start creates `node.json` before it logs any tick.
+  if (tick > 0 && !disk.list().includes(VOLUME_FILE)) {
+    return err(`${disk.name}/${VOLUME_FILE} is missing; ${damagedFolderRemedy}`);
+  }
+  const record = withNextLife(before, options.wallClockMs(), tick);
+  marks.set(identity.index, { life: record.life, tick });
+  marks.create(disk);
+  writeRecord(disk, record);
   return ok({ record, log });
 }
 
-function openLog(options: HostOptions): Result<OpenLog | null, string> {
+function openLog(
+  options: HostOptions,
+  record: VolumeRecord,
+  marks: Marks,
+): Result<OpenLog | null, string> {
   const { topology, identity, code, disk, plan, durability, limits } = options;
   if (code.durable.length === 0) return ok(null);
   const relations = roleNamed(topology.program, identity.role)?.relations ?? [];
@@ -216,8 +241,11 @@ function openLog(options: HostOptions): Result<OpenLog | null, string> {
     const relation = relations.find(({ name }) => name === code.names[slot]);
     return factCodec(defined(relation, 'durable relations are declared').columns, topology);
   });
+  const last = lastDurableTick(disk, record, marks, identity.index);
+  if (last.kind === 'err') return last;
   const owner = { plan, node: identity.name };
-  return DurableLog.open({ disk, owner, codecs, durability, bytesMax: limits.logBytesMax });
+  const bytesMax = limits.logBytesMax;
+  return DurableLog.open({ disk, owner, codecs, durability, tickMin: last.value, bytesMax });
 }
 
 /** Turns an error of the operating system that `call` throws into a message for the user. */

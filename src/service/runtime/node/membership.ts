@@ -10,6 +10,9 @@
  * **A lost disk is noticed.** Each node records the volume id of each durable peer, and refuses any
  * other. A durable node evaluates nothing until a majority of its peers have recorded its id. Two
  * volumes of one node would need two majorities, and those have a peer in common.
+ *
+ * **An old copy is noticed** by each peer that has heard of a later start or a later durable tick
+ * (ADR 53).
  */
 import { defined } from '../../../base/assert.ts';
 import {
@@ -20,7 +23,8 @@ import {
 } from '../../../engine/exec/topology.ts';
 import { roleNamed } from '../../../language/ir/schema.ts';
 import type { ProcessIdentity, Refused } from '../../wire/handshake.ts';
-import { lacksLife, type VolumeRecord } from '../volume.ts';
+import type { Marks } from '../marks.ts';
+import { lacksLife, lacksTick, type VolumeRecord } from '../volume.ts';
 
 /** The node's `node.json`. */
 export interface VolumeStore {
@@ -33,6 +37,7 @@ export interface MembershipOptions {
   readonly topology: Topology;
   readonly identity: TopologyNode;
   readonly volume: VolumeStore;
+  readonly marks: Marks;
   /** True if this process may restart without its siblings (`exec/restarts-alone.ts`). */
   readonly restartsAlone: boolean;
   /** Called when the member is assembled, and when the node has joined. */
@@ -90,8 +95,9 @@ export class Membership {
   /** What this process tells its peers about itself. */
   get self(): ProcessIdentity {
     const { volume, restartsAlone } = this.#options;
-    const { id, life, earlierLives } = volume.read();
-    return { incarnation: this.#incarnation, life, earlierLives, volume: id, restartsAlone };
+    const { id, life, earlierLives, earlierTicks } = volume.read();
+    const incarnation = this.#incarnation;
+    return { incarnation, life, earlierLives, earlierTicks, volume: id, restartsAlone };
   }
 
   /** True once all processes of the member have agreed on this incarnation. */
@@ -168,6 +174,8 @@ export class Membership {
       onOutdated(`${peer.name} knew this node with another folder, so its durable state is lost`);
     } else if (reason === 'stale-process') {
       onOutdated(`${peer.name} has seen a later start of this node, so this folder is an old copy`);
+    } else if (reason === 'lost-writes') {
+      onOutdated(`${peer.name} has seen later writes of this node, so this folder is an old copy`);
     }
   }
 
@@ -190,7 +198,7 @@ export class Membership {
 
   #checkVolume(peer: TopologyNode, process: ProcessIdentity): Refused | null {
     const { volume: id, life } = process;
-    const { topology, volume } = this.#options;
+    const { topology, volume, marks } = this.#options;
     const { peers } = volume.read();
     const known = Object.hasOwn(peers, peer.name) ? peers[peer.name] : undefined;
     if (known !== undefined && known.volume !== id) {
@@ -201,6 +209,10 @@ export class Membership {
     const latest = known?.life ?? this.#latest.get(peer.index) ?? 0;
     if (life < latest || lacksLife(process, known?.life ?? -1)) {
       return { reason: 'stale-process', detail: `${peer.name} is at life ${latest}, not ${life}` };
+    }
+    const mark = marks.get(peer.index);
+    if (mark !== null && lacksTick(process, mark)) {
+      return { reason: 'lost-writes', detail: `${peer.name} had reached tick ${mark.tick}` };
     }
     this.#latest.set(peer.index, life);
     if (known?.life === life || !isDurable(topology, peer)) return null;

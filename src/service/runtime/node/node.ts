@@ -34,9 +34,10 @@ import { programCodecs } from '../../wire/program-codecs.ts';
 import type { Ping, Probe, Reply } from '../../wire/signals.ts';
 import type { Address, Clock, Dial, Stream, StreamEvents } from '../../wire/stream.ts';
 import type { RuntimeLimits } from '../limits.ts';
-import type { DurableLog } from '../log/durable-log.ts';
+import type { Durability, DurableLog } from '../log/durable-log.ts';
 import type { Image } from '../log/log-files.ts';
 import type { Logger } from '../logger.ts';
+import type { Marks } from '../marks.ts';
 import type { Counters, NodeStatus, Timings } from '../status.ts';
 import { InboundConnections } from '../transport/inbound.ts';
 import { Link } from '../transport/link.ts';
@@ -71,6 +72,8 @@ export interface NodeOptions {
   readonly makeEvaluator?: EvaluatorFactory | undefined;
   readonly plan: string;
   readonly volume: VolumeStore;
+  readonly marks: Marks;
+  readonly durability: Durability;
   readonly restartsAlone: boolean;
   readonly counters: Counters;
   /** The slots of the commands that a replica has rejected. They outlast a restart in place. */
@@ -133,6 +136,7 @@ export class Node {
   #phase: 'waiting' | 'running' | 'stopping' | 'ended' = 'waiting';
   #idleRounds = 0;
   #isPolling = false;
+  #isAnnouncing = false;
   #wasPaused = false;
   #lastWave = 0;
   #addresses: readonly (Address | null)[] | null = null;
@@ -183,6 +187,10 @@ export class Node {
       onPeer: (peer) => this.#dial(peer),
       isSwamped: ({ index }) => this.#links[index]?.isSwamped === true,
       onMessage,
+      onMark: ({ index }, mark) => {
+        options.marks.set(index, mark);
+        this.#schedule();
+      },
       onRequest: (channel, fact, bytes) =>
         this.#admission.offer({ kind: 'message', channel, fact }, bytes),
       onSignal: (signal, reply) => this.#handleSignal(signal, reply),
@@ -435,7 +443,8 @@ export class Node {
 
   #processInbox(): void {
     this.#isScheduled = false;
-    if (this.#phase === 'ended') return;
+    // The marks of peers are written before this node acts on the messages behind them.
+    if (this.#phase === 'ended' || !this.#writeMarks(false)) return;
     const { isPaused } = this.#lease;
     if (isPaused && !this.#wasPaused) this.#counters.pauses += 1;
     this.#wasPaused = isPaused;
@@ -546,12 +555,40 @@ export class Node {
   }
 
   #handleFlushed(tick: number): void {
-    const { clock, timings, log } = this.#options;
+    const { clock, timings, log, marks, identity, volume, durability } = this.#options;
     const now = clock.now();
     this.#counters.flushes += 1;
     timings.flush(now - (this.#flushBegan ?? now));
     this.#flushBegan = tick === log?.appended ? null : now;
+    marks.set(identity.index, { life: volume.read().life, tick });
+    if (!this.#writeMarks(durability === 'each')) return;
     this.#release(tick);
+    this.#announceSoon();
+  }
+
+  /** Returns false if the marks could not be written. The node has then ended. */
+  #writeMarks(isFlushed: boolean): boolean {
+    const { marks } = this.#options;
+    try {
+      marks.write();
+      if (isFlushed) marks.flush();
+      return true;
+    } catch (thrown) {
+      if (!(thrown instanceof Error)) throw thrown;
+      this.abort('disk', `writing to disk failed: ${thrown.message}`);
+      return false;
+    }
+  }
+
+  /** Tells the last durable tick also to the peers that get no messages, such as a standby leader. */
+  #announceSoon(): void {
+    if (this.#isAnnouncing) return;
+    this.#isAnnouncing = true;
+    this.#options.clock.after(this.#options.limits.announceMs, () => {
+      this.#isAnnouncing = false;
+      for (const link of this.#peerLinks) link.announce();
+      this.#flush();
+    });
   }
 
   /** Sends, in their original order, the messages that waited for `tick` to be durable. */
@@ -619,6 +656,7 @@ export class Node {
   #housekeep(): void {
     if (this.#isEnded()) return;
     this.#inbound.housekeep();
+    void this.#options.marks.flushInBackground();
     for (const link of this.#peerLinks) link.housekeep();
     this.#applyBackPressure();
     this.#options.clock.after(this.#options.limits.housekeepingMs, () => this.#housekeep());
@@ -632,7 +670,7 @@ export class Node {
   }
 
   #end(): void {
-    if (this.#isEnded()) return;
+    if (this.#isEnded() || !this.#writeMarks(true)) return;
     this.#close();
     this.#options.log?.close();
     this.#onStopped?.();

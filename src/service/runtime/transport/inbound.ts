@@ -40,6 +40,7 @@ import type { Clock, Stream, StreamEvents } from '../../wire/stream.ts';
 import { WireFault } from '../../wire/wire-fault.ts';
 import type { RuntimeLimits } from '../limits.ts';
 import type { Logger } from '../logger.ts';
+import type { Mark } from '../marks.ts';
 import type { Membership } from '../node/membership.ts';
 import type { Counters } from '../status.ts';
 import { ClientPort, findClientPort } from './client-port.ts';
@@ -61,6 +62,8 @@ export interface InboundOptions {
   /** Called instead of `onMessage` for a message from a client, with its encoded size. */
   readonly onRequest: (channel: string, fact: Fact, bytes: number) => void;
   readonly onSignal: (signal: Ping | Probe, reply: (reply: Reply) => void) => void;
+  /** Called when a node has announced its last durable tick. */
+  readonly onMark?: (peer: TopologyNode, mark: Mark) => void;
   /** Called when another node has connected. */
   readonly onPeer: (peer: TopologyNode) => void;
   /**
@@ -281,7 +284,9 @@ export class InboundConnections {
     switch (peer.kind) {
       case 'node': {
         if (tag < CHANNEL_0) {
-          this.#handleSignal(connection, peer.sender, readSignal(tag, payload));
+          const { node, life } = peer.sender;
+          if (tag === TAG.mark) this.#options.onMark?.(node, { life, tick: readSequence(payload) });
+          else this.#handleSignal(connection, peer.sender, readSignal(tag, payload));
           return true;
         }
         const channel = this.#deliver(connection, tag, payload);

@@ -32,6 +32,7 @@ import { type Ping, type Probe, type Reply, readReply, writeSignal } from '../..
 import type { Address, Clock, Dial, Stream } from '../../wire/stream.ts';
 import { WireFault } from '../../wire/wire-fault.ts';
 import type { RuntimeLimits } from '../limits.ts';
+import type { DurableLog } from '../log/durable-log.ts';
 import type { Logger } from '../logger.ts';
 import type { Counters } from '../status.ts';
 import { RetransmitBuffer } from './retransmit-buffer.ts';
@@ -42,6 +43,8 @@ export interface LinkOptions {
   readonly from: () => NodeSender;
   /** Name of the receiving node. */
   readonly to: string;
+  /** The sender's log, or null if it has none. */
+  readonly log: Pick<DurableLog, 'flushed'> | null;
   readonly limits: RuntimeLimits;
   readonly dial: Dial;
   readonly clock: Clock;
@@ -83,6 +86,8 @@ export class Link {
   #peerLife: number | null = null;
   /** Sequence number of the last reliable message sent to the process `#peerLife`. */
   #lastSent = 0;
+  /** The last durable tick that was announced on this connection. */
+  #announced = 0;
   /** True if the backlog is so long that lossy messages are dropped. */
   #isSlow = false;
   /**
@@ -151,6 +156,7 @@ export class Link {
   /** Buffers a message until the next `flush`, or counts it as dropped. Throws `EncodeFault`. */
   send(channel: ChannelCodec, fact: Fact): void {
     if (this.#dropIfUnsendable(channel, 1)) return;
+    this.announce();
     const start = this.#out.at;
     const bytesMax = this.#options.limits.frameBytesMax;
     writeMessage(this.#out, channel, fact, { client: null, bytesMax });
@@ -160,9 +166,21 @@ export class Link {
   /** Like `send`, for `count` messages that are already encoded. Copies the frames. */
   sendFrames(channel: ChannelCodec, frames: Uint8Array, count: number): void {
     if (this.#dropIfUnsendable(channel, count)) return;
+    this.announce();
     const start = this.#out.at;
     this.#out.raw(frames);
     this.#recordWritten(channel, start, count);
+  }
+
+  /**
+   * Buffers the number of the last durable tick, unless the peer has it. It precedes the messages
+   * that may depend on that tick, so whoever acts on them would notice its loss (ADR 53).
+   */
+  announce(): void {
+    const tick = this.#options.log?.flushed ?? 0;
+    if (tick === this.#announced || this.#state !== 'open') return;
+    this.#announced = tick;
+    writeSequenceFrame(this.#out, TAG.mark, tick);
   }
 
   /** Sends a signal behind the buffered messages, or drops it if the link is not open. */
@@ -343,6 +361,8 @@ export class Link {
     counters.resent += Math.max(0, this.#lastSent - first + 1);
     this.#lastSent = this.#unacked.last;
     writeSequenceFrame(this.#out, TAG.resume, first);
+    this.#announced = 0;
+    this.announce();
     for (const piece of pieces) this.#out.raw(piece);
     this.flush();
     this.#options.onChange();

@@ -188,7 +188,7 @@ export function readDurableRelation(
       const member = join(folder, 'data', `${roleName}-${identity.member}`);
       const [part = ''] = readdirSync(member);
       const disk = folderDisk(join(member, part));
-      const read = recover(disk, { plan, node: identity.name }, codecs);
+      const read = recover(disk, { plan, node: identity.name }, codecs, 0);
       if (read.kind === 'err') throw new Error(read.error);
       return read.value.image?.[names.indexOf(relationName)] ?? [];
     });

@@ -102,6 +102,27 @@ const disk: readonly Mutant[] = [
     testFile: unit('membership'),
   },
   {
+    name: 'a lost tail is mistaken for a torn write',
+    file: 'src/service/runtime/log/recovery.ts',
+    edits: edit('recovery.tick < tickMin', 'recovery.tick < 0'),
+    test: 'whose damage looks like a torn write',
+    testFile: unit('lost-data'),
+  },
+  {
+    name: 'the marks of peers stay in memory',
+    file: 'src/service/runtime/node/node.ts',
+    edits: edit(' || !this.#writeMarks(false)', ''),
+    test: 'any one peer that it sends to refuses the copy',
+    testFile: unit('lost-data'),
+  },
+  {
+    name: 'a peer that gets no messages gets no marks',
+    file: 'src/service/runtime/node/node.ts',
+    edits: edit('    this.#announceSoon();\n', ''),
+    test: 'any one peer that it sends to refuses the copy',
+    testFile: unit('lost-data'),
+  },
+  {
     name: 'a new volume of a known peer is accepted',
     file: 'src/service/runtime/node/membership.ts',
     edits: edit('known.volume !== id', 'known.volume === undefined'),

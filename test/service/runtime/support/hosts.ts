@@ -10,7 +10,14 @@ export const silentLogger: Logger = { info: ignore, warn: ignore, error: ignore 
 /** Lets every peer connect to a process with this life. */
 export function openMembership(life: number): InboundOptions['membership'] {
   return {
-    self: { incarnation: 0, life, earlierLives: [], volume: 'volume', restartsAlone: false },
+    self: {
+      incarnation: 0,
+      life,
+      earlierLives: [],
+      earlierTicks: [],
+      volume: 'volume',
+      restartsAlone: false,
+    },
     checkClient: () => null,
     checkHello: () => null,
     handleAccepted: ignore,

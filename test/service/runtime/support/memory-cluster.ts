@@ -7,6 +7,7 @@ import { at, defined } from '../../../../src/base/assert.ts';
 import { Prng } from '../../../../src/base/prng.ts';
 import { compileRole, defaultCompileOptions } from '../../../../src/engine/exec/compile.ts';
 import type { EvaluatorFactory } from '../../../../src/engine/exec/evaluator.ts';
+import type { NodeCode } from '../../../../src/engine/exec/node-code.ts';
 import {
   type Topology,
   type TopologyNode,
@@ -90,6 +91,7 @@ export class MemoryCluster {
   readonly load: LoadGenerator;
   readonly #clock = new TestClock();
   readonly #limits: RuntimeLimits;
+  readonly #codes = new Map<string, NodeCode>();
   readonly #addresses: readonly Address[];
   readonly #makeEvaluator: EvaluatorFactory | undefined;
 
@@ -176,19 +178,22 @@ export class MemoryCluster {
     return { topology, plan: 'plan', limits: this.#limits, clock: this.#clock, dial, prng };
   }
 
-  #nodeOf(identity: TopologyNode, process: MemoryProcess): NodeHost {
+  #codeOf(name: string): NodeCode {
     const { program, members } = this.topology;
-    const role = defined(roleNamed(program, identity.role), 'a role');
+    const role = defined(roleNamed(program, name), 'a role');
+    const options = { ...defaultCompileOptions, members, limits: this.#limits.exec };
+    const code = this.#codes.get(name) ?? compileRole(program, role, options);
+    this.#codes.set(name, code);
+    return code;
+  }
+
+  #nodeOf(identity: TopologyNode, process: MemoryProcess): NodeHost {
     const shared = this.#shared(identity.index);
     return openHost({
       ...shared,
       identity,
       makeEvaluator: this.#makeEvaluator,
-      code: compileRole(program, role, {
-        ...defaultCompileOptions,
-        members,
-        limits: this.#limits.exec,
-      }),
+      code: this.#codeOf(identity.role),
       disk: process.disk,
       durability: 'none',
       wallClockMs: this.#clock.now,

@@ -16,7 +16,7 @@ export interface MemoryDisk extends Disk {
   freeBytes: number;
   /**
    * Returns the disk after a power failure. `keep(n)` returns how many of a file's n unflushed
-   * bytes survive.
+   * bytes survive. An overwrite counts as one byte.
    */
   readonly crash: (keep: (unflushed: number) => number) => MemoryDisk;
 }
@@ -43,6 +43,9 @@ export function memoryDisk(before: ReadonlyMap<string, Buffer> = new Map()): Mem
     };
     return {
       appendBlocking: appendNow,
+      overwriteBlocking: (bytes) => {
+        content.all = Buffer.from(bytes);
+      },
       syncBlocking: syncNow,
       append: async (bytes) => {
         const copy = Buffer.from(bytes);
@@ -77,7 +80,8 @@ export function memoryDisk(before: ReadonlyMap<string, Buffer> = new Map()): Mem
       const surviving = new Map<string, Buffer>();
       for (const [name, { safe, all }] of files) {
         const unflushed = all.length - safe.length;
-        surviving.set(name, all.subarray(0, safe.length + (unflushed > 0 ? keep(unflushed) : 0)));
+        if (unflushed > 0) surviving.set(name, all.subarray(0, safe.length + keep(unflushed)));
+        else surviving.set(name, all.equals(safe) || keep(1) > 0 ? all : safe);
       }
       return memoryDisk(surviving);
     },

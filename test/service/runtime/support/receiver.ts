@@ -93,6 +93,7 @@ export function linkOn(
   options: Partial<LinkOptions> = {},
 ): Link {
   const link = new Link({
+    log: null,
     plan,
     from: () => ({ kind: 'node', role: 'source', member: 1, part: 0, ...openMembership(7).self }),
     to: 'sink',

@@ -12,12 +12,17 @@ pub struct Disk {
     pub name: String,
 }
 
+/// An older copy of the folder is no remedy, because it has lost state too.
+const DAMAGED_FOLDER_REMEDY: &str = "leave this node stopped; a member that has lost state could break earlier promises (docs/operations.md#a-damaged-folder)";
+
 /// Why a folder cannot be used.
 #[derive(Debug)]
 pub enum FolderError {
     System(io::Error),
     /// A message for the user.
     Contents(String),
+    /// What is damaged or missing, without the remedy.
+    Damaged(String),
 }
 
 impl From<io::Error> for FolderError {
@@ -36,6 +41,7 @@ impl Disk {
         match error.into() {
             FolderError::System(error) => format!("cannot use {}: {error}", self.name),
             FolderError::Contents(message) => message,
+            FolderError::Damaged(problem) => format!("{problem}; {DAMAGED_FOLDER_REMEDY}"),
         }
     }
 

@@ -8,12 +8,13 @@ use crate::event::{Event, Events};
 use crate::log::{Log, LogOptions};
 use crate::logger::Logger;
 use crate::manifest::Manifest;
+use crate::marks::{Mark, Marks};
 use crate::net::Listener;
 use crate::net::tls::Tls;
 use crate::node::{EndReason, Env, Node};
 use crate::settings::{Address, OnFault, Settings};
 use crate::supervisor::{Supervisor, ToNode};
-use crate::volume::{LOST_DISK_REMEDY, Tenant, Volume};
+use crate::volume::{self, LOST_DISK_REMEDY, Tenant, Volume};
 use crate::{Failure, FailureKind, metrics};
 use serde_json::json;
 use std::future::poll_fn;
@@ -145,6 +146,9 @@ async fn open(
         tls: tls.map_err(|error| FailureKind::Bug.because(error))?,
         volume: Volume::open(&disk, tenant)
             .map_err(|error| FailureKind::Log.because(disk.describe(error)))?,
+        marks: Marks::read(&disk, manifest.nodes.len())
+            .map_err(|error| FailureKind::Log.because(disk.describe(error)))?,
+        durable_tick: 0,
         disk,
         clock: Clock::new(),
         jitter: Jitter(settings.seed + me.index as u64),
@@ -166,19 +170,32 @@ fn begin_life(program: Program, mut env: Env) -> Result<(Node, Option<String>), 
     let unusable = |error: FolderError| FailureKind::Log.because(env.disk.describe(error));
     let (mut log, mut recovered, mut truncated) = (None, None, None);
     if !role.durable.is_empty() {
+        let last = env.volume.last_durable_tick(&env.disk, env.marks.get(me.index));
         let options = LogOptions {
             disk: &env.disk,
             plan: &manifest.plan,
             node: &me.name,
             shapes: &role.durable,
             durability: settings.durability,
+            tick_min: last.map_err(unusable)?,
             bytes_max: limits.log_bytes_max,
         };
         let (opened, found) = Log::open(options, &env.events).map_err(unusable)?;
         (log, recovered, truncated) = (Some(opened), found.image, found.truncated);
     }
+    let tick = log.as_ref().map_or(0, |log| log.flushed);
+    // The first start creates `node.json` before it logs any tick.
+    if tick > 0 && !env.disk.path(volume::FILE).exists() {
+        let problem = format!("{}/{} is missing", env.disk.name, volume::FILE);
+        return Err(unusable(FolderError::Damaged(problem)));
+    }
+    let mut next = env.volume.clone();
+    next.begin_next_life(tick);
+    env.durable_tick = tick;
+    env.marks.set(me.index, Mark { life: next.life, tick });
+    env.marks.create(&env.disk).map_err(|error| unusable(error.into()))?;
     env.volume
-        .update(&env.disk, Volume::begin_next_life)
+        .update(&env.disk, |volume| *volume = next)
         .map_err(|error| unusable(error.into()))?;
     let limits = evaluator::Limits {
         ticks: limits.exec.settle_ticks_max,

@@ -9,6 +9,7 @@ mod host;
 mod log;
 mod logger;
 mod manifest;
+mod marks;
 mod metrics;
 mod net;
 mod node;

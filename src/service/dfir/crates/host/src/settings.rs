@@ -74,6 +74,7 @@ pub struct Limits {
     pub ack_bytes: usize,
     pub housekeeping_ms: f64,
     pub poll_ms: f64,
+    pub announce_ms: f64,
     pub ping_ms: f64,
     pub pong_ms: f64,
     pub admission_ms: f64,

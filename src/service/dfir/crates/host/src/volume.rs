@@ -4,14 +4,18 @@
 use crate::clock::wall_clock_ms;
 use crate::disk::{Disk, FolderError};
 use crate::log::parse_file_name;
+use crate::marks::{self, Mark};
 use crate::net::tls::random_bytes;
 use crate::wire::control::Process;
+use crc32c::crc32c;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::io;
 
-const FILE: &str = "node.json";
-const SCHEMA: &str = "compart/node@1";
+pub const FILE: &str = "node.json";
+const SCHEMA: &str = "compart/node@2";
+/// Begins the last member of the file, which holds the checksum of all earlier bytes.
+const CHECKSUM_KEY: &str = ",\n  \"checksum\": ";
 /// A folder remembers this many earlier lives, which must fit in a handshake.
 const EARLIER_LIVES_MAX: usize = 100;
 
@@ -27,6 +31,7 @@ pub struct Volume {
     pub starts: u64,
     pub life: i64,
     pub earlier_lives: Vec<i64>,
+    pub earlier_ticks: Vec<i64>,
     pub incarnation: i64,
     pub has_joined: bool,
     pub retired: Option<String>,
@@ -57,9 +62,9 @@ impl Volume {
         let has_log = files.iter().any(|file| parse_file_name(file).is_some());
         let mut found = None;
         if files.iter().any(|file| file == FILE) {
-            let parsed = serde_json::from_slice::<Volume>(&std::fs::read(disk.path(FILE))?);
-            let Some(record) = parsed.ok().filter(|record| record.schema == SCHEMA) else {
-                return refuse(format!("/{FILE} is damaged; restore the folder from a copy"));
+            let Some(record) = parse(&std::fs::read(disk.path(FILE))?) else {
+                let problem = "is damaged, or was written by another version of compart";
+                return Err(FolderError::Damaged(format!("{}/{FILE} {problem}", disk.name)));
             };
             if record.node != node {
                 return refuse(format!(
@@ -75,10 +80,7 @@ impl Volume {
             }
             found = Some(record).filter(|record| record.plan == plan);
         }
-        if is_durable
-            && !has_log
-            && (expects_data || found.as_ref().is_some_and(|record| record.starts > 0))
-        {
+        if is_durable && !has_log && (expects_data || found.is_some()) {
             return refuse(format!(
                 " is empty, so the durable state of this node is lost; {LOST_DISK_REMEDY}"
             ));
@@ -104,26 +106,54 @@ impl Volume {
     pub fn update(&mut self, disk: &Disk, change: impl FnOnce(&mut Volume)) -> io::Result<()> {
         let mut changed = self.clone();
         change(&mut changed);
-        disk.replace(
-            FILE,
-            ".new",
-            (serde_json::to_string_pretty(&changed)? + "\n").as_bytes(),
-            true,
-        )?;
+        let text = serde_json::to_string_pretty(&changed)?;
+        let body = &text[..text.len() - "\n}".len()];
+        disk.replace(FILE, ".new", with_checksum(body).as_bytes(), true)?;
         *self = changed;
         Ok(())
     }
 
-    /// Lives follow the clock, so that two copies of one folder begin different ones.
-    pub fn begin_next_life(&mut self) {
+    /// Lives follow the clock, so that two copies of one folder begin different ones. `tick` is the
+    /// last tick that was recovered.
+    pub fn begin_next_life(&mut self, tick: u64) {
         if self.life >= 0 {
             self.earlier_lives.push(self.life);
+            self.earlier_ticks.push(tick as i64);
         }
-        self.earlier_lives.drain(..self.earlier_lives.len().saturating_sub(EARLIER_LIVES_MAX));
+        for list in [&mut self.earlier_lives, &mut self.earlier_ticks] {
+            list.drain(..list.len().saturating_sub(EARLIER_LIVES_MAX));
+        }
         self.life = (self.life + 1).max(wall_clock_ms().round() as i64);
         self.starts += 1;
         self.incarnation += 1;
     }
+
+    /// Returns the last tick that the folder itself knows to have been durable.
+    pub fn last_durable_tick(&self, disk: &Disk, mark: Option<Mark>) -> Result<u64, FolderError> {
+        if mark.is_none() && self.starts > 0 {
+            let problem = format!("{}/{} is missing or damaged", disk.name, marks::FILE);
+            return Err(FolderError::Damaged(problem));
+        }
+        let recovered = self.earlier_ticks.last().map_or(0, |&tick| tick as u64);
+        Ok(recovered.max(mark.map_or(0, |mark| mark.tick)))
+    }
+}
+
+fn with_checksum(body: &str) -> String {
+    format!("{body}{CHECKSUM_KEY}{}\n}}\n", crc32c(body.as_bytes()))
+}
+
+fn parse(bytes: &[u8]) -> Option<Volume> {
+    let text = std::str::from_utf8(bytes).ok()?;
+    let (body, _) = text.rsplit_once(CHECKSUM_KEY)?;
+    let record: Volume = serde_json::from_str(text).ok()?;
+    (with_checksum(body) == text && record.schema == SCHEMA).then_some(record)
+}
+
+/// Returns true if a folder lacks a tick that a peer has heard of from one of its earlier lives.
+pub fn lacks_tick(Process { earlier_lives, earlier_ticks, .. }: &Process, known: Mark) -> bool {
+    let mut lives = earlier_lives.iter().zip(earlier_ticks);
+    lives.any(|(&life, &recovered)| life == known.life && recovered < known.tick as i64)
 }
 
 /// Returns true if a process runs on an old copy of its folder, which has no record of the life

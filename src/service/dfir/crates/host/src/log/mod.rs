@@ -47,6 +47,8 @@ pub struct LogOptions<'a> {
     /// One shape for each durable relation.
     pub shapes: &'a [Shape],
     pub durability: Durability,
+    /// A tick that is known to have been durable. A log that ends earlier is refused.
+    pub tick_min: u64,
     /// A snapshot replaces the log once that exceeds both this size and twice the last snapshot.
     pub bytes_max: usize,
 }
@@ -84,9 +86,9 @@ pub struct Log {
 impl Log {
     /// Recovers from disk and starts a new file. Group commit reports each write to `events`.
     pub fn open(options: LogOptions, events: &Events) -> Result<(Log, Recovered), FolderError> {
-        let LogOptions { disk, plan, node, shapes, durability, bytes_max } = options;
+        let LogOptions { disk, plan, node, shapes, durability, tick_min, bytes_max } = options;
         let owner = format!(r#"{{"plan":{},"node":{}}}"#, json!(plan), json!(node));
-        let recovered = recovery::recover(disk, &owner, shapes)?;
+        let recovered = recovery::recover(disk, &owner, shapes, tick_min)?;
         let tick = recovered.tick;
         let mut header = [MAGIC, &[0; record::HEADER], owner.as_bytes()].concat();
         record::seal(&mut header[MAGIC.len()..]);

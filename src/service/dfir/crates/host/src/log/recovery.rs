@@ -18,8 +18,14 @@ pub struct Recovered {
     pub truncated: Option<String>,
 }
 
-/// Reads the durable state. `owner` is the text that the files must begin with.
-pub fn recover(disk: &Disk, owner: &str, shapes: &[Shape]) -> Result<Recovered, FolderError> {
+/// Reads the durable state, which must include the tick `tick_min`. `owner` is the text that the
+/// files must begin with.
+pub fn recover(
+    disk: &Disk,
+    owner: &str,
+    shapes: &[Shape],
+    tick_min: u64,
+) -> Result<Recovered, FolderError> {
     let mut files: Vec<_> = disk.list()?.iter().filter_map(|name| parse_file_name(name)).collect();
     files.sort_by_key(|&(_, tick)| tick);
     let ticks_of = |kind| files.iter().filter(move |file| file.0 == kind).map(|file| file.1);
@@ -34,10 +40,7 @@ pub fn recover(disk: &Disk, owner: &str, shapes: &[Shape]) -> Result<Recovered, 
         _ => None,
     };
     if let Some(file) = missing {
-        return Err(FolderError::Contents(format!(
-            "{}/{file} is missing; restore the folder from a copy",
-            disk.name
-        )));
+        return Err(FolderError::Damaged(format!("{}/{file} is missing", disk.name)));
     }
     let image = shapes.iter().map(|_| HashMap::new()).collect();
     let mut recovery =
@@ -48,6 +51,11 @@ pub fn recover(disk: &Disk, owner: &str, shapes: &[Shape]) -> Result<Recovered, 
     let mut truncated = None;
     for (at, &tick) in logs.iter().enumerate() {
         truncated = recovery.read_log(tick, at + 1 == logs.len())?;
+    }
+    if recovery.tick < tick_min {
+        let end =
+            format!("the log ends at tick {}, but tick {tick_min} was durable", recovery.tick);
+        return Err(FolderError::Damaged(format!("{} has lost data: {end}", disk.name)));
     }
     let is_empty = snapshot.is_none() && recovery.tick == 0;
     let image = (!is_empty).then(|| recovery.image.into_iter().map(in_order_of_addition).collect());
@@ -227,6 +235,6 @@ impl Recovery<'_> {
 
     fn corruption(&self, at: usize, reason: &str) -> FolderError {
         let problem = format!("{}/{} is corrupt at byte {at}: {reason}", self.disk.name, self.file);
-        FolderError::Contents(format!("{problem}; restore the folder from a copy"))
+        FolderError::Damaged(problem)
     }
 }

@@ -4,9 +4,11 @@
 use super::waves::Waiter;
 use super::{EndReason, Env, InputKind, Node, Phase};
 use crate::FailureKind;
+use crate::clock::NEVER;
 use crate::evaluator::{Fault, Input, Outcome, Outgoing};
 use crate::log::{Log, Write};
-use crate::settings::{Batching, OnFault};
+use crate::marks::Mark;
+use crate::settings::{Batching, Durability, OnFault};
 use crate::wire::control::Probe;
 use crate::wire::frames::MESSAGE_BYTES_MAX;
 use serde_json::json;
@@ -199,6 +201,12 @@ impl Node {
         let flushed = log.flushed;
         self.env.counters.flushes += 1;
         self.env.timings.flush.observe(self.env.clock.now() - self.flush_began);
+        self.env.durable_tick = flushed;
+        self.env.marks.set(self.env.me.index, Mark { life: self.env.volume.life, tick: flushed });
+        self.write_marks(self.env.settings.durability == Durability::Each);
+        if self.announce_deadline == NEVER {
+            self.announce_deadline = self.env.clock.after(self.env.limits.announce_ms);
+        }
         while !self.is_ended() && self.held.front().is_some_and(|&(tick, _)| tick <= flushed) {
             match self.held.pop_front() {
                 Some((_, Held::Messages(outcome, messages))) => {

@@ -8,6 +8,7 @@ use super::waves::Waiter;
 use super::{Env, InputKind, Node};
 use crate::clock::{NEVER, Time};
 use crate::manifest::Path;
+use crate::marks::Mark;
 use crate::net::socket::Socket;
 use crate::net::stream::Stream;
 use crate::net::tls::{covers_clients, node_identity};
@@ -354,6 +355,10 @@ impl Node {
             match (peer, tag) {
                 (Peer::Node(_) | Peer::Clients(_), CHANNEL_0..) => {
                     self.handle_message(at, tag - CHANNEL_0, payload)?
+                }
+                (Peer::Node(node), control::MARK) => {
+                    let life = self.inbound.senders[node].life.expect("the node has said hello");
+                    self.env.marks.set(node, Mark { life, tick: control::read_sequence(payload)? });
                 }
                 (Peer::Node(node), _) => {
                     self.handle_signal(at, node, Signal::read(tag, payload)?)?

@@ -53,6 +53,8 @@ pub struct Link {
     /// The latest process of the peer, and the last reliable message that was sent to it.
     peer_life: Option<i64>,
     last_sent: u64,
+    /// The last durable tick that was announced on this connection.
+    announced: u64,
     /// The bytes that had left at the last housekeeping round with progress, and its time.
     drained: u64,
     drained_at: Time,
@@ -113,6 +115,7 @@ impl Link {
             env.counters.dropped += 1;
             return;
         }
+        self.announce(env);
         let start = self.out.len();
         write_message(&mut self.out, channel, fact, env.limits.frame_bytes_max);
         self.sent_bytes += (self.out.len() - start) as u64;
@@ -124,6 +127,16 @@ impl Link {
             } else {
                 self.out.truncate(start);
             }
+        }
+    }
+
+    /// Buffers the number of the last durable tick, unless the peer has it. It precedes the messages
+    /// that may depend on that tick, so whoever acts on them would notice its loss (ADR 53).
+    #[inline]
+    pub fn announce(&mut self, env: &Env) {
+        if self.announced != env.durable_tick && self.is_open() {
+            self.announced = env.durable_tick;
+            control::write_sequence(&mut self.out, control::MARK, self.announced);
         }
     }
 
@@ -211,6 +224,8 @@ impl Link {
         (self.state, self.deadline, self.problem) = (State::Open, NEVER, None);
         (self.failures, self.patience, self.last_sent) = (0, 1.0, self.unacked.last);
         control::write_sequence(&mut self.out, control::RESUME, self.unacked.discarded + 1);
+        self.announced = 0;
+        self.announce(env);
         self.out.extend_from_slice(self.unacked.frames());
         self.flush();
         Ok(())

@@ -5,7 +5,7 @@
 //! nothing until a majority of its peers have recorded the id of its volume.
 
 use super::{EndReason, Env, Node};
-use crate::volume::{PeerVolume, Volume, lacks_life};
+use crate::volume::{PeerVolume, Volume, lacks_life, lacks_tick};
 use crate::wire::control::{Process, Refused};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -47,6 +47,7 @@ impl Node {
             incarnation: self.membership.incarnation,
             life: volume.life,
             earlier_lives: volume.earlier_lives.clone(),
+            earlier_ticks: volume.earlier_ticks.clone(),
             volume: volume.id.clone(),
             restarts_alone: role.restarts_alone,
         }
@@ -120,6 +121,7 @@ impl Node {
                 "knew this node with another folder, so its durable state is lost"
             }
             "stale-process" => "has seen a later start of this node, so this folder is an old copy",
+            "lost-writes" => "has seen later writes of this node, so this folder is an old copy",
             _ => return,
         };
         self.abort(
@@ -168,6 +170,10 @@ impl Node {
                 "stale-process",
                 format!("{name} is at life {latest}, not {life}"),
             ));
+        }
+        if let Some(mark) = self.env.marks.get(peer).filter(|&mark| lacks_tick(process, mark)) {
+            let detail = format!("{name} had reached tick {}", mark.tick);
+            return Err(Refused::new("lost-writes", detail));
         }
         self.membership.latest.insert(peer, life);
         if known == Some(life) || !manifest.is_durable(&manifest.nodes[peer]) {

@@ -23,6 +23,7 @@ use crate::event::Events;
 use crate::log::Log;
 use crate::logger::Logger;
 use crate::manifest::{Manifest, NodeInfo, Role};
+use crate::marks::Marks;
 use crate::metrics::Timings;
 use crate::net::socket::Socket;
 use crate::net::tls::Tls;
@@ -56,6 +57,9 @@ pub struct Env {
     pub tls: Option<Tls>,
     pub disk: Disk,
     pub volume: Volume,
+    pub marks: Marks,
+    /// The last tick of the node's own log that is durable.
+    pub durable_tick: u64,
     pub clock: Clock,
     pub jitter: Jitter,
     pub logger: Logger,
@@ -147,6 +151,7 @@ pub struct Node {
     connect_deadline: Time,
     housekeeping_deadline: Time,
     poll_deadline: Time,
+    announce_deadline: Time,
     drain_deadline: Time,
 }
 
@@ -181,6 +186,7 @@ impl Node {
             connect_deadline: NEVER,
             housekeeping_deadline: NEVER,
             poll_deadline: NEVER,
+            announce_deadline: NEVER,
             drain_deadline: NEVER,
             env,
         };
@@ -212,6 +218,8 @@ impl Node {
             self.poll_link(peer);
         }
         self.poll_inbound();
+        // The marks of peers are written before this node acts on the messages behind them.
+        self.write_marks(false);
         if has_alarm && !self.is_ended() {
             self.check_deadlines();
         }
@@ -228,7 +236,7 @@ impl Node {
     /// Stops gracefully: ignores clients and timers, and finishes pending work within `drain_ms`.
     pub fn stop(&mut self) {
         match self.phase {
-            Phase::Waiting => self.close(),
+            Phase::Waiting => self.finish(),
             Phase::Running => {
                 self.phase = Phase::Stopping;
                 self.timers = Timers::default();
@@ -353,6 +361,11 @@ impl Node {
             self.is_impatient = true;
             self.advance();
         }
+        // Peers that get no messages, such as a standby leader, hear of the last durable tick too.
+        if self.env.clock.is_due(&mut self.announce_deadline) {
+            self.links.iter_mut().for_each(|link| link.announce(&self.env));
+            self.flush();
+        }
         if self.env.clock.is_due(&mut self.housekeeping_deadline) {
             self.housekeep();
         }
@@ -361,12 +374,27 @@ impl Node {
             self.idle_rounds += u32::from(self.phase == Phase::Stopping && self.is_drained());
         }
         if self.idle_rounds > 2 || self.env.clock.is_due(&mut self.drain_deadline) {
-            self.close();
+            self.finish();
+        }
+    }
+
+    /// Ends a graceful stop.
+    fn finish(&mut self) {
+        self.write_marks(true);
+        self.close();
+    }
+
+    /// Ends the node if the marks cannot be written.
+    fn write_marks(&mut self, is_flushed: bool) {
+        if let Err(error) = self.env.marks.write(is_flushed) {
+            let message = format!("writing to disk failed: {error}");
+            self.abort(EndReason::Failed(FailureKind::Disk), message);
         }
     }
 
     fn housekeep(&mut self) {
         self.inbound.housekeep(&mut self.env);
+        self.env.marks.flush_in_background();
         for &peer in &self.env.me.links {
             self.housekeep_link(peer);
         }

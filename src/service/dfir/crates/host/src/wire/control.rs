@@ -16,6 +16,7 @@ pub const PING: u16 = 5;
 pub const PONG: u16 = 6;
 pub const PROBE: u16 = 7;
 pub const ECHO: u16 = 8;
+pub const MARK: u16 = 10;
 
 /// Tells the processes that have run one node apart (ADR 31).
 #[derive(Serialize)]
@@ -24,6 +25,7 @@ pub struct Process {
     pub incarnation: i64,
     pub life: i64,
     pub earlier_lives: Vec<i64>,
+    pub earlier_ticks: Vec<i64>,
     pub volume: String,
     pub restarts_alone: bool,
 }
@@ -98,11 +100,8 @@ pub fn read_refused(payload: &[u8]) -> Decoded<Refused> {
 
 fn process_of(body: &Value) -> Decoded<Process> {
     Ok(Process {
-        earlier_lives: match &body["earlierLives"] {
-            Value::Null => Vec::new(),
-            Value::Array(lives) => lives.iter().map(integer).collect::<Decoded<_>>()?,
-            _ => return Err(Malformed::BadValue),
-        },
+        earlier_lives: integers(&body["earlierLives"])?,
+        earlier_ticks: integers(&body["earlierTicks"])?,
         incarnation: natural(&body["incarnation"])? as i64,
         life: natural(&body["life"])? as i64,
         volume: string(&body["volume"])?,
@@ -118,6 +117,14 @@ fn integer(value: &Value) -> Decoded<i64> {
     safe_integer(value.as_f64().ok_or(Malformed::BadValue)?)
 }
 
+fn integers(value: &Value) -> Decoded<Vec<i64>> {
+    match value {
+        Value::Null => Ok(Vec::new()),
+        Value::Array(values) => values.iter().map(integer).collect(),
+        _ => Err(Malformed::BadValue),
+    }
+}
+
 fn natural(value: &Value) -> Decoded<u64> {
     integer(value)?.try_into().map_err(|_| Malformed::BadValue)
 }
@@ -127,7 +134,7 @@ fn string(value: &Value) -> Decoded<String> {
     text.map(String::from).ok_or(Malformed::BadValue)
 }
 
-/// Writes a `resume` or an `ack` frame.
+/// Writes a `resume`, an `ack` or a `mark` frame.
 pub fn write_sequence(to: &mut Vec<u8>, tag: u16, sequence: u64) {
     write_frame(to, tag, &(sequence as f64).to_le_bytes());
 }

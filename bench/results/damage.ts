@@ -1,0 +1,48 @@
+/** The table of the campaign that damages the folders of real processes. */
+
+import { rmSync } from 'node:fs';
+import { damages } from '../../test/service/runtime/faults/damage.ts';
+import {
+  damageCampaign,
+  type Injection,
+  type Outcome,
+} from '../../test/service/runtime/faults/damage-campaign.ts';
+import { compiledPath, compileSources } from '../../test/support/compiled.ts';
+import { headerLines, tableLine } from '../markdown-table.ts';
+
+const faultsPerEngine = 1000;
+const seed = 1;
+
+const outcomes: readonly (readonly [Outcome, string])[] = [
+  ['local', 'Refused by the node'],
+  ['peer', 'Refused by its peer'],
+  ['intact', 'Started with all writes'],
+  ['false alarm', 'False alarms'],
+  ['lost', 'Lost writes'],
+];
+
+/** Runs the campaign on both engines, and prints each wrong outcome to the standard error. */
+export async function damageTable(): Promise<string> {
+  const compiled = compileSources();
+  const entry = compiledPath('src/service/runtime/node-process.ts', compiled);
+  const byEngine: (readonly Injection[])[] = [];
+  try {
+    for (const engines of ['node', 'dfir'] as const) {
+      byEngine.push(await damageCampaign({ engines, entry, faults: faultsPerEngine, seed }));
+    }
+  } finally {
+    rmSync(compiled, { recursive: true, force: true });
+  }
+  for (const each of byEngine.flat()) {
+    if (each.outcome === 'lost' || each.outcome === 'false alarm') console.error(each);
+  }
+  const cell = (matches: (injection: Injection) => boolean): string =>
+    byEngine.map((injections) => injections.filter(matches).length).join(' / ');
+  const rows = damages.map(({ name }) => [
+    name,
+    cell(({ damage }) => damage === name),
+    ...outcomes.map(([kind]) => cell(({ damage, outcome }) => damage === name && outcome === kind)),
+  ]);
+  const columns = ['Damage', 'Faults', ...outcomes.map(([, title]) => title)];
+  return [headerLines(columns), ...rows.map(tableLine)].join('\n');
+}
