@@ -98,11 +98,11 @@ export type OptimizeOptions = Partial<Omit<OptimizeRequest, 'source'>> &
  * Searches for the best deployment of a program, by equality saturation (Tate et al., POPL 2009)
  * over the rewrites of Chu et al., "Optimizing Distributed Protocols with Query Rewrites"
  * (SIGMOD 2024). The certificate checker then checks each step of the plan, and
- * `document.certificate` holds the result. A refuted step is never returned.
+ * `document.certificate` holds the result. All steps are certified, unless `allowUncertified` is set.
  *
  * @param options By default, predicted throughput is maximized with `rules` on at most three
  *   times the machines of the original. `target` is in commands per second. If `signal` aborts, the
- *   best plan so far is returned. `readImport` is as for `load`.
+ *   best plan that is certified by then is returned. `readImport` is as for `load`.
  * @returns `document` is the plan that `optimize --json` prints; its figures are predictions.
  *   `reached` is false if no plan meets the target within the machine limit. Fails if the program
  *   has errors or its workload cannot be simulated.

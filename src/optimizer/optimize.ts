@@ -110,14 +110,14 @@ export interface OptimizeRequest {
   readonly seed: number;
   readonly limits: SearchLimits;
   readonly functions: ExternalFunctions;
-  /** Leaves out every rewrite that the checker does not certify. */
-  readonly certifiedOnly?: boolean;
+  /** Keeps rewrites with an open obligation, which may be wrong. By default all are certified. */
+  readonly allowUncertified?: boolean;
   /**
    * Allows plans in which clients address components and partitions themselves. If the plan does,
    * it has `cost.routeClients`, and its certificate lists the routes as assumptions.
    */
   readonly routeClients?: boolean;
-  /** Aborting it ends the job with the best plan so far. Unchecked steps are `uncertified`. */
+  /** Aborting it ends the job at once. Steps that are not checked yet count as uncertified. */
   readonly signal?: AbortSignal;
   /** Aborting it ends only the search. The best plan so far is still certified. */
   readonly searchSignal?: AbortSignal;
@@ -265,10 +265,10 @@ async function bestCheckedPlan(
   given: OptimizeRequest,
   solver: Solver,
 ): Promise<Result<Optimized, readonly Diagnostic[]>> {
-  const { certifiedOnly = false, signal, searchSignal } = given;
+  const { allowUncertified = false, signal, searchSignal } = given;
   const request = {
     ...given,
-    rules: certifiedOnly ? given.rules.map(requiringWitness) : given.rules,
+    rules: allowUncertified ? given.rules : given.rules.map(requiringWitness),
     signal: AbortSignal.any([signal, searchSignal].filter((each) => each !== undefined)),
   };
   const exclusions = new Exclusions();
@@ -286,7 +286,7 @@ async function bestCheckedPlan(
     const stop = trace.length === 0 ? undefined : signal;
     const links = linksOf(best.document);
     const results = await Promise.all(links.map((link) => certifyLink(link, solver, stop)));
-    if (excludeRefused(best, results, exclusions, certifiedOnly)) continue;
+    if (excludeRefused(best, results, exclusions, allowUncertified)) continue;
     if (exclusions.closeDoubts(best.saturated)) continue;
 
     const { after } = at(links, links.length - 1);
@@ -319,7 +319,7 @@ function excludeRefused(
   { document, refinements }: Candidate,
   results: readonly StepCertificate[],
   exclusions: Exclusions,
-  certifiedOnly: boolean,
+  allowUncertified: boolean,
 ): boolean {
   let isAnyRefused = false;
   for (const [index, step] of document.trace.entries()) {
@@ -331,7 +331,7 @@ function excludeRefused(
       if (status !== 'certified') isAnyRefused = true;
       continue;
     }
-    if (status === 'certified' || (status === 'uncertified' && !certifiedOnly)) continue;
+    if (status === 'certified' || (status === 'uncertified' && allowUncertified)) continue;
     const record = {
       rule: step.rule,
       at: step.at,

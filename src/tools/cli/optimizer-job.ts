@@ -11,7 +11,7 @@ import type { Context } from './context.ts';
 import type { ExitStatus } from './exit-status.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics, sourceError } from './failure.ts';
 import type { Job } from './options/optimizer.ts';
-import { refutedRewriteTexts } from './report/certificate.ts';
+import { refutedRewriteTexts, warnIfUncertified } from './report/certificate.ts';
 import { violatedDependencyText } from './report/common.ts';
 import { type Interrupt, watchInterrupts } from './terminal/interrupt.ts';
 import { progressView } from './terminal/optimize-progress.ts';
@@ -59,6 +59,7 @@ export async function runJob(
     for (const text of refutedRewriteTexts(result.value.document)) {
       terminal.err.write(`warning: ${text}\n`);
     }
+    warnIfUncertified(terminal, result.value.document);
     const elapsedMs = Math.round(terminal.clock() - started);
     return ok({
       optimized: result.value,

@@ -150,7 +150,9 @@ only where its side conditions hold.
     .option('--target <rate>', 'commands per second to reach with the fewest machines')
     .addOption(setOption())
     .option('--rules <list>', 'all, published, or comma-separated rule names', 'all')
-    .option('--certified-only', 'use no rewrite that the checker does not certify', false)
+    .option('--allow-uncertified', 'also use rewrites that are not proved, and may be wrong', false)
+    // This is the default. The flag stays for the scripts that pass it.
+    .addOption(new Option('--certified-only').conflicts('allowUncertified').hideHelp())
     .option(
       '--measure',
       'benchmark the best few plans for some minutes, and take the fastest',

@@ -205,13 +205,13 @@ test('a refuted refinement is never emitted', soak, async () => {
 });
 
 test(
-  'an uncertified step is emitted with its open obligation, unless certifiedOnly',
+  'an uncertified step is emitted with its open obligation, but only with allowUncertified',
   soak,
   async () => {
-    const open = await planOf({ rules: arguing('none') });
+    const open = await planOf({ rules: arguing('none'), allowUncertified: true });
     expect(open).toMatchObject({ ir: plan.ir, certificate: { verdict: 'partial' } });
     expect(open.trace[0]).toMatchObject({ status: 'uncertified', open: [expect.any(String)] });
-    const strict = await planOf({ rules: arguing('none'), certifiedOnly: true });
+    const strict = await planOf({ rules: arguing('none') });
     expect(strict.certificate.verdict).toBe('certified');
     expect(strict.ir).not.toBe(plan.ir);
     expect(strict.declined).toContainEqual(expect.objectContaining({ condition: 'certificate' }));
@@ -219,12 +219,12 @@ test(
 );
 
 test.each([false, true])(
-  'an interrupt before the check certifies no step (certifiedOnly: %s)',
+  'an interrupt before the check certifies no step (allowUncertified: %s)',
   soak,
-  async (certifiedOnly) => {
+  async (allowUncertified) => {
     const controller = new AbortController();
     const found = await planOf({
-      certifiedOnly,
+      allowUncertified,
       signal: controller.signal,
       onProgress: (event) => {
         if (event.kind === 'phase' && event.phase === 'certify') controller.abort();
@@ -232,7 +232,7 @@ test.each([false, true])(
     });
     expect(found.search.stop).toBe('interrupted');
     expect(found.trace.map(({ status }) => status)).toEqual(
-      certifiedOnly ? [] : plan.trace.map(() => 'uncertified'),
+      allowUncertified ? plan.trace.map(() => 'uncertified') : [],
     );
     expect(await prove({ plan: found })).toMatchObject({ value: { verdict: 'proved' } });
   },

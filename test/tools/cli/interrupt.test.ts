@@ -55,8 +55,8 @@ test.each([
     expect(saved).toEqual(document);
     const { original, plan, trace } = document;
     if (isOriginal) expect(trace).toEqual([]);
-    const isCertified = trace.every((step) => step.status === 'certified');
-    expect(document.certificate.verdict).toBe(isCertified ? 'certified' : 'partial');
+    expect(trace.filter((step) => step.status !== 'certified')).toEqual([]);
+    expect(document.certificate.verdict).toBe('certified');
     expect(plan.predicted.throughput).toBeGreaterThanOrEqual(original.predicted.throughput);
     // The partial Pareto front begins with the original and contains the plan.
     expect(document.frontier[0]?.machines).toBe(original.machines);

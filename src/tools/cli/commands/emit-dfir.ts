@@ -25,6 +25,7 @@ import { readExterns } from '../input/dfir-engine.ts';
 import { checkWritableFolder, noteShipped, writeFailure } from '../input/files.ts';
 import { readPlanOrProgram } from '../input/read-plan.ts';
 import { commandMessages } from '../messages.ts';
+import { warnIfUncertified } from '../report/certificate.ts';
 import { field, reportStream, textOf, verdictLines } from '../report/common.ts';
 
 interface DfirFlags {
@@ -70,7 +71,10 @@ async function readDescribed(
 ): Promise<Result<Described, Failure>> {
   const read = await readPlanOrProgram(file, replication);
   if (read.kind === 'err') return read;
-  if (read.value.kind === 'plan') return ok(describePlan(read.value.plan));
+  if (read.value.kind === 'plan') {
+    warnIfUncertified(terminal, read.value.plan.document);
+    return ok(describePlan(read.value.plan));
+  }
   if (read.value.isShipped) noteShipped(terminal, file);
   const loaded = await loadLawful(read.value.source, {});
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));

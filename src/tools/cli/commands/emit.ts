@@ -19,6 +19,7 @@ import { readPlanOnly } from '../input/read-plan.ts';
 import { readWithTypes } from '../input/read-program.ts';
 import { commandMessages } from '../messages.ts';
 import { unknownName } from '../options/values.ts';
+import { warnIfUncertified } from '../report/certificate.ts';
 import { type DeploymentFlags, deploymentFlags, emitDeployment } from './emit-deployment.ts';
 import { emitDfir } from './emit-dfir.ts';
 
@@ -73,6 +74,7 @@ export async function emitCommand(
   }
   const plan = await readPlanOnly(file, 'emit', context.replication);
   if (plan.kind === 'err') return reportFailure(terminal, plan.error, false);
+  warnIfUncertified(terminal, plan.value.document);
   if (isDeployment) {
     const report = await emitDeployment(target, plan.value, flags, terminal.out);
     if (report.kind === 'err') return reportFailure(terminal, report.error, false);

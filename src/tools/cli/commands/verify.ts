@@ -26,6 +26,7 @@ import { selectContract } from '../input/read-program.ts';
 import { replicationWords } from '../options/replication.ts';
 import { readScope, type ScopeFlags, withSends } from '../options/scope.ts';
 import { allParsed, readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
+import { warnIfUncertified } from '../report/certificate.ts';
 import { type LogResult, verifyReport } from '../report/verify-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
 import { verifyProgressView } from '../terminal/verify-progress.ts';
@@ -210,7 +211,8 @@ async function readSubject(
   const read = await readPlanOrProgram(file, replication, 'to-verify');
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') {
-    const { file: name, program } = read.value.plan;
+    const { file: name, program, document } = read.value.plan;
+    warnIfUncertified(terminal, document);
     const fixed = rejectPlanFlags(file, settings);
     if (fixed !== null) return err(fixed);
     if (contract !== undefined) return contractSubject(read.value.plan.texts, contract);

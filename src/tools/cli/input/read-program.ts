@@ -12,6 +12,7 @@ import { loadLawful, type Texts } from '../../api/load.ts';
 import type { Context } from '../context.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics } from '../failure.ts';
 import { commandMessages } from '../messages.ts';
+import { warnIfUncertified } from '../report/certificate.ts';
 import { noteShipped } from './files.ts';
 import { rejectPlanFlags } from './obtain-plan.ts';
 import { readPlanOrProgram } from './read-plan.ts';
@@ -73,6 +74,7 @@ export async function readWithTypes(
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') {
     const { plan } = read.value;
+    warnIfUncertified(terminal, plan.document);
     const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);
     const fixed = rejectPlanFlags(file, settings);
     return fixed === null ? ok({ ...plan, steps: plan.document.trace }) : err(fixed);

@@ -41,7 +41,7 @@ export interface JobFlags {
   readonly seed: string;
   readonly limitIterations?: string;
   readonly limitMs?: string;
-  readonly certifiedOnly?: boolean;
+  readonly allowUncertified?: boolean;
   readonly routeClients?: boolean;
   readonly partition?: boolean;
 }
@@ -97,7 +97,7 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     ...(cores !== null && { cores }),
     target,
     limitMs,
-    certifiedOnly: flags.certifiedOnly ?? false,
+    allowUncertified: flags.allowUncertified ?? false,
     routeClients: flags.routeClients ?? false,
     functions,
     model: model.value,

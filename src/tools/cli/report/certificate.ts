@@ -1,10 +1,11 @@
-/** Describes the certificate of a plan in the reports of `optimize` and `trace`. */
+/** Describes the certificate of a plan in reports and warnings. */
 
 import { CERTIFICATE_CONDITION } from '../../../base/search-record.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
 import { proofText } from '../../../language/plan/wording.ts';
-import type { Stream } from '../terminal/terminal.ts';
-import { field, limitLines, violatedDependencyText } from './common.ts';
+import { findEdit } from '../../../proof/certify/chain.ts';
+import type { Stream, Terminal } from '../terminal/terminal.ts';
+import { field, limitLines, textOf, violatedDependencyText } from './common.ts';
 
 /** The maximum number of lines for open obligations, and for assumptions, in a short report. */
 const linesMax = 4;
@@ -29,6 +30,23 @@ export function certificateLines(
     ...limited(field('Not proved', openObligations, columns)),
     ...limited(field('Assumes', certificate.assumptions, columns)),
   ];
+}
+
+/** Warns on stderr if a plan was edited or is not certified. It reads the record, and proves nothing. */
+export function warnIfUncertified({ err }: Terminal, document: PlanDocument): void {
+  const edit = findEdit(document);
+  const problems = document.trace.flatMap(({ rule, status, open }, at) =>
+    status === 'certified' ? [] : `step ${at + 1}, ${rule}, is uncertified (${open.join('; ')})`,
+  );
+  if (edit === null && problems.length === 0 && document.certificate.verdict === 'certified')
+    return;
+  const reasons = edit === null ? problems : [`it does not match its certificate: ${edit}`];
+  const lines = [
+    'warning: the plan is not certified, and may behave differently from its program',
+    ...reasons.map((reason) => `  ${reason}`),
+    '  For a certified plan, optimize the program again without --allow-uncertified.',
+  ];
+  err.write(textOf(lines));
 }
 
 /** Warns of declared dependencies that the program's own workload violates. Proofs assume them. */

@@ -19,6 +19,7 @@ import { obtainPlan } from '../../input/obtain-plan.ts';
 import { benchFolder, timestamp } from '../../input/saved-runs.ts';
 import { benchPlot } from '../../report/bench-plot.ts';
 import { benchReport } from '../../report/bench-report.ts';
+import { warnIfUncertified } from '../../report/certificate.ts';
 import { reportStream, textOf } from '../../report/common.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchInterrupts } from '../../terminal/interrupt.ts';
@@ -56,6 +57,7 @@ export async function benchCommand(
   const { plan, finished, interrupted } = input.value;
   const tooEarly = 'interrupted before anything was measured';
   if (interrupted !== null) return fail(tooEarly, interrupted);
+  warnIfUncertified(terminal, plan.document);
   if (finished?.optimized.reached === false) {
     const needed = plan.document.original.machines;
     return fail(`no plan fits on ${flags.machines} machines; ${file} needs ${needed}`, EXIT.no);
