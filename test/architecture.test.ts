@@ -259,6 +259,25 @@ test('the certificate checker depends on no analysis, no rule and nothing of the
   expect(searchCode(['src/optimizer/optimize.ts'])).toContain('src/language/analysis/component.ts');
 });
 
+/** Returns the files that both sets of files run, apart from the definition of the language. */
+function sharedCode(checker: readonly string[], checked: readonly string[]): readonly string[] {
+  // The loader defines what a text means, and the encoding says the same in logic (ADR 19).
+  const definition = importClosure([
+    'src/language/syntax/load.ts',
+    'src/proof/prove/encode/clause.ts',
+    'src/proof/prove/lattice-laws.ts',
+  ]);
+  const neutral = ['src/base/', 'src/proof/smt/', 'src/proof/certify/witness.ts', ...definition];
+  const ofRules = importClosure(checked);
+  return importClosure(checker).filter((path) => ofRules.includes(path) && !isUnder(path, neutral));
+}
+
+test('the certificate checker shares no code with the rules', () => {
+  const rules = filesUnder('rules', ['.ts']);
+  expect(sharedCode(filesUnder('src/proof/certify', ['.ts']), rules)).toEqual([]);
+  expect(sharedCode(['src/engine/verify/verify.ts'], rules)).toContain('src/language/ir/stale.ts');
+});
+
 test('the client library loads no part of the compiler or the runtime', () => {
   const closure = importClosure(['src/service/client/index.ts']);
   const needed = [

@@ -114,18 +114,20 @@ describe('the checker refuses a wrong equation', () => {
   const readLater = (text: string): string =>
     text.replace('put(c, x)\n', 'put(c, x), !seen(x + 1)\n');
   test.each([
-    ['a write-only relation', stored, without, [], true],
-    ['a relation that a message reads', readLater(stored), without, [], false],
-    ['a disk', stored.replace('relation seen', 'durable $&'), without, [], false],
+    ['a write-only relation', stored, without, { unread: ['seen'] }, true],
+    ['a relation that a message reads', readLater(stored), without, { unread: ['seen'] }, false],
+    ['a relation that is derived', readLater(stored), without, { empty: ['seen'] }, false],
+    ['a disk', stored.replace('relation seen', 'durable $&'), without, { unread: ['seen'] }, false],
     [
       'a channel that clients send',
       stored,
       stored.replace('ok@c(x) :~ put(c, x)', ''),
-      ['put'],
+      { empty: ['put'] },
       false,
     ],
-  ])('dead code: %s', async (_, before, after, silent, isRight) => {
-    const status = await statusOf(before, after, { kind: 'dead-code', role: 'server', silent });
+  ])('dead code: %s', async (_, before, after, names, isRight) => {
+    const argument = { kind: 'dead-code', role: 'server', empty: [], unread: [] } as const;
+    const status = await statusOf(before, after, { ...argument, ...names });
     expect(status === 'certified').toBe(isRight);
   });
 });

@@ -1,7 +1,6 @@
 /** The equation rule `normalize/dead-code`. */
 
 import { type Clause, presentAtoms, readsOf } from '../../../src/language/ir/clause.ts';
-import { isSilent, withoutDeadCode } from '../../../src/language/ir/dead-code.ts';
 import { withCondition } from '../../../src/language/ir/edit.ts';
 import { type Expression, variablesOf } from '../../../src/language/ir/expression.ts';
 import { conditionsOf, conjuncts, sameExpression } from '../../../src/language/ir/predicate.ts';
@@ -12,6 +11,7 @@ import {
   type Respelling,
   type Site,
 } from '../../../src/optimizer/rewrite/rule.ts';
+import { isSilent, withoutDeadCode } from './find.ts';
 
 function* respellings(site: Site): Iterable<Respelling> {
   yield* removeDeadCode(site);
@@ -48,13 +48,13 @@ function* removeDeadCode({ view: { program, role } }: Site): Iterable<Respelling
   const silent = inboundChannels(program, role.name)
     .filter((channel) => read.has(channel.name) && isSilent(program, channel))
     .map(({ name }) => name);
-  const { clauses } = withoutDeadCode(program, role, silent);
+  const { clauses, empty, unread } = withoutDeadCode(program, role, silent);
   const changed = role.clauses.filter((clause) => !clauses.includes(clause));
   if (changed.length === 0 || clauses.length === 0) return;
   const heads = [...new Set(changed.map(({ head }) => `\`${head.relation}\``))];
   yield {
     clauses,
-    argument: { kind: 'dead-code', role: role.name, silent },
+    argument: { kind: 'dead-code', role: role.name, empty, unread },
     summary: `removes dead code from the clauses of ${heads.join(', ')}`,
   };
 }

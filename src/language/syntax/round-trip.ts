@@ -5,6 +5,7 @@
 
 import { invariant } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/digest.ts';
+import { memoized } from '../../base/memoized.ts';
 import type { Clause } from '../ir/clause.ts';
 import { renameInClause } from '../ir/edit.ts';
 import { variable } from '../ir/expression.ts';
@@ -20,11 +21,15 @@ export function printChecked(program: Program): string {
   const loaded = loadProgram({ name: `${program.name}.ir`, text });
   const problem = loaded.kind === 'ok' ? '' : loaded.error[0]?.message;
   invariant(loaded.kind === 'ok', `the printed plan loads (${problem})`);
-  const again = meaningOf(loaded.value.program);
-  for (const [part, meaning] of meaningOf(program)) {
-    invariant(again.get(part) === meaning, `the printed plan has the same ${part}`);
-  }
+  const part = findDifferentPart(program, loaded.value.program);
+  invariant(part === null, `the printed plan has the same ${part}`);
   return text;
+}
+
+/** Compares two resolved programs. Returns the first part that differs, such as a role, or null. */
+export function findDifferentPart(one: Program, other: Program): string | null {
+  const [left, right] = [meaningOf(one), meaningOf(other)];
+  return [...left.keys(), ...right.keys()].find((key) => left.get(key) !== right.get(key)) ?? null;
 }
 
 /** Drops what links an expansion to the program as written. The printed text does not hold it. */
@@ -39,7 +44,7 @@ function meaningOf(program: Program): ReadonlyMap<string, string> {
   const parts: readonly (readonly [string, unknown])[] = [
     ['parameters', parameters.map(({ name, value }) => [name, value])],
     ...roles.map((role) => {
-      const clauses = role.clauses.map(normalClause);
+      const clauses = role.clauses.map(meaningOfClause);
       return [`role \`${role.name}\``, { ...role, clauses }] as const;
     }),
     ...Object.entries(rest),
@@ -47,10 +52,13 @@ function meaningOf(program: Program): ReadonlyMap<string, string> {
   return new Map(parts.map(([part, value]) => [part, canonicalJson(value)]));
 }
 
-/** Numbers the variables, because `persist` and tuple patterns make up their names. */
-function normalClause(clause: Clause): unknown {
+/**
+ * Describes a resolved clause. Unlike its text, this tells a variable from a parameter of the same
+ * name. The variables are numbered, because `persist` and tuple patterns make up their names.
+ */
+export const meaningOfClause: (clause: Clause) => string = memoized((clause) => {
   const plain = { ...clause, body: expandBody(clause, () => [], new Set()) };
   const numbers = new Map(variablesOfClause(plain).map((name, at) => [name, variable(`${at}`)]));
   const { kind, head, body } = renameInClause(plain, new Map(), numbers);
-  return { kind, head, body };
-}
+  return canonicalJson({ kind, head, body });
+});

@@ -9,10 +9,11 @@
  */
 
 import { at } from '../../base/assert.ts';
+import { canonicalJson } from '../../base/digest.ts';
 import { type ClauseKind, namesReadBy } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import { printClause } from '../../language/ir/print/clause.ts';
-import { type Column, printType } from '../../language/ir/type.ts';
+import type { Column } from '../../language/ir/type.ts';
 import { and, iff, implies, or, truth, variable } from '../smt/build.ts';
 import { type Formula, sameTerm, type Term } from '../smt/formula.ts';
 import { intSort, type Sort } from '../smt/sort.ts';
@@ -310,6 +311,6 @@ export function sameTimers(original: Tick, images: readonly Tick[], isPartitione
 
 export function sameTypes(left: readonly Column[], right: readonly Column[]): boolean {
   const types = (columns: readonly Column[]): string =>
-    columns.map(({ type }) => printType(type)).join(';');
+    canonicalJson(columns.map(({ type }) => type));
   return types(left) === types(right);
 }

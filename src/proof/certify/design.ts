@@ -4,12 +4,11 @@
  * sequential role can be partitioned by the keys, and `batching.ts` proves the generated clauses.
  */
 
-import { at, invariant } from '../../base/assert.ts';
+import { invariant } from '../../base/assert.ts';
 import { asSequential, type Design, designOf, routeOf } from '../../language/ir/design.ts';
 import { changeRole } from '../../language/ir/edit.ts';
 import { int } from '../../language/ir/expression.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
-import { printProgram } from '../../language/ir/print/program.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { onceChannels } from '../../language/ir/schema.ts';
 import { membersOf } from '../../language/ir/size.ts';
@@ -20,6 +19,7 @@ import {
   withCountsOf,
   withDesign,
 } from '../../language/syntax/load.ts';
+import { findDifferentPart } from '../../language/syntax/round-trip.ts';
 import type { Solver } from '../smt/solver.ts';
 import { claimBatching } from './batching.ts';
 import { Proof, type StepCertificate, withoutChecks } from './proof.ts';
@@ -75,15 +75,10 @@ function withoutFusion(original: Checked, design: Design, after: Program): Progr
   return withCountsOf(after, designed.value);
 }
 
-/** Says how a text differs from the expansion, apart from its numbers of batchers and groups. */
+/** Says how a program differs from the expansion, apart from its numbers of batchers and groups. */
 function findDifference(designed: Designed, after: Program): string | null {
-  const expected = printProgram(withCountsOf(after, designed)).split('\n');
-  const found = printProgram(after).split('\n');
-  const line = [...expected, ''].findIndex((text, index) => text !== (found[index] ?? ''));
-  if (line !== -1) {
-    const text = (found[line] || at(expected, line)).trim();
-    return `it is not the expansion of its design, from \`${text}\` on`;
-  }
+  const part = findDifferentPart(withCountsOf(after, designed), after);
+  if (part !== null) return `it differs from the expansion of its design in the ${part}`;
   const scarce = designed.services.find(
     (each) => membersOf(after, each.batcher) < each.batchersMin,
   );

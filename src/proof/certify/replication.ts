@@ -13,7 +13,6 @@ import { constantIn } from '../../language/ir/constant.ts';
 import { int } from '../../language/ir/expression.ts';
 import type { Relation, Role } from '../../language/ir/program.ts';
 import { channelNamed, relationsIn, visibleIn } from '../../language/ir/schema.ts';
-import { type Store, staleStores } from '../../language/ir/stale.ts';
 import { type Column, INT, plainColumns } from '../../language/ir/type.ts';
 import {
   and,
@@ -36,6 +35,7 @@ import { claimLatticeLaws } from './lattice-laws.ts';
 import { all, arbitrary, type Fact, type FactSet, some, someInteger } from './logic.ts';
 import { covered, demand, type Statement } from './proof.ts';
 import { type Accounted, addedChannels, onlyImageOf, type Step } from './rewrite.ts';
+import { type Store, staleStore } from './stale-store.ts';
 import { type Derivation, pick, relationNamed, Tick, union } from './tick.ts';
 import type { GossipNames, Replicated } from './witness.ts';
 
@@ -90,17 +90,9 @@ export function replicated(step: Step, names: Replicated): Accounted {
   return { roles: [store.role.name], channels: names.state.map(({ gossip }) => gossip) };
 }
 
-function storeOf({ before }: Step, { role, inputs, state }: Replicated): Store {
-  const hasNames = (found: readonly { name: string }[], listed: readonly { of: string }[]) =>
-    found.map(({ name }) => name).join() === listed.map(({ of }) => of).join();
-  const store = staleStores(before).find(
-    (each) =>
-      each.role.name === role && hasNames(each.inputs, inputs) && hasNames(each.state, state),
-  );
-  demand(
-    store !== undefined,
-    `the program does not allow stale reads of this state of \`${role}\``,
-  );
+function storeOf(step: Step, names: Replicated): Store {
+  const { before } = step;
+  const store = staleStore(step, names);
   const watched = [
     ...before.invariants.flatMap(relationsIn),
     ...(before.history?.operations.map(({ reply }) => reply.relation) ?? []),

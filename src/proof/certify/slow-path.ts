@@ -7,11 +7,10 @@
 import { at } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import { atomOf, type Clause, namesReadBy } from '../../language/ir/clause.ts';
-import { printClause } from '../../language/ir/print/clause.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
-import { renameRelations } from '../../language/ir/rename.ts';
 import { partitionsOf } from '../../language/ir/size.ts';
 import { hasLattice } from '../../language/ir/type.ts';
+import { meaningOfClause } from '../../language/syntax/round-trip.ts';
 import { and, boolean, equal, equalAll, iff, implies, not, or } from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
 import type { Sort } from '../smt/sort.ts';
@@ -390,12 +389,16 @@ function matchClauses(
     requests.length > 0 && requests.every((each) => each.body.some(isAtomOf(channel))),
     `\`${raise}\` is not sent when a message arrives`,
   );
-  const renaming = { reads: new Map([[channel, ready]]), disk: new Map(), heads: new Map() };
+  // Of the parts of a clause, only an atom has both a relation and the field `at`.
+  const readingReady = (clause: Clause): Clause =>
+    JSON.parse(JSON.stringify(clause), (_, part) =>
+      part?.relation === channel && 'at' in part ? { ...part, relation: ready } : part,
+    );
   const olds = role.clauses.filter((clause) => !stores.includes(clause));
   const images = image.clauses.filter((clause) => !generated.includes(clause));
-  const texts = (clauses: readonly Clause[]): string => clauses.map(printClause).join('\n');
+  const meaningOf = (clauses: readonly Clause[]): string => clauses.map(meaningOfClause).join();
   demand(
-    texts(olds.map((clause) => renameRelations(clause, renaming))) === texts(images),
+    meaningOf(olds.map(readingReady)) === meaningOf(images),
     `the other clauses of \`${role.name}\` changed`,
   );
   const pairs = olds.map((old, index): ClausePair => ({ old, rewritten: at(images, index) }));

@@ -4,9 +4,10 @@
  */
 
 import { reachable } from '../../base/graph.ts';
-import { namesReadBy } from '../../language/ir/clause.ts';
-import { isSilent, withoutDeadCode } from '../../language/ir/dead-code.ts';
+import { atomOf, defaultAtoms, type Literal, namesReadBy } from '../../language/ir/clause.ts';
+import { isAlwaysFalse } from '../../language/ir/constant.ts';
 import type { Role } from '../../language/ir/program.ts';
+import { relationsIn, roleNamed, visibleIn } from '../../language/ir/schema.ts';
 import { hasLattice } from '../../language/ir/type.ts';
 import { and, falsity, iff, not, or } from '../smt/build.ts';
 import { messageSorts } from './clause.ts';
@@ -15,16 +16,56 @@ import { all, arbitrary, type FactSet } from './logic.ts';
 import { equivalent, relatedTicks, sameOutputs, sameState } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, internalRole, oldChannel, onlyImageOf, type Step } from './rewrite.ts';
-import { clausesOf, hasInitialFacts, isDurable, relationNamed, Tick, union } from './tick.ts';
+import {
+  clausesOf,
+  hasInitialFacts,
+  isDurable,
+  relationNamed,
+  sentBy,
+  Tick,
+  union,
+} from './tick.ts';
 import type { DeadCode, Triggered } from './witness.ts';
 
-/** The argument for removing dead code. What is left must have the ticks of the plan's role. */
-export function deadCode(step: Step, { role: name, silent }: DeadCode): Accounted {
+/**
+ * The argument for removing dead code. The witness names the empty and the unread relations, and
+ * each claim must follow from the others. What is left must have the ticks of the plan's role.
+ */
+export function deadCode(step: Step, { role: name, empty, unread }: DeadCode): Accounted {
+  const { before } = step;
   const role = internalRole(step, name);
-  for (const each of silent) {
-    demand(isSilent(step.before, oldChannel(step, each)), `\`${each}\` has a sender`);
+  const needsEmpty = (literal: Literal): boolean => empty.includes(atomOf(literal)?.relation ?? '');
+  const isFalse = (literal: Literal): boolean =>
+    literal.kind === 'condition'
+      ? isAlwaysFalse(before, literal.expression)
+      : literal.kind !== 'negated' && needsEmpty(literal);
+  // A default derives facts although the body has no solution.
+  const firing = role.clauses.filter(
+    (clause) => defaultAtoms(clause).length > 0 || !clause.body.some(isFalse),
+  );
+  for (const each of empty) {
+    const staysEmpty =
+      visibleIn(before, role).get(each)?.kind === 'channel'
+        ? !roleNamed(before, oldChannel(step, each).from)?.external &&
+          !sentBy(before.roles).includes(each)
+        : relationNamed(role, each) !== undefined &&
+          !hasInitialFacts(role, each) &&
+          firing.every(({ head }) => head.relation !== each);
+    demand(staysEmpty, `\`${each}\` may hold a fact`);
   }
-  equivalent(step, withoutDeadCode(step.before, role, silent), onlyImageOf(step, role));
+  const clauses = firing
+    .filter(({ head }) => !unread.includes(head.relation))
+    .map((clause) => {
+      const body = clause.body.filter((each) => each.kind !== 'negated' || !needsEmpty(each));
+      return body.length === 0 ? clause : { ...clause, body };
+    });
+  const initial = role.initial.filter(({ relation }) => !unread.includes(relation));
+  const observed = [...clauses.flatMap(namesReadBy), ...before.invariants.flatMap(relationsIn)];
+  for (const each of unread) {
+    const isVolatile = relationNamed(role, each)?.durable === false;
+    demand(isVolatile && !observed.includes(each), `something observes \`${each}\``);
+  }
+  equivalent(step, { ...role, initial, clauses }, onlyImageOf(step, role));
   return { roles: [name], channels: [] };
 }
 

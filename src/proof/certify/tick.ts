@@ -9,11 +9,11 @@ import { reachable } from '../../base/graph.ts';
 import { memoized } from '../../base/memoized.ts';
 import { type Clause, type ClauseKind, namesReadBy } from '../../language/ir/clause.ts';
 import { eventRelations, isEventClause } from '../../language/ir/events.ts';
-import { printClause } from '../../language/ir/print/clause.ts';
 import type { Dependency, Program, Relation, Role } from '../../language/ir/program.ts';
 import { baseRole, visibleIn } from '../../language/ir/schema.ts';
 import { membersOf } from '../../language/ir/size.ts';
 import { type Column, hasLattice, plainColumns } from '../../language/ir/type.ts';
+import { meaningOfClause } from '../../language/syntax/round-trip.ts';
 import { and, equalAll, iff, implies, or, variable } from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { namedSort, type Sort } from '../smt/sort.ts';
@@ -95,7 +95,7 @@ export class Tick {
   /** Returns the contributions of the clauses with this kind and head. Repeated ones count once. */
   derivations(kind: ClauseKind, name: string): readonly Derivation[] {
     const clauses = clausesOf(this.role, kind, name);
-    const distinct = new Map(clauses.map((clause) => [printClause(clause), clause]));
+    const distinct = new Map(clauses.map((clause) => [meaningOfClause(clause), clause]));
     return [...distinct.values()].map((clause) => this.derivation(clause));
   }
 

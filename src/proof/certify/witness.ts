@@ -127,7 +127,7 @@ const stream: z.ZodType<StreamNames> = names(
 const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('none') }),
   z.object({ kind: z.literal('equivalent') }),
-  z.object({ kind: z.literal('dead-code'), role: name, silent: list(name) }),
+  z.object({ kind: z.literal('dead-code'), role: name, empty: list(name), unread: list(name) }),
   z.object({ kind: z.literal('triggered'), role: name, channel: name, record: name }),
   z.object({ kind: z.literal('split') }),
   z.object({ kind: z.literal('relay') }),
@@ -191,8 +191,10 @@ export type Argument =
 export interface DeadCode {
   readonly kind: 'dead-code';
   readonly role: string;
-  /** The role's inbound channels that have no sender. */
-  readonly silent: readonly string[];
+  /** The relations and inbound channels that never hold a fact. */
+  readonly empty: readonly string[];
+  /** The relations on which no message, disk or invariant depends. */
+  readonly unread: readonly string[];
 }
 
 /** The role sends on `channel` when an event occurs, instead of when a body becomes true. */

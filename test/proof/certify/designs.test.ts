@@ -46,7 +46,7 @@ test('a text that differs from the expansion is refuted', async () => {
     return programOf({ name: 'plan.ir', text });
   });
   expect(status).toBe('refuted');
-  expect(problems.join()).toContain('it is not the expansion of its design');
+  expect(problems.join()).toContain('it differs from the expansion of its design');
 });
 
 test('a single batcher is refuted, because the log would outlast it', async () => {

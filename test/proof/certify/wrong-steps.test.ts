@@ -1,5 +1,9 @@
 /** Hand-written wrong steps that aim at the corners of the language. None may be certified. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { at } from '../../../src/base/assert.ts';
+import { printProgram } from '../../../src/language/ir/print/program.ts';
 import { linksOf } from '../../../src/proof/certify/chain.ts';
 import { certifyStep } from '../../../src/proof/certify/step.ts';
 import { type Argument, parseWitness } from '../../../src/proof/certify/witness.ts';
@@ -7,9 +11,10 @@ import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { commandSet, load } from '../../engine/verify/support.ts';
 import { applyChanges, type Change } from '../../rules/broken-plans/plan.ts';
 import { verifyTiny } from '../../rules/support/apply-rules.ts';
+import { root } from '../../support/files.ts';
 import { groupedVoting } from '../../support/grouped.ts';
 import { soak } from '../../support/tiers.ts';
-import { ruleNamed, stepsOf } from './support/steps.ts';
+import { certify, ruleNamed, stepsOf } from './support/steps.ts';
 
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
@@ -227,4 +232,13 @@ test('a step must keep the family of each role', async () => {
     (await certifyStep(load(text), load(plan), witness, solver)).status;
   expect(await statusAfter(text)).toBe('certified');
   expect(await statusAfter(text.replaceAll('groups shards', 'groups others'))).toBe('refuted');
+});
+
+test('a new parameter cannot capture a variable of a clause that prints as before', async () => {
+  const text = readFileSync(join(root, 'test/cases/trust/captured-name.ir'), 'utf8');
+  const step = at(await stepsOf(ruleNamed('normalize/slow-path'), load(text), solver), 0);
+  const statusWith = async (name: string): Promise<string> =>
+    (await certify(step, solver, `param ${name} = 1\n${printProgram(step.after)}`)).status;
+  expect(await statusWith('unused')).toBe('certified');
+  expect(await statusWith('amount')).not.toBe('certified');
 });

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { at } from '../../../src/base/assert.ts';
+import { at, defined } from '../../../src/base/assert.ts';
 import { type OptimizeOptions, optimize, type PlanDocument } from '../../../src/index.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import { storesOf } from '../../../src/language/ir/stale.ts';
@@ -146,6 +146,14 @@ test('a merge that is not commutative is not certified', async () => {
   expect(problems).toEqual(['not proved: Larger is commutative']);
 });
 
+/** Certifies the step that the rule would make if it overlooked the obstacle of a store. */
+async function forcedProblems(text: string): Promise<readonly string[]> {
+  // The search has an `if-needed` pass certified before it takes it.
+  const weaker = { ...ruleNamed(rule.name, 'merge-of-writes'), taken: 'if-cheaper' } as const;
+  const [step] = await stepsOf(weaker, load(text), solver);
+  return (await certify(defined(step, 'the weaker rule applies'), solver)).problems;
+}
+
 test.each<readonly [Change, string]>([
   [['relation best', 'durable relation best'], '`best` is durable'],
   [['persist best', 'persist best  init best(0)'], '`best` has initial facts'],
@@ -154,8 +162,12 @@ test.each<readonly [Change, string]>([
   [['get(c), best(x)', 'client(c), best(x)'], '`value` is not sent in the tick of a request'],
   [[' stale', ' stale bag'], '`value` is a bag'],
   [['client -> server', 'client -> server ordered'], '`put` is ordered'],
-])('after the change %j, no read may be stale', (change, reason) => {
+])('after the change %j, no read may be stale', async (change, reason) => {
   expect(at(storesOf(load(applyChanges(register, [change]))), 0).obstacle).toContain(reason);
+  const step = await stepOf(register);
+  const before = load(applyChanges(register, [change]));
+  const { problems } = await certify({ ...step, before }, solver);
+  expect(problems.join()).toContain('allows stale reads of its state only if');
 });
 
 test('a target gets no more replicas than it needs', soak, async () => {
@@ -174,10 +186,14 @@ test.each([
   'a(k) :- put(_, k, _)  a(x) :- put(_, _, x)  value@c(k) :~ get(c, k), a(k), !a(0)',
   'a(k) :- put(_, k, _)  b(k) :- put(_, k, _)  persist b  value@c(k) :~ get(c, k), a(k), !b(k)',
   'a(y) :- put(_, k, x), y in [k, x]  n(count<y>) :- a(y)  value@c(m) :~ get(c, _), n(m)',
+  'r(k) :- put(_, k, _)  r(k - 1) :- r(k), k > 0  a(k) :- r(k)  value@c(k) :~ get(c, _), a(k)',
   'a(k) :- put(_, k, _), put(_, j, _), j != k  value@c(k) :~ get(c, _), a(k)',
-])('no read may see a part of a write: %s', (clauses) => {
+])('no read may see a part of a write: %s', async (clauses) => {
   const { obstacle } = at(storesOf(load(programWith(`${clauses}  persist a`))), 0);
   expect(obstacle).toContain('one `put` may write several facts');
+  expect(await forcedProblems(programWith(`${clauses}  persist a`))).toEqual([
+    'not proved: each request writes only one fact, or each request reads only one',
+  ]);
 });
 
 test('replicas of the causal store are certified', async () => {

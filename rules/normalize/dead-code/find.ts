@@ -1,11 +1,12 @@
 /** Finds the clauses of a role that can never fire, and those whose results nothing observes. */
 
-import { repeatUntilStable } from '../../base/collections.ts';
-import { reachable } from '../../base/graph.ts';
-import { type Clause, type Literal, readsOf } from './clause.ts';
-import { isAlwaysFalse } from './constant.ts';
-import type { Channel, Program, Role } from './program.ts';
-import { relationsIn, roleNamed } from './schema.ts';
+import { repeatUntilStable } from '../../../src/base/collections.ts';
+import { reachable } from '../../../src/base/graph.ts';
+import { type Clause, type Literal, readsOf } from '../../../src/language/ir/clause.ts';
+import { isAlwaysFalse } from '../../../src/language/ir/constant.ts';
+import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
+import { relationsIn, roleNamed } from '../../../src/language/ir/schema.ts';
+import type { DeadCode } from '../../../src/proof/certify/witness.ts';
 
 /** Checks whether no client and no clause sends on the channel. */
 export function isSilent(program: Program, { name, from }: Channel): boolean {
@@ -17,11 +18,16 @@ export function isSilent(program: Program, { name, from }: Channel): boolean {
 }
 
 /**
- * Returns the role without its dead clauses, and without negations of relations that are always
- * empty. Unchanged clauses keep their identity. The result sends the same messages and writes the
- * same facts to disk, and it faults no more often. No message may arrive on the `silent` channels.
+ * Returns the role's clauses without the dead ones and without negations of relations that are always
+ * empty, and the names that justify this. Unchanged clauses keep their identity. The result sends the
+ * same messages and writes the same facts to disk, and it faults no more often. No message may arrive
+ * on the `silent` channels.
  */
-export function withoutDeadCode(program: Program, role: Role, silent: readonly string[]): Role {
+export function withoutDeadCode(
+  program: Program,
+  role: Role,
+  silent: readonly string[],
+): Pick<Role, 'clauses'> & Pick<DeadCode, 'empty' | 'unread'> {
   const empty = emptyRelations(program, role, silent);
   const firing = role.clauses
     .filter((clause) => canFire(program, clause, empty))
@@ -39,8 +45,8 @@ export function withoutDeadCode(program: Program, role: Role, silent: readonly s
     firing.filter(({ head }) => head.relation === name).flatMap(readsOf),
   );
   return {
-    ...role,
-    initial: role.initial.filter(({ relation }) => live.has(relation)),
+    empty: [...empty],
+    unread: role.relations.map(({ name }) => name).filter((name) => !live.has(name)),
     clauses: firing.filter(({ kind, head }) => kind === 'send' || live.has(head.relation)),
   };
 }
