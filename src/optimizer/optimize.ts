@@ -38,7 +38,7 @@ import type {
 } from '../language/plan/document.ts';
 import { type Checked, loadProgram } from '../language/syntax/load.ts';
 import { printChecked } from '../language/syntax/round-trip.ts';
-import { certifyLink, linksOf, withCertificate } from '../proof/certify/chain.ts';
+import { certifyLink, type Link, linksOf, withCertificate } from '../proof/certify/chain.ts';
 import type { StepCertificate } from '../proof/certify/proof.ts';
 import { certifyStep } from '../proof/certify/step.ts';
 import { createSolver, type Solver } from '../proof/smt/solver.ts';
@@ -66,6 +66,7 @@ import type { PlanRoot, PlanTable } from './extract/plan-table.ts';
 import { checkedPrediction } from './extract/predict.ts';
 import { bestReplicaCount } from './extract/replica-count.ts';
 import { checkLaws } from './lattice/check.ts';
+import { findRefutation } from './refute.ts';
 import type { Rule } from './rewrite/rule.ts';
 import {
   type Application,
@@ -286,12 +287,12 @@ async function bestCheckedPlan(
     const stop = trace.length === 0 ? undefined : signal;
     const links = linksOf(best.document);
     const results = await Promise.all(links.map((link) => certifyLink(link, solver, stop)));
-    if (excludeRefused(best, results, exclusions, allowUncertified)) continue;
+    if (excludeRefused(best, { links, results }, exclusions, given)) continue;
     if (exclusions.closeDoubts(best.saturated)) continue;
 
     const { after } = at(links, links.length - 1);
-    const isRefuted = results.some(({ status }) => status === 'refuted');
-    invariant(after.kind === 'ok' && !isRefuted, 'printing a program keeps its meaning');
+    const isFailed = results.some(({ status }) => status === 'failed');
+    invariant(after.kind === 'ok' && !isFailed, 'printing a program keeps its meaning');
     const base = withParameters(best.variant.program, best.extracted.table.chosen);
     const [problem] = planProblems(base, after.value, best.document.cost.routeClients);
     invariant(problem === undefined, problem ?? '');
@@ -317,9 +318,9 @@ async function bestCheckedPlan(
 /** Excludes the steps of a plan that the checker has refused. Returns true if there were any. */
 function excludeRefused(
   { document, refinements }: Candidate,
-  results: readonly StepCertificate[],
+  { links, results }: { links: readonly Link[]; results: readonly StepCertificate[] },
   exclusions: Exclusions,
-  allowUncertified: boolean,
+  { allowUncertified, functions }: OptimizeRequest,
 ): boolean {
   let isAnyRefused = false;
   for (const [index, step] of document.trace.entries()) {
@@ -332,13 +333,14 @@ function excludeRefused(
       continue;
     }
     if (status === 'certified' || (status === 'uncertified' && allowUncertified)) continue;
+    const refutation = status === 'failed' ? findRefutation(at(links, index), functions) : null;
     const record = {
       rule: step.rule,
       at: step.at,
       condition: CERTIFICATE_CONDITION,
       reason: `${step.summary}: ${problems.join('; ')}`,
-      verdict: status === 'refuted' ? status : 'unknown',
-      counterexample: [],
+      verdict: refutation === null ? 'unknown' : 'refuted',
+      counterexample: refutation === null ? [] : [refutation],
     } as const;
     exclusions.add(record, application);
     isAnyRefused = true;

@@ -60,7 +60,7 @@ channel debit(c: client, id: int, a: int): front -> bank
 channel paid(id: int): bank -> client
 `;
 
-test('partitions are sequential, and both checkers refute a plan that drops the flag', async () => {
+test('partitions are sequential, and both checkers reject a plan that drops the flag', async () => {
   const step = await firstStep(load(bank), 'partition/co-hashing');
   const plan = printProgram(step.after);
   expect(plan).toContain('role bank parts 2 sequential {');
@@ -68,7 +68,7 @@ test('partitions are sequential, and both checkers refute a plan that drops the 
 
   const dropFlag = (text: string): string => text.replace(' sequential', '');
   expect(await certify(step, dropFlag)).toMatchObject({
-    status: 'refuted',
+    status: 'failed',
     problems: ['`bank` is sequential, but its replacement `bank` is not'],
   });
   const commands = [commandSet('withdraw(0, 0, 7)', '1: withdraw(1, 1, 7)')];
@@ -106,7 +106,7 @@ test('a proxy may not merge reliable messages to a sequential role', async () =>
   };
   expect(await certify(withFlags(''))).toMatchObject({ status: 'certified' });
   expect(await certify(withFlags('reliable'))).toMatchObject({
-    status: 'refuted',
+    status: 'failed',
     problems: ['equal `copy` messages may merge, but `store` takes each in a tick of its own'],
   });
 });

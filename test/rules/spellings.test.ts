@@ -159,7 +159,7 @@ describe('barrier rounds', () => {
     expect(checkPlan(silentRaise, text, commands, scope).verdict).toBe('refines');
     // This filter also drops the messages that would raise the maximum.
     const wrong = text.replace(filter, 'raiseFresh(x1, n) :- raise(x1, n), !raised(_)');
-    expect((await certify(step, solver, wrong)).status).toBe('refuted');
+    expect((await certify(step, solver, wrong)).status).toBe('failed');
   });
 
   test('the staying clauses may read a replicated input too', soak, async () => {

@@ -324,10 +324,11 @@ function traceOf(extracted: Extracted, saturated: Saturated): readonly Unchecked
       'every step has an application',
     );
     const at = defined(before.roles[step.position], 'a step rewrites a component');
+    const placed = placeForest(table, forestAfterSteps(table, forest, index));
+    const { forwards } = placed.placement;
     // An equation changes the clauses, but not the prediction.
     for (const { view, ...equation } of application.respellings) {
       const { base } = table.searched;
-      const placed = placeForest(table, forestAfterSteps(table, forest, index));
       const { placement } = respelled(base, placed, step.position, view);
       // Lowering drops the invariants that a cut may invalidate, but an equation keeps all.
       const { invariants } = index === 0 ? base : before.program;
@@ -342,7 +343,7 @@ function traceOf(extracted: Extracted, saturated: Saturated): readonly Unchecked
       rule: application.rule.name,
       at,
       summary: summaryOf(application),
-      witness: refinementWitness(application, before, after.roles, step.position),
+      witness: refinementWitness(application, before, after.roles, step.position, forwards),
       before: figures(before),
       after: figures(after),
       deployment: summaryOfPlan(after),

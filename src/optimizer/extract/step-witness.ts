@@ -3,7 +3,8 @@
 import { at } from '../../base/assert.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
-import type { Witness } from '../../proof/certify/witness.ts';
+import type { PlacedForward } from '../../language/plan/placement.ts';
+import type { Argument, Witness } from '../../proof/certify/witness.ts';
 import { inferredAbout } from '../rewrite/inferred.ts';
 import type { PassStep } from '../rewrite/normalize.ts';
 import type { Application } from '../rewrite/saturate.ts';
@@ -20,13 +21,14 @@ export function passWitness({ rule, match }: PassStep): Witness {
 /**
  * Returns the witness of a refinement of the component at `position`. `before` and `after` name the
  * components in placement order. Lowering names a component after what it sends, so a cut may
- * rename others too.
+ * rename others too. `forwards` are those of the program before the step.
  */
 export function refinementWitness(
   { rule, match }: Application,
   { program, roles: before }: { readonly program: Program; readonly roles: readonly string[] },
   after: readonly string[],
   position: number,
+  forwards: readonly PlacedForward[] = [],
 ): Witness {
   const added = after.length - before.length;
   const replacements = new Map<string, readonly string[]>();
@@ -36,7 +38,10 @@ export function refinementWitness(
     else if (renamed !== name) replacements.set(name, [renamed]);
   }
   const subject = at(before, position);
-  const argument = rule.witness(match);
+  const relayed = forwards.filter(({ relays }) =>
+    match.site.component.relayed.includes(relays ?? ''),
+  );
+  const argument = throughRelays(rule.witness(match), relayed);
   const isKeyed = 'keys' in argument && Object.keys(argument.keys).length > 0;
   const inferred = isKeyed ? inferredAbout(program, subject) : null;
   return {
@@ -45,5 +50,30 @@ export function refinementWitness(
     argument,
     ...(inferred && { inferred }),
     ...(match.site.routeClients === true ? { routeClients: true } : {}),
+  };
+}
+
+/** A rule knows a relayed input by its old name, but the text reads the relay's output. */
+function throughRelays(argument: Argument, relays: readonly PlacedForward[]): Argument {
+  if (argument.kind !== 'protocol') return argument;
+  const inText = (name: string): string =>
+    relays.find((each) => each.relays === name)?.channel.name ?? name;
+  const renamed = <T extends { readonly of: string }>(each: T): T => ({
+    ...each,
+    of: inText(each.of),
+  });
+  const { keys, barrier, stream } = argument;
+  return {
+    ...argument,
+    keys: Object.fromEntries(Object.entries(keys).map(([name, key]) => [inText(name), key])),
+    barrier: barrier && {
+      ...barrier,
+      payloads: barrier.payloads.map(renamed),
+      gates: barrier.gates.map(renamed),
+    },
+    stream: stream && {
+      ...stream,
+      crossings: stream.crossings.map((each) => ({ ...renamed(each), delta: inText(each.delta) })),
+    },
   };
 }

@@ -36,6 +36,8 @@ export interface Link {
   readonly before: Result<Program, string>;
   readonly after: Result<Program, string>;
   readonly witness: unknown;
+  /** True if the step expands `original` anew, and so does not start from `before`. */
+  readonly isDesign: boolean;
   /** The user's program, which a design expands anew. Absent if it does not load. */
   readonly original?: Checked;
 }
@@ -58,11 +60,11 @@ export function linksOf({ program, trace, ir }: Chain): readonly Link[] {
   for (const step of steps) {
     let after = programOf(load(step.ir, {}));
     const isDesign = designIn(step.witness) !== null;
-    // A text that does not load refutes its step, so what follows it does not matter.
+    // A text that does not load fails its step, so what follows it does not matter.
     if (before.kind === 'ok' && after.kind === 'ok' && !isDesign) {
       after = ok(withInheritedDependencies(before.value, after.value));
     }
-    links.push({ before, after, witness: step.witness, ...original });
+    links.push({ before, after, witness: step.witness, isDesign, ...original });
     before = after;
   }
   return links;
@@ -92,9 +94,9 @@ export async function certifyLink(
 ): Promise<StepCertificate> {
   const parsed = readWitness(witness);
   if (parsed.kind === 'err')
-    return withoutChecks('refuted', `the witness is invalid: ${parsed.error}`);
+    return withoutChecks('failed', `the witness is invalid: ${parsed.error}`);
   if (after.kind === 'err')
-    return withoutChecks('refuted', `its text does not load: ${after.error}`);
+    return withoutChecks('failed', `its text does not load: ${after.error}`);
   if (before.kind === 'err')
     return withoutChecks('uncertified', 'the text before it does not load');
   const isAborted = (): boolean => signal?.aborted === true;
@@ -166,19 +168,16 @@ export function findEdit(document: PlanDocument): string | null {
   return 'the texts, witnesses or recorded results do not match `certificate.digest`';
 }
 
-/**
- * Lists what a plan's record claims beyond `results`, which come from checking its links again. A
- * record may claim less, for example after an interrupt.
- */
-export function unfoundedClaims(
+/** Lists the assumptions that a plan's certified steps need, according to `results`, but do not state. */
+export function unrecordedAssumptions(
   { trace, certificate }: PlanDocument,
   results: readonly StepCertificate[],
 ): readonly string[] {
   return results.flatMap(({ status, assumptions }, index) => {
     const step = trace[index];
-    if (certificate.verdict !== 'certified' && step?.status !== 'certified') return [];
+    const isClaimed = certificate.verdict === 'certified' || step?.status === 'certified';
+    if (!isClaimed || status !== 'certified') return [];
     const name = step === undefined ? '`ir`' : `step ${index + 1}`;
-    if (status !== 'certified') return [`${name} is recorded as certified, but is ${status}`];
     return assumptions
       .filter((each) => !certificate.assumptions.includes(each))
       .map((each) => `${name} relies on an assumption that is not recorded: ${each}`);

@@ -36,9 +36,9 @@ export async function certifyDesign(
   signal?: AbortSignal,
 ): Promise<StepCertificate> {
   const designed = withDesign(original, design);
-  if (designed.kind === 'err') return withoutChecks('refuted', designed.error);
+  if (designed.kind === 'err') return withoutChecks('failed', designed.error);
   const problem = findDifference(designed.value, after);
-  if (problem !== null) return withoutChecks('refuted', problem);
+  if (problem !== null) return withoutChecks('failed', problem);
   const { fusions } = designed.value;
   const unfused = fusions.length === 0 ? after : withoutFusion(original, design, after);
   const proof = new Proof();
@@ -110,7 +110,7 @@ async function certifyKeys(
 
 function combined(results: readonly StepCertificate[]): StepCertificate {
   const has = (status: StepCertificate['status']) => results.some((each) => each.status === status);
-  const status = (['refuted', 'uncertified'] as const).find(has) ?? 'certified';
+  const status = (['failed', 'uncertified'] as const).find(has) ?? 'certified';
   return {
     status,
     checks: results.flatMap(({ checks }) => checks),

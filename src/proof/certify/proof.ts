@@ -23,12 +23,16 @@ import {
 } from './logic.ts';
 
 export interface StepCertificate {
-  readonly status: 'certified' | 'uncertified' | 'refuted';
+  /**
+   * `failed`: the texts do not fit the witness, or an obligation is false. The step may still be
+   * correct by another argument, so this is no refutation. `uncertified`: the argument leaves it open.
+   */
+  readonly status: 'certified' | 'uncertified' | 'failed';
   /** The solver queries that were run. */
   readonly checks: readonly Check[];
   /** The declared and unproved facts that the proof used. */
   readonly assumptions: readonly string[];
-  /** Why the step is refuted, or else its open obligations. Empty if it is certified. */
+  /** Why the argument failed, or else its open obligations. Empty if it is certified. */
   readonly problems: readonly string[];
 }
 
@@ -48,7 +52,7 @@ export class Mismatch extends Error {}
 /** Thrown if the step may be correct, but uses something that the argument does not cover. */
 export class NotCovered extends Error {}
 
-/** Refutes the step unless the condition holds. */
+/** Fails the argument unless the condition holds. */
 export function demand(condition: unknown, problem: string): asserts condition {
   if (!condition) throw new Mismatch(problem);
 }
@@ -88,7 +92,7 @@ export interface Claim {
   readonly parts?: readonly Claim[];
   /**
    * True if a correct plan may violate the claim, because it is only a sufficient condition. A
-   * counterexample then leaves the step uncertified and does not refute it.
+   * counterexample then leaves the step uncertified and does not fail the argument.
    */
   readonly isSufficient?: boolean;
 }
@@ -99,7 +103,7 @@ interface Checked {
   readonly used: readonly Premise[];
 }
 
-function refutes({ claim, check }: Checked): boolean {
+function fails({ claim, check }: Checked): boolean {
   return check.verdict === 'refuted' && claim.isSufficient !== true;
 }
 
@@ -163,9 +167,8 @@ export class Proof {
         else parts.push(...whole.claim.parts);
       }
       for (const part of parts) {
-        // A false claim often exhausts the solver's budget, and one refutation is enough.
-        if (done.some(refutes) || signal?.aborted === true)
-          return [...new Set([...done, ...wholes])];
+        // A false claim often exhausts the solver's budget, and one counterexample is enough.
+        if (done.some(fails) || signal?.aborted === true) return [...new Set([...done, ...wholes])];
         done.push(await check(part));
       }
       return done;
@@ -185,7 +188,7 @@ export class Proof {
 
   /** Derives the status of the step from the verdicts and the premises that they used. */
   #certificateOf(checked: readonly Checked[]): StepCertificate {
-    const refuted: string[] = [];
+    const failures: string[] = [];
     for (const { claim, check, used } of checked) {
       for (const { standing, text } of used) {
         if (standing === 'assumed') this.assume(text);
@@ -194,14 +197,14 @@ export class Proof {
       if (check.verdict === 'proved') continue;
       if (check.verdict === 'unknown') this.leaveOpen(`no answer from the solver: ${claim.title}`);
       else if (claim.isSufficient === true) this.leaveOpen(`not proved: ${claim.title}`);
-      else refuted.push(`refuted: ${claim.title}`);
+      else failures.push(`does not follow: ${claim.title}`);
     }
-    const unrefuted = this.#open.size > 0 ? 'uncertified' : 'certified';
+    const otherwise = this.#open.size > 0 ? 'uncertified' : 'certified';
     return {
-      status: refuted.length > 0 ? 'refuted' : unrefuted,
+      status: failures.length > 0 ? 'failed' : otherwise,
       checks: [...new Map(checked.map(({ check }) => [check.obligation.id, check])).values()],
       assumptions: [...this.#assumptions],
-      problems: refuted.length > 0 ? refuted : [...this.#open],
+      problems: failures.length > 0 ? failures : [...this.#open],
     };
   }
 

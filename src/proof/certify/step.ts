@@ -74,11 +74,11 @@ async function certify(
     checkFrame(step, account(step));
     return await proof.discharge(witness.argument.kind, solver, signal);
   } catch (error) {
-    if (error instanceof Mismatch) return withoutChecks('refuted', error.message);
+    if (error instanceof Mismatch) return withoutChecks('failed', error.message);
     if (error instanceof NotCovered) return withoutChecks('uncertified', error.message);
     // The witness names columns or relations that do not fit the programs.
     if (error instanceof InvariantError) {
-      return withoutChecks('refuted', `the witness does not fit the programs (${error.message})`);
+      return withoutChecks('failed', `the witness does not fit the programs (${error.message})`);
     }
     throw error;
   }

@@ -64,9 +64,7 @@ export async function checkLink(
   return { ...certificate, ...place, ...timing };
 }
 
-const linkVerdicts = { certified: 'proved', uncertified: 'unknown', refuted: 'refuted' } as const;
-
-/** Collects the queries of checked links. */
+/** Collects the queries of checked links. They can prove a step, but not refute it. */
 export function proofsOf(links: readonly CheckedLink[]): Proofs {
   const obligations: CheckedObligation[] = [];
   for (const { checks, rule, at } of links) {
@@ -75,8 +73,8 @@ export function proofsOf(links: readonly CheckedLink[]): Proofs {
       obligations.push({ id, rule, kind: 'instance', lemma, verdict, claim: title, at });
     }
   }
-  const verdicts = links.map(({ status }) => ({ verdict: linkVerdicts[status] }));
-  return { verdict: overallVerdict(verdicts), obligations, answered: answeredIn(links) };
+  const verdict = links.every(({ status }) => status === 'certified') ? 'proved' : 'unknown';
+  return { verdict, obligations, answered: answeredIn(links) };
 }
 
 /** Returns the queries behind certificates, with their results. */

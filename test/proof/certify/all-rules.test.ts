@@ -7,14 +7,18 @@ import { ruleProofs } from './support/rule-proofs.ts';
 
 const signal = new AbortController().signal;
 
-test('no rule makes a refuted step on its examples or on generated programs', soak, async () => {
-  const { rules: found } = await ruleProofs(rules, rules, { programs: 2, signal });
-  const stepping = rules.filter(({ kind }) => kind !== 'equation');
-  expect(found.map(({ rule }) => rule)).toEqual(stepping.map(({ name }) => name));
-  expect(found.filter((each) => each.status === 'refuted')).toEqual([]);
-  for (const each of found) {
-    expect(each.steps, each.rule).toBeGreaterThan(1);
-    expect(each.problems.length === 0, each.rule).toBe(each.status === 'certified');
-  }
-  expect(found.find(({ rule }) => rule === 'relay')).toMatchObject({ status: 'certified' });
-});
+test(
+  'no rule makes a step whose argument fails on its examples or on generated programs',
+  soak,
+  async () => {
+    const { rules: found } = await ruleProofs(rules, rules, { programs: 2, signal });
+    const stepping = rules.filter(({ kind }) => kind !== 'equation');
+    expect(found.map(({ rule }) => rule)).toEqual(stepping.map(({ name }) => name));
+    expect(found.filter((each) => each.status === 'failed')).toEqual([]);
+    for (const each of found) {
+      expect(each.steps, each.rule).toBeGreaterThan(1);
+      expect(each.problems.length === 0, each.rule).toBe(each.status === 'certified');
+    }
+    expect(found.find(({ rule }) => rule === 'relay')).toMatchObject({ status: 'certified' });
+  },
+);

@@ -19,8 +19,11 @@ import { type CommandResult, freshFolder, run } from '../../tools/cli/support.ts
 
 const text = readFileSync(join(root, 'test/cases/wrong-plans/prove-ignores-plan-text.ir'), 'utf8');
 
-async function planOf(options: OptimizeOptions = {}): Promise<PlanDocument> {
-  const result = await optimize({ name: 'bids.ir', text }, options);
+const caseText = (name: string): string =>
+  readFileSync(join(root, `test/cases/trust/${name}.ir`), 'utf8');
+
+async function planOf(options: OptimizeOptions = {}, program = text): Promise<PlanDocument> {
+  const result = await optimize({ name: 'bids.ir', text: program }, options);
   if (result.kind === 'err') throw new Error('the program is optimized');
   return result.value.document;
 }
@@ -137,22 +140,43 @@ const forgeries: Readonly<Record<string, () => PlanDocument>> = {
   'an invalid witness': () => withSteps(() => ({ witness: { argument: 7 } })),
   'witnesses for other roles': () =>
     withSteps(({ witness }) => ({ witness: { ...(witness as object), subject: 'nobody' } })),
-  'a text that does not load': () => ({
-    ...plan,
-    trace: [{ ...at(plan.trace, 0), ir: 'role {' }, ...plan.trace],
-  }),
   'a status that nothing supports': () => withSteps(noArgument),
 };
 
 test.each(Object.entries(forgeries))(
-  'a rehashed certificate with %s is refuted',
+  'a correct plan whose rehashed certificate has %s is uncertified',
   soak,
   async (_, forge) => {
     const { status, out } = await runOn('prove', rehashed(forge()));
-    expect(status).toBe(1);
-    expect(out).toMatch(/^\[refuted\] /);
+    expect(status).toBe(3);
+    expect(out).toMatch(/^\[unknown\] /);
   },
 );
+
+test('a step whose text does not load is refuted', soak, async () => {
+  const trace = [{ ...at(plan.trace, 0), ir: 'role {' }, ...plan.trace];
+  expect((await runOn('prove', rehashed({ ...plan, trace }))).status).toBe(1);
+});
+
+test.each([
+  ['swaps two private columns', /cell\(k(: int)?, v(: int)?\)/g, 'cell(v$1, k$2)', 'uncertified'],
+  ['renames a private relation', /cell/g, 'entry', 'uncertified'],
+  ['swaps the columns only where it reads them', /, cell\(k, v\)/g, ', cell(v, k)', 'refuted'],
+])('only a run refutes a plan that %s', async (_, old, replacement, status) => {
+  const same = await planOf({ rules: [] }, caseText('swapped-columns'));
+  const edited = rehashed({ ...same, ir: same.ir.replace(old, replacement) });
+  expect(await prove({ plan: edited })).toMatchObject({
+    value: { verdict: status === 'refuted' ? status : 'unknown', steps: [{ status }] },
+  });
+});
+
+test('a protocol behind a relay is certified', soak, async () => {
+  const { trace, declined } = await planOf({}, caseText('partial-refuted'));
+  expect(trace.map(({ rule }) => rule)).toEqual(
+    expect.arrayContaining(['relay', 'partition/partial']),
+  );
+  expect(declined.filter(({ condition }) => condition === 'certificate')).toEqual([]);
+});
 
 test('a step that is honestly recorded as uncertified gives status 3', soak, async () => {
   const partial = rehashed({
@@ -197,12 +221,18 @@ function arguing(kind: 'none' | 'equivalent'): readonly Rule[] {
   );
 }
 
-test('a refuted refinement is never emitted', soak, async () => {
-  const found = await planOf({ rules: arguing('equivalent') });
-  expect(found.ir).not.toBe(plan.ir);
-  expect(refutedRewriteTexts(found).length).toBeGreaterThan(0);
-  expect(await prove({ plan: found })).not.toMatchObject({ value: { verdict: 'refuted' } });
-});
+test(
+  'a step that does not fit its argument is neither emitted nor called refuted',
+  soak,
+  async () => {
+    const found = await planOf({ rules: arguing('equivalent'), allowUncertified: true });
+    expect(found.ir).not.toBe(plan.ir);
+    const refused = { condition: 'certificate', verdict: 'unknown' };
+    expect(found.declined).toContainEqual(expect.objectContaining(refused));
+    expect(refutedRewriteTexts(found)).toEqual([]);
+    expect(await prove({ plan: found })).not.toMatchObject({ value: { verdict: 'refuted' } });
+  },
+);
 
 test(
   'an uncertified step is emitted with its open obligation, but only with allowUncertified',

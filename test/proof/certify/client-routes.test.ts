@@ -64,12 +64,12 @@ test('the store is partitioned without a relay, and the certificate lists the ro
 });
 
 test(
-  'a wrong client route is refuted, and so is a redirect that the witness does not declare',
+  'a wrong client route fails, and so does a redirect that the witness does not declare',
   soak,
   async () => {
     const ir = plan.ir.replace(/(channel get.*) by \(k\)/, '$1 by (id)');
     expect(ir).not.toBe(plan.ir);
-    expect((await certify({ ir })).status).toBe('refuted');
+    expect((await certify({ ir })).status).toBe('failed');
     const { routeClients: _, ...witness } = at(plan.trace, 0).witness as { routeClients: true };
     expect((await certify({ witness })).problems).toEqual([
       'clients send `put` and cannot be redirected',

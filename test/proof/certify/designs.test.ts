@@ -40,16 +40,16 @@ for (const log of ['paxos', 'raft', 'vr']) {
   });
 }
 
-test('a text that differs from the expansion is refuted', async () => {
+test('a text that differs from the expansion fails', async () => {
   const { status, problems } = await certify(loadService('accounts'), design, (program) => {
     const text = printProgram(program).replace('n <= b', 'n < b');
     return programOf({ name: 'plan.ir', text });
   });
-  expect(status).toBe('refuted');
+  expect(status).toBe('failed');
   expect(problems.join()).toContain('it differs from the expansion of its design');
 });
 
-test('a single batcher is refuted, because the log would outlast it', async () => {
+test('a single batcher fails, because the log would outlast it', async () => {
   const { problems } = await certify(loadService('accounts'), design, (program) =>
     withParameters(program, { bankBatchers: 1 }),
   );
@@ -64,9 +64,9 @@ test('a key that separates the commands of an account is not certified', async (
 /** Changes to the fused text. Z3 must find them without the comparison with the expansion. */
 test.for([
   ['nothing changes', '', '', 'certified'],
-  ['an acceptor votes before its flush', 's, n) :~ stable log(', 's, n) :~ log(', 'refuted'],
-  ['an acceptor keeps its floor in memory', 'durable relation cuts', 'relation cuts', 'refuted'],
-  ['a replica makes its acceptor forget', 'cuts(s) :- cut(s)', 'cuts(s) :- next(s)', 'refuted'],
+  ['an acceptor votes before its flush', 's, n) :~ stable log(', 's, n) :~ log(', 'failed'],
+  ['an acceptor keeps its floor in memory', 'durable relation cuts', 'relation cuts', 'failed'],
+  ['a replica makes its acceptor forget', 'cuts(s) :- cut(s)', 'cuts(s) :- next(s)', 'failed'],
 ] as const)('a fusion in which %s', soak, async ([, from, to, expected]) => {
   const original = loadService('accounts');
   const fused = designed(original, { bank: { isBatched: false, keys: null, isFused: true } });
@@ -126,16 +126,16 @@ test('markers are certified for reads that scan, aggregate and may fault', async
   expect({ status, problems }).toEqual({ status: 'certified', problems: [] });
 });
 
-test('a write in a marker is refuted', async () => {
+test('a write in a marker fails', async () => {
   const { status, problems } = await certify(loadService('catalog'), withMarkers(['list']));
-  expect(status).toBe('refuted');
+  expect(status).toBe('failed');
   expect(problems.join()).toContain('a read does not change');
 });
 
-test('a read that is once is refuted, because it changes the sessions', soak, async () => {
+test('a read that is once fails, because it changes the sessions', soak, async () => {
   const once = { store: { isBatched: true, keys: null, reads: ['get'] } };
   const { problems } = await certify(loadService('store'), once);
-  expect(problems.join()).toContain('refuted: a read does not change');
+  expect(problems.join()).toContain('does not follow: a read does not change');
 });
 
 const markerMutants: Readonly<Record<string, readonly [from: string, to: string]>> = {

@@ -73,7 +73,7 @@ describe('an equation between columns', () => {
     expect(checks.map(({ obligation }) => obligation.title)).toContain(
       '`k == hash(x)` holds in every `cell`',
     );
-    expect((await certify(withoutPremises(step), solver)).status).toBe('refuted');
+    expect((await certify(withoutPremises(step), solver)).status).toBe('failed');
     expect(parseWitness(JSON.parse(JSON.stringify(step.witness)))).toEqual({
       kind: 'ok',
       value: step.witness,

@@ -109,7 +109,7 @@ test.each([
   const original = load(program(`${sized}  ${server}`));
   expect(await stepsOf(ruleNamed(sealing), original, solver)).toEqual([]);
   const [step] = await stepsOf(ruleNamed(sealing, condition), original, solver);
-  expect((await certify(defined(step, 'the weaker rule applies'), solver)).status).toBe('refuted');
+  expect((await certify(defined(step, 'the weaker rule applies'), solver)).status).toBe('failed');
 });
 
 test.each(['count<x> default 0 over get(c, k)', 'index<c, k, x>'])(

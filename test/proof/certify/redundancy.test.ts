@@ -251,7 +251,7 @@ describe('a wrong witness does not help', () => {
   test('columns that do not exist', async () => {
     const step = at(await stepsOf('take-once', example('take-once', 1)), 0);
     const orders = { seen: { operator: 'max', ranked: [7], free: [] } };
-    expect((await certify(withArgument(step, { orders }))).status).toBe('refuted');
+    expect((await certify(withArgument(step, { orders }))).status).toBe('failed');
   });
 });
 

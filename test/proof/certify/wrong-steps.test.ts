@@ -110,7 +110,7 @@ for (const [what, server, change, declarations] of respellings) {
 test('a wildcard in a tuple matches any item', async () => {
   const text = program(`${pairs}  out@c(k) :~ get(c, k), pair((k, _))`);
   expect(await statusOf(text, [['(k, _))', '(k, y))']])).toBe('certified');
-  expect(await statusOf(text, [['(k, _))', '(_, k))']])).toBe('refuted');
+  expect(await statusOf(text, [['(k, _))', '(_, k))']])).toBe('failed');
 });
 
 test('a step cannot declare a key for later steps to assume', () => {
@@ -155,13 +155,13 @@ describe('a partitioning', () => {
       ),
       'param x = 1  function f(): int = x',
     ).replace('(c, k, x) :~ write(c, k, x)', '(c, k, y) :~ write(c, k, y)');
-    expect(await statusOf(text, routed('f()', 'k'), byKey)).toBe('refuted');
+    expect(await statusOf(text, routed('f()', 'k'), byKey)).toBe('failed');
   });
 
   test('cannot leave a message to a partition that may not exist', async () => {
     const text = program(`${cells}  out@c(1) :~ client(c)`);
     const guarded: Change = [':~ client(c)', ':~ client(c), !cell(0, 0), !cell(1, 0)'];
-    expect(await statusOf(text, [...routed('k', 'k'), guarded], byKey)).toBe('refuted');
+    expect(await statusOf(text, [...routed('k', 'k'), guarded], byKey)).toBe('failed');
   });
 
   test('cannot use the symbols of the checker in a key', () => {
@@ -231,7 +231,7 @@ test('a step must keep the family of each role', async () => {
   const statusAfter = async (plan: string): Promise<string> =>
     (await certifyStep(load(text), load(plan), witness, solver)).status;
   expect(await statusAfter(text)).toBe('certified');
-  expect(await statusAfter(text.replaceAll('groups shards', 'groups others'))).toBe('refuted');
+  expect(await statusAfter(text.replaceAll('groups shards', 'groups others'))).toBe('failed');
 });
 
 test('a new parameter cannot capture a variable of a clause that prints as before', async () => {

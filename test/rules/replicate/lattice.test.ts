@@ -78,7 +78,7 @@ test('a stale read is a violation unless the program declares it', async () => {
   expect(checkPlan(register, plan, commands).verdict).toBe('refines');
   expect(checkPlan(exact(register), exact(plan), commands).verdict).toBe('violated');
   const undeclared = { ...step, before: load(exact(register)) };
-  expect((await certify(undeclared, solver, exact(plan))).status).toBe('refuted');
+  expect((await certify(undeclared, solver, exact(plan))).status).toBe('failed');
 });
 
 const divergent: readonly (readonly [string, Change])[] = [
@@ -92,7 +92,7 @@ for (const [index, [what, change]] of divergent.entries()) {
   test(`both checkers reject a plan in which ${what}`, soakUnless(index === 0), async () => {
     const step = await stepOf(register);
     const mutant = applyChanges(printProgram(step.after), [change]);
-    expect((await certify(step, solver, mutant)).status).toBe('refuted');
+    expect((await certify(step, solver, mutant)).status).toBe('failed');
     expect(differenceOf(step.before, load(mutant))).not.toBeNull();
   });
 }

@@ -15,7 +15,7 @@ import { checkWritableFolder, writeAtomically, writeFailure } from '../input/fil
 import { obtainPlan, type PlanFlags } from '../input/obtain-plan.ts';
 import { readWithTypes, selectContract } from '../input/read-program.ts';
 import { commandMessages } from '../messages.ts';
-import { readSettings } from '../options/values.ts';
+import { readFunctionsFlag, readSettings } from '../options/values.ts';
 import { field, reportStream, textOf } from '../report/common.ts';
 import { invariantsReport, planReport } from '../report/prove-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
@@ -108,8 +108,14 @@ async function provePlan(
   const input = await obtainPlan(context, file, flags);
   if (input.kind === 'err') return input;
   const { plan, interrupted } = input.value;
+  const functions = await readFunctionsFlag(flags.functions);
+  if (functions.kind === 'err') return err(inputError(...functions.error));
   const prove = (options: ProofOptions): ReturnType<typeof planProofs> =>
-    planProofs(plan.document, interrupted === null ? options : { signal: AbortSignal.abort() });
+    planProofs(
+      plan.document,
+      interrupted === null ? options : { signal: AbortSignal.abort() },
+      functions.value,
+    );
   const result = await runMode(context, prove, planReport);
   return ok({ ...result, interrupted: interrupted ?? result.interrupted });
 }

@@ -16,7 +16,7 @@ describe('an edit of a plan is certified only if it keeps the behaviour', () => 
   const expectSound = async (name: string, editsMax: number): Promise<void> => {
     const edits = await checkEdits(ruleNamed(name), solver, editsMax);
     expect(edits.filter(({ difference }) => difference !== null)).toEqual([]);
-    expect(edits.filter(({ status }) => status === 'refuted').length).toBeGreaterThan(editsMax / 3);
+    expect(edits.filter(({ status }) => status === 'failed').length).toBeGreaterThan(editsMax / 3);
   };
 
   test('a small sample', () => expectSound(representative, 4));

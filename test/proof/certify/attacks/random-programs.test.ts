@@ -10,7 +10,7 @@ import { steppingRules } from '../support/steps.ts';
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
 
-describe('a step on a random program is not refuted, and refines it if it is certified', () => {
+describe('a step on a random program fits its argument, and refines it if it is certified', () => {
   for (const rule of steppingRules) {
     test(rule.name, soak, async () => {
       for (let seed = 0, steps = 0; steps < 3; seed++) {

@@ -1,6 +1,6 @@
 /**
  * Certifies the steps that a rule makes on random programs (docs/testing.md#fuzzing). No such step
- * may be refuted, and `verify` must find no difference in one that is certified.
+ * may fail its argument, and `verify` must find no difference in one that is certified.
  */
 import { Prng } from '../../../../src/base/prng.ts';
 import type { Rule } from '../../../../src/optimizer/rewrite/rule.ts';
@@ -30,7 +30,7 @@ export async function fuzzSteps(
   for (const step of prng.shuffle([...steps]).slice(0, stepsMax)) {
     const { status, problems } = await certify(step, solver);
     const difference = status === 'certified' ? differenceOf(step.before, step.after) : null;
-    const failure = status === 'refuted' ? problems.join('; ') : difference;
+    const failure = status === 'failed' ? problems.join('; ') : difference;
     fuzzed.push({ ...step, status, problems, failure });
   }
   return fuzzed;

@@ -41,7 +41,7 @@ const conditionMutants = [...refinementMutants, ...passMutants]
           harmful.includes(verifyTiny(step.before, step.after, pools, scopeOf(mutant)).verdict);
         if (status !== 'certified' || isWrong()) statuses.push(status);
       }
-      const order = ['certified', 'uncertified', 'refuted'] as const;
+      const order = ['certified', 'uncertified', 'failed'] as const;
       return order.find((each) => statuses.includes(each)) ?? 'certified';
     };
     return { kind: 'condition', rule, what: without, check };

@@ -111,7 +111,7 @@ async function checkRule(
     if (program !== null && (await checkOn(program, place))) continue;
     const [status, problem] = signal.aborted
       ? (['uncertified', 'the check was interrupted'] as const)
-      : (['refuted', 'the rule does not apply to its own example'] as const);
+      : (['failed', 'the rule does not apply to its own example'] as const);
     const failed = { status, checks: [], assumptions: [], problems: [problem] };
     links.push({ ...failed, rule: rule.name, at: place });
   }
@@ -136,7 +136,7 @@ function summaryOf(rule: string, links: readonly CheckedLink[]): CheckedRule {
     links.filter((each) => each.status === status).length;
   const total = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
   const times = links.flatMap(({ elapsedMs }) => elapsedMs ?? []);
-  const worst = count('refuted') > 0 ? 'refuted' : 'uncertified';
+  const worst = count('failed') > 0 ? 'failed' : 'uncertified';
   return {
     rule,
     status: count('certified') === links.length ? 'certified' : worst,
