@@ -10,7 +10,8 @@ import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { sha256 } from '../../src/base/digest.ts';
 import { filesUnder, root } from '../support/files.ts';
-import { logOnlyNames } from '../support/protocols.ts';
+import { excessGrowth } from '../support/growth.ts';
+import { logOnlyNames, programOf } from '../support/protocols.ts';
 import { soakUnless } from '../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from '../tools/cli/support.ts';
 
@@ -49,7 +50,10 @@ async function transcriptOf(protocol: string, flags: string): Promise<string> {
   const report = await outputOf(...command.split(' '), '--no-save', '--out', 'plan.json');
   expectOneScreen(report, new RegExp(`^${protocol}\\.ir: `));
   const trace = await outputOf('trace', 'plan.json');
-  const { ir } = JSON.parse(readFileSync('plan.json', 'utf8'));
+  const { ir, program } = JSON.parse(readFileSync('plan.json', 'utf8'));
+  // The plans are at hand here, and a test of its own would search for each of them again.
+  const original = programOf(program);
+  expect(excessGrowth(original, programOf({ name: 'plan.ir', text: ir }), 600)).toEqual([]);
   return [
     `$ optimize ${command}`,
     report,

@@ -71,8 +71,11 @@ export const plainColumns: PassCondition<TakeOnce> = {
 export const repeatsHarmless: PassCondition<TakeOnce> = {
   name: 'repeats-harmless',
   holds: (match) => {
-    const { after, delta } = resolveChange(match);
-    const found = repetitionUnobservable(componentOfRole(match.after, after.name), delta);
+    const { after, delta, derived } = resolveChange(match);
+    // Only the original's readers count. The record is meant to notice a new fact.
+    const clauses = after.clauses.filter(({ head }) => head.relation !== derived);
+    const component = { ...componentOfRole(match.after, after.name), clauses };
+    const found = repetitionUnobservable(component, delta);
     return fromFinding(found, match.after);
   },
 };

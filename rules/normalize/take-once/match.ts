@@ -4,20 +4,28 @@
  */
 
 import { persistenceOf } from '../../../src/language/analysis/clause-shape.ts';
-import { holds, lacks, next, now, variables, volatile } from '../../../src/language/ir/build.ts';
+import {
+  holds,
+  lacks,
+  next,
+  now,
+  persistWhile,
+  variables,
+  volatile,
+  wildcardsFor,
+} from '../../../src/language/ir/build.ts';
 import {
   type Clause,
   plainArguments,
   presentAtoms,
   readsOf,
 } from '../../../src/language/ir/clause.ts';
-import { persistClause } from '../../../src/language/ir/edit.ts';
 import { freshName } from '../../../src/language/ir/names.ts';
 import type { Program, Relation, Role } from '../../../src/language/ir/program.ts';
 import { inboundChannels } from '../../../src/language/ir/schema.ts';
 import type { PassProposal } from '../../../src/optimizer/rewrite/rule.ts';
 
-/** A clause that reads `channel` derives only facts that it has not derived before. */
+/** A clause that reads `channel` omits the facts that it derived last. */
 export interface TakeOnce {
   readonly role: string;
   readonly channel: string;
@@ -25,7 +33,7 @@ export interface TakeOnce {
   readonly clause: string;
   /** The new relation that holds the facts first derived in this tick. */
   readonly delta: string;
-  /** The new relation that records the facts derived so far. */
+  /** The new relation that records the latest facts of `delta`. */
   readonly derived: string;
 }
 
@@ -85,7 +93,7 @@ function recordDerived(
     },
     now(relation.name, columns, fromDelta, `${clause.id}Derives`),
     next(derived, columns, fromDelta, `${clause.id}Tells`),
-    persistClause(`${clause.id}Told`, derived, relation),
+    persistWhile(derived, columns, lacks(delta, wildcardsFor(columns))),
   ];
   const changed: Role = {
     ...role,

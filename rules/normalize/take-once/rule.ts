@@ -13,7 +13,7 @@ import { proposeTakeOnce } from './match.ts';
 import { collectedOrders } from './orders.ts';
 
 /**
- * Derives a persisted fact from a channel only the first time. Replies often repeat a value, such
+ * Derives a persisted fact from a channel only if it is new. Replies often repeat a value, such
  * as the highest epoch that a store has seen. After this pass, asymmetric decoupling can move the
  * clauses that count replies, and forward only a new epoch (a *nack*) instead of every reply.
  *
@@ -21,10 +21,11 @@ import { collectedOrders } from './orders.ts';
  *     after    seenNews(e) :- kept(_, e), !seenTold(e)
  *              seen(e) :- seenNews(e)
  *              seenTold(e) :+ seenNews(e)
- *              persist seenTold
+ *              seenTold(e) :+ seenTold(e), !seenNews(_)
  *
  * Deriving a fact that is still present changes nothing, and neither does deriving one that has
- * been garbage-collected for good.
+ * been garbage-collected for good. Each new fact replaces the record, so that holds at most the facts
+ * of one batch. A fact that the record has lost is derived again, as in the original.
  *
  * The conditions exclude:
  *

@@ -11,7 +11,7 @@ import { at } from '../../base/assert.ts';
 import { reachable } from '../../base/graph.ts';
 import { type Clause, type ClauseKind, namesReadBy } from '../../language/ir/clause.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
-import { relationsIn } from '../../language/ir/schema.ts';
+import { inboundChannels, relationsIn } from '../../language/ir/schema.ts';
 import { type Column, hasLattice, printType, type Type } from '../../language/ir/type.ts';
 import { and, equal, implies, or } from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
@@ -27,7 +27,7 @@ import {
   sameTypes,
 } from './compare.ts';
 import { nothing } from './execution.ts';
-import { all, arbitrary, type Fact, type FactSet, isSubset, some } from './logic.ts';
+import { all, arbitrary, type Fact, type FactSet, isSameSet, isSubset, some } from './logic.ts';
 import { covered, demand, type Statement } from './proof.ts';
 import { demandedMessages, type Step } from './rewrite.ts';
 import { clausesOf, type Derivation, relationNamed, sentBy, Tick, union } from './tick.ts';
@@ -124,7 +124,10 @@ export class Thinning {
     noNewFaults(comparison, plan.role.name, plan.faults());
   }
 
-  /** Shows that the record starts empty, only grows, and gains only facts of `source`. */
+  /**
+   * Shows that the record starts empty, and that only a message changes it. The new record then has
+   * only facts of `source`, so it is never larger than a relation of the original.
+   */
   checkRecord(columns: readonly Column[], source: FactSet): Absorbed {
     const { plan } = this;
     const name = this.#difference.record ?? '';
@@ -138,10 +141,13 @@ export class Thinning {
     );
     covered(!hasLattice(declared.columns), `\`${name}\` merges what it records`);
     const [now, next] = [plan.facts(name), union(plan.derivations('next', name))];
-    const goal = all(plan.sorts(name), (fact) =>
-      and([implies(now(fact), next(fact)), implies(next(fact), or([now(fact), source(fact)]))]),
+    const sorts = plan.sorts(name);
+    const arrivals = inboundChannels(plan.program, plan.role.name).map((channel) =>
+      some(plan.sorts(channel.name), plan.facts(channel.name)),
     );
-    this.#claim('record', `\`${name}\` records only what has happened`, goal, []);
+    const isReplaced = and([or(arrivals), isSubset(sorts, next, source)]);
+    const goal = or([isSameSet(sorts, now, next), isReplaced]);
+    this.#claim('record', `\`${name}\` holds only the facts of one earlier tick`, goal, []);
     return { now, next };
   }
 

@@ -212,10 +212,8 @@ const edits: Readonly<Record<string, readonly Edit[]>> = {
   'take-once': [
     ['one fact suppresses all others', [['!seenTold(e)', '!seenTold(_)']]],
     ['a better fact is recorded', [['seenTold(e) :+', 'seenTold(e + 1) :+']]],
-    [
-      'the record never settles',
-      [['persist seenTold', 'persist seenTold  seenTold(e - 1) :+ seenTold(e)']],
-    ],
+    ['the record never settles', [['seenTold(e) :+', 'seenTold(e - 1) :+ seenTold(e)  $&']]],
+    ['the record is never emptied', [[', !seenNews(_)', '']]],
     ['new facts arrive a tick late', [['seen(e) :- seenNews', 'seen(e) :+ seenNews']], 1],
     ['the record survives a crash', [['relation seenTold', 'durable relation seenTold']]],
     [

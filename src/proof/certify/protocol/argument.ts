@@ -31,6 +31,7 @@ import {
   type Derivation,
   hasDelays,
   hasInitialFacts,
+  isCarried,
   isRead,
   relationNamed,
   sentBy,
@@ -105,6 +106,7 @@ function memberOf(layout: Layout): Member {
     ],
   };
   const originals = { staying: layout.relationsAt('staying'), moved: layout.relationsAt('moved') };
+  const named = new Set(stringsIn([barrier, stream]));
   for (const side of ['staying', 'moved'] as const) {
     const role = cut[side];
     for (const name of determined[side]) {
@@ -118,6 +120,10 @@ function memberOf(layout: Layout): Member {
       covered(
         !durable && !hasInitialFacts(role, name),
         `the generated \`${name}\` is durable or has initial facts`,
+      );
+      covered(
+        !isCarried(role, name) || named.has(name),
+        `\`${name}\` keeps facts, but is no part of the protocol, so it may grow for ever`,
       );
       const isCopy = side === 'moved' && copies.some(({ copy }) => copy === name);
       covered(isCopy || !hasLattice(columns), `the generated \`${name}\` has a lattice column`);
@@ -142,6 +148,10 @@ function memberOf(layout: Layout): Member {
         : smt.integer(partitionsOf(step.after, cut.moved.name)),
     isControl: (side, relation) => ![...originals[side], ...determined[side]].includes(relation),
   };
+}
+
+function stringsIn(json: unknown): readonly string[] {
+  return typeof json === 'string' ? [json] : Object.values(json ?? {}).flatMap(stringsIn);
 }
 
 /** Shows that each relation of the original is at the staying process or divided among the moved. */

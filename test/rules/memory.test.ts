@@ -1,0 +1,73 @@
+/** No rule makes a plan that grows where its original is bounded (ADR 54). */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { at } from '../../src/base/assert.ts';
+import { printProgram } from '../../src/language/ir/print/program.ts';
+import type { Program } from '../../src/language/ir/program.ts';
+import { baseRole } from '../../src/language/ir/schema.ts';
+import { createSolver } from '../../src/proof/smt/solver.ts';
+import { load } from '../engine/verify/support.ts';
+import { certify, ruleNamed, steppingRules, stepsOf } from '../proof/certify/support/steps.ts';
+import { root } from '../support/files.ts';
+import { excessGrowth } from '../support/growth.ts';
+import { soak } from '../support/tiers.ts';
+
+const solver = createSolver({ workersMax: 1 });
+afterAll(() => solver.dispose());
+
+test('the record of take-once does not keep every epoch', async () => {
+  // The epochs rise from the first command on.
+  const text = readFileSync(join(root, 'test/cases/trust/record-grows.ir'), 'utf8');
+  const original = load(text.replace('16000', '0'));
+  const step = at(await stepsOf(ruleNamed('normalize/take-once'), original, solver), 0);
+  expect((await certify(step, solver)).status).toBe('certified');
+  expect(excessGrowth(original, step.after, 600)).toEqual([]);
+
+  const leaking = printProgram(step.after).replace(', !seenNews(_)', '');
+  expect(excessGrowth(original, load(leaking), 600)).toEqual([expect.stringMatching(/seenTold/)]);
+  expect((await certify(step, solver, leaking)).problems).toEqual([
+    'not proved: `seenTold` holds only the facts of one earlier tick',
+  ]);
+});
+
+test('a protocol cannot keep facts in a relation of its own', async () => {
+  const rule = ruleNamed('decouple/asymmetric');
+  const step = at(await stepsOf(rule, load(at(rule.examples.fires, 0).program), solver), 0);
+  const leak = 'relation leak(x: int)  leak(x) :- alarm(x)  persist leak';
+  const leaking = printProgram(step.after).replace('role server {', `$& ${leak}`);
+  expect((await certify(step, solver, leaking)).problems.join()).toContain('may grow for ever');
+});
+
+/**
+ * Lets a driver send one message on every client channel per command, with `value` in each integer
+ * column. The examples have no workload, and need not answer.
+ */
+function driven(program: Program, value: string): Program {
+  const sent = program.channels.filter(({ from }) => from === 'client');
+  const sends = sent.map(({ name, columns, to }) => {
+    const args = columns.map(({ type }) => (type.kind === 'id' ? 'c' : value));
+    return `${name}@s(${args.join(', ')}) :~ drive(c, id), ${baseRole(program, to)}(s)`;
+  });
+  return load(`${printProgram(program).replaceAll(': client -> ', ': driver -> ')}
+    role driver { ${sends.join('  ')}  driven@c(id) :~ drive(c, id) }
+    channel drive(c: client, id: int): client -> driver
+    channel driven(id: int): driver -> client
+    workload { issue drive(me, id) to driver until driven(id) }`);
+}
+
+for (const rule of steppingRules) {
+  // Few values keep the original bounded, and fresh ones expose state that is kept per value.
+  test(`${rule.name} adds no growth to its examples`, soak, async () => {
+    for (const { program } of rule.examples.fires) {
+      const steps = await stepsOf(rule, load(program), solver);
+      expect(steps).not.toEqual([]);
+      for (const { before, after } of steps) {
+        for (const value of ['id % 4', 'id']) {
+          expect(excessGrowth(driven(before, value), driven(after, value), 150)).toEqual([]);
+        }
+      }
+    }
+  });
+}
