@@ -46,10 +46,13 @@ const gain = ({ plan, original }: PlanDocument): number =>
   plan.predicted.throughput / original.predicted.throughput;
 
 test('reply counting can be decoupled once only new epochs are forwarded', soak, async () => {
-  const plan = await compiled('epochs');
+  // A slow path lets the writer be partitioned, which gains more and needs no such cut.
+  const cutting = without('normalize/slow-path');
+  const plan = await compiled('epochs', cutting);
   expect(new Set(stepsOf(plan))).toEqual(new Set(['normalize/take-once', 'decouple/asymmetric']));
   expect(gain(plan)).toBeGreaterThan(1.35);
-  const plain = await compiled('epochs', without('normalize/take-once'));
+  const others = cutting.filter(({ name }) => name !== 'normalize/take-once');
+  const plain = await compiled('epochs', others);
   expect(stepsOf(plain)).not.toContain('decouple/asymmetric');
   expect(gain(plan)).toBeGreaterThan(1.2 * gain(plain));
 });
