@@ -32,10 +32,7 @@ export interface PlanProofs extends Proofs, Pick<PlanDocument, 'brokenDependenci
   readonly assumptions: readonly string[];
 }
 
-/**
- * Checks every link from the plan's program to its `ir` with a new solver. Without the
- * external `functions`, no run can refute a step.
- */
+/** Checks every link of a plan with a new solver. `functions` serve the runs that refute a step. */
 export async function planProofs(
   document: PlanDocument,
   options: ProofOptions,
