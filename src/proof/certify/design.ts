@@ -4,12 +4,11 @@
  * sequential role can be partitioned by the keys, and `batching.ts` proves the generated clauses.
  */
 
-import { at, invariant } from '../../base/assert.ts';
+import { invariant } from '../../base/assert.ts';
 import { asSequential, type Design, designOf, routeOf } from '../../language/ir/design.ts';
 import { changeRole } from '../../language/ir/edit.ts';
 import { int } from '../../language/ir/expression.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
-import { printProgram } from '../../language/ir/print/program.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { onceChannels } from '../../language/ir/schema.ts';
 import { membersOf } from '../../language/ir/size.ts';
@@ -20,6 +19,7 @@ import {
   withCountsOf,
   withDesign,
 } from '../../language/syntax/load.ts';
+import { findDifferentPart } from '../../language/syntax/round-trip.ts';
 import type { Solver } from '../smt/solver.ts';
 import { claimBatching } from './batching.ts';
 import { Proof, type StepCertificate, withoutChecks } from './proof.ts';
@@ -36,9 +36,9 @@ export async function certifyDesign(
   signal?: AbortSignal,
 ): Promise<StepCertificate> {
   const designed = withDesign(original, design);
-  if (designed.kind === 'err') return withoutChecks('refuted', designed.error);
+  if (designed.kind === 'err') return withoutChecks('failed', designed.error);
   const problem = findDifference(designed.value, after);
-  if (problem !== null) return withoutChecks('refuted', problem);
+  if (problem !== null) return withoutChecks('failed', problem);
   const { fusions } = designed.value;
   const unfused = fusions.length === 0 ? after : withoutFusion(original, design, after);
   const proof = new Proof();
@@ -75,15 +75,10 @@ function withoutFusion(original: Checked, design: Design, after: Program): Progr
   return withCountsOf(after, designed.value);
 }
 
-/** Says how a text differs from the expansion, apart from its numbers of batchers and groups. */
+/** Says how a program differs from the expansion, apart from its numbers of batchers and groups. */
 function findDifference(designed: Designed, after: Program): string | null {
-  const expected = printProgram(withCountsOf(after, designed)).split('\n');
-  const found = printProgram(after).split('\n');
-  const line = [...expected, ''].findIndex((text, index) => text !== (found[index] ?? ''));
-  if (line !== -1) {
-    const text = (found[line] || at(expected, line)).trim();
-    return `it is not the expansion of its design, from \`${text}\` on`;
-  }
+  const part = findDifferentPart(withCountsOf(after, designed), after);
+  if (part !== null) return `it differs from the expansion of its design in the ${part}`;
   const scarce = designed.services.find(
     (each) => membersOf(after, each.batcher) < each.batchersMin,
   );
@@ -115,7 +110,7 @@ async function certifyKeys(
 
 function combined(results: readonly StepCertificate[]): StepCertificate {
   const has = (status: StepCertificate['status']) => results.some((each) => each.status === status);
-  const status = (['refuted', 'uncertified'] as const).find(has) ?? 'certified';
+  const status = (['failed', 'uncertified'] as const).find(has) ?? 'certified';
   return {
     status,
     checks: results.flatMap(({ checks }) => checks),

@@ -212,10 +212,8 @@ const edits: Readonly<Record<string, readonly Edit[]>> = {
   'take-once': [
     ['one fact suppresses all others', [['!seenTold(e)', '!seenTold(_)']]],
     ['a better fact is recorded', [['seenTold(e) :+', 'seenTold(e + 1) :+']]],
-    [
-      'the record never settles',
-      [['persist seenTold', 'persist seenTold  seenTold(e - 1) :+ seenTold(e)']],
-    ],
+    ['the record never settles', [['seenTold(e) :+', 'seenTold(e - 1) :+ seenTold(e)  $&']]],
+    ['the record is never emptied', [[', !seenNews(_)', '']]],
     ['new facts arrive a tick late', [['seen(e) :- seenNews', 'seen(e) :+ seenNews']], 1],
     ['the record survives a crash', [['relation seenTold', 'durable relation seenTold']]],
     [
@@ -251,7 +249,7 @@ describe('a wrong witness does not help', () => {
   test('columns that do not exist', async () => {
     const step = at(await stepsOf('take-once', example('take-once', 1)), 0);
     const orders = { seen: { operator: 'max', ranked: [7], free: [] } };
-    expect((await certify(withArgument(step, { orders }))).status).toBe('refuted');
+    expect((await certify(withArgument(step, { orders }))).status).toBe('failed');
   });
 });
 
