@@ -21,6 +21,7 @@ import {
 import { printLiteral } from '../../language/ir/print/clause.ts';
 import { printExpression } from '../../language/ir/print/expression.ts';
 import type { Invariant, Program } from '../../language/ir/program.ts';
+import { safetyProperties } from '../../language/ir/schema.ts';
 import type { ExpressionScope } from '../exec/closures/expression.ts';
 import {
   type Action,
@@ -52,7 +53,24 @@ export interface Violation {
 /** The verdict on a declared invariant over all runs so far. */
 export interface InvariantOutcome {
   readonly name: string;
-  readonly verdict: 'held' | 'violated';
+  readonly verdict: 'held' | 'violated' | 'not-tested';
+}
+
+/** What some runs have shown. `matched` names the invariants whose body has matched in one. */
+interface Evidence {
+  readonly violated: readonly string[];
+  readonly matched: ReadonlySet<string>;
+  readonly hasCommands: boolean;
+}
+
+/** The body of `=> false` never matches in a correct run, so any command tests such an invariant. */
+export function invariantOutcomes(program: Program, evidence: Evidence): InvariantOutcome[] {
+  return safetyProperties(program).map((each) => {
+    const { name } = each;
+    if (evidence.violated.includes(name)) return { name, verdict: 'violated' };
+    const isTested = evidence.matched.has(name) || (isDenial(each) && evidence.hasCommands);
+    return { name, verdict: isTested ? 'held' : 'not-tested' };
+  });
 }
 
 export interface BodyFact {
@@ -90,20 +108,18 @@ export class InvariantMonitor {
   readonly #mirrors = new Map<number, SlotMirror>();
   readonly #trackedSlots = new Map<NodeCode, readonly { slot: number; index: number }[]>();
   readonly #broken = new Set<string>();
-  readonly #matched = new Set<string>();
+  readonly #matched: Set<string>;
+  #hasTicked = false;
 
-  constructor(deployment: Deployment, functions: ExternalFunctions) {
+  /** The monitor adds to `matched` each invariant whose body matches. */
+  constructor(deployment: Deployment, functions: ExternalFunctions, matched: Set<string>) {
+    this.#matched = matched;
     const compiled = compileInvariants(deployment, functions);
     this.#tracked = compiled.tracked;
     this.#ever = compiled.ever;
     this.#now = compiled.now;
     this.#staticFacts = [...compiled.tracked.keys()].map((name) => staticFactsOf(deployment, name));
     this.reset([]);
-  }
-
-  /** The invariants whose body has matched since the monitor was created. */
-  get matched(): ReadonlySet<string> {
-    return this.#matched;
   }
 
   /** Checks a message that a process or a client has sent. */
@@ -113,7 +129,14 @@ export class InvariantMonitor {
 
   /** Checks the machine after a tick of the process. */
   afterTick(process: Process, machine: Machine): readonly Violation[] {
-    return [...this.add(this.factsOfTick(process, machine)), ...this.checkNow(process, machine)];
+    const found = [
+      ...this.add(this.factsOfTick(process, machine)),
+      ...this.checkNow(process, machine),
+    ];
+    if (this.#hasTicked) return found;
+    this.#hasTicked = true;
+    // Static facts are never new, so a body that reads only them would never be evaluated.
+    return [...found, ...this.#check(new Map(this.#staticFacts.entries()))];
   }
 
   factsOfSend(channel: string, destination: number, fact: Fact): readonly TrackedFact[] {
@@ -257,7 +280,7 @@ function printInstance(invariant: Invariant, binding: Violation['binding']): str
 }
 
 /** Returns whether the conclusion is `false`. */
-export function isDenial({ conclusion }: Invariant): boolean {
+function isDenial({ conclusion }: Invariant): boolean {
   return conclusion.some(
     (each) =>
       each.kind === 'condition' && each.expression.kind === 'bool' && !each.expression.value,
@@ -474,6 +497,8 @@ function staticFactsOf(deployment: Deployment, name: string): FactSet {
   const facts = FactSet.make();
   const isRole = deployment.program.roles.some((role) => role.name === name);
   for (const process of deployment.processes) {
+    // The code lists the members of a role only if a clause reads them.
+    if (process.role === name) facts.add([0, process.member]);
     try {
       for (const { slot, facts: statics } of process.code.staticFacts(process.member)) {
         if (process.code.names[slot] !== name) continue;

@@ -5,7 +5,7 @@
 
 import { runToCompletion, type TimeSliced } from '../../base/time-slice.ts';
 import type { Program } from '../../language/ir/program.ts';
-import { eventualProperties, safetyProperties } from '../../language/ir/schema.ts';
+import { eventualProperties } from '../../language/ir/schema.ts';
 import type { Rejection } from '../../language/ir/sessions.ts';
 import type { RuntimeFault } from '../exec/fault.ts';
 import type { ExternalFunctions } from '../exec/functions.ts';
@@ -26,7 +26,7 @@ import type { InputLog } from './input-log.ts';
 import {
   InvariantMonitor,
   type InvariantOutcome,
-  isDenial,
+  invariantOutcomes,
   type Violation,
 } from './invariant-monitor.ts';
 import { SimulationRecorder } from './record-simulation.ts';
@@ -110,7 +110,7 @@ export const defaultSimulationOptions: SimulationOptions = {
 export interface InvariantVerdict {
   readonly name: string;
   /** `vacuous` means that the run did not test the invariant, because no facts matched its body. */
-  readonly verdict: InvariantOutcome['verdict'] | 'vacuous';
+  readonly verdict: 'held' | 'violated' | 'vacuous';
   readonly violation: Violation | null;
   /** Simulated time of the violation in microseconds, or null if the invariant held. */
   readonly at: number | null;
@@ -213,7 +213,8 @@ export function* simulateTimeSliced(
     measure: false,
     limits: limits.exec,
   });
-  const monitor = new InvariantMonitor(deployment, functions);
+  const matched = new Set<string>();
+  const monitor = new InvariantMonitor(deployment, functions, matched);
   const eventual = new EventualMonitor(deployment, functions);
   const clientFacts: ClientFact[] = [];
   const violations: { readonly violation: Violation; readonly at: number }[] = [];
@@ -292,13 +293,11 @@ export function* simulateTimeSliced(
     seed: options.seed,
     stop,
     history: simulator.clients.history,
-    invariants: safetyProperties(program).map((each) => {
-      // The body of `=> false` never matches in a correct run, so any command tests it.
-      const isTested = isDenial(each)
-        ? simulator.clients.issued > 0
-        : monitor.matched.has(each.name);
-      return verdictOf(each.name, isTested, violations);
-    }),
+    invariants: invariantOutcomes(program, {
+      violated: violations.map(({ violation }) => violation.invariant),
+      matched,
+      hasCommands: simulator.clients.issued > 0,
+    }).map((outcome) => verdictOf(outcome, violations)),
     eventually: eventually.outcomes,
     metLate: violations.flatMap(({ violation }) =>
       monitor.isMetLate(violation) ? [violation.invariant] : [],
@@ -354,13 +353,10 @@ function faultStop({ fault }: Simulator, { mustSettle }: SimulationLimits): Simu
 }
 
 function verdictOf(
-  name: string,
-  isTested: boolean,
+  { name, verdict }: InvariantOutcome,
   violations: readonly { readonly violation: Violation; readonly at: number }[],
 ): InvariantVerdict {
   const found = violations.find(({ violation }) => violation.invariant === name);
-  if (found === undefined) {
-    return { name, verdict: isTested ? 'held' : 'vacuous', violation: null, at: null };
-  }
-  return { name, verdict: 'violated', violation: found.violation, at: found.at };
+  const place = found ?? { violation: null, at: null };
+  return { name, verdict: verdict === 'not-tested' ? 'vacuous' : verdict, ...place };
 }

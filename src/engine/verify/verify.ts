@@ -150,18 +150,16 @@ export function combineResults(
   };
 }
 
-/**
- * An invariant is violated if either phase saw a violation. The list is empty if neither phase ran.
- */
+/** Takes the stronger verdict of the two phases. The list is empty if neither phase ran. */
 function invariantsOf(
   exhaustive: readonly InvariantOutcome[],
   report: RandomReport | null,
 ): readonly InvariantOutcome[] {
-  const random = report === null || report.seeds === 0 ? [] : report.invariants;
-  const violated = [...exhaustive, ...random].filter((each) => each.verdict === 'violated');
-  const names = new Set(violated.map((each) => each.name));
-  const all = random.length > 0 ? random : exhaustive;
-  return all.map(({ name }) => ({ name, verdict: names.has(name) ? 'violated' : 'held' }));
+  if (report === null || report.seeds === 0) return exhaustive;
+  return report.invariants.map((random) => {
+    const searched = exhaustive.find(({ name }) => name === random.name) ?? random;
+    return searched.verdict === 'violated' || random.verdict === 'not-tested' ? searched : random;
+  });
 }
 
 /** Returns the verdict if there is no counterexample. */

@@ -41,6 +41,8 @@ export interface Request extends Prepared {
   readonly timeoutMs: number;
   /** The only member that may get the request, or null to let the caller choose. */
   readonly member: number | null;
+  /** True if the request gets a negative id, which every session rejects without any effect. */
+  readonly isProbe?: boolean;
 }
 
 interface Call {
@@ -99,7 +101,7 @@ export class Caller {
   #waitingBytes = 0;
   /** Ids that were used before. Reusing the latest keeps a program's state per client small. */
   readonly #free: number[] = [];
-  /** Ids that may still get an old reply or have an old request in transit. They are used last. */
+  /** Ids that may still have an old request in transit. They are used last. */
   readonly #resting = new Set<number>();
   #used = 0;
   #cancelSweep: (() => void) | null = null;
@@ -135,11 +137,11 @@ export class Caller {
     return this.#options.nodes.filter((_, index) => this.#connections.isOpen(index)).length;
   }
 
-  /** Returns null if every role has a member whose nodes are all connected, or else the reason. */
+  /** Returns null if each role of each group has a member that is fully connected, or else why not. */
   whyNotReady(): ClientError | null {
     const nodes = this.#options.nodes.map((node, index) => ({ ...node, index }));
-    for (const role of new Set(nodes.map((node) => node.role))) {
-      const ofRole = nodes.filter((node) => node.role === role);
+    for (const { role, group } of nodes.filter(({ member }) => member === 0)) {
+      const ofRole = nodes.filter((node) => node.role === role && node.group === group);
       const down = ofRole.filter(({ index }) => !this.#connections.isOpen(index));
       const membersDown = new Set(down.map(({ member }) => member));
       if (ofRole.every(({ member }) => membersDown.has(member))) {
@@ -216,15 +218,14 @@ export class Caller {
 
   /** Gives the call its request id and sends it, or leaves it to wait for a block of ids. */
   #number(call: Call): void {
-    const { endpoint, fact, member } = call.request;
+    const { endpoint, fact, member, isProbe } = call.request;
     const { channel, preferred } = endpoint;
     call.member =
       member ?? (channel.toAny ? this.#prng.below(channel.receivers.length) : preferred.member);
     call.firstMember = call.member;
-    call.id =
-      channel.session === undefined
-        ? this.#options.nextId()
-        : at(this.#requestIds, channel.session).take(this.#clock.now());
+    if (isProbe) call.id = -this.#options.nextId();
+    else if (channel.session === undefined) call.id = this.#options.nextId();
+    else call.id = at(this.#requestIds, channel.session).take(this.#clock.now());
     if (call.id === null) {
       this.#failIfRefused(call);
       return;
@@ -339,12 +340,12 @@ export class Caller {
       const message = `the session of ${name} has expired; the request may have taken effect`;
       call.reject(new ClientError('expired', message));
     }
-    this.#release(call, call.request.endpoint.isExact);
+    this.#release(call, true);
   }
 
   #succeed(call: Call, result: object | undefined): void {
     call.resolve(result);
-    this.#release(call, call.request.endpoint.isExact);
+    this.#release(call, true);
   }
 
   #fail(call: Call, error: ClientError): void {

@@ -7,9 +7,9 @@ import { defaultWireLimits } from '../wire/limits.ts';
 import type { Address, Clock, Dial } from '../wire/stream.ts';
 import { Caller } from './caller.ts';
 import { codecOf, Endpoint } from './endpoint.ts';
-import { ClientError } from './errors.ts';
+import { ClientError, type ClientErrorCode } from './errors.ts';
 import type { Operations, RequestChannel, Service } from './service.ts';
-import { dataOf, quoted } from './shape.ts';
+import { dataOf, exampleOf, inputShape, quoted } from './shape.ts';
 
 /** The settings that have defaults. */
 export interface ClientSettings {
@@ -57,6 +57,9 @@ export interface ClientStatistics {
 }
 
 const defaults = { timeoutMs: 10_000, queueMax: 10_000, queueBytesMax: 64 << 20 };
+
+/** With this many hashed keys for each group, the chance to miss a given group is below 1 in 2,900. */
+const probesPerGroup = 8;
 
 /** Node.js fires a timer with a longer delay at once. */
 const timerMaxMs = 2 ** 31 - 1;
@@ -150,6 +153,33 @@ export class Client<Typed extends Operations = Operations> {
     return problems.find((problem) => problem !== null) ?? null;
   }
 
+  /**
+   * Resolves with whether every role with sessions answers before the timeout. The probes are `once`
+   * requests whose ids have expired, so they pass through the log and change nothing. Their keys
+   * vary, so that they reach all groups and partitions.
+   */
+  async probe(): Promise<boolean> {
+    const { nodes, requests, sessions = [] } = this.service;
+    const groups = Math.max(
+      ...nodes.map(({ role }) => nodes.filter((n) => n.role === role && n.member === 0).length),
+    );
+    const length = groups === 1 ? 1 : groups * probesPerGroup;
+    const probes = sessions.flatMap((_, index) => {
+      const request = requests.find(({ session, until }) => session === index && until.length > 0);
+      if (request === undefined) return [];
+      return Array.from({ length }, async (_, at) => {
+        const input = exampleOf(inputShape(request), at + 1, `${at}`);
+        return this.#call(request.name, input, { isProbe: true });
+      });
+    });
+    // The other two errors concern the probe itself, and say nothing about the service.
+    const harmless: readonly ClientErrorCode[] = ['expired', 'invalid-value', 'forbidden'];
+    const outcomes = await Promise.allSettled(probes);
+    return outcomes.every(
+      (each) => each.status === 'fulfilled' || harmless.includes(each.reason.code),
+    );
+  }
+
   /** Waits until the client is ready. Rejects at the timeout, or if the nodes refuse this client. */
   ready(timeoutMs: number = this.#timeoutMs): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -188,7 +218,11 @@ export class Client<Typed extends Operations = Operations> {
     for (const watcher of this.#watchers) watcher();
   }
 
-  #call(channel: string, input: unknown, options: CallOptions): Promise<unknown> {
+  #call(
+    channel: string,
+    input: unknown,
+    options: CallOptions & { isProbe?: true },
+  ): Promise<unknown> {
     if (this.#isClosed) throw new ClientError('closed', 'the client is closed');
     const endpoint = this.#endpoints.get(channel);
     if (endpoint === undefined) {
@@ -202,12 +236,12 @@ export class Client<Typed extends Operations = Operations> {
       const message = `${channel} is sent by the role ${role}, and this client has no id of it`;
       throw new ClientError('forbidden', message);
     }
-    const { timeoutMs = this.#timeoutMs, member = null } = options;
+    const { timeoutMs = this.#timeoutMs, member = null, isProbe = false } = options;
     if (member !== null && !(Number.isInteger(member) && member in receivers)) {
       throw new ClientError('invalid-value', `member must be from 0 to ${receivers.length - 1}`);
     }
     if (!(timeoutMs > 0)) throw new ClientError('invalid-value', 'timeoutMs must be above 0');
     const { fact, bytes } = endpoint.prepare(input);
-    return caller.call({ fact, bytes, endpoint, timeoutMs, member });
+    return caller.call({ fact, bytes, endpoint, timeoutMs, member, isProbe });
   }
 }

@@ -74,7 +74,12 @@ export function describeService(program: Program, source?: SourceTypes): Service
     schema: SERVICE_SCHEMA,
     name: program.name.replace(/\.plan$/, ''),
     plan: planHash(program),
-    nodes: clientFacingNodes(topology).map(({ name, role, member }) => ({ name, role, member })),
+    nodes: clientFacingNodes(topology).map(({ name, role, member, group }) => ({
+      name,
+      role,
+      member,
+      ...(group > 0 && { group }),
+    })),
     requests,
     replies: outputs.map((channel) => channelOf(channel, channel.to)),
     ...(sessions.length > 0 && { sessions: sessions.map(describeSession) }),

@@ -16,10 +16,10 @@ import {
   declarationsOf,
   type Path,
   type RequestChannel,
-  repeatsId,
   type Service,
   type ServiceChannel,
   type ValueType,
+  whyAmbiguous,
 } from './service.ts';
 import {
   dataOf,
@@ -40,8 +40,7 @@ export interface Prepared {
 export class Endpoint {
   readonly channel: RequestChannel;
   readonly codec: ClientCodec;
-  /** True if every reply repeats the request id, so that a late one cannot be misattributed. */
-  readonly isExact: boolean;
+  readonly #ambiguity: string | null;
   /** The member that gets first attempts, which is the last one that took over. */
   readonly preferred: { member: number };
   /** Indexes into the service's nodes, by member and then by partition. */
@@ -56,10 +55,10 @@ export class Endpoint {
     channel: RequestChannel,
     shared: { readonly functions: ExternalFunctions; readonly preferred: { member: number } },
   ) {
-    const { receivers, columns, key, until, id } = channel;
+    const { receivers, columns, key } = channel;
     this.channel = channel;
     this.codec = codecOf(service, channel);
-    this.isExact = until.every((completion) => repeatsId(completion, id));
+    this.#ambiguity = whyAmbiguous(channel);
     this.preferred = shared.preferred;
     this.#receivers = receivers.map((parts) =>
       parts.map((name) => service.nodes.findIndex((node) => node.name === name)),
@@ -72,6 +71,7 @@ export class Endpoint {
 
   /** Checks the input of a call. Throws `ClientError`. */
   prepare(input: unknown): Prepared {
+    if (this.#ambiguity !== null) throw new ClientError('ambiguous', this.#ambiguity);
     const { name } = this.channel;
     const fact = factOf(this.#input, input, name);
     this.codec.codec.encode(fact, this.#scratch);

@@ -7,6 +7,8 @@ export type ClientErrorCode =
   /** The input does not match the channel's columns. */
   | 'invalid-value'
   | 'too-large'
+  /** The reply does not repeat the request id, so it could be mistaken for that of another call. */
+  | 'ambiguous'
   /** The credentials do not allow this request. */
   | 'forbidden'
   /** The deployment runs another plan or protocol version, or the peers or their authority differ. */

@@ -91,11 +91,24 @@ export function repeatsId(completion: Completion, id: Path | null): boolean {
   return echoesOf(completion, [id]).length > 0;
 }
 
+/**
+ * Returns why the request cannot be called, or null if it can. Without the request id, a late or
+ * repeated reply would complete the next call of the same client id, even in another process.
+ */
+export function whyAmbiguous({ name, until, id }: RequestChannel): string | null {
+  const reply = until.find((completion) => !repeatsId(completion, id))?.channel;
+  if (reply === undefined) return null;
+  const advice = `give both an id column, as in \`issue ${name}(me, id, ..) .. until ${reply}(id, ..)\``;
+  return `${reply} does not repeat the request id of ${name}, so calls could swap replies; ${advice}`;
+}
+
 /** A node that receives requests or sends replies. */
 export interface ServiceNode {
   readonly name: string;
   readonly role: string;
   readonly member: number;
+  /** Absent for group 0. */
+  readonly group?: number;
 }
 
 /** The input and output of each request channel, as TypeScript types. */

@@ -70,6 +70,33 @@ export function isVisible({ kind }: Shape): boolean {
   return kind !== 'hidden';
 }
 
+/** Returns valid data whose scalars follow from the natural number `n`, and whose strings are `text`. */
+export function exampleOf(shape: Shape, n: number, text: string): unknown {
+  switch (shape.kind) {
+    case 'int':
+      return n;
+    case 'id':
+      return n % shape.count;
+    case 'bool':
+      return n % 2 === 1;
+    case 'enum':
+      return shape.variants[n % shape.variants.length];
+    case 'record':
+      return Object.fromEntries(
+        shape.fields.flatMap(({ name, type }) =>
+          isVisible(type) ? [[name, exampleOf(type, n, text)]] : [],
+        ),
+      );
+    case 'tuple':
+      return shape.items.filter(isVisible).map((item) => exampleOf(item, n, text));
+    case 'string':
+    case 'opaque':
+      return text;
+    default:
+      return [];
+  }
+}
+
 function recordShape(fields: readonly Field[], hidden: readonly Path[]): RecordShape {
   const shapes = fields.map(({ name, type }, at) => ({ name, type: partShape(type, at, hidden) }));
   return { kind: 'record', fields: shapes };

@@ -3,11 +3,9 @@
  * which also validates the input.
  */
 
-import { isUtf8 } from 'node:buffer';
 import { timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import { at } from '../../base/assert.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { requestBytesMax } from '../../engine/exec/message-limits.ts';
 import type { CallOptions, Client } from '../client/client.ts';
@@ -16,6 +14,8 @@ import { quoted } from '../client/shape.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { bind, systemClock } from '../wire/sockets.ts';
 import type { Address } from '../wire/stream.ts';
+import { Admission } from './admission.ts';
+import { parseBody } from './json.ts';
 import { GatewayMetrics, type MoreMetrics } from './metrics.ts';
 import { errorStatus, type GatewayErrorCode, openApiDocument } from './openapi.ts';
 
@@ -27,6 +27,8 @@ export interface GatewayOptions {
   readonly token: string;
   /** PEM texts for HTTPS. */
   readonly tls?: { readonly cert: string; readonly key: string };
+  /** The most files that this process may have open. */
+  readonly filesMax: number;
   readonly log: Logger;
   readonly moreMetrics?: MoreMetrics;
 }
@@ -40,9 +42,6 @@ export interface Gateway {
 const limits = {
   /** JSON takes more room than the wire format, whose own limit applies afterwards. */
   bodyBytesMax: 2 * requestBytesMax,
-  /** For the incomplete bodies of all connections together. */
-  bufferedBytesMax: 64 << 20,
-  connectionsMax: 16_384,
   headersMs: 10_000,
   requestMs: 30_000,
   /** Above the 60 s of common load balancers, which should be the ones to close. */
@@ -50,6 +49,12 @@ const limits = {
   drainMs: 5_000,
   /** Each kind of failure is logged at most once in this time. */
   logMs: 1_000,
+  /** `/readyz` needs no token, so the service is probed at most once in this time. */
+  probePauseMs: 500,
+  /** Below the 1 s for which Kubernetes waits. */
+  probeWaitMs: 800,
+  /** Long enough for the election of a leader. */
+  probeValidMs: 3_000,
 };
 
 export interface StartProblem {
@@ -63,12 +68,14 @@ export async function startGateway(
   options: GatewayOptions,
 ): Promise<Result<Gateway, StartProblem>> {
   const { client, listen, tls, log } = options;
-  const routes = new Routes(options);
+  const admission = new Admission(options.filesMax);
+  const routes = new Routes(options, admission);
   const settings = {
     headersTimeout: limits.headersMs,
     requestTimeout: limits.requestMs,
     keepAliveTimeout: limits.idleMs,
     connectionsCheckingInterval: 2_000,
+    requireHostHeader: false,
   };
   const handle = (request: IncomingMessage, response: ServerResponse): void =>
     routes.handle(request, response);
@@ -80,7 +87,9 @@ export async function startGateway(
   } catch (thrown) {
     return err({ kind: 'tls', reason: (thrown as Error).message });
   }
-  server.maxConnections = limits.connectionsMax;
+  // Node.js would itself answer an odd `Expect` or a missing `Host`, outside of all budgets.
+  server.on('checkExpectation', handle);
+  admission.watch(server);
   const bound = await bind(server, listen);
   if (bound.kind === 'err') return err({ kind: 'listen', reason: bound.error });
   const stop = async (): Promise<void> => {
@@ -105,6 +114,7 @@ function waitAtMost(ms: number, event: Promise<unknown>): Promise<void> {
 
 /** One HTTP request. `channel` is empty unless the path names one. */
 interface Exchange {
+  readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly channel: string;
   readonly began: number;
@@ -118,12 +128,17 @@ class Routes {
   readonly #channels: ReadonlyMap<string, string>;
   readonly #openApi: string;
   readonly #loggedAt = new Map<GatewayErrorCode, number>();
-  #bufferedBytes = 0;
+  readonly #admission: Admission;
+  /** The scrape and the probe in progress, which concurrent requests share. */
+  #scrape: Promise<string> | null = null;
+  #probe: Promise<void> | null = null;
+  #probeAnsweredAt = Number.NEGATIVE_INFINITY;
   isStopping = false;
 
-  constructor(options: GatewayOptions) {
+  constructor(options: GatewayOptions, admission: Admission) {
     const { client, token } = options;
     this.#options = options;
+    this.#admission = admission;
     this.#token = Buffer.from(token);
     this.#metrics = new GatewayMetrics(() => client.statistics());
     this.#channels = new Map(client.service.requests.map(({ name }) => [`/v1/${name}`, name]));
@@ -131,14 +146,20 @@ class Routes {
   }
 
   handle(request: IncomingMessage, response: ServerResponse): void {
+    const hasToken = this.#isAuthorized(request.headers.authorization);
+    this.#admission.admit(response, hasToken, () => this.#route(request, response, hasToken));
+  }
+
+  #route(request: IncomingMessage, response: ServerResponse, hasToken: boolean): void {
     const { url = '', method } = request;
     const mark = url.indexOf('?');
     const path = mark === -1 ? url : url.slice(0, mark);
     const channel = this.#channels.get(path) ?? '';
-    const exchange = { response, channel, began: systemClock.now() };
+    const exchange = { request, response, channel, began: systemClock.now() };
+    const reject = (thrown: unknown): void => this.#reject(exchange, thrown);
     if (!path.startsWith('/v1/')) {
-      this.#page(exchange, path, method).catch((thrown) => this.#reject(exchange, thrown));
-    } else if (!this.#isAuthorized(request.headers.authorization)) {
+      this.#page(exchange, path, method).catch(reject);
+    } else if (!hasToken) {
       response.setHeader('www-authenticate', 'Bearer');
       this.#fail(exchange, 'unauthorized', 'send the header "Authorization: Bearer TOKEN"');
     } else if (channel === '') {
@@ -149,7 +170,7 @@ class Routes {
       this.#fail(exchange, 'method-not-allowed', `${path} takes POST`);
     } else {
       const query = mark === -1 ? '' : url.slice(mark + 1);
-      this.#readBody(request, exchange, (body) => this.#call(exchange, body, query));
+      this.#readBody(exchange, (body) => this.#call(exchange, body, query).catch(reject));
     }
   }
 
@@ -165,60 +186,38 @@ class Routes {
    * After an error, the rest of the body is read and discarded. Closing the connection instead would
    * keep many HTTP clients from seeing the response.
    */
-  #readBody(request: IncomingMessage, exchange: Exchange, onBody: (body: Buffer) => void): void {
-    let chunks: Buffer[] | null = [];
+  #readBody(exchange: Exchange, onBody: (body: Buffer) => void): void {
+    const { request } = exchange;
+    const chunks: Buffer[] = [];
     let bytes = 0;
-    const release = (): void => {
-      this.#bufferedBytes -= bytes;
-      bytes = 0;
-      chunks = null;
+    const onEnd = (): void => onBody(Buffer.concat(chunks.splice(0)));
+    const refuse = (code: GatewayErrorCode, message: string): void => {
+      request.off('data', onData).off('end', onEnd);
+      chunks.length = 0;
+      this.#fail(exchange, code, message);
     };
-    request.on('data', (chunk: Buffer) => {
-      if (chunks === null) return;
+    const evict = (): void =>
+      refuse('overloaded', 'the body came too slowly, and others need room');
+    const onData = (chunk: Buffer): void => {
       chunks.push(chunk);
       bytes += chunk.length;
-      this.#bufferedBytes += chunk.length;
-      if (bytes > limits.bodyBytesMax) {
-        release();
-        this.#fail(exchange, 'too-large', `the body has more than ${limits.bodyBytesMax} bytes`);
-      } else if (this.#bufferedBytes > limits.bufferedBytesMax) {
-        release();
-        this.#fail(exchange, 'overloaded', 'too many large requests are arriving');
-      }
-    });
-    request.on('error', release);
-    request.on('end', () => {
-      if (chunks === null) return;
-      const body = chunks.length === 1 ? at(chunks, 0) : Buffer.concat(chunks);
-      release();
-      onBody(body);
-    });
+      if (bytes <= limits.bodyBytesMax) this.#admission.buffered(request, chunk, evict);
+      else refuse('too-large', `the body has more than ${limits.bodyBytesMax} bytes`);
+    };
+    request.on('data', onData).on('end', onEnd);
   }
 
-  #call(exchange: Exchange, body: Buffer, query: string): void {
+  async #call(exchange: Exchange, body: Buffer, query: string): Promise<void> {
     const options = callOptions(query);
-    if (options === null) {
-      this.#fail(exchange, 'invalid-value', 'the only query parameter is member=NUMBER');
-      return;
-    }
-    let input: unknown;
-    try {
-      if (!isUtf8(body)) throw new Error('it is not UTF-8');
-      input = body.length === 0 ? {} : JSON.parse(body.toString());
-    } catch (thrown) {
-      this.#fail(exchange, 'invalid-json', `the body is not JSON: ${(thrown as Error).message}`);
-      return;
-    }
-    this.#options.client.call(exchange.channel, input, options).then(
-      (output) => this.#respond(exchange, output === undefined ? 202 : 200, output ?? {}),
-      (thrown) => this.#reject(exchange, thrown),
-    );
+    const input = parseBody(body);
+    if (!this.#admission.beginCall(exchange.request)) return;
+    const output = await this.#options.client.call(exchange.channel, input, options);
+    this.#respond(exchange, output === undefined ? 202 : 200, output ?? {});
   }
 
   /** Serves the pages that need no token: probes and scrapers have none, and they show no data. */
   async #page(exchange: Exchange, path: string, method: string | undefined): Promise<void> {
     const { response } = exchange;
-    const { client, moreMetrics } = this.#options;
     const pages = ['/openapi.json', '/metrics', '/healthz', '/readyz'];
     if (!pages.includes(path)) {
       this.#fail(exchange, 'not-found', `there is no ${quoted(path)}; see /openapi.json`);
@@ -228,18 +227,37 @@ class Routes {
     } else if (path === '/openapi.json') {
       this.#write(response, 200, 'application/json', this.#openApi);
     } else if (path === '/metrics') {
-      this.#write(response, 200, this.#metrics.contentType, await this.#metrics.text(moreMetrics));
+      this.#scrape ??= this.#metrics.text(this.#options.moreMetrics).finally(() => {
+        this.#scrape = null;
+      });
+      this.#write(response, 200, this.#metrics.contentType, await this.#scrape);
     } else {
-      const notReady = () => (this.isStopping ? 'stopping' : client.whyNotReady()?.message);
-      const problem = path === '/readyz' ? notReady() : undefined;
+      const problem = path === '/readyz' ? await this.#whyNotReady() : null;
       const status = problem ? 503 : 200;
       this.#write(response, status, 'text/plain; charset=utf-8', `${problem ?? 'ok'}\n`);
     }
   }
 
+  async #whyNotReady(): Promise<string | null> {
+    const { client } = this.#options;
+    const problem = this.isStopping ? 'stopping' : client.whyNotReady()?.message;
+    if (problem !== undefined) return problem;
+    this.#probe ??= client.probe().then((isAnswered) => {
+      if (isAnswered) this.#probeAnsweredAt = systemClock.now();
+      systemClock.after(limits.probePauseMs, () => {
+        this.#probe = null;
+      });
+    });
+    const isValid = (): boolean => systemClock.now() - this.#probeAnsweredAt < limits.probeValidMs;
+    if (!isValid()) await waitAtMost(limits.probeWaitMs, this.#probe);
+    return isValid() ? null : 'the service does not answer a probe; it may have lost a quorum';
+  }
+
   #reject(exchange: Exchange, thrown: unknown): void {
     if (thrown instanceof ClientError) this.#fail(exchange, thrown.code, thrown.message);
-    else {
+    else if (thrown instanceof SyntaxError) {
+      this.#fail(exchange, 'invalid-json', `the body is not JSON: ${thrown.message}`);
+    } else {
       this.#options.log.error({ err: thrown }, 'internal error');
       this.#fail(exchange, 'internal', "an internal error occurred; see the gateway's log");
     }
@@ -249,6 +267,8 @@ class Routes {
     const { response, channel } = exchange;
     const status = errorStatus[code];
     if (status === 429 || status === 503) response.setHeader('retry-after', '1');
+    // The request may still take effect, so those that are pipelined behind it must not.
+    if (status === 504) response.setHeader('connection', 'close');
     // Other messages can quote the input, which does not belong in a log.
     const isLogged = [401, 403, 410].includes(status) || status >= 422;
     const now = systemClock.now();
@@ -269,12 +289,14 @@ class Routes {
     if (this.isStopping) response.setHeader('connection', 'close');
     response.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(text) });
     response.end(text);
+    this.#admission.responded(response);
   }
 }
 
-/** Returns null if the query is invalid. */
-function callOptions(query: string): CallOptions | null {
+/** Throws `ClientError`. */
+function callOptions(query: string): CallOptions {
   if (query === '') return {};
   const [, digits] = /^member=(\d{1,9})$/.exec(query) ?? [];
-  return digits === undefined ? null : { member: Number(digits) };
+  if (digits !== undefined) return { member: Number(digits) };
+  throw new ClientError('invalid-value', 'the only query parameter is member=NUMBER');
 }

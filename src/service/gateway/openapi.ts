@@ -1,6 +1,6 @@
 /** The OpenAPI 3.1 document of a gateway. */
 import type { ClientErrorCode } from '../client/errors.ts';
-import type { RequestChannel, Service } from '../client/service.ts';
+import { type RequestChannel, type Service, whyAmbiguous } from '../client/service.ts';
 import { inputShape, isVisible, outputShapes, REPLY_FIELD, type Shape } from '../client/shape.ts';
 
 export type GatewayErrorCode =
@@ -26,6 +26,7 @@ export const errorStatus: Readonly<Record<GatewayErrorCode, number>> = {
   overloaded: 429,
   internal: 500,
   configuration: 500,
+  ambiguous: 501,
   mismatch: 502,
   unavailable: 503,
   closed: 503,
@@ -62,7 +63,9 @@ export function openApiDocument(service: Service): Schema {
     servers: [{ url: '/' }],
     security: [{ token: [] }],
     paths: Object.fromEntries(
-      service.requests.map((each) => [`/v1/${each.name}`, { post: operationOf(service, each) }]),
+      service.requests
+        .filter((each) => whyAmbiguous(each) === null)
+        .map((each) => [`/v1/${each.name}`, { post: operationOf(service, each) }]),
     ),
     components: {
       securitySchemes: { token: { type: 'http', scheme: 'bearer' } },

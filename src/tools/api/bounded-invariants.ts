@@ -64,14 +64,14 @@ export async function modelCheckInvariants(
     const result = outcome.kind === 'finished' ? outcome.result : null;
     const report = result?.exhaustive ?? null;
     if (report === null) break;
-    const violatedNames = new Set(
-      report.invariants.flatMap(({ name, verdict }) => (verdict === 'violated' ? [name] : [])),
-    );
+    const verdicts = new Map(report.invariants.map(({ name, verdict }) => [name, verdict]));
+    const isViolated = [...verdicts.values()].includes('violated');
     const searched = runsOf(program, report);
     const claim = result?.counterexample?.claim;
     for (const each of remaining) {
-      if (violatedNames.size === 0) found.set(each, held(searched));
-      else if (violatedNames.has(each.name)) found.set(each, violated(claim, searched));
+      const verdict = verdicts.get(each.name);
+      if (!isViolated) found.set(each, held(searched, verdict === 'held'));
+      else if (verdict === 'violated') found.set(each, violated(claim, searched));
     }
     remaining = remaining.filter((each) => !found.has(each));
   }
@@ -104,7 +104,7 @@ function violated(claim: string | undefined, searched: SearchedRuns): BoundedRes
   return { verdict: 'refuted', text: claim ?? 'violated in a run', searched };
 }
 
-function held(searched: SearchedRuns): BoundedResult {
+function held(searched: SearchedRuns, isTested: boolean): BoundedResult {
   const { parameters, commands, faults, states, complete, delays } = searched;
   if (commands === 0 || states === 0) {
     const text = 'not model-checked, because the search ran no command';
@@ -116,6 +116,7 @@ function held(searched: SearchedRuns): BoundedResult {
   if (!complete) {
     limit = delays === null ? ' that were searched' : ` and at most ${counted(delays, 'delay')}`;
   }
-  const text = `not violated in the runs with ${bound}${limit}; ${counted(states, 'state')} searched`;
+  const outcome = isTested ? 'not violated' : 'not tested, because the body never matched';
+  const text = `${outcome} in the runs with ${bound}${limit}; ${counted(states, 'state')} searched`;
   return { verdict: 'unknown', text, searched };
 }

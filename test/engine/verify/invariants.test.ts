@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { defaultScope } from '../../../src/engine/verify/model/scope.ts';
 import { modelCheck } from '../../../src/engine/verify/search/model-check.ts';
-import { verify } from '../../../src/engine/verify/verify.ts';
+import { defaultVerifyOptions, verify } from '../../../src/engine/verify/verify.ts';
 import { checkPlan, commandSet, load } from './support.ts';
 
 const scope = { ...defaultScope, statesMax: 40_000 };
@@ -103,4 +103,54 @@ test('invariants are checked only on runs with closed-loop clients', () => {
   expect(checkPlan(attended, broken, commandSets, noCrashes).report.invariants).toEqual([
     { name: 'oneEach', verdict: 'violated' },
   ]);
+});
+
+const limited = (invariants: string): string => `
+role client external
+role server {
+  relation limit(n: int)
+  init limit(1)
+  persist limit
+  done@c(id) :~ ask(c, id)
+}
+channel ask(c: client, id: int): client -> server key (c, id)
+channel done(id: int): server -> client
+workload { issue ask(me, id) to server until done(id) }
+${invariants}`;
+
+const noPhase = { ...defaultVerifyOptions, scope: null, seeds: 0, comparedSeeds: 0 };
+
+test.each([
+  ['the model check', { scope }],
+  ['simulated runs', { seeds: 2 }],
+  ['scheduled runs', { comparedSeeds: 1 }],
+  ['all phases', { scope, seeds: 2, comparedSeeds: 1 }],
+])('after %s, an invariant has held only if its body has matched', (_, phases) => {
+  const program = load(
+    limited(`invariant odd: limit(n), n > 5 => n == 0
+invariant oddNow now: limit(n), n > 5 => n == 0
+invariant asked: done@c(id) => ask(c, id)
+invariant smallNow now: limit(n) => n == 1
+invariant absent: limit(n), n > 5 => false`),
+  );
+  const { invariants } = verify(program, program, { ...noPhase, ...phases });
+  const verdicts = invariants.map(({ verdict }) => verdict);
+  expect(verdicts).toEqual(['not-tested', 'not-tested', 'held', 'held', 'held']);
+});
+
+test('a match in one phase is enough', () => {
+  const program = load(limited('invariant late: done@c(id), id == 20 => ask(c, id)'));
+  const options = { ...noPhase, scope, seeds: 1, commands: 400 };
+  expect(verify(program, program, options)).toMatchObject({
+    exhaustive: { invariants: [{ verdict: 'not-tested' }] },
+    invariants: [{ verdict: 'held' }],
+  });
+});
+
+test('an invariant over static facts alone is evaluated', () => {
+  const program = load(limited('invariant none: server(_) => false'));
+  expect(verify(program, program, { ...noPhase, seeds: 1 })).toMatchObject({
+    verdict: 'violated',
+    invariants: [{ verdict: 'violated' }],
+  });
 });

@@ -107,14 +107,30 @@ test('`to any` spreads requests, and `member` pins one', async () => {
   expect(texts.filter((text) => text.includes(' 10,'))).toEqual([]);
 });
 
-test('if replies carry no request id, client ids take turns', async () => {
-  const { nodes, pass, call, sent } = scriptedClient(program('to server UNTIL retry 500', '_'), 2);
-  nodes.onRequest = ({ fact }) => nodes.reply(fact[0], 'done', [0]);
-  for (const v of ['a', 'b', 'c']) {
-    call('put', { v });
-    await pass(1);
-  }
-  expect(sent()).toEqual(['server:0 10,1,a', 'server:0 11,2,b', 'server:0 10,3,c']);
+test('a request whose reply lacks the request id is refused, and nothing is sent', async () => {
+  const { pass, call, sent } = scriptedClient(program('to server UNTIL retry 500', '_'));
+  const refused = call('put', { v: 'a' });
+  await pass(1);
+  expect([refused.outcome, sent()]).toEqual(['ambiguous', []]);
+  expect(refused.message).toContain('done does not repeat the request id of put');
+});
+
+test('a client is ready if each group has a member that is connected', async () => {
+  const grouped = `param shards = 2
+role client external
+role router { ask@s(k, c, id) :~ put(c, id, k), server(s) }
+role server[2] groups shards { done@c(id) :~ ask(_, c, id) }
+channel put(c: client, id: int, k: int): client -> router
+channel ask(k: int, c: client, id: int): router -> server
+channel done(id: int): server -> client`;
+  const { nodes, client, pass } = scriptedClient(grouped);
+  nodes.kill('server.0:0');
+  nodes.kill('server.1:1');
+  await pass(1);
+  expect(client.whyNotReady()).toBeNull();
+  nodes.kill('server.1:0');
+  await pass(1);
+  expect(client.whyNotReady()?.message).toMatch(/^cannot reach server.1:0 .* or server.1:1/);
 });
 
 test('connections are replaced after a stuck handshake, and after seconds without replies', async () => {

@@ -1,72 +1,10 @@
 /** The gateway on a real port, in front of scripted nodes that decode as real ones do. */
-import { Agent, type IncomingHttpHeaders, request } from 'node:http';
-import { connect } from 'node:net';
 import fc from 'fast-check';
-import { pino } from 'pino';
-import { Counter, Registry } from 'prom-client';
-import { afterEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { type Gateway, startGateway } from '../../../src/service/gateway/gateway.ts';
-import { systemClock } from '../../../src/service/wire/sockets.ts';
 import { soakUnless } from '../../support/tiers.ts';
-import { card, directoryText, ScriptedNodes } from '../client/support.ts';
-
-interface Response {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  readonly text: string;
-}
-
-const token = 'secret';
-let running: Gateway | null = null;
-afterEach(() => running?.stop());
-
-async function setUp(timeoutMs = 60_000) {
-  const nodes = new ScriptedNodes(directoryText, systemClock);
-  nodes.onRequest = ({ channel, fact: [first, second] }) => {
-    const [from, id] = Array.isArray(first) ? first : [];
-    if (channel === 'echo') nodes.reply(from, 'echoed', [id, second]);
-    if (channel === 'get') nodes.reply(first, 'found', [second, 'value']);
-  };
-  const client = nodes.client(8, { timeoutMs });
-  await client.ready(60_000);
-  const lines: string[] = [];
-  const other = new Registry();
-  other.setDefaultLabels({ node: 'other' });
-  new Counter({ name: 'process_cpu_seconds_total', help: 'CPU', registers: [other] }).inc(5);
-  const started = await startGateway({
-    client,
-    listen: { kind: 'tcp', host: '127.0.0.1', port: 0 },
-    token,
-    log: pino({}, { write: (line) => void lines.push(line) }),
-    moreMetrics: () => other.getMetricsAsJSON(),
-  });
-  if (started.kind === 'err') throw new Error(started.error.reason);
-  const gateway = started.value;
-  running = gateway;
-  const port = gateway.address.kind === 'tcp' ? gateway.address.port : 0;
-  const agent = new Agent({ keepAlive: true });
-  const send = (path: string, body?: string | Buffer, authorization = `Bearer ${token}`) =>
-    new Promise<Response>((resolve, reject) => {
-      const method = body === undefined ? 'GET' : 'POST';
-      const options = { host: '127.0.0.1', port, agent, path, method, headers: { authorization } };
-      request(options, async (response) => {
-        const text = Buffer.concat(await response.toArray()).toString();
-        resolve({ status: response.statusCode ?? 0, headers: response.headers, text });
-      })
-        .on('error', reject)
-        .end(body);
-    });
-  /** Writes bytes, half-closes the connection, and returns all that comes back. */
-  const raw = (bytes: Uint8Array | string) =>
-    new Promise<string>((resolve) => {
-      let text = '';
-      const socket = connect(port, '127.0.0.1').end(bytes);
-      socket.on('data', (chunk) => (text += chunk)).on('error', () => undefined);
-      socket.on('close', () => resolve(text));
-    });
-  return { nodes, gateway, lines, send, raw };
-}
+import { card } from '../client/support.ts';
+import { setUp, token } from './support.ts';
 
 const echo = JSON.stringify({ t: { name: 'x' }, card });
 
@@ -125,7 +63,7 @@ test('requests get their replies, and failures get a status and a code', async (
 });
 
 test('a timeout is 504, and unreachable nodes are 503 and make the gateway unready', async () => {
-  const { nodes, send } = await setUp(30);
+  const { nodes, send } = await setUp({ timeoutMs: 30 });
   const statuses = async (): Promise<number[]> => [
     (await send('/v1/put', '{"name": "a", "v": "b"}')).status,
     (await send('/readyz')).status,

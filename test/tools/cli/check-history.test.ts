@@ -90,3 +90,32 @@ test('flags override what is detected, and JSON output keeps large numbers exact
   expect((await check('--initial', '[1')).status).toBe(2);
   expect((await check('--model', 'queue')).status).toBe(2);
 });
+
+test('times that step back a little get a warning, and the order of the lines counts', async () => {
+  freshFolder();
+  // By its time, the read would begin before the write ends, and could return nil.
+  const events = (read: number | null) => [
+    { process: 0, type: 'invoke', f: 'write', value: 1, time: 1000 },
+    { process: 0, type: 'ok', f: 'write', value: 1, time: 2000 },
+    { process: 1, type: 'invoke', f: 'read', value: null, time: 1990 },
+    { process: 1, type: 'ok', f: 'read', value: read, time: 3000 },
+  ];
+  for (const [read, status] of [
+    [1, 0],
+    [null, 1],
+  ] as const) {
+    const lines = events(read).map((event) => JSON.stringify(event));
+    const edn = lines.join('\n').replace(/"(\w+)":/g, ':$1 ');
+    for (const text of [
+      lines.join('\n'),
+      `[${lines.join(',\n')}]`,
+      edn.replaceAll('null', 'nil'),
+    ]) {
+      writeFileSync('h', text);
+      expect(await run('check-history', 'h', '--json')).toMatchObject({
+        status,
+        err: 'warning: the time steps back at line 3 of h; the order of the lines counts, not their times\n',
+      });
+    }
+  }
+});

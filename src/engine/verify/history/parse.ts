@@ -33,6 +33,8 @@ export interface ParsedHistory {
   readonly lines: readonly number[];
   readonly format: HistoryFormat;
   readonly model: ModelName;
+  /** The first line whose time is below that of an earlier line, or null if there is none. */
+  readonly unsortedLine: number | null;
 }
 
 /** Parses a history. Returns an error for the first malformed entry. */
@@ -42,7 +44,9 @@ export function parseClientHistory(
 ): Result<ParsedHistory, readonly Diagnostic[]> {
   try {
     const format = settings.format ?? detectFormat(text);
-    const records = clientRecords(text, format);
+    const records = Array.from(entriesOf(text, format), (entry) => recordOf(entry, format)).filter(
+      (record) => record !== null,
+    );
     const isTuple = (settings.keys ?? detectKeyLayout(records)) === 'tuple';
     const events = records.map((record) => eventOf(record, isTuple));
     const lines = records.map(({ line }) => line);
@@ -50,7 +54,7 @@ export function parseClientHistory(
     for (const [at, event] of events.entries()) {
       if (event.type === 'invoke') checkAppends(actionsOf(event), model, lines[at] ?? 0);
     }
-    return ok({ events, lines, format, model });
+    return ok({ events, lines, format, model, unsortedLine: firstUnsorted(records) });
   } catch (thrown) {
     if (thrown instanceof MalformedHistory) return lineError(thrown.line, thrown.message);
     throw thrown;
@@ -76,29 +80,32 @@ interface ClientRecord extends Pick<ClientEvent, 'process' | 'type' | 'f' | 'key
   readonly line: number;
   /** The function as the history spells it. */
   readonly name: string | null;
+  /** NaN if there is no numeric time. */
+  readonly time: number;
+  /** True if nothing shows that one recorder wrote the whole history. */
+  readonly isLoose: boolean;
 }
 
-function clientRecords(text: string, format: HistoryFormat): readonly ClientRecord[] {
-  const records: ClientRecord[] = [];
+/**
+ * Jepsen's threads read the clock before they append to the history, so its times step back a
+ * little. In plain JSON lines, a step over most of the history means that the logs of several clients
+ * were concatenated, and any verdict on that order would be meaningless.
+ */
+function firstUnsorted(records: readonly ClientRecord[]): number | null {
+  const timed = records.filter(({ time }) => !Number.isNaN(time));
+  const times = timed.map(({ time }) => time).sort((a, b) => a - b);
+  const duration = (times.at(-1) ?? 0) - (times[0] ?? 0);
   let latest = Number.NEGATIVE_INFINITY;
-  for (const entry of entriesOf(text, format)) {
-    const fields = fieldsOf(entry, format);
-    const record = recordOf(fields, entry.line);
-    if (record === null) continue;
-    records.push(record);
-    // Jepsen's threads read the clock before they append to the history, so its times may decrease.
-    // In plain JSON lines, a decrease suggests that the logs of several clients were concatenated.
-    const given = fields.get('time') ?? null;
-    if (format !== 'json' || entry.isEnclosed || fields.has('index') || given === null) continue;
-    const time = typeof given === 'number' ? given : Number(printClientValue(given));
-    if (Number.isNaN(time)) throw badField(entry.line, '`time`', given, 'a number');
-    if (time < latest) {
+  let first: number | null = null;
+  for (const { line, time, isLoose } of timed) {
+    if (isLoose && latest - time > duration / 2) {
       const message = `the time ${time} comes after ${latest}: sort the events by time`;
-      throw new MalformedHistory(entry.line, message);
+      throw new MalformedHistory(line, message);
     }
-    latest = time;
+    if (time < latest) first ??= line;
+    latest = Math.max(latest, time);
   }
-  return records;
+  return first;
 }
 
 type Fields = ReadonlyMap<string | null, ClientValue>;
@@ -109,7 +116,9 @@ function fieldsOf({ line, value }: Entry, format: HistoryFormat): Fields {
 }
 
 /** Returns null for an entry of the fault injector, which Jepsen calls the nemesis. */
-function recordOf(fields: Fields, line: number): ClientRecord | null {
+function recordOf(entry: Entry, format: HistoryFormat): ClientRecord | null {
+  const { line } = entry;
+  const fields = fieldsOf(entry, format);
   const actor = fields.get('process') ?? null;
   const process = typeof actor === 'number' ? actor : nameOf(actor);
   if (process === 'nemesis') return null;
@@ -131,7 +140,9 @@ function recordOf(fields: Fields, line: number): ClientRecord | null {
   if (process === null) {
     throw badField(line, '`process`', fields.get('process'), 'a name or an integer');
   }
-  return { line, process, type, f, name, key: fields.get('key') ?? null, value };
+  const time = Number(printClientValue(fields.get('time') ?? null));
+  const isLoose = format === 'json' && !entry.isEnclosed && !fields.has('index');
+  return { line, process, type, f, name, key: fields.get('key') ?? null, value, time, isLoose };
 }
 
 function isPair(value: ClientValue): value is readonly [ClientValue, ClientValue] {

@@ -52,6 +52,8 @@ export class System {
   stepsMet = 0;
   /** A deterministic measure of effort. A cached step counts 1, and an executed tick more. */
   work = 0;
+  /** The invariants whose body has matched in a run that was checked. */
+  readonly matched: Set<string> = new Set();
 
   constructor(engine: Engine, clients: ClientInterface, limits: SystemLimits) {
     this.engine = engine;

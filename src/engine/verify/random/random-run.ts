@@ -90,8 +90,9 @@ export interface RandomOutcome extends RunCounts {
   readonly task: RandomTask;
   /** The client channels on which a command was sent. */
   readonly channels: readonly string[];
-  /** The names of the violated invariants. */
+  /** The names of the violated invariants, and of those that were tested. */
   readonly broken: readonly string[];
+  readonly matched: readonly string[];
   readonly eventually: readonly EventualOutcome[];
   readonly dependencies: readonly BrokenDependencyText[];
   readonly finding: RandomFinding | null;
@@ -149,6 +150,7 @@ export function checkRandomRun(
   const { found, linearizable } = checkSimulation(subject, task, result, limits);
   const sends = result.history.filter(({ kind }) => kind === 'send');
   const violated = result.invariants.filter(({ verdict }) => verdict === 'violated');
+  const tested = result.invariants.filter(({ verdict }) => verdict !== 'vacuous');
   const culprit = runsPlan ? 'plan' : 'original';
   return {
     task,
@@ -158,6 +160,7 @@ export function checkRandomRun(
     linearizabilityUnknown: linearizable === 'unknown' ? 1 : 0,
     channels: runsPlan ? [...new Set(sends.map(({ channel }) => channel))] : [],
     broken: runsPlan ? violated.map(({ name }) => name) : [],
+    matched: runsPlan ? tested.map(({ name }) => name) : [],
     eventually: result.eventually,
     dependencies: result.brokenDependencies.map(describeBrokenDependency),
     finding: found === null ? null : { ...found, culprit, task, shown: null },

@@ -9,12 +9,12 @@
 
 import { sum } from '../../../base/collections.ts';
 import type { Program } from '../../../language/ir/program.ts';
-import { eventualProperties, safetyProperties } from '../../../language/ir/schema.ts';
+import { eventualProperties } from '../../../language/ir/schema.ts';
 import type { BrokenDependencyText } from '../../../language/plan/document.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import { type EventualOutcome, mergeEventual } from '../../sim/eventual-monitor.ts';
 import type { FaultName } from '../../sim/faults.ts';
-import type { InvariantOutcome } from '../../sim/invariant-monitor.ts';
+import { type InvariantOutcome, invariantOutcomes } from '../../sim/invariant-monitor.ts';
 import { blameRound, simulationBlamesOriginal } from '../culprit.ts';
 import { defaultScope, type Scope } from '../model/scope.ts';
 import { minimizeFinding } from './minimize.ts';
@@ -203,7 +203,6 @@ export function mergeOutcomes(
   const end = outcomes.findIndex((each) => each.finding !== null);
   const counted = end < 0 ? outcomes : outcomes.slice(0, end + 1);
   const total = (of: (outcome: TaskOutcome) => number): number => sum(counted.map(of));
-  const broken = new Set(counted.flatMap((each) => each.broken));
   const dependencies = new Map<string, BrokenDependencyText>();
   for (const each of counted.flatMap(({ dependencies: found }) => found)) {
     const key = `${each.relation} ${each.dependency}`;
@@ -224,10 +223,11 @@ export function mergeOutcomes(
     comparedCommandsMax: counted.reduce((max, each) => Math.max(max, each.comparedCommandsMax), 0),
     originalFails: total((each) => each.originalFails),
     originalFaults: [...new Set(counted.flatMap((each) => each.originalFaults))].sort(),
-    invariants: safetyProperties(plan).map(({ name }) => ({
-      name,
-      verdict: broken.has(name) ? ('violated' as const) : ('held' as const),
-    })),
+    invariants: invariantOutcomes(plan, {
+      violated: counted.flatMap((each) => each.broken),
+      matched: new Set(counted.flatMap((each) => each.matched)),
+      hasCommands: counted.some((each) => each.channels.length > 0),
+    }),
     ...(eventually.length > 0 && { eventually }),
     brokenDependencies: [...dependencies.values()],
   };

@@ -59,6 +59,8 @@ export const noRuns: RoundCounts = {
 export interface RoundResult extends RoundCounts {
   /** The client channels on which a command was sent. */
   readonly channels: readonly string[];
+  /** The invariants whose body has matched. */
+  readonly matched: readonly string[];
   readonly eventually: readonly EventualOutcome[];
   readonly found: RoundFinding | null;
 }
@@ -110,7 +112,13 @@ export function runRound(subject: RandomSubject, { kind, run }: RandomTask): Rou
   const round = new Round(subject, run.seed);
   const found = kind === 'raced' ? round.race() : round.compare(run.commands);
   const eventually = round.eventual?.outcomes ?? [];
-  return { ...round.counts, channels: [...round.channels], eventually, found };
+  return {
+    ...round.counts,
+    channels: [...round.channels],
+    matched: [...round.matched],
+    eventually,
+    found,
+  };
 }
 
 /** What is wrong with a run. A suspect has a history that the guided replay did not match. */
@@ -121,6 +129,7 @@ type Defect =
 class Round {
   readonly counts = { ...noRuns };
   readonly channels = new Set<string>();
+  readonly matched: ReadonlySet<string>;
   readonly eventual: EventualChecker | null;
   readonly #subject: RandomSubject;
   readonly #seed: number;
@@ -161,6 +170,7 @@ class Round {
     this.#restarts = faultAssignments(system, faults).flatMap(({ crash }) =>
       crash?.target.how === 'restart' ? [crash.target] : [],
     );
+    this.matched = system.matched;
     this.#invariants = safetyProperties(plan).length === 0 ? null : new InvariantChecker(system);
     this.eventual = eventualProperties(plan).length === 0 ? null : new EventualChecker(system);
   }

@@ -71,7 +71,7 @@ export class InvariantChecker {
   constructor(system: System) {
     const { deployment, functions } = system.engine;
     this.#system = system;
-    this.#monitor = new InvariantMonitor(deployment, functions);
+    this.#monitor = new InvariantMonitor(deployment, functions, system.matched);
     this.#machines = deployment.processes.map(({ code, member }) => new Machine(code, member));
     this.#exposedOf(new Set());
   }

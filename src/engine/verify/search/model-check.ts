@@ -7,7 +7,7 @@
 import type { Program } from '../../../language/ir/program.ts';
 import { eventualProperties, safetyProperties } from '../../../language/ir/schema.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
-import type { InvariantOutcome } from '../../sim/invariant-monitor.ts';
+import { type InvariantOutcome, invariantOutcomes } from '../../sim/invariant-monitor.ts';
 import { type Counterexample, counterexampleOf, invariantClaim } from '../counterexample.ts';
 import { type EventualReport, searchEventual } from '../eventual/search.ts';
 import { type CommandSet, commandSetsOf } from '../model/command-set.ts';
@@ -110,11 +110,12 @@ export function modelCheck(
   const decompositions = decompose(systems, configurations, scope);
   const eventual =
     eventualProperties(plan).length === 0 ? null : searchEventual(systems, configurations, scope);
+  const commands = Math.max(0, ...commandSets.map((commandSet) => commandSet.commands.length));
   const resultOf = (tally: SearchTally): ModelCheckResult => {
     const { states, histories, completions, quietCompletions, openCompletions } = tally;
     const report: ExhaustiveReport = {
       nodes: systems.plan.engine.places.length,
-      commands: Math.max(0, ...commandSets.map((commandSet) => commandSet.commands.length)),
+      commands,
       faults: Math.max(scope.duplicates, scope.losses, scope.crashes),
       states,
       histories,
@@ -126,10 +127,11 @@ export function modelCheck(
       searchesPlanned: decompositions.length,
       composed: tally.composed,
       near: safetyProperties(plan).length === 0 ? null : tally.near,
-      invariants: safetyProperties(plan).map(({ name }) => ({
-        name,
-        verdict: name === tally.brokenInvariant ? 'violated' : 'held',
-      })),
+      invariants: invariantOutcomes(plan, {
+        violated: tally.brokenInvariant === null ? [] : [tally.brokenInvariant],
+        matched: systems.plan.matched,
+        hasCommands: commands > 0 && states + tally.near.states > 0,
+      }),
       ...(eventual && { eventual: eventual.report }),
       channels: [...tally.channels],
       scope,

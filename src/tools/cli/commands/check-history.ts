@@ -61,6 +61,11 @@ export async function checkHistoryCommand(
   if (text.kind === 'err') return reportFailure(terminal, text.error, flags.json);
   const view = check(text.value.source.text, flags);
   if (view.kind === 'err') return reportFailure(terminal, inputError(...view.error), flags.json);
+  const { unsortedLine } = view.value.history;
+  if (unsortedLine !== null) {
+    const problem = `the time steps back at line ${unsortedLine} of ${file}`;
+    terminal.err.write(`warning: ${problem}; the order of the lines counts, not their times\n`);
+  }
   const report = flags.json
     ? JSON.stringify(documentOf(view.value), exactJson, 2)
     : reportLines(file, view.value, terminal.out.columns).join('\n');

@@ -91,8 +91,8 @@ export function invariantTexts(
   invariants: readonly { readonly name: string; readonly verdict: string }[],
   namesMax: number,
 ): readonly string[] {
-  const named = (verdict: string): readonly string[] =>
-    invariants.filter((each) => each.verdict === verdict).map(({ name }) => name);
+  const named = (...verdicts: readonly string[]): readonly string[] =>
+    invariants.filter((each) => verdicts.includes(each.verdict)).map(({ name }) => name);
   const [held, violated] = [named('held'), named('violated')];
   const share = (names: readonly string[], verb: string): readonly string[] =>
     names.length === 0
@@ -101,7 +101,7 @@ export function invariantTexts(
   return [
     ...share(violated, 'violated'),
     ...share(held, 'held'),
-    ...share(named('vacuous'), 'not tested, because the body never matched'),
+    ...share(named('vacuous', 'not-tested'), 'not tested, because the body never matched'),
   ];
 }
 

@@ -4,7 +4,7 @@ import { err, ok, type Result } from '../../../../base/result.ts';
 import type { Client } from '../../../../service/client/client.ts';
 import { type ConnectOptions, createClient } from '../../../../service/client/connect.ts';
 import { ClientError } from '../../../../service/client/errors.ts';
-import type { Service } from '../../../../service/client/service.ts';
+import { type Service, whyAmbiguous } from '../../../../service/client/service.ts';
 import {
   type Gateway,
   type GatewayOptions,
@@ -15,7 +15,7 @@ import { EXIT } from '../../exit-status.ts';
 import { type Failure, inputError } from '../../failure.ts';
 import { commandMessages } from '../../messages.ts';
 
-export interface Serving extends Omit<GatewayOptions, 'client'> {
+export interface Serving extends Omit<GatewayOptions, 'client' | 'filesMax'> {
   readonly service: Service;
   readonly connect: ConnectOptions;
 }
@@ -28,6 +28,9 @@ export async function serve(
     problem === null
       ? log.info({ peer }, 'connected')
       : log.warn({ peer, problem }, 'disconnected');
+  // The report looks up the name of each connected peer, so it is made before there is one.
+  const report = process.report.getReport() as { userLimits?: { open_files: { soft: unknown } } };
+  const filesMax = Number(report.userLimits?.open_files.soft) || Number.POSITIVE_INFINITY;
   let client: Client;
   try {
     client = createClient(service, { ...connect, onConnection });
@@ -35,7 +38,7 @@ export async function serve(
     if (!(thrown instanceof ClientError)) throw thrown;
     return err(cannotStart(thrown.message));
   }
-  const gateway = await startGateway({ ...serving, client });
+  const gateway = await startGateway({ ...serving, client, filesMax });
   if (gateway.kind === 'err') {
     client.close();
     const { kind, reason } = gateway.error;
@@ -44,7 +47,10 @@ export async function serve(
     const failure = cannotStart(`${printAddress(listen)} ${problem} (${reason})`);
     return err({ ...failure, status: EXIT.environment });
   }
-  for (const { name: channel, until } of service.requests) {
+  for (const request of service.requests) {
+    const { name: channel, until } = request;
+    const ambiguity = whyAmbiguous(request);
+    if (ambiguity !== null) log.warn({ channel }, `requests get 501: ${ambiguity}`);
     if (until.length > 0) continue;
     log.warn({ channel }, 'no `issue .. until` names a reply, so requests get 202 and no answer');
   }

@@ -9,7 +9,7 @@ import type { Program } from '../../../../language/ir/program.ts';
 import type { SourceTypes } from '../../../../language/ir/type.ts';
 import { describeService } from '../../../../service/client/describe.ts';
 import type { Service } from '../../../../service/client/service.ts';
-import { inputShape, isVisible, type Shape } from '../../../../service/client/shape.ts';
+import { exampleOf, inputShape } from '../../../../service/client/shape.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
 import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
 import { systemClock } from '../../../../service/wire/sockets.ts';
@@ -82,7 +82,7 @@ async function startHttp(
   await client.ready().catch(() => undefined);
   const url = `http://${printAddress(address)}`;
   const request = at(service.requests, 0);
-  const body = JSON.stringify(exampleOf(inputShape(request)));
+  const body = JSON.stringify(exampleOf(inputShape(request), 1, 'hello'));
   const lines = [
     `gateway  ${url} (see /openapi.json, /metrics, /healthz, /readyz)`,
     `token    ${given === null ? token : 'the value of COMPART_TOKEN'}`,
@@ -90,30 +90,4 @@ async function startHttp(
     `    -d '${body}' ${url}/v1/${request.name}`,
   ];
   return ok({ lines, stop });
-}
-
-function exampleOf(shape: Shape): unknown {
-  switch (shape.kind) {
-    case 'int':
-      return 1;
-    case 'id':
-      return 0;
-    case 'bool':
-      return true;
-    case 'enum':
-      return shape.variants[0];
-    case 'record':
-      return Object.fromEntries(
-        shape.fields.flatMap(({ name, type }) =>
-          isVisible(type) ? [[name, exampleOf(type)]] : [],
-        ),
-      );
-    case 'tuple':
-      return shape.items.filter(isVisible).map(exampleOf);
-    case 'string':
-    case 'opaque':
-      return 'hello';
-    default:
-      return [];
-  }
 }

@@ -1,0 +1,125 @@
+/**
+ * Decides when a request is served, and limits what connections can hold meanwhile (ADR 55).
+ * Strangers and callers with the token have separate budgets, so a stranger never evicts a caller.
+ */
+
+import { type IncomingMessage, type Server, type ServerResponse, STATUS_CODES } from 'node:http';
+import { Budget } from './budget.ts';
+
+type Socket = IncomingMessage['socket'];
+type Budgets = Readonly<Record<'connections' | 'bytes', Budget>>;
+
+const bytesMax = 64 << 20;
+
+/** The memory of the objects around a request, and around a chunk of its body, in bytes. */
+const requestOverhead = 2048;
+const chunkOverhead = 256;
+
+/** Node.js reads about this many bytes of a body that nobody consumes yet. */
+const readAheadBytes = 80 << 10;
+
+const parserStatuses: Readonly<Record<string, number>> = {
+  ERR_HTTP_REQUEST_TIMEOUT: 408,
+  HPE_HEADER_OVERFLOW: 431,
+};
+
+export class Admission {
+  readonly #strangers: Budgets;
+  readonly #callers: Budgets;
+  /** The connections that have presented the token, and those that await the end of a call. */
+  readonly #trusted = new WeakSet<Socket>();
+  readonly #calling = new WeakSet<object>();
+
+  /** A process without free file descriptors accepts nobody, so each class gets a third of them. */
+  constructor(filesMax: number) {
+    const connectionsMax = Math.min(filesMax / 3, 8192);
+    this.#strangers = { connections: new Budget(connectionsMax), bytes: new Budget(bytesMax) };
+    this.#callers = { connections: new Budget(connectionsMax), bytes: new Budget(bytesMax) };
+  }
+
+  watch(server: Server): void {
+    // Node.js reports the connection below a TLS socket separately, and only the address links them.
+    const plain = new Map<string, Socket>();
+    const addressOf = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort}`;
+    server.on('connection', (socket) => {
+      const address = addressOf(socket);
+      plain.set(address, socket);
+      socket.on('close', () => plain.get(address) === socket && plain.delete(address));
+      this.#opened(socket);
+    });
+    server.on('secureConnection', (socket: Socket) => {
+      this.#strangers.connections.release(plain.get(addressOf(socket)) ?? socket);
+      this.#opened(socket);
+    });
+    // By default, a malformed request gets its 400 in place of the response to an earlier call.
+    server.on('clientError', ({ code = '' }: NodeJS.ErrnoException, socket) => {
+      const status = parserStatuses[code] ?? 400;
+      const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\n\r\n`;
+      if (socket.writable && !this.#calling.has(socket)) socket.write(head);
+      socket.destroy();
+    });
+  }
+
+  /** Calls `serve` once all earlier requests of the connection have their responses. */
+  admit(response: ServerResponse, hasToken: boolean, serve: () => void): void {
+    const { req: request } = response;
+    const { socket, headers, rawHeaders, url = '' } = request;
+    if (socket.destroyed) return;
+    if (hasToken && !this.#trusted.has(socket)) {
+      this.#strangers.connections.release(socket);
+      this.#trusted.add(socket);
+      this.#callers.connections.charge(socket, 1, () => socket.destroy());
+    }
+    const { bytes } = this.#budgetsOf(socket);
+    request.on('close', () => bytes.release(request));
+    // Node.js assigns the socket to a pipelined response when the previous one has been written.
+    if (response.socket !== null) {
+      serve();
+      return;
+    }
+    response.once('socket', () => setImmediate(() => socket.destroyed || serve()));
+    const announced = headers['transfer-encoding']
+      ? Infinity
+      : Number(headers['content-length'] ?? 0);
+    const head = url.length + rawHeaders.join('').length + rawHeaders.length * 32;
+    const size = requestOverhead + head + Math.min(announced, readAheadBytes);
+    bytes.charge(request, size, () => socket.destroy());
+  }
+
+  /** Accounts for a chunk of a body. `evict` must respond, and drop all chunks. */
+  buffered(request: IncomingMessage, chunk: Buffer, evict: () => void): void {
+    this.#callers.bytes.charge(request, chunk.length + chunkOverhead, evict);
+  }
+
+  /** Protects the connection until the response. Returns false if it has been closed already. */
+  beginCall(request: IncomingMessage): boolean {
+    this.#callers.bytes.release(request);
+    this.#callers.connections.release(request.socket);
+    this.#calling.add(request.socket);
+    return !request.socket.destroyed;
+  }
+
+  /** Makes the connection the newest, and accounts for what its peer has not read yet. */
+  responded(response: ServerResponse): void {
+    const { req: request, writableLength } = response;
+    const { socket } = request;
+    const { connections, bytes } = this.#budgetsOf(socket);
+    bytes.release(request);
+    if (socket.destroyed) return;
+    connections.release(socket);
+    connections.charge(socket, 1, () => socket.destroy());
+    this.#calling.delete(socket);
+    if (writableLength === 0) return;
+    response.on('close', () => bytes.release(response));
+    bytes.charge(response, writableLength, () => socket.destroy());
+  }
+
+  #opened(socket: Socket): void {
+    socket.on('close', () => this.#budgetsOf(socket).connections.release(socket));
+    this.#strangers.connections.charge(socket, 1, () => socket.destroy());
+  }
+
+  #budgetsOf(socket: Socket): Budgets {
+    return this.#trusted.has(socket) ? this.#callers : this.#strangers;
+  }
+}

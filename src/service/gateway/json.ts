@@ -1,0 +1,27 @@
+/** Parses the body of a request. */
+
+import { isUtf8 } from 'node:buffer';
+import { ClientError } from '../client/errors.ts';
+import { quoted } from '../client/shape.ts';
+
+/** In valid JSON, this matches each string, and each number with its three parts. */
+const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?/g;
+
+/**
+ * An empty body is an empty object. Every number must be an integer as it is written, because
+ * `JSON.parse` rounds `1.0000000000000001` to 1. Large integers are left to the client's check.
+ * Throws `SyntaxError` or `ClientError`.
+ */
+export function parseBody(body: Buffer): unknown {
+  if (!isUtf8(body)) throw new SyntaxError('it is not UTF-8');
+  const text = body.toString();
+  const input: unknown = text === '' ? {} : JSON.parse(text);
+  for (const match of text.matchAll(stringOrNumber)) {
+    const [token, whole = '', fraction = '', exponent = '0'] = match;
+    const point = Math.max(whole.length + Number(exponent), 0);
+    if (!/[1-9]/.test((whole + fraction).slice(point))) continue;
+    const message = `the number ${quoted(token)} at position ${match.index} is not an integer`;
+    throw new ClientError('invalid-value', message);
+  }
+  return input;
+}
