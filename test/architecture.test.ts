@@ -48,6 +48,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/service/wire/identity.ts',
   ],
   'node:fs/promises': ['src/tools/cli/', 'src/proof/smt/z3-worker.mjs'],
+  'node:vm': ['src/frontends/lift/class/real.ts'],
   'node:tls': ['src/service/wire/sockets.ts', 'src/tools/cli/'],
   '@peculiar/x509': ['src/service/runtime/authority.ts'],
   'node:net': ['src/service/wire/sockets.ts'],

@@ -1,4 +1,4 @@
-/** The last step of every import: checks and formats the translation. */
+/** The last step of every import: checks, tries out and formats the translation. */
 
 import { type Diagnostic, hasErrors } from '../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../base/result.ts';
@@ -7,18 +7,19 @@ import type { Program } from '../../language/ir/program.ts';
 import { format } from '../../language/syntax/format.ts';
 import { loadProgram } from '../../language/syntax/load.ts';
 import { type Fragment, located, type Translation } from './importer.ts';
+import { tryOut } from './trial.ts';
 
 export interface Imported {
   /** The program in the layout of `optimize fmt`. */
   readonly text: string;
   readonly program: Program;
-  /** The warnings of the importer, and those of `optimize check` about the result. */
+  /** The warnings of the importer, and those of `optimize check` and of a trial run. */
   readonly warnings: readonly Diagnostic[];
 }
 
 /**
- * Checks and formats a translation. The diagnostics of the checker point at the origin of the
- * fragment that they concern, and quote its translation. Returns them if any is an error.
+ * Checks, tries out and formats a translation. Each diagnostic points at the origin of the fragment
+ * that it concerns, and quotes its translation. Returns the errors if there are any.
  */
 export function finish({
   fragments,
@@ -35,12 +36,14 @@ export function finish({
     // An error can cause warnings, such as an unused relation, that would only distract.
     return err(atOrigins(loaded.error.filter((diagnostic) => hasErrors([diagnostic]))));
   }
+  const findings = atOrigins(tryOut(loaded.value));
+  if (hasErrors(findings)) return err(findings);
   const formatted = format(source);
   if (formatted.kind === 'err') return err(atOrigins(formatted.error));
   return ok({
     text: formatted.value,
     program: loaded.value.program,
-    warnings: [...warnings, ...atOrigins(loaded.value.warnings)],
+    warnings: [...warnings, ...atOrigins(loaded.value.warnings), ...findings],
   });
 }
 

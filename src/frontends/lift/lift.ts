@@ -4,13 +4,12 @@
  * and ADR 43.
  */
 
-import { invariant } from '../../base/assert.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
-import { err, ok, type Result } from '../../base/result.ts';
+import { err, map, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
-import { loadProgram } from '../../language/syntax/load.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
 import { readClass } from './class/read.ts';
+import { compareWithClass, type Tested } from './differential.ts';
 import { emitReplicated } from './emit/replicated.ts';
 import { type Service, signature } from './emit/service.ts';
 import { emitSingleServer } from './emit/single-server.ts';
@@ -34,13 +33,13 @@ export interface LiftOptions {
   readonly singleServer?: boolean;
 }
 
-interface Generated {
+interface Generated extends Tested {
   readonly ir: string;
   /** The methods whose request channel has another name, because theirs is taken. */
   readonly renamed: readonly { readonly method: string; readonly channel: string }[];
 }
 
-interface Lifted extends Generated {
+interface Lifted {
   readonly verdict: 'lifted';
   /** The declarations of the lattice relations. */
   readonly state: readonly string[];
@@ -61,12 +60,15 @@ interface Refused {
 }
 
 export type Outcome = { readonly class: string } & (
-  | Lifted
+  | (Lifted & Generated)
   | Refused
   | ({ readonly verdict: 'single-server' } & Generated)
 );
 
-/** Lifts the class in a TypeScript file. The error reports an invalid class or order. */
+/**
+ * Lifts the class in a TypeScript file. The error reports an invalid class or order, or a program
+ * that answers otherwise than the class.
+ */
 export async function lift(
   source: Source,
   solver: Solver,
@@ -78,12 +80,8 @@ export async function lift(
   const hazard = reachableHazard(model);
   if (hazard !== undefined) return err(hazard);
   if (options.singleServer) {
-    const { ir, renamed } = generated(emitSingleServer(model));
-    invariant(
-      loadProgram({ name: '<lifted>', text: ir }).kind === 'ok',
-      `the program loads:\n${ir}`,
-    );
-    return ok({ class: model.name, verdict: 'single-server', renamed, ir });
+    const server = generated({ ...model, sorted: null }, emitSingleServer(model));
+    return map(server, (program) => ({ class: model.name, verdict: 'single-server', ...program }));
   }
   const order: ClassModel['order'] =
     options.order === undefined ? model.order : { text: options.order };
@@ -91,22 +89,36 @@ export async function lift(
   if (spec.kind === 'err')
     return err(liftMessages.report('LF0004', order?.span, { problem: spec.error }));
   const lifted = await attempt(spec.value, solver);
-  const outcome =
-    lifted.kind === 'ok'
-      ? lifted.value
-      : await explain(model, order !== undefined, lifted.error, solver);
-  return ok({ class: model.name, ...outcome });
+  if (lifted.kind === 'err') {
+    const refused = await explain(model, order !== undefined, lifted.error, solver);
+    return ok({ class: model.name, ...refused });
+  }
+  const { service, ...proof } = lifted.value;
+  return map(generated(spec.value, service), (program) => ({
+    class: model.name,
+    ...proof,
+    ...program,
+  }));
 }
 
-function generated({ text, channels }: Service): Generated {
-  const all = [...channels].map(([{ name }, channel]) => ({ method: name, channel }));
-  return { renamed: all.filter(({ method, channel }) => method !== channel), ir: text };
+/** Releases a program only after it has answered like the real class. */
+function generated(spec: Specification, service: Service): Result<Generated, Diagnostic> {
+  const all = [...service.channels].map(([{ name }, channel]) => ({ method: name, channel }));
+  const renamed = all.filter(({ method, channel }) => method !== channel);
+  return map(compareWithClass(spec, service), (tested) => ({
+    ...tested,
+    renamed,
+    ir: service.text,
+  }));
 }
 
 /** A design that fits few samples by accident fails its proof, and gets a second try with more. */
 const sampleCounts = [600, 8000];
 
-async function attempt(spec: Specification, solver: Solver): Promise<Result<Lifted, string>> {
+async function attempt(
+  spec: Specification,
+  solver: Solver,
+): Promise<Result<Lifted & { readonly service: Service }, string>> {
   const mixed = updatesOf(spec).find(answersFromState);
   if (mixed !== undefined) {
     return err(
@@ -133,7 +145,7 @@ async function attempt(spec: Specification, solver: Solver): Promise<Result<Lift
         state,
         ineffective: await ineffectiveUpdates(solver, spec, design.value),
         proved: proof.value,
-        ...generated(emitted),
+        service: emitted,
       });
     }
     failure = proof.error;

@@ -7,6 +7,7 @@ interface Table {
   LF0002: { problem: string; help: string };
   LF0003: { problem: string; calls: string };
   LF0004: { problem: string };
+  LF0005: { problem: string; calls: string };
 }
 
 export const liftMessages: Messages<Table> = defineMessages<Table>()({
@@ -38,6 +39,14 @@ export const liftMessages: Messages<Table> = defineMessages<Table>()({
       help: [
         'write a timestamp (`time`), a ranking (`add < remove`) or both (`time, add < remove`)',
       ],
+    }),
+  },
+  LF0005: {
+    title: 'the generated program differs from the class',
+    render: ({ problem, calls }) => ({
+      message: problem,
+      notes: [{ message: `this happens in ${calls}` }],
+      help: ['`lift` misreads a construct that these calls use; write it in another way'],
     }),
   },
 });

@@ -51,6 +51,9 @@ export interface Hazard {
 
 export interface Method {
   readonly name: string;
+  readonly span: Span;
+  /** A JavaScript expression that calls the real method of `object` with the array `args`. */
+  readonly code: string;
   readonly parameters: readonly Parameter[];
   /** Resets come first. A method with writes is an update, and any other is a query. */
   readonly writes: readonly Write[];
@@ -61,6 +64,8 @@ export interface Method {
 
 export interface ClassModel {
   readonly name: string;
+  /** A JavaScript script whose value is the real class. */
+  readonly code: string;
   readonly cells: readonly Cell[];
   readonly methods: readonly Method[];
   /** The text of the class's `@order` tag. */

@@ -134,6 +134,21 @@ export function subterms(term: Expression): readonly Expression[] {
   return [term, ...subexpressions(term).flatMap(subterms)];
 }
 
+/** The condition under which the language evaluates a term without dividing by zero. */
+export function whenDefined(term: Expression): Expression {
+  if (term.kind === 'if') {
+    const branch = ite(term.condition, whenDefined(term.then), whenDefined(term.otherwise));
+    return and(whenDefined(term.condition), branch);
+  }
+  if (term.kind === 'binary' && (term.operator === '&&' || term.operator === '||')) {
+    const isDecided = term.operator === '&&' ? not(term.left) : term.left;
+    return and(whenDefined(term.left), or(isDecided, whenDefined(term.right)));
+  }
+  const divides = term.kind === 'binary' && (term.operator === '/' || term.operator === '%');
+  const operands = subexpressions(term).map(whenDefined);
+  return and(...operands, divides ? binary('!=', term.right, int(0)) : TRUE);
+}
+
 /** Compares scalars as JavaScript does, and tuples lexicographically. */
 export function compareData(a: Datum, b: Datum): number {
   if (typeof a !== 'object' || typeof b !== 'object') return a < b ? -1 : Number(a > b);

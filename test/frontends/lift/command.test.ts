@@ -5,10 +5,14 @@ import { expect, test } from 'vitest';
 import { soak } from '../../support/tiers.ts';
 import { expectOneScreen, freshFolder, run } from '../../tools/cli/support.ts';
 
-async function lift(members: string, ...flags: readonly string[]) {
+function lift(members: string, ...flags: readonly string[]) {
+  return liftFile(`class A {\n${members}\nn = 0; get() { return this.n; }\n}\n`, ...flags);
+}
+
+async function liftFile(text: string, ...flags: readonly string[]) {
   const folder = freshFolder();
   const [file, program] = [join(folder, 'a.ts'), join(folder, 'a.ir')];
-  writeFileSync(file, `class A {\n${members}\nn = 0; get() { return this.n; }\n}\n`);
+  writeFileSync(file, text);
   return { ...(await run('lift', file, '--out', program, ...flags)), program };
 }
 
@@ -56,11 +60,48 @@ test.each([
     'this.n',
   ],
   ['top = Infinity; f() { this.n = this.top - 1; }', 'LF0003', 'this.top'],
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: the text of a class
+  ['top = Infinity; f() { this.n++; return `is ${this.top}`; }', 'LF0003', '`is'],
+  ['top = Infinity; f() { this.n++; } g() { return "is " + -this.top; }', 'LF0003', '"is'],
+  ['top = Infinity; f() { return this.top > Number.MAX_SAFE_INTEGER; }', 'LF0002', 'MAX'],
+  ['static cap = 1; static { A.cap = 2; }', 'LF0002', 'static {'],
 ])('%s gets %s at the construct', async (members, code, construct) => {
   const { status, err, program } = await lift(members);
   expect([status, existsSync(program)]).toEqual([2, false]);
   expect(err).toContain(code);
   expect(err).toContain(`a.ts:2:${members.indexOf(construct) + 1}`);
+});
+
+test.each([[[]], [['--single-server']]])(
+  'a program that answers otherwise than the real class is not written, with %j',
+  async (flags) => {
+    // Symbolic execution does not know that a parameter can hide `Infinity`.
+    const members = 'inc() { this.n++; } over(Infinity: number) { return this.n > Infinity; }';
+    const { status, err, program } = await lift(members, ...flags);
+    expect([status, existsSync(program)]).toEqual([2, false]);
+    expect(err).toMatch(/LF0005.*\(false\).*\(true\).*a\.ts:2:21.*inc\(\); over\(/s);
+  },
+);
+
+test('only the code that the methods reach is run', async () => {
+  const { out } = await liftFile(`import { fail } from 'nowhere';
+    const unused = fail(), step = 2;
+    export default class { static x = fail(); #n = 0; up() { this.#n += step; } get n() { return this.#n; } }
+    fail();`);
+  expect(out).toMatch(/lifted.*Test +[\d,]{3,} random calls/s);
+});
+
+test('a statement that changes the class is refused', async () => {
+  const { err } = await liftFile(`class A { static cap = 1; n = 0; up() { this.n += A.cap; } }
+A.cap = 2;`);
+  expect(err).toMatch(/LF0002.*a\.ts:2:1/s);
+});
+
+test('an infinite answer is reported, and an overflow is no difference', async () => {
+  const { out } = await lift(`low = Infinity; lowest() { return this.low; }
+    add(x: number) { this.low = Math.min(this.low, x); this.n += x * x * 5_000_000_000; }`);
+  expect(out).toMatch(/^A: lifted/);
+  expect(out.match(/\w+(?= can return Infinity)/g)).toEqual(['lowest']);
 });
 
 test.each(['', 'tim', 'set < get', 'set < set', 'set > set'])('"%s" is no order', async (order) => {

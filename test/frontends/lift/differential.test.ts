@@ -193,7 +193,15 @@ async function check(source: Case, seeds: readonly number[]): Promise<void> {
 }
 
 /** These run in `npm test`, and the others in the soak tier. */
-const representative = ['add-wins-set.ts', 'account.ts', 'queue.ts', 'Stamped', 'Likes', 'Aliases'];
+const representative = [
+  'add-wins-set.ts',
+  'account.ts',
+  'queue.ts',
+  'Stamped',
+  'Likes',
+  'Aliases',
+  'Pages',
+];
 
 for (const source of [...shippedClasses, ...otherClasses]) {
   const title = `${source.name} is ${source.verdict}, and its programs answer as it does`;

@@ -3,6 +3,7 @@ import { afterAll, expect, test } from 'vitest';
 import { defined } from '../../../src/base/assert.ts';
 import { ok, type Result } from '../../../src/base/result.ts';
 import { readClass } from '../../../src/frontends/lift/class/read.ts';
+import { compareWithClass } from '../../../src/frontends/lift/differential.ts';
 import { emitReplicated } from '../../../src/frontends/lift/emit/replicated.ts';
 import { withOrder } from '../../../src/frontends/lift/order.ts';
 import { proveLifted } from '../../../src/frontends/lift/proof/prove.ts';
@@ -64,6 +65,16 @@ const mutants: readonly [string, string | undefined, [string | RegExp, string, R
     ],
   ],
   [
+    'Pages',
+    undefined,
+    [
+      [/defined\(line \/ n\) == true,/, '', rejected],
+      ['defined(line / n)', 'defined(line)', rejected],
+      [/n != 0 && (size\(\w+\) > 0)/, '$1 && n != 0', /covers never divide by zero" is refuted/],
+      ['if n == 0 then 0', 'if n == 0 then 0 * (1 / n)', /share never divide by zero" is refuted/],
+    ],
+  ],
+  [
     'HighScores',
     undefined,
     [
@@ -83,6 +94,21 @@ test.each(mutants)('mutants of %s fail the proof', async (name, order, edits) =>
       error: expect.stringMatching(reason),
     });
   }
+});
+
+test.each([
+  ['a lost guard', /defined\(line \/ n\) == true,/, '', /a fault \(division by zero\)/],
+  ['a wrong merge', 'x: min<', 'x: max<', /the reply/],
+  ['gossip that loses facts', '(k, x) in facts', '(k, x) in facts, k != 2', /the reply/],
+  ['a missing reply', ':~ stable addStored(c, req)', '$&, req != 1', /no reply/],
+])('the comparison with the real class finds %s', (_, from, to, problem) => {
+  const { spec, emitted } = lifted('Pages');
+  expect(compareWithClass(spec, emitted).kind).toBe('ok');
+  expect(
+    compareWithClass(spec, { ...emitted, text: emitted.text.replace(from, to) }),
+  ).toMatchObject({
+    error: { code: 'LF0005', message: expect.stringMatching(problem) },
+  });
 });
 
 test('a program is proved only for its own order', async () => {

@@ -39,10 +39,16 @@ function derivedFrom(start: Rule, rules: readonly Rule[], dependsOn: Reads): rea
   return [...reached];
 }
 
-/** Returns the relations that a `:+` rule derives from themselves, without negation. */
+/** True if a rule computes new values, and no comparison bounds them. */
+function counts(rule: Rule): boolean {
+  const computes = rule.args.some(({ of }) => of.some(({ kind }) => kind === 'binary'));
+  return computes && !rule.body.some(({ kind }) => kind === 'condition');
+}
+
+/** Returns the relations that a `:+` rule keeps as they are, without negation. */
 function carriedRelations(rules: readonly Rule[]): readonly string[] {
   const immediate = rules.filter(({ operator }) => operator === ':-');
-  const delayed = rules.filter(({ operator }) => operator === ':+');
+  const delayed = rules.filter((rule) => rule.operator === ':+' && !counts(rule));
   const carrying = delayed.filter((rule) => {
     const derived = derivedFrom(rule, immediate, readsPositively);
     return derived.some((relation) => readsPositively(rule, relation));
@@ -52,7 +58,7 @@ function carriedRelations(rules: readonly Rule[]): readonly string[] {
 
 /**
  * Returns a `:+` rule of each cycle whose facts may alternate without input. Such a cycle has a
- * second `:+` or a negation, and nothing keeps its facts from one tick to the next.
+ * second `:+`, a negation or a counter, and nothing keeps its facts from one tick to the next.
  */
 export function alternatingRules(role: RoleFacts): readonly Rule[] {
   const inputsOf = requiredInputs(role);

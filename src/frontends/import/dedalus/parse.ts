@@ -82,6 +82,8 @@ const directives = ['.input', '.static', '.output', '.persist', '.async'] as con
 /** Bounds the nesting of expressions, and with it the recursion of all later steps. */
 const operatorsMax = 200;
 
+const mollySyntax = /\) @ (?:next|async|\d+) |\bnotin \w+ \(|\binclude "/;
+
 class Parser {
   readonly #origin: Origin;
   readonly #tokens: readonly Token[];
@@ -154,6 +156,12 @@ class Parser {
     const countsRows = aggregate === 'count' && this.#accept('*') !== undefined;
     if (aggregate !== 'index' && !countsRows) {
       const takesSeveral = aggregate === 'count' || aggregate === 'collect';
+      if (takesSeveral && this.#peek() === ')')
+        this.#refuse(
+          'this aggregate',
+          'an empty list of variables is unsupported',
+          'name a variable',
+        );
       do of.push(variable(this.#name('a variable')));
       while (takesSeveral && this.#accept(','));
     }
@@ -212,14 +220,20 @@ class Parser {
     }
     if (!/^\d+$/.test(this.#peek())) return variable(this.#name('a variable or an integer'));
     const value = Number(this.#peek());
-    if (!Number.isSafeInteger(value)) this.#fail('an integer below 2^53');
+    if (!Number.isSafeInteger(value))
+      this.#refuse('this integer', 'integers of 2^53 or more are unsupported', 'use a smaller one');
     this.#at += 1;
     return int(value);
   }
 
   #countOperator(): void {
     this.#operators += 1;
-    if (this.#operators > operatorsMax) this.#fail(`at most ${operatorsMax} operands`);
+    if (this.#operators > operatorsMax)
+      this.#refuse(
+        'this expression',
+        `more than ${operatorsMax} operands are unsupported`,
+        'split the rule',
+      );
   }
 
   #list<T>(item: () => T): readonly T[] {
@@ -258,7 +272,17 @@ class Parser {
     return { source: this.#origin.source, span };
   }
 
+  /** Stops at text that is valid Dedalus, and so is no syntax error. */
+  #refuse(what: string, why: string, instead: string): never {
+    throw new Unexpected(report('DD0004', this.#since(this.#at, this.#at), { what, why, instead }));
+  }
+
   #fail(expected: string): never {
+    if (mollySyntax.test(this.#tokens.map(({ text }) => text).join(' '))) {
+      const why = "it is unsupported; the importer reads the dialect of Hydroflow's `datalog!`";
+      const instead = 'write `@next` as `:+`, `@async` as `:~` and `notin` as `!`, without `;`';
+      this.#refuse("Molly's dialect of Dedalus", why, instead);
+    }
     const text = this.#peek();
     let found = text === '' ? 'the end of the program' : `\`${text}\``;
     if (text.startsWith('`')) found = text === '`' ? 'a single backtick' : 'a pipeline';

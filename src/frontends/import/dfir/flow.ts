@@ -124,7 +124,10 @@ function parseFlow(tree: Node, parse: Parse, crate: Crate): Graph {
     const at = { source: tree.source, span: cover(first.span, last.span) };
     if (isItem(tokens)) {
       crate.add(parseRange(parse, at.source, at.span, '', ';'));
-    } else builder.add(tokens, { ...at, comments: tokens.flatMap(({ comments }) => comments) });
+    } else {
+      const comments = tokens.flatMap((token) => token.comments);
+      builder.add(pipelineTokens(tokens), { ...at, comments });
+    }
     tokens = [];
   };
   for (const token of checked(tree).children.slice(1, -1)) {
@@ -144,8 +147,36 @@ function parseFlow(tree: Node, parse: Parse, crate: Crate): Graph {
 }
 
 /** A bare file may have Rust items between its statements. `ǂ` is a `#` (see `SINGLETON`). */
-function isItem([first]: readonly Node[]): boolean {
-  return /^(#!?|ǂ|pub|use|enum|struct|fn|impl|const|type|mod)$/.test(first?.text ?? '');
+function isItem([first, second]: readonly Node[]): boolean {
+  if (first?.text === 'mod') return second?.type === 'identifier';
+  return /^(#!?|ǂ|pub|use|enum|struct|fn|impl|const|type)$/.test(first?.text ?? '');
+}
+
+/**
+ * Returns the tokens that give a statement its structure, with `r#in` as `in`. Type arguments are
+ * left out, because their brackets, arrows and `=` are not those of the flow.
+ */
+function pipelineTokens(tokens: readonly Node[]): readonly Node[] {
+  const kept: Node[] = [];
+  let depth = 0;
+  for (const [index, token] of tokens.entries()) {
+    const { text } = token;
+    if (text === 'mod' || text.startsWith('$') || tokens[index + 1]?.text === '!') {
+      const why = 'modules of flows, and flows that other macros complete, are unsupported';
+      refuse(token, `\`${text}\` in a pipeline`, why, 'write the whole flow in one block');
+    }
+    if (/^<+$/.test(text)) depth += text.length;
+    else if (depth === 0) kept.push({ ...token, text: text.replace(/^r#/, '') });
+    else if (/^>+$/.test(text)) depth -= text.length;
+  }
+  return kept;
+}
+
+/** Returns the name or number in `[..]`, or the empty text for any other token. */
+function portOf(token: Node | undefined): string {
+  const port = token?.text.startsWith('[') ? token.children.at(-2) : undefined;
+  if (port?.type !== 'integer_literal') return port?.text ?? '';
+  return `${Number(port.text.replace(/_|[iu]\w+$/g, ''))}`;
 }
 
 class GraphBuilder {
@@ -224,8 +255,6 @@ class GraphBuilder {
   }
 
   #element(tokens: readonly Node[], statement: Statement, label: string | undefined): Ends {
-    const portOf = (token: Node | undefined): string =>
-      token?.text.startsWith('[') ? (token.children.at(-2)?.text ?? '') : '';
     const input = portOf(tokens[0]);
     const output = tokens.length > 1 ? portOf(tokens.at(-1)) : '';
     const core = tokens.slice(input === '' ? 0 : 1, output === '' ? undefined : -1);
@@ -235,7 +264,8 @@ class GraphBuilder {
       malformed(statement, 'an operator is missing', help);
     const span = cover(head.span, tail.span);
     if (head === tail && head.text.startsWith('(')) {
-      const { first, last } = this.#pipeline(head.children.slice(1, -1), statement, label);
+      const inner = pipelineTokens(head.children.slice(1, -1));
+      const { first, last } = this.#pipeline(inner, statement, label);
       return {
         first: { ...first, port: input || first.port },
         last: { ...last, port: output || last.port },
@@ -243,7 +273,7 @@ class GraphBuilder {
     }
     const argumentsAt = core.findIndex(({ type }) => type === 'token_tree');
     const isCall = argumentsAt === core.length - 1 && !core.some(({ text }) => text === '=');
-    const isSimple = head === tail ? /^\w+$/.test(head.text) : isCall;
+    const isSimple = head === tail ? /^\p{XID_Continue}+$/u.test(head.text) : isCall;
     if (!isSimple) {
       const message = 'expected one operator or name; a `;` or `->` may be missing';
       malformed({ source: head.source, span }, message, help);
@@ -261,7 +291,7 @@ class GraphBuilder {
     const callee = child(call, 'function');
     const generics = operands(optional(callee, 'type_arguments'));
     const written = {
-      kind: lastName(callee),
+      kind: lastName(callee).replace(/^r#/, ''),
       at: callee,
       lifetimes: generics.filter(({ type }) => type === 'lifetime').map(({ text }) => text),
       types: generics.filter(({ type }) => type !== 'lifetime'),

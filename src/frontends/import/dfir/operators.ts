@@ -264,7 +264,7 @@ function demuxEnum(site: Site, port: string): Stream {
   const type = site.state.system.crate.typeAt(name);
   if (type.kind !== 'enum') {
     const help = 'import the folder, or name the file that defines it too';
-    malformed(name ?? site.at, 'no enum of this name is defined', help);
+    refuse(name ?? site.at, 'this `demux_enum`', 'it names no enum of the given files', help);
   }
   const ports = type.variants.map(({ variant }) => variant);
   requirePort(site, port, ports);

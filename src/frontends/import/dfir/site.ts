@@ -116,11 +116,10 @@ export class Site {
     const lifetime =
       lifetimes[index] ?? lifetimes[0] ?? `'${this.state.system.wiring.persistence ?? 'tick'}`;
     if (/^'(tick|none|static)$/.test(lifetime)) return lifetime === "'static";
-    malformed(
-      this.at,
-      `\`${lifetime}\` is no persistence of this operator`,
-      "write `'tick` or `'static`",
-    );
+    const help = "write `'tick` or `'static`";
+    if (/^'(loop|mutable)$/.test(lifetime))
+      refuse(this.at, `\`${lifetime}\``, 'this persistence is unsupported', help);
+    malformed(this.at, `\`${lifetime}\` is no persistence of this operator`, help);
   }
 
   /** Returns the type that is inferred for this operator. `declared` is what the source says. */

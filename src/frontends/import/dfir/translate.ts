@@ -6,12 +6,13 @@
 import { at as itemAt } from '../../../base/assert.ts';
 import { didYouMean } from '../../../base/suggest.ts';
 import { type Operator, upstreamOf } from './flow.ts';
-import { assumption, malformed, refuse } from './messages.ts';
+import { assumption, difference, malformed, refuse } from './messages.ts';
 import { hasPorts, isSingleton, operators, refusedOperators } from './operators.ts';
+import { pruned } from './simplify.ts';
 import { isDistinct, type RoleState, Site } from './site.ts';
 import { type Branch, plain, type Stream } from './streams.ts';
 import { type Role, Round, type System, type Tables } from './system.ts';
-import { type Relation, sameTerm } from './terms.ts';
+import { type Clause, type Relation, sameTerm } from './terms.ts';
 import { Restart } from './types.ts';
 import { termsIn } from './values.ts';
 import { invalidWiring } from './wiring.ts';
@@ -78,7 +79,7 @@ function fixpoint(system: System, isRequest: Tables['isRequest']): Translated {
     }
   }
   const help = 'check with `cargo check` that the items of each cycle keep their type';
-  malformed(itemAt(system.roles, 0).flow.at, 'the types of this flow grow without bound', help);
+  refuse(itemAt(system.roles, 0).flow.at, 'this flow', 'its types grow without bound', help);
 }
 
 function translateRole(system: System, tables: Tables, round: Round, role: Role): void {
@@ -119,8 +120,24 @@ function translateRole(system: System, tables: Tables, round: Round, role: Role)
   // The translation starts at the sinks, and each operator asks for its inputs.
   const edges = role.flow.operators.flatMap(({ inputs }) => inputs);
   const feeders = new Set(edges.map(({ from }) => from));
+  const clausesOf = new Map<Operator, readonly Clause[]>();
   for (const operator of role.flow.operators) {
+    const before = state.clauses.length;
     if (!feeders.has(operator) && !hasPorts(operator)) output(operator, '');
+    clausesOf.set(operator, state.clauses.slice(before));
+  }
+  // An output that no item reaches has no clause in the result, so only its source can show it.
+  const sent = new Set(
+    pruned(state.clauses)
+      .filter(({ kind }) => kind === ':~')
+      .map(({ head }) => head),
+  );
+  for (const [{ kind, args, at }, clauses] of clausesOf) {
+    const isOutput =
+      kind.startsWith('dest_') || (kind === 'for_each' && /send\w*\(/.test(`${args[0]?.text}`));
+    if (!isOutput || clauses.some(({ head }) => sent.has(head))) continue;
+    const message = 'this output can never fire, and is left out';
+    round.warnings.push(difference(at, message, 'check that some source feeds it'));
   }
 }
 
@@ -156,6 +173,9 @@ function deservesRelation(operator: Operator, stream: Stream): boolean {
 function unknown({ kind, at }: Operator): never {
   const [, why, instead] = refusedOperators.find(([kinds]) => kinds.includes(kind)) ?? [];
   if (why !== undefined && instead !== undefined) refuse(at, `\`${kind}\``, why, instead);
-  const [help = 'docs/importing.md#dfir lists the operators'] = didYouMean(kind, operators.keys());
-  malformed(at, `there is no operator \`${kind}\``, help);
+  const [help] = didYouMean(kind, operators.keys());
+  if (help !== undefined) malformed(at, `the importer knows no operator \`${kind}\``, help);
+  // Each release of DFIR adds operators, so an unknown name may well be valid.
+  const list = 'docs/importing.md#operators lists those that are imported';
+  refuse(at, `\`${kind}\``, 'this operator is unsupported', list);
 }

@@ -128,7 +128,11 @@ export function widened(a: Type, b: Type): Type | null {
   }
   if (a.kind === 'product' && b.kind === 'product') return widenedProduct(a, b);
   if (shapeOf(a) !== shapeOf(b)) return null;
-  if (a.kind === 'int' && b.kind === 'int') return a.natural ? b : a;
+  if (a.kind === 'int' && b.kind === 'int') {
+    // Each property changes in one direction only, so that the rounds of a translation end.
+    const isNarrow = a.isNarrow === true || b.isNarrow === true;
+    return { kind: 'int', natural: a.natural && b.natural, isNarrow };
+  }
   if (a.kind === 'string' && b.kind === 'string') {
     if (a.among === undefined || b.among === undefined) return STRING;
     return { kind: 'string', among: [...new Set([...a.among, ...b.among])] };

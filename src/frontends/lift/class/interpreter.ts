@@ -58,13 +58,13 @@ export function isStatic(node: ts.Declaration): boolean {
   return hasModifier(node, ts.ModifierFlags.Static);
 }
 
-function constantsIn({ statements }: ts.SourceFile): readonly ts.VariableDeclaration[] {
+export function constantsIn({ statements }: ts.SourceFile): readonly ts.VariableDeclaration[] {
   const lists = statements.filter(ts.isVariableStatement).map((each) => each.declarationList);
   return lists.flatMap((list) => (list.flags & ts.NodeFlags.Const ? list.declarations : []));
 }
 
 export class Interpreter {
-  /** The operands of arithmetic on this path, which must be finite. */
+  /** The operands of arithmetic and of concatenation on this path, which must be finite. */
   readonly operands: { readonly term: Expression; readonly node: ts.Node }[] = [];
   readonly #heap: Heap;
   readonly #class: ts.ClassDeclaration;
@@ -228,7 +228,7 @@ export class Interpreter {
         scalar(of(span.expression)),
         string(literal(span.literal.text)),
       ]);
-      return parts.reduce(concatenation, string(literal(node.head.text)));
+      return this.#concatenate(node, [string(literal(node.head.text)), ...parts]);
     }
     if (ts.isObjectLiteralExpression(node)) {
       const fields = node.properties.flatMap((each): readonly [string, Value][] => {
@@ -342,11 +342,17 @@ export class Interpreter {
       const type = a.type === 'string' ? 'string' : 'int';
       return boolean(binary(operator, scalar(a, type).term, scalar(b, type).term));
     }
-    if (operator === '+' && [a.type, b.type].includes('string')) return concatenation(a, b);
+    if (operator === '+' && [a.type, b.type].includes('string'))
+      return this.#concatenate(node, [a, b]);
     if (operator === '+' || operator === '-' || operator === '*' || operator === '%') {
       return this.#arithmetic(node, operator, a, b);
     }
     throw outside(node, 'numbers are integers, with `+`, `-`, `*`, `%` and `Math.floor(a / b)`');
+  }
+
+  #concatenate(node: ts.Node, parts: readonly Typed[]): Typed {
+    for (const { term, type } of parts) if (type === 'int') this.operands.push({ term, node });
+    return parts.reduce(concatenation);
   }
 
   #arithmetic(node: ts.Node, operator: BinaryOperator, left: Value, right: Value): Typed {

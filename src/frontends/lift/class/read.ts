@@ -1,4 +1,4 @@
-/** Parses a TypeScript file, and turns its class into a model. The class is never run. */
+/** Parses a TypeScript file, and turns its class into a model. */
 
 import ts from 'typescript';
 import { repeatUntilStable } from '../../../base/collections.ts';
@@ -26,6 +26,7 @@ import { and, binary, constantOf, infinity, or, subterms } from '../term.ts';
 import { create, Heap, isScalar, type Reference, reference, type Value } from './heap.ts';
 import { hasModifier, Interpreter, isStatic, located, Thrown } from './interpreter.ts';
 import { type Behaviour, execute, type Subject } from './paths.ts';
+import { executable } from './real.ts';
 import {
   cellsOf,
   nameOf,
@@ -70,8 +71,13 @@ function modelOf(declaration: ts.ClassDeclaration): ClassModel {
   const [decorator] = [declaration, ...declaration.members].flatMap(
     (each: ts.Node) => (ts.canHaveDecorators(each) && ts.getDecorators(each)) || [],
   );
-  const foreign = base ?? decorator;
+  const staticBlock = declaration.members.find(ts.isClassStaticBlockDeclaration);
+  const patch = declaration
+    .getSourceFile()
+    .statements.find((each) => each.getText().startsWith(`${declaration.name?.text}.`));
+  const foreign = base ?? decorator ?? staticBlock ?? patch;
   if (foreign !== undefined) throw outside(foreign, 'write all behaviour in the class itself');
+  requireOneExtreme(declaration.getSourceFile());
   const members = declaration.members.filter((each) => !isStatic(each));
   const subject = construct(declaration, members);
   const visible = members.filter(
@@ -88,7 +94,7 @@ function modelOf(declaration: ts.ClassDeclaration): ClassModel {
       const name = nameOf(field.name);
       if (!subject.cells.some((cell) => cell.name === `this.${name}`)) continue;
       const behaviour = execute(subject, (_, heap, self) => heap.field(reference(self), name));
-      methods.push({ name, parameters: [], ...behaviour });
+      methods.push({ name, ...callOf(field, []), parameters: [], ...behaviour });
     }
   }
   const names = methods.map(({ name }) => name);
@@ -97,6 +103,7 @@ function modelOf(declaration: ts.ClassDeclaration): ClassModel {
   const tag = ts.getJSDocTags(declaration).find(({ tagName }) => tagName.text === 'order');
   const model = slice({
     name: declaration.name?.text ?? 'Anonymous',
+    code: executable(declaration),
     cells: subject.cells,
     methods: withFiniteOperands(subject.cells, methods),
     ...(tag && { order: { text: ts.getTextOfJSDocComment(tag.comment) ?? '', span: spanOf(tag) } }),
@@ -106,6 +113,17 @@ function modelOf(declaration: ts.ClassDeclaration): ClassModel {
     'no method returns anything that a method changes',
     'give the class a public update and a public query',
   );
+}
+
+/** One number stands for both `Infinity` and the greatest safe integer, so they would be equal. */
+function requireOneExtreme(file: ts.SourceFile): void {
+  const find = (name: RegExp, node: ts.Node): ts.Node | undefined => {
+    const isWord = ts.isIdentifier(node) || ts.isNumericLiteral(node);
+    return isWord && name.test(node.text) ? node : node.forEachChild((each) => find(name, each));
+  };
+  const finite = find(new RegExp(`^(M.._SAFE_INTEGER|${infinity})$`), file);
+  if (finite && find(/^(Infinity|\w+TIVE_INFINITY)$/, file))
+    throw outside(finite, 'use either `Infinity` or the greatest safe integer, but not both');
 }
 
 /** Runs the initializers and the constructor, which yields the cells with their initial values. */
@@ -181,12 +199,24 @@ function methodOf(subject: Subject, node: ts.MethodDeclaration | ts.AccessorDecl
   const args = parameters.map(({ name, type }) => ({ term: variable(name), type }));
   return {
     name: ts.isSetAccessor(node) ? camelCase('set', nameOf(node.name)) : nameOf(node.name),
+    ...callOf(node, parameters),
     parameters,
     ...execute(subject, (interpreter) => interpreter.invoke(node, args)),
   };
 }
 
-/** Adds a hazard for each operand of arithmetic into which `Infinity` may flow. */
+function callOf(
+  member: ts.ClassElement,
+  parameters: readonly Parameter[],
+): Pick<Method, 'span' | 'code'> {
+  const access = `object.${member.name?.getText()}`;
+  const args = parameters.map((_, at) => `args[${at}]`).join();
+  const span = spanOf(member);
+  if (ts.isSetAccessor(member)) return { span, code: `void (${access} = ${args})` };
+  return { span, code: ts.isMethodDeclaration(member) ? `${access}(${args})` : access };
+}
+
+/** Adds a hazard for each operand into which `Infinity` may flow. */
 function withFiniteOperands(
   cells: readonly Cell[],
   methods: readonly Executed[],

@@ -12,7 +12,7 @@ import { reservedWords } from '../../../language/syntax/parse/keywords.ts';
 import { splitKeys } from '../design.ts';
 import { constantsOf } from '../histories.ts';
 import { type ClassModel, keyName, type Method, readsState, termsOf } from '../model.ts';
-import { constantOf, replaceCalls, subterms } from '../term.ts';
+import { binary, call, constantOf, replaceCalls, subterms, TRUE } from '../term.ts';
 
 export interface Column {
   readonly name: string;
@@ -173,6 +173,7 @@ export class Clauses {
     const position = access.isTimed ? [this.#variable('time'), this.#variable('rank')] : [];
     const body = [
       ...this.#body([...this.#identity, ...keys.flatMap(variablesOf)]),
+      ...keyGuards(keys).map(printExpression),
       atom(access.relation, ...exact, ...position, ...rest),
       ...(access.isTimed ? [`${atom('', ...position)} > ${atom('', ...since)}`] : []),
     ];
@@ -184,6 +185,17 @@ export class Clauses {
     });
     return variable(name);
   }
+}
+
+/**
+ * The conditions that keep a lookup from faulting. A lookup is a clause of its own, so it also runs
+ * for the calls in which a test of the class skips it.
+ */
+export function keyGuards(keys: readonly Expression[]): readonly Expression[] {
+  const isArithmetic = (term: Expression) =>
+    term.kind === 'binary' && /[-+*/%]/.test(term.operator);
+  const partial = keys.filter((key) => subterms(key).some(isArithmetic));
+  return partial.map((key) => binary('==', call('defined', key), TRUE));
 }
 
 /** A bare call in a body would be read as an atom. */

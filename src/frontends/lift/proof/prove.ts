@@ -14,7 +14,7 @@ import type { Design, Summary } from '../design.ts';
 import type { Replicated } from '../emit/replicated.ts';
 import { cellNamed, updatesOf } from '../model.ts';
 import type { Specification } from '../order.ts';
-import { nth } from '../term.ts';
+import { call, constantOf, ite, nth, TRUE, tuple, whenDefined } from '../term.ts';
 import { type Element, equal, join, only, type Reads, sameElement } from './encode.ts';
 import { keyBindings, type SymbolicCall, SymbolicHistory } from './history.ts';
 import { type Implementation, readBack } from './read-back.ts';
@@ -110,7 +110,8 @@ function obligations(
       const keys = anyKeys(history, counts);
       const inClass = history.current(counts, keys);
       const inProgram = history.encode(isCounted, keyBindings(keys), history.current);
-      return [equal(inClass, inProgram)];
+      const isDefined = history.encode(whenDefined(isCounted), keyBindings(keys), history.current);
+      return [and([only(isDefined), equal(inClass, inProgram)])];
     });
   }
   for (const [method, columns] of replies) {
@@ -123,6 +124,17 @@ function obligations(
       const actual = columns.map((term) => history.encode(term, args, history.current));
       return [equal(expected, actual)];
     });
+  }
+  for (const [method, columns] of replies) {
+    const deltas = summaries.flatMap(({ deltas }) => deltas);
+    const heads = deltas
+      .filter((delta) => delta.method === method.name)
+      .map(({ guard, keys, value }) => ite(guard, call('fact', ...keys, value), TRUE));
+    const isDefined = whenDefined(tuple([...heads, ...columns]));
+    if (constantOf(isDefined) === true) continue;
+    claim(`the clauses of ${method.name} never divide by zero`, (history) => [
+      only(history.encode(isDefined, history.anyCall(method).args, history.current)),
+    ]);
   }
   for (const method of spec.methods) {
     if (method.hazards.length === 0) continue;

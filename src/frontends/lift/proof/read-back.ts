@@ -20,6 +20,7 @@ import { loadProgram } from '../../../language/syntax/load.ts';
 import { type Delta, lookup, type Summary, splitKeys } from '../design.ts';
 import { gossipStatements } from '../emit/gossip.ts';
 import type { Replicated } from '../emit/replicated.ts';
+import { keyGuards } from '../emit/service.ts';
 import { type Cell, keyVariables, type Method } from '../model.ts';
 import { and, binary, call, constantOf, nth, or, type ScalarType, tuple } from '../term.ts';
 
@@ -236,7 +237,10 @@ class Reader {
     return { bound, guard: substitute(and(...conditions), bound) };
   }
 
-  /** Interprets a lookup: an aggregate over the facts of one relation that have given keys. */
+  /**
+   * Interprets a lookup: an aggregate over the facts of one relation that have given keys. It never
+   * faults. The proof shows that its result is used only if its keys are defined.
+   */
   #aggregate(clause: Clause, root: Root): Expression {
     const last = clause.body.at(-1);
     const filter = last?.kind === 'condition' ? last.expression : undefined;
@@ -247,7 +251,6 @@ class Reader {
     check(result?.kind === 'aggregate' && result.fallback, clause);
     const { bound, guard } = this.#unfold(clause, body.slice(0, -1), root);
     const groups = this.#unfold(clause, [{ kind: 'atom', atom: result.fallback.over }], root);
-    check(constantOf(guard) === true, clause);
     check(isIdentity(headOf(clause), bound, root), clause);
     check(isIdentity(headOf(clause), groups.bound, root), clause);
 
@@ -271,6 +274,7 @@ class Reader {
       arg.kind === 'variable' && !bound.has(arg.name) ? [arg.name] : [],
     );
     check(keys.every(isBound) && new Set(free).size === position.length + rest.length, clause);
+    check(same([guard], [substitute(and(...keyGuards(keys)), bound)]), clause);
     check(same(result.of, rest.toReversed()), clause);
     let expected = summary === undefined ? 'count 0' : 'collect []';
     if (isSum) expected = 'sum 0';

@@ -4,6 +4,7 @@ import { parse } from 'node:path';
 import { counted } from '../../../base/counted.ts';
 import { jsonText } from '../../../base/json-document.ts';
 import { type LiftOptions, lift, type Outcome } from '../../../frontends/lift/lift.ts';
+import { infinity } from '../../../frontends/lift/term.ts';
 import { withSolver } from '../../api/with-solver.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
@@ -74,12 +75,21 @@ function details(
     ({ method, channel }) =>
       `${method} has the channels ${channel} and ${channel}Reply, to avoid a name clash`,
   );
-  if (outcome.verdict === 'single-server') return { Renamed, Next };
+  const Test =
+    'tested' in outcome
+      ? [
+          `${counted(outcome.tested, 'random call')} got the same answers from the program and the class`,
+        ]
+      : [];
+  const Warning = ('infinite' in outcome ? outcome.infinite : []).map(
+    (name) => `${name} can return Infinity or -Infinity, which its reply encodes as ±${infinity}`,
+  );
+  if (outcome.verdict === 'single-server') return { Test, Renamed, Warning, Next };
   if (outcome.verdict === 'lifted') {
     const claim = `A replica answers as the class would after the updates that it has seen, ${outcome.order}.`;
     const Proof = [`Z3 proved all ${counted(outcome.proved.length, 'obligation')}`];
-    const Warning = outcome.ineffective.map((name) => `${name} never has an effect in this order`);
-    return { Claim: [claim], State: outcome.state, Proof, Renamed, Warning, Next };
+    Warning.push(...outcome.ineffective.map((name) => `${name} never has an effect in this order`));
+    return { Claim: [claim], State: outcome.state, Proof, Test, Renamed, Warning, Next };
   }
   const { reason, example, orders } = outcome;
   const Orders = orders.map(({ order, meaning }) => `"${order}": ${meaning}`);

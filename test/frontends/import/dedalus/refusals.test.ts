@@ -26,7 +26,12 @@ const refused: readonly (readonly [string, Files, string, string])[] = [
     'server.ded:1:9',
     'without an address',
   ],
-  ['deep nesting', server(`a(${'('.repeat(5000)}`), 'server.ded:1:203', 'at most 200 operands'],
+  [
+    'deep nesting',
+    server(`a(${'('.repeat(5000)}`),
+    'server.ded:1:203',
+    'more than 200 operands are unsupported',
+  ],
   [
     'a misspelled relation',
     server('tell@c(n, n) :~ aks(c, n)'),

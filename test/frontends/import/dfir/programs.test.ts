@@ -136,7 +136,10 @@ describe('replicas', () => {
       delivery: [reliable]
       workload: issue hit(key, me, id) to any site until hitDone(id)`;
     const { text, warnings } = await imported(forwarding, wiring);
-    expect(warnings).toEqual([]);
+    // The workload never asks.
+    expect(warnings.map(({ message }) => message)).toEqual([
+      expect.stringMatching(/^`hits` was never sent/),
+    ]);
     expect(text).toContain('site -> site reliable');
     const sites = await deployed(forwarding, wiring);
     for (const member of [1, 2, 3]) sites.send([['hit', 'p']], member);

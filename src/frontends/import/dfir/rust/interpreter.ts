@@ -557,7 +557,8 @@ export class Interpreter {
     const tokens = operand(node, 1);
     // The grammar leaves the arguments of a macro as tokens, so they are parsed as a constant.
     const parsed = (start: number, prefix: string, suffix: string): Node => {
-      const span = { start, end: tokens.span.end - 1 };
+      const last = tokens.children.at(-2);
+      const span = { start, end: last?.type === ',' ? last.span.start : tokens.span.end - 1 };
       const opening = `const C:T=${prefix}`;
       const root = parseRange(context.parse, node.source, span, opening, `\n${suffix};`);
       return child(operand(root), 'value');
@@ -580,6 +581,8 @@ export class Interpreter {
       return context.path.holds(truth(claim, node)) ? UNIT : panic(context, node);
     }
     if (name === 'format') {
+      const named = operands(list()).find(({ type }) => type === 'assignment_expression');
+      if (named !== undefined) unsupported(named, 'a named argument of `format!`');
       // A key is a variable or a position. Positions count from the argument after the template.
       return formatted(operand(list()), (key) =>
         /^\d/.test(key)

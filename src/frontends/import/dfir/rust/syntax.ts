@@ -5,7 +5,7 @@ import type * as TreeSitter from '@vscode/tree-sitter-wasm';
 import { defined } from '../../../../base/assert.ts';
 import type { Source, Span } from '../../../../base/source.ts';
 import type { Origin } from '../../importer.ts';
-import { malformed } from '../messages.ts';
+import { malformed, refuse } from '../messages.ts';
 import { isEnabled } from './attributes.ts';
 
 export interface Node extends Origin {
@@ -131,8 +131,14 @@ export function descendants(node: Node): readonly Node[] {
   return [node, ...node.children.flatMap(descendants)];
 }
 
+/** The grammar lacks a few rare forms of Rust, so its failure does not show that the text is wrong. */
 export function syntaxError(at: Origin): never {
-  malformed(at, 'this is not valid Rust', 'correct the syntax; `cargo check` explains the error');
+  const message = 'this is either not valid Rust, or Rust syntax that is unsupported';
+  malformed(
+    at,
+    message,
+    '`cargo check` tells which; if it accepts this, write it in a simpler way',
+  );
 }
 
 /** Throws a `Refusal` at the first syntax error below the node. */
@@ -144,6 +150,16 @@ export function checked(node: Node): Node {
 /** Stands for the `#` of a singleton reference. It is a letter, so `#x` parses as a name. */
 export const SINGLETON = 'ǂ';
 
+/** Matches the `#` of a reference, and the texts in which a `#` is none. */
+const textOrHash = new RegExp(
+  [
+    /\bb?r(#*)"[\s\S]*?"\1|"(?:[^"\\]|\\[\s\S])*"|'\\?"'/.source,
+    /\/\/.*|\/\*[\s\S]*?\*\//.source,
+    /(?<!\w)# *(?:\{[^}]*\}|mut\b|(?:r#)?(?=[\p{L}_]))/u.source,
+  ].join('|'),
+  'gu',
+);
+
 /** Parses a range of a file as Rust, between a `prefix` and a `suffix` that complete it. */
 export function parseRange(
   parse: Parse,
@@ -152,10 +168,15 @@ export function parseRange(
   prefix: string,
   suffix: string,
 ): Node {
-  // Strings are matched too, so that a `#` inside one stays.
-  const stringOrHash = /"(?:[^"\\]|\\.)*"|(?<!\w)#(?=[a-z_])/gi;
   const written = source.text.slice(start, end);
-  const text = written.replace(stringOrHash, (found) => (found === '#' ? SINGLETON : found));
+  const text = written.replace(textOrHash, (found: string, _, offset: number) => {
+    if (!found.startsWith('#')) return found;
+    if (!/\{|mut/.test(found)) return SINGLETON.padStart(found.length);
+    const at = { source, span: { start: start + offset, end: start + offset + found.length } };
+    const why =
+      'numbered and mutable references order the operators of a tick, and are unsupported';
+    return refuse(at, `the reference \`${found}\``, why, 'read a `fold` with a plain `#name`');
+  });
   return checked(parse(source, `${prefix}${text}${suffix}`, start - prefix.length));
 }
 
