@@ -39,22 +39,18 @@ async function outputOf(...argv: readonly string[]): Promise<string> {
   return out.replace(/ +$/gm, '');
 }
 
-/** The diffs of a trace would bury its steps. The digest of the plan stands in for them. */
-function withoutDiffs(trace: string): string {
-  return trace.replace(/^ {2}--- .*\n(?: .*\n|\n(?!step ))*/gm, '');
-}
-
 async function transcriptOf(protocol: string, flags: string): Promise<string> {
   const command = `${protocol}.ir ${flags}`.trim();
   const report = await outputOf(...command.split(' '), '--no-save', '--out', 'plan.json');
   expectOneScreen(report, new RegExp(`^${protocol}\\.ir: `));
   const trace = await outputOf('trace', 'plan.json');
+  expectOneScreen(trace, /: (\d+ rewrites?|the plan equals the original)/);
   const { ir } = JSON.parse(readFileSync('plan.json', 'utf8'));
   return [
     `$ optimize ${command}`,
     report,
     '$ optimize trace latest',
-    withoutDiffs(trace),
+    trace,
     `# SHA-256 of the plan's text: ${sha256(ir)}\n`,
   ].join('\n');
 }

@@ -217,8 +217,8 @@ function defineTrace(program: Command, context: Context, record: RecordStatus): 
     .command('trace')
     .summary('show the rewrites behind a plan, and the rejected ones')
     .description(
-      `Shows the rewrites that led to a plan, each with its diff, its proof obligations and its
-predicted effect.
+      `Lists the rewrites that led to a plan, with their predicted effects. --step shows the diff and
+the proof of one.
 
   optimize trace plan.json
   optimize trace plan.json --step 2
@@ -228,7 +228,7 @@ predicted effect.
     .argument('<plan>', 'a plan, a program, or latest')
     .optionsGroup('What to show:')
     .option('--declined', 'the rejected rewrites, with reasons', false)
-    .option('--step <n>', 'one step with all its proof obligations')
+    .option('--step <n>', 'one step with its diff and its proof obligations')
     .option('--why <role>', 'the steps that created or changed a role')
     .option('--why-not <role|rule[@role]>', 'what keeps a rewrite out of the plan')
     .option('--json', 'print JSON', false)

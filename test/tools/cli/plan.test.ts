@@ -71,15 +71,15 @@ test('the same input and seed give the same document, except for measured values
   expect({ ...JSON.parse(again.out), search: searchAgain }).toEqual({ ...document, search });
 });
 
-test('trace shows each step with its diff and proofs', async () => {
+test('trace lists the steps, and shows the diff and the proofs of one on request', async () => {
   const { status, out } = await run('trace', 'plan.json');
   expect(status).toBe(0);
   for (const [at, step] of document.trace.entries())
-    expect(out).toContain(`step ${at + 1}  ${step.rule}  on ${step.at}`);
-  expect(out).toContain('--- original\n  +++ after step 1\n  @@');
-  expect((await run('trace', 'plan.json', '--step', '1')).out).toMatch(
-    /^ {2}proof +certified\n.*\(proved,\s+z3-solver/ms,
-  );
+    expect(out).toMatch(new RegExp(`^  ${at + 1} +${step.rule} +${step.at} `, 'm'));
+  expect(out).not.toContain('@@');
+  const first = await run('trace', 'plan.json', '--step', '1');
+  expect(first.out).toContain('--- original\n  +++ after step 1\n  @@');
+  expect(first.out).toMatch(/^ {2}proof +certified\n.*\(proved,\s+z3-solver/ms);
   const padded = await run('trace', 'plan.json', '--step', '01', '--json');
   expect(JSON.parse(padded.out).trace).toMatchObject([{ step: 1 }]);
   expect((await run('trace', 'plan.json', '--step', '99')).status).toBe(2);

@@ -7,7 +7,7 @@ import type { BlockedRewrite } from '../../../src/language/plan/document.ts';
 import type { PlanProofs } from '../../../src/tools/api/plan-proofs.ts';
 import { optimizeReport } from '../../../src/tools/cli/report/optimize-report.ts';
 import { planReport } from '../../../src/tools/cli/report/prove-report.ts';
-import { traceReport } from '../../../src/tools/cli/report/trace-report.ts';
+import { stepReport, traceReport } from '../../../src/tools/cli/report/trace-report.ts';
 import { verifyReport } from '../../../src/tools/cli/report/verify-report.ts';
 import { whyNotReport } from '../../../src/tools/cli/report/why-not-report.ts';
 import { styleOf } from '../../../src/tools/cli/terminal/terminal.ts';
@@ -135,8 +135,8 @@ test('moved, rewritten and dropped clauses are told apart', () => {
 test('no line is wider than the terminal, as long as its words fit', () => {
   for (const columns of [50, 60, 80, 120]) {
     const report = optimizeReport(samplePlan, { ...verbose, saved: 'runs/1' }, stream(columns));
-    const trace = traceReport({ document: samplePlan, original: '' }, stream(columns));
-    const lines = [...report.split('\n').slice(1), ...trace.split('\n').slice(0, 4)];
+    const trace = traceReport(samplePlan, stream(columns));
+    const lines = [...report.split('\n').slice(1), ...trace.split('\n')];
     const wide = lines.filter((line) => line.length > Math.max(columns, 68));
     expect(wide).toEqual([]);
     const prose = lines.filter((line) =>
@@ -224,17 +224,34 @@ test('three blocked rewrites fit one screen beside many roles, and --verbose lis
   expect(optimizeReport(large, verbose, stream(100))).toContain('5. Partitioning role4');
 });
 
-test('the trace is a table, then each step with its diff', () => {
-  const text = traceReport({ document: samplePlan, original: 'role server {\n}\n' }, stream(110));
+test('the trace is a table of the steps, without their diffs', () => {
+  expect(
+    traceReport(samplePlan, stream(110)),
+  ).toBe(`sample: 1 rewrite, from a predicted 1.00 k/s on 6 machines to 2.50 k/s on 10 machines.
+
+  step   rewrite               at       predicted          machines
+  1      decouple/functional   server   2.50 k/s (+150%)   10
+         moves the sending of \`c\`
+
+  Proof        1 of 1 rewrite certified for runs of any length; Z3 proved 1 obligation
+  Rejected     0 refuted, 0 unknown, 0 not applicable (--declined lists them)
+  Next         --step N shows one step, with its diff and its proof
+`);
+});
+
+test.each([12, 13, 30])('a trace of %i steps with long summaries fits on one screen', (length) => {
+  const summary = 'partitions its facts by a(k), '.repeat(20);
+  const trace = samplePlan.trace.flatMap((step) => Array(length).fill({ ...step, summary }));
+  const text = traceReport({ ...samplePlan, trace }, stream(100));
+  expectOneScreen(text, /^sample: /);
+  expect(text).toMatch(new RegExp(`^  ${length} +decouple/functional`, 'm'));
+});
+
+test('a step is shown with its diff', () => {
+  const text = stepReport({ document: samplePlan, original: 'role server {\n}\n' }, 0, stream(110));
   expect(
     text.replace(/ +$/gm, ''),
-  ).toBe(`sample: 1 rewrite, from a predicted 1.00 k/s on 6 machines to 2.50 k/s on 10 machines.
-      rewrite               at       predicted                      machines   proof
-  1   decouple/functional   server   1.00 k/s -> 2.50 k/s (+150%)   10         certified
-  Proof        1 of 1 rewrite certified for runs of any length; Z3 proved 1 obligation
-  rejected: 0 refuted, 0 unknown, 0 not applicable (--declined lists them)
-
-step 1  decouple/functional  on server   1.00 k/s -> 2.50 k/s (+150%)
+  ).toContain(`step 1  decouple/functional  on server   1.00 k/s -> 2.50 k/s (+150%)
   moves the sending of \`c\`
   --- original
   +++ after step 1
@@ -460,7 +477,7 @@ test('the reports of optimize and trace name open obligations and list assumptio
   };
   for (const text of [
     optimizeReport(document, context, stream(100)),
-    traceReport({ document, original: document.program.text }, stream(100)),
+    traceReport(document, stream(100)),
   ]) {
     expect(text).toContain(
       [

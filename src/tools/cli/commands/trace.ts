@@ -14,7 +14,13 @@ import { ruleNames } from '../options/optimizer.ts';
 import { unknownName } from '../options/values.ts';
 import { withClauseLocations } from '../report/clause-locations.ts';
 import { textOf } from '../report/common.ts';
-import { rejectedLines, stepReport, traceReport, whyReport } from '../report/trace-report.ts';
+import {
+  rejectedLines,
+  stepReport,
+  type TraceView,
+  traceReport,
+  whyReport,
+} from '../report/trace-report.ts';
 import { type WhyNot, whyNotParts, whyNotReport } from '../report/why-not-report.ts';
 
 export interface TraceFlags extends PlanFlags {
@@ -68,15 +74,13 @@ function withoutCertificate(document: PlanDocument): PlanDocument {
   };
 }
 
-type View = Parameters<typeof traceReport>[0];
-
-function traceText(view: View, flags: TraceFlags, { terminal }: Context): string {
+function traceText(view: TraceView, flags: TraceFlags, { terminal }: Context): string {
   const { document } = view;
   const { out } = terminal;
   if (flags.step !== undefined) return stepReport(view, Number(flags.step) - 1, out);
   if (flags.why !== undefined) return whyReport(document, flags.why, out);
   if (flags.whyNot !== undefined) return whyNotReport(document, parseWhyNot(flags.whyNot), out);
-  if (!flags.declined) return traceReport(view, out);
+  if (!flags.declined) return traceReport(document, out);
   const lines = rejectedLines(document, document.declined, out);
   return textOf(lines.length === 0 ? ['no rewrite was rejected'] : lines);
 }
@@ -126,7 +130,7 @@ function unknownRole(name: string, candidates: readonly string[]): Problems {
   return [commandMessages.report('CF0006', undefined, { kind: 'role', name, candidates })];
 }
 
-/** Selects the parts of the plan document that the text report would show. */
+/** Selects the parts of the plan document that the flags ask for. */
 function traceDocument(document: PlanDocument, flags: TraceFlags): object {
   const schema = 'compart/trace@1';
   const all = document.trace.map((step, at) => ({ step: at + 1, ...step }));

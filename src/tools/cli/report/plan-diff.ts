@@ -14,7 +14,7 @@ import type { PlanDocument, PlanRole } from '../../../language/plan/document.ts'
 import { fitTable, indented, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
 
-/** The maximum number of clauses shown per list. `trace` shows all of them. */
+/** The maximum number of clauses shown per list. `trace --step` shows all of them. */
 const clausesShown = 6;
 
 export function planDiff(document: PlanDocument, stream: Stream): readonly string[] {

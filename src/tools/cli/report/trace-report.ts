@@ -10,10 +10,10 @@ import type { RejectedRewrite } from '../../../base/search-record.ts';
 import { CERTIFICATE_CONDITION } from '../../../base/search-record.ts';
 import type { PlanDocument, TraceStep } from '../../../language/plan/document.ts';
 import { usesSourceNames } from '../../../optimizer/advice/cause.ts';
-import { foldTable, indented, labelled, wrap } from '../terminal/layout.ts';
+import { fitTable, indented, labelled, wrap } from '../terminal/layout.ts';
 import type { Stream, Style } from '../terminal/terminal.ts';
 import { certificateLines, unsafeLines } from './certificate.ts';
-import { textOf } from './common.ts';
+import { field, textOf } from './common.ts';
 import { originText, stepsOf } from './plan-diff.ts';
 
 export interface TraceView {
@@ -22,38 +22,51 @@ export interface TraceView {
   readonly original: string;
 }
 
-/** Formats a table of all steps, followed by the diff of each. */
-export function traceReport({ document, original }: TraceView, stream: Stream): string {
+/** With more steps than this, their summaries would not fit on one screen. */
+const summarizedStepsMax = 12;
+
+/** Formats an overview of the steps for one screen. `stepReport` has the details of each. */
+export function traceReport(document: PlanDocument, stream: Stream): string {
   const { trace } = document;
+  const { columns } = stream;
   if (trace.length === 0) {
-    return `${document.program.name}: the plan equals the original; no rewrite was applied\n  ${rejectedCount(document)}\n`;
+    return `${document.program.name}: the plan equals the original; no rewrite was applied\n  rejected: ${rejectedCount(document)}\n`;
   }
-  const rows = trace.map((step, at) => [
-    `${at + 1}`,
-    step.rule,
-    step.at,
-    throughput(step),
-    `${step.after.machines}`,
-    step.status,
-  ]);
-  const head = ['', 'rewrite', 'at', 'predicted', 'machines', 'proof'];
   const [before, after] = [document.original, document.plan].map(
     ({ predicted, machines }) => `${rate(predicted.throughput)} on ${counted(machines, 'machine')}`,
   );
   const summary = `${document.program.name}: ${counted(trace.length, 'rewrite')}, from a predicted ${before} to ${after}.`;
-  const lines = [
-    ...wrap(summary, stream.columns, 2),
-    ...indented(foldTable(rows, stream.columns - 2, head)),
+  return textOf([
+    ...wrap(summary, columns, 2),
+    '',
+    ...indented(stepTable(trace, columns - 2, stream.style)),
+    '',
     ...unsafeLines(document, stream),
-    ...certificateLines(document, stream.columns, { verbose: true }),
-    ...indented(wrap(rejectedCount(document), stream.columns - 2)),
-    ...trace.flatMap((_, at) => [
-      '',
-      ...stepHead(document, at, stream),
-      ...diffLines({ document, original }, at, stream.style),
-    ]),
-  ];
-  return textOf(lines);
+    ...certificateLines(document, columns, { verbose: true }),
+    ...field('Rejected', [rejectedCount(document)], columns),
+    ...field('Next', ['--step N shows one step, with its diff and its proof'], columns),
+  ]);
+}
+
+/** Formats one row per step, with the first line of its summary below it. */
+function stepTable(trace: readonly TraceStep[], columns: number, style: Style): readonly string[] {
+  const rows = trace.map(({ rule, at, before, after }, index) => [
+    `${index + 1}`,
+    rule,
+    at,
+    `${rate(after.throughput)} (${percent(before.throughput, after.throughput)})`,
+    `${after.machines}`,
+  ]);
+  const titles = ['step', 'rewrite', 'at', 'predicted', 'machines'];
+  const [head = '', ...lines] = fitTable([titles, ...rows], columns, { minColumns: 2 }).lines;
+  if (trace.length > summarizedStepsMax) return [head, ...lines];
+  const margin = head.indexOf('rewrite');
+  const summarized = trace.flatMap(({ summary }, index) => {
+    const [first, ...rest] = wrap(summary, columns - margin - ' ...'.length);
+    const shortened = rest.length === 0 ? summary : `${first} ...`;
+    return [lines[index] ?? '', ...indented([style.faint(shortened)], margin)];
+  });
+  return [head, ...summarized];
 }
 
 /** Formats one step with all its obligations. `at` is 0-based. */
@@ -61,7 +74,8 @@ export function stepReport(view: TraceView, at: number, stream: Stream): string 
   const step = view.document.trace[at];
   if (step === undefined) return '';
   const lines = [
-    ...stepHead(view.document, at, stream),
+    stream.style.strong(`step ${at + 1}  ${step.rule}  on ${step.at}   ${throughput(step)}`),
+    ...indented(wrap(step.summary, stream.columns - 2)),
     ...diffLines(view, at, stream.style),
     '',
     ...labelled(
@@ -130,19 +144,6 @@ export function whyReport(document: PlanDocument, roleName: string, stream: Stre
   return textOf([...wrap(head, stream.columns, 2), ...stepLines]);
 }
 
-function stepHead(
-  { trace }: PlanDocument,
-  at: number,
-  { style, columns }: Stream,
-): readonly string[] {
-  const step = trace[at];
-  if (step === undefined) return [];
-  return [
-    style.strong(`step ${at + 1}  ${step.rule}  on ${step.at}   ${throughput(step)}`),
-    ...indented(wrap(step.summary, columns - 2)),
-  ];
-}
-
 function machinesText({ before, after }: TraceStep): string {
   return `machines ${before.machines} -> ${after.machines}`;
 }
@@ -188,7 +189,7 @@ function diffLines({ document, original }: TraceView, at: number, style: Style):
 function rejectedCount({ declined }: PlanDocument): string {
   const count = (verdict: RejectedRewrite['verdict']): number =>
     declined.filter((each) => each.verdict === verdict).length;
-  return `rejected: ${count('refuted')} refuted, ${count('unknown')} unknown, ${count('not-applicable')} not applicable (--declined lists them)`;
+  return `${count('refuted')} refuted, ${count('unknown')} unknown, ${count('not-applicable')} not applicable (--declined lists them)`;
 }
 
 function verdictStyle(style: Style, verdict: RejectedRewrite['verdict']): (text: string) => string {
