@@ -9,7 +9,7 @@ import { sortedBy } from '../base/order.ts';
 import type { RejectedRewrite } from '../base/search-record.ts';
 import type { MeasuredLoad } from '../engine/sim/profile/profiler.ts';
 import type { Design } from '../language/ir/design.ts';
-import { type Keys, printKeys } from '../language/ir/partition-key.ts';
+import type { Keys } from '../language/ir/partition-key.ts';
 import type { Program } from '../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../language/ir/schema.ts';
 import { machinesOf, membersOf } from '../language/ir/size.ts';
@@ -20,7 +20,12 @@ import { type CostModel, timeOf } from './extract/cost-model.ts';
 import type { Count } from './extract/count.ts';
 import { fusedProfile } from './extract/fused-profile.ts';
 import { busiestShare, heaviestShare } from './extract/skew.ts';
-import type { ServiceRule, ServiceSpace, ServiceTerm } from './rewrite/services.ts';
+import {
+  keysText,
+  type ServiceRule,
+  type ServiceSpace,
+  type ServiceTerm,
+} from './rewrite/services.ts';
 
 export interface Variant extends Measured {
   readonly checked: Checked;
@@ -215,12 +220,7 @@ function summaryOf(designed: Designed, term: ServiceTerm): string {
     return `lets one replica of \`${role}\` execute each batch of \`${reads.join('`, `')}\``;
   }
   if (keys === null) return `orders the commands of \`${role}\` in batches`;
-  const { relations = [] } = roleNamed(written, role) ?? {};
-  const columnsOf = (name: string): readonly string[] =>
-    [...written.channels, ...relations]
-      .filter((each) => each.name === name)
-      .flatMap(({ columns }) => columns.map((column) => column.name));
-  return `gives each partition of \`${role}\` a log of its own, by ${printKeys(keys, columnsOf)}`;
+  return `gives each partition of \`${role}\` a log of its own, by ${keysText(written, role, keys)}`;
 }
 
 /** The microseconds per command at each role's busiest process, and those in declared functions. */

@@ -5,7 +5,16 @@ import { LIST } from '../../language/ir/notation.ts';
 import { EvaluationAbort } from './fault.ts';
 import { entriesOf, itemsOf } from './lattice.ts';
 import { hashText } from './route.ts';
-import { compareValues, equalValues, isTuple, keyOfValue, makeSet, type Value } from './value.ts';
+import {
+  compareValues,
+  equalValues,
+  isTuple,
+  keyOfValue,
+  makeSet,
+  pack,
+  unpack,
+  type Value,
+} from './value.ts';
 
 type Implementation = (a: Value, b: Value, c: Value) => Value;
 
@@ -45,9 +54,8 @@ export const builtinFunctions: Readonly<Record<BuiltinName, Implementation>> = {
     typeof of === 'object' && !isTuple(of) && of.kind === 'map' ? of.entries : itemsOf(of),
   union: (a, b) => makeSet([...itemsOf(a), ...itemsOf(b)]),
   concat: concatenation,
-  // Each element is a comma and its JSON text, so that `concat` joins sequences as it does strings.
-  pack: (value) => `,${JSON.stringify(value)}`,
-  unpack: (of) => JSON.parse(`[${(of as string).slice(1)}]`),
+  pack,
+  unpack: (of) => unpack(of as string),
   str: (value) => textOf(value),
   abs: (value) => Math.abs(integerOf(value)),
   min: (a, b) => (compareValues(a, b) <= 0 ? a : b),

@@ -115,8 +115,20 @@ export function sizeOfFact(fact: Fact): number {
   return size;
 }
 
+/** Each element is a comma and its JSON text, so that `concat` joins sequences as it does strings. */
+export function pack(value: Value): string {
+  return `,${JSON.stringify(value)}`;
+}
+
+/** Returns the elements of a packed sequence. */
+export function unpack(packed: string): readonly Value[] {
+  return JSON.parse(`[${packed.slice(1)}]`);
+}
+
 /** Prints a value in the program's syntax. With a type, ids are printed as `role:member`. */
 export function printValue(value: Value, type?: Type): string {
+  if (typeof value === 'string' && type?.kind === 'string' && type.packs !== undefined)
+    return printValue(unpack(value), { kind: 'list', item: type.packs });
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'number')
     return type?.kind === 'id' ? `${type.role}:${value}` : String(value);

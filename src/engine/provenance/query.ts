@@ -26,7 +26,7 @@ import {
 import { elementOf } from '../../language/ir/typing.ts';
 import { lex, type TokenKind, type Tokens } from '../../language/syntax/parse/lexer.ts';
 import type { Topology } from '../exec/topology.ts';
-import { makeMap, makeSet, type Value } from '../exec/value.ts';
+import { makeMap, makeSet, pack, type Value } from '../exec/value.ts';
 import { queryMessages } from './messages.ts';
 import { isValue, type Pattern, type Row, tupleOf } from './pattern.ts';
 
@@ -202,8 +202,12 @@ class FactParser {
         return ['true', 'false'].includes(this.#word)
           ? this.#take('name') === 'true'
           : this.#fail(expected);
-      case 'string':
-        return JSON.parse(this.#take('string', expected));
+      case 'string': {
+        const { packs } = type;
+        if (packs === undefined || !this.#accept('['))
+          return JSON.parse(this.#take('string', expected));
+        return this.#list(']', () => pack(this.#value(packs))).join('');
+      }
       case 'opaque':
         return this.#pattern(this.#kind === 'string' ? STRING : INT);
       case 'id':

@@ -16,7 +16,7 @@ import {
   type Payload,
 } from '../rewrite/language.ts';
 import type { Saturated } from '../rewrite/saturate.ts';
-import type { ServiceSpace, ServiceTerm } from '../rewrite/services.ts';
+import { type ServiceSpace, type ServiceTerm, serviceText } from '../rewrite/services.ts';
 import type { SearchSpace } from '../rewrite/space.ts';
 import { machinesByNode, type PlanTree } from './cheapest-plan.ts';
 import type { Extracted } from './extract.ts';
@@ -64,18 +64,13 @@ const serviceSorts: Readonly<Record<string, string>> = {
   reading: 'role',
 };
 
-function servicesOf(
-  { egraph, root }: ServiceSpace,
-  terms: readonly ServiceTerm[],
-): SerializedEGraph {
+function servicesOf(services: ServiceSpace, terms: readonly ServiceTerm[]): SerializedEGraph {
+  const { egraph, root } = services;
   const roles = egraph.nodesWith('role');
   const chosen = new Set([root, ...roles, ...terms.flatMap(({ nodes }) => nodes)]);
   return serialize(egraph, {
     roots: [root],
-    opText: ({ op, payload }) => {
-      if (payload === undefined) return op;
-      return `${op}: ${typeof payload === 'string' ? payload : JSON.stringify(payload)}`;
-    },
+    opText: (_, id) => serviceText(services, id),
     typeOf: (id) => {
       const { op } = egraph.node(at(egraph.nodesOf(id), 0));
       return serviceSorts[op] ?? op;

@@ -23,8 +23,9 @@ import { parseRule } from '../../egraph/match/pattern-text.ts';
 import type { Rule as EGraphRule } from '../../egraph/rule.ts';
 import { saturate as saturateEGraph } from '../../egraph/saturate.ts';
 import { asSequential } from '../../language/ir/design.ts';
-import type { Keys } from '../../language/ir/partition-key.ts';
+import { type Keys, printKeys } from '../../language/ir/partition-key.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
 import { readsOf } from '../../language/replication/reads.ts';
 import type { RefinementRule } from './rule.ts';
 import { type SaturateOptions, saturate } from './saturate.ts';
@@ -71,6 +72,8 @@ export interface ServiceTerm {
 }
 
 export interface ServiceSpace {
+  /** The program as it was written. */
+  readonly written: Program;
   readonly egraph: EGraph<ServicePayload>;
   readonly root: ClassId;
   /** The terms of each service. The first is the direct expansion. */
@@ -112,6 +115,7 @@ export async function saturateServices(
   );
   return {
     applied: Object.fromEntries(applied.filter(([, count]) => count > 0)),
+    written,
     egraph,
     root,
     services: services.map((id, index) => termsOf(egraph, id, at(replicated, index).name)),
@@ -149,6 +153,25 @@ function termsOf(egraph: EGraph<ServicePayload>, id: ClassId, role: string): Ser
     );
     return [...terms, ...fused];
   });
+}
+
+/** Prints the keys of a replicated role with the names of their columns: `put(k), get(k)`. */
+export function keysText(written: Program, role: string, keys: Keys): string {
+  const declared = [...written.channels, ...(roleNamed(written, role)?.relations ?? [])];
+  const columnsOf = (name: string): readonly string[] =>
+    declared.find((each) => each.name === name)?.columns.map((column) => column.name) ?? [];
+  return printKeys(keys, columnsOf);
+}
+
+/** Says what an e-node of a service stands for, as `operator: details`. */
+export function serviceText({ egraph, written }: ServiceSpace, id: NodeId): string {
+  const { op, payload, children } = egraph.node(id);
+  if (payload === undefined) return op === 'replicated' ? `${op}: one log for all commands` : op;
+  if (typeof payload === 'string') return `${op}: ${payload}`;
+  if (isNames(payload)) return `${op}: the reads ${payload.join(', ')}`;
+  // The last child is the role, and the oldest e-node of its class has its name.
+  const oldest = Math.min(...egraph.nodesOf(at(children, children.length - 1))) as NodeId;
+  return `${op}: by ${keysText(written, String(egraph.node(oldest).payload), payload)}`;
 }
 
 function isNames(payload: ServicePayload | undefined): payload is readonly string[] {

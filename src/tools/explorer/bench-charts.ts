@@ -6,7 +6,7 @@ import { type LoadPoint, roleTimes } from '../../service/measure/comparison.ts';
 import { median } from '../../service/measure/statistics.ts';
 
 /** A colour-blind-safe pair for light and dark backgrounds. Curves and bars are also labelled. */
-const color = { domain: ['original', 'plan'], range: ['#c8650a', '#2f81d8'] };
+const color = { domain: ['original', 'plan'], range: ['#7a828e', '#2f81d8'] };
 
 export function sidesOf(document: BenchDocument): readonly (readonly [string, BenchSide])[] {
   return [
@@ -57,7 +57,7 @@ export function roleChart(document: BenchDocument): Plot.PlotOptions {
   );
   return {
     color,
-    marginLeft: 170,
+    marginLeft: 16 + 7 * Math.max(0, ...rows.map(({ label }) => label.length)),
     x: { label: 'CPU time per command, µs', grid: true, nice: true },
     y: { label: null, domain: rows.map(({ label }) => label), padding: 0.25 },
     marks: [

@@ -55,6 +55,13 @@ describe('why', () => {
     ]);
   });
 
+  test('prints a packed sequence as a list, and reads that back', async () => {
+    const run = await serve('p(concat(pack((c, x)), pack((c, 7)))) :- go(c, x)');
+    const fact = 'p([(client:0, 2), (client:0, 7)])';
+    const answer = ask(run, fact);
+    expect([factsOf(answer, 'now'), requestsOf(answer)]).toEqual([[fact], [2]]);
+  });
+
   test.each([
     ['a count', 'r(count<x>) :- seen(x), x > 1', 'r(3)', [2, 3, 4]],
     ['a maximum', 'r(max<x>) :- seen(x)', 'r(4)', [4]],

@@ -47,6 +47,12 @@ const region = (name: string): Locator => page.getByRole('region', { name, exact
 const see = (text: string | RegExp, within = page.locator('main')): Promise<void> =>
   within.getByText(text).first().waitFor();
 
+/** Lists the deployments that need scrolling, and the labels that reach beyond their charts. */
+const clipped = `[
+  ...[...document.querySelectorAll('figure .viewport')].filter((each) => each.scrollWidth > each.clientWidth + 1 || each.scrollHeight > each.clientHeight + 1).map((each) => each.ariaLabel),
+  ...[...document.querySelectorAll('.chart text')].filter((each) => each.getBoundingClientRect().left < each.ownerSVGElement.getBoundingClientRect().left - 1).map((each) => each.textContent),
+]`;
+
 /** Lists the boxes and labels of diagrams that overlap, and the lines of boxes that are cut off. */
 const overlaps = `[...document.querySelectorAll('.canvas, .chart')].flatMap((canvas) => {
   const all = [...canvas.querySelectorAll('.node, text')].filter((each) => each.textContent);
@@ -62,6 +68,7 @@ const overlaps = `[...document.querySelectorAll('.canvas, .chart')].flatMap((can
 async function expectReadable(): Promise<void> {
   expect(await page.getByText('data is damaged').count()).toBe(0);
   expect(await page.evaluate(overlaps)).toEqual([]);
+  await expect.poll(() => page.evaluate(clipped), { timeout }).toEqual([]);
   await page.evaluate(axe.source);
   const { violations } = await page.evaluate<axe.AxeResults>('axe.run()');
   const found = violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html.slice(0, 200)}`);
@@ -138,6 +145,8 @@ describe('in Chromium', integration, () => {
     const restyle = (css: string) => page.addStyleTag({ content: css });
     await restyle('h1 { color: #ddd }');
     await expect(expectReadable()).rejects.toThrow();
+    await restyle('figure .viewport { height: 50px }');
+    expect(await page.evaluate(clipped)).toEqual(['Original', 'Plan']);
     await restyle('.node { left: 0 !important; top: 0 !important }');
     expect(await page.evaluate(overlaps)).not.toEqual([]);
   });
@@ -158,6 +167,49 @@ describe('in Chromium', integration, () => {
   test('the summary of a plan names its batches and groups', async () => {
     await open('raft.html');
     await see(/The plan batches the commands of store and partitions store into 2 groups\./);
+  });
+
+  test.each([1280, 700])('a wide plan is whole in a window of %i pixels', async (width) => {
+    await open('paxos.html');
+    await page.setViewportSize({ width, height: 600 });
+    for (const view of ['Plan', 'Trace', 'Trade-offs']) {
+      await show(view);
+      await page.keyboard.press('ArrowRight');
+      await expectReadable();
+    }
+  });
+
+  test('no kind of stream has the hue of the load', async () => {
+    await open('voting.html');
+    await page.evaluate('location.hash = "plan/original/leader"');
+    await region('Dataflow').waitFor();
+    // Orange, and any lighter shade of it, has clearly more red than green, and more green than blue.
+    const orange = (selector: string) =>
+      page.evaluate(`[...document.querySelectorAll('${selector}')].filter((each) => {
+        const [r, g, b] = getComputedStyle(each).backgroundColor.match(/[\\d.]+/g).map(Number);
+        return r > 1.06 * g && g > b;
+      }).length`);
+    expect([await orange('.role.bottleneck:has(.limit)'), await orange('.stream')]).toEqual([2, 0]);
+  });
+
+  test('an axis of few machines has each number once', async () => {
+    await cli('explore', 'kvs.ir', '--machines', '1', '--out', 'small.html');
+    await open('small.html');
+    await show('Trade-offs');
+    await see('machines', page.locator('.chart'));
+    const labels = await page.locator('.chart text').allTextContents();
+    expect(labels.filter((text) => /^[1-9]$/.test(text))).toEqual(['1', '2']);
+  });
+
+  test('the designs of a replicated role are described in words', async () => {
+    await open('raft.html');
+    await show('E-graph');
+    await button(/^✓ partitioned by cell\(k\), put\(k\)/).waitFor();
+    await button('✓ batched raft').waitFor();
+    expect(await region('E-graph').innerText()).not.toMatch(/[{"]/);
+    await show('Trace');
+    await see(/^This step orders the commands of store in batches/);
+    await see(/^done/, region('After step 1'));
   });
 
   test('the keyboard steps through the trace, and plumbing is folded at first', async () => {

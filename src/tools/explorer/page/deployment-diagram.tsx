@@ -71,11 +71,12 @@ export function DeploymentDiagram(props: DiagramProps) {
   });
   const nodes = [...clientNodes, ...roles.map((role) => roleNode(role, props))];
   const busy = traffic.filter((each) => messagesOf(each) > 0);
-  const linked = new Set(busy.flatMap(({ from, to }) => [from, to]));
-  // A role without traffic keeps one channel that reaches it, so that it does not look detached.
-  const attaching = roles
-    .filter(({ name }) => !linked.has(name))
-    .flatMap(({ name }) => traffic.find(({ from, to }) => to === name && from !== name) ?? []);
+  const reached = new Set(busy.map(({ to }) => to));
+  // Each node keeps one channel that reaches it, so that it does not look detached. The replies to
+  // clients are idle here if they come from another replica than the busiest.
+  const attaching = nodes
+    .filter(({ id }) => !reached.has(id))
+    .flatMap(({ id }) => traffic.find(({ from, to }) => to === id && from !== id) ?? []);
   const rank = ranksOf(deployment, clients);
   const edges = (showsIdleChannels ? traffic : [...busy, ...attaching]).map((each) => ({
     ...edgeOf(each),
@@ -88,7 +89,7 @@ export function DeploymentDiagram(props: DiagramProps) {
         <strong class="figure">{rate(predicted.throughput)}</strong>
         <span>on {counted(machines, 'machine')}</span>
       </figcaption>
-      <Graph label={title} nodes={nodes} edges={edges} direction="TB" />
+      <Graph label={title} nodes={nodes} edges={edges} direction="TB" isWhole />
     </figure>
   );
 }
@@ -118,7 +119,8 @@ function ranksOf(
 
 function roleNode(role: Role, props: DiagramProps): GraphNode {
   const { deployment, scaleUs, marks, selected, onSelect } = props;
-  const { name, origin, instances } = role;
+  const { name, origin, instances, groups = 1 } = role;
+  const isPartitioned = instances * groups > 1;
   const mark = marks?.get(name);
   const time = timeOf(deployment, role);
   const isBottleneck = name === deployment.predicted.bottleneck;
@@ -133,7 +135,7 @@ function roleNode(role: Role, props: DiagramProps): GraphNode {
   const Box = onSelect === undefined ? 'div' : 'button';
   const content = (
     <Box
-      class={`role ${instances > 1 ? 'stack' : ''} ${isBottleneck ? 'bottleneck' : ''}`}
+      class={`role ${isPartitioned ? 'stack' : ''} ${isBottleneck ? 'bottleneck' : ''}`}
       style={{ '--load': `${Math.min(100, (100 * time) / scaleUs)}%` }}
       aria-pressed={onSelect && name === selected}
       onClick={() => onSelect?.(name)}
@@ -148,7 +150,7 @@ function roleNode(role: Role, props: DiagramProps): GraphNode {
     </Box>
   );
   const isSplit = deployment.roles.some((other) => other !== role && other.origin === origin);
-  const stack = instances > 1 ? 8 : 0;
+  const stack = isPartitioned ? 8 : 0;
   const width = Math.min(420, Math.max(...widths)) + 34 + stack;
   return { id: name, width, height: 72 + stack, group: isSplit ? origin : undefined, content };
 }
@@ -169,7 +171,7 @@ function edgeOf(traffic: RoleTraffic): GraphEdge {
     to,
     label: total === 0 || amount === 1 ? names : `${names} ×${amount}`,
     title: channels.map(([name, count]) => `${name}: ${count} per command`).join('\n'),
-    thickness: total === 0 ? 1 : Math.min(7, 2.2 * Math.sqrt(total) + 0.2),
+    thickness: Math.max(1, Math.min(7, 2.2 * Math.sqrt(total) + 0.2)),
     style: total === 0 ? 'idle' : '',
     weight: total === 0 ? 1 : 4,
   };
@@ -188,7 +190,7 @@ export function DiagramLegend() {
         <span class="swatch wide" /> messages per command at the busier end
       </li>
       <li>
-        <span class="swatch dashed" /> no traffic in steady state
+        <span class="swatch dashed" /> idle at the busiest process
       </li>
     </ul>
   );

@@ -15,10 +15,29 @@ type ENode = ENodeDocument & { readonly id: string };
 /** An e-class shows this many e-nodes at first. */
 const rowsAtFirst = 6;
 
+/** The sorts of e-classes whose e-nodes have long descriptions. */
+const wideSorts = new Set<string | undefined>(['plan', 'service', 'role']);
+
 export function EGraphView(props: { plan: PlanDocument; egraph: EGraphDocument | null }) {
   const { plan, egraph } = props;
   if (egraph !== null) return <Browser plan={plan} egraph={egraph} />;
   return <Notice text="A plan file has no e-graph. Explore the program, or its saved run." />;
+}
+
+/** Names the roots, and prefers the one at which the plan gains most: a design, or the bottleneck. */
+function rootsOf(plan: PlanDocument, egraph: EGraphDocument) {
+  const { nodes, root_eclasses: roots, class_data: types } = egraph;
+  // The first e-node of a plan class runs a component alone, and the component names its role.
+  const roleOf = (root: string): string => {
+    const component = nodes[`${root}.0`]?.children[0] ?? '';
+    return nodes[component]?.op.split(',')[0] ?? root;
+  };
+  const busiest = roots.find((root) => roleOf(root) === plan.original.predicted.bottleneck);
+  const designs = roots.find((root) => types[root]?.type === 'program');
+  const titleOf = (root: string): string =>
+    root === designs ? 'the designs of the replicated roles' : `the plans of ${roleOf(root)}`;
+  const preferred = plan.design === undefined ? busiest : designs;
+  return { designs, titleOf, preferred: preferred ?? roots[0] ?? '' };
 }
 
 function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument }) {
@@ -29,13 +48,8 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
     const all = Object.entries(nodes).map(([id, node]) => ({ ...node, id }));
     return groupBy(sortedBy(all, rank), ({ eclass }) => eclass);
   }, [egraph]);
-  // The first e-node of a plan class runs a component alone, and the component names its role.
-  const roleOf = (root: string): string => {
-    const component = nodes[`${root}.0`]?.children[0] ?? '';
-    return nodes[component]?.op.split(',')[0] ?? root;
-  };
-  const busiest = roots.find((root) => roleOf(root) === plan.original.predicted.bottleneck);
-  const [start, setStart] = useState(busiest ?? roots[0] ?? '');
+  const { designs, preferred, titleOf } = rootsOf(plan, egraph);
+  const [start, setStart] = useState(preferred);
   /** The e-nodes that the user has opened or closed, and the e-classes that show all their rows. */
   const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
   const [inspected, setInspected] = useState<ENode | null>(null);
@@ -46,7 +60,7 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
     setToggled(next);
   };
   const isOpen = ({ id, chosen, machines }: ENode): boolean => {
-    const startsOpen = chosen === true && machines !== undefined;
+    const startsOpen = chosen === true && (machines !== undefined || start === designs);
     return toggled.has(id) ? !startsOpen : startsOpen;
   };
 
@@ -69,6 +83,7 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
         key={node.id}
         class={node.chosen ? 'chosen' : ''}
         aria-expanded={node.children.length === 0 ? undefined : isOpen(node)}
+        title={node.op}
         onClick={() => toggle(node.id)}
         onFocus={() => setInspected(node)}
       >
@@ -91,9 +106,10 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
       </div>
     );
     const rows = shown.length + 1;
-    const width = types[id]?.type === 'plan' ? 350 : 250;
+    const width = wideSorts.has(types[id]?.type) ? 350 : 250;
     boxes.push({ id, width, height: 40 * rows, rows, content });
   }
+  const costText = `A cost is the machines needed for ${rate(plan.plan.predicted.throughput)}.`;
   return (
     <section class="panel tall" aria-label="E-graph">
       <div class="toolbar">
@@ -101,14 +117,13 @@ function Browser({ plan, egraph }: { plan: PlanDocument; egraph: EGraphDocument 
           Start from{' '}
           <select value={start} onChange={({ currentTarget }) => setStart(currentTarget.value)}>
             {roots.map((root) => (
-              <option value={root}>the plans of {roleOf(root)}</option>
+              <option value={root}>{titleOf(root)}</option>
             ))}
           </select>
         </label>
         <span class="faint">
           {grouped(reached.size)} of {counted(classes.size, 'e-class', 'e-classes')} shown. ✓ marks
-          the chosen e-nodes. A cost is the machines needed for{' '}
-          {rate(plan.plan.predicted.throughput)}. Select an e-node to expand it.
+          the chosen e-nodes. {start !== designs && costText} Select an e-node to expand it.
         </span>
       </div>
       <Graph label="E-classes" nodes={boxes} edges={edges} direction="LR" />
@@ -122,7 +137,7 @@ function Row({ node, isPlan }: { node: ENode; isPlan: boolean }) {
   let cost = machines === null ? 'too slow' : 'excluded';
   if (typeof machines === 'number') cost = counted(machines, 'machine');
   const [name, ...rest] = op.split(': ');
-  const alone = op === 'alone' ? 'runs on one process' : '';
+  const alone = op === 'alone' ? 'runs on one process per member' : '';
   const details = [time === undefined ? '' : microseconds(time), alone, rest.join(': ')];
   return (
     <>

@@ -23,12 +23,14 @@ interface GraphProps {
   readonly nodes: readonly GraphNode[];
   readonly edges: readonly GraphEdge[];
   readonly direction: 'TB' | 'LR';
+  /** True if the whole graph must be visible at first, however small that makes it. */
+  readonly isWhole?: boolean;
 }
 
 /** A graph is scaled down to fit, but not so far that its text becomes unreadable. */
 const fittedScaleMin = 0.7;
 
-export function Graph({ label, nodes, edges, direction }: GraphProps) {
+export function Graph({ label, nodes, edges, direction, isWhole = false }: GraphProps) {
   // Only what affects the layout is kept, because every change of `key` runs Graphviz again.
   const sizes = nodes.map(({ content: _, ...node }) => node);
   const links = edges.map(
@@ -46,7 +48,7 @@ export function Graph({ label, nodes, edges, direction }: GraphProps) {
   }, [key]);
   const [zoom, setZoom] = useState<number | null>(null);
   const { width, height } = layout;
-  const scale = zoom ?? Math.max(fittedScaleMin, Math.min(1, room / width));
+  const scale = zoom ?? Math.max(isWhole ? 0 : fittedScaleMin, Math.min(1, room / width));
   const zoomBy = (factor: number) => () => setZoom(Math.min(2, Math.max(0.1, scale * factor)));
   return (
     <div class="graph">
@@ -58,7 +60,13 @@ export function Graph({ label, nodes, edges, direction }: GraphProps) {
           +
         </button>
       </div>
-      <section class="viewport" ref={frame} aria-label={label} tabIndex={0}>
+      <section
+        class="viewport"
+        style={{ containIntrinsicWidth: `${width * fittedScaleMin}px` }}
+        ref={frame}
+        aria-label={label}
+        tabIndex={0}
+      >
         <div class="canvas" style={{ width: `${width * scale}px`, height: `${height * scale}px` }}>
           <div style={{ transform: `scale(${scale})` }}>
             <svg width={width} height={height} aria-hidden="true">
@@ -119,8 +127,9 @@ export function useWidth(element: RefObject<HTMLElement | null>): number {
   useLayoutEffect(() => {
     const update = (): void => setWidth(element.current?.clientWidth ?? 0);
     update();
-    addEventListener('resize', update);
-    return () => removeEventListener('resize', update);
+    const observer = new ResizeObserver(update);
+    if (element.current !== null) observer.observe(element.current);
+    return () => observer.disconnect();
   }, []);
   return width;
 }

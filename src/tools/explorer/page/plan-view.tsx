@@ -19,15 +19,11 @@ import { RolePanel } from './role-panel.tsx';
 import { select, type ViewProps } from './route.ts';
 import { Notice, Prose } from './text.tsx';
 
-/** A larger plan needs the whole width, and goes below its original. */
-const rolesBesideMax = 8;
-
 export function PlanView({ plan, argument }: ViewProps) {
   const [showsIdleChannels, setShowsIdle] = useState(false);
   const [side, role] = argument.split('/');
   const after = summarize(plan.plan, plan.plan.channels);
   const hasSteps = plan.trace.length > 0;
-  const fitsBeside = hasSteps && after.roles.length <= rolesBesideMax;
   const changed = roleChanges(plan).flatMap((each) =>
     each.kind === 'changed' ? [each.role.name] : [],
   );
@@ -46,7 +42,7 @@ export function PlanView({ plan, argument }: ViewProps) {
       {plan.plan.traffic === undefined && (
         <Notice text="This plan is from an earlier version. Optimize again to see its channels." />
       )}
-      <div class={fitsBeside ? 'pair' : 'column'}>
+      <div class="beside">
         <DeploymentDiagram title="Original" deployment={plan.original} {...shared('original')} />
         {hasSteps && (
           <DeploymentDiagram

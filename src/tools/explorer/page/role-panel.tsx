@@ -15,7 +15,7 @@ import { Graph, type GraphEdge } from './graph.tsx';
 import { originOf } from './programs.ts';
 import { Code, Notice, textWidth } from './text.tsx';
 
-/** The whole graph of a larger role is too dense to read, so it opens at its first input. */
+/** The whole graph of a larger role is too dense to read, so it opens at its first clause. */
 const clausesAtOnceMax = 30;
 
 /** The graph around one relation grows by further hops while it has at most this many boxes. */
@@ -25,9 +25,6 @@ export function RolePanel(props: { plan: PlanDocument; program: Program; name: s
   const { plan, program, name } = props;
   const role = roleNamed(program, name);
   const [showsGenerated, setShowsGenerated] = useState(false);
-  const input = program.channels.find(({ to }) => to === name)?.name ?? null;
-  const isLarge = (role?.clauses.length ?? 0) > clausesAtOnceMax;
-  const [focused, setFocused] = useState(isLarge ? input : null);
   const panel = useRef<HTMLElement>(null);
   useEffect(() => {
     panel.current?.scrollIntoView({ block: 'nearest' });
@@ -37,6 +34,9 @@ export function RolePanel(props: { plan: PlanDocument; program: Program; name: s
       role?.clauses.map((clause) => ({ clause, origin: originOf(plan, program, name, clause) })),
     [role],
   );
+  const isLarge = (all?.length ?? 0) > clausesAtOnceMax;
+  const first = all?.find(({ origin }) => origin !== null) ?? all?.[0];
+  const [focused, setFocused] = useState(isLarge ? (first?.clause.head.relation ?? null) : null);
   if (role === undefined || all === undefined) return <Notice text="There is no such role." />;
   const written = all.filter(({ origin }) => origin !== null);
   const generated = all.length - written.length;

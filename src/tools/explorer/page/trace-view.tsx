@@ -57,7 +57,7 @@ function Timeline({ plan, argument, edit }: ViewProps) {
       <p class="lead" aria-live="polite">
         <Prose text={lead} />
       </p>
-      <div class="pair uneven">
+      <div class="beside">
         {after !== undefined && (
           <DeploymentDiagram
             title={step === undefined ? 'Original' : `After step ${number}`}
@@ -82,9 +82,12 @@ function actionOf(plan: PlanDocument, step: TraceStep, before?: DeploymentSummar
   const { at, summary, deployment } = step;
   const known = new Map(before?.roles.map(({ name, instances }) => [name, instances]));
   const role = deployment?.roles.find(({ name, instances }) => known.get(name) !== instances);
-  if (role === undefined || before === undefined) {
+  // A batcher is its own origin: it is added, and takes no clauses from another role.
+  const isAdded = role !== undefined && role.origin === role.name && !known.has(role.name);
+  if (role === undefined || before === undefined || isAdded) {
+    const subject = summary.includes(`\`${at}\``) ? 'This step' : `\`${at}\` now`;
     const startsWithVerb = /^[a-z]+s /.test(summary);
-    return startsWithVerb ? `\`${at}\` now ${summary}.` : asSentence(summary);
+    return startsWithVerb ? `${subject} ${summary}.` : asSentence(summary);
   }
   const { name, instances, of, partitionKey } = role;
   const processes = `${instances} processes${of > 1 ? ' per member' : ''}`;

@@ -25,6 +25,8 @@ export function TradeOffsView({ plan, argument }: ViewProps) {
   if (selected === undefined) return <Notice text="The search recorded no Pareto front." />;
   const place = { x: 'machines', y: ({ throughput }: FrontierPoint) => throughput / 1000 };
   const limit = cost.machinesMax === undefined ? [] : [cost.machinesMax];
+  // More ticks than machines would fall between whole numbers.
+  const ticks = Math.min(10, Math.max(...limit, ...frontier.map(({ machines }) => machines)));
   // Plot has no click handlers, so this wraps its renderer and adds one to each dot.
   const clickable: Plot.RenderFunction = (indexes, ...rest) => {
     const [scales, values, dimensions, context, next] = rest;
@@ -38,14 +40,21 @@ export function TradeOffsView({ plan, argument }: ViewProps) {
     marginTop: 34,
     marginRight: 40,
     grid: true,
-    x: { label: 'machines', zero: true, nice: true, tickFormat: 'd' },
+    x: { label: 'machines', zero: true, nice: true, ticks, tickFormat: 'd' },
     y: { label: 'predicted thousand commands per second', zero: true, nice: true },
     marks: [
       Plot.ruleX(limit, { strokeDasharray: '4 3' }),
       Plot.text(limit, { x: (x) => x, text: () => 'limit', frameAnchor: 'top', dy: -14 }),
       Plot.line(frontier, { ...place, curve: 'step-after', stroke: 'var(--accent)' }),
       Plot.dot([selected], { ...place, r: 11, stroke: 'currentColor', strokeWidth: 2 }),
-      Plot.text(frontier, { ...place, text: nameOf, dy: -20, dx: -10, fontWeight: 'bold' }),
+      Plot.text(frontier, {
+        ...place,
+        text: nameOf,
+        dy: -20,
+        dx: -4,
+        textAnchor: 'end',
+        fontWeight: 'bold',
+      }),
       Plot.dot(frontier, {
         ...place,
         r: 7,
