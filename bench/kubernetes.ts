@@ -28,8 +28,8 @@ const faults: Readonly<Record<string, () => Promise<unknown>>> = {
   'delete a proposer': () => paxos.deletePods('paxos-proposer-0'),
   'delete the leader': () => paxos.deletePods('paxos-proposer-1'),
   'kill the leader': () => paxos.crash('paxos-proposer-0'),
-  'delete a partition of the leader': () => paxos.deletePods('paxos-proposer-out-p0-1'),
-  'delete a partition of an acceptor': () => paxos.deletePods('paxos-acceptor-p1b-log-p1-0'),
+  'delete a partition of the leader': () => paxos.deletePods('paxos-proposer-collector-p0-1'),
+  'delete a partition of an acceptor': () => paxos.deletePods('paxos-acceptor-storage-p1-0'),
   'delete a replica and a gateway': () => paxos.deletePods('paxos-store-0', 'paxos-gateway-0'),
   'rolling restart': async () => {
     await paxos.kubectl('rollout restart statefulsets');

@@ -93,10 +93,10 @@ describe('generated names', () => {
   });
 
   test('a channel and a role avoid the names of functions and types', async () => {
-    const taken = 'function copyForward(): int = 0  type serverCopy';
+    const taken = 'function copyForward(): int = 0  type serverCopySender';
     const [plan] = await plansOf(broadcasting('get(x)', taken), 'functional');
     expect(plan?.channels.at(-1)?.name).toBe('copyForward2');
-    expect(plan?.roles.map(({ name }) => name)).toContain('serverCopy2');
+    expect(plan?.roles.map(({ name }) => name)).toContain('serverCopySender2');
   });
 
   test('a text that means something else is an internal error', () => {

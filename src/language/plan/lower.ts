@@ -6,14 +6,14 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
-import { camelCase, unusedName } from '../../base/unused-name.ts';
 import { type Clause, namesReadBy } from '../ir/clause.ts';
 import { int } from '../ir/expression.ts';
-import { namesIn, withoutCapture } from '../ir/names.ts';
+import { withoutCapture } from '../ir/names.ts';
 import { keyExpression } from '../ir/partition-key.ts';
 import type { Channel, Invariant, Program, Role } from '../ir/program.ts';
 import { renameRelations } from '../ir/rename.ts';
 import { relationsIn } from '../ir/schema.ts';
+import { nameComponents } from './component-names.ts';
 import type { PlacedComponent, Placement } from './placement.ts';
 
 export interface Lowered {
@@ -238,31 +238,5 @@ function isStillLocal(invariant: Invariant, roles: readonly Role[]): boolean {
   return roles.some(({ relations }) => {
     const declared = relations.map(({ name }) => name);
     return names.every((name) => declared.includes(name));
-  });
-}
-
-/**
- * Names the components. The home component keeps the role's name. The others are named after the
- * first channel that they send, preferring channels of the original that leave the member.
- */
-function nameComponents(base: Program, placement: Placement): readonly string[] {
-  const introduced = new Set(placement.forwards.map((forward) => forward.channel.name));
-  const taken = new Set([
-    ...namesIn(base),
-    ...introduced,
-    ...placement.kept.map(({ name }) => name),
-  ]);
-  return placement.components.map((component) => {
-    if (component.home) return component.role;
-    const sends = component.clauses.filter((clause) => clause.kind === 'send');
-    const old = sends.filter((clause) => !introduced.has(clause.head.relation));
-    const main =
-      old.find(({ head }) => head.destination?.kind !== 'me') ??
-      old[0] ??
-      sends[0] ??
-      component.clauses[0];
-    const name = unusedName(camelCase(component.role, main?.head.relation ?? 'Part'), taken);
-    taken.add(name);
-    return name;
   });
 }

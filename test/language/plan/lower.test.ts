@@ -1,6 +1,7 @@
-/** The invariants that survive when a role is split into components. */
+/** The names and the invariants of a role that is split into components. */
 import { expect, test } from 'vitest';
 import type { Clause } from '../../../src/language/ir/clause.ts';
+import { nameComponents } from '../../../src/language/plan/component-names.ts';
 import { lowerPlacement } from '../../../src/language/plan/lower.ts';
 import type { PlacedComponent } from '../../../src/language/plan/placement.ts';
 import { load } from '../../engine/verify/support.ts';
@@ -46,4 +47,52 @@ function invariantsOf(...components: readonly PlacedComponent[]): readonly strin
 test('a `now` invariant is kept only if one process has all its relations and it reads no channel', () => {
   expect(invariantsOf(component(true, [seen, other]))).toEqual(['both', 'ever']);
   expect(invariantsOf(component(true, [seen]), component(false, [other]))).toEqual(['ever']);
+});
+
+const jobs = load(`
+role client external
+role hub {
+  durable relation saved(x: int)
+
+  go@p(x) :~ put(_, x), peer(p)
+  votes(p, x) :- vote(p, x)
+  tally(count<p>, x) :- votes(p, x)
+  saved(x) :+ note(x)
+  size(count<x>) :- votes(_, x)
+  echo@p(x) :~ note(x), peer(p)
+  copy@p(x) :~ note(x), peer(p)
+}
+role peer[3] {}
+
+channel put(c: client, x: int): client -> hub
+channel vote(p: peer, x: int): peer -> hub
+channel note(x: int): peer -> hub
+channel go(x: int): hub -> peer
+channel echo(x: int): hub -> peer
+channel copy(x: int): hub -> peer
+`);
+
+/** Names the components of `hub`, each of which is given by the heads of its clauses. */
+function namesOf(...components: readonly string[]): readonly string[] {
+  const all = jobs.roles.flatMap(({ clauses }) => clauses);
+  const placed = components.map((heads) => {
+    const clauses = all.filter(({ head }) => heads.split(' ').includes(head.relation));
+    return { ...component(false, clauses), role: 'hub' };
+  });
+  return nameComponents(jobs, { components: placed, forwards: [], kept: [] });
+}
+
+test.each([
+  ['go votes tally', 'hubWorker'],
+  ['votes tally saved', 'hubCollector'],
+  ['votes size saved', 'hubStorage'],
+  ['echo', 'hubEchoSender'],
+  ['echo copy', 'hubSender'],
+  ['votes size', 'hubWorker'],
+])('a component that derives %s is named %s', (heads, name) => {
+  expect(namesOf(heads)).toEqual([name]);
+});
+
+test('a second component with the same job gets the name of its channel', () => {
+  expect(namesOf('saved echo', 'saved copy')).toEqual(['hubEchoStorage', 'hubStorage']);
 });

@@ -116,12 +116,7 @@ export const broken: readonly BrokenPlan[] = [
   ],
   [
     'an acknowledgement goes to the wrong partition',
-    [
-      [
-        'alarmTaken(k: int, batch: int): server -> serverTold reliable ordered by (k)',
-        'alarmTaken(k: int, batch: int): server -> serverTold reliable ordered by (batch)',
-      ],
-    ],
+    [[/(channel alarmTaken.* by) \(k\)/, '$1 (batch)']],
     keys,
     'stalls',
   ],

@@ -64,7 +64,7 @@ describe('the operations guide on Docker Compose', integration, () => {
       lightLoad,
     );
     await clients.progress(100);
-    await compose('kill paxos-proposer-0 paxos-acceptor-p1b-log-p0-1 paxos-store-2');
+    await compose('kill paxos-proposer-0 paxos-acceptor-storage-p0-1 paxos-store-2');
     await clients.progress(100);
     expect(await clients.finish()).toMatchObject(intact);
   });

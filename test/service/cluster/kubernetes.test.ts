@@ -67,15 +67,15 @@ describe('the operations guide on Kubernetes', integration, () => {
     };
     // On a cordoned node, the evicted pod stays down however slow this test is.
     await paxos.kubectl('cordon sandbox');
-    await sandbox.run(`until ${evict('paxos-acceptor-p1b-log-p1-0')}; do sleep 1; done`);
+    await sandbox.run(`until ${evict('paxos-acceptor-storage-p1-0')}; do sleep 1; done`);
     await expect(sandbox.run(evict('paxos-acceptor-1'))).rejects.toThrow('disruption budget');
     await clients.progress(100);
     await paxos.kubectl('uncordon sandbox');
-    await paxos.recovery('paxos-acceptor-p1b-log-p1-0');
+    await paxos.recovery('paxos-acceptor-storage-p1-0');
   });
 
   test('serves after the loss of a partition, each proposer, a replica and a gateway', async () => {
-    await paxos.crash('paxos-acceptor-p1b-log-p0-2');
+    await paxos.crash('paxos-acceptor-storage-p0-2');
     // One of the two proposers leads when it is deleted.
     await paxos.deletePods('paxos-proposer-0', 'paxos-store-0');
     await clients.progress(100);

@@ -155,7 +155,7 @@ describe('in Chromium', integration, () => {
     await open('voting.html');
     await see(/original is limited by leader.*spreads the work of leader/);
     await region('Plan')
-      .getByRole('button', { name: /leaderReply.*new.*4 partitions by id/ })
+      .getByRole('button', { name: /leaderCollector.*new.*4 partitions by id/ })
       .click();
     await see('vote', region('Dataflow').locator('.stream.events'));
     await region('Dataflow').getByRole('button', { name: 'tally' }).click();
@@ -217,8 +217,8 @@ describe('in Chromium', integration, () => {
     await show('Trace');
     await button(/Step 1/).focus();
     await page.keyboard.press('ArrowRight');
-    await see(/moves the work behind out from proposer to the new role proposerOut/);
-    await see('proposerOut', region('After step 2'));
+    await see(/moves the work behind out from proposer to the new role proposerCollector/);
+    await see('proposerCollector', region('After step 2'));
     await see('certified for runs of any length', region('Certificate'));
     await expectReadable();
     const changes = region('Changes');
@@ -287,7 +287,7 @@ describe('in Chromium', integration, () => {
     expect(await diagram.locator('.cause').count()).toBe(3);
     await diagram.press('Home');
     while ((await step.locator('.added').count()) === 0) await diagram.press('ArrowDown');
-    await see(/leaderReply\S* receives vote/, step);
+    await see(/leaderCollector\S* receives vote/, step);
     await see(/^votes\(participant/, step.locator('.added'));
     await diagram.press('End');
     await see(/client:\d receives reply/, step);
@@ -301,7 +301,7 @@ describe('in Chromium', integration, () => {
     await page.getByRole('link', { name: /Measured/ }).click();
     await see(/The plan of voting serves/);
     await region('Load')
-      .getByRole('row', { name: /plan: leaderReply [\d.]+ µs [\d.]+ µs/ })
+      .getByRole('row', { name: /plan: leaderCollector [\d.]+ µs [\d.]+ µs/ })
       .waitFor();
     expect(await page.locator('.chart svg').count()).toBe(2);
   });

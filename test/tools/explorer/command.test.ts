@@ -44,9 +44,9 @@ test('the plan, each step and each point of the front have a deployment with its
   const { plan, trace, frontier } = defined(saved.plan, 'a plan');
   expect(plan.traffic).toEqual([
     { from: 'client', to: 'leader', messages: { req: 1 } },
-    { from: 'leaderReply', to: 'client', messages: { reply: 1 } },
+    { from: 'leaderCollector', to: 'client', messages: { reply: 1 } },
     { from: 'leader', to: 'participant', messages: { ask: 3 } },
-    { from: 'participant', to: 'leaderReply', messages: { vote: 3 } },
+    { from: 'participant', to: 'leaderCollector', messages: { vote: 3 } },
   ]);
   for (const { after, deployment } of trace) expect(deployment?.machines).toBe(after.machines);
   for (const { throughput, deployment } of frontier) {
