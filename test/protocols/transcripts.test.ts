@@ -40,16 +40,12 @@ async function outputOf(...argv: readonly string[]): Promise<string> {
   return out.replace(/ +$/gm, '');
 }
 
-/** The diffs of a trace would bury its steps. The digest of the plan stands in for them. */
-function withoutDiffs(trace: string): string {
-  return trace.replace(/^ {2}--- .*\n(?: .*\n|\n(?!step ))*/gm, '');
-}
-
 async function transcriptOf(protocol: string, flags: string): Promise<string> {
   const command = `${protocol}.ir ${flags}`.trim();
   const report = await outputOf(...command.split(' '), '--no-save', '--out', 'plan.json');
   expectOneScreen(report, new RegExp(`^${protocol}\\.ir: `));
   const trace = await outputOf('trace', 'plan.json');
+  expectOneScreen(trace, /: (\d+ rewrites?|the plan equals the original)/);
   const { ir, program } = JSON.parse(readFileSync('plan.json', 'utf8'));
   // The plans are at hand here, and a test of its own would search for each of them again.
   const original = programOf(program);
@@ -58,7 +54,7 @@ async function transcriptOf(protocol: string, flags: string): Promise<string> {
     `$ optimize ${command}`,
     report,
     '$ optimize trace latest',
-    withoutDiffs(trace),
+    trace,
     `# SHA-256 of the plan's text: ${sha256(ir)}\n`,
   ].join('\n');
 }
