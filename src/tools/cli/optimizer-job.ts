@@ -47,7 +47,7 @@ export async function runJob(
       ...request,
       functions,
       source,
-      signal: interrupt.userSignal,
+      // The proofs go on after a signal, because a step without one would be left out.
       searchSignal: interrupt.signal,
       onProgress: view.onEvent,
     });
@@ -74,7 +74,7 @@ export async function runJob(
 
 /** Records the elapsed time, and distinguishes the time limit from a signal. */
 function withTiming(document: PlanDocument, interrupt: Interrupt, elapsedMs: number): PlanDocument {
-  const { stop } = document.search;
+  const stop = interrupt.userSignal.aborted ? 'interrupted' : document.search.stop;
   const isTimeout = stop === 'interrupted' && interrupt.isTimedOut();
   return {
     ...document,

@@ -55,6 +55,7 @@ test.each([
     expect(saved).toEqual(document);
     const { original, plan, trace } = document;
     if (isOriginal) expect(trace).toEqual([]);
+    if (at === 'rewrites') expect(trace).not.toEqual([]);
     expect(trace.filter((step) => step.status !== 'certified')).toEqual([]);
     expect(document.certificate.verdict).toBe('certified');
     expect(plan.predicted.throughput).toBeGreaterThanOrEqual(original.predicted.throughput);

@@ -209,7 +209,7 @@ describe('in Chromium', integration, () => {
     expect(await region('E-graph').innerText()).not.toMatch(/[{"]/);
     await show('Trace');
     await see(/^This step orders the commands of store in batches/);
-    await see(/^done/, region('After step 1'));
+    await region('After step 1').locator('text').getByText(/^done/).first().waitFor();
   });
 
   test('the keyboard steps through the trace, and plumbing is folded at first', async () => {
