@@ -523,9 +523,33 @@ interface Searched {
   readonly measured: Measured;
   /** The input of each pass. */
   readonly passInputs: readonly Measured[];
+  /** The reason why the variant has no rewrites, if their profile failed. */
+  readonly unsearched?: RejectedRewrite;
 }
 
+/** A design whose rewrites cannot be profiled still competes, as it was expanded. */
 async function search(
+  variant: Variant,
+  request: OptimizeRequest,
+  replicas: number,
+  solver: Solver,
+): Promise<Result<Searched, readonly Diagnostic[]>> {
+  const found = await saturateAndProfile(variant, request, replicas, solver);
+  if (found.kind === 'ok' || variant.step === null) return found;
+  const plain = await saturateAndProfile(variant, { ...request, rules: [] }, replicas, solver);
+  if (plain.kind === 'err') return plain;
+  const unsearched: RejectedRewrite = {
+    rule: variant.step.rule,
+    at: variant.step.role,
+    condition: 'profile',
+    reason: `no further rewrite of this design is used: ${at(found.error, 0).message}`,
+    verdict: 'unknown',
+    counterexample: [],
+  };
+  return ok({ ...plain.value, unsearched });
+}
+
+async function saturateAndProfile(
   variant: Variant,
   request: OptimizeRequest,
   replicas: number,
@@ -539,7 +563,9 @@ async function search(
   const observed = instrument(program, forwards, constructions, saturated.space.introduced, keys);
   const cuts = forwards.length + constructions.length + keys.length;
   const isAsWritten = cuts === 0 && steps.length === 0;
-  const options = { ...request, hasBursts: variant.step !== null && batchesInputs(request.model) };
+  // A design that only fuses has no batchers, and its profile comes from the original's.
+  const { counts = [] } = variant;
+  const options = { ...request, hasBursts: counts.length > 0 && batchesInputs(request.model) };
   const profile = isAsWritten ? ok(variant.profile) : await measureWorkload(observed, options);
   if (profile.kind === 'err') return profile;
   const betweenPasses = steps.slice(0, -1).map(({ match }) => match.after);
@@ -548,7 +574,6 @@ async function search(
 
   // Observers would keep every input off the fast path, so changed programs inherit the ticks.
   const { saturated: ticks = {} } = variant.profile;
-  const { counts = [] } = variant;
   const inheriting = (each: Measured): Measured => ({
     program: each.program,
     profile: { ...each.profile, saturated: ticks },
@@ -600,7 +625,11 @@ async function extract(
   });
   const document = {
     ...found,
-    declined: [...declined, ...found.declined],
+    declined: [
+      ...declined,
+      ...searches.flatMap(({ unsearched }) => unsearched ?? []),
+      ...found.declined,
+    ],
     search: { ...found.search, rules: { ...services.applied, ...found.search.rules } },
   };
   const refinements = stepsOf(extracted.forest).flatMap(({ node }) => {

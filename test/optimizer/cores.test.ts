@@ -91,6 +91,14 @@ test('acceptors and replicas share their processes where cores are scarce', soak
   expect(document.certificate.verdict).toBe('certified');
 });
 
+test('the smallest configuration that is advised for f = 2 has a plan', soak, async () => {
+  const options = { machinesMax: 5, cores: 2, set: { f: 2 } };
+  const { document } = await planOf(shippedSource('paxos'), options);
+  expect(document.plan.machines).toBe(5);
+  expect(document.certificate.verdict).toBe('certified');
+  expect(document.declined.map(({ condition }) => condition)).not.toContain('profile');
+});
+
 const echo = `role client external
 role server[3] {
   ok@c(id) :~ ping(c, id)

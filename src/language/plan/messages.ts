@@ -25,6 +25,9 @@ export const planMessages: Messages<PlanMessages> = defineMessages<PlanMessages>
     title: 'a program that cannot be run',
     render: ({ program, fault }) => ({
       message: `\`${program}\` cannot be measured: ${fault}`,
+      help: [
+        'costs are measured in a run of the workload; `optimize sim PROGRAM` shows such a run',
+      ],
     }),
   },
   PL0003: {

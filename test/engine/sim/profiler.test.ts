@@ -162,3 +162,11 @@ test('a run that spends its work budget still counts ticks, with fewer clients',
   expect(partial.ticks?.blocks).toBeGreaterThan(0);
   expect(partial.ticks?.batches).toBeGreaterThan(whole.ticks?.batches ?? 1);
 });
+
+test('only messages to processes count as a sign of a livelock', () => {
+  // A command takes a request, three questions and three votes, and then a reply to the client.
+  const within = (messagesMax: number) => () =>
+    profileOf(shipped('voting'), { limits: { ...defaultLoadOptions.limits, messagesMax } });
+  expect(within(7)).not.toThrow();
+  expect(within(6)).toThrow('more than 6 messages');
+});

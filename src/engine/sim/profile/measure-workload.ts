@@ -6,11 +6,11 @@ import { runTimeSliced } from '../../../base/time-slice.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { isStale } from '../../../language/ir/stale.ts';
 import { planMessages } from '../../../language/plan/messages.ts';
+import { describeFault } from '../../exec/fault.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import { nominalLoad } from './nominal-load.ts';
 import {
   defaultLoadOptions,
-  describeLoadFault,
   type MeasuredLoad,
   measureLoad,
   measureLoadTimeSliced,
@@ -71,7 +71,7 @@ export async function measureWorkload(
   if (isTooLong) return ok(nominalLoad(program, options.commands));
   const profile = await runTimeSliced(measureLoadTimeSliced(program, options), signal);
   if (profile.kind === 'err') {
-    const fault = describeLoadFault(profile.error);
+    const fault = describeFault(profile.error);
     return err([planMessages.report('PL0002', undefined, { program: name, fault })]);
   }
   const { answered } = profile.value;

@@ -17,7 +17,7 @@ import { namesReadBy } from '../../../language/ir/clause.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import type { BrokenDependencyText } from '../../../language/plan/document.ts';
 import type { CriticalPath, LoadProfile } from '../../../language/plan/load-profile.ts';
-import { describeFault, type RuntimeFault } from '../../exec/fault.ts';
+import type { RuntimeFault } from '../../exec/fault.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import type { ArmedTimer } from '../../exec/machine.ts';
 import { defaultExecLimits } from '../../exec/node-code.ts';
@@ -57,7 +57,7 @@ export interface LoadOptions {
 }
 
 export interface LoadLimits {
-  /** The most messages that one command or timer may cause. */
+  /** The most messages between processes that one command, burst or timer may cause. */
   readonly messagesMax: number;
   /** The most timers that may fire while one command is pending. */
   readonly timersMax: number;
@@ -171,10 +171,6 @@ function* saturatedCounts(
   const clients = isFixed ? few : many;
   const options = { clients, functions, measure: false, countsBlocks: true, limits };
   return yield* countTicks(yield* deployTimeSliced(program, options), run.started());
-}
-
-export function describeLoadFault(fault: RuntimeFault): string {
-  return `the program cannot be measured: ${describeFault(fault)}`;
 }
 
 /** The chain of messages that led from a client's command to a message. */
@@ -410,6 +406,8 @@ class LoadRun {
   /** Delivers all messages in flight, breadth first and in the order in which they were sent. */
   *#drain(): TimeSliced<void> {
     let delivered = 0;
+    // A message to a client causes no other, so it is no sign of a livelock.
+    let toProcesses = 0;
     while (this.#inFlight.length > 0 && this.fault === null) {
       const batch = this.#inFlight;
       this.#inFlight = [];
@@ -419,7 +417,8 @@ class LoadRun {
         if (sent.address.kind === 'client') this.#answer(sent, sent.address.client, cause);
         else this.#deliver(sent, sent.address.process, cause);
       }
-      if (delivered <= this.#options.limits.messagesMax) continue;
+      toProcesses += batch.filter(({ sent }) => sent.address.kind === 'process').length;
+      if (toProcesses <= this.#options.limits.messagesMax) continue;
       const { messagesMax } = this.#options.limits;
       const message = `one command or timer caused more than ${messagesMax} messages`;
       this.fault = { kind: 'never-settles', message, clause: null, node: null };
