@@ -63,6 +63,8 @@ export interface Host {
 
 /** The measurements of one program. */
 export interface Trial {
+  /** The first window of the warm-up, with little state, few clients and unoptimized code. */
+  cold: WindowMetrics | null;
   /** The last window of the warm-up, in which all processes competed for the cores. */
   unthrottled: WindowMetrics | null;
   /** A window with one client and no throttle. */
@@ -148,7 +150,14 @@ class Run {
     this.#settings = settings;
     this.#host = host;
     this.trials = [...programs].map(() => {
-      return { unthrottled: null, unloaded: null, sweep: [], windows: [], history: null };
+      return {
+        cold: null,
+        unthrottled: null,
+        unloaded: null,
+        sweep: [],
+        windows: [],
+        history: null,
+      };
     });
     const { warmupMs, rounds, measuresLatency } = settings;
     const latency = measuresLatency ? unloadedMs + sweepDivisors.length * (rampMs + sweepMs) : 0;
@@ -219,6 +228,7 @@ class Run {
         await this.#window(system, Math.min(clients, lightClients), 0, warmupWindowMs);
       }
       const window = await this.#window(system, clients, 0, warmupWindowMs);
+      trial.cold ??= window;
       trial.unthrottled = window;
       answered += window.commands;
       clients = this.#clientsFor(window.throughput);

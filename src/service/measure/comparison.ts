@@ -63,6 +63,8 @@ const saturationMin = 0.8;
 /** Above these utilizations, the machine or the load generator may have been the limit. */
 const machineUsageMax = 0.92;
 const generatorCoresMax = 0.85;
+/** The warm-up makes commands cheaper, so a rise by this factor is no noise. */
+const slowdownMax = 1.5;
 
 const nouns: BothSides<string> = { original: 'the original', optimized: 'the plan' };
 
@@ -81,9 +83,7 @@ export function compare({ trials, share }: CapacityRun, cores: number): Comparis
   const { mean, interval } = estimateRatio(
     optimized.rounds.map((each, round) => each.throughput / at(original.rounds, round).throughput),
   );
-  const found = sideNames.map((side) =>
-    observationsOf(side, both[side].windows, sides[side], cores),
-  );
+  const found = sideNames.map((side) => observationsOf(side, both[side], sides[side], cores));
   const disturbances = found.flatMap(({ obstacles }) => obstacles);
   const verdict = disturbances.length > 0 ? 'inconclusive' : verdictOf(interval);
   const whyUnclear =
@@ -115,7 +115,7 @@ function verdictOf(interval: readonly [number, number] | null): Verdict {
 
 function observationsOf(
   side: Side,
-  windows: readonly WindowMetrics[],
+  { cold, windows }: Trial,
   { saturation }: Measured,
   cores: number,
 ): Pick<Comparison, 'obstacles' | 'notes'> {
@@ -139,7 +139,16 @@ function observationsOf(
   }
   const retried = sum(windows.map((each) => each.retried));
   if (retried > 0) notes.push(`clients of ${name} retried ${retried} requests`);
+  const slowdown = cold === null ? 1 : typical(cpuPerCommand) / cpuPerCommand(cold);
+  if (Number.isFinite(slowdown) && slowdown > slowdownMax) {
+    const rise = `the CPU time per command of ${name} rose ${slowdown.toFixed(1)}x during the run`;
+    notes.push(`${rise}; if its state grows, compare with few --clients and a short --warmup`);
+  }
   return { obstacles, notes };
+}
+
+function cpuPerCommand({ totalCores, throughput }: WindowMetrics): number {
+  return totalCores / throughput;
 }
 
 function summarize(trial: Trial, share: number): Measured {

@@ -29,7 +29,14 @@ function windowOf(throughput: number, changes: Partial<WindowMetrics> = {}): Win
 
 function compared(before: number[], after: number[], changes: Partial<WindowMetrics> = {}) {
   const trial = (windows: WindowMetrics[]): Trial => {
-    return { unthrottled: windowOf(500), unloaded: null, sweep: [], windows, history: null };
+    return {
+      cold: windowOf(50),
+      unthrottled: windowOf(500),
+      unloaded: null,
+      sweep: [],
+      windows,
+      history: null,
+    };
   };
   const plan = after.map((each) => windowOf(each, changes));
   return compare({ share, trials: [trial(before.map((each) => windowOf(each))), trial(plan)] }, 2);
@@ -68,6 +75,13 @@ test.each([
   const found = compared([100, 100, 100], [50, 51, 52], { busiestCores: share / 2, ...changes });
   expect(found?.verdict).toBe(verdict);
   expect([...(found?.obstacles ?? []), ...(found?.notes ?? [])].join()).toContain(text);
+});
+
+test('a side whose commands became more expensive is named, and the verdict stands', () => {
+  const found = compared([100, 100, 100], [10, 10, 10]);
+  expect(found?.verdict).toBe('slower');
+  expect(found?.notes).toEqual([expect.stringContaining('of the plan rose 5.0x during the run')]);
+  expect(compared([100, 100, 100], [40, 40, 40])?.notes).toEqual([]);
 });
 
 test('the interval is that of the t distribution on the logarithms', () => {

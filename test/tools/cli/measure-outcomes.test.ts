@@ -28,7 +28,14 @@ function benchmarkEnds(history: HistoryVerdict | null, signal?: NodeJS.Signals):
   vi.mocked(measureCapacity).mockImplementation(async (programs, { deployment }) => {
     onTestFinished(() => rmSync(deployment.folder, { recursive: true, force: true }));
     if (signal !== undefined) process.emit(signal, signal);
-    const trial = { unthrottled: null, unloaded: null, sweep: [], windows: [], history };
+    const trial = {
+      cold: null,
+      unthrottled: null,
+      unloaded: null,
+      sweep: [],
+      windows: [],
+      history,
+    };
     return { share: 1, trials: Array.from(programs, () => trial) };
   });
 }
