@@ -14,7 +14,7 @@ import { parseArgs } from 'node:util';
 import { at, defined } from '../src/base/assert.ts';
 import { sampleOf, scrape } from '../src/service/measure/cpu-meter.ts';
 import { median } from '../src/service/measure/statistics.ts';
-import { eventually, type HttpStore, Lab, loadFor } from './http-service.ts';
+import { eventually, Lab, loadFor, type PaxosStore } from './http-service.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
 const { values, positionals } = parseArgs({
@@ -30,7 +30,7 @@ const beforeMs = 1000;
 const afterMs = 7000;
 
 /** Puts load on the store, and returns the member of `leading` that sends the most under it. */
-async function findLeader(lab: Lab, store: HttpStore, leading: string): Promise<number> {
+async function findLeader(lab: Lab, store: PaxosStore, leading: string): Promise<number> {
   const parts = lab.nodesOf('paxos').filter(({ role }) => role.startsWith(leading));
   const sent: number[] = [];
   const count = async (sign: number): Promise<void> => {

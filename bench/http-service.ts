@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { defined } from '../src/base/assert.ts';
 import { parsePeers } from '../src/service/wire/peers.ts';
 import type { Address } from '../src/service/wire/stream.ts';
 
@@ -27,7 +28,13 @@ export interface HttpStore {
   readonly headers: Readonly<Record<string, string>>;
   readonly put: (key: number, value: string) => Post;
   readonly get: (key: number) => Post;
-  /** Where each process serves `/metrics`, by name. */
+  /** The ids of all its processes at their start, and that of its gateway if it has one. */
+  readonly pids: readonly number[];
+  readonly gateway?: number;
+}
+
+export interface PaxosStore extends HttpStore {
+  /** Where each node serves `/metrics`, by name. */
   readonly metrics: ReadonlyMap<string, Address>;
 }
 
@@ -55,10 +62,13 @@ export class Lab {
     rmSync(lab.folder, { recursive: true });
   }
 
-  start(name: string, command: string, args: readonly string[], env: object = {}): void {
+  /** Starts a process, and returns its id. */
+  start(name: string, command: string, args: readonly string[], env: object = {}): number {
     const log = openSync(join(this.folder, `${name}.log`), 'w');
     const options = { cwd: this.folder, env: { ...process.env, ...env } };
-    this.#children.push(spawn(command, args, { ...options, stdio: ['ignore', log, log] }));
+    const child = spawn(command, args, { ...options, stdio: ['ignore', log, log] });
+    this.#children.push(child);
+    return defined(child.pid, `${command} starts`);
   }
 
   /** Optimizes Paxos with the default settings, and returns the plan's path. */
@@ -69,7 +79,7 @@ export class Lab {
   }
 
   /** Starts `run` and `gateway` with their defaults, which include TLS and flushing to disk. */
-  async startPaxos(name: string, file: string): Promise<HttpStore> {
+  async startPaxos(name: string, file: string): Promise<PaxosStore> {
     const folder = join(this.folder, name);
     const peersFile = join(folder, 'peers.json');
     this.start(name, process.execPath, [cli, 'run', file, '--folder', folder]);
@@ -84,19 +94,20 @@ export class Lab {
     const identity = join(folder, 'credentials', 'clients', 'gateway-0');
     const flags = ['--peers', peersFile, '--credentials', identity, '--listen', `${host}:${port}`];
     const args = [cli, 'gateway', file, ...flags];
-    this.start(`${name}-gateway`, process.execPath, args, { COMPART_TOKEN: token });
+    const gateway = this.start(`${name}-gateway`, process.execPath, args, { COMPART_TOKEN: token });
     const nodes = [...peers].flatMap(([node, { metrics }]) =>
       metrics === null ? [] : [[node, metrics] as const],
     );
-    const store: HttpStore = {
+    const store: Omit<PaxosStore, 'pids'> = {
       port,
       headers: { authorization: `Bearer ${token}` },
       put: (k, v) => ({ path: '/v1/put', body: JSON.stringify({ k, v }) }),
       get: (k) => ({ path: '/v1/get', body: JSON.stringify({ k }) }),
-      metrics: new Map([...nodes, ['gateway', loopback(port)]]),
+      metrics: new Map(nodes),
+      gateway,
     };
     await eventually(`${name} answers`, () => post(store, store.put(0, 'first'), false));
-    return store;
+    return { ...store, pids: [...this.nodesOf(name).map(({ pid }) => pid), gateway] };
   }
 
   /** Returns the nodes of a deployment as they are now. */
@@ -107,10 +118,6 @@ export class Lab {
   #signal(): readonly ChildProcess[] {
     return this.#children.filter((child) => child.kill('SIGTERM'));
   }
-}
-
-export function loopback(port: number): Address {
-  return { kind: 'tcp', host, port };
 }
 
 export async function freePorts(count: number): Promise<readonly number[]> {

@@ -1,5 +1,5 @@
 /**
- * CPU limits that the kernel enforces. Each process gets its own Linux control group, limited through
+ * CPU limits that the kernel enforces. Processes are moved into Linux control groups, limited through
  * `cpu.max` (cgroup v2) or `cpu.cfs_quota_us` (v1). A machine may mount both versions, so the
  * hierarchy that has the CPU controller is used.
  */
@@ -17,8 +17,8 @@ interface Hierarchy {
 }
 
 export interface CappedGroups {
-  /** Limits a process to a fraction of one core, from 0 to 1. */
-  readonly limit: (pid: number, share: number) => void;
+  /** Limits the processes to `share` cores in total. This replaces their earlier limit. */
+  readonly limit: (pids: readonly number[], share: number) => void;
   /** Removes the groups whose processes have exited. Any others are left in place. */
   readonly remove: () => void;
 }
@@ -50,7 +50,7 @@ export function openGroups(name: string): Result<CappedGroups, string> {
 function groupsIn({ version }: Hierarchy, top: string): CappedGroups {
   const created: string[] = [];
   return {
-    limit: (pid, share) => {
+    limit: (pids, share) => {
       const folder = join(top, `${created.length}`);
       mkdirSync(folder);
       created.push(folder);
@@ -60,7 +60,7 @@ function groupsIn({ version }: Hierarchy, top: string): CappedGroups {
         writeFileSync(join(folder, 'cpu.cfs_period_us'), `${periodUs}`);
         writeFileSync(join(folder, 'cpu.cfs_quota_us'), `${quotaUs}`);
       }
-      writeFileSync(join(folder, 'cgroup.procs'), `${pid}`);
+      for (const pid of pids) writeFileSync(join(folder, 'cgroup.procs'), `${pid}`);
     },
     remove: () => {
       for (const folder of [...created.splice(0), top]) {

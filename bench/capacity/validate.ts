@@ -41,7 +41,7 @@ if (groups?.kind === 'err') throw new Error(groups.error);
 function limit({ name, supervisor }: SystemUnderTest, share: number): number | null {
   if (!name.endsWith('reference')) return null;
   if (groups?.kind !== 'ok') return 1;
-  for (const { pid } of supervisor.nodes) if (pid !== null) groups.value.limit(pid, share);
+  for (const { pid } of supervisor.nodes) if (pid !== null) groups.value.limit([pid], share);
   return share;
 }
 

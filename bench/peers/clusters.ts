@@ -3,14 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { at } from '../../src/base/assert.ts';
-import {
-  eventually,
-  freePorts,
-  type HttpStore,
-  type Lab,
-  loopback,
-  post,
-} from '../http-service.ts';
+import { eventually, freePorts, type HttpStore, type Lab, post } from '../http-service.ts';
 
 /** The folder of each peer's Go module, its main package, and the module that it measures. */
 const peers = {
@@ -56,22 +49,21 @@ async function atLeader(
   members: readonly Member[],
   path: string,
   leads: (answer: string) => boolean,
-): Promise<Omit<HttpStore, 'put' | 'get'>> {
+): Promise<Omit<HttpStore, 'put' | 'get' | 'pids'>> {
   const port = await eventually(`${at(members, 0).name} has a leader`, async () => {
     for (const { port } of members) {
       if (leads(await post({ port, headers: {} }, { path, body: '{}' }, false))) return port;
     }
     throw new Error('no member leads');
   });
-  const metrics = new Map(members.map((each) => [each.name, loopback(each.port)]));
-  return { port, headers: {}, metrics };
+  return { port, headers: {} };
 }
 
 export async function startEtcd(lab: Lab): Promise<HttpStore> {
   const [binary, members] = [build(lab, 'etcd'), await membersOf('etcd')];
-  for (const { name, port, address } of members) {
+  const pids = members.map(({ name, port, address }) => {
     const url = `http://127.0.0.1:${port}`;
-    lab.start(name, binary, [
+    return lab.start(name, binary, [
       `--name=${name}`,
       `--listen-client-urls=${url}`,
       `--advertise-client-urls=${url}`,
@@ -82,7 +74,7 @@ export async function startEtcd(lab: Lab): Promise<HttpStore> {
       // By default it logs every request that takes more than 100 ms.
       '--log-level=error',
     ]);
-  }
+  });
   const leads = (answer: string): boolean => {
     const { header, leader } = JSON.parse(answer);
     return header.member_id === leader;
@@ -90,6 +82,7 @@ export async function startEtcd(lab: Lab): Promise<HttpStore> {
   const keyOf = (key: number): string => btoa(String(key));
   return {
     ...(await atLeader(members, '/v3/maintenance/status', leads)),
+    pids,
     put: (k, v) => ({
       path: '/v3/kv/put',
       body: JSON.stringify({ key: keyOf(k), value: btoa(v) }),
@@ -100,16 +93,17 @@ export async function startEtcd(lab: Lab): Promise<HttpStore> {
 
 export async function startMinimal(lab: Lab, peer: Exclude<Peer, 'etcd'>): Promise<HttpStore> {
   const [binary, members] = [build(lab, peer), await membersOf(peer)];
-  for (const [index, { name, port }] of members.entries()) {
+  const pids = members.map(({ name, port }, index) =>
     lab.start(name, binary, [
       `-member=${index}`,
       `-peers=${members.map(({ address }) => address)}`,
       `-folder=${name}`,
       `-http=127.0.0.1:${port}`,
-    ]);
-  }
+    ]),
+  );
   return {
     ...(await atLeader(members, '/leads', (answer) => JSON.parse(answer) === true)),
+    pids,
     put: (k, v) => ({ path: '/put', body: JSON.stringify({ k, v }) }),
     get: (k) => ({ path: '/get', body: JSON.stringify({ k }) }),
   };

@@ -5,6 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { nodeModel } from '../../cost-models/index.ts';
 import { percent } from '../../src/base/figures.ts';
 import type { PlanDocument } from '../../src/language/plan/document.ts';
 import type { BenchDocument, BenchSide } from '../../src/service/measure/bench-document.ts';
@@ -57,13 +58,13 @@ export function measuredPeers(): Promise<string> {
   return outputOf('bench/peers.ts');
 }
 
-/** The original of `paxos.ir` beside the frozen baseline. */
-export function measuredExpansion(): Promise<string> {
-  return outputOf('bench/expansion.ts');
+/** Paxos beside one of the references of `bench/references.ts`. */
+export function measuredReference(name: string): Promise<string> {
+  return outputOf('bench/references.ts', name);
 }
 
-async function outputOf(script: string): Promise<string> {
-  const argv = [...process.execArgv, join(root, script)];
+async function outputOf(script: string, ...args: readonly string[]): Promise<string> {
+  const argv = [...process.execArgv, join(root, script), ...args];
   return execFileSync(process.execPath, argv, { cwd: root, encoding: 'utf8' }).trimEnd();
 }
 
@@ -74,31 +75,39 @@ async function measuredTable(cases: readonly Case[]): Promise<string> {
   const gains = ['Predicted', 'Measured', 'Error', '95 % interval', 'Verdict'];
   const rates = ['Original: predicted, measured', 'Plan: the same'];
   const lines = [headerLines(['Program', 'Machines', ...gains, ...rates])];
-  const sides: BenchSide[] = [];
+  const rows: Row[] = [];
   for (const each of cases) {
     const row = measure(each);
-    sides.push(...row.sides);
+    rows.push(row);
     lines.push(tableLine(row.cells));
     console.error(lines.at(-1));
   }
-  const errors = sides.map((side) =>
-    Math.abs(side.predicted.throughput / side.measured.capacity - 1),
-  );
-  const [typical, largest] = [median(errors), Math.max(...errors)].map((each) =>
-    Math.round(100 * each),
-  );
+  const ofGains = rows.flatMap(({ ratio }) => (ratio ? [ratio.predicted / ratio.capacity] : []));
+  const sides = rows.flatMap((row) => row.sides);
+  const ofRates = sides.map(({ predicted, measured }) => predicted.throughput / measured.capacity);
   return [
     ...lines,
     '',
-    `The median error of the ${sides.length} predicted rates is ${typical} %, and the largest is ${largest} %.`,
+    errorSentence('gains', ofGains),
+    `The optimizer recommends no plan that gains less than ${Math.round(100 * nodeModel.tolerance)} %.`,
+    errorSentence('rates', ofRates),
     `The machine had ${availableParallelism()} cores and Node ${process.version}.`,
   ].join('\n');
+}
+
+/** Each quotient is a predicted figure over the measured one. */
+function errorSentence(figures: string, quotients: readonly number[]): string {
+  const errors = quotients.map((quotient) => 100 * Math.abs(quotient - 1));
+  const [typical, largest] = [median(errors), Math.max(...errors)].map(Math.round);
+  return `The median error of the ${errors.length} predicted ${figures} is ${typical} %, and the largest is ${largest} %.`;
 }
 
 interface Row {
   readonly cells: readonly string[];
   /** The deployments that were measured. */
   readonly sides: readonly BenchSide[];
+  /** Absent if the program is unchanged, or if the run failed. */
+  readonly ratio?: BenchDocument['ratio'];
 }
 
 function measure([file, ...flags]: Case): Row {
@@ -130,7 +139,11 @@ function measure([file, ...flags]: Case): Row {
     const error = percent(ratio.capacity, ratio.predicted);
     const interval = ratio.interval?.map((bound) => bound.toFixed(2)).join(' to ') ?? '';
     const sides = [original, optimized];
-    return { cells: [...head, ...gains, error, interval, verdict, ...sides.map(ratesOf)], sides };
+    return {
+      cells: [...head, ...gains, error, interval, verdict, ...sides.map(ratesOf)],
+      sides,
+      ratio,
+    };
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }

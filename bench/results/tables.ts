@@ -19,9 +19,9 @@ import { damageTable } from './damage.ts';
 import { compareWithExperts, type ExpertsRow, expertsCases } from './experts.ts';
 import {
   measuredDefaults,
-  measuredExpansion,
   measuredLarger,
   measuredPeers,
+  measuredReference,
   measuredReplicas,
 } from './measured.ts';
 import { paxosSummary, paxosTable, repeatedTable } from './series.ts';
@@ -224,7 +224,9 @@ export const sections: readonly Section[] = [
     repeated: async () => repeatedTable(),
     larger: stamped(measuredLarger),
     replicas: stamped(measuredReplicas),
-    expansion: stamped(measuredExpansion),
+    expansion: stamped(() => measuredReference('expansion')),
+    groups: stamped(() => measuredReference('groups')),
+    unreplicated: stamped(() => measuredReference('unreplicated')),
     peers: measuredPeers,
     storage: stamped(damageTable),
   }).map(([name, compute]) => ({ name, document: 'docs/results.md', compute })),

@@ -5,13 +5,11 @@ package store
 import (
 	"encoding/json"
 	"flag"
-	"fmt"
 	"io"
 	"log"
 	"net/http"
 	"strings"
 	"sync"
-	"syscall"
 )
 
 // Map is the replicated state.
@@ -99,12 +97,6 @@ func Serve(address string, replica Replica) {
 		return request{get.Key, value}, err
 	})
 	handle("/leads", func([]byte) (any, error) { return replica.IsLeader(), nil })
-	http.HandleFunc("/metrics", func(to http.ResponseWriter, _ *http.Request) {
-		var usage syscall.Rusage
-		Check(syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
-		seconds := float64(usage.Utime.Nano()+usage.Stime.Nano()) / 1e9
-		fmt.Fprintf(to, "process_cpu_seconds_total %f\n", seconds)
-	})
 	Check(http.ListenAndServe(address, nil))
 }
 

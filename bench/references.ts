@@ -1,0 +1,117 @@
+/**
+ * Compares Paxos with references other than its original, by the method of `optimize bench`
+ * (docs/bench.md).
+ *
+ *     npx tsx bench/references.ts expansion|groups|unreplicated [--rounds 12] [--seconds 3] [--warmup 25]
+ */
+
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { match } from 'ts-pattern';
+import { serviceRules } from '../rules/index.ts';
+import { defined } from '../src/base/assert.ts';
+import { renderDiagnostics } from '../src/base/diagnostic-text.ts';
+import { type OptimizeOptions, optimize } from '../src/index.ts';
+import { designOf } from '../src/language/ir/design.ts';
+import type { Program } from '../src/language/ir/program.ts';
+import { withCountsOf, withDesign } from '../src/language/syntax/load.ts';
+import type { Measured } from '../src/service/measure/comparison.ts';
+import { type LoadedPlan, loadPlan, specificationOf } from '../src/tools/api/load.ts';
+import { headerLines, tableLine } from './markdown-table.ts';
+import { shippedText } from './shipped.ts';
+import { compareSides, programIn } from './side-by-side.ts';
+
+type Side = readonly [name: string, program: Program];
+type Pair = readonly [reference: Side, subject: Side];
+
+/** The expansion must not be the slower one, or plans would be measured against a weaker original. */
+async function baselineAndExpansion(): Promise<Pair> {
+  const baseline = await programIn(fileURLToPath(new URL('baseline/paxos.ir', import.meta.url)));
+  return [
+    ['baseline', baseline],
+    ['expansion', await programIn('paxos.ir')],
+  ];
+}
+
+/** The reference has the plan's groups and routers, but one slot for each command. */
+async function plainGroupsAndPlan(): Promise<Pair> {
+  const { document, texts, program } = await paxosPlan({});
+  const keys = defined(
+    designOf(document.design ?? {}, 'store')?.keys ?? undefined,
+    'the plan has groups',
+  );
+  const plain = withDesign(texts.original, { store: { isBatched: false, keys } });
+  if (plain.kind === 'err') throw new Error(plain.error);
+  return [
+    ['plain groups', withCountsOf(program, plain.value)],
+    ['plan', program],
+  ];
+}
+
+/** The reference is the same durable store, with its sessions, in one process. */
+async function serverAndOneLog(): Promise<Pair> {
+  const plan = await paxosPlan({
+    serviceRules: serviceRules.filter(({ keys }) => keys === undefined),
+  });
+  return [
+    ['unreplicated server', specificationOf(plan)],
+    ['plan with one log', plan.program],
+  ];
+}
+
+async function paxosPlan(options: Partial<OptimizeOptions>): Promise<LoadedPlan> {
+  const source = { name: 'paxos.ir', text: shippedText('paxos') };
+  const result = await optimize(source, options);
+  if (result.kind === 'err') throw new Error(renderDiagnostics(result.error, source));
+  const plan = loadPlan(result.value.document, 'plan.json');
+  if (plan.kind === 'err') throw new Error('the plan of Paxos does not load');
+  return plan.value;
+}
+
+function row(name: string, side: Measured): string {
+  const rates = side.rounds.map(({ throughput }) => Math.round(throughput));
+  return tableLine([
+    name,
+    `${side.capacity.toFixed(0)} commands/s (${Math.min(...rates)} to ${Math.max(...rates)})`,
+    `${side.throughput.toFixed(0)} commands/s`,
+    side.bottleneck,
+    `${(1000 * side.cpuMsPerCommand).toFixed(1)} µs per command`,
+  ]);
+}
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    rounds: { type: 'string', default: '12' },
+    seconds: { type: 'string', default: '3' },
+    warmup: { type: 'string', default: '25' },
+  },
+});
+
+const [[reference, before], [subject, after]] = await match(positionals[0])
+  .with('expansion', baselineAndExpansion)
+  .with('groups', plainGroupsAndPlan)
+  .with('unreplicated', serverAndOneLog)
+  .otherwise(() => {
+    throw new Error('usage: references.ts expansion|groups|unreplicated');
+  });
+const options = { reference: {}, subject: {} };
+const { ratio, sides, obstacles, notes } = await compareSides(after, options, values, {
+  reference: before,
+});
+
+const times = (factor: number): string => `${factor.toFixed(2)}x`;
+const interval = ratio.interval?.map(times).join(' to ') ?? 'none';
+console.log(
+  `The ${subject} has ${times(ratio.capacity)} the capacity (95 % interval: ${interval}).`,
+);
+console.log(`When all processes share this machine, it serves ${times(ratio.throughput)}.\n`);
+console.log(headerLines(['', 'capacity (range of rounds)', 'shared', 'bottleneck', 'total CPU']));
+console.log(row(reference, sides.original));
+console.log(row(subject, sides.optimized));
+for (const text of [...obstacles, ...notes]) {
+  const named = text
+    .replace('the plan', `the ${subject}`)
+    .replace('the original', `the ${reference}`);
+  console.log(`\nNote: ${named}`);
+}
