@@ -4,6 +4,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { locate, sections, withoutStamp } from '../../bench/results/tables.ts';
+import { nodeModel } from '../../cost-models/index.ts';
+import { defined } from '../../src/base/assert.ts';
+import { median } from '../../src/service/measure/statistics.ts';
 import { filesUnder, root } from '../support/files.ts';
 import { soakUnless } from '../support/tiers.ts';
 
@@ -18,6 +21,14 @@ for (const section of sections) {
     expect(withoutStamp(locate(section).content)).toBe(withoutStamp(await section.compute()));
   });
 }
+
+test('the tolerance covers the median error of the gains outside the fit', () => {
+  const section = sections.find(({ name }) => name === 'measured');
+  const cells = locate(defined(section, 'the table exists')).content.matchAll(/\| [+-]?(\d+)% \|/g);
+  const errors = Array.from(cells, ([, percent]) => Number(percent) / 100);
+  expect(errors.length).toBeGreaterThan(10);
+  expect(nodeModel.tolerance).toBeGreaterThanOrEqual(median(errors));
+});
 
 const generatedSection = /<!-- results:(\w+) -->\n.*?\n<!-- end -->/gs;
 

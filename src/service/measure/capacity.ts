@@ -118,6 +118,8 @@ const sweepMs = 1_200;
 const sweepDivisors = [64, 16, 4];
 /** Fewer rounds cannot be trimmed, so a single stalled window could decide the verdict. */
 const roundsMin = 6;
+/** The window of a round may grow this often, to outlast a pause. */
+const roundExtensionsMax = 3;
 /** Estimates for the progress display. */
 const startMs = 4_000;
 const checkMs = 5_000;
@@ -282,9 +284,11 @@ class Run {
     clients: number,
     rampMs: number,
     windowMs: number,
+    extensionsMax = 0,
   ): Promise<WindowMetrics> {
     const { machineBusyMs } = this.#host;
-    const window = await measureWindow(system, { clients, rampMs, windowMs, machineBusyMs });
+    const options = { clients, rampMs, windowMs, extensionsMax, machineBusyMs };
+    const window = await measureWindow(system, options);
     // Retries suggest that the leader has changed.
     if (window.retried > 0) await targetLeader(system);
     return window;
@@ -311,7 +315,8 @@ class Run {
       for (const [index, system] of order) {
         this.#step(`round ${round} of ${rounds}: ${system.name}`, this.#roundMs);
         const clients = this.#saturatingClients(index);
-        at(this.trials, index).windows.push(await this.#window(system, clients, rampMs, windowMs));
+        const window = await this.#window(system, clients, rampMs, windowMs, roundExtensionsMax);
+        at(this.trials, index).windows.push(window);
       }
       order.reverse();
     }

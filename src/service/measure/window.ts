@@ -44,6 +44,11 @@ export interface WindowOptions {
   /** The time under load before the window begins, in which the queues fill. */
   readonly rampMs: number;
   readonly windowMs: number;
+  /**
+   * How often the window grows by `windowMs` while it has fewer answers than clients. A throttle
+   * stretches a pause of 150 ms to seconds, and a window inside that pause would measure no rate.
+   */
+  readonly extensionsMax?: number;
   /** Returns the total busy time of all cores in milliseconds, since an arbitrary origin. */
   readonly machineBusyMs: () => number;
 }
@@ -60,10 +65,13 @@ export async function measureWindow(
   system: SystemUnderTest,
   options: WindowOptions,
 ): Promise<WindowMetrics> {
-  const { clients, rampMs, windowMs } = options;
+  const { clients, rampMs, windowMs, extensionsMax = 0 } = options;
   system.load.start({ kind: 'closed', clients, commands: null });
   const first = await snapshotAfter(rampMs, system, options);
-  const last = await snapshotAfter(windowMs, system, options);
+  let last = await snapshotAfter(windowMs, system, options);
+  for (let left = extensionsMax; left > 0 && answersBetween(first, last) < clients; left--) {
+    last = await snapshotAfter(windowMs, system, options);
+  }
   await system.load.drain();
   throwIfFailed(system);
   return windowMetrics(first, last, clients);
@@ -97,10 +105,14 @@ async function snapshotAfter(
   return { reading: defined(reading, 'a running generator replies'), nodes, busyMs };
 }
 
+function answersBetween(first: Snapshot, last: Snapshot): number {
+  return last.reading.totals.answered - first.reading.totals.answered;
+}
+
 function windowMetrics(first: Snapshot, last: Snapshot, clients: number): WindowMetrics {
   const [before, after] = [first.reading, last.reading];
   const ms = after.atMs - before.atMs;
-  const commands = after.totals.answered - before.totals.answered;
+  const commands = answersBetween(first, last);
   const throughput = (1000 * commands) / ms;
   const rateOf = (at: number, of: (status: ProcessStatus) => number): number =>
     perSecond(first.nodes[at]?.status ?? null, last.nodes[at]?.status ?? null, of);
