@@ -2,7 +2,7 @@
  * Compares Paxos with references other than its original, by the method of `optimize bench`
  * (docs/bench.md).
  *
- *     npx tsx bench/references.ts expansion|groups|unreplicated [--rounds 12] [--seconds 3] [--warmup 25]
+ *     npx tsx bench/references.ts expansion|groups|unreplicated [--rounds 12] [--seconds 3] [--warmup 100]
  */
 
 import { fileURLToPath } from 'node:url';
@@ -84,7 +84,8 @@ const { values, positionals } = parseArgs({
   options: {
     rounds: { type: 'string', default: '12' },
     seconds: { type: 'string', default: '3' },
-    warmup: { type: 'string', default: '25' },
+    // The sides divide this by their processes, and a single server must get warm too.
+    warmup: { type: 'string', default: '100' },
   },
 });
 
