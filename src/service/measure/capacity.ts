@@ -28,8 +28,8 @@ export interface CapacitySettings {
   /** The number of closed-loop clients. Null chooses enough to saturate each program. */
   readonly clients: number | null;
   /**
-   * The longest unthrottled run of a program before it is measured, on average. Each process has
-   * its own code to compile, so the programs share the total in proportion to their processes.
+   * The longest unthrottled run of a program before it is measured. Each process has its own code
+   * to compile, so a program with more processes than the average gets more, in proportion.
    */
   readonly warmupMs: number;
   readonly windowMs: number;
@@ -63,7 +63,7 @@ export interface Host {
 
 /** The measurements of one program. */
 export interface Trial {
-  /** The first window of the warm-up, with little state, few clients and unoptimized code. */
+  /** The first window with answers, which has little state, few clients and unoptimized code. */
   cold: WindowMetrics | null;
   /** The last window of the warm-up, in which all processes competed for the cores. */
   unthrottled: WindowMetrics | null;
@@ -132,6 +132,7 @@ const correctionsMax = 4;
 
 /** The real latency that the default number of clients aims at. Windows must be much longer. */
 const latencyMs = 400;
+const firstClients = 64;
 const clientsMax = 4096;
 /** A client abandons a request once both the real and the slowed clock have advanced this far. */
 const timeoutMs = { real: 20_000, slowed: 3_000 };
@@ -146,6 +147,8 @@ class Run {
   readonly #began = systemClock.now();
   /** The estimated duration of the steps that have not begun. */
   #plannedMs: number;
+  /** The most clients of any window so far. State may grow with them, so all programs serve them all. */
+  #population = 1;
 
   constructor(programs: ReadonlyMap<string, Program>, settings: CapacitySettings, host: Host) {
     this.#programs = programs;
@@ -175,7 +178,8 @@ class Run {
   async measure(): Promise<void> {
     const { measuresLatency, share } = this.#settings;
     for (const [name, program] of this.#programs) await this.#start(name, program);
-    for (const index of this.systems.keys()) await this.#warmUp(index);
+    await this.#warmUp();
+    if (measuresLatency) await this.#singleClient();
     const warmups = this.trials.flatMap(({ unthrottled }) => unthrottled ?? []);
     this.share = share ?? Math.min(...warmups.map((window) => shareFor(window, this.#host.cores)));
     for (const system of this.systems) this.#throttle(system);
@@ -212,31 +216,51 @@ class Run {
     this.#dilate(system, { share: null, timeFactor: crowdingOf(system, this.#host.cores) });
   }
 
-  /** Runs a program unthrottled, in turn with few clients and with enough to reach the latency. */
-  async #warmUp(index: number): Promise<void> {
+  /**
+   * Runs the programs unthrottled, until each has answered enough commands or used up its time. They
+   * take turns, so that each meets the clients that another adds to the population.
+   */
+  async #warmUp(): Promise<void> {
+    const sizes = this.systems.map(({ supervisor }) => supervisor.nodes.length);
+    let waiting = this.systems.map(({ program }, index) => ({
+      index,
+      commands: warmupCommands * entryPartitions(program),
+      ms: this.#settings.warmupMs * Math.max(1, (sizes.length * at(sizes, index)) / sum(sizes)),
+    }));
+    this.#step('warm up', sizes.length * this.#settings.warmupMs);
+    for (const system of this.systems) await targetLeader(system);
+    while (waiting.length > 0) {
+      for (const left of waiting) {
+        const began = systemClock.now();
+        left.commands -= await this.#warmUpOnce(left.index);
+        left.ms -= systemClock.now() - began;
+      }
+      waiting = waiting.filter(({ commands, ms }) => commands > 0 && ms > 2 * warmupWindowMs);
+    }
+    const mute = this.systems.find((_, index) => at(this.trials, index).cold === null);
+    if (mute !== undefined) throw new MeasurementFailure(`${mute.name} answered no command`);
+  }
+
+  /** Runs a window with few clients and a saturated one. Returns the answers of the latter. */
+  async #warmUpOnce(index: number): Promise<number> {
     const system = at(this.systems, index);
     const trial = at(this.trials, index);
-    const { measuresLatency } = this.#settings;
-    const sizes = this.systems.map(({ supervisor }) => supervisor.nodes.length);
-    const warmupMs = (this.#settings.warmupMs * sizes.length * at(sizes, index)) / sum(sizes);
-    this.#step(`warm up ${system.name}`, warmupMs + (measuresLatency ? unloadedMs : 0));
-    await targetLeader(system);
-    const until = systemClock.now() + warmupMs;
-    const commands = warmupCommands * entryPartitions(system.program);
-    let clients = Math.min(64, this.#settings.clients ?? 64);
-    let answered = 0;
-    do {
-      if (trial.unthrottled !== null) {
-        await this.#window(system, Math.min(clients, lightClients), 0, warmupWindowMs);
-      }
-      const window = await this.#window(system, clients, 0, warmupWindowMs);
-      trial.cold ??= window;
-      trial.unthrottled = window;
-      answered += window.commands;
-      clients = this.#clientsFor(window.throughput);
-    } while (answered < commands && systemClock.now() + 2 * warmupWindowMs < until);
-    if (answered === 0) throw new MeasurementFailure(`${system.name} answered no command`);
-    if (measuresLatency) trial.unloaded = await this.#window(system, 1, 0, unloadedMs);
+    let clients = Math.min(firstClients, this.#settings.clients ?? firstClients);
+    if (trial.unthrottled !== null) {
+      clients = this.#clientsFor(trial.unthrottled.throughput);
+      await this.#window(system, Math.min(clients, lightClients), 0, warmupWindowMs);
+    }
+    const window = await this.#window(system, clients, 0, warmupWindowMs);
+    if (window.commands > 0) trial.cold ??= window;
+    trial.unthrottled = window;
+    return window.commands;
+  }
+
+  async #singleClient(): Promise<void> {
+    for (const [index, system] of this.systems.entries()) {
+      this.#step(`latency of ${system.name} with one client`, unloadedMs);
+      at(this.trials, index).unloaded = await this.#window(system, 1, 0, unloadedMs);
+    }
   }
 
   /**
@@ -287,8 +311,9 @@ class Run {
     extensionsMax = 0,
   ): Promise<WindowMetrics> {
     const { machineBusyMs } = this.#host;
+    this.#population = Math.max(this.#population, clients);
     const options = { clients, rampMs, windowMs, extensionsMax, machineBusyMs };
-    const window = await measureWindow(system, options);
+    const window = await measureWindow(system, { ...options, population: this.#population });
     // Retries suggest that the leader has changed.
     if (window.retried > 0) await targetLeader(system);
     return window;

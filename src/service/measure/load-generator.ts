@@ -210,9 +210,15 @@ export class LoadGenerator {
     this.#dueAt = Math.min(this.#dueAt, issuedAt + Math.min(retryMs ?? timeoutMs, timeoutMs));
   }
 
-  #next(client: Client): void {
-    const isActive = this.#load?.kind === 'closed' && client.number < this.#load.clients;
-    if (!isActive || this.#remaining <= 0) return;
+  /** Issues the command that follows one of `previous`. */
+  #next(previous: Client): void {
+    if (this.#load?.kind !== 'closed' || this.#remaining <= 0) return;
+    const { clients, population = clients } = this.#load;
+    if (previous.number >= population) return;
+    // The clients whose numbers are equal modulo `clients` share one loop.
+    const following = previous.number + clients;
+    const client = this.#clients[following < population ? following : following % clients];
+    if (client?.open !== null) return;
     this.#remaining -= 1;
     const choice = drawChoice(this.#options.program, this.#options.prng);
     if (choice !== null) this.#begin(client, choice);

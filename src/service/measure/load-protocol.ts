@@ -11,9 +11,15 @@ import type { Address } from '../wire/stream.ts';
 export type Load =
   /**
    * Closed loop: each client sends its next command when the previous one is answered. The load
-   * ends after `commands` commands in total, or never if that is null.
+   * ends after `commands` commands in total, or never if that is null. With a larger `population`,
+   * that many clients take turns, and only `clients` of them have a command outstanding.
    */
-  | { readonly kind: 'closed'; readonly clients: number; readonly commands: number | null }
+  | {
+      readonly kind: 'closed';
+      readonly clients: number;
+      readonly population?: number;
+      readonly commands: number | null;
+    }
   /** Reads every key of the store once. */
   | { readonly kind: 'audit' };
 

@@ -41,6 +41,8 @@ export interface WindowMetrics {
 export interface WindowOptions {
   /** The number of closed-loop clients. */
   readonly clients: number;
+  /** The number of clients that take turns at being one of those. By default none wait. */
+  readonly population?: number;
   /** The time under load before the window begins, in which the queues fill. */
   readonly rampMs: number;
   readonly windowMs: number;
@@ -65,8 +67,8 @@ export async function measureWindow(
   system: SystemUnderTest,
   options: WindowOptions,
 ): Promise<WindowMetrics> {
-  const { clients, rampMs, windowMs, extensionsMax = 0 } = options;
-  system.load.start({ kind: 'closed', clients, commands: null });
+  const { clients, population = clients, rampMs, windowMs, extensionsMax = 0 } = options;
+  system.load.start({ kind: 'closed', clients, population, commands: null });
   const first = await snapshotAfter(rampMs, system, options);
   let last = await snapshotAfter(windowMs, system, options);
   for (let left = extensionsMax; left > 0 && answersBetween(first, last) < clients; left--) {

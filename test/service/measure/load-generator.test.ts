@@ -109,6 +109,16 @@ test('a closed loop keeps one command outstanding per client and measures latenc
   expect(generator.isDrained).toBe(true);
 });
 
+test('a larger population takes turns, without more commands outstanding', () => {
+  const { generator, sent, answer } = setUp();
+  generator.start({ kind: 'closed', clients: 3, population: 7, commands: null });
+  for (let at = 0; at < 20; at++) {
+    answer(sent[at]);
+    expect(generator.read().open).toBe(3);
+  }
+  expect(new Set(sent.map(({ client }) => client))).toEqual(new Set([0, 1, 2, 3, 4, 5, 6]));
+});
+
 test('commands to any member are spread, and the others go to the target', () => {
   const spread = text.replace('key) to server', 'key) to any server');
   const { generator, sent, answer } = setUp({ text: spread });

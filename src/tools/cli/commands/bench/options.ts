@@ -90,7 +90,7 @@ the same share of a core. The default run takes about 3 minutes.
     .option('--clients <n>', 'closed-loop clients (default: enough to saturate each side)')
     .option('--duration <seconds>', `length of a window (default: ${defaultWindowSeconds})`)
     .option('--repeats <n>', `rounds of one window per side (default: up to ${defaultRounds})`)
-    .option('--warmup <seconds>', 'longest warm-up of a side, on average', '35')
+    .option('--warmup <seconds>', 'longest warm-up of the smaller side', '35')
     .option('--seed <n>', 'seed of the workload', '0')
     .optionsGroup('Output:')
     .option('--folder <folder>', 'where to keep the result, the plot and the logs')
