@@ -415,9 +415,11 @@ class LoadRun {
         delivered += 1;
         if (delivered % messagesPerSlice === 0) yield;
         if (sent.address.kind === 'client') this.#answer(sent, sent.address.client, cause);
-        else this.#deliver(sent, sent.address.process, cause);
+        else {
+          toProcesses += 1;
+          this.#deliver(sent, sent.address.process, cause);
+        }
       }
-      toProcesses += batch.filter(({ sent }) => sent.address.kind === 'process').length;
       if (toProcesses <= this.#options.limits.messagesMax) continue;
       const { messagesMax } = this.#options.limits;
       const message = `one command or timer caused more than ${messagesMax} messages`;
