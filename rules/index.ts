@@ -11,6 +11,7 @@ import { decoupleMonotonic } from './decouple/monotonic/rule.ts';
 import { decoupleMonotonicParts } from './decouple/monotonic-parts/rule.ts';
 import { decoupleMutuallyIndependent } from './decouple/mutually-independent/rule.ts';
 import { decoupleStateMachine } from './decouple/state-machine/rule.ts';
+import { fuseBatchers } from './fuse/batchers/rule.ts';
 import { fuseLogRoles } from './fuse/log-roles/rule.ts';
 import { deadCode } from './normalize/dead-code/rule.ts';
 import { edgeTrigger } from './normalize/edge-trigger/rule.ts';
@@ -63,6 +64,7 @@ export const serviceRules: readonly ServiceRule[] = [
   batchCommands,
   readMarkers,
   partitionGroups,
+  fuseBatchers,
   fuseLogRoles,
 ];
 

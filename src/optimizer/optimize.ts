@@ -563,9 +563,9 @@ async function saturateAndProfile(
   const observed = instrument(program, forwards, constructions, saturated.space.introduced, keys);
   const cuts = forwards.length + constructions.length + keys.length;
   const isAsWritten = cuts === 0 && steps.length === 0;
-  // A design that only fuses has no batchers, and its profile comes from the original's.
-  const { counts = [] } = variant;
-  const options = { ...request, hasBursts: counts.length > 0 && batchesInputs(request.model) };
+  const { counts = [], terms } = variant;
+  const hasBatchers = terms.some((term) => term.isBatched || term.keys !== null);
+  const options = { ...request, hasBursts: hasBatchers && batchesInputs(request.model) };
   const profile = isAsWritten ? ok(variant.profile) : await measureWorkload(observed, options);
   if (profile.kind === 'err') return profile;
   const betweenPasses = steps.slice(0, -1).map(({ match }) => match.after);

@@ -14,6 +14,7 @@ import type { Program } from '../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../language/ir/schema.ts';
 import { machinesOf, membersOf } from '../language/ir/size.ts';
 import type { ServiceParts } from '../language/replication/design.ts';
+import { logRolesIn } from '../language/replication/fusion.ts';
 import { type Checked, type Designed, withDesign } from '../language/syntax/load.ts';
 import { type ComponentLoad, type Measured, roleLoads } from './extract/component-load.ts';
 import { type CostModel, timeOf } from './extract/cost-model.ts';
@@ -50,7 +51,7 @@ export interface VariantOptions {
   readonly measure: (checked: Checked) => Promise<MeasuredLoad | string>;
 }
 
-const choices = ['isBatched', 'keys', 'reads', 'isFused'] as const;
+const choices = ['isBatched', 'keys', 'reads', 'embedsBatchers', 'isFused'] as const;
 
 type Change = Partial<Pick<ServiceTerm, (typeof choices)[number]>>;
 
@@ -104,12 +105,23 @@ export async function variantsOf(
   }
   // Fusion comes last, so that it cannot crowd out the variants of a later service.
   for (const index of space.services.keys()) {
+    for (const before of bestBatched(variants, index)) {
+      const embedded = await rewrite(before, index, 'embedded', { embedsBatchers: true });
+      if (embedded !== null) variants.push(embedded);
+    }
     for (const before of [...variants]) {
       const fused = await rewrite(before, index, 'fused', { isFused: true });
       if (fused !== null) variants.push(fused);
     }
   }
   return { variants, declined };
+}
+
+/** Returns the variants in which a service has batches, with markers if those help. */
+function bestBatched(variants: readonly Variant[], index: number): readonly Variant[] {
+  const batched = variants.filter(({ terms }) => at(terms, index).isBatched);
+  const marked = batched.filter(({ terms }) => at(terms, index).reads !== null);
+  return marked.length > 0 ? marked : batched;
 }
 
 /** Returns the expansion with the fewest processes that the rules allow. */
@@ -152,16 +164,22 @@ async function variantWith(
   const terms = before.terms.map((each) => (each.role === term.role ? term : each));
   const rewritten = terms.filter((term) => term.isBatched || term.keys !== null || term.isFused);
   const design = Object.fromEntries(
-    rewritten.map(({ role, isBatched, keys, reads, isFused }) => [
+    rewritten.map(({ role, isBatched, keys, reads, embedsBatchers, isFused }) => [
       role,
-      { isBatched, keys, ...(reads && { reads }), ...(isFused && { isFused }) },
+      {
+        isBatched,
+        keys,
+        ...(reads && { reads }),
+        ...(embedsBatchers && { embedsBatchers }),
+        ...(isFused && { isFused }),
+      },
     ]),
   );
   const designed = withDesign(before.checked, design);
   if (designed.kind === 'err') return designed.error;
   const checked = designed.value;
   const profile = term.isFused
-    ? fusedProfile(before, checked.program, term.role, fusedInto(term.role, checked))
+    ? fusedProfile(before, checked.program, term.role, logRolesIn(term.role, checked))
     : await measure(checked);
   if (typeof profile === 'string') return profile;
   const measured = { program: checked.program, profile };
@@ -175,6 +193,7 @@ function countsOf(
   { role, batcher, batchers, batchersMin: min, groups, name }: ServiceParts,
   design: Design,
 ): readonly Count[] {
+  if (batchers === null) return [];
   const load = defined(roleLoads(measured).get(batcher), 'a batcher has a load');
   const commands = load.arrivals.filter(
     ({ channel }) => channel !== name('ordered') && channel !== name('close'),
@@ -206,15 +225,16 @@ function leastSkewed(original: Variant, terms: readonly ServiceTerm[]): Keys | n
   return sortedBy(candidates, skewOf)[0] ?? null;
 }
 
-function fusedInto(role: string, { fusions }: Designed): readonly string[] {
-  return fusions.filter(({ host }) => host === role).map(({ part }) => part);
-}
-
 function summaryOf(designed: Designed, term: ServiceTerm): string {
   const { written } = designed;
   const { role, keys, reads } = term;
   if (term.isFused) {
-    return `runs \`${fusedInto(role, designed).join('` and `')}\` in the processes of \`${role}\``;
+    return `runs \`${logRolesIn(role, designed).join('` and `')}\` in the processes of \`${role}\``;
+  }
+  if (term.embedsBatchers) {
+    const parts = designed.services.find((each) => each.role === role);
+    const { batcher, entry } = defined(parts, 'a batched service has parts');
+    return `runs \`${batcher}\` in the processes of \`${entry}\``;
   }
   if (keys === null && reads !== null) {
     return `lets one replica of \`${role}\` execute each batch of \`${reads.join('`, `')}\``;

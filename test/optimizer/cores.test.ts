@@ -84,10 +84,25 @@ test('three large machines hold several groups of Paxos', soak, async () => {
   expect(selectedMachines(plan)).toEqual(placedMachines(plan.document));
 });
 
-test('acceptors and replicas share their processes where cores are scarce', soak, async () => {
-  const { document } = await planOf(shippedSource('paxos'), { machinesMax: 3, cores: 2 });
-  expect(document.trace.map(({ rule }) => rule)).toContain('fuse/log-roles');
-  expect(document.plan.placement?.flat()).toHaveLength(5);
+test(
+  'the roles of a batched Paxos share their processes where cores are scarce',
+  soak,
+  async () => {
+    const { document } = await planOf(shippedSource('paxos'), { machinesMax: 3, cores: 2 });
+    expect(document.trace.map(({ rule }) => rule)).toEqual([
+      'batch/commands',
+      'fuse/batchers',
+      'fuse/log-roles',
+    ]);
+    expect(document.plan.placement?.flat()).toHaveLength(5);
+    expect(document.certificate.verdict).toBe('certified');
+  },
+);
+
+test('Raft is batched without another machine', soak, async () => {
+  const { document } = await planOf(shippedSource('raft'), { machinesMax: 3 });
+  expect(document.trace.map(({ rule }) => rule)).toEqual(['batch/commands', 'fuse/batchers']);
+  expect(document.plan.machines).toBe(3);
   expect(document.certificate.verdict).toBe('certified');
 });
 

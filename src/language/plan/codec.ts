@@ -65,6 +65,7 @@ const design = z.record(
     isBatched: z.boolean(),
     keys: z.record(z.string(), z.array(count)).nullable(),
     reads: texts.exactOptional(),
+    embedsBatchers: z.literal(true).exactOptional(),
     isFused: z.literal(true).exactOptional(),
   }),
 );

@@ -58,8 +58,11 @@ export function addBatchedLog(
   const payload: Type = { kind: 'tuple', items: [INT, INT, INT, INT, commands, INT] };
   const group = addLog(expansion, log, { role, payload, isQualified });
   const batchersMin = group.tolerated + 1;
-  const batchers = expansion.addParameter(camelCase(role, 'batchers'), batchersMin);
+  const batchers = design.embedsBatchers
+    ? null
+    : expansion.addParameter(camelCase(role, 'batchers'), batchersMin);
   const groups = design.keys && expansion.addParameter(camelCase(role, 'groups'), 2);
+  const entrySize = expansion.role(group.entry).size ?? int(1);
   const { leader, ...logPorts } = group.hostPorts;
   const name = expansion.instantiate(template, {
     existing: {
@@ -73,7 +76,7 @@ export function addBatchedLog(
       isQualified && each === 'batcher' ? camelCase(role, each) : options.hint(each),
     types: { Command: layout.type },
     constants: {
-      batchers: { kind: 'parameter', name: batchers },
+      batchers: batchers === null ? entrySize : { kind: 'parameter', name: batchers },
       queues: int(design.reads === undefined ? 1 : 2),
       ...(!design.isBatched && { batchSize: int(0) }),
     },

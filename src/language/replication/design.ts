@@ -8,8 +8,8 @@ export interface ServiceParts {
   /** The roles that clients address, and that the batchers address. */
   readonly batcher: string;
   readonly entry: string;
-  /** The parameters that hold the number of batchers, and that of groups if there are keys. */
-  readonly batchers: string;
+  /** The parameters that hold the numbers of batchers and groups, if the optimizer may choose them. */
+  readonly batchers: string | null;
   readonly groups: string | null;
   /** The fewest batchers, of which one outlasts the log. */
   readonly batchersMin: number;

@@ -54,6 +54,8 @@ export interface Expanded {
   /** One entry for each role that has batchers. */
   readonly services: readonly ServiceParts[];
   readonly fusions: readonly Fusion[];
+  /** The program before the fusions. `services` names its roles. */
+  readonly unfused: Program;
 }
 
 /** Expands a program that has passed `checkServices`. Without `replicates`, only `once` is expanded. */
@@ -139,14 +141,27 @@ function startExpansion(written: Program, { logs, templates }: Library): Expansi
   );
 }
 
-/** Simplifies and fuses the program, and numbers its clauses as the front end would number its text. */
+/** Simplifies the program, and fuses the roles that the design names. */
 export function finishExpansion(expansion: Expansion, design: Design = {}): Expanded {
   const { spans, standIns, tolerated, addressed, carriers, services } = expansion;
   const display = { standIns: [...standIns], tolerated, addressed, carriers };
   const simplified: Program = { ...withoutCapture(simplify(expansion)), display };
-  const candidates = expansion.logRoles.filter(({ host }) => designOf(design, host)?.isFused);
-  const fusions = possibleFusions(simplified, candidates);
-  const program = fusions.reduce(withFusion, simplified);
+  const fusions = possibleFusions(simplified, {
+    batchers: services
+      .filter(({ role }) => designOf(design, role)?.embedsBatchers)
+      .map(({ entry, batcher }) => ({ host: entry, part: batcher })),
+    logRoles: expansion.logRoles.filter(({ host }) => designOf(design, host)?.isFused),
+  });
+  const whole = numbered(fusions.reduce(withFusion, simplified), spans);
+  const unfused = numbered(simplified, spans).program;
+  return { ...whole, declarations: spans, services, fusions, unfused };
+}
+
+/** Numbers the clauses of a program as the front end would number its text. */
+function numbered(
+  program: Program,
+  spans: ReadonlyMap<string, Span>,
+): Pick<Expanded, 'program' | 'clauseOrigins'> {
   const clauseOrigins = new Map<string, string | Span>();
   const roles = program.roles.map((role) => {
     const clauses = role.clauses.map((clause, index) => {
@@ -156,5 +171,5 @@ export function finishExpansion(expansion: Expansion, design: Design = {}): Expa
     });
     return { ...role, clauses };
   });
-  return { program: { ...program, roles }, clauseOrigins, declarations: spans, services, fusions };
+  return { program: { ...program, roles }, clauseOrigins };
 }

@@ -13,10 +13,9 @@ import { roleNamed } from '../ir/schema.ts';
 import type { SourceTypes } from '../ir/type.ts';
 import { validateProgram } from '../ir/validate.ts';
 import { contractProgram } from '../replication/contract.ts';
-import type { ServiceParts } from '../replication/design.ts';
 import { type Expanded, expand, type Library } from '../replication/expand.ts';
 import type { Module } from '../replication/expansion.ts';
-import { type Fusion, fusionCondition } from '../replication/fusion.ts';
+import { findMissingFusion } from '../replication/fusion.ts';
 import type { Log } from '../replication/ports.ts';
 import type { LogItem } from './ast.ts';
 import type { TypeListener } from './check/context.ts';
@@ -149,10 +148,7 @@ export function contractOf(
 }
 
 /** A program whose replicated roles are expanded by a design. */
-export interface Designed extends Checked {
-  readonly services: readonly ServiceParts[];
-  readonly fusions: readonly Fusion[];
-}
+export type Designed = Checked & Pick<Expanded, 'services' | 'fusions' | 'unfused'>;
 
 /** Returns the expansion of a design with the numbers of batchers and groups that `plan` has. */
 export function withCountsOf(plan: Program, { program, services }: Designed): Program {
@@ -171,19 +167,17 @@ export function withDesign(checked: Checked, design: Design): Result<Designed, s
     return err(`the function \`${hidden.name}\` hides the built-in one, which batching needs`);
   }
   const expanded = expand(written, library, { replicates: true, design });
-  const { services, fusions } = expanded;
-  const isFused = (role: string): boolean => fusions.some(({ host }) => host === role);
-  const unfused = Object.keys(design).find((role) => design[role]?.isFused && !isFused(role));
-  if (unfused !== undefined) {
-    return err(`no role of the log fits into the processes of \`${unfused}\`: ${fusionCondition}`);
-  }
+  const { services, fusions, unfused } = expanded;
+  const missing = findMissingFusion(design, expanded);
+  if (missing !== null) return err(missing);
   const unrouted = services.find(({ routes }) => [...routes.values()].includes(null));
   if (unrouted !== undefined) {
     return err(`\`${unrouted.role}\` needs a generated delay, whose expiry has no key`);
   }
   const program = { ...expanded.program, name: checked.program.name, written };
   validateProgram(program);
-  return ok({ ...checked, program, services, fusions, spans: spansAfter(expanded, writtenSpans) });
+  const spans = spansAfter(expanded, writtenSpans);
+  return ok({ ...checked, program, services, fusions, unfused, spans });
 }
 
 const builtinsOfBatching = ['pack', 'unpack', 'single', 'slice'];

@@ -5,6 +5,7 @@
  * ```
  * program  program(service...)
  * service  replicated(log, role) | partitioned<keys>(log, role)
+ *          | embedded(log, role)                one log, whose processes also run its batchers
  * log      log<name> | batched<name> | marked<reads>(log)
  * role     role<name> | keyed<keys>(role)       the role, with keys by which it can be partitioned
  *          | reading<reads>(role)               the role, with requests that change no state
@@ -66,6 +67,7 @@ export interface ServiceTerm {
   readonly isBatched: boolean;
   readonly keys: Keys | null;
   readonly reads: readonly string[] | null;
+  readonly embedsBatchers: boolean;
   readonly isFused: boolean;
   /** The e-nodes of the service, of its log, and of a fused role. */
   readonly nodes: readonly NodeId[];
@@ -136,7 +138,8 @@ function operatorOf({ rewrite: { left, right } }: ServiceRule): string {
 function termsOf(egraph: EGraph<ServicePayload>, id: ClassId, role: string): ServiceTerm[] {
   const oldestFirst = (of: ClassId) => egraph.nodesOf(of).toSorted((a, b) => a - b);
   return oldestFirst(id).flatMap((service) => {
-    const { payload, children } = egraph.node(service);
+    const { op: layout, payload, children } = egraph.node(service);
+    const embedsBatchers = layout === 'embedded';
     const keys = typeof payload === 'object' && !isNames(payload) ? payload : null;
     const fusions = egraph
       .nodesOf(at(children, 1))
@@ -146,7 +149,7 @@ function termsOf(egraph: EGraph<ServicePayload>, id: ClassId, role: string): Ser
       const batched = inner.flatMap((each) => oldestFirst(each).slice(-1));
       const reads = isNames(names) ? names : null;
       const nodes = [service, log, ...batched];
-      return { role, isBatched: op !== 'log', keys, reads, isFused: false, nodes };
+      return { role, isBatched: op !== 'log', keys, reads, embedsBatchers, isFused: false, nodes };
     });
     const fused = fusions.flatMap((node) =>
       terms.map((term) => ({ ...term, isFused: true, nodes: [...term.nodes, node] })),
@@ -166,6 +169,7 @@ export function keysText(written: Program, role: string, keys: Keys): string {
 /** Says what an e-node of a service stands for, as `operator: details`. */
 export function serviceText({ egraph, written }: ServiceSpace, id: NodeId): string {
   const { op, payload, children } = egraph.node(id);
+  if (op === 'embedded') return `${op}: one log, whose processes also run its batchers`;
   if (payload === undefined) return op === 'replicated' ? `${op}: one log for all commands` : op;
   if (typeof payload === 'string') return `${op}: ${payload}`;
   if (isNames(payload)) return `${op}: the reads ${payload.join(', ')}`;

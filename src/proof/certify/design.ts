@@ -4,7 +4,6 @@
  * sequential role can be partitioned by the keys, and `batching.ts` proves the generated clauses.
  */
 
-import { invariant } from '../../base/assert.ts';
 import { asSequential, type Design, designOf, routeOf } from '../../language/ir/design.ts';
 import { changeRole } from '../../language/ir/edit.ts';
 import { int } from '../../language/ir/expression.ts';
@@ -37,10 +36,11 @@ export async function certifyDesign(
 ): Promise<StepCertificate> {
   const designed = withDesign(original, design);
   if (designed.kind === 'err') return withoutChecks('failed', designed.error);
-  const problem = findDifference(designed.value, after);
+  const { fusions, unfused: program } = designed.value;
+  const unfused =
+    fusions.length === 0 ? after : withCountsOf(after, { ...designed.value, program });
+  const problem = findDifference(designed.value, after, unfused);
   if (problem !== null) return withoutChecks('failed', problem);
-  const { fusions } = designed.value;
-  const unfused = fusions.length === 0 ? after : withoutFusion(original, design, after);
   const proof = new Proof();
   const others: Promise<StepCertificate>[] = [];
   for (const parts of designed.value.services) {
@@ -67,20 +67,12 @@ export async function certifyDesign(
   return combined(await Promise.all([proof.discharge('design', solver, signal), ...others]));
 }
 
-/** Expands a design with all roles apart, and with the numbers of batchers and groups of `after`. */
-function withoutFusion(original: Checked, design: Design, after: Program): Program {
-  const apart = Object.entries(design).map(([role, { isFused: _, ...rest }]) => [role, rest]);
-  const designed = withDesign(original, Object.fromEntries(apart));
-  invariant(designed.kind === 'ok', 'fusion is the last step of an expansion');
-  return withCountsOf(after, designed.value);
-}
-
 /** Says how a program differs from the expansion, apart from its numbers of batchers and groups. */
-function findDifference(designed: Designed, after: Program): string | null {
+function findDifference(designed: Designed, after: Program, unfused: Program): string | null {
   const part = findDifferentPart(withCountsOf(after, designed), after);
   if (part !== null) return `it differs from the expansion of its design in the ${part}`;
   const scarce = designed.services.find(
-    (each) => membersOf(after, each.batcher) < each.batchersMin,
+    (each) => membersOf(unfused, each.batcher) < each.batchersMin,
   );
   return scarce ? `\`${scarce.batcher}\` has too few members to outlast its log` : null;
 }

@@ -39,7 +39,7 @@ export function checkFrame(step: Step, accounted: Accounted): void {
       demand(other === undefined || isFused, `\`${image.name}\` replaces two roles`);
       owners.set(image, role.name);
     }
-    if (role.sequential) checkSequential(step, role, isAccounted);
+    if (role.sequential) checkSequential(step, role, accounted);
     if (!isAccounted) checkUnchanged(step, role, accounted);
   }
   for (const { name } of [...before.channels, ...after.channels]) {
@@ -128,15 +128,18 @@ const sameBatches: readonly Argument['kind'][] = [
 ];
 
 /** The original can match a run of the plan only if it never needs two inputs in one tick. */
-function checkSequential(step: Step, role: Role, isAccounted: boolean): void {
+function checkSequential(step: Step, role: Role, accounted: Accounted): void {
   for (const { name, sequential } of imagesOf(step, role)) {
     demand(
       sequential === true,
       `\`${role.name}\` is sequential, but its replacement \`${name}\` is not`,
     );
   }
+  const { kind } = step.witness.argument;
+  // Fused roles give each other inputs within a tick only through the channels that are removed.
+  const isSideBySide = kind === 'fusion' && accounted.channels.length === 0;
   covered(
-    !isAccounted || sameBatches.includes(step.witness.argument.kind),
+    !accounted.roles.includes(role.name) || sameBatches.includes(kind) || isSideBySide,
     `the argument may give the sequential role \`${role.name}\` several inputs in one tick`,
   );
 }

@@ -155,6 +155,11 @@ export function keysOf(
 /** The ticks of the original and of its processes, related by the simulation relation. */
 export interface RelatedTicks extends Comparison {
   readonly ticks: readonly PerPartition<Tick>[];
+  /**
+   * Returns the conditions under which a process faults, in terms of the original's facts. Those of
+   * unchanged clauses then cancel out. The solver gives up on all conditions of a large role at once.
+   */
+  readonly faultsOf: (process: Process) => readonly Formula[];
 }
 
 /** Returns an arbitrary tick of `role`, and the ticks in which each process holds its share. */
@@ -167,7 +172,7 @@ export function relatedTicks(
   const isShared = (name: string): boolean =>
     usesRelation(role, name) && processes.some((process) => holderOf(process, name) !== undefined);
   const original = arbitraryTick(before, role, isShared, label);
-  const ticks = processes.map((process): PerPartition<Tick> => {
+  const tickOf = (process: Process): PerPartition<Tick> => {
     const named = new Map<string, FactSet>();
     return (partition) => {
       const tick: Tick = new Tick(after, process.role, (source) => {
@@ -199,8 +204,9 @@ export function relatedTicks(
       });
       return tick;
     };
-  });
-  return { proof, original, ticks, premises: inferred(original) };
+  };
+  const faultsOf = (process: Process) => tickOf({ ...process, isNamed: false })(PARTITION).faults();
+  return { proof, original, ticks: processes.map(tickOf), faultsOf, premises: inferred(original) };
 }
 
 /** Returns the process's name for a relation of the original, or undefined if it has none. */
@@ -234,7 +240,7 @@ export function sameState(
         `\`${name}\` has no counterpart in the original`,
       );
     }
-    noNewFaults(related, process.role.name, tick.faults());
+    noNewFaults(related, process.role.name, related.faultsOf(process));
   }
   const isPartitioned = processes.some(({ share }) => share !== undefined);
   sameTimers(

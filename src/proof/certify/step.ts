@@ -10,6 +10,7 @@ import { memoized } from '../../base/memoized.ts';
 import { changeRole } from '../../language/ir/edit.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { baseRole } from '../../language/ir/schema.ts';
+import { membersOf } from '../../language/ir/size.ts';
 import type { Fusion } from '../../language/replication/fusion.ts';
 import type { Solver } from '../smt/solver.ts';
 import { withInheritedDependencies } from './dependencies.ts';
@@ -44,18 +45,32 @@ export function certifyStep(
  * Decides whether `after` refines `before`, if the members of the two roles with the same number
  * fail together. No witness can ask for this, because only a design may assume it.
  */
-export function certifyFusion(
+export async function certifyFusion(
   apart: Program,
   after: Program,
   { host, part }: Fusion,
   solver: Solver,
   signal?: AbortSignal,
 ): Promise<StepCertificate> {
+  if (membersOf(apart, host) !== membersOf(apart, part)) {
+    return withoutChecks(
+      'failed',
+      `\`${part}\` and \`${host}\` differ in their numbers of members`,
+    );
+  }
   const before = changeRole(apart, part, (role) => ({ ...role, of: host }));
   const argument = { kind: 'fusion', first: host, second: part } as const;
-  const witness = { subject: null, roles: { [part]: [host] }, argument };
+  const witness: Witness = {
+    subject: null,
+    roles: { [part]: [host] },
+    argument,
+    routeClients: true,
+  };
   const ofTwoMembers = (step: Step): Accounted => fusion(step, host, part, { wereApart: true });
-  return certify({ before, after, witness }, ofTwoMembers, solver, signal);
+  const found = await certify({ before, after, witness }, ofTwoMembers, solver, signal);
+  // The design decides which role clients address, so they have no earlier address to give up.
+  const assumptions = found.assumptions.filter((each) => !each.startsWith('clients send'));
+  return { ...found, assumptions };
 }
 
 async function certify(

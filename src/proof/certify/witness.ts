@@ -153,6 +153,7 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
         isBatched: z.boolean(),
         keys: keys.nullable(),
         reads: z.array(z.string()).exactOptional(),
+        embedsBatchers: z.literal(true).exactOptional(),
         isFused: z.literal(true).exactOptional(),
       }),
     ),

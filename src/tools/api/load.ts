@@ -123,7 +123,8 @@ function baseOf(
   { design }: PlanDocument,
   plan: Program,
 ): Result<Designed, string> {
-  if (design === undefined) return ok({ ...original, services: [], fusions: [] });
+  if (design === undefined)
+    return ok({ ...original, services: [], fusions: [], unfused: original.program });
   const designed = withDesign(original, design);
   if (designed.kind === 'err') return designed;
   return ok({ ...designed.value, program: withCountsOf(plan, designed.value) });

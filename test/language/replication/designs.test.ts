@@ -25,6 +25,7 @@ const logs = {
 
 const designs: Readonly<Record<string, Design>> = {
   batches: { bank: { isBatched: true, keys: null } },
+  'embedded batchers': { bank: { isBatched: true, keys: null, embedsBatchers: true } },
   groups: { bank: { isBatched: false, keys: accountKeys } },
   'batches and groups': { bank: { isBatched: true, keys: accountKeys } },
 };
@@ -46,6 +47,9 @@ for (const [log, declaration] of Object.entries(logs)) {
 
 const fusedDesigns: Readonly<Record<string, Design>> = {
   'fused roles': { bank: { isBatched: false, keys: null, isFused: true } },
+  'fused roles and batchers': {
+    bank: { isBatched: true, keys: null, embedsBatchers: true, isFused: true },
+  },
   'fused groups': { bank: { isBatched: true, keys: accountKeys, isFused: true } },
 };
 
@@ -79,6 +83,16 @@ test('roles of different sizes are not fused', () => {
   const design = { store: { isBatched: false, keys: null, isFused: true } } as const;
   expect(withDesign(checked, design)).toMatchObject({
     error: expect.stringMatching(/as many members/),
+  });
+});
+
+test.for([
+  { isBatched: false, keys: null },
+  { isBatched: true, keys: accountKeys },
+])('no batcher is embedded in %j', (rest) => {
+  const design = { bank: { ...rest, embedsBatchers: true } } as const;
+  expect(withDesign(loadService('accounts'), design)).toMatchObject({
+    error: expect.stringMatching(/it must have batches, one group/),
   });
 });
 

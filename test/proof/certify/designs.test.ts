@@ -6,6 +6,7 @@ import type { Design } from '../../../src/language/ir/design.ts';
 import type { Keys } from '../../../src/language/ir/partition-key.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import type { Program } from '../../../src/language/ir/program.ts';
+import { withFusion } from '../../../src/language/replication/fusion.ts';
 import type { Checked } from '../../../src/language/syntax/load.ts';
 import { certifyDesign } from '../../../src/proof/certify/design.ts';
 import { certifyFusion } from '../../../src/proof/certify/step.ts';
@@ -75,6 +76,34 @@ test.for([
   const after = programOf({ name: 'plan.ir', text: text.replace(from, to) });
   const fusion = { host: 'bank', part: 'acceptor' };
   expect((await certifyFusion(original.program, after, fusion, solver)).status).toBe(expected);
+});
+
+const embedded: Design = { bank: { isBatched: true, keys: null, embedsBatchers: true } };
+
+test.for(['paxos', 'raft', 'vr'])('batchers inside %s are certified', soak, async (log) => {
+  const original = loadService('accounts', `replicate all by ${log} tolerating 1`);
+  expect(await certify(original, embedded)).toMatchObject({ status: 'certified', problems: [] });
+});
+
+test.for([
+  ['nothing changes', '', '', 'certified'],
+  ['the process takes several inputs at once', ' sequential {', ' {', 'failed'],
+  ['a growing batch drops a command', 'concat(b, p)', 'b', 'failed'],
+  ['the batcher may divide by zero', 'n >= batchSize', 'n >= batchSize, 1 / q == 1 / q', 'failed'],
+] as const)('a batcher inside a proposer, where %s', soak, async ([, from, to, expected]) => {
+  const { program, unfused } = designed(loadService('accounts'), embedded);
+  const text = printProgram(program);
+  expect(text).toContain(from);
+  const after = programOf({ name: 'plan.ir', text: text.replace(from, to) });
+  const fusion = { host: 'proposer', part: 'batcher' };
+  expect((await certifyFusion(unfused, after, fusion, solver)).status).toBe(expected);
+});
+
+test('a fusion of roles of different sizes fails', async () => {
+  const { program } = loadService('accounts');
+  const fusion = { host: 'bank', part: 'proposer' };
+  const { problems } = await certifyFusion(program, withFusion(program, fusion), fusion, solver);
+  expect(problems.join()).toContain('differ in their numbers of members');
 });
 
 /** Changes to `std/batched.ir`, which the checker's own expansion then has too. */
