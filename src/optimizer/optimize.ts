@@ -83,6 +83,7 @@ import {
 } from './rewrite/services.ts';
 import { usedCuts } from './rewrite/used-cuts.ts';
 import {
+  hostsOfBatchers,
   isWorthSearching,
   lineageOf,
   scalableRoles,
@@ -381,7 +382,7 @@ function adviceFor(
     signal,
     routeClients,
     replicates: request.rules.some(replicates),
-    scalable: new Set(variants.flatMap(scalableRoles)),
+    scalable: new Set([...variants.flatMap(scalableRoles), ...hostsOfBatchers(best.variant)]),
   };
   return advise({ ...best, ...options, checked, profile, solver, load, planOf });
 }

@@ -55,7 +55,7 @@ const choices = ['isBatched', 'keys', 'reads', 'embedsBatchers', 'isFused'] as c
 
 type Change = Partial<Pick<ServiceTerm, (typeof choices)[number]>>;
 
-/** Each variant is profiled, which takes about a second. */
+/** From this many variants on, only fusion adds more. Each is profiled, which takes seconds. */
 const variantsMax = 16;
 
 /**
@@ -75,7 +75,7 @@ export async function variantsOf(
     const term = at(space.services, index).find((each) =>
       choices.every((choice) => each[choice] === wanted[choice]),
     );
-    if (term === undefined || variants.length >= variantsMax) return null;
+    if (term === undefined) return null;
     const rule = defined(space.ruleOf.get(operator), 'a rule has added the term').name;
     const found = await variantWith(before, term, options);
     if (typeof found !== 'string') {
@@ -97,36 +97,37 @@ export async function variantsOf(
     const keys = leastSkewed(original, terms);
     const reads = terms.find((each) => each.reads !== null)?.reads;
     for (const before of [...variants]) {
+      if (variants.length >= variantsMax) break;
       let best = ifItHelps(before, await rewrite(before, index, 'batched', { isBatched: true }));
       if (reads) best = ifItHelps(best, await rewrite(best, index, 'marked', { reads }));
       const grouped = keys && (await rewrite(best, index, 'partitioned', { keys }));
       if (grouped !== null) variants.push(grouped);
     }
   }
-  // Fusion comes last, so that it cannot crowd out the variants of a later service.
-  for (const index of space.services.keys()) {
-    for (const before of bestBatched(variants, index)) {
-      const embedded = await rewrite(before, index, 'embedded', { embedsBatchers: true });
-      if (embedded !== null) variants.push(embedded);
+  // Fusion applies to all services at once, so that the smallest expansion is always a variant.
+  const fuseAll = async (before: Variant, operator: string, change: Change): Promise<void> => {
+    let after = before;
+    for (const index of space.services.keys()) {
+      after = (await rewrite(after, index, operator, change)) ?? after;
     }
-    for (const before of [...variants]) {
-      const fused = await rewrite(before, index, 'fused', { isFused: true });
-      if (fused !== null) variants.push(fused);
-    }
+    if (after !== before) variants.push(after);
+  };
+  for (const before of mostRewritten(variants)) {
+    await fuseAll(before, 'embedded', { embedsBatchers: true });
   }
+  for (const before of [...variants]) await fuseAll(before, 'fused', { isFused: true });
   return { variants, declined };
 }
 
-/** Returns the variants in which a service has batches, with markers if those help. */
-function bestBatched(variants: readonly Variant[], index: number): readonly Variant[] {
-  const batched = variants.filter(({ terms }) => at(terms, index).isBatched);
-  const marked = batched.filter(({ terms }) => at(terms, index).reads !== null);
-  return marked.length > 0 ? marked : batched;
+/** Returns the last variant without groups, and the last of all. */
+function mostRewritten(variants: readonly Variant[]): ReadonlySet<Variant> {
+  const withoutGroups = variants.filter(({ terms }) => terms.every(({ keys }) => keys === null));
+  return new Set([...withoutGroups.slice(-1), ...variants.slice(-1)]);
 }
 
 /** Returns the expansion with the fewest processes that the rules allow. */
 export function smallestExpansion(checked: Checked, rules: readonly ServiceRule[]): Program {
-  if (!rules.some(({ fuses }) => fuses)) return checked.program;
+  if (!rules.some(({ fuses }) => fuses === 'log roles')) return checked.program;
   let smallest = { design: {}, program: checked.program };
   for (const { name } of checked.written.roles.filter(({ log }) => log !== undefined)) {
     const direct = { isBatched: false, keys: null, isFused: true } as const;
@@ -147,6 +148,12 @@ export function lineageOf(variant: Variant): readonly (Variant & { step: Service
 export function scalableRoles({ program, counts = [] }: Variant): readonly string[] {
   const grouped = program.roles.filter(({ groups }) => groups !== undefined);
   return [...grouped.map(({ name }) => name), ...counts.flatMap(({ role }) => role ?? [])];
+}
+
+/** Returns the roles that also run batchers. Batchers on further machines would relieve them. */
+export function hostsOfBatchers({ program, terms }: Variant): readonly string[] {
+  if (!terms.some(({ embedsBatchers }) => embedsBatchers)) return [];
+  return program.workload?.commands.flatMap(({ to, toAny }) => (toAny ? [to] : [])) ?? [];
 }
 
 /** Returns the batchers of all variants, with the number of them that must be on different machines. */
@@ -178,9 +185,12 @@ async function variantWith(
   const designed = withDesign(before.checked, design);
   if (designed.kind === 'err') return designed.error;
   const checked = designed.value;
-  const profile = term.isFused
-    ? fusedProfile(before, checked.program, term.role, logRolesIn(term.role, checked))
-    : await measure(checked);
+  // A role that becomes sequential has other ticks than before.
+  const [old, host] = [before, checked].map(({ program }) => roleNamed(program, term.role));
+  const profile =
+    term.isFused && old?.sequential === host?.sequential
+      ? fusedProfile(before, checked.program, term.role, logRolesIn(term.role, checked))
+      : await measure(checked);
   if (typeof profile === 'string') return profile;
   const measured = { program: checked.program, profile };
   const counts = checked.services.flatMap((parts) => countsOf(checked, measured, parts, design));

@@ -11,7 +11,8 @@ import { processName } from '../../src/language/plan/machines.ts';
 import { describeDeployment } from '../../src/service/emit/deployment.ts';
 import { kubernetesFiles } from '../../src/service/emit/kubernetes.ts';
 import { type LoadedPlan, loadPlan } from '../../src/tools/api/load.ts';
-import { shippedSource } from '../support/protocols.ts';
+import { checkedOf, shippedSource } from '../support/protocols.ts';
+import { loadService, overTextbook } from '../support/services.ts';
 import { soak } from '../support/tiers.ts';
 
 async function planOf(source: Source, options: OptimizeOptions): Promise<LoadedPlan> {
@@ -112,6 +113,39 @@ test('the smallest configuration that is advised for f = 2 has a plan', soak, as
   expect(document.plan.machines).toBe(5);
   expect(document.certificate.verdict).toBe('certified');
   expect(document.declined.map(({ condition }) => condition)).not.toContain('profile');
+});
+
+test('a log whose roles all have three members fits on three machines', soak, async () => {
+  // Its proposers take the requests, and share the name `ballots` with its acceptors.
+  const { source } = loadService('counter', overTextbook(3));
+  const { document } = await planOf(source, { machinesMax: 3, rules: [] });
+  expect([document.plan.machines, document.certificate.verdict]).toEqual([3, 'certified']);
+});
+
+const twoServices = `role client external
+role shop sequential {
+  sold(k) :- buy(_, _, k)
+  persist sold
+  ship@d(c, id, k) :~ buy(c, id, k), depot(d)
+}
+role depot sequential {
+  sent(k) :- ship(_, _, k)
+  persist sent
+  ok@c(id) :~ ship(c, id, k), sent(k)
+}
+channel buy(c: client, id: int, k: int): client -> shop
+channel ship(c: client, id: int, k: int): shop -> depot
+channel ok(id: int): depot -> client
+workload {
+  issue buy(me, id, key) to shop until ok(id)
+  keys 100
+}
+replicate all by paxos tolerating 1`;
+
+test('two services are both fused if the limit needs that', soak, async () => {
+  const { source } = checkedOf({ name: 'two.ir', text: twoServices });
+  const { document } = await planOf(source, { machinesMax: 10, rules: [] });
+  expect([document.plan.machines, document.certificate.verdict]).toEqual([10, 'certified']);
 });
 
 const echo = `role client external

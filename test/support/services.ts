@@ -51,3 +51,10 @@ export function withTemplateChange(template: string, from: string, to: string): 
       path.endsWith(`std/${template}.ir`) ? mutated({ name: path, text }, [[from, to]]).text : text,
     );
 }
+
+/** Returns a declaration that replicates over the tutorial's log, with this many proposers. */
+export function overTextbook(proposers: number): string {
+  const textbook = readFileSync(join(root, 'protocols/tutorial/textbook.ir'), 'utf8');
+  const log = textbook.replace('proposers = f + 1', `proposers = ${proposers}`);
+  return `${log}\nreplicate all by textbook tolerating 1`;
+}

@@ -18,5 +18,5 @@ export const fuseBatchers: ServiceRule = serviceRule({
   pattern: '(replicated ?log ?role) => (embedded ?log ?role)',
   theorem:
     'a tick of the fused process has one input, and is a tick of the batcher and a tick of the other role, side by side',
-  fuses: true,
+  fuses: 'batchers',
 });

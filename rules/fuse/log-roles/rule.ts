@@ -17,5 +17,5 @@ export const fuseLogRoles: ServiceRule = serviceRule({
   pattern: 'role[?name] => fused[?name]',
   theorem:
     'a tick of the fused process is a tick of the replica and a tick of the other role, side by side',
-  fuses: true,
+  fuses: 'log roles',
 });

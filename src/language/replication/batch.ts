@@ -11,6 +11,7 @@ import { routeOf, type ServiceDesign } from '../ir/design.ts';
 import { type Expression, int, variable } from '../ir/expression.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
+import { membersOf } from '../ir/size.ts';
 import { INT, type Type } from '../ir/type.ts';
 import { typeOf } from '../ir/typing.ts';
 import type { ServiceParts } from './design.ts';
@@ -57,7 +58,9 @@ export function addBatchedLog(
   const commands: Type = { kind: 'string', packs: layout.type };
   const payload: Type = { kind: 'tuple', items: [INT, INT, INT, INT, commands, INT] };
   const group = addLog(expansion, log, { role, payload, isQualified });
-  const batchersMin = group.tolerated + 1;
+  // Embedded batchers last as long as the entry role, without which the log stops too.
+  const room = design.embedsBatchers ? membersOf(expansion.program, group.entry) : Infinity;
+  const batchersMin = Math.min(group.tolerated + 1, room);
   const batchers = design.embedsBatchers
     ? null
     : expansion.addParameter(camelCase(role, 'batchers'), batchersMin);

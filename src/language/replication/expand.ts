@@ -146,15 +146,19 @@ export function finishExpansion(expansion: Expansion, design: Design = {}): Expa
   const { spans, standIns, tolerated, addressed, carriers, services } = expansion;
   const display = { standIns: [...standIns], tolerated, addressed, carriers };
   const simplified: Program = { ...withoutCapture(simplify(expansion)), display };
-  const fusions = possibleFusions(simplified, {
-    batchers: services
-      .filter(({ role }) => designOf(design, role)?.embedsBatchers)
-      .map(({ entry, batcher }) => ({ host: entry, part: batcher })),
-    logRoles: expansion.logRoles.filter(({ host }) => designOf(design, host)?.isFused),
-  });
-  const whole = numbered(fusions.reduce(withFusion, simplified), spans);
-  const unfused = numbered(simplified, spans).program;
-  return { ...whole, declarations: spans, services, fusions, unfused };
+  const batchers = services
+    .filter(({ role }) => designOf(design, role)?.embedsBatchers)
+    .map(({ entry, batcher }) => ({ host: entry, part: batcher }));
+  const logRoles = expansion.logRoles.filter(({ host }) => designOf(design, host)?.isFused);
+  const claim = (hint: string): string => expansion.claim(hint);
+  const { fusions, unfused } = possibleFusions(simplified, [...batchers, ...logRoles], claim);
+  return {
+    ...numbered(fusions.reduce(withFusion, unfused), spans),
+    unfused: numbered(unfused, spans).program,
+    declarations: spans,
+    services,
+    fusions,
+  };
 }
 
 /** Numbers the clauses of a program as the front end would number its text. */

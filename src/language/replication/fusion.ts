@@ -1,12 +1,15 @@
 /** Fuses the roles that the expansion of a service has added, if the design says so (ADR 51). */
 
 import { defined } from '../../base/assert.ts';
+import { camelCase } from '../../base/unused-name.ts';
 import type { Design } from '../ir/design.ts';
+import { changeRole } from '../ir/edit.ts';
 import { fused } from '../ir/fuse.ts';
 import type { Program, Role } from '../ir/program.ts';
-import { inboundChannels, roleNamed } from '../ir/schema.ts';
+import { roleNamed } from '../ir/schema.ts';
 import { familyOf, membersOf } from '../ir/size.ts';
 import type { ServiceParts } from './design.ts';
+import { mapClause } from './rewrite.ts';
 
 /** Each member of `part` runs in the process of the member of `host` with the same number. */
 export interface Fusion {
@@ -14,20 +17,29 @@ export interface Fusion {
   readonly part: string;
 }
 
-/** Returns the candidates that can be fused, each together with those before it. */
+/**
+ * Returns the candidates that can be fused, each together with those before it. In `unfused`, their
+ * roles are still apart, but share no local name. `claim` returns a name that nothing else has.
+ */
 export function possibleFusions(
   program: Program,
-  candidates: { readonly batchers: readonly Fusion[]; readonly logRoles: readonly Fusion[] },
-): readonly Fusion[] {
-  const logRoles = candidates.logRoles.filter((fusion) => isInternal(program, fusion));
-  const possible: Fusion[] = [];
-  let current = program;
-  for (const fusion of [...candidates.batchers, ...logRoles]) {
-    if (!canFuse(current, fusion)) continue;
-    possible.push(fusion);
-    current = withFusion(current, fusion);
+  candidates: readonly Fusion[],
+  claim: (hint: string) => string,
+): { readonly fusions: readonly Fusion[]; readonly unfused: Program } {
+  const fusions: Fusion[] = [];
+  let unfused = program;
+  for (const fusion of candidates) {
+    const current = fusions.reduce(withFusion, unfused);
+    const [host, part] = rolesOf(current, fusion);
+    const shared = localNames(part).filter((name) => localNames(host).includes(name));
+    // An invariant ranges over all relations of one name, so a new name would change its meaning.
+    if (!haveSameShape(current, host, part) || shared.some((name) => isSpecified(program, name)))
+      continue;
+    const names = new Map(shared.map((name) => [name, claim(camelCase(part.name, name))]));
+    unfused = changeRole(unfused, part.name, (role) => withNames(role, names));
+    fusions.push(fusion);
   }
-  return possible;
+  return { fusions, unfused };
 }
 
 /** The host takes over the part's clients, and is sequential if the part is. */
@@ -62,33 +74,44 @@ export function findMissingFusion(design: Design, outcome: Outcome): string | nu
       return `no batcher fits into the log of \`${role}\`: it must have batches, one group, and no partitions where it takes proposals`;
     }
     if (isFused && logRolesIn(role, outcome).length === 0) {
-      return `no role of the log fits into the processes of \`${role}\`: it must have as many members, no partitions, no messages from clients and no shared relation names, and must not be sequential`;
+      return `no role of the log fits into the processes of \`${role}\`: it must have as many members and no partitions, and no invariant may name a relation that both have`;
     }
   }
   return null;
 }
 
-/** Fusing such a role changes neither the addresses that clients use nor the ticks of the host. */
-function isInternal(program: Program, fusion: Fusion): boolean {
-  const [, part] = rolesOf(program, fusion);
-  const isAddressed = inboundChannels(program, part.name).some(
-    ({ from }) => roleNamed(program, from)?.external,
-  );
-  return !part.sequential && !isAddressed;
-}
-
-function canFuse(program: Program, fusion: Fusion): boolean {
-  const [host, part] = rolesOf(program, fusion);
+function haveSameShape(program: Program, host: Role, part: Role): boolean {
   const isOneProcess =
     part.parts === null && part.of === null && program.roles.every(({ of }) => of !== part.name);
-  const taken = new Set(localNames(host));
   return (
     membersOf(program, part.name) === membersOf(program, host.name) &&
     familyOf(program, part.name) === familyOf(program, host.name) &&
     host.parts === null &&
-    isOneProcess &&
-    localNames(part).every((name) => !taken.has(name))
+    isOneProcess
   );
+}
+
+function isSpecified({ invariants }: Program, relation: string): boolean {
+  return invariants
+    .flatMap(({ body, conclusion }) => [...body, ...conclusion])
+    .some((literal) => 'atom' in literal && literal.atom.relation === relation);
+}
+
+/** Renames relations, tables and timers of a role. */
+function withNames(role: Role, names: ReadonlyMap<string, string>): Role {
+  const relation = (name: string): string => names.get(name) ?? name;
+  const renamed = <T extends { readonly name: string }>(each: T): T => ({
+    ...each,
+    name: relation(each.name),
+  });
+  return {
+    ...role,
+    relations: role.relations.map(renamed),
+    statics: role.statics.map(renamed),
+    timers: role.timers.map(renamed),
+    initial: role.initial.map((fact) => ({ ...fact, relation: relation(fact.relation) })),
+    clauses: role.clauses.map((each) => mapClause(each, { expression: (same) => same, relation })),
+  };
 }
 
 function rolesOf(program: Program, { host, part }: Fusion): readonly [Role, Role] {

@@ -46,8 +46,8 @@ export interface ServiceRuleDefinition {
   readonly keys?: Pick<RefinementRule, 'choose' | 'where' | 'witness'>;
   /** True if the pattern needs the role's reads. */
   readonly needsReads?: true;
-  /** True if the rule puts several roles into one process. */
-  readonly fuses?: true;
+  /** The roles that the rule moves into the processes of another. */
+  readonly fuses?: 'batchers' | 'log roles';
 }
 
 export interface ServiceRule extends ServiceRuleDefinition {
@@ -154,7 +154,7 @@ function termsOf(egraph: EGraph<ServicePayload>, id: ClassId, role: string): Ser
     const fused = fusions.flatMap((node) =>
       terms.map((term) => ({ ...term, isFused: true, nodes: [...term.nodes, node] })),
     );
-    return [...terms, ...fused];
+    return [...terms, ...fused].filter(({ isBatched }) => isBatched || !embedsBatchers);
   });
 }
 

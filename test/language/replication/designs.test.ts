@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { faultNames } from '../../../src/engine/sim/faults.ts';
 import { measureWorkload } from '../../../src/engine/sim/profile/measure-workload.ts';
 import type { Design } from '../../../src/language/ir/design.ts';
@@ -13,7 +13,13 @@ import { roleLoads } from '../../../src/optimizer/extract/component-load.ts';
 import { simulateAndCheck } from '../../../src/tools/api/simulate.ts';
 import { filesUnder, root } from '../../support/files.ts';
 import { checkedOf, shippedSource } from '../../support/protocols.ts';
-import { accountKeys, catalogReads, designed, loadService } from '../../support/services.ts';
+import {
+  accountKeys,
+  catalogReads,
+  designed,
+  loadService,
+  overTextbook,
+} from '../../support/services.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
 
 const logs = {
@@ -70,12 +76,29 @@ for (const [name, design] of Object.entries(fusedDesigns)) {
 test('a group tolerates no more failures than the smallest role of its log', () => {
   const tolerated = (declaration: string) =>
     loadService('accounts', declaration).program.display?.tolerated;
-  const textbook = readFileSync(join(root, 'protocols/tutorial/textbook.ir'), 'utf8');
-  const withOneProposer = textbook.replace('param proposers = f + 1', 'param proposers = 1');
   expect(tolerated(logs.textbook)).toEqual([['bank', 1]]);
-  expect(tolerated(`${withOneProposer}\nreplicate all by textbook tolerating 1`)).toEqual([
-    ['bank', 0],
-  ]);
+  expect(tolerated(overTextbook(1))).toEqual([['bank', 0]]);
+});
+
+describe('a log whose proposers and acceptors both have `ballots`', () => {
+  const wide = overTextbook(3);
+  const fusedOver = (log: string) =>
+    designed(loadService('accounts', log), {
+      bank: { isBatched: false, keys: null, isFused: true },
+    });
+
+  test('is linearizable in one process per member (seed 0)', async () => {
+    const { program, fusions } = fusedOver(wide);
+    expect(fusions.map(({ part }) => part)).toEqual(['proposer', 'acceptor']);
+    const options = { seed: 0, commands: 100, keys: 4, faults: faultNames };
+    const { verdict, linearizable } = await simulateAndCheck(program, options);
+    expect([verdict, linearizable?.kind]).toEqual(['ok', 'linearizable']);
+  });
+
+  test('keeps them apart if an invariant ranges over both', () => {
+    const log = wide.replace('  channel ', '  invariant low: ballots(b) => b >= -1\n  channel ');
+    expect(fusedOver(log).fusions.map(({ part }) => part)).toEqual(['proposer']);
+  });
 });
 
 test('roles of different sizes are not fused', () => {

@@ -17,6 +17,7 @@ import {
   catalogReads,
   designed,
   loadService,
+  overTextbook,
   withTemplateChange,
 } from '../../support/services.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
@@ -86,17 +87,24 @@ test.for(['paxos', 'raft', 'vr'])('batchers inside %s are certified', soak, asyn
 });
 
 test.for([
-  ['nothing changes', '', '', 'certified'],
-  ['the process takes several inputs at once', ' sequential {', ' {', 'failed'],
-  ['a growing batch drops a command', 'concat(b, p)', 'b', 'failed'],
-  ['the batcher may divide by zero', 'n >= batchSize', 'n >= batchSize, 1 / q == 1 / q', 'failed'],
+  ['nothing changes', '', '', /^certified/],
+  ['the process takes several inputs at once', ' sequential {', ' {', /^failed/],
+  ['a full batch is dropped', 'n >= batchSize', 'n > batchSize', /^failed/],
+  // Z3 need not find a model for this one, but must leave its obligation open.
+  ['the batcher may fault', 'n >= batchSize', 'n >= batchSize, 1 / q == 1 / q', /divides by zero/],
 ] as const)('a batcher inside a proposer, where %s', soak, async ([, from, to, expected]) => {
   const { program, unfused } = designed(loadService('accounts'), embedded);
   const text = printProgram(program);
   expect(text).toContain(from);
   const after = programOf({ name: 'plan.ir', text: text.replace(from, to) });
   const fusion = { host: 'proposer', part: 'batcher' };
-  expect((await certifyFusion(unfused, after, fusion, solver)).status).toBe(expected);
+  const { status, problems } = await certifyFusion(unfused, after, fusion, solver);
+  expect(`${status}: ${problems}`).toMatch(expected);
+});
+
+test('one batcher is enough inside the only proposer', soak, async () => {
+  const original = loadService('accounts', overTextbook(1));
+  expect(await certify(original, embedded)).toMatchObject({ status: 'certified', problems: [] });
 });
 
 test('a fusion of roles of different sizes fails', async () => {
