@@ -8,3 +8,8 @@ export function headerLines(columns: readonly string[]): string {
 export function tableLine(cells: readonly (string | number)[]): string {
   return `| ${cells.join(' | ')} |`;
 }
+
+/** Formats a ratio for a cell: `3.90x`. */
+export function times(ratio: number): string {
+  return `${ratio.toFixed(2)}x`;
+}

@@ -36,8 +36,9 @@ function record(count: number): void {
   const runs: Series['runs'][number][] = [];
   while (runs.length < count) {
     const { ratio, verdict, original, optimized, groups, measured } = runOnce();
-    runs.push({ ratio: Number(ratio.capacity.toFixed(2)), verdict });
-    console.log(runs.at(-1), ratio.interval, ...measured.obstacles, ...measured.notes);
+    const obstacles = measured.obstacles.length > 0 && { obstacles: measured.obstacles };
+    runs.push({ ratio: Number(ratio.capacity.toFixed(2)), verdict, ...obstacles });
+    console.log(runs.at(-1), ratio.interval, ...measured.notes);
     // Writing after each run keeps an interrupted series from hiding its results.
     const series: Series = {
       command: args.join(' '),

@@ -17,7 +17,7 @@ import type { Program } from '../src/language/ir/program.ts';
 import { withCountsOf, withDesign } from '../src/language/syntax/load.ts';
 import type { Measured } from '../src/service/measure/comparison.ts';
 import { type LoadedPlan, loadPlan, specificationOf } from '../src/tools/api/load.ts';
-import { headerLines, tableLine } from './markdown-table.ts';
+import { headerLines, tableLine, times } from './markdown-table.ts';
 import { shippedText } from './shipped.ts';
 import { compareSides, programIn } from './side-by-side.ts';
 
@@ -101,7 +101,6 @@ const { ratio, sides, obstacles, notes } = await compareSides(after, options, va
   reference: before,
 });
 
-const times = (factor: number): string => `${factor.toFixed(2)}x`;
 const interval = ratio.interval?.map(times).join(' to ') ?? 'none';
 console.log(
   `The ${subject} has ${times(ratio.capacity)} the capacity (95 % interval: ${interval}).`,

@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { defined } from '../../src/base/assert.ts';
 import { median } from '../../src/service/measure/statistics.ts';
-import { headerLines, tableLine } from '../markdown-table.ts';
+import { headerLines, tableLine, times } from '../markdown-table.ts';
 
 /** Consecutive runs of one command. All figures are the plan's capacity over the original's. */
 export interface Series {
@@ -17,7 +17,12 @@ export interface Series {
   readonly machines?: readonly [original: number, plan: number];
   readonly predicted?: number;
   readonly groups?: number;
-  readonly runs: readonly { readonly ratio: number; readonly verdict: string }[];
+  readonly runs: readonly {
+    readonly ratio: number;
+    readonly verdict: string;
+    /** The reasons for an `inconclusive` verdict. Older runs lack them. */
+    readonly obstacles?: readonly string[];
+  }[];
 }
 
 export const seriesFile: URL = new URL('series.json', import.meta.url);
@@ -26,8 +31,6 @@ export const seriesFile: URL = new URL('series.json', import.meta.url);
 export function recordedSeries(): readonly Series[] {
   return JSON.parse(readFileSync(seriesFile, 'utf8'));
 }
-
-const times = (ratio: number): string => `${ratio.toFixed(2)}x`;
 
 const ratiosOf = ({ runs }: Series): number[] => runs.map(({ ratio }) => ratio);
 

@@ -12,7 +12,7 @@ import { compareWithPublished } from '../cost-model/comparison.ts';
 import { fitCosts } from '../cost-model/fit.ts';
 import { readLoads } from '../cost-model/published.ts';
 import { gainRange } from '../cost-model/ranges.ts';
-import { headerLines, tableLine } from '../markdown-table.ts';
+import { headerLines, tableLine, times } from '../markdown-table.ts';
 import { paxosScope } from '../paxos-scope.ts';
 import { type Case, optimizeText, readSource, shippedText } from '../shipped.ts';
 import { damageTable } from './damage.ts';
@@ -56,7 +56,6 @@ const planOf = memoized(async (protocol: Protocol): Promise<PlanDocument> => {
   return (await optimizeText(protocol, shippedText(protocol.name))).document;
 });
 
-const times = (ratio: number): string => `${ratio.toFixed(2)}x`;
 const grouped = (count: number): string => count.toLocaleString('en-US');
 const gainOf = ({ original, plan }: PlanDocument): string =>
   times(plan.predicted.throughput / original.predicted.throughput);
