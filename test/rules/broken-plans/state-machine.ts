@@ -19,7 +19,7 @@ export const broken: readonly BrokenPlan[] = [
         '$&\n  relation none(c: client)\n  none(c) :- report(c, x), x < 0',
       ],
       [/askTaken\(c\)/g, 'ask(c)'],
-      ['channel ask(c: client): client -> server', '$&Oops'],
+      ['channel ask(c: client): client -> server', '$&Worker'],
     ],
     asks,
     'violated',
