@@ -33,11 +33,18 @@ test('more machines buy more groups, and no plan exceeds its limit', soak, async
   expect(counts).toEqual([1, 3, 7]);
 });
 
-test('a target that the original meets needs no batches or groups', soak, async () => {
-  const { trace, design } = await planOf('accounts', { objective: 'machines', target: 1000 });
-  expect(trace.map(({ rule }) => rule)).toEqual(['fuse/log-roles']);
-  expect(design).toEqual({ bank: { isBatched: false, keys: null, isFused: true } });
-});
+test(
+  'a target that the original meets needs no groups, and no separate batchers',
+  soak,
+  async () => {
+    const { plan, design } = await planOf('accounts', { objective: 'machines', target: 1000 });
+    expect(plan.machines).toBe(5);
+    // Batches cost no machine here, and win the tie with less work.
+    expect(design).toEqual({
+      bank: { isBatched: true, keys: null, embedsBatchers: true, isFused: true },
+    });
+  },
+);
 
 test('reads without once travel in markers, with a certificate', soak, async () => {
   const { trace, design, certificate } = await planOf('catalog');
