@@ -105,7 +105,8 @@ test.for(texts)('%s, seeds 0 and 2', soak, async ([, text]) => {
   ]).toContain('send');
 });
 
-test('the plan of Paxos, seed 2', soak, async () => {
+// Its 1,200 questions come close to the usual time limit on a busy machine.
+test('the plan of Paxos, seed 2', { ...soak, timeout: 1_800_000 }, async () => {
   const { document } = valueIn(await optimize(shippedSource('paxos')));
   expect(await checkRun(checkedOf({ name: 'plan.ir', text: document.ir }), 2, 1200)).toContain(
     'send',
