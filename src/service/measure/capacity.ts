@@ -20,7 +20,12 @@ import { systemClock } from '../wire/sockets.ts';
 import { targetLeader } from './leader-search.ts';
 import type { HistoryVerdict, RetryPolicy } from './load-protocol.ts';
 import { type SystemUnderTest, startSystem, stopSystem } from './system-under-test.ts';
-import { MeasurementFailure, measureWindow, type WindowMetrics } from './window.ts';
+import {
+  MeasurementFailure,
+  measureWindow,
+  type WindowMetrics,
+  type WindowOptions,
+} from './window.ts';
 
 export interface CapacitySettings {
   /** The fraction of a core per process. Null chooses the largest that the machine can give. */
@@ -39,6 +44,8 @@ export interface CapacitySettings {
   readonly budgetMs: number;
   /** True if latency is measured too: with one client, and at several loads below saturation. */
   readonly measuresLatency: boolean;
+  /** True if the programs are not compared with each other, so each serves only its own clients. */
+  readonly areUnrelated?: boolean;
   /** The folder receives the logs and data of each program in a subfolder of its name. */
   readonly deployment: DeploymentOptions;
   /** Returns the options that differ for the program with this name. */
@@ -106,7 +113,7 @@ export async function measureCapacity(
 
 /** After about this many commands, V8 has optimized all code, including that of checkpoints. */
 const warmupCommands = 1_200_000;
-const warmupWindowMs = 2_000;
+const warmupTiming = { rampMs: 0, windowMs: 2_000 };
 /** Code that runs once per batch or per checkpoint gets hot only in windows with few clients. */
 const lightClients = 16;
 const rampMs = 700;
@@ -114,6 +121,7 @@ const rampMs = 700;
 const drainMs = 600;
 const unloadedMs = 1_000;
 const sweepMs = 1_200;
+const sweepTiming = { rampMs, windowMs: sweepMs };
 /** The loads below saturation, as divisors of the number of clients. */
 const sweepDivisors = [64, 16, 4];
 /** Fewer rounds cannot be trimmed, so a single stalled window could decide the verdict. */
@@ -227,7 +235,9 @@ class Run {
       commands: warmupCommands * entryPartitions(program),
       ms: this.#settings.warmupMs * Math.max(1, (sizes.length * at(sizes, index)) / sum(sizes)),
     }));
-    this.#step('warm up', sizes.length * this.#settings.warmupMs);
+    const longestMs = sum(waiting.map(({ ms }) => ms));
+    this.#plannedMs += longestMs - sizes.length * this.#settings.warmupMs;
+    this.#step('warm up', longestMs);
     for (const system of this.systems) await targetLeader(system);
     while (waiting.length > 0) {
       for (const left of waiting) {
@@ -235,7 +245,9 @@ class Run {
         left.commands -= await this.#warmUpOnce(left.index);
         left.ms -= systemClock.now() - began;
       }
-      waiting = waiting.filter(({ commands, ms }) => commands > 0 && ms > 2 * warmupWindowMs);
+      waiting = waiting.filter(
+        ({ commands, ms }) => commands > 0 && ms > 2 * warmupTiming.windowMs,
+      );
     }
     const mute = this.systems.find((_, index) => at(this.trials, index).cold === null);
     if (mute !== undefined) throw new MeasurementFailure(`${mute.name} answered no command`);
@@ -248,9 +260,9 @@ class Run {
     let clients = Math.min(firstClients, this.#settings.clients ?? firstClients);
     if (trial.unthrottled !== null) {
       clients = this.#clientsFor(trial.unthrottled.throughput);
-      await this.#window(system, Math.min(clients, lightClients), 0, warmupWindowMs);
+      await this.#window(system, { clients: Math.min(clients, lightClients), ...warmupTiming });
     }
-    const window = await this.#window(system, clients, 0, warmupWindowMs);
+    const window = await this.#window(system, { clients, ...warmupTiming });
     if (window.commands > 0) trial.cold ??= window;
     trial.unthrottled = window;
     return window.commands;
@@ -259,7 +271,8 @@ class Run {
   async #singleClient(): Promise<void> {
     for (const [index, system] of this.systems.entries()) {
       this.#step(`latency of ${system.name} with one client`, unloadedMs);
-      at(this.trials, index).unloaded = await this.#window(system, 1, 0, unloadedMs);
+      const options = { clients: 1, population: 1, rampMs: 0, windowMs: unloadedMs };
+      at(this.trials, index).unloaded = await this.#window(system, options);
     }
   }
 
@@ -270,7 +283,7 @@ class Run {
   async #lowerShare(index: number): Promise<void> {
     for (let left = correctionsMax; left > 0; left--) {
       const clients = this.#saturatingClients(index);
-      const window = await this.#window(at(this.systems, index), clients, rampMs, sweepMs);
+      const window = await this.#window(at(this.systems, index), { clients, ...sweepTiming });
       const fitting = shareFor(window, this.#host.cores);
       if (window.commands === 0 || !(fitting > 0 && fitting < 0.9 * this.share)) return;
       this.share = fitting;
@@ -305,15 +318,12 @@ class Run {
 
   async #window(
     system: SystemUnderTest,
-    clients: number,
-    rampMs: number,
-    windowMs: number,
-    extensionsMax = 0,
+    options: Omit<WindowOptions, 'machineBusyMs'>,
   ): Promise<WindowMetrics> {
     const { machineBusyMs } = this.#host;
-    this.#population = Math.max(this.#population, clients);
-    const options = { clients, rampMs, windowMs, extensionsMax, machineBusyMs };
-    const window = await measureWindow(system, { ...options, population: this.#population });
+    this.#population = Math.max(this.#population, options.clients);
+    const population = this.#settings.areUnrelated ? options.clients : this.#population;
+    const window = await measureWindow(system, { population, machineBusyMs, ...options });
     // Retries suggest that the leader has changed.
     if (window.retried > 0) await targetLeader(system);
     return window;
@@ -325,7 +335,7 @@ class Run {
         const clients = Math.floor(this.#saturatingClients(index) / divisor);
         this.#step(`latency of ${system.name} at 1/${divisor} of the clients`, rampMs + sweepMs);
         if (clients === 0) continue;
-        at(this.trials, index).sweep.push(await this.#window(system, clients, rampMs, sweepMs));
+        at(this.trials, index).sweep.push(await this.#window(system, { clients, ...sweepTiming }));
       }
     }
   }
@@ -340,8 +350,8 @@ class Run {
       for (const [index, system] of order) {
         this.#step(`round ${round} of ${rounds}: ${system.name}`, this.#roundMs);
         const clients = this.#saturatingClients(index);
-        const window = await this.#window(system, clients, rampMs, windowMs, roundExtensionsMax);
-        at(this.trials, index).windows.push(window);
+        const options = { clients, rampMs, windowMs, extensionsMax: roundExtensionsMax };
+        at(this.trials, index).windows.push(await this.#window(system, options));
       }
       order.reverse();
     }

@@ -44,7 +44,7 @@ export async function observe(
   host: Host,
 ): Promise<readonly Observed[] | null> {
   const named = new Map(programs.map((program) => [`${program.name} program`, program]));
-  const { trials } = await measureCapacity(named, settings, host);
+  const { trials } = await measureCapacity(named, { ...settings, areUnrelated: true }, host);
   if (host.signal.aborted) return null;
   const observed: Observed[] = [];
   for (const [index, program] of programs.entries()) {
