@@ -382,7 +382,10 @@ function adviceFor(
     signal,
     routeClients,
     replicates: request.rules.some(replicates),
-    scalable: new Set([...variants.flatMap(scalableRoles), ...hostsOfBatchers(best.variant)]),
+    scalable: new Set([
+      ...variants.flatMap(scalableRoles),
+      ...hostsOfBatchers(best.variant.checked),
+    ]),
   };
   return advise({ ...best, ...options, checked, profile, solver, load, planOf });
 }

@@ -29,7 +29,7 @@ import {
 } from './rewrite/services.ts';
 
 export interface Variant extends Measured {
-  readonly checked: Checked;
+  readonly checked: Checked | Designed;
   readonly profile: MeasuredLoad;
   /** One term for each service. */
   readonly terms: readonly ServiceTerm[];
@@ -119,7 +119,11 @@ export async function variantsOf(
   return { variants, declined };
 }
 
-/** Returns the last variant without groups, and the last of all. */
+/**
+ * Returns the last variant without groups, and the last of all. Embedding batchers takes a new
+ * profile, so it is tried only where every service has the rewrites that help it. A service with
+ * groups cannot embed its batchers, but another service beside it can.
+ */
 function mostRewritten(variants: readonly Variant[]): ReadonlySet<Variant> {
   const withoutGroups = variants.filter(({ terms }) => terms.every(({ keys }) => keys === null));
   return new Set([...withoutGroups.slice(-1), ...variants.slice(-1)]);
@@ -151,9 +155,12 @@ export function scalableRoles({ program, counts = [] }: Variant): readonly strin
 }
 
 /** Returns the roles that also run batchers. Batchers on further machines would relieve them. */
-export function hostsOfBatchers({ program, terms }: Variant): readonly string[] {
-  if (!terms.some(({ embedsBatchers }) => embedsBatchers)) return [];
-  return program.workload?.commands.flatMap(({ to, toAny }) => (toAny ? [to] : [])) ?? [];
+export function hostsOfBatchers(expanded: Checked | Designed): readonly string[] {
+  if (!('fusions' in expanded)) return [];
+  const hostOf = new Map(expanded.fusions.map(({ part, host }) => [part, host]));
+  const entries = expanded.services.flatMap(({ batcher }) => hostOf.get(batcher) ?? []);
+  // An entry role may itself run in the replicas.
+  return entries.map((entry) => hostOf.get(entry) ?? entry);
 }
 
 /** Returns the batchers of all variants, with the number of them that must be on different machines. */

@@ -2,7 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { type OptimizeOptions, optimize, type PlanDocument } from '../../src/index.ts';
-import { catalogReads, loadService } from '../support/services.ts';
+import { hostsOfBatchers } from '../../src/optimizer/variants.ts';
+import { catalogReads, designed, loadService, overTextbook } from '../support/services.ts';
 import { soak } from '../support/tiers.ts';
 
 async function planOf(name: string, options: OptimizeOptions = {}): Promise<PlanDocument> {
@@ -37,7 +38,10 @@ test(
   'a target that the original meets needs no groups, and no separate batchers',
   soak,
   async () => {
-    const { plan, design } = await planOf('accounts', { objective: 'machines', target: 1000 });
+    const options = { objective: 'machines', target: 1000 } as const;
+    const { plan, design, trace } = await planOf('accounts', options);
+    const rules = ['batch/commands', 'fuse/batchers', 'fuse/log-roles'];
+    expect(trace.map(({ rule }) => rule)).toEqual(rules);
     expect(plan.machines).toBe(5);
     // Batches cost no machine here, and win the tie with less work.
     expect(design).toEqual({
@@ -56,4 +60,14 @@ test('reads without once travel in markers, with a certificate', soak, async () 
 test('a read that is once is declined, with the remedy', soak, async () => {
   const { declined } = await planOf('store');
   expect(declined.find(({ rule }) => rule === 'read/markers')?.reason).toContain('Remove `once`');
+});
+
+test('the host of a batcher is found through every fusion', () => {
+  const service = loadService('accounts', overTextbook(3));
+  const apart = { isBatched: true, keys: null };
+  const embedded = { ...apart, embedsBatchers: true } as const;
+  const designs = [apart, embedded, { ...embedded, isFused: true } as const];
+  const hosts = designs.map((bank) => hostsOfBatchers(designed(service, { bank })));
+  expect(hosts).toEqual([[], ['proposer'], ['bank']]);
+  expect(hostsOfBatchers(service)).toEqual([]);
 });
