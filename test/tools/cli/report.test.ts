@@ -41,7 +41,7 @@ const summary = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
   + worker  2          internal messages  split from server, partitioned by x
   ~ store   3 x 2      internal messages  partitioned by x
   = log     1          unchanged
-  - old     1          fused              runs in another role
+  - old     0          fused              runs in another role
 
                original       plan
   throughput   1.00 k/s   2.50 k/s   bottleneck: server -> worker
@@ -62,7 +62,7 @@ const details = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
   + worker  2          internal messages  split from server, partitioned by x
   ~ store   3 x 2      internal messages  partitioned by x
   = log     1          unchanged
-  - old     1          fused              runs in another role
+  - old     0          fused              runs in another role
 
   ~ server   1            keeps its address                          step 1
       moves 1 clause to worker: c

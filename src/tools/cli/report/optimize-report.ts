@@ -146,7 +146,7 @@ const channelColumnsMin = 20;
 function roleTable(document: PlanDocument, { style, columns }: Stream): readonly string[] {
   const roles = roleChanges(document).map((change) => ({
     name: `${markOf(change, style)} ${truncate(changedRole(change).name, Math.floor(columns / 3))}`,
-    size: sizeOf(changedRole(change)),
+    size: change.kind === 'removed' ? '0' : sizeOf(change.role),
     ...describeRole(change, document),
   }));
   const head = ['  role', 'processes', 'what it does', ''] as const;
