@@ -11,6 +11,12 @@ import { WireFault } from './wire-fault.ts';
 
 const emptyBuffer = Buffer.alloc(0);
 
+/**
+ * A reassembly buffer up to this size is used again. Most batches span chunks, and a new buffer for
+ * each is external memory, whose growth makes V8 start full collections.
+ */
+const keptBytesMax = 1 << 18;
+
 export class FrameReader {
   readonly #reader = new ByteReader();
   /** The first `#buffered` bytes are the start of an incomplete frame. */
@@ -38,7 +44,7 @@ export class FrameReader {
 
   /**
    * Calls `onFrame` for each complete frame, with a reader limited to its payload. Stops early if
-   * `onFrame` returns false. Throws `WireFault`.
+   * `onFrame` returns false. The payload is valid only during that call. Throws `WireFault`.
    */
   push(chunk: Buffer, onFrame: (tag: number, payload: ByteReader) => boolean): void {
     if (this.#buffered === 0) {
@@ -48,7 +54,7 @@ export class FrameReader {
     this.#append(chunk);
     if (this.#buffered < this.#needed) return;
     const whole = this.#buffer.subarray(0, this.#buffered);
-    this.#buffer = emptyBuffer;
+    if (this.#buffer.length > keptBytesMax) this.#buffer = emptyBuffer;
     this.#buffered = 0;
     this.#split(whole, onFrame);
   }

@@ -9,12 +9,12 @@ import { EncodeFault, WireFault } from '../../../src/service/wire/wire-fault.ts'
 
 const bytesMax = 1000;
 
-function framesOf(payloads: readonly Uint8Array[]): Buffer {
+function framesOf(payloads: readonly Uint8Array[], frameBytes = bytesMax): Buffer {
   const writer = new ByteWriter();
   for (const [tag, payload] of payloads.entries()) {
     const start = writer.beginFrame(tag);
     writer.raw(payload);
-    writer.endFrame(start, bytesMax);
+    writer.endFrame(start, frameBytes);
   }
   return Buffer.from(writer.written());
 }
@@ -103,4 +103,21 @@ test('an oversized message is neither sent nor received', () => {
   expect(writer.at).toBe(0);
   write(99);
   expect(() => new FrameReader(10, 100).push(writer.written(), () => true)).toThrow('frame-length');
+});
+
+test.for([
+  { size: 1 << 16, buffers: 1 },
+  { size: 1 << 20, buffers: 3 },
+])('three split frames of $size bytes are read from $buffers buffers', ({ size, buffers }) => {
+  const bytes = framesOf([new Uint8Array(size)], 2 * size);
+  const reader = new FrameReader(bytes.length);
+  const used = new Set<ArrayBufferLike>();
+  const chunks = [bytes.subarray(0, 100), bytes.subarray(100)];
+  for (const chunk of [...chunks, ...chunks, ...chunks]) {
+    reader.push(chunk, (_, payload) => {
+      used.add(payload.bytes.buffer);
+      return true;
+    });
+  }
+  expect([reader.frames, used.size]).toEqual([3, buffers]);
 });

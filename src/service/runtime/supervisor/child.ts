@@ -39,7 +39,9 @@ export const collectorFlags: readonly string[] = [
   '--single-threaded-gc',
   // Start-up leaves little garbage, so full collections during and after it would be wasted.
   '--initial-old-space-size=64',
-  '--no-memory-reducer-for-small-heaps',
+  // The reducer compacts the heap about 100 s after a full collection, and discards optimized code.
+  // Replicas have the same history, so they would all pause at once.
+  '--no-memory-reducer',
 ];
 
 export class NodeChild {
