@@ -84,7 +84,7 @@ const { values, positionals } = parseArgs({
   options: {
     rounds: { type: 'string', default: '12' },
     seconds: { type: 'string', default: '3' },
-    // The sides divide this by their processes, and a single server must get warm too.
+    // An upper limit. A side ends its warm-up once it has answered enough commands.
     warmup: { type: 'string', default: '100' },
   },
 });

@@ -22,6 +22,8 @@ export interface Series {
     readonly verdict: string;
     /** The reasons for an `inconclusive` verdict. Older runs lack them. */
     readonly obstacles?: readonly string[];
+    /** The part of the machine's time that a hypervisor took. Older runs lack it. */
+    readonly stealPercent?: number;
   }[];
 }
 
