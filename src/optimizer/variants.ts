@@ -156,6 +156,7 @@ export function scalableRoles({ program, counts = [] }: Variant): readonly strin
 
 /** Returns the roles that also run batchers. Batchers on further machines would relieve them. */
 export function hostsOfBatchers(expanded: Checked | Designed): readonly string[] {
+  // Only a rewritten program has a design, and the original has no batchers.
   if (!('fusions' in expanded)) return [];
   const hostOf = new Map(expanded.fusions.map(({ part, host }) => [part, host]));
   const entries = expanded.services.flatMap(({ batcher }) => hostOf.get(batcher) ?? []);

@@ -73,7 +73,7 @@ const details = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
   ~ store    3 -> 3 x 2   partition/co-hashing
       key   x   (3 members, 2 partitions each)
   = log      1            unchanged
-  - old      1
+  - old      1 -> 0       fused
 
   1 role added, 2 changed, 1 removed, 1 unchanged; machines 6 -> 10
 

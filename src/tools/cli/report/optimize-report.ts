@@ -33,7 +33,7 @@ import {
   tally,
   textOf,
 } from './common.ts';
-import { markOf, originText, planDiff, sizeOf } from './plan-diff.ts';
+import { markOf, originText, planDiff, plannedSizeOf, sizeOf } from './plan-diff.ts';
 
 export interface ReportContext {
   readonly file: string;
@@ -146,7 +146,7 @@ const channelColumnsMin = 20;
 function roleTable(document: PlanDocument, { style, columns }: Stream): readonly string[] {
   const roles = roleChanges(document).map((change) => ({
     name: `${markOf(change, style)} ${truncate(changedRole(change).name, Math.floor(columns / 3))}`,
-    size: change.kind === 'removed' ? '0' : sizeOf(change.role),
+    size: plannedSizeOf(change),
     ...describeRole(change, document),
   }));
   const head = ['  role', 'processes', 'what it does', ''] as const;

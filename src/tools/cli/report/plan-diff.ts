@@ -37,6 +37,11 @@ export function sizeOf(role: Pick<PlanRole, 'instances' | 'of' | 'groups'>): str
   return factors.join(' x ') || '1';
 }
 
+/** Formats a role's process count in the plan. A fused role has no process of its own. */
+export function plannedSizeOf(change: RoleChange): string {
+  return change.kind === 'removed' ? '0' : sizeOf(change.role);
+}
+
 /** Says where a new role comes from. Only a batcher is no component of another role. */
 export function originText({ name, origin }: PlanRole): string {
   return name === origin ? 'added' : `split from ${origin}`;
@@ -54,17 +59,19 @@ export function markOf(change: RoleChange, style: Style): string {
 }
 
 function headOf(change: RoleChange, document: PlanDocument): readonly string[] {
-  if (change.kind === 'removed') return [change.before.name, sizeOf(change.before), '', ''];
+  const after = plannedSizeOf(change);
+  if (change.kind === 'removed') {
+    return [change.before.name, `${sizeOf(change.before)} -> ${after}`, 'fused', ''];
+  }
   const { role } = change;
   const steps = stepsOf(role, document);
   const where =
     steps.length === 0 ? '' : `${steps.length === 1 ? 'step' : 'steps'} ${steps.join(', ')}`;
-  if (change.kind === 'kept') return [role.name, sizeOf(role), 'unchanged', ''];
+  if (change.kind === 'kept') return [role.name, after, 'unchanged', ''];
   if (change.kind === 'new') {
-    return [role.name, sizeOf(role), `${originText(role)} by ${role.by}`, where];
+    return [role.name, after, `${originText(role)} by ${role.by}`, where];
   }
   const before = sizeOf(change.before);
-  const after = sizeOf(role);
   const size = before === after ? after : `${before} -> ${after}`;
   const by = role.by === 'original' ? 'keeps its address' : role.by;
   return [role.name, size, by, where];
