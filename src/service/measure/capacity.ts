@@ -145,6 +145,8 @@ const clientsMax = 4096;
 /** A client abandons a request once both the real and the slowed clock have advanced this far. */
 const timeoutMs = { real: 20_000, slowed: 3_000 };
 
+type WindowTiming = Pick<WindowOptions, 'rampMs' | 'windowMs' | 'extensionsMax'>;
+
 class Run {
   readonly systems: SystemUnderTest[] = [];
   readonly trials: readonly Trial[];
@@ -157,6 +159,8 @@ class Run {
   #plannedMs: number;
   /** The most clients of any window so far. State may grow with them, so all programs serve them all. */
   #population = 1;
+  /** Each program's highest commands per CPU second of its busiest process, since it was warm. */
+  readonly #capacities: number[] = [];
 
   constructor(programs: ReadonlyMap<string, Program>, settings: CapacitySettings, host: Host) {
     this.#programs = programs;
@@ -265,6 +269,7 @@ class Run {
     const window = await this.#window(system, { clients, ...warmupTiming });
     if (window.commands > 0) trial.cold ??= window;
     trial.unthrottled = window;
+    this.#capacities[index] = capacityIn(window);
     return window.commands;
   }
 
@@ -282,8 +287,7 @@ class Run {
    */
   async #lowerShare(index: number): Promise<void> {
     for (let left = correctionsMax; left > 0; left--) {
-      const clients = this.#saturatingClients(index);
-      const window = await this.#window(at(this.systems, index), { clients, ...sweepTiming });
+      const window = await this.#saturate(index, sweepTiming);
       const fitting = shareFor(window, this.#host.cores);
       if (window.commands === 0 || !(fitting > 0 && fitting < 0.9 * this.share)) return;
       this.share = fitting;
@@ -299,8 +303,18 @@ class Run {
   }
 
   #saturatingClients(index: number): number {
-    const { throughput = 0, busiestCores = 1 } = at(this.trials, index).unthrottled ?? {};
-    return this.#clientsFor((throughput * this.share) / busiestCores);
+    return this.#clientsFor(at(this.#capacities, index) * this.share);
+  }
+
+  /**
+   * Measures a throttled window at saturation, and lets it raise the clients of the next one. With
+   * too few clients, a process spends its whole share on small batches, and only looks saturated.
+   */
+  async #saturate(index: number, timing: WindowTiming): Promise<WindowMetrics> {
+    const clients = this.#saturatingClients(index);
+    const window = await this.#window(at(this.systems, index), { clients, ...timing });
+    this.#capacities[index] = Math.max(at(this.#capacities, index), capacityIn(window));
+    return window;
   }
 
   #throttle(system: SystemUnderTest): void {
@@ -349,9 +363,8 @@ class Run {
       if (round > roundsMin && endMs > budgetMs) return;
       for (const [index, system] of order) {
         this.#step(`round ${round} of ${rounds}: ${system.name}`, this.#roundMs);
-        const clients = this.#saturatingClients(index);
-        const options = { clients, rampMs, windowMs, extensionsMax: roundExtensionsMax };
-        at(this.trials, index).windows.push(await this.#window(system, options));
+        const timing = { rampMs, windowMs, extensionsMax: roundExtensionsMax };
+        at(this.trials, index).windows.push(await this.#saturate(index, timing));
       }
       order.reverse();
     }
@@ -367,6 +380,11 @@ class Run {
     if (history === null) throw new MeasurementFailure(load.failure ?? 'the check failed');
     at(this.trials, index).history = history;
   }
+}
+
+/** Returns the commands per CPU second of the busiest process, or 0 if no process has reported. */
+function capacityIn({ throughput, busiestCores }: WindowMetrics): number {
+  return busiestCores > 0 ? throughput / busiestCores : 0;
 }
 
 /** Returns the number of partitions or groups among which the commands are divided. */

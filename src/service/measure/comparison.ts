@@ -89,7 +89,7 @@ export function compare({ trials, share }: CapacityRun, cores: number): Comparis
   const whyUnclear =
     interval === null
       ? 'one round gives no interval'
-      : 'the rounds differ too much; use more --repeats or a quieter machine';
+      : 'the rounds differ too much; try more --repeats, a longer --duration or a quieter machine';
   const isUsable = interval?.every(Number.isFinite) === true;
   return {
     verdict,
