@@ -5,6 +5,7 @@ import { faultNames } from '../../../src/engine/sim/faults.ts';
 import { defaultSimulationOptions, simulate } from '../../../src/engine/sim/simulate.ts';
 import { checkSimulatedHistory } from '../../../src/engine/verify/random/observed-history.ts';
 import { shipped } from '../../support/protocols.ts';
+import { designed, loadService, withTemplateChange } from '../../support/services.ts';
 import { soak } from '../../support/tiers.ts';
 
 const turnSlots = 16;
@@ -37,6 +38,28 @@ test('under load, one replica answers a slot and saves after its turn (seed 0)',
   expect([...answers.values()].filter(({ length }) => length === 1).length).toBeGreaterThan(50);
   expect(checkpoints.length).toBeGreaterThan(9);
   for (const [member, slot] of checkpoints) expect(turnOf(slot)).toBe((member + 1) % 3);
+});
+
+test('replicas of a batched log seldom answer for one whose report is late (seed 0)', () => {
+  const read = withTemplateChange('replica', 'batchedTurnSlots = 1024', 'batchedTurnSlots = 16');
+  const service = loadService('store', 'replicate all tolerating 1', read);
+  const batched = designed(service, { store: { isBatched: true, keys: null } });
+  const counted = { first: 200, slots: 600 };
+  let answers = 0;
+  simulate(batched.program, {
+    ...defaultSimulationOptions,
+    clients: 1,
+    commands: counted.first + counted.slots,
+    onTick: ({ role, code }, machine) => {
+      if (role !== 'store') return;
+      const facts = (name: string) => machine.facts(code.names.indexOf(name));
+      const isCounted = facts('execute').some(([, slot]) => Number(slot) >= counted.first);
+      if (isCounted && facts('silent').length === 0) answers += 1;
+    },
+  });
+  expect(answers / counted.slots).toBeGreaterThanOrEqual(1);
+  // Evidence that lasts for only one report gives 1.75 answers per command.
+  expect(answers / counted.slots).toBeLessThan(1.4);
 });
 
 test.each([0, 1, 2])('short turns answer all commands under faults (seed %i)', soak, (seed) => {
