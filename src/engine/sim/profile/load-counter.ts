@@ -117,11 +117,17 @@ export class LoadCounter {
   }
 }
 
-/** A rough measure of work, messages plus derived facts. It suffices to find a role's leader. */
+/** About this many bytes take as long as a message. The leader of a batched log mostly moves bytes. */
+const bytesPerMessage = 50;
+
+/** A rough measure of work: messages, bytes and derived facts. It suffices to find a role's leader. */
 function workOf(load: RoleLoad): number {
   const flows = [...Object.values(load.received), ...Object.values(load.sent)];
   const derived = Object.values(load.derived).reduce((sum, count) => sum + count, 0);
-  return flows.reduce((sum, { messages }) => sum + messages, derived);
+  return flows.reduce(
+    (sum, { messages, bytes }) => sum + messages + bytes / bytesPerMessage,
+    derived,
+  );
 }
 
 function addTo(sums: Map<string, TrafficTotal>, name: string, { messages, bytes }: Traffic): void {
