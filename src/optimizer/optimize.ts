@@ -25,6 +25,7 @@ import {
   measureWorkload,
 } from '../engine/sim/profile/measure-workload.ts';
 import type { MeasuredLoad } from '../engine/sim/profile/profiler.ts';
+import { verify } from '../engine/verify/verify.ts';
 import { withParameters } from '../language/ir/constant.ts';
 import type { Program } from '../language/ir/program.ts';
 import { machinesOf } from '../language/ir/size.ts';
@@ -66,7 +67,7 @@ import type { PlanRoot, PlanTable } from './extract/plan-table.ts';
 import { checkedPrediction } from './extract/predict.ts';
 import { bestReplicaCount } from './extract/replica-count.ts';
 import { checkLaws } from './lattice/check.ts';
-import { findRefutation } from './refute.ts';
+import { findRefutation, type Verifier } from './refute.ts';
 import type { Rule } from './rewrite/rule.ts';
 import {
   type Application,
@@ -288,7 +289,7 @@ async function bestCheckedPlan(
     const stop = trace.length === 0 ? undefined : signal;
     const links = linksOf(best.document);
     const results = await Promise.all(links.map((link) => certifyLink(link, solver, stop)));
-    if (excludeRefused(best, { links, results }, exclusions, given)) continue;
+    if (await excludeRefused(best, { links, results }, exclusions, given)) continue;
     if (exclusions.closeDoubts(best.saturated)) continue;
 
     const { after } = at(links, links.length - 1);
@@ -317,12 +318,14 @@ async function bestCheckedPlan(
 }
 
 /** Excludes the steps of a plan that the checker has refused. Returns true if there were any. */
-function excludeRefused(
+async function excludeRefused(
   { document, refinements }: Candidate,
   { links, results }: { links: readonly Link[]; results: readonly StepCertificate[] },
   exclusions: Exclusions,
   { allowUncertified, functions }: OptimizeRequest,
-): boolean {
+): Promise<boolean> {
+  const verifier: Verifier = async (original, plan, options) =>
+    verify(original, plan, { ...options, functions }).counterexample;
   let isAnyRefused = false;
   for (const [index, step] of document.trace.entries()) {
     const { status, problems } = at(results, index);
@@ -334,7 +337,8 @@ function excludeRefused(
       continue;
     }
     if (status === 'certified' || (status === 'uncertified' && allowUncertified)) continue;
-    const refutation = status === 'failed' ? findRefutation(at(links, index), functions) : null;
+    const refutation =
+      status === 'failed' ? await findRefutation(at(links, index), verifier) : null;
     const record = {
       rule: step.rule,
       at: step.at,

@@ -4,13 +4,16 @@
  * a run does.
  */
 
-import type { ExternalFunctions } from '../engine/exec/functions.ts';
-import { defaultScope } from '../engine/verify/model/scope.ts';
-import { defaultVerifyOptions, verify } from '../engine/verify/verify.ts';
+import type { Counterexample } from '../engine/verify/counterexample.ts';
+import { defaultScope, type Scope } from '../engine/verify/model/scope.ts';
+import { defaultVerifyOptions, type VerifyOptions } from '../engine/verify/verify.ts';
+import type { Program } from '../language/ir/program.ts';
 import type { Link } from '../proof/certify/chain.ts';
 
+type Bounds = VerifyOptions & { readonly scope: Scope };
+
 /** A small part of the default bounds of `verify`, which takes seconds. */
-const bounds = {
+const bounds: Bounds = {
   ...defaultVerifyOptions,
   scope: { ...defaultScope, statesMax: 3000, originalStepsMax: 100_000 },
   seeds: 6,
@@ -18,22 +21,20 @@ const bounds = {
   comparedCommands: 20,
 };
 
+/** Runs `verify`, in this process or in another. Returns the violation that it found, if any. */
+export type Verifier = (
+  original: Program,
+  plan: Program,
+  options: Bounds,
+) => Promise<Pick<Counterexample, 'kind' | 'claim' | 'culprit'> | null>;
+
 /** Says why a step is wrong, or returns null if a brief search finds no run that shows it. */
-export function findRefutation(link: Link, functions: ExternalFunctions): string | null {
+export async function findRefutation(link: Link, verify: Verifier): Promise<string | null> {
   const { before, after, original, isDesign } = link;
   if (after.kind === 'err') return 'It yields no program.';
   if (before.kind === 'err') return null;
   const specification = isDesign && original ? original.specification : before.value;
-  try {
-    const { verdict, counterexample } = verify(specification, after.value, {
-      ...bounds,
-      functions,
-    });
-    return verdict !== 'unknown' && counterexample?.culprit === 'plan'
-      ? counterexample.claim
-      : null;
-  } catch {
-    // An edited text may have other client channels, and an external function may be missing.
-    return null;
-  }
+  // An edited text may have other client channels, and an external function may be missing.
+  const found = await verify(specification, after.value, bounds).catch(() => null);
+  return found?.culprit === 'plan' && found.kind !== 'unknown' ? found.claim : null;
 }

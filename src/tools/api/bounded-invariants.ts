@@ -59,7 +59,7 @@ export async function modelCheckInvariants(
     const subject = { ...program, invariants: remaining };
     const outcome = await verifyInWorkers(
       { original: subject, plan: subject, options, modelCheck: true, functionsFile: null },
-      { workers: 1, functions: {}, signal, onProgress: () => undefined },
+      { workers: 1, signal, onProgress: () => undefined },
     );
     const result = outcome.kind === 'finished' ? outcome.result : null;
     const report = result?.exhaustive ?? null;

@@ -4,12 +4,12 @@
  */
 
 import { at } from '../../base/assert.ts';
-import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
-import { findRefutation } from '../../optimizer/refute.ts';
+import { findRefutation, type Verifier } from '../../optimizer/refute.ts';
 import { findEdit, linksOf, unrecordedAssumptions } from '../../proof/certify/chain.ts';
 import type { StepCertificate } from '../../proof/certify/proof.ts';
 import { type CheckedLink, checkLink, type ProofOptions, type Proofs, proofsOf } from './proofs.ts';
+import { verifyInWorkers } from './verify-pool.ts';
 import { withSolver } from './with-solver.ts';
 
 /** The result for one step, as listed in `prove --json`. */
@@ -32,11 +32,14 @@ export interface PlanProofs extends Proofs, Pick<PlanDocument, 'brokenDependenci
   readonly assumptions: readonly string[];
 }
 
-/** Checks every link of a plan with a new solver. `functions` serve the runs that refute a step. */
+/** The longest search for a run that refutes a step. */
+const refutationMs = 30_000;
+
+/** Checks every link of a plan with a new solver. `functionsFile` serves the runs that refute a step. */
 export async function planProofs(
   document: PlanDocument,
   options: ProofOptions,
-  functions: ExternalFunctions = {},
+  functionsFile: string | null = null,
 ): Promise<PlanProofs> {
   const edit = findEdit(document);
   if (edit !== null) {
@@ -57,19 +60,21 @@ export async function planProofs(
   });
   const mismatches = options.signal.aborted ? [] : unrecordedAssumptions(document, links);
   const assumptions = [...certificate.assumptions, ...links.flatMap((each) => each.assumptions)];
-  const steps = links.map(({ rule, status, checks, problems, elapsedMs }, index): CheckedStep => {
+  const verifier = workerVerifier(functionsFile, options.signal);
+  const steps: CheckedStep[] = [];
+  for (const [index, { rule, status, checks, problems, elapsedMs }] of links.entries()) {
     const isSuspect = status === 'failed' && !options.signal.aborted;
-    const refutation = isSuspect ? findRefutation(at(chain, index), functions) : null;
+    const refutation = isSuspect ? await findRefutation(at(chain, index), verifier) : null;
     const unrefuted = status === 'certified' ? status : 'uncertified';
-    return {
+    steps.push({
       step: first + index,
       rule,
       status: refutation === null ? unrefuted : 'refuted',
       queries: checks.length,
       problems: refutation === null ? problems : [refutation, ...problems],
       ...(elapsedMs === undefined ? {} : { elapsedMs }),
-    };
-  });
+    });
+  }
   const isRefuted = mismatches.length > 0 || steps.some(({ status }) => status === 'refuted');
   return {
     ...proofsOf(links),
@@ -78,5 +83,23 @@ export async function planProofs(
     mismatches,
     assumptions: [...new Set(assumptions)],
     ...(brokenDependencies === undefined ? {} : { brokenDependencies }),
+  };
+}
+
+/**
+ * The bounds of a search count states, but a single tick of an edited plan may take any time and
+ * memory. Only another process can be stopped then.
+ */
+function workerVerifier(functionsFile: string | null, byUser: AbortSignal): Verifier {
+  return async (original, plan, options) => {
+    const limit = new AbortController();
+    const timer = setTimeout(() => limit.abort(), refutationMs);
+    const signal = AbortSignal.any([byUser, limit.signal]);
+    const outcome = await verifyInWorkers(
+      { original, plan, options, modelCheck: true, functionsFile },
+      { workers: 2, signal, onProgress: () => undefined },
+    ).finally(() => clearTimeout(timer));
+    if (outcome.kind === 'died') return null;
+    return outcome.kind === 'finished' ? outcome.result.counterexample : outcome.found;
   };
 }

@@ -8,7 +8,7 @@ import { defined } from '../../base/assert.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import type { Counterexample } from '../../engine/verify/counterexample.ts';
 import { randomCounterexample } from '../../engine/verify/random/random-counterexample.ts';
-import type { RandomTask } from '../../engine/verify/random/random-run.ts';
+import type { RandomFinding, RandomTask } from '../../engine/verify/random/random-run.ts';
 import {
   mergeOutcomes,
   randomTasks,
@@ -25,8 +25,14 @@ import {
 
 export type PoolOutcome =
   | { readonly kind: 'finished'; readonly result: VerificationResult }
-  /** The signal aborted verification. `result` covers the work done until then. */
-  | { readonly kind: 'stopped'; readonly result: VerificationResult }
+  /** The signal aborted verification. */
+  | {
+      readonly kind: 'stopped';
+      /** The violation that was found until then, if any. */
+      readonly found: RandomFinding | Counterexample | null;
+      /** Covers the work done. It replays a violation in this process, which may take any time. */
+      readonly resultSoFar: (functions: ExternalFunctions) => VerificationResult;
+    }
   /** A worker died, for example from lack of memory. `how` is its signal or exit status. */
   | { readonly kind: 'died'; readonly how: string };
 
@@ -45,7 +51,6 @@ export interface VerifyProgress {
 export interface PoolOptions {
   /** The maximum number of worker processes to start. */
   readonly workers: number;
-  readonly functions: ExternalFunctions;
   readonly signal: AbortSignal;
   readonly onProgress: (progress: VerifyProgress) => void;
 }
@@ -110,7 +115,15 @@ class WorkerPool {
   }
 
   readonly #stop = (): void => {
-    this.#finish({ kind: 'stopped', result: this.#result() });
+    const { original, plan } = this.#request;
+    const finding = this.#merged().found?.finding ?? null;
+    const resultSoFar = (functions: ExternalFunctions): VerificationResult => {
+      if (this.#isShrunk || finding === null) return this.#result(this.#counterexample);
+      // Shrinking has not finished, so the violation is shown as it was found.
+      return this.#result(randomCounterexample({ original, plan, functions }, finding));
+    };
+    const found = finding ?? this.#search?.counterexample ?? null;
+    this.#finish({ kind: 'stopped', found, resultSoFar });
   };
 
   #onReply(at: number, reply: WorkerReply): void {
@@ -159,7 +172,7 @@ class WorkerPool {
       const index = this.#nextRun++;
       worker.send({ kind: 'run', index, task: defined(this.#tasks[index], 'a task of the list') });
     } else if (!needsSearch && this.#areRunsDone() && (found === undefined || this.#isShrunk)) {
-      this.#finish({ kind: 'finished', result: this.#result() });
+      this.#finish({ kind: 'finished', result: this.#result(this.#counterexample) });
     }
   }
 
@@ -171,18 +184,15 @@ class WorkerPool {
     return true;
   }
 
-  #result(): VerificationResult {
-    const { original, plan } = this.#request;
+  #merged(): ReturnType<typeof mergeOutcomes> {
     const done = this.#outcomes.filter((each) => each !== undefined);
-    const merged = mergeOutcomes(plan, done);
-    const found = merged.found?.finding ?? null;
-    const subject = { original, plan, functions: this.#options.functions };
-    let shown = this.#counterexample;
-    // If shrinking has not finished, the violation is shown as it was found.
-    if (shown === null && found !== null && !this.#isOver)
-      shown = randomCounterexample(subject, found);
-    const { seeds, comparedSeeds } = this.#request.options;
-    const random = seeds + comparedSeeds === 0 ? null : { report: merged.report, shown };
+    return mergeOutcomes(this.#request.plan, done);
+  }
+
+  #result(shown: Counterexample | null): VerificationResult {
+    const { original, options } = this.#request;
+    const hasRuns = options.seeds + options.comparedSeeds > 0;
+    const random = hasRuns ? { report: this.#merged().report, shown } : null;
     return combineResults(original, this.#search, random);
   }
 

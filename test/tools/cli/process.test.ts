@@ -1,6 +1,7 @@
 /** Behaviour that needs a real process: stdin, closed pipes, signals and verification workers. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { digestOf } from '../../../src/proof/certify/chain.ts';
 import { shippedSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { expectOneScreen, freshFolder, runProcess } from './support.ts';
@@ -51,7 +52,8 @@ test.each([
   expect(['interrupted', 'saturated']).toContain(JSON.parse(ran.out).search.stop);
 });
 
-test('SIGTERM ends a function that never returns', soak, async () => {
+/** Writes `echo.ir`, and its function, which prints `looping` and never returns. */
+function writeLoopingProgram(): void {
   freshFolder();
   const text = `function echo(x: int): int extern
     role client external
@@ -65,11 +67,40 @@ test('SIGTERM ends a function that never returns', soak, async () => {
     `import { writeSync } from 'node:fs';
     export function echo() { writeSync(2, 'looping'); for (;;); }`,
   );
-  const interrupt = { after: 'looping', signal: 'SIGTERM' } as const;
-  const { status, err } = await runProcess(['echo.ir', '--functions', 'echo.mjs'], { interrupt });
+}
+
+const whenLooping = { interrupt: { after: 'looping', signal: 'SIGTERM' } } as const;
+
+test('SIGTERM ends a function that never returns', soak, async () => {
+  writeLoopingProgram();
+  const { status, err } = await runProcess(['echo.ir', '--functions', 'echo.mjs'], whenLooping);
   expect(err).toContain('looping');
   // The signal itself ends the process, which therefore has no exit status.
   expect(status).toBe(-1);
+});
+
+test.each([
+  ['SIGTERM', whenLooping, 143],
+  ['its time limit', {}, 3],
+])('%s ends prove if a tick of a wrong plan never ends', soak, async (_, options, status) => {
+  writeLoopingProgram();
+  writeFileSync('quick.mjs', 'export const echo = (x) => x;');
+  const found = await runProcess([
+    'echo.ir',
+    '--functions',
+    'quick.mjs',
+    '--machines',
+    '1',
+    '--json',
+  ]);
+  const plan = JSON.parse(found.out);
+  plan.ir = plan.ir.replace('echo(id)', 'echo(id + 1)');
+  plan.certificate.digest = digestOf(plan);
+  writeFileSync('plan.json', JSON.stringify(plan));
+  const proved = await runProcess(['prove', 'plan.json', '--functions', 'echo.mjs'], options);
+  expect(proved.err).toContain('looping');
+  expect(proved.out).toMatch(/^\[unknown\]/);
+  expect(proved.status).toBe(status);
 });
 
 test('an interrupted verify reports the verdict so far', soak, async () => {

@@ -114,7 +114,7 @@ async function provePlan(
     planProofs(
       plan.document,
       interrupted === null ? options : { signal: AbortSignal.abort() },
-      functions.value,
+      flags.functions ?? null,
     );
   const result = await runMode(context, prove, planReport);
   return ok({ ...result, interrupted: interrupted ?? result.interrupted });

@@ -107,7 +107,7 @@ export async function verifyCommand(
     terminal.err.write(`verifying ${name}${against}\n`);
     return await verifyInWorkers(
       { original, plan, options, modelCheck: true, functionsFile: flags.functions ?? null },
-      { workers, functions, signal: interrupt.signal, onProgress: view.show },
+      { workers, signal: interrupt.signal, onProgress: view.show },
     ).finally(view.end);
   };
   const { subject, outcome, logs } = await checkLogsFirst(read.value, check, flags.exhaustive);
@@ -118,7 +118,7 @@ export async function verifyCommand(
     if (flags.json) terminal.out.write(errorDocument([], message));
     return EXIT.environment;
   }
-  const { result } = outcome;
+  const result = outcome.kind === 'finished' ? outcome.result : outcome.resultSoFar(functions);
   const { original, plan, contract } = subject;
   const about = { ...(contract && { log: original.name }), ...(logs.length > 0 && { logs }) };
   if (flags.json) terminal.out.write(jsonText({ ...result, ...about }));
