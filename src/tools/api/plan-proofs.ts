@@ -32,14 +32,19 @@ export interface PlanProofs extends Proofs, Pick<PlanDocument, 'brokenDependenci
   readonly assumptions: readonly string[];
 }
 
-/** The longest search for a run that refutes a step. */
-const refutationMs = 30_000;
+/** Settings of the search for a run that refutes a step. */
+export interface RefutationOptions {
+  /** The module with the external functions. */
+  readonly functionsFile: string | null;
+  /** Called as each search starts. The search ends when the returned signal aborts. */
+  readonly startLimit?: () => AbortSignal;
+}
 
-/** Checks every link of a plan with a new solver. `functionsFile` serves the runs that refute a step. */
+/** Checks every link of a plan with a new solver. */
 export async function planProofs(
   document: PlanDocument,
   options: ProofOptions,
-  functionsFile: string | null = null,
+  search: RefutationOptions = { functionsFile: null },
 ): Promise<PlanProofs> {
   const edit = findEdit(document);
   if (edit !== null) {
@@ -60,7 +65,7 @@ export async function planProofs(
   });
   const mismatches = options.signal.aborted ? [] : unrecordedAssumptions(document, links);
   const assumptions = [...certificate.assumptions, ...links.flatMap((each) => each.assumptions)];
-  const verifier = workerVerifier(functionsFile, options.signal);
+  const verifier = workerVerifier(search, options.signal);
   const steps: CheckedStep[] = [];
   for (const [index, { rule, status, checks, problems, elapsedMs }] of links.entries()) {
     const isSuspect = status === 'failed' && !options.signal.aborted;
@@ -90,15 +95,16 @@ export async function planProofs(
  * The bounds of a search count states, but a single tick of an edited plan may take any time and
  * memory. Only another process can be stopped then.
  */
-function workerVerifier(functionsFile: string | null, byUser: AbortSignal): Verifier {
+function workerVerifier(
+  { functionsFile, startLimit }: RefutationOptions,
+  byUser: AbortSignal,
+): Verifier {
   return async (original, plan, options) => {
-    const limit = new AbortController();
-    const timer = setTimeout(() => limit.abort(), refutationMs);
-    const signal = AbortSignal.any([byUser, limit.signal]);
+    const signal = startLimit === undefined ? byUser : AbortSignal.any([byUser, startLimit()]);
     const outcome = await verifyInWorkers(
       { original, plan, options, modelCheck: true, functionsFile },
       { workers: 2, signal, onProgress: () => undefined },
-    ).finally(() => clearTimeout(timer));
+    );
     if (outcome.kind === 'died') return null;
     return outcome.kind === 'finished' ? outcome.result.counterexample : outcome.found;
   };

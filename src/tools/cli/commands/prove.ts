@@ -111,13 +111,21 @@ async function provePlan(
   const functions = await readFunctionsFlag(flags.functions);
   if (functions.kind === 'err') return err(inputError(...functions.error));
   const prove = (options: ProofOptions): ReturnType<typeof planProofs> =>
-    planProofs(
-      plan.document,
-      interrupted === null ? options : { signal: AbortSignal.abort() },
-      flags.functions ?? null,
-    );
+    planProofs(plan.document, interrupted === null ? options : { signal: AbortSignal.abort() }, {
+      functionsFile: flags.functions ?? null,
+      startLimit: startRefutationLimit,
+    });
   const result = await runMode(context, prove, planReport);
   return ok({ ...result, interrupted: interrupted ?? result.interrupted });
+}
+
+/** The longest search for a run that refutes a step. */
+const refutationMs = 30_000;
+
+function startRefutationLimit(): AbortSignal {
+  const limit = new AbortController();
+  setTimeout(() => limit.abort(), refutationMs).unref();
+  return limit.signal;
 }
 
 /** Runs one mode. A signal ends it early with the results so far. */
