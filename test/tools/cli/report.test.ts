@@ -75,7 +75,7 @@ const details = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
   = log      1            unchanged
   - old      1 -> 0       fused
 
-  1 role added, 2 changed, 1 removed, 1 unchanged; machines 6 -> 10
+  1 role added, 2 changed, 1 fused, 1 unchanged; machines 6 -> 10
 
                 original       plan   change
   throughput    1.00 k/s   2.50 k/s    +150%   bottleneck: server -> worker
@@ -97,6 +97,17 @@ const details = `sample.ir: 2.50x predicted throughput on 10 machines (was 6)
 test('the optimize report shows the roles, and --verbose adds clauses and search statistics', () => {
   expect(optimizeReport(samplePlan, context, stream(90))).toBe(summary);
   expect(optimizeReport(samplePlan, verbose, stream(90)).replace(/ +$/gm, '')).toBe(details);
+});
+
+test('the report says why a faster plan within the limit was not chosen', () => {
+  const frontier = [...samplePlan.frontier, { machines: 12, throughput: 2600 }];
+  const reportWithin = (machinesMax: number): string => {
+    const cost = { ...samplePlan.cost, machinesMax };
+    return optimizeReport({ ...samplePlan, frontier, cost }, context, stream(90));
+  };
+  const reason = "further processes gain less than the model's error";
+  expect(reportWithin(12)).toContain(reason);
+  expect(reportWithin(11)).not.toContain(reason);
 });
 
 test('moved, rewritten and dropped clauses are told apart', () => {

@@ -300,7 +300,7 @@ function runnerUpTexts({ runnerUp }: PlanDocument): readonly string[] {
 
 /** Shows the machine limit if it is the default, and the Pareto front on either side of it. */
 function machineLines(
-  { frontier, plan, original, cost, measured }: PlanDocument,
+  { frontier, plan, original, cost, measured, trace }: PlanDocument,
   { isDefaultLimit, verbose }: ReportContext,
   columns: number,
 ): readonly string[] {
@@ -313,14 +313,15 @@ function machineLines(
   const over = frontier.filter(({ machines }) => !isWithinLimit(machines, cost)).map(pointText);
   const isLimitShown = isDefaultLimit && cost.machinesMax !== undefined;
   const limitText = `limit ${cost.machinesMax}, three times the original ${original.machines}; set another with --machines N`;
-  // With several cores, a plan with more processes can fit on the same machines.
+  // The report of an unchanged program begins with this reason.
   const seemsBeaten =
-    cost.cores !== undefined &&
+    trace.length > 0 &&
     cost.objective === 'throughput' &&
     cost.target === undefined &&
     measured === undefined &&
     frontier.some(
-      (point) => point.machines <= plan.machines && point.throughput > plan.predicted.throughput,
+      ({ machines, throughput }) =>
+        isWithinLimit(machines, cost) && throughput > plan.predicted.throughput,
     );
   const why = seemsBeaten ? ["further processes gain less than the model's error"] : [];
   return [

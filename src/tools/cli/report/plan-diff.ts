@@ -197,7 +197,7 @@ function totals({ original, plan }: PlanDocument, changes: readonly RoleChange[]
   const parts = [
     `${counted(counts.new, 'role')} added`,
     `${counts.changed} changed`,
-    `${counts.removed} removed`,
+    `${counts.removed} fused`,
     `${counts.kept} unchanged`,
   ];
   return `${parts.join(', ')}; machines ${original.machines} -> ${plan.machines}`;
