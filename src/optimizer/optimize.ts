@@ -46,6 +46,7 @@ import { createSolver, type Solver } from '../proof/smt/solver.ts';
 import { advise } from './advice/advise.ts';
 import type { TrialContext } from './advice/trials.ts';
 import { documentOf } from './extract/build-document.ts';
+import { withBusiestMembers } from './extract/busiest-members.ts';
 import { predictClientRouting } from './extract/client-routing.ts';
 import type { Measured } from './extract/component-load.ts';
 import type { CostModel } from './extract/cost-model.ts';
@@ -227,7 +228,10 @@ async function measuredVariants(
   const saturates = batchesInputs(model);
   const profile = await measureWorkload(checked.program, { ...request, saturates });
   if (profile.kind === 'err') return profile;
-  const measured = { program: checked.program, profile: profile.value };
+  const measured = {
+    program: checked.program,
+    profile: withBusiestMembers(checked.program, profile.value, model),
+  };
   const costs = checkedPrediction(measured, model);
   if (costs.kind === 'err') return costs;
   const services = await saturateServices(checked.written, serviceRules, {
@@ -242,7 +246,9 @@ async function measuredVariants(
     const options = { ...request, saturates: hasTicks(profile.value), hasBursts: saturates };
     const found = await measureWorkload(program, options);
     // A profile without ticks would seem far cheaper than one with them.
-    if (found.kind === 'ok' && hasTicks(found.value) === options.saturates) return found.value;
+    if (found.kind === 'ok' && hasTicks(found.value) === options.saturates) {
+      return withBusiestMembers(program, found.value, model);
+    }
     return signal?.aborted ? 'the search stopped first' : 'its workload cannot be profiled';
   };
   const { variants, declined } = await variantsOf(original, services, { model, measure });
@@ -584,7 +590,7 @@ async function saturateAndProfile(
   const { saturated: ticks = {} } = variant.profile;
   const inheriting = (each: Measured): Measured => ({
     program: each.program,
-    profile: { ...each.profile, saturated: ticks },
+    profile: withBusiestMembers(each.program, { ...each.profile, saturated: ticks }, request.model),
     counts,
   });
   return ok({

@@ -13,7 +13,10 @@ export interface LoadProfile {
    * progress without faults.
    */
   readonly answered: number;
+  /** The busiest process of each role. The profiler has no costs, so it counts messages and facts. */
   readonly roles: readonly RoleLoad[];
+  /** The remaining processes by role, among which a cost model may find a busier one. */
+  readonly otherMembers?: ReadonlyMap<string, readonly RoleLoad[]>;
   /** For each channel, the distribution of each column over all messages. */
   readonly keys: Readonly<Record<string, readonly KeyDistribution[]>>;
   /**
@@ -48,7 +51,7 @@ export interface CriticalPath {
   readonly processes: readonly string[];
 }
 
-/** The load on the busiest process of a role. All figures are per command. */
+/** The load on one process of a role. All figures are per command. */
 export interface RoleLoad {
   readonly role: string;
   /** The name of that process, such as `leader`, `acceptor:2` or `acceptorShard:2/1`. */

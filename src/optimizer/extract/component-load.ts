@@ -13,7 +13,7 @@ import { atomsOf } from '../../language/ir/clause.ts';
 import { eventRelations } from '../../language/ir/events.ts';
 import { callsIn, type Expression } from '../../language/ir/expression.ts';
 import { expressionsOf } from '../../language/ir/pattern.ts';
-import type { Channel, Program } from '../../language/ir/program.ts';
+import type { Channel, Program, Role } from '../../language/ir/program.ts';
 import { channelNamed, inboundChannels, roleNamed } from '../../language/ir/schema.ts';
 import { partitionsOf } from '../../language/ir/size.ts';
 import type {
@@ -161,14 +161,14 @@ function ticksOf(
 
 /** Returns the load of each role of the profiled program itself, except for the clients. */
 export function roleLoads(measured: Measured): ReadonlyMap<string, ComponentLoad> {
-  const { program } = measured;
-  const loads = program.roles
-    .filter((role) => !role.external)
-    .map((role) => {
-      const component = { role: role.name, relayed: [], observed: [], clauses: role.clauses };
-      return [role.name, componentLoad({ component, program, role }, measured)] as const;
-    });
-  return new Map(loads);
+  const roles = measured.program.roles.filter((role) => !role.external);
+  return new Map(roles.map((role) => [role.name, wholeRoleLoad(role, measured)]));
+}
+
+/** Returns the load of a role of the profiled program that is not cut. */
+export function wholeRoleLoad(role: Role, measured: Measured): ComponentLoad {
+  const component = { role: role.name, relayed: [], observed: [], clauses: role.clauses };
+  return componentLoad({ component, program: measured.program, role }, measured);
 }
 
 interface Received {

@@ -170,23 +170,3 @@ test('only messages to processes count as a sign of a livelock', () => {
   expect(within(7)).not.toThrow();
   expect(within(6)).toThrow('more than 6 messages');
 });
-
-test('a member with a large message is busier than one with a further small one', () => {
-  const profile = profileOf(`role client external
-    role front {
-      light@w(1) :~ put(_, _, _), worker(w), ordinal(w) == 0
-      light@w(2) :~ put(_, _, _), worker(w), ordinal(w) == 0
-      heavy@w(x) :~ put(_, _, x), worker(w), ordinal(w) == 1
-      ok@c(id) :~ put(c, id, _)
-    }
-    role worker[2] {
-      seen(n) :- light(n)
-      seen(size(x)) :- heavy(x)
-    }
-    channel put(c: client, id: int, x: string): client -> front
-    channel light(n: int): front -> worker
-    channel heavy(x: string): front -> worker
-    channel ok(id: int): front -> client
-    workload { issue put(me, id, bytes(1000)) to front until ok(id) }`);
-  expect(roleIn(profile, 'worker')?.process).toBe('worker:1');
-});

@@ -3,7 +3,12 @@ import { at, defined } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/collections.ts';
 import { sortedBy } from '../../../base/order.ts';
 import { type KeySketch, keySketch } from '../../../language/plan/key-sketch.ts';
-import type { KeyDistribution, RoleLoad, Traffic } from '../../../language/plan/load-profile.ts';
+import type {
+  KeyDistribution,
+  LoadProfile,
+  RoleLoad,
+  Traffic,
+} from '../../../language/plan/load-profile.ts';
 import type { TickStats } from '../../exec/node-state.ts';
 import { type Fact, keyOfValue, sizeOfFact } from '../../exec/value.ts';
 import type { Deployment, Process } from '../deployment.ts';
@@ -69,11 +74,14 @@ export class LoadCounter {
     }
   }
 
-  /** Returns the load per command of each role's busiest process, in program order. */
-  roles(commands: number): readonly RoleLoad[] {
+  /** Returns the load per command of each role's members, with the roles in program order. */
+  members(commands: number): Pick<LoadProfile, 'roles' | 'otherMembers'> {
     const byRole = groupBy(this.processes(commands), (load) => load.role);
-    const busier = (a: RoleLoad, b: RoleLoad): RoleLoad => (workOf(b) > workOf(a) ? b : a);
-    return [...byRole.values()].map((loads) => loads.reduce(busier));
+    const ranked = [...byRole.values()].map((loads) => sortedBy(loads, (load) => -workOf(load)));
+    return {
+      roles: ranked.map((loads) => at(loads, 0)),
+      otherMembers: new Map(ranked.map((loads) => [at(loads, 0).role, loads.slice(1)])),
+    };
   }
 
   /** Returns the load per command of every process. */
@@ -117,17 +125,11 @@ export class LoadCounter {
   }
 }
 
-/** About this many bytes take as long as a message. The leader of a batched log mostly moves bytes. */
-const bytesPerMessage = 50;
-
-/** A rough measure of work: messages, bytes and derived facts. It suffices to find a role's leader. */
+/** A rough measure of work, messages plus derived facts. A cost model may rank members otherwise. */
 function workOf(load: RoleLoad): number {
   const flows = [...Object.values(load.received), ...Object.values(load.sent)];
   const derived = Object.values(load.derived).reduce((sum, count) => sum + count, 0);
-  return flows.reduce(
-    (sum, { messages, bytes }) => sum + messages + bytes / bytesPerMessage,
-    derived,
-  );
+  return flows.reduce((sum, { messages }) => sum + messages, derived);
 }
 
 function addTo(sums: Map<string, TrafficTotal>, name: string, { messages, bytes }: Traffic): void {

@@ -137,7 +137,7 @@ export function* measureLoadTimeSliced(
   return ok({
     commands: issued,
     answered,
-    roles: run.counter.roles(issued),
+    ...run.counter.members(issued),
     keys: run.counter.keys(),
     ...(saturated === null ? {} : { saturated }),
     path: mostFrequent(hasBursts ? pathsOfWarmup : run.paths),
