@@ -262,11 +262,10 @@ test('the certificate checker depends on no analysis, no rule and nothing of the
 
 /** Returns the files that both sets of files run, apart from the definition of the language. */
 function sharedCode(checker: readonly string[], checked: readonly string[]): readonly string[] {
-  // The loader defines what a text means, and the encoding says the same in logic (ADR 19).
+  // The loader defines what a text means, and `sorts.ts` names the sort of each type (ADR 19).
   const definition = importClosure([
     'src/language/syntax/load.ts',
-    'src/proof/prove/encode/clause.ts',
-    'src/proof/prove/lattice-laws.ts',
+    'src/proof/prove/encode/sorts.ts',
   ]);
   const neutral = ['src/base/', 'src/proof/smt/', 'src/proof/certify/witness.ts', ...definition];
   const ofRules = importClosure(checked);

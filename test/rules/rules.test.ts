@@ -112,6 +112,7 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
   alias: tails,
   'decouple/mutually-independent': {
     'keeps-order': noOrder('reply'),
+    'one-sender': 'both components may send the same `hello`',
   },
   'decouple/functional': tails,
   'decouple/monotonic': {

@@ -1,22 +1,34 @@
 /** The refinement rule `decouple/mutually-independent`. */
 
+import { defined } from '../../../src/base/assert.ts';
 import { sum } from '../../../src/base/collections.ts';
 import { sortedBy } from '../../../src/base/order.ts';
-import { atomsOf } from '../../../src/language/ir/clause.ts';
-import { externalInputs } from '../../../src/optimizer/rewrite/component-view.ts';
+import { duplicateInsensitive } from '../../../src/language/analysis/delivery.ts';
+import { finding, type Question } from '../../../src/language/analysis/finding.ts';
+import { atomsOf, type Head, type HeadArgument } from '../../../src/language/ir/clause.ts';
+import { eventRelations, isEventClause } from '../../../src/language/ir/events.ts';
+import { channelNamed } from '../../../src/language/ir/schema.ts';
 import {
+  type ComponentView,
+  externalInputs,
+} from '../../../src/optimizer/rewrite/component-view.ts';
+import {
+  type Condition,
   type Examples,
   type Proposal,
   type RefinementRule,
   refinement,
   type Site,
 } from '../../../src/optimizer/rewrite/rule.ts';
+import { noBecauseOf } from '../../../src/proof/prove/condition-result.ts';
+import { fromFinding } from '../../../src/proof/prove/questions.ts';
 import {
   keepsOrder,
   mutualIndependence,
   ownMessagesStay,
   ownsState,
   redirectable,
+  wholeProgram,
 } from '../../shared/conditions.ts';
 import { independentGroups, type KnownClause, limitPieces, PIECES_MAX } from '../../shared/cut.ts';
 
@@ -76,6 +88,50 @@ function moveGroup(site: Site, group: readonly KnownClause[]): Proposal {
   };
 }
 
+/**
+ * The two sides do not both send one message without an event. At a start they tick together, and
+ * the original would send it once.
+ */
+const oneSender: Condition = {
+  name: 'one-sender',
+  holds: ({ base, site, stay, move }) => {
+    const questions: Question[] = [];
+    for (const head of sendsWithoutEvent(move)) {
+      if (!sendsWithoutEvent(stay).some((other) => mayCoincide(head, other))) continue;
+      const channel = defined(channelNamed(site.program, head.relation), 'a send has a channel');
+      if (channel.flags.duplicating && !channel.flags.bag) continue;
+      const absorbed = duplicateInsensitive(wholeProgram(base, channel, site), channel);
+      if (absorbed.kind === 'fails') {
+        return noBecauseOf(
+          channel,
+          'repeats',
+          `both components may send the same \`${channel.name}\``,
+        );
+      }
+      if (absorbed.kind === 'open') questions.push(...absorbed.questions);
+    }
+    return fromFinding(finding([], questions), base);
+  },
+};
+
+function sendsWithoutEvent({ program, role, component }: ComponentView): readonly Head[] {
+  const events = eventRelations(program, role);
+  return component.clauses
+    .filter((clause) => clause.kind === 'send' && !isEventClause(clause, events))
+    .map(({ head }) => head);
+}
+
+/** Checks that two heads have the same channel, and no column with different constants. */
+function mayCoincide(one: Head, other: Head): boolean {
+  const constantOf = (arg: HeadArgument | undefined) =>
+    arg?.kind === 'plain' && 'value' in arg.value ? arg.value.value : null;
+  const differs = one.args.some((arg, index) => {
+    const [left, right] = [constantOf(arg), constantOf(other.args[index])];
+    return left !== null && right !== null && left !== right;
+  });
+  return one.relation === other.relation && !differs;
+}
+
 const program = ({ voting = '', reply = '' }): string => `
 role client external
 role leader {
@@ -97,6 +153,21 @@ channel ask(c: client, id: int): leader -> member
 channel vote(src: member, c: client, id: int): member -> leader
 `;
 
+const greeting = `
+role client external
+role server {
+  relation left(n: int)
+  relation right(n: int)
+  init left(1)
+  init right(2)
+  persist left
+  persist right
+  hello@c() :~ left(_), client(c)
+  hello@c() :~ right(_), client(c)
+}
+channel hello(): server -> client reliable bag
+`;
+
 const examples: Examples = {
   fires: [{ program: program({}), role: 'leader' }],
   rejects: [
@@ -105,6 +176,7 @@ const examples: Examples = {
       role: 'leader',
       condition: 'keeps-order',
     },
+    { program: greeting, role: 'server', condition: 'one-sender' },
   ],
 };
 
@@ -129,6 +201,7 @@ const examples: Examples = {
  * - `own-messages-stay`: another process could act on a message to the own member, although a
  *   crash then loses what the sender wrote in that tick.
  * - `keeps-order`: two processes that send on one `ordered` channel have no common order.
+ * - `one-sender`: if both sides derive `hello()` at the start, it would be sent twice.
  */
 export const decoupleMutuallyIndependent: RefinementRule = refinement({
   name: 'decouple/mutually-independent',
@@ -136,7 +209,7 @@ export const decoupleMutuallyIndependent: RefinementRule = refinement({
   theorem:
     'two components without common references, each with its own clock, process their inputs in an order that is also possible with a single clock (technical report, A.1)',
   choose: groupCuts,
-  where: [redirectable, mutualIndependence, ownsState, keepsOrder, ownMessagesStay],
+  where: [redirectable, mutualIndependence, ownsState, keepsOrder, ownMessagesStay, oneSender],
   keepsBatches: true,
   witness: () => ({ kind: 'split' }),
   // Conditions without a rejected example: the matcher proposes groups with disjoint names and

@@ -103,6 +103,7 @@ export const deadCode: EquationRule = equation({
       ),
       program('ok@c(0) :~ put(c, _), debug == 1', 'param debug = 0'),
       program(tested('x < 0, x > 0')),
+      program('ok@c(0) :~ put(c, x), !stop(6 / x)', 'channel stop(x: int): server -> server'),
       program(
         'relation off()  off() :- stop()  persist off  ok@c(0) :~ put(c, _), !off()',
         'channel stop(): server -> server',

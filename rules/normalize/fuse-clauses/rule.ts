@@ -1,6 +1,7 @@
 /** The equation rule `normalize/fuse-clauses`. */
 
 import { type Clause, readsOf } from '../../../src/language/ir/clause.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
 import {
   type EquationRule,
   equation,
@@ -15,7 +16,7 @@ function* inlineViews({ view }: Site): Iterable<Respelling> {
   let { clauses } = view.component;
   const inlined: string[] = [];
   for (;;) {
-    const found = nextFusion(clauses, observed);
+    const found = nextFusion(view.program, clauses, observed);
     if (found === null) break;
     const { definition, reader, fused } = found;
     clauses = clauses
@@ -31,7 +32,7 @@ function* inlineViews({ view }: Site): Iterable<Respelling> {
  * Finds a relation that one `:-` clause derives and one atom reads. Inlining it exposes a new cut
  * only if the reader sends a message, or uses it to decide which facts persist.
  */
-function nextFusion(clauses: readonly Clause[], observed: readonly string[]) {
+function nextFusion(program: Program, clauses: readonly Clause[], observed: readonly string[]) {
   for (const definition of clauses) {
     const name = definition.head.relation;
     if (definition.kind !== 'now' || observed.includes(name)) continue;
@@ -40,18 +41,19 @@ function nextFusion(clauses: readonly Clause[], observed: readonly string[]) {
     if (reader === undefined || others.length > 0) continue;
     if (readsOf(reader).filter((read) => read === name).length > 1) continue;
     const isKept = reader.kind === 'next' && readsOf(definition).includes(reader.head.relation);
-    const fused = reader.kind === 'send' || isKept ? unfoldClause(reader, definition) : null;
+    const fused =
+      reader.kind === 'send' || isKept ? unfoldClause(program, reader, definition) : null;
     if (fused !== null) return { definition, reader, fused };
   }
   return null;
 }
 
-const program = ({ also = '', invariant = '' }): string => `
+const program = ({ reader = 'ok@c(x) :~ doubled(c, x)', also = '', invariant = '' }): string => `
 role client external
 role server {
   relation doubled(c: client, x: int)
-  doubled(c, y) :- put(c, x), y = x * 2
-  ok@c(x) :~ doubled(c, x)
+  doubled(c, x * 2) :- put(c, x)
+  ${reader}
   ${also}
 }
 channel put(c: client, x: int): client -> server
@@ -83,6 +85,11 @@ export const fuseClauses: EquationRule = equation({
   examples: {
     fires: [{ program: program({}), role: 'server' }],
     rejects: [
+      {
+        program: program({ reader: 'ok@c(0) :~ doubled(c, _)' }),
+        role: 'server',
+        condition: 'no partial operation is dropped',
+      },
       {
         program: program({ also: 'doubled(c, 0) :- put(c, _)' }),
         role: 'server',

@@ -3,17 +3,20 @@
 import { type Atom, atomOf, type Clause, type Literal } from '../../../src/language/ir/clause.ts';
 import { type Expression, substitute, variable } from '../../../src/language/ir/expression.ts';
 import { distinctNames, variablesOfClause } from '../../../src/language/ir/names.ts';
+import { undefinedCase } from '../../../src/language/ir/partial-operations.ts';
 import { boundBy } from '../../../src/language/ir/pattern.ts';
+import type { Program } from '../../../src/language/ir/program.ts';
 
 /**
  * Unfolds `definition` into the one atom of `reader` that reads it. Returns null unless the atom's
- * arguments are distinct variables or wildcards, and the definition's head has no aggregate.
+ * arguments are distinct variables or wildcards, and the definition's head has no aggregate. A
+ * wildcard must not stand for a partial operation, which decides whether the fact exists.
  */
-export function unfoldClause(reader: Clause, definition: Clause): Clause | null {
+export function unfoldClause(program: Program, reader: Clause, definition: Clause): Clause | null {
   const { relation, args } = definition.head;
   const at = reader.body.findIndex((l) => l.kind === 'atom' && l.atom.relation === relation);
   const literal = reader.body[at];
-  if (literal?.kind !== 'atom' || args.some((arg) => arg.kind !== 'plain')) return null;
+  if (literal?.kind !== 'atom') return null;
   if (literal.atom.args.some((arg) => arg.kind !== 'variable' && arg.kind !== 'wildcard'))
     return null;
   const renaming = renameApart(definition, reader);
@@ -21,7 +24,11 @@ export function unfoldClause(reader: Clause, definition: Clause): Clause | null 
   const computed: { readonly name: string; readonly value: Expression }[] = [];
   for (const [index, arg] of args.entries()) {
     const wanted = literal.atom.args[index];
-    if (arg.kind !== 'plain' || wanted?.kind !== 'variable') continue;
+    if (arg.kind !== 'plain') return null;
+    if (wanted?.kind !== 'variable') {
+      if (undefinedCase(program, arg.value) !== null) return null;
+      continue;
+    }
     if (seen.has(wanted.name)) return null;
     seen.add(wanted.name);
     // A head variable takes the reader's name. A repeated one, or an expression, needs a bind.

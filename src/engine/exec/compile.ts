@@ -103,9 +103,16 @@ export function compileRole(program: Program, role: Role, options: CompileOption
   };
 }
 
-/** One partition of a replica cannot reject a command, because the others would execute it. */
+/**
+ * A replicated role skips nothing. It rejects the whole command, and where its clauses do not, only a
+ * deployed replica can. One partition of a replica cannot, because the others would execute it.
+ */
 function limitsOf(program: Program, role: Role, limits: ExecLimits): ExecLimits {
-  if (limits.onFault !== 'skip' || rejectionPortsOf(role) === null) return limits;
+  const hasPorts = rejectionPortsOf(role) !== null;
+  if (limits.onFault === 'report' && (hasPorts || program.groups?.includes(role.name))) {
+    return { ...limits, onFault: 'stop' };
+  }
+  if (limits.onFault !== 'skip' || !hasPorts) return limits;
   return partitionsOf(program, role.name) === 1 ? { ...limits, onFault: 'reject' } : limits;
 }
 

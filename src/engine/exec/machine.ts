@@ -22,7 +22,7 @@ export type MachineResult =
       readonly outbox: readonly Outgoing[];
       /** Null unless the code was compiled to measure. */
       readonly stats: TickStats | null;
-      /** The first few faults that the tick skipped. Empty unless `onFault` is `skip`. */
+      /** The first few faults that the tick skipped. */
       readonly skipped: readonly RuntimeFault[];
     }
   /** The machine keeps the state of its last successful tick. */
@@ -292,7 +292,8 @@ export class Machine {
   }
 
   #onFault(thrown: unknown): void {
-    if (this.code.limits.onFault !== 'skip') throw thrown;
+    const { onFault } = this.code.limits;
+    if (onFault === 'stop' || onFault === 'reject') throw thrown;
     const { kind, message } = asUndefined(thrown);
     if (this.#skipped.length >= skippedMax) return;
     const clause = this.code.clauseIds[this.#kernel.at()] ?? null;

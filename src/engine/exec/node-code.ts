@@ -101,11 +101,14 @@ export interface ExecLimits {
   /** The number of ticks within which a process must settle. */
   readonly settleTicksMax: number;
   /**
-   * With `stop`, a fault fails its tick. With `skip`, what faults derives nothing, the tick goes on,
-   * and the fault is only reported (ADR 32). `reject` takes the place of `skip` in a replica that
-   * can reject a command: a fault fails its tick, and does so at every replica alike.
+   * - `report` is the language's meaning: what faults derives nothing, and the tick goes on (ADR 58).
+   *   An exceeded limit fails the tick.
+   * - `skip` treats faults alike, and also recovers from an exceeded limit (ADR 32).
+   * - `reject` takes the place of `skip` in a replica that can reject a command. A fault fails its
+   *   tick, and does so at every replica alike.
+   * - `stop` fails the tick, for a caller that gives up at the first fault.
    */
-  readonly onFault: 'skip' | 'reject' | 'stop';
+  readonly onFault: 'report' | 'skip' | 'reject' | 'stop';
 }
 
 export const defaultExecLimits: ExecLimits = {
@@ -115,3 +118,6 @@ export const defaultExecLimits: ExecLimits = {
   settleTicksMax: 1_000_000,
   onFault: 'stop',
 };
+
+/** The limits of the simulator and the model checker. */
+export const simulatedLimits: ExecLimits = { ...defaultExecLimits, onFault: 'report' };

@@ -73,6 +73,8 @@ export interface Stepped {
   readonly outbox: readonly Outgoing[];
   /** Null unless the code was compiled to measure. */
   readonly stats: TickStats | null;
+  /** The first few faults that the tick skipped. */
+  readonly skipped: readonly RuntimeFault[];
 }
 
 export type StepResult = Stepped | { readonly kind: 'fault'; readonly fault: RuntimeFault };

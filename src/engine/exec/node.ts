@@ -43,8 +43,8 @@ export function step(code: NodeCode, state: NodeState, inbox: readonly NodeInput
   if (!machine.isAt(state)) machine.load(state);
   const result = machine.tick(inbox);
   if (result.kind === 'fault') return result;
-  const { outbox, stats } = result;
-  return { kind: 'stepped', state: machine.save(), outbox, stats };
+  const { outbox, stats, skipped } = result;
+  return { kind: 'stepped', state: machine.save(), outbox, stats, skipped };
 }
 
 /**

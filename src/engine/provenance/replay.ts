@@ -12,7 +12,7 @@ import { type ExternalFunctions, functionTable } from '../exec/functions.ts';
 import { type Layout, layoutOf, slotOfLiteral } from '../exec/layout.ts';
 import { Machine } from '../exec/machine.ts';
 import { restart } from '../exec/node.ts';
-import { defaultExecLimits, type NodeCode } from '../exec/node-code.ts';
+import { type NodeCode, simulatedLimits } from '../exec/node-code.ts';
 import type { Topology, TopologyNode } from '../exec/topology.ts';
 import { type Fact, keyOfFact } from '../exec/value.ts';
 import type { InputLog, LoggedMessage, ProcessLog } from '../sim/input-log.ts';
@@ -22,7 +22,7 @@ import { type Entry, type Interval, type Ticks, Timeline } from './timeline.ts';
 export type AtomLiteral = Extract<Literal, { readonly atom: Atom }>;
 
 /** Every logged tick has succeeded, but it may take more work without inlining. */
-const limits = { ...defaultExecLimits, joinStepsMax: 2 ** 30, factsPerTickMax: 2 ** 30 };
+const limits = { ...simulatedLimits, joinStepsMax: 2 ** 30, factsPerTickMax: 2 ** 30 };
 
 export class ReplayedRun {
   readonly topology: Topology;

@@ -270,7 +270,11 @@ class Search {
       return clause.kind === 'next' ? interruption(node, tick, this.#deadline) : null;
     }
     const group = node.unifier.rowOf(headRow(clause.head), solution.bindings);
-    const results = firings(node, clause, group, tick).flatMap(({ fact }) =>
+    const others = firings(node, clause, group, tick);
+    if (others.length === 0) {
+      return { kind: 'condition', ...node.at(tick), note: 'an operation in the head faulted' };
+    }
+    const results = others.flatMap(({ fact }) =>
       fact.filter((_, column) => group[column] === null),
     );
     const printed = results.map((each) => printPattern(each)).join(', ');

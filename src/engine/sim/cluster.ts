@@ -26,6 +26,8 @@ export interface SentMessage {
 export interface TickOutput {
   readonly sent: readonly SentMessage[];
   readonly stats: TickStats | null;
+  /** The first few faults that the tick skipped. */
+  readonly skipped: readonly RuntimeFault[];
 }
 
 /** The result of feeding a batch of inputs to a process and ticking it until it settles. */
@@ -90,8 +92,9 @@ export class Cluster {
       if (result.kind === 'fault') return reaction(tick, result.fault);
       inbox = [];
       armed.push(...machine.newlyArmed());
-      const sent = this.#resolveAddresses(result.outbox, process.group);
-      options.onTick({ sent: Array.isArray(sent) ? sent : [], stats: result.stats });
+      const skipped = [...result.skipped];
+      const sent = this.#resolveAddresses(result.outbox, process, skipped);
+      options.onTick({ sent: Array.isArray(sent) ? sent : [], stats: result.stats, skipped });
       if (!Array.isArray(sent)) return reaction(tick + 1, sent);
       if (machine.settled) return reaction(tick + 1, null);
       const fault = watch.faultAfter(tick + 1);
@@ -114,11 +117,21 @@ export class Cluster {
     this.#incarnations[domain] = this.incarnation(domain) + 1;
   }
 
-  #resolveAddresses(outbox: readonly Outgoing[], group: number): SentMessage[] | RuntimeFault {
+  /** Returns the messages, or the fault that ends the run. Adds other faults to `skipped`. */
+  #resolveAddresses(
+    outbox: readonly Outgoing[],
+    { group, code }: Process,
+    skipped: RuntimeFault[],
+  ): SentMessage[] | RuntimeFault {
     const sent: SentMessage[] = [];
     for (const { channel, destination, fact, clause } of outbox) {
       const address = this.deployment.resolve(channel, destination, fact, group);
-      if (address.kind === 'nowhere') return { ...address.fault, clause };
+      if (address.kind === 'nowhere') {
+        const fault = { ...address.fault, clause };
+        if (fault.kind === 'message-too-large' || code.limits.onFault === 'stop') return fault;
+        skipped.push(fault);
+        continue;
+      }
       const declared = defined(
         this.deployment.channels.get(channel)?.channel,
         'every sent channel is declared',

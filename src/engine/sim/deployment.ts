@@ -2,6 +2,7 @@
  * A program ready to be simulated or model checked: its topology, and the compiled code of every
  * node.
  */
+
 import { defined } from '../../base/assert.ts';
 import { runToCompletion, type TimeSliced } from '../../base/time-slice.ts';
 import type { Program } from '../../language/ir/program.ts';
@@ -9,6 +10,7 @@ import { type CompileOptions, compileRole, defaultCompileOptions } from '../exec
 import type { RuntimeFault } from '../exec/fault.ts';
 import { oversizeFault } from '../exec/message-limits.ts';
 import type { NodeCode } from '../exec/node-code.ts';
+import { simulatedLimits } from '../exec/node-code.ts';
 import { TO_CLIENT, type Topology, type TopologyNode, topologyOf } from '../exec/topology.ts';
 import type { Fact } from '../exec/value.ts';
 
@@ -38,7 +40,11 @@ export interface DeployOptions extends Omit<CompileOptions, 'members'> {
   readonly clients: number;
 }
 
-export const defaultDeployOptions: DeployOptions = { ...defaultCompileOptions, clients: 2 };
+export const defaultDeployOptions: DeployOptions = {
+  ...defaultCompileOptions,
+  limits: simulatedLimits,
+  clients: 2,
+};
 
 export function deploy(program: Program, options: DeployOptions): Deployment {
   return runToCompletion(deployTimeSliced(program, options));

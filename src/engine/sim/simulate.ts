@@ -10,7 +10,7 @@ import type { Rejection } from '../../language/ir/sessions.ts';
 import type { RuntimeFault } from '../exec/fault.ts';
 import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Machine } from '../exec/machine.ts';
-import { defaultExecLimits, type ExecLimits } from '../exec/node-code.ts';
+import { type ExecLimits, simulatedLimits } from '../exec/node-code.ts';
 import { type BrokenDependency, DependencyMonitor } from './dependency-monitor.ts';
 import { deploy, type Process } from './deployment.ts';
 import { type ClientFact, EventualMonitor, type EventualOutcome } from './eventual-monitor.ts';
@@ -82,7 +82,7 @@ export interface SimulationLimits {
 }
 
 export const defaultSimulationLimits: SimulationLimits = {
-  exec: defaultExecLimits,
+  exec: simulatedLimits,
   ticksMax: 500_000,
   mustSettle: false,
   idleUsMax: 20_000_000,
@@ -118,7 +118,7 @@ export interface InvariantVerdict {
 
 /**
  * The reason why a run ended. `ticks` means that a limit on ticks was reached, and `fault` that the
- * program had a runtime fault.
+ * program exceeded another limit.
  */
 export type SimulationStop =
   /** Every command was answered, and the system became quiescent or `drainUsMax` passed. */
@@ -166,7 +166,7 @@ export interface SimulationResult {
   readonly unanswered: readonly number[];
   /** The first violation of each violated invariant or eventual property. */
   readonly violations: readonly Violation[];
-  /** The runtime fault of the program that ended the run, if any. */
+  /** What ended the run if `stop` is `fault`. Otherwise the first fault that was skipped, if any. */
   readonly fault: RuntimeFault | null;
   /**
    * The events before the first failure (a violation, broken dependency or runtime fault), or null
@@ -238,8 +238,13 @@ export function* simulateTimeSliced(
     }
     markFailure();
   };
+  let skipped: RuntimeFault | null = null;
   const observer: SimulatorObserver = {
     log: options.log,
+    onSkip: (fault) => {
+      skipped ??= fault;
+      markFailure();
+    },
     onTick: (process, machine) => {
       recordViolations(monitor.afterTick(process, machine));
       dependencies.afterTick(process, machine);
@@ -287,7 +292,7 @@ export function* simulateTimeSliced(
   recordViolations(eventually.violations);
   const stopWhileHealing = heals ? faultStop(simulator, limits) : null;
   const stop = stopWhileHealing ?? ended;
-  const fault = stop === 'ticks' ? null : simulator.fault;
+  const fault = stop === 'fault' ? simulator.fault : skipped;
   if (fault !== null) markFailure();
   return {
     seed: options.seed,

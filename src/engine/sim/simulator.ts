@@ -56,6 +56,8 @@ export interface SimulatorObserver {
   readonly onTick: (process: Process, machine: Machine) => void;
   /** `group` is that of the sender, and 0 for a client. */
   readonly onSend: (channel: string, destination: number, fact: Fact, group: number) => void;
+  /** Called for a fault after which the run goes on. */
+  readonly onSkip?: (fault: RuntimeFault) => void;
   /** Called before a process ticks with a batch. */
   readonly onBatch?: (process: Process, inputs: readonly NodeInput[]) => void;
   /** Receives the inputs of each tick, and each crash. */
@@ -300,8 +302,9 @@ export class Simulator {
     let unread = inputs;
     return this.cluster.react(index, inputs, {
       ticksMax,
-      onTick: ({ sent }) => {
+      onTick: ({ sent, skipped }) => {
         this.#counters.ticks += 1;
+        for (const fault of skipped) this.#observer.onSkip?.({ ...fault, node: process.name });
         this.#observer.log?.tick(process.name, this.now, unread, sent);
         unread = [];
         this.#observer.onTick(process, machine);

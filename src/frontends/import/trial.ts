@@ -107,7 +107,7 @@ function simulated({ program, spans }: Checked, live: ReadonlySet<Clause>): read
 /** Simulates the workload. That may end before a slow timer fires, so each is also fired by hand. */
 function run(program: Program, observe: (machine: Machine) => void): RuntimeFault | null {
   const { limits } = defaultSimulationOptions;
-  const exec = { ...limits.exec, settleTicksMax };
+  const exec = { ...limits.exec, settleTicksMax, onFault: 'stop' } as const;
   const { fault } = simulate(program, {
     ...defaultSimulationOptions,
     commands: program.workload ? commands : 0,

@@ -7,6 +7,7 @@ import { invariant } from '../../base/assert.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { Prng } from '../../base/prng.ts';
 import { err, ok, type Result } from '../../base/result.ts';
+import { defaultExecLimits } from '../../engine/exec/node-code.ts';
 import type { NodeInput } from '../../engine/exec/node-state.ts';
 import type { Fact } from '../../engine/exec/value.ts';
 import { Cluster, type TickOutput } from '../../engine/sim/cluster.ts';
@@ -41,7 +42,10 @@ export function compareWithClass(
 ): Result<Tested, Diagnostic> {
   const loaded = loadProgram({ name: '<lifted>', text });
   invariant(loaded.kind === 'ok', `the program loads:\n${text}`);
-  const deployment = deploy(loaded.value.program, defaultDeployOptions);
+  const deployment = deploy(loaded.value.program, {
+    ...defaultDeployOptions,
+    limits: defaultExecLimits,
+  });
   const answerOf = realClass(spec);
   const prng = Prng.fromSeed(0);
   const infinite = new Set<string>();

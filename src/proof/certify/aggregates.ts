@@ -4,16 +4,17 @@
  */
 
 import { at } from '../../base/assert.ts';
-import { type AggregateName, type Clause, widthOf } from '../../language/ir/clause.ts';
+import type { AggregateName, Clause } from '../../language/ir/clause.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
 import { coerce, precedes, uninterpreted } from '../prove/encode/sorts.ts';
 import * as smt from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
 import { intSort, type Sort, sortKey } from '../smt/sort.ts';
-import { type AggregateInput, headSorts, isInRange } from './clause.ts';
+import { type AggregateInput, headSorts } from './clause.ts';
+import { isInRange } from './expression.ts';
 import { all, arbitrary, type Fact, type FactSet, isSubset, some } from './logic.ts';
 import type { Proof } from './proof.ts';
-import { type Contents, type Derivation, pick, Tick, union } from './tick.ts';
+import { type Contents, type Derivation, pick, Tick } from './tick.ts';
 
 /** The aggregates whose results the checker can compare. */
 type Operator = 'count' | 'sum' | 'min' | 'max';
@@ -21,11 +22,6 @@ type Operator = 'count' | 'sum' | 'min' | 'max';
 /** States that the first tuple is at least as good as the second, lexicographically. */
 export function isAsGood(operator: 'min' | 'max', one: Fact, other: Fact): Formula {
   return smt.not(operator === 'max' ? precedes(one, other) : precedes(other, one));
-}
-
-/** States that the integer in a column of some fact is out of range. */
-function overflows(sorts: readonly Sort[], facts: FactSet, column: number): Formula {
-  return some(sorts, (fact) => smt.and([facts(fact), smt.not(isInRange(at(fact, column)))]));
 }
 
 /** An aggregate over a set of values for each group. */
@@ -115,16 +111,6 @@ function comparesTotals(one: Evaluated, other: Evaluated): Formula {
   );
 }
 
-/** Returns the columns that hold sums, among the `width` columns of the clause's facts. */
-function sumColumns({ head }: Clause, width: number): readonly number[] {
-  const isSum = head.args.flatMap((arg) =>
-    Array<boolean>(widthOf(arg)).fill(arg.kind === 'aggregate' && arg.aggregate === 'sum'),
-  );
-  // A message has its destination before the arguments of the head.
-  const offset = width - isSum.length;
-  return [...isSum.keys()].filter((index) => isSum[index]).map((index) => offset + index);
-}
-
 function isOperator(name: AggregateName): name is Operator {
   return name !== 'collect' && name !== 'choose';
 }
@@ -137,6 +123,8 @@ export class AggregatingTick extends Tick {
   readonly #aggregates: Aggregates;
   readonly #chosen: (clause: Clause) => boolean;
   readonly #derivations = new Map<Clause, Derivation>();
+  /** By clause: the condition that the sum of some group is out of range. */
+  readonly #overflows = new Map<Clause, Formula>();
 
   constructor(
     { program, role }: { readonly program: Program; readonly role: Role },
@@ -167,12 +155,9 @@ export class AggregatingTick extends Tick {
   /** A clause also faults if one of its sums is out of range. */
   override faults(clauses: readonly Clause[] = this.role.clauses): readonly Formula[] {
     return clauses.map((clause) => {
-      const sorts = headSorts(this, clause);
-      const sums = this.isPlain(clause) ? sumColumns(clause, sorts.length) : [];
-      return smt.or([
-        ...super.faults([clause]),
-        ...sums.map((column) => overflows(sorts, union([this.derivation(clause)]), column)),
-      ]);
+      // Evaluating the aggregates records their overflows.
+      if (this.isPlain(clause)) this.derivation(clause);
+      return smt.or([...super.faults([clause]), this.#overflows.get(clause) ?? smt.falsity]);
     });
   }
 
@@ -187,13 +172,17 @@ export class AggregatingTick extends Tick {
     const results = operators.map((operator, index) =>
       this.#aggregates.results({ ...at(inputs, index), operator, groupSorts }),
     );
+    const sums = results.filter((_, index) => operators[index] === 'sum');
+    const fits: FactSet = (group) => smt.and(sums.flatMap((sum) => sum(group).map(isInRange)));
+    const overflows = some(groupSorts, (group) => smt.and([groups(group), smt.not(fits(group))]));
+    this.#overflows.set(clause, overflows);
     const facts: FactSet = (fact) => {
       const group = pick(fact, groupColumns);
       const values = results.flatMap((each) => each(group));
       const equations = fact
         .filter((_, index) => !groupColumns.includes(index))
         .map((column, index) => smt.equal(column, coerce(at(values, index), column.sort)));
-      return smt.and([groups(group), ...equations]);
+      return smt.and([groups(group), fits(group), ...equations]);
     };
     return { clause, isEvent, kind: 'plain', facts };
   }

@@ -205,7 +205,11 @@ function claimPacking(proof: Proof, tick: Tick, service: ServiceParts): void {
     },
     { title: 'a batch that grows has the new command', goal: everyGrown(hasCommand) },
   ]);
-  proof.claimAll({ lemma: 'packing', title: 'no command is dropped' }, [
+  const fits = {
+    text: 'a batch is within the limit on the size of a message',
+    formula: not(or(tick.faults(clausesOf(tick.role, 'now', grown)))),
+  };
+  proof.claimAll({ lemma: 'packing', title: 'no command is dropped', given: [fits] }, [
     {
       title: 'a command makes a batch of its queue grow',
       goal: everyFact(tick, command, () => tick.facts(command), grows),

@@ -1,11 +1,11 @@
 /**
  * The meaning of one clause in first-order logic: the facts that it derives, the values that it
- * aggregates, and the condition under which it faults (docs/language.md). The caller decides how
- * each atom is read, so one clause can be evaluated in any tick and on any partition.
+ * aggregates, and the condition under which it faults (docs/language.md). A valuation in which
+ * something is undefined derives nothing. The caller decides how each atom is read, so one clause can
+ * be evaluated in any tick and on any partition.
  */
 
 import { at, defined } from '../../base/assert.ts';
-import { memoized } from '../../base/memoized.ts';
 import {
   type Atom,
   type Clause,
@@ -14,23 +14,14 @@ import {
   widthOf,
 } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
-import {
-  type Expression,
-  substitute as replaceVariables,
-  subexpressions,
-  WILDCARD,
-} from '../../language/ir/expression.ts';
-import { isCallOf } from '../../language/ir/notation.ts';
-import { keyColumn } from '../../language/ir/partition-key.ts';
-import type { Program } from '../../language/ir/program.ts';
+import { type Expression, variable, WILDCARD } from '../../language/ir/expression.ts';
 import { channelNamed, visibleIn } from '../../language/ir/schema.ts';
-import { variableTypes } from '../../language/ir/typing.ts';
-import { expressionEncoder, type Scope } from '../prove/encode/clause.ts';
-import { coerce, sortOf } from '../prove/encode/sorts.ts';
+import { coerce } from '../prove/encode/sorts.ts';
 import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
-import { boolSort, intSort, namedSort, type Sort, sameSort, sortKey } from '../smt/sort.ts';
-import { type Fact, type FactSet, replace, some, sortsOf } from './logic.ts';
+import { boolSort, namedSort, type Sort, sameSort, sortKey } from '../smt/sort.ts';
+import { Expressions, type Scope, type Valuation } from './expression.ts';
+import { type Fact, type FactSet, some, sortsOf } from './logic.ts';
 
 /** What an atom reads: the facts of this tick, those on disk, or those whose delay expires. */
 export interface Source {
@@ -78,21 +69,21 @@ export function isAggregating({ head }: Clause): boolean {
 
 /** Returns the facts that a clause without aggregates derives. */
 export function derivedBy(scope: Scope, clause: Clause, read: Reader): FactSet {
-  const body = new Body(scope, clause.body, read);
   const values = headColumns(clause).map((each) => defined(each, 'the head has no aggregate'));
+  const body = new Body(scope, clause.body, read, values);
   return (fact) => body.yields(values, fact);
 }
 
 /** Returns the inputs of a clause with aggregates or an index. */
 export function aggregationOf(scope: Scope, clause: Clause, read: Reader): Aggregation {
-  const body = new Body(scope, clause.body, read);
+  const body = new Body(scope, clause.body, read, rowOf(clause));
   const columns = headColumns(clause);
   const plain = columns.filter((each) => each !== null);
   // An index ranks all values of the tick, so there is one group.
   const isRanked = clause.head.args.some((arg) => arg.kind === 'index');
   const group = isRanked ? [] : plain;
   const input = (source: Body, values: readonly Expression[]): AggregateInput => ({
-    sorts: values.map((value) => source.sortOf(value)),
+    sorts: values.map((value) => source.expressions.sortOf(value)),
     holds: (key, value) => source.yields([...group, ...values], [...key, ...value]),
   });
   const inputs: AggregateInput[] = [];
@@ -101,11 +92,12 @@ export function aggregationOf(scope: Scope, clause: Clause, read: Reader): Aggre
     if (arg.kind === 'plain') continue;
     inputs.push(input(body, isRanked ? [...plain, ...arg.of] : arg.of));
     if (arg.kind === 'index' || arg.fallback === null) continue;
-    const over = new Body(scope, [{ kind: 'atom', atom: arg.fallback.over }], read);
+    const row = [...plain, arg.fallback.value];
+    const over = new Body(scope, [{ kind: 'atom', atom: arg.fallback.over }], read, row);
     overBodies.push(over);
     inputs.push(input(over, [arg.fallback.value]));
   }
-  // With a default, the groups come from the relation after `over`.
+  // With a default, the groups are those that every relation after `over` has.
   const groupSources = overBodies.length > 0 ? overBodies : [body];
   const operators = clause.head.args.map((arg) =>
     arg.kind === 'aggregate' ? [arg.aggregate, arg.fallback !== null] : arg.kind,
@@ -113,7 +105,7 @@ export function aggregationOf(scope: Scope, clause: Clause, read: Reader): Aggre
   return {
     shape: JSON.stringify([operators, inputs.map(({ sorts }) => sorts.map(sortKey))]),
     groupColumns: isRanked ? [] : [...columns.keys()].filter((index) => columns[index] !== null),
-    groups: (key) => smt.or(groupSources.map((source) => source.yields(group, key))),
+    groups: (key) => smt.and(groupSources.map((source) => source.yields(group, key))),
     inputs,
   };
 }
@@ -130,18 +122,18 @@ export function withOperators(shape: string, change: (operators: unknown[]) => u
  */
 export function faultOf(scope: Scope, clause: Clause, read: Reader): Formula {
   const plain = headColumns(clause).filter((each) => each !== null);
-  const folded = clause.head.args.flatMap((arg) => (arg.kind === 'plain' ? [] : arg.of));
   const fallbacks = clause.head.args.flatMap((arg) =>
     arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback] : [],
   );
-  const only = (atom: Atom): Body => new Body(scope, [{ kind: 'atom', atom }], read);
+  const only = (atom: Atom, row: readonly Expression[] = []): Body =>
+    new Body(scope, [{ kind: 'atom', atom }], read, row);
   // A clause with a default has no valuations while the relation after `over` is empty.
   const hasGroups = fallbacks.map(({ over }) =>
     only({ ...over, args: over.args.map(() => WILDCARD) }).yields([], []),
   );
   return smt.or([
-    smt.and([new Body(scope, clause.body, read).faults([...plain, ...folded]), ...hasGroups]),
-    ...fallbacks.map(({ over, value }) => only(over).faults([...plain, value])),
+    smt.and([new Body(scope, clause.body, read, rowOf(clause)).faults(), ...hasGroups]),
+    ...fallbacks.map(({ over, value }) => only(over, [...plain, value]).faults()),
   ]);
 }
 
@@ -158,18 +150,22 @@ export function columnFunction(
   names: readonly string[],
   values: readonly Expression[],
 ): ColumnFunction {
-  // A column may have the name of a parameter that a called function reads.
-  const args = names.map((_, index) => keyColumn(index));
-  const byName = new Map(names.map((name, index) => [name, at(args, index)]));
-  const renamed = values.map((value) => replaceVariables(value, byName));
-  const literal: Literal = { kind: 'atom', atom: { relation, args, at: null } };
-  const body = new Body(scope, [literal], () => () => smt.truth);
-  const valuation = (fact: Fact) =>
-    new Map(names.map((_, index) => [`#${index}`, at(fact, index)]));
-  return {
-    of: (fact) => renamed.map((value) => body.term(value, valuation(fact))),
-    isUndefined: (fact) => smt.or(renamed.map((value) => body.isUndefined(value, valuation(fact)))),
+  const atom = { relation, args: names.map(variable), at: null };
+  const expressions = new Expressions(scope, [{ kind: 'atom', atom }]);
+  const evaluate = (fact: Fact) => {
+    const valuation = new Map(names.map((name, index) => [name, at(fact, index)]));
+    return values.map((value) => expressions.evaluate(value, valuation));
   };
+  return {
+    of: (fact) => evaluate(fact).map(({ value }) => value),
+    isUndefined: (fact) => smt.or(evaluate(fact).map(({ isUndefined }) => isUndefined)),
+  };
+}
+
+/** Returns the expressions of the head that each valuation of the body must define. */
+function rowOf({ head }: Clause): readonly Expression[] {
+  const args = head.args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : arg.of));
+  return head.destination === null ? args : [head.destination, ...args];
 }
 
 /** Returns the expression of each column of the head, or null where an aggregate fills it. */
@@ -180,41 +176,28 @@ function headColumns({ head }: Clause): readonly (Expression | null)[] {
   return head.destination === null ? columns : [head.destination, ...columns];
 }
 
-type Valuation = ReadonlyMap<string, Term>;
-
 type AtomLiteral = Extract<Literal, { readonly atom: Atom }>;
 
-/** The values of parameters. A number of partitions stays symbolic, so a proof holds for any. */
-const constantsOf = memoized(({ parameters, roles }: Program): Valuation => {
-  const counts = roles.flatMap(({ parts }) => (parts?.kind === 'parameter' ? parts.name : []));
-  const fixed = parameters.filter(({ name }) => !counts.includes(name));
-  return new Map(fixed.map(({ name, value }) => [name, smt.integer(value)]));
-});
-
 class Body {
+  readonly expressions: Expressions;
   readonly #scope: Scope;
   readonly #literals: readonly Literal[];
   readonly #read: Reader;
-  readonly #encode: (of: Expression) => Term;
-  readonly #bindings = new Map<string, Expression>();
-  /** The variables that positive atoms bind. All others stand for their bindings. */
-  readonly #variables = new Map<string, Sort>();
+  /** The operations of the literals and of the head. */
+  readonly #operations: readonly Expression[];
 
-  constructor(scope: Scope, literals: readonly Literal[], read: Reader) {
+  constructor(
+    scope: Scope,
+    literals: readonly Literal[],
+    read: Reader,
+    row: readonly Expression[],
+  ) {
+    this.expressions = new Expressions(scope, literals);
     this.#scope = scope;
     this.#literals = literals;
     this.#read = read;
-    this.#encode = memoized(expressionEncoder(scope, literals));
-    for (const literal of literals) {
-      if (literal.kind === 'bind') this.#bindings.set(literal.variable, literal.value);
-    }
-    for (const [name, type] of variableTypes(scope.program, scope.role, literals)) {
-      if (!this.#bindings.has(name)) this.#variables.set(name, sortOf(type));
-    }
-  }
-
-  sortOf(value: Expression): Sort {
-    return this.#encode(value).sort;
+    const operands = [...literals.flatMap(expressionsIn), ...row];
+    this.#operations = operands.filter(({ kind }) => kind !== 'variable' && kind !== 'wildcard');
   }
 
   /** States that the body has a solution in which `values` equal `fact`. */
@@ -223,7 +206,7 @@ class Body {
     const known = new Map<string, Term>();
     for (const [index, value] of values.entries()) {
       if (value.kind !== 'variable' || known.has(value.name)) continue;
-      const sort = this.#variables.get(value.name);
+      const sort = this.expressions.variables.get(value.name);
       if (sort !== undefined && sameSort(sort, at(fact, index).sort)) {
         known.set(value.name, at(fact, index));
       }
@@ -231,75 +214,36 @@ class Body {
     return this.#solution(known, (valuation) => {
       const body = this.#literals.map((each) => this.#holds(each, valuation, () => smt.falsity));
       const equations = fact.map((column, index) => {
-        const value = this.term(at(values, index), valuation);
+        const value = this.#term(at(values, index), valuation);
         return smt.equal(column, coerce(value, column.sort));
       });
-      return smt.and([...body, ...equations]);
+      return smt.and([...body, ...equations, smt.not(this.#fails(valuation))]);
     });
   }
 
   /** States that a valuation falsifies no literal and leaves a literal or a value undefined. */
-  faults(values: readonly Expression[]): Formula {
-    const operands = [...this.#literals.flatMap(expressionsIn), ...values];
+  faults(): Formula {
     return this.#solution(new Map(), (valuation) => {
-      const isUndefined = (of: Expression): Formula => this.isUndefined(of, valuation);
-      const fails = smt.or(operands.map(isUndefined));
+      const fails = this.#fails(valuation);
       if (fails.kind === 'boolean' && !fails.value) return fails;
+      const isUndefined = (of: Expression) => this.expressions.evaluate(of, valuation).isUndefined;
       const literals = this.#literals.map((each) => this.#holds(each, valuation, isUndefined));
       return smt.and([...literals, fails]);
     });
   }
 
-  term(value: Expression, valuation: Valuation): Term {
-    const known = value.kind === 'variable' ? valuation.get(value.name) : undefined;
-    if (known !== undefined) return known;
-    const constants = constantsOf(this.#scope.program);
-    return replace(this.#encode(value), (name) => valuation.get(name) ?? constants.get(name));
+  #fails(valuation: Valuation): Formula {
+    const results = this.#operations.map((each) => this.expressions.evaluate(each, valuation));
+    return smt.or(results.map(({ isUndefined }) => isUndefined));
   }
 
-  /** States that evaluating the expression divides by zero, overflows or misapplies `single`. */
-  isUndefined(value: Expression, valuation: Valuation): Formula {
-    const inner = (of: Expression): Formula => this.isUndefined(of, valuation);
-    const term = (of: Expression, sort: Sort): Term => coerce(this.term(of, valuation), sort);
-    if (value.kind === 'variable') {
-      const bound = this.#bindings.get(value.name);
-      return bound === undefined ? smt.falsity : inner(bound);
-    }
-    if (isCallOf('defined', value)) return smt.falsity;
-    if (value.kind === 'if') {
-      const branch = smt.ite(
-        term(value.condition, boolSort),
-        inner(value.then),
-        inner(value.otherwise),
-      );
-      return smt.or([inner(value.condition), branch]);
-    }
-    if (value.kind === 'binary' && (value.operator === '&&' || value.operator === '||')) {
-      const left = term(value.left, boolSort);
-      const continues = value.operator === '&&' ? left : smt.not(left);
-      return smt.or([inner(value.left), smt.and([continues, inner(value.right)])]);
-    }
-    const causes = subexpressions(value).map(inner);
-    if (value.kind === 'call') {
-      const called = this.#scope.program.functions.find(({ name }) => name === value.function);
-      if (called !== undefined && called.body !== null) {
-        const args = called.parameters.map(({ name }, i) => [name, at(value.args, i)] as const);
-        causes.push(inner(replaceVariables(called.body, new Map(args))));
-      } else if (called === undefined && value.function === 'single') {
-        const size = term({ ...value, function: 'size' }, intSort);
-        causes.push(smt.not(smt.equal(size, smt.integer(1))));
-      }
-    } else if (value.kind === 'binary' && ['/', '%'].includes(value.operator)) {
-      causes.push(smt.equal(term(value.right, intSort), smt.integer(0)));
-    } else if (value.kind === 'binary' && ['+', '-', '*'].includes(value.operator)) {
-      causes.push(smt.not(isInRange(term(value, intSort))));
-    }
-    return smt.or(causes);
+  #term(value: Expression, valuation: Valuation): Term {
+    return this.expressions.evaluate(value, valuation).value;
   }
 
   /** States that `body` holds for some values of the variables that are not `known`. */
   #solution(known: Valuation, body: (valuation: Valuation) => Formula): Formula {
-    const unknown = [...this.#variables].filter(([name]) => !known.has(name));
+    const unknown = [...this.expressions.variables].filter(([name]) => !known.has(name));
     const sorts = unknown.map(([, sort]) => sort);
     return some(sorts, (values) => {
       const chosen = unknown.map(([name], index) => [name, at(values, index)] as const);
@@ -316,7 +260,7 @@ class Body {
     if (literal.kind === 'bind') return smt.truth;
     const unknown = expressionsIn(literal).map(isUndefined);
     if (literal.kind === 'condition') {
-      return smt.or([...unknown, coerce(this.term(literal.expression, valuation), boolSort)]);
+      return smt.or([...unknown, coerce(this.#term(literal.expression, valuation), boolSort)]);
     }
     if (literal.kind !== 'negated') return this.#matches(literal, valuation, isUndefined);
     return smt.or([...unknown, smt.not(this.#matches(literal, valuation, () => smt.falsity))]);
@@ -336,17 +280,11 @@ class Body {
       const { sort } = any;
       if (arg.kind === 'wildcard') return any;
       if (arg.kind !== 'tuple' || sort.kind !== 'datatype') {
-        return smt.ite(isUndefined(arg), any, coerce(this.term(arg, valuation), sort));
+        return smt.ite(isUndefined(arg), any, coerce(this.#term(arg, valuation), sort));
       }
       const items = arg.items.map((item, i) => column(item, smt.field(any, i)));
       return smt.tuple(sort, items);
     };
     return some(sorts, (any) => facts(args.map((arg, index) => column(arg, at(any, index)))));
   }
-}
-
-/** States that an integer term is a value of the language's `int`. */
-export function isInRange(term: Term): Formula {
-  const limit = Number.MAX_SAFE_INTEGER;
-  return smt.and([smt.atMost(smt.integer(-limit), term), smt.atMost(term, smt.integer(limit))]);
 }

@@ -5,15 +5,18 @@
  */
 
 import { match } from 'ts-pattern';
-import { at } from '../../base/assert.ts';
-import type { Program } from '../../language/ir/program.ts';
+import { at, defined } from '../../base/assert.ts';
+import { reachable } from '../../base/graph.ts';
+import { volatile } from '../../language/ir/build.ts';
+import { callsIn, WILDCARD } from '../../language/ir/expression.ts';
 import { type Lattice, printType, type Type } from '../../language/ir/type.ts';
-import { less, sortOf } from '../prove/encode/sorts.ts';
-import { lawsNeeded } from '../prove/lattice-laws.ts';
-import { and, equal, equalAll, implies, ite, or, variable } from '../smt/build.ts';
+import { coerce, less, sortOf } from '../prove/encode/sorts.ts';
+import { and, equal, equalAll, implies, ite, not, or, variable } from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
 import { boolSort, type Sort } from '../smt/sort.ts';
-import type { Fact } from './logic.ts';
+import { columnFunction } from './clause.ts';
+import { type Scope, totalFunctions } from './expression.ts';
+import { all, type Fact } from './logic.ts';
 import { NotCovered, type Proof } from './proof.ts';
 
 /** A lattice whose elements are lists of terms. */
@@ -24,16 +27,14 @@ interface Encoded {
 }
 
 /** Claims the three laws for each lattice among the types. */
-export function claimLatticeLaws(proof: Proof, program: Program, types: readonly Type[]): void {
-  const { obligations, assumed } = lawsNeeded(program, types);
-  for (const text of assumed) proof.assume(text);
-  for (const { title, goal, hypotheses } of obligations) {
-    // Built-in functions are uninterpreted, so a counterexample may be spurious.
-    proof.claim({ lemma: 'lattice', title, goal, given: hypotheses, isSufficient: true });
-  }
+export function claimLatticeLaws(proof: Proof, scope: Scope, types: readonly Type[]): void {
   for (const type of types) {
-    if (type.kind !== 'lattice' || type.lattice.kind === 'declared') continue;
-    const { sorts, merge, equals } = encode(type.lattice);
+    if (type.kind !== 'lattice') continue;
+    const { lattice } = type;
+    const isDeclared = lattice.kind === 'declared';
+    const encoded = isDeclared ? encodeDeclared(proof, scope, lattice.name) : encode(lattice);
+    if (encoded === null) continue;
+    const { sorts, merge, equals } = encoded;
     const element = (name: string): Fact => sorts.map((sort, i) => variable(`${name} ${i}`, sort));
     const [a, b, c] = [element('a'), element('b'), element('c')];
     const laws = {
@@ -42,9 +43,48 @@ export function claimLatticeLaws(proof: Proof, program: Program, types: readonly
       idempotent: equals(merge(a, a), a),
     };
     for (const [law, goal] of Object.entries(laws)) {
-      proof.claim({ lemma: 'lattice', title: `\`${printType(type)}\` is ${law}`, goal });
+      const title = `\`${printType(type)}\` is ${law}`;
+      // Built-in functions are uninterpreted, so a counterexample to a declared merge may be spurious.
+      proof.claim({ lemma: 'lattice', title, goal, isSufficient: isDeclared });
     }
   }
+}
+
+/**
+ * Encodes a declared merge, and claims that it never faults. If it calls an external function, its
+ * laws become an assumption instead, and the result is null.
+ */
+function encodeDeclared(proof: Proof, { program, role }: Scope, name: string): Encoded | null {
+  const declaration = program.lattices.find((each) => each.name === name);
+  const { element, parameters, merge } = defined(declaration, 'the lattice is declared');
+  const bodyOf = (called: string) => program.functions.find((each) => each.name === called)?.body;
+  const called = reachable(callsIn(merge), (each) => callsIn(bodyOf(each) ?? WILDCARD));
+  const external = [...called].filter((each) => bodyOf(each) === null).map((each) => `\`${each}\``);
+  if (external.length > 0) {
+    proof.assume(
+      `\`${name}\` is commutative, associative and idempotent with the implementation of ${external.join(', ')}`,
+    );
+    return null;
+  }
+  const pair = volatile(
+    'two elements',
+    parameters.map((each) => ({ name: each, type: element })),
+  );
+  const scope = { program, role: { ...role, relations: [pair] } };
+  const merged = columnFunction(scope, pair.name, parameters, [merge]);
+  const sort = sortOf(element);
+  proof.claim({
+    lemma: 'lattice',
+    title: `the merge of \`${name}\` is defined for all elements`,
+    goal: all([sort, sort], (both) => not(merged.isUndefined(both))),
+    premises: () => totalFunctions(program),
+    isSufficient: true,
+  });
+  return {
+    sorts: [sort],
+    merge: (a, b) => merged.of([...a, ...b]).map((term) => coerce(term, sort)),
+    equals: equalAll,
+  };
 }
 
 function encode(lattice: Lattice): Encoded {

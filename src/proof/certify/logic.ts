@@ -243,7 +243,7 @@ function is(term: Term, kind: Operator['kind']): term is Compound & { readonly i
 }
 
 /** Replaces free variables, by name. No quantifier of the term may bind a variable of their values. */
-export function replace(term: Term, valueFor: (name: string) => Term | undefined): Term {
+function replace(term: Term, valueFor: (name: string) => Term | undefined): Term {
   if (term.kind === 'variable') return valueFor(term.name) ?? term;
   if (term.kind !== 'compound') return term;
   const free = freeNames(term);

@@ -8,15 +8,16 @@
  */
 
 import { at, defined } from '../../base/assert.ts';
+import { namesReadBy } from '../../language/ir/clause.ts';
 import type { Expression } from '../../language/ir/expression.ts';
 import { type Keys, keyExpression } from '../../language/ir/partition-key.ts';
 import type { Relation, Role } from '../../language/ir/program.ts';
 import { channelNamed, inboundChannels } from '../../language/ir/schema.ts';
 import { uninterpreted } from '../prove/encode/sorts.ts';
-import { and, boolean, equal, falsity, implies, not, variable } from '../smt/build.ts';
+import { and, boolean, equal, falsity, implies, not, or, variable } from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { intSort } from '../smt/sort.ts';
-import { columnFunction, isInRange, messageSorts } from './clause.ts';
+import { columnFunction, messageSorts } from './clause.ts';
 import {
   type Comparison,
   derivationsOf,
@@ -32,7 +33,8 @@ import {
   sameTypes,
 } from './compare.ts';
 import { hidesRepeats } from './delivery.ts';
-import { all, arbitraryFact, type Fact, type FactSet, mentions } from './logic.ts';
+import { isInRange, totalFunctions } from './expression.ts';
+import { all, arbitraryFact, type Fact, type FactSet, mentions, someInteger } from './logic.ts';
 import { hasDisk } from './own-messages.ts';
 import { demand } from './proof.ts';
 import { storesRepeats } from './redundancy.ts';
@@ -79,8 +81,25 @@ export function partition(step: Step, keys: Keys): Accounted {
   demand(image !== undefined && others.length === 0, `\`${role.name}\` is cut as well`);
   const inputs = inboundChannels(step.after, image.name).map(({ name }) => name);
   const found = keysOf(step, image, keys, inputs);
-  product(step, role, [{ role: image, share: (name) => shareBy(found.get(name)) }]);
+  const process: Process = { role: image, share: (name) => shareBy(found.get(name)) };
+  product(step, role, [process]);
+  if (role.sequential) losesNoFault(relatedTicks(step, role, [process]));
   return { roles: [role.name], channels: [], partitioned: image.name };
+}
+
+/**
+ * Shows that some partition faults whenever the original does. If the role is replicated, a fault
+ * rejects its whole command, and so changes what the other clauses do.
+ */
+function losesNoFault({ proof, original, ticks, premises = [] }: RelatedTicks): void {
+  const somewhere = someInteger((partition) => or(at(ticks, 0)(partition).faults()));
+  proof.claim({
+    lemma: 'faults',
+    title: `a partition of \`${original.role.name}\` faults wherever the original does`,
+    goal: implies(or(original.faults()), somewhere),
+    premises: () => [...original.premises(original.role.clauses.flatMap(namesReadBy)), ...premises],
+    isSufficient: true,
+  });
 }
 
 /** The partition that a key selects. Nothing is assumed of it, or of the number of partitions. */
@@ -142,6 +161,7 @@ export function keysOf(
         const integers = fact.filter(({ sort }) => sort.kind === 'int');
         return implies(and(integers.map(isInRange)), not(key.isUndefined(fact)));
       }),
+      premises: () => totalFunctions(after),
       // A sender may never produce the values for which the route is undefined.
       isSufficient: true,
     });

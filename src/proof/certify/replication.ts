@@ -83,7 +83,7 @@ export function replicated(step: Step, names: Replicated): Accounted {
   const merged = [...store.inputs, ...store.relations].flatMap(({ columns }) => columns);
   claimLatticeLaws(
     step.proof,
-    step.before,
+    { program: step.before, role: store.role },
     merged.map(({ type }) => type),
   );
   for (const { name } of store.reads) step.proof.assume(`\`${name}\` may be stale, as declared`);

@@ -4,8 +4,11 @@
  */
 
 import { reachable } from '../../base/graph.ts';
+import { binary, is } from '../../language/ir/build.ts';
 import { atomOf, defaultAtoms, type Literal, namesReadBy } from '../../language/ir/clause.ts';
 import { isAlwaysFalse } from '../../language/ir/constant.ts';
+import { type Expression, subexpressions } from '../../language/ir/expression.ts';
+import { hasWildcard } from '../../language/ir/pattern.ts';
 import type { Role } from '../../language/ir/program.ts';
 import { relationsIn, roleNamed, visibleIn } from '../../language/ir/schema.ts';
 import { hasLattice } from '../../language/ir/type.ts';
@@ -56,7 +59,9 @@ export function deadCode(step: Step, { role: name, empty, unread }: DeadCode): A
   const clauses = firing
     .filter(({ head }) => !unread.includes(head.relation))
     .map((clause) => {
-      const body = clause.body.filter((each) => each.kind !== 'negated' || !needsEmpty(each));
+      const body = clause.body.flatMap((each) =>
+        each.kind === 'negated' && needsEmpty(each) ? onlyOperands(each.atom.args) : each,
+      );
       return body.length === 0 ? clause : { ...clause, body };
     });
   const initial = role.initial.filter(({ relation }) => !unread.includes(relation));
@@ -67,6 +72,13 @@ export function deadCode(step: Step, { role: name, empty, unread }: DeadCode): A
   }
   equivalent(step, { ...role, initial, clauses }, onlyImageOf(step, role));
   return { roles: [name], channels: [] };
+}
+
+/** Returns what is left of the negation of an empty relation: its operands must still be defined. */
+function onlyOperands(args: readonly Expression[]): readonly Literal[] {
+  return args.flatMap((arg) =>
+    hasWildcard(arg) ? onlyOperands(subexpressions(arg)) : is(binary(arg, '==', arg)),
+  );
 }
 
 /**

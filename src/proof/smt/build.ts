@@ -123,8 +123,14 @@ export function ite(condition: Formula, then: Term, otherwise: Term): Term {
 
 export function add(terms: readonly Term[]): Term {
   const flat = terms.flatMap((term) => (isOperator(term, 'add') ? term.args : [term]));
-  const constant = flat.reduce((sum, term) => sum + (term.kind === 'integer' ? term.value : 0), 0);
-  const rest = flat.filter((term) => term.kind !== 'integer');
+  const rest: Term[] = [];
+  let constant = 0;
+  for (const term of flat) {
+    // The solver adds what a `number` would round.
+    if (term.kind === 'integer' && Number.isSafeInteger(constant + term.value)) {
+      constant += term.value;
+    } else rest.push(term);
+  }
   const all = constant === 0 && rest.length > 0 ? rest : [...rest, integer(constant)];
   const [first, ...more] = all;
   return more.length === 0 && first !== undefined ? first : compound({ kind: 'add' }, all, intSort);
@@ -135,7 +141,9 @@ export function subtract(left: Term, right: Term): Term {
 }
 
 export function scale(factor: number, term: Term): Term {
-  if (term.kind === 'integer') return integer(factor * term.value);
+  if (term.kind === 'integer' && Number.isSafeInteger(factor * term.value)) {
+    return integer(factor * term.value);
+  }
   if (factor === 0) return integer(0);
   return factor === 1 ? term : compound({ kind: 'scale', factor }, [term], intSort);
 }
@@ -148,7 +156,10 @@ export function div(term: Term, divisor: number): Term {
 
 export function mod(term: Term, divisor: number): Term {
   invariant(Number.isSafeInteger(divisor) && divisor > 0, 'the divisor is a positive constant');
-  if (term.kind === 'integer') return integer(((term.value % divisor) + divisor) % divisor);
+  if (term.kind === 'integer') {
+    const rest = term.value % divisor;
+    return integer(rest < 0 ? rest + divisor : rest + 0);
+  }
   return divisor === 1 ? integer(0) : compound({ kind: 'mod', divisor }, [term], intSort);
 }
 

@@ -27,6 +27,7 @@ function outcomeOf(statements: string, inputs: string): string | undefined {
 
 /** Checks that full ticks and the fast path derive all that does not fault, if faults are skipped. */
 function compareSkipping(text: string, ticks: readonly (readonly ChannelInput[])[]): void {
+  outcomesLikeReference(text, ticks, 'report');
   outcomesLikeReference(text, ticks, 'skip');
   const code = codeOf(programOf(text), 'n', { limits: { onFault: 'skip' } });
   compareFastPath(code, 0, messages(ticks.flat()));

@@ -148,7 +148,7 @@ channel done(x: int): b -> client
   const roles = program.roles.map((role) => (role.name === 'b' ? { ...role, size: int(2) } : role));
   const workload = { commands: [command], keys: 1, clients: 3, retryMs: null };
   const result = run({ ...program, roles, workload });
-  expect(result.stop).toBe('fault');
+  expect(result.stop).toBe('stuck');
   expect(result.fault?.kind).toBe('no-such-address');
   expect(result.fault?.node).toBe('a');
   expect(result.fault?.message).toMatch(/`go` addresses b:[234]; there are 2/);

@@ -31,8 +31,8 @@ test.each([
 });
 
 test('a sum out of range is a fault and is not sent', async () => {
-  const { verdict, fault, history } = await run(textOf('sum-beyond-range'));
-  expect([verdict, fault?.message, history.length]).toEqual([
+  const { verdict, fault, figures } = await run(textOf('sum-beyond-range'));
+  expect([verdict, fault?.message, figures.answered]).toEqual([
     'failed',
     'an integer exceeds 2^53',
     0,

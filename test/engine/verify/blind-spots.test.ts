@@ -68,13 +68,13 @@ describe('generated commands', () => {
     expect(counterexample?.replay.sent?.map(({ fact }) => fact[2])).toEqual([700]);
   });
 
-  test('a runtime error of the plan alone is a violation', () => {
-    const result = check(echo('x'), echo('x * 4 / 4'), oneRound);
-    expect(result).toMatchObject({ verdict: 'violated', culprit: 'plan' });
-    expect(result.counterexample?.history.at(-1)).toContain('runtime fault in server');
+  test('a fault of only one program is a violation', () => {
+    const [total, partial] = [echo('x'), echo('x * 4 / 4')];
+    expect(check(total, partial, oneRound)).toMatchObject({ verdict: 'stalls', culprit: 'plan' });
+    expect(check(partial, total, oneRound)).toMatchObject({ verdict: 'violated', culprit: 'plan' });
   });
 
-  test('a runtime error that the original has as well is not a violation', () => {
+  test('a fault that the original has as well is not a violation', () => {
     const original = echo('limit / x + x * 4');
     const relayed = `${edited(original, ':~ ask(c, id, x), true', ':~ pass(c, id, x)')}
       role server { pass@me(c, id, x) :~ ask(c, id, x) }
@@ -82,7 +82,7 @@ describe('generated commands', () => {
     `.replace('role server', 'role back of server');
     const result = check(original, relayed, { ...oneRound, scope: { ...scope, commands: 1 } });
     expect(result).toMatchObject({ verdict: 'refines', notCovered: [] });
-    expect(result.random?.originalFails).toBeGreaterThan(0);
+    expect(result.random?.skippedFaults).toContain('division by zero in back');
   });
 
   test('generated commands respect the dependencies of their channel', soak, () => {

@@ -168,7 +168,8 @@ test('a plan that mixes keys is searched as a whole', soak, () => {
 });
 
 test('a runtime error stops all keys, so the search is not decomposed', () => {
-  const failing = memory('', '', '', 's(k, y), x = 10 / (2 - k) + y');
+  const spinning = 'spin(k, 0) :- put(_, k, 6)  spin(k, 1 - n) :+ spin(k, n)';
+  const failing = memory(`relation spin(k: int, n: int) ${spinning}`, '', '');
   for (const { verdict, report } of checkEachWay(failing, failing)) {
     expect(verdict).toBe('refines');
     expect(report.composed).toBe(0);

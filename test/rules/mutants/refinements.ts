@@ -154,6 +154,13 @@ channel sum(n: int): sink -> client reliable
 export const refinementMutants: readonly ConditionMutant[] = [
   {
     rule: 'decouple/mutually-independent',
+    without: 'one-sender',
+    program: readFileSync(join(root, 'test/cases/trust/uncertified-step.ir'), 'utf8'),
+    commands: ['ask(0, 1)'],
+    outcome: 'violated',
+  },
+  {
+    rule: 'decouple/mutually-independent',
     without: 'own-messages-stay',
     program: readFileSync(
       join(root, 'test/cases/wrong-plans/own-message-outruns-flush.ir'),

@@ -18,7 +18,7 @@ channel said(k: int, x: int): node -> client
 `);
   const clauses = program.roles.find((each) => each.name === 'node')?.clauses ?? [];
   const [first, second] = clauses;
-  const found = unfoldClause(defined(second, 'a reader'), defined(first, 'a definition'));
+  const found = unfoldClause(program, defined(second, 'a reader'), defined(first, 'a definition'));
   return found === null ? 'null' : printClause(found);
 }
 

@@ -143,7 +143,7 @@ test('a merge that is not commutative is not certified', async () => {
   const broken = (text: string): string => text.replace('if a > b then a else b', 'b');
   const before = load(broken(printProgram(step.before)));
   const { problems } = await certify({ ...step, before }, solver, broken(printProgram(step.after)));
-  expect(problems).toEqual(['not proved: Larger is commutative']);
+  expect(problems).toEqual(['not proved: `Larger` is commutative']);
 });
 
 /** Certifies the step that the rule would make if it overlooked the obstacle of a store. */

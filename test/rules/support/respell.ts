@@ -63,7 +63,7 @@ const edits: Readonly<Record<string, (place: Place) => Replacement | null>> = {
 
   'name a whole body': (place) => named(place, place.clause.body),
 
-  'inline a view': ({ role, clause }) => {
+  'inline a view': ({ program, role, clause }) => {
     for (const name of readsOf(clause)) {
       const [only, ...others] = role.clauses.filter(({ head }) => head.relation === name);
       const relation = role.relations.find((each) => each.name === name);
@@ -74,7 +74,7 @@ const edits: Readonly<Record<string, (place: Place) => Replacement | null>> = {
         relation?.columns.every(({ type }) => type.kind !== 'lattice') === true &&
         !relation.durable &&
         role.initial.every((fact) => fact.relation !== name);
-      const inlined = isView ? unfoldClause(clause, only) : null;
+      const inlined = isView ? unfoldClause(program, clause, only) : null;
       if (inlined !== null) return { clauses: [inlined] };
     }
     return null;

@@ -8,9 +8,15 @@ import { root } from '../../support/files.ts';
 import { type CommandResult, freshFolder, run, runProcess } from './support.ts';
 
 const warning = 'warning: the plan is not certified';
-const program = join(root, 'test/cases/trust/uncertified-step.ir');
-const optimizing = [program, '--model', 'published', '--rules', 'decouple/mutually-independent'];
-const optimized = (...flags: readonly string[]) => run(...optimizing, '--no-save', ...flags);
+const counting = join(root, 'test/cases/trust/uncertified-step.ir');
+const optimizing = [
+  '--model',
+  'published',
+  '--rules',
+  'decouple/mutually-independent',
+  '--no-save',
+];
+const optimized = (...flags: readonly string[]) => run('storing.ir', ...optimizing, ...flags);
 const read = (file: string): PlanDocument => JSON.parse(readFileSync(file, 'utf8'));
 
 let allowed: CommandResult;
@@ -18,6 +24,18 @@ let strict: CommandResult;
 
 beforeAll(async () => {
   freshFolder();
+  // This registry ignores a second `hello`. The rule sees that, and the checker does not.
+  const storing = `role registry {
+    durable relation starts(n: int)
+    init starts(0)
+    starts(1) :- hello()
+    persist starts
+    started@c(id, n) :~ ask(c, id), stable starts(n)
+  }`;
+  writeFileSync(
+    'storing.ir',
+    readFileSync(counting, 'utf8').replace(/role registry {[^}]*}/, storing),
+  );
   allowed = await optimized('--allow-uncertified', '--out', 'open.json');
   strict = await optimized('--out', 'certified.json');
   const plan = read('certified.json');
@@ -31,6 +49,13 @@ test('a default plan leaves the step out, and says why', () => {
   expect(strict.err).not.toContain('warning');
   const reason = expect.stringContaining('never send the same `hello`');
   expect(declined).toContainEqual(expect.objectContaining({ condition: 'certificate', reason }));
+});
+
+test('no flag gives the step to a registry that counts its greetings', async () => {
+  await run(counting, ...optimizing, '--allow-uncertified', '--out', 'counting.json');
+  const { trace, declined } = read('counting.json');
+  expect(trace).toEqual([]);
+  expect(declined).toContainEqual(expect.objectContaining({ condition: 'one-sender' }));
 });
 
 test('--allow-uncertified keeps the step, with a warning', async () => {

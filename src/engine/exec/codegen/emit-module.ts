@@ -341,7 +341,8 @@ function emitCarryLimit(context: ModuleContext): CodeSections {
     (slot) => ports?.state.has(layout.names[slot] ?? '') ?? true,
   );
   const sizes = slots.map((slot) => `Q_${tablesOf(context, slot).derived.id}`);
-  const allowed = context.limits.onFault === 'stop' ? '0' : `Math.max(${sizes.join(', ')})`;
+  const isDeployed = ['skip', 'reject'].includes(context.limits.onFault);
+  const allowed = isDeployed ? `Math.max(${sizes.join(', ')})` : '0';
   const checks = slots.flatMap((slot) => {
     const { derived } = tablesOf(context, slot);
     const at = blamedFor(context, slot);

@@ -38,6 +38,8 @@ const tickWork = 20;
 const clientGroup = -1;
 
 export class System {
+  /** Describes the faults that the steps so far have skipped. */
+  readonly skipped: Set<string> = new Set();
   readonly engine: Engine;
   readonly clients: ClientInterface;
   readonly #limits: SystemLimits;
@@ -299,19 +301,24 @@ export class System {
       const inputs = tick === 0 ? batch.map((id) => this.nodeInput(id)) : [];
       const result = this.engine.step(process, state, inputs);
       if (result.kind === 'fault') return this.#failed(role, result.fault.kind, sent);
+      for (const each of result.skipped) this.#skip(process, each);
       const fault = this.#gather(process, result.outbox, sent);
       if (fault !== null) return this.#failed(role, fault.kind, sent);
       state = result.state;
       if (state.settled) return state;
       onIntermediate(state);
     }
-    // Nothing is claimed after a fault, and the messages of so many ticks would swamp the search.
+    // Nothing is claimed beyond a limit, and the messages of so many ticks would swamp the search.
     for (const list of [sent.flight, sent.queued, sent.outputs]) list.length = 0;
     const cause = `tick-limit: not settled after ${this.settleTicksMax} ticks without input`;
     return this.#failed(role, cause, sent);
   }
 
-  /** A runtime error stops the process and appears in the client history. */
+  #skip(process: number, { message }: RuntimeFault): void {
+    this.skipped.add(`${message} in ${this.place(process).role}`);
+  }
+
+  /** An exceeded limit stops the process and appears in the client history. */
   #failed(role: string, cause: string, sent: SendBuffer): null {
     sent.outputs.push(this.clients.failureOf(role, cause));
     return null;
@@ -320,7 +327,11 @@ export class System {
   #gather(process: number, outbox: readonly Outgoing[], sent: SendBuffer): RuntimeFault | null {
     for (const message of outbox) {
       const target = this.engine.route(message, process);
-      if (target.kind === 'fault') return target.fault;
+      if (target.kind === 'fault') {
+        if (target.fault.kind === 'message-too-large') return target.fault;
+        this.#skip(process, target.fault);
+        continue;
+      }
       if (target.kind === 'client') {
         const { channel } = target;
         sent.outputs.push(

@@ -213,7 +213,10 @@ function checkSimulation(
     const cause = `${result.fault.node} has not settled after ${settleTicksMax} ticks without input`;
     return violated('fault', `A process fails: ${cause}.`);
   }
-  if (result.fault !== null) return violated('fault', `A process fails: ${result.fault.message}.`);
+  if (result.fault !== null) {
+    const event = result.stop === 'fault' ? 'A process fails' : 'A clause faults';
+    return violated('fault', `${event}: ${result.fault.message}.`);
+  }
   const dependency = brokenDependency('plan', result);
   if (dependency !== null) return { ...nothing, found: dependency };
   // A truncated run is incomplete, so neither linearizability nor liveness is checked.

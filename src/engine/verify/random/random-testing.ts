@@ -221,6 +221,7 @@ export function mergeOutcomes(
     compared: total((each) => each.compared),
     comparedUnknown: total((each) => each.comparedUnknown),
     comparedCommandsMax: counted.reduce((max, each) => Math.max(max, each.comparedCommandsMax), 0),
+    skippedFaults: [...new Set(counted.flatMap((each) => each.skippedFaults))].sort(),
     originalFails: total((each) => each.originalFails),
     originalFaults: [...new Set(counted.flatMap((each) => each.originalFaults))].sort(),
     invariants: invariantOutcomes(plan, {

@@ -45,6 +45,8 @@ export interface RoundCounts {
   readonly originalFails: number;
   /** The distinct errors of those runs. They are known only if a program is checked on its own. */
   readonly originalFaults: readonly string[];
+  /** The distinct faults after which a run went on. */
+  readonly skippedFaults: readonly string[];
 }
 
 export const noRuns: RoundCounts = {
@@ -54,6 +56,7 @@ export const noRuns: RoundCounts = {
   comparedCommandsMax: 0,
   originalFails: 0,
   originalFaults: [],
+  skippedFaults: [],
 };
 
 export interface RoundResult extends RoundCounts {
@@ -223,6 +226,7 @@ class Round {
     const run = this.#schedule(drawn, budgets[kind]);
     this.#systems.plan.work += scriptWork;
     counts.scheduled++;
+    counts.skippedFaults = [...this.#systems.plan.skipped];
     for (const { channel } of run.commands) this.channels.add(channel);
     const defect = this.#defectOf(drawn, run, { compares: !kind.endsWith('race'), counts });
     if (defect === null) return null;

@@ -41,7 +41,7 @@ import type { ProtocolWitness } from '../witness.ts';
 import { barrierSpecification } from './barrier.ts';
 import { barrierHints } from './barrier-invariants.ts';
 import { deltasAgree, outputsAreHeldBack } from './batches.ts';
-import { faultsAgree } from './faults.ts';
+import { faultsAgree, withUnboundedCounters } from './faults.ts';
 import { proveProtocol } from './induction.ts';
 import { Layout, type Ticks } from './layout.ts';
 import type { Member } from './member.ts';
@@ -53,7 +53,7 @@ import { hasOpenBatches, streamHints } from './stream-invariants.ts';
 import { sumRelations, sumsAgree } from './sums.ts';
 
 export function protocol(step: Step, witness: ProtocolWitness): Accounted {
-  const layout = new Layout(step, witness);
+  const layout = new Layout(withUnboundedCounters(step, witness), witness);
   const { barrier, stream, cut } = layout;
   const isUpstream = stream?.acknowledgements != null;
   demand(barrier !== null || stream !== null, 'the witness names no protocol');

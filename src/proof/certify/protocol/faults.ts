@@ -1,53 +1,84 @@
 /** Shows that the components of a protocol cut fault only where the original does. */
 
+import { match } from 'ts-pattern';
 import { at } from '../../../base/assert.ts';
-import type { Clause } from '../../../language/ir/clause.ts';
+import { call } from '../../../language/ir/build.ts';
+import { type Clause, presentAtoms } from '../../../language/ir/clause.ts';
+import { changeRole } from '../../../language/ir/edit.ts';
+import { type Expression, mapSubexpressions } from '../../../language/ir/expression.ts';
+import { boundBy } from '../../../language/ir/pattern.ts';
+import { mapClause } from '../../../language/replication/rewrite.ts';
 import * as smt from '../../smt/build.ts';
 import type { Formula, Term } from '../../smt/formula.ts';
 import { intSort, type Sort } from '../../smt/sort.ts';
 import { noNewFaults, PARTITION } from '../compare.ts';
 import { Execution, kept, received } from '../execution.ts';
+import { SUCCESSOR } from '../expression.ts';
 import { all, arbitrary, type FactSet } from '../logic.ts';
 import { covered } from '../proof.ts';
-import type { StreamNames } from '../witness.ts';
+import { cutOf, type Step } from '../rewrite.ts';
+import type { ProtocolWitness, StreamNames } from '../witness.ts';
 import type { Layout, Ticks } from './layout.ts';
 import type { Member } from './member.ts';
 import type { Side } from './state.ts';
 
-/** The counters of a protocol grow by at most one per tick, so no run reaches this bound. */
-const COUNTER_MAX = smt.integer(2 ** 52);
-
-/** `sumClauses` read sums, and `sums.ts` compares their faults. */
-export function faultsAgree(
-  { barrier, stream }: Layout,
-  member: Member,
-  ticks: Ticks,
-  sumClauses: readonly Clause[],
-): void {
+/**
+ * Returns the step with counters that never overflow. Each starts at 0, and other obligations show
+ * that it grows by at most one per tick or per partition. An overflow would need 2^53 of those.
+ */
+export function withUnboundedCounters(step: Step, { barrier, stream }: ProtocolWitness): Step {
   const counters: Record<Side, string[]> = { staying: [], moved: [] };
   if (barrier !== null) counters.staying.push(barrier.coordinator.each);
   if (barrier !== null && barrier.sums.length > 0) {
     counters.staying.push(barrier.counters.coordinator.number);
     counters.moved.push(barrier.counters.process.number);
   }
-  if (stream !== null) {
-    const sender = stream.acknowledgements === null ? 'staying' : 'moved';
-    numbersGrowByOne(member, sender, stream);
-    counters[sender].push(stream.last);
+  if (stream !== null) counters[senderOf(stream)].push(stream.last);
+  const cut = cutOf(step);
+  let { after } = step;
+  for (const side of ['staying', 'moved'] as const) {
+    const clauses = cut[side].clauses.map((clause) => withSuccessors(clause, counters[side]));
+    after = changeRole(after, cut[side].name, (role) => ({ ...role, clauses }));
   }
+  return { ...step, after };
+}
+
+/** Replaces `n + 1` by the successor of `n`, where `n` is the last column of one of the counters. */
+function withSuccessors(clause: Clause, counters: readonly string[]): Clause {
+  const counts = counters
+    .flatMap((name) => presentAtoms(clause, name))
+    .flatMap(({ args }) => args.slice(-1).flatMap(boundBy));
+  const replaced = (of: Expression): Expression =>
+    match(of)
+      .with(
+        { operator: '+', left: { kind: 'variable' }, right: { kind: 'int', value: 1 } },
+        ({ left }) => (counts.includes(left.name) ? call(SUCCESSOR, left) : of),
+      )
+      .otherwise(() => mapSubexpressions(of, replaced));
+  return counts.length === 0 ? clause : mapClause(clause, { expression: replaced });
+}
+
+function senderOf({ acknowledgements }: StreamNames): Side {
+  return acknowledgements === null ? 'staying' : 'moved';
+}
+
+/** `sumClauses` read sums, and `sums.ts` compares their faults. */
+export function faultsAgree(
+  { stream }: Layout,
+  member: Member,
+  ticks: Ticks,
+  sumClauses: readonly Clause[],
+): void {
+  if (stream !== null) numbersGrowByOne(member, senderOf(stream), stream);
   for (const side of ['staying', 'moved'] as const) {
     const tick = side === 'staying' ? ticks.staying : ticks.moved(PARTITION);
-    const given = counters[side].map((name) => ({
-      text: `the counter \`${name}\` is at most 2^52`,
-      formula: isUpTo(COUNTER_MAX, tick.sorts(name), tick.facts(name)),
-    }));
     const clauses = tick.role.clauses.filter((clause) => !sumClauses.includes(clause));
     for (const { kind, head } of clauses) {
       const adds = head.args.some((arg) => arg.kind === 'aggregate' && arg.aggregate === 'sum');
       const isGenerated = kind !== 'send' && member.isControl(side, head.relation);
       covered(!(adds && isGenerated), `the sum in \`${head.relation}\` may overflow`);
     }
-    noNewFaults({ ...ticks, given }, tick.role.name, tick.faults(clauses));
+    noNewFaults(ticks, tick.role.name, tick.faults(clauses));
   }
 }
 

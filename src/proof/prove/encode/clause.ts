@@ -80,13 +80,7 @@ export function encodeColumnFunction(scope: Scope, relation: string, of: Express
 
 /** Encodes an expression. `body` supplies the types of its variables. */
 export function encodeExpression(scope: Scope, of: Expression, body: Clause['body'] = []): Term {
-  return expressionEncoder(scope, body)(of);
-}
-
-/** Returns a function that encodes expressions over the variables of `body`. */
-export function expressionEncoder(scope: Scope, body: Clause['body']): (of: Expression) => Term {
-  const encoder = new Encoder(scope, now('', [], body), () => []);
-  return (of) => encoder.term(of);
+  return new Encoder(scope, now('', [], body), () => []).term(of);
 }
 
 class Encoder {

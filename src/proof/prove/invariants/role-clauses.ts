@@ -3,10 +3,14 @@
  * relation of outgoing messages.
  */
 
+import { defined } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/collections.ts';
 import { reachable } from '../../../base/graph.ts';
-import { now } from '../../../language/ir/build.ts';
-import { atomOf, type Clause } from '../../../language/ir/clause.ts';
+import { call, now } from '../../../language/ir/build.ts';
+import { atomOf, type Clause, expressionsIn } from '../../../language/ir/clause.ts';
+import type { Expression } from '../../../language/ir/expression.ts';
+import { undefinedCase } from '../../../language/ir/partial-operations.ts';
+import { printExpression } from '../../../language/ir/print/expression.ts';
 import type {
   InitialFact,
   Invariant,
@@ -17,7 +21,7 @@ import type {
 import { inboundChannels, outboundChannels, visibleIn } from '../../../language/ir/schema.ts';
 import type { Column } from '../../../language/ir/type.ts';
 import type { Term } from '../../smt/formula.ts';
-import { encodeClauses, type Scope } from '../encode/clause.ts';
+import { encodeClauses, encodeExpression, type Scope } from '../encode/clause.ts';
 import * as smt from '../encode/relational.ts';
 import { sortOf } from '../encode/sorts.ts';
 import type { History } from './history.ts';
@@ -58,12 +62,7 @@ export class RoleClauses {
     });
     const scope = { program, role: { ...role, relations: [...role.relations, ...sent] } };
     const encode = (clauses: readonly Clause[]): readonly RoleClause[] =>
-      clauses.flatMap((clause): readonly RoleClause[] => {
-        const encoded = encodeClauses(scope, clause, () => []);
-        const [withRows, withoutRows] = encoded;
-        if (withRows === undefined || withoutRows === undefined) return encoded;
-        return [withRows, { ...withoutRows, negated: [], unless: withRows }];
-      });
+      clauses.flatMap((clause) => encodeExactly(scope, clause));
     const byHead = (clauses: readonly Clause[]): ReadonlyMap<string, readonly RoleClause[]> =>
       groupBy(encode(clauses), ({ head }) => head.relation.name);
     this.scope = scope;
@@ -121,6 +120,36 @@ export function encodedRelation({ name, columns }: Relation): smt.Relation {
     name,
     columns.map((column) => [column.name, sortOf(column.type)] as const),
   );
+}
+
+/** `encodeClauses` takes operations to be total, but a valuation in which one fails derives nothing. */
+function encodeExactly(scope: Scope, clause: Clause): readonly RoleClause[] {
+  const { head, body } = clause;
+  const operands = (of: Expression): readonly Expression[] =>
+    of.kind === 'tuple' ? of.items.flatMap(operands) : [of];
+  const areDefined = (expressions: readonly Expression[]): readonly smt.Condition[] =>
+    expressions
+      .flatMap(operands)
+      .filter((each) => undefinedCase(scope.program, each) !== null)
+      .map((each) => call('defined', each))
+      .map((test) => ({
+        formula: encodeExpression(scope, test, body),
+        text: printExpression(test),
+      }));
+  const ofGroup = areDefined(
+    head.args.flatMap((arg) => {
+      if (arg.kind === 'plain') return [arg.value];
+      const fallback = arg.kind === 'aggregate' ? arg.fallback : null;
+      return fallback === null ? [] : [fallback.value, ...fallback.over.args];
+    }),
+  );
+  const folded = head.args.flatMap((arg) => (arg.kind === 'plain' ? [] : arg.of));
+  const ofRow = areDefined([...body.flatMap(expressionsIn), ...folded]);
+  const [rows, withoutRows] = encodeClauses(scope, clause, () => []);
+  const total = defined(rows, 'a clause has an encoding');
+  const withRows = { ...total, conditions: [...total.conditions, ...ofRow, ...ofGroup] };
+  if (withoutRows === undefined) return [withRows];
+  return [withRows, { ...withoutRows, negated: [], conditions: ofGroup, unless: withRows }];
 }
 
 function asClause({ relation, args }: InitialFact): Clause {

@@ -361,6 +361,9 @@ export class Tick {
           ...laws,
         ];
       }
+      // A group whose sum is out of range has no result.
+      case 'sum':
+        return [isOnlyResult(named), hasDerivation(head.args)];
       default:
         return [hasResult(named), isOnlyResult(named), hasDerivation(head.args)];
     }

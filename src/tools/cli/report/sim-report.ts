@@ -113,7 +113,9 @@ function conclusion({ file, result }: SimulationView): [tone: Tone, sentence: st
     case 'violated':
       return ['bad', `${file} ${whatWasViolated(result)}.`];
     case 'failed':
-      return ['bad', `${file} failed with an evaluation error.`];
+      return result.stop === 'fault'
+        ? ['bad', `${file} failed with an evaluation error.`]
+        : ['bad', `A clause of ${file} faulted. The run went on without its result.`];
   }
 }
 
@@ -153,7 +155,7 @@ function pendingText(view: SimulationView): string {
 }
 
 function whyPending({ result, faults, workload }: SimulationView): string {
-  if (result.fault !== null) return 'the run failed';
+  if (result.fault !== null) return result.stop === 'fault' ? 'the run failed' : 'a clause faulted';
   if (result.verdict === 'unfinished') return 'the run was cut off';
   if (faults.length === 0) {
     return result.stop === 'stuck'

@@ -261,7 +261,8 @@ function scheduleTexts(report: RandomTesting, { original }: VerifyView): readonl
     const runs = counted(originalFails, 'run');
     texts.push(`${runs} in which such commands stop ${original} itself with a runtime error`);
   }
-  return [...texts, ...report.originalFaults];
+  const skipped = report.skippedFaults.slice(0, 3).map((each) => `skipped a fault: ${each}`);
+  return [...texts, ...report.originalFaults, ...skipped];
 }
 
 /** The widest space-time diagram that `--verbose` writes to a file or pipe. */
