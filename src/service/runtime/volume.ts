@@ -1,7 +1,7 @@
 /**
  * What a node keeps in its folder besides its log (ADR 31). `node.json` has the numbers that must
  * rise from one start to the next, and the volumes of its peers. `program.json` tells `migrate`
- * what the log means. `marks.ts` has the third file.
+ * what the log means. `marks.ts` has another file.
  */
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
@@ -20,6 +20,8 @@ import { MARKS_FILE, type Mark, type Marks } from './marks.ts';
 
 export const VOLUME_FILE = 'node.json';
 export const PROGRAM_FILE = 'program.json';
+/** An empty file that never changes, so its `changedAt` tells the folder from its copies. */
+const ORIGIN_FILE = 'origin';
 const VOLUME_SCHEMA = 'compart/node@2';
 
 /** The contents of `node.json`. */
@@ -44,6 +46,10 @@ export interface VolumeRecord {
    * this folder. It stays false for a node without peers or without durable relations.
    */
   readonly hasJoined: boolean;
+  /** The `changedAt` of the file `origin`. Absent until the first start of a durable node. */
+  readonly origin?: string;
+  /** True if the folder was copied, until every peer has found it up to date. */
+  readonly isCopy?: boolean;
   /** Why this folder must never be used again, or null. */
   readonly retired: string | null;
   /** The latest process seen of each peer that has durable state, by node name. */
@@ -99,6 +105,21 @@ export function withNextLife(record: VolumeRecord, nowMs: number, tick: number):
     starts: starts + 1,
     incarnation: incarnation + 1,
   };
+}
+
+/**
+ * Notes whether the folder has been copied since its last start. An operator vouches for a copy by
+ * deleting its file `origin`, which is then made again. Throws system errors.
+ */
+export function withOrigin(disk: Disk, record: VolumeRecord): VolumeRecord {
+  const existed = disk.list().includes(ORIGIN_FILE);
+  if (!existed) {
+    disk.create(ORIGIN_FILE).close();
+    disk.syncFolder();
+  }
+  const origin = disk.changedAt(ORIGIN_FILE);
+  const hasChanged = (record.origin ?? origin) !== origin;
+  return { ...record, origin, isCopy: existed && (hasChanged || record.isCopy === true) };
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { shippedText } from '../../../bench/shipped.ts';
+import { at } from '../../../src/base/assert.ts';
 import { defaultRuntimeLimits } from '../../../src/service/runtime/limits.ts';
 import { Marks } from '../../../src/service/runtime/marks.ts';
 import { newVolume, readVolume, recordBytes } from '../../../src/service/runtime/volume.ts';
@@ -80,6 +81,33 @@ function testsOf(protocol: string, victim: string, peers: readonly string[]): vo
       cluster.run(2000);
       expect(cluster.process(victim).failure).toContain(`${peer} has seen later writes`);
     }
+  });
+
+  test('a copy of the files waits for every peer, even after a restart, unless vouched for', () => {
+    const { cluster, others } = killed();
+    const last = at(peers, 0);
+    const status = () => cluster.process(victim).node.status();
+    const restartOn = (disk: MemoryDisk, changedAt: string): void => {
+      cluster.process(victim).kill();
+      cluster.restart(victim, { ...copyOf(disk), changedAt: () => changedAt });
+      cluster.run(8000);
+    };
+    for (const name of others) if (name !== last) cluster.restart(name);
+    for (let start = 0; start < 2; start++) {
+      restartOn(cluster.process(victim).disk, 'once copied');
+      expect(status().waitsFor).toContain('copied folder');
+      expect(status().counters.ticks).toBe(0);
+    }
+    restartOn(
+      edited(cluster.process(victim).disk, 'origin', () => null),
+      'vouched for',
+    );
+    expect(status().counters.ticks).toBeGreaterThan(0);
+    restartOn(cluster.process(victim).disk, 'twice copied');
+    expect(status().counters.ticks).toBe(0);
+    cluster.restart(last);
+    cluster.run(3000);
+    expect(status().counters.ticks).toBeGreaterThan(0);
   });
 
   test('intact folders raise no alarm, even if a power failure has set the marks back', () => {

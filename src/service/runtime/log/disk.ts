@@ -13,6 +13,7 @@ import {
   readSync,
   renameSync,
   rmSync,
+  statSync,
   write,
   writeSync,
 } from 'node:fs';
@@ -39,6 +40,8 @@ export interface Disk {
   readonly list: () => readonly string[];
   /** Returns at most `length` bytes from the offset `from`. The default is the whole file. */
   readonly read: (file: string, from?: number, length?: number) => Buffer;
+  /** Returns the time of the file's last change of status, which no copy can preserve. */
+  readonly changedAt: (file: string) => string;
   /** Creates an empty file, replacing any file of that name. */
   readonly create: (file: string) => DiskFile;
   /** Renames a file. The new name is durable on return. */
@@ -63,6 +66,7 @@ export function folderDisk(folder: string): Disk {
     name: folder,
     list: () => readdirSync(folder),
     read: (file, from = 0, length = Infinity) => readRange(join(folder, file), from, length),
+    changedAt: (file) => `${statSync(join(folder, file), { bigint: true }).ctimeNs}`,
     create: (file) => openedFile(openSync(join(folder, file), 'w', 0o600)),
     rename: (from, to) => {
       renameSync(join(folder, from), join(folder, to));

@@ -24,6 +24,7 @@ import {
   VOLUME_FILE,
   type VolumeRecord,
   withNextLife,
+  withOrigin,
   writeRecord,
 } from '../volume.ts';
 import { type EndReason, Node, type NodeOptions } from './node.ts';
@@ -57,6 +58,9 @@ const backoffMs = { first: 100, longest: 5_000 };
 
 const lostDiskRemedy =
   'move its latest folder here; a member without its state could break earlier promises (docs/operations.md)';
+
+const copyWarning =
+  'the folder was copied, so every peer must find it up to date (docs/operations.md#a-damaged-folder)';
 
 export class NodeHost {
   readonly #options: HostOptions;
@@ -222,7 +226,9 @@ function beginLife(options: HostOptions, before: VolumeRecord, marks: Marks): Re
   if (tick > 0 && !disk.list().includes(VOLUME_FILE)) {
     return err(`${disk.name}/${VOLUME_FILE} is missing; ${damagedFolderRemedy}`);
   }
-  const record = withNextLife(before, options.wallClockMs(), tick);
+  const located = log === null ? before : withOrigin(disk, before);
+  if (located.isCopy) options.logger.warn({ folder: disk.name }, copyWarning);
+  const record = withNextLife(located, options.wallClockMs(), tick);
   marks.set(identity.index, { life: record.life, tick });
   marks.create(disk);
   writeRecord(disk, record);

@@ -12,7 +12,7 @@
  * volumes of one node would need two majorities, and those have a peer in common.
  *
  * **An old copy is noticed** by each peer that has heard of a later start or a later durable tick
- * (ADR 53).
+ * (ADR 53). That may be a single peer, so a folder that was evidently copied waits for all.
  */
 import { defined } from '../../../base/assert.ts';
 import {
@@ -108,9 +108,8 @@ export class Membership {
   /** True if the node may evaluate, because the loss of its disk would be noticed. */
   get hasJoined(): boolean {
     const { topology, identity, volume } = this.#options;
-    return (
-      volume.read().hasJoined || this.#witnesses.length === 0 || !isDurable(topology, identity)
-    );
+    const { hasJoined, isCopy } = volume.read();
+    return (hasJoined && !isCopy) || this.#witnesses.length === 0 || !isDurable(topology, identity);
   }
 
   mayDial(peer: TopologyNode): boolean {
@@ -164,8 +163,11 @@ export class Membership {
   handleAccepted(peer: TopologyNode): void {
     if (this.hasJoined || !this.#witnesses.includes(peer)) return;
     this.#acceptedBy.add(peer);
-    if (2 * this.#acceptedBy.size <= this.#witnesses.length) return;
-    if (this.#options.volume.update({ hasJoined: true })) this.#options.onChange();
+    const { volume, onChange } = this.#options;
+    const all = this.#witnesses.length;
+    const needed = volume.read().isCopy ? all : Math.floor(all / 2) + 1;
+    if (this.#acceptedBy.size < needed) return;
+    if (volume.update({ hasJoined: true, isCopy: false })) onChange();
   }
 
   handleRefused(peer: TopologyNode, { reason }: Refused): void {

@@ -320,10 +320,14 @@ export class Node {
    * the members of each role and group that it sends to.
    */
   #waitsFor(): string | null {
-    const { topology, clock } = this.#options;
+    const { topology, clock, volume } = this.#options;
     if (this.#phase === 'stopping' || this.#phase === 'ended') return 'a restart';
     if (!this.#membership.isAssembled || this.#lease.isPaused) return 'the rest of its member';
-    if (!this.#membership.hasJoined) return 'a majority of its peers to record its new folder';
+    if (!this.#membership.hasJoined) {
+      return volume.read().isCopy
+        ? 'all of its peers to check its copied folder'
+        : 'a majority of its peers to record its new folder';
+    }
     if (this.#phase === 'waiting') return 'its links to open';
     if (this.#sizer.isBehind(this.#inbox.size, clock.now())) return 'its backlog to clear';
     const away = topology.nodes.filter(({ index }) => this.#links[index]?.isOpen === false);

@@ -67,6 +67,7 @@ export function memoryDisk(before: ReadonlyMap<string, Buffer> = new Map()): Mem
     list: () => [...files.keys()],
     read: (name, from = 0, length = Infinity) =>
       (files.get(name)?.all ?? Buffer.alloc(0)).subarray(from, from + length),
+    changedAt: () => '0',
     create: fileOf,
     rename: (from, to) => {
       const content = files.get(from);

@@ -190,6 +190,12 @@ fn begin_life(program: Program, mut env: Env) -> Result<(Node, Option<String>), 
         return Err(unusable(FolderError::Damaged(problem)));
     }
     let mut next = env.volume.clone();
+    if log.is_some() {
+        next.check_origin(&env.disk).map_err(|error| unusable(error.into()))?;
+    }
+    if next.is_copy {
+        env.logger.warn(json!({ "folder": env.disk.name }), volume::COPY_WARNING);
+    }
     next.begin_next_life(tick);
     env.durable_tick = tick;
     env.marks.set(me.index, Mark { life: next.life, tick });

@@ -11,8 +11,10 @@ use crc32c::crc32c;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::io;
+use std::os::unix::fs::MetadataExt;
 
 pub const FILE: &str = "node.json";
+const ORIGIN_FILE: &str = "origin";
 const SCHEMA: &str = "compart/node@2";
 /// Begins the last member of the file, which holds the checksum of all earlier bytes.
 const CHECKSUM_KEY: &str = ",\n  \"checksum\": ";
@@ -20,6 +22,7 @@ const CHECKSUM_KEY: &str = ",\n  \"checksum\": ";
 const EARLIER_LIVES_MAX: usize = 100;
 
 pub const LOST_DISK_REMEDY: &str = "move its latest folder here; a member without its state could break earlier promises (docs/operations.md)";
+pub const COPY_WARNING: &str = "the folder was copied, so every peer must find it up to date (docs/operations.md#a-damaged-folder)";
 
 #[derive(Clone, Default, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -34,6 +37,10 @@ pub struct Volume {
     pub earlier_ticks: Vec<i64>,
     pub incarnation: i64,
     pub has_joined: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    origin: Option<String>,
+    #[serde(default)]
+    pub is_copy: bool,
     pub retired: Option<String>,
     pub peers: BTreeMap<String, PeerVolume>,
 }
@@ -110,6 +117,21 @@ impl Volume {
         let body = &text[..text.len() - "\n}".len()];
         disk.replace(FILE, ".new", with_checksum(body).as_bytes(), true)?;
         *self = changed;
+        Ok(())
+    }
+
+    /// Notes whether the folder has been copied since its last start.
+    pub fn check_origin(&mut self, disk: &Disk) -> io::Result<()> {
+        let existed = disk.path(ORIGIN_FILE).try_exists()?;
+        if !existed {
+            disk.create(ORIGIN_FILE, &[], false)?;
+            disk.sync()?;
+        }
+        let status = disk.path(ORIGIN_FILE).metadata()?;
+        let origin = (status.ctime() * 1_000_000_000 + status.ctime_nsec()).to_string();
+        let has_changed = self.origin.as_ref().is_some_and(|known| *known != origin);
+        self.is_copy = existed && (has_changed || self.is_copy);
+        self.origin = Some(origin);
         Ok(())
     }
 

@@ -56,7 +56,7 @@ impl Node {
     /// Returns true if the node may evaluate, because the loss of its disk would be noticed.
     pub(super) fn has_joined(&self) -> bool {
         let Env { volume, me, role, .. } = &self.env;
-        volume.has_joined || me.witnesses.is_empty() || role.durable.is_empty()
+        (volume.has_joined && !volume.is_copy) || me.witnesses.is_empty() || role.durable.is_empty()
     }
 
     fn is_sibling(&self, peer: usize) -> bool {
@@ -108,8 +108,10 @@ impl Node {
             return;
         }
         self.membership.accepted_by.insert(peer);
-        if 2 * self.membership.accepted_by.len() > witnesses.len()
-            && self.update_volume(|volume| volume.has_joined = true)
+        let all = witnesses.len();
+        let needed = if self.env.volume.is_copy { all } else { all / 2 + 1 };
+        if self.membership.accepted_by.len() >= needed
+            && self.update_volume(|volume| (volume.has_joined, volume.is_copy) = (true, false))
         {
             self.advance();
         }

@@ -283,6 +283,8 @@ impl Node {
             "a restart"
         } else if !self.membership.is_assembled || self.is_paused() {
             "the rest of its member"
+        } else if !self.has_joined() && self.env.volume.is_copy {
+            "all of its peers to check its copied folder"
         } else if !self.has_joined() {
             "a majority of its peers to record its new folder"
         } else if self.phase == Phase::Waiting {
