@@ -280,7 +280,7 @@ function requests(secondsPerCommand: number, rate: number): Pick<Container, 'res
 }
 
 /** The parts of a pod that runs `optimize`, and that sees only its own files of the secret. */
-function serving(secretName: string, port: string) {
+function serving(secretName: string, port: string, readyPath = '/readyz') {
   const get = (path: string) => ({ httpGet: { path, port }, timeoutSeconds: 3 });
   const pod = {
     terminationGracePeriodSeconds: 15,
@@ -304,7 +304,7 @@ function serving(secretName: string, port: string) {
     livenessProbe: { ...get('/healthz'), periodSeconds: 10, failureThreshold: 6 },
     // Five successes leave time for a state transfer to begin, during which a node is not ready.
     // They also keep the StatefulSets of a base role in step during a rolling update.
-    readinessProbe: { ...get('/readyz'), periodSeconds: 1, successThreshold: 5 },
+    readinessProbe: { ...get(readyPath), periodSeconds: 1, successThreshold: 5 },
     terminationMessagePolicy: 'FallbackToLogsOnError',
   } satisfies Partial<Container>;
   return { pod, container };
@@ -355,7 +355,8 @@ function maintenanceSet(settings: Settings, group: Group): StatefulSet {
 /** The gateways are a StatefulSet, because two of them must never share a range of client ids. */
 function printGateway(settings: Settings, name: string): string {
   const replicas = settings.gatewayIdentities.length;
-  const { pod, container } = serving(name, 'http');
+  // An unready pod gets no call, and only a call can show that an absent node is not needed.
+  const { pod, container } = serving(name, 'http', '/readyz?exclude=nodes');
   const token = { name: 'credentials', mountPath: paths.token, subPath: 'token', readOnly: true };
   const set = statefulSet(settings, { name, base: name }, replicas, pod, {
     name: 'gateway',
@@ -376,12 +377,13 @@ function printGateway(settings: Settings, name: string): string {
   return printYaml(service, budget(settings, name), set);
 }
 
-/** Allows a group the `ingress`, and connections to DNS and to the groups `linked`. */
+/** Allows a group the `ingress` and `egress`, and connections to DNS and to the groups `linked`. */
 function policy(
   settings: Settings,
   name: string,
   ingress: NonNullable<NetworkPolicySpec['ingress']>,
   linked: readonly string[],
+  egress: NonNullable<NetworkPolicySpec['egress']> = [],
 ): NetworkPolicy {
   const dns = { ports: ['UDP', 'TCP'].map((protocol) => ({ protocol, port: 53 })) };
   const nodes = {
@@ -396,7 +398,7 @@ function policy(
       podSelector: ofGroups(settings, [name]),
       policyTypes: ['Ingress', 'Egress'],
       ingress,
-      egress: linked.length === 0 ? [dns] : [nodes, dns],
+      egress: [...(linked.length === 0 ? [] : [nodes]), dns, ...egress],
     },
   };
 }
@@ -418,5 +420,10 @@ function nodePolicy(settings: Settings, { name, linked, isClientFacing }: Group)
 /** Anyone may connect to a gateway, which demands the token. */
 function gatewayPolicy(settings: Settings, name: string): NetworkPolicy {
   const linked = settings.groups.filter((each) => each.isClientFacing).map((each) => each.name);
-  return policy(settings, name, [{ ports: [{ port: ports.gateway }] }], linked);
+  const podSelector = ofGroups(
+    settings,
+    settings.groups.map((each) => each.name),
+  );
+  const readiness = { to: [{ podSelector }], ports: [{ port: ports.metrics }] };
+  return policy(settings, name, [{ ports: [{ port: ports.gateway }] }], linked, [readiness]);
 }

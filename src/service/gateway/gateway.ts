@@ -18,6 +18,7 @@ import { Admission } from './admission.ts';
 import { parseBody } from './json.ts';
 import { GatewayMetrics, type MoreMetrics } from './metrics.ts';
 import { errorStatus, type GatewayErrorCode, openApiDocument } from './openapi.ts';
+import { type FindAbsent, Readiness, waitAtMost } from './readiness.ts';
 
 export interface GatewayOptions {
   /** The gateway closes the client when it stops. */
@@ -30,6 +31,7 @@ export interface GatewayOptions {
   /** The most files that this process may have open. */
   readonly filesMax: number;
   readonly log: Logger;
+  readonly findAbsent: FindAbsent;
   readonly moreMetrics?: MoreMetrics;
 }
 
@@ -49,12 +51,6 @@ const limits = {
   drainMs: 5_000,
   /** Each kind of failure is logged at most once in this time. */
   logMs: 1_000,
-  /** `/readyz` needs no token, so the service is probed at most once in this time. */
-  probePauseMs: 500,
-  /** Below the 1 s for which Kubernetes waits. */
-  probeWaitMs: 800,
-  /** Long enough for the election of a leader. */
-  probeValidMs: 3_000,
 };
 
 export interface StartProblem {
@@ -105,13 +101,6 @@ export async function startGateway(
   return ok({ address: bound.value.address, stop });
 }
 
-function waitAtMost(ms: number, event: Promise<unknown>): Promise<void> {
-  return new Promise((resolve) => {
-    const cancel = systemClock.after(ms, resolve);
-    void event.then(cancel).then(resolve);
-  });
-}
-
 /** One HTTP request. `channel` is empty unless the path names one. */
 interface Exchange {
   readonly request: IncomingMessage;
@@ -129,16 +118,16 @@ class Routes {
   readonly #openApi: string;
   readonly #loggedAt = new Map<GatewayErrorCode, number>();
   readonly #admission: Admission;
-  /** The scrape and the probe in progress, which concurrent requests share. */
+  readonly #readiness: Readiness;
+  /** The scrape in progress, which concurrent requests share. */
   #scrape: Promise<string> | null = null;
-  #probe: Promise<void> | null = null;
-  #probeAnsweredAt = Number.NEGATIVE_INFINITY;
   isStopping = false;
 
   constructor(options: GatewayOptions, admission: Admission) {
     const { client, token } = options;
     this.#options = options;
     this.#admission = admission;
+    this.#readiness = new Readiness(client, options.findAbsent);
     this.#token = Buffer.from(token);
     this.#metrics = new GatewayMetrics(() => client.statistics());
     this.#channels = new Map(client.service.requests.map(({ name }) => [`/v1/${name}`, name]));
@@ -212,6 +201,7 @@ class Routes {
     const input = parseBody(body);
     if (!this.#admission.beginCall(exchange.request)) return;
     const output = await this.#options.client.call(exchange.channel, input, options);
+    if (output !== undefined) this.#readiness.handleReply();
     this.#respond(exchange, output === undefined ? 202 : 200, output ?? {});
   }
 
@@ -232,25 +222,15 @@ class Routes {
       });
       this.#write(response, 200, this.#metrics.contentType, await this.#scrape);
     } else {
-      const problem = path === '/readyz' ? await this.#whyNotReady() : null;
+      const problem = path === '/readyz' ? await this.#whyNotReady(exchange.request) : null;
       const status = problem ? 503 : 200;
       this.#write(response, status, 'text/plain; charset=utf-8', `${problem ?? 'ok'}\n`);
     }
   }
 
-  async #whyNotReady(): Promise<string | null> {
-    const { client } = this.#options;
-    const problem = this.isStopping ? 'stopping' : client.whyNotReady()?.message;
-    if (problem !== undefined) return problem;
-    this.#probe ??= client.probe().then((isAnswered) => {
-      if (isAnswered) this.#probeAnsweredAt = systemClock.now();
-      systemClock.after(limits.probePauseMs, () => {
-        this.#probe = null;
-      });
-    });
-    const isValid = (): boolean => systemClock.now() - this.#probeAnsweredAt < limits.probeValidMs;
-    if (!isValid()) await waitAtMost(limits.probeWaitMs, this.#probe);
-    return isValid() ? null : 'the service does not answer a probe; it may have lost a quorum';
+  async #whyNotReady({ url }: IncomingMessage): Promise<string | null> {
+    if (this.isStopping) return 'stopping';
+    return this.#readiness.whyNot({ ignoresNodes: url === '/readyz?exclude=nodes' });
   }
 
   #reject(exchange: Exchange, thrown: unknown): void {

@@ -24,7 +24,7 @@ export function parseAddress(text: string): Address | null {
 }
 
 /**
- * Parses a peers file, which must list all nodes in `names`. An error is a sentence that names the
+ * Parses a peers file, which must list at least the nodes in `names`. An error is a sentence that names the
  * faulty entry.
  */
 export function parsePeers(text: string, names: readonly string[]): Result<Peers, string> {
@@ -41,7 +41,7 @@ export function parsePeers(text: string, names: readonly string[]): Result<Peers
   const missing = names.filter((name) => valueAt(document, ['nodes', name]) === undefined);
   if (missing.length > 0) return err(`"nodes" has no entry for ${missing.join(', ')}`);
   const peers = new Map<string, PeerEntry>();
-  for (const name of names) {
+  for (const name of new Set([...names, ...Object.keys(valueAt(document, ['nodes']) ?? {})])) {
     const metricsField = valueAt(document, ['nodes', name, 'metrics']);
     const metrics = addressIn(metricsField);
     if (metrics === null && metricsField !== undefined) {

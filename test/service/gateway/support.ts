@@ -39,7 +39,12 @@ export interface Setting {
 export const token = 'secret';
 
 export async function setUp(
-  options: { timeoutMs?: number; text?: string; filesMax?: number } = {},
+  options: {
+    timeoutMs?: number;
+    text?: string;
+    filesMax?: number;
+    absent?: readonly string[];
+  } = {},
 ): Promise<Setting> {
   const { timeoutMs = 60_000, text = directoryText, filesMax = 1024 } = options;
   const nodes = new ScriptedNodes(text, systemClock);
@@ -60,6 +65,7 @@ export async function setUp(
     token,
     filesMax,
     log: pino({}, { write: (line) => void lines.push(line) }),
+    findAbsent: async () => options.absent ?? [],
     moreMetrics: () => other.getMetricsAsJSON(),
   });
   if (started.kind === 'err') throw new Error(started.error.reason);

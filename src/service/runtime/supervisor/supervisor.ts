@@ -155,16 +155,25 @@ export class Supervisor {
 
   /** Returns the metrics of all running processes. Each series has the label `node`. */
   async metrics(): Promise<readonly MetricObject[]> {
-    const replies = this.#records.map(async (record) => {
-      if (record.phase !== 'up') return [];
-      return new Promise<readonly MetricObject[]>((resolve) => {
-        this.#schedule(metricsWaitMs, () => resolve([]));
-        const isRequested = record.onMetrics.length > 0;
-        record.onMetrics.push(resolve);
-        if (!isRequested) record.child?.send({ kind: 'metrics' });
-      });
+    return (await Promise.all(this.#records.map((record) => this.#metricsOf(record)))).flat();
+  }
+
+  /** Returns the names of the nodes that are down, or that do not respond in time. */
+  async silentNodes(): Promise<readonly string[]> {
+    const silent = this.#records.map(async (record) =>
+      (await this.#metricsOf(record)).length === 0 ? [record.identity.name] : [],
+    );
+    return (await Promise.all(silent)).flat();
+  }
+
+  async #metricsOf(record: NodeRecord): Promise<readonly MetricObject[]> {
+    if (record.phase !== 'up') return [];
+    return new Promise((resolve) => {
+      this.#schedule(metricsWaitMs, () => resolve([]));
+      const isRequested = record.onMetrics.length > 0;
+      record.onMetrics.push(resolve);
+      if (!isRequested) record.child?.send({ kind: 'metrics' });
     });
-    return (await Promise.all(replies)).flat();
   }
 
   /** Throttles the running processes for a benchmark (see `throttle.ts`). */

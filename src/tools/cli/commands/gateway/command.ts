@@ -3,8 +3,9 @@
 import { err, ok, type Result } from '../../../../base/result.ts';
 import { describeService } from '../../../../service/client/describe.ts';
 import { declarationsOf } from '../../../../service/client/service.ts';
+import { absentAmong } from '../../../../service/gateway/readiness.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
-import { parseAddress } from '../../../../service/wire/peers.ts';
+import { type Peers, parseAddress, parsePeers } from '../../../../service/wire/peers.ts';
 import { systemClock } from '../../../../service/wire/sockets.ts';
 import { printAddress } from '../../../../service/wire/stream.ts';
 import { missingFunctions } from '../../../api/external-functions.ts';
@@ -76,15 +77,29 @@ async function readServing(
   // The gateway calls only the functions in partition keys.
   const missing = missingFunctions(declarationsOf(service), functions);
   if (missing !== null) return err(inputError(missing));
+  const log = newLogger('gateway', systemClock);
+  const nodes = await readAllPeers(peers);
+  const unchecked = [...nodes].flatMap(([name, { metrics }]) => (metrics === null ? name : []));
+  if (service.sessions === undefined && unchecked.length > 0) {
+    log.warn({ nodes: unchecked }, `/readyz cannot ask nodes without "metrics" in ${peers}`);
+  }
   const timeoutMs = seconds * 1000;
   return ok({
     service,
     connect: { peers, credentials, timeoutMs, functions },
     listen,
     token: token.value,
-    log: newLogger('gateway', systemClock),
+    log,
+    findAbsent: () => absentAmong(nodes),
     ...tls.value,
   });
+}
+
+/** Returns no peers if the file is unusable. The client reads it too, and reports that. */
+async function readAllPeers(file: string): Promise<Peers> {
+  const text = await readText(file);
+  const peers = text.kind === 'ok' ? parsePeers(text.value.source.text, []) : text;
+  return peers.kind === 'ok' ? peers.value : new Map();
 }
 
 async function readToken(file: string | undefined): Promise<Result<string, Failure>> {

@@ -1,0 +1,63 @@
+/** `/readyz` of programs without `once`, when nodes fail that clients do not deal with. */
+
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
+import { expect, onTestFinished, test } from 'vitest';
+import { absentAmong } from '../../../src/service/gateway/readiness.ts';
+import { soak } from '../../support/tiers.ts';
+import { freshFolder } from '../../tools/cli/support.ts';
+import { freePort, start } from '../client/deployment.ts';
+import { setUp } from './support.ts';
+
+test('a node is absent if it is unready, silent or unreachable', async () => {
+  const peerAt = (port: number) => {
+    const address = { kind: 'tcp', host: '127.0.0.1', port } as const;
+    return { address, metrics: address };
+  };
+  const answering = async (status: number | null) => {
+    const server = createServer((_, response) => status && response.writeHead(status).end());
+    onTestFinished(() => server.close().closeAllConnections());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    return peerAt((server.address() as AddressInfo).port);
+  };
+  const peers = new Map([
+    ['ready', await answering(200)],
+    ['unready', await answering(503)],
+    ['silent', await answering(null)],
+    ['dead', peerAt(await freePort())],
+  ]);
+  expect(await absentAmong(peers)).toEqual(['unready', 'silent', 'dead']);
+});
+
+test('a reply shows that an absent node is not needed', async () => {
+  const { send } = await setUp({ absent: ['spare'] });
+  expect(await send('/readyz')).toMatchObject({
+    status: 503,
+    text: expect.stringContaining('spare'),
+  });
+  expect((await send('/v1/get', '{"name": "a"}')).status).toBe(200);
+  expect((await send('/readyz')).status).toBe(200);
+});
+
+test('the gateway of voting is unready while a participant hangs', soak, async () => {
+  freshFolder();
+  const port = await freePort();
+  const { output } = await start(['run', 'voting.ir', '--http', `${port}`], /curl/, 't');
+  const page = async (query = '') =>
+    (await fetch(`http://127.0.0.1:${port}/readyz${query}`)).text();
+  const until = async (text: string): Promise<void> => {
+    while (!(await page()).endsWith(`${text}\n`)) await pause(100);
+  };
+  await until('ok');
+  const pid = Number(/participant:1 +(\d+)/.exec(output())?.[1]);
+  process.kill(pid, 'SIGSTOP');
+  try {
+    await until('are not ready: participant:1');
+    expect(await page('?exclude=nodes')).toBe('ok\n');
+  } finally {
+    process.kill(pid, 'SIGCONT');
+  }
+  await until('ok');
+});
