@@ -113,3 +113,28 @@ test.each([
 ])('proved: %s', async (_, clauses, invariant) => {
   expect(await provedIn(storeWith(clauses, invariant), ['x'])).toEqual(['x']);
 });
+
+test.each([
+  ['an aggregate for the next tick', 'a(k) :+ put(k)  b(max<k>) :+ put(k)', 'now: a(k) => b(k)'],
+  [
+    'two delays',
+    'r(k) :- put(k)  persist r  a(k) :- after 1 since r(k)  b(k) :- after 20 since r(k)',
+    'now: a(k) => b(k)',
+  ],
+  [
+    'a variable of `over`',
+    'd(k, 7) :- put(k)  t(k, max<v> default 7 over d(k, v)) :- put(k), put(v)',
+    ': t(_, m) => m == 7',
+  ],
+  [
+    'two defaults',
+    't(count<k> default 0 over put(_), max<k> default 0 over put(_)) :- put(k), false',
+    'now: put(_) => t(0, 5)',
+  ],
+  ['a division', 'a(k) :- put(k)', ': a(k) => 10 / k == 10 / k'],
+  ['an overflow', 'a(k) :- put(k)', ': a(k) => k + 1 > k'],
+])('a false invariant about %s is not proved', async (_, clauses, invariant) => {
+  const text = `role client external  role server { ${clauses} }
+    channel put(k: int): client -> server  invariant x ${invariant}`;
+  expect(await provedIn(programOf({ name: 'false.ir', text }), ['x'])).toEqual([]);
+});

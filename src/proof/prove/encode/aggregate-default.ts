@@ -10,7 +10,7 @@ import type { Aggregate, Atom, Clause, NegatedAtom } from './relational.ts';
 import { coerce } from './sorts.ts';
 
 /**
- * Splits a clause with one aggregate into the non-empty and the empty case. `values` are the
+ * Splits a clause with aggregates into the non-empty and the empty case. `values` are the
  * defaults.
  */
 export function splitDefault(

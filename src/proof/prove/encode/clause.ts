@@ -6,7 +6,13 @@
 
 import { assertNever, defined } from '../../../base/assert.ts';
 import { componentRole, now } from '../../../language/ir/build.ts';
-import type { Atom, Clause, HeadArgument } from '../../../language/ir/clause.ts';
+import {
+  type Atom,
+  type Clause,
+  defaultAtoms,
+  type HeadArgument,
+  widthOf,
+} from '../../../language/ir/clause.ts';
 import {
   type Expression,
   mapSubexpressions,
@@ -104,7 +110,8 @@ class Encoder {
     this.#clause = clause;
     this.#dependenciesOf = dependenciesOf;
     this.#visible = visibleIn(scope.program, scope.role);
-    this.#types = variableTypes(scope.program, scope.role, typed);
+    const overs = defaultAtoms(clause).map((atom) => ({ kind: 'atom', atom }) as const);
+    this.#types = variableTypes(scope.program, scope.role, [...typed, ...overs]);
     this.#binds = new Map(
       clause.body.flatMap((each) => (each.kind === 'bind' ? [[each.variable, each.value]] : [])),
     );
@@ -123,8 +130,8 @@ class Encoder {
         case 'stable':
         case 'expired': {
           const { relation, args } = this.#atom(literal.atom);
-          const event = literal.kind === 'expired';
-          positive.push(clauses.atom({ ...relation, earlier: true, event }, args));
+          const timeout = literal.kind === 'expired' && { delay: printExpression(literal.delayMs) };
+          positive.push(clauses.atom({ ...relation, earlier: true, ...timeout }, args));
           break;
         }
         case 'negated':
@@ -158,13 +165,15 @@ class Encoder {
   }
 
   clauses(): readonly clauses.Clause[] {
-    const [fallback] = this.#clause.head.args.flatMap((arg) =>
-      arg.kind === 'aggregate' && arg.fallback !== null ? [arg.fallback] : [],
-    );
-    if (fallback === undefined) return [this.clause()];
-    const over = this.#atom(fallback.over);
-    const value = this.term(fallback.value);
-    return splitDefault(this.clause(), over, [value]);
+    const [over] = defaultAtoms(this.#clause);
+    if (over === undefined) return [this.clause()];
+    const groups = this.#atom(over);
+    const values = this.#clause.head.args.flatMap((arg): readonly Term[] => {
+      if (arg.kind !== 'aggregate' || arg.fallback === null) return [];
+      const value = this.term(arg.fallback.value);
+      return widthOf(arg) === 1 ? [value] : arg.of.map((_, index) => smt.field(value, index));
+    });
+    return splitDefault(this.clause(), groups, values);
   }
 
   #relation(name: string): clauses.Relation {

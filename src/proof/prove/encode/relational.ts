@@ -34,8 +34,8 @@ export interface Relation {
   readonly constant: boolean;
   /** Whether this read sees an earlier tick, through `stable` or a timeout. */
   readonly earlier?: boolean;
-  /** Whether this read is a timeout, which is empty in a tick without input. */
-  readonly event?: boolean;
+  /** If this read is a timeout: its delay, as it is written. */
+  readonly delay?: string;
 }
 
 export interface Atom {

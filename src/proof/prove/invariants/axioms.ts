@@ -80,7 +80,7 @@ export function orderByRank(formulas: readonly Formula[]): {
   const sorts = new Map<string, Sort>();
   const rank = (term: Term): Term => {
     sorts.set(sortKey(term.sort), term.sort);
-    return uninterpreted('place', [term], intSort);
+    return uninterpreted('place in the order', [term], intSort);
   };
   const replaced = (term: Term): Term => {
     if (term.kind !== 'compound') return term;

@@ -16,6 +16,7 @@ import {
   type Clause as Encoded,
   type Relation,
 } from '../encode/relational.ts';
+import { withDefinedness } from './definedness.ts';
 import { asClauses, type History } from './history.ts';
 
 export interface Claim {
@@ -47,7 +48,7 @@ export interface Derivation {
 /** Encodes a declared invariant as a claim. */
 export function claimOf(history: History, invariant: Invariant): Claim {
   const { scope } = history;
-  const clauses = asClauses(scope, invariant);
+  const clauses = asClauses(scope, withDefinedness(scope.program, invariant));
   const encode = (clause: Clause): Encoded => encodeClause(scope, clause, keysOfClients(history));
   const premise = encode(clauses.premise);
   const whole = encode(clauses.whole);

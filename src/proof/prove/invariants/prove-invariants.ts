@@ -8,6 +8,9 @@
  */
 
 import { defined } from '../../../base/assert.ts';
+import { type Clause, defaultAtoms, plainArguments } from '../../../language/ir/clause.ts';
+import { variablesOf, WILDCARD } from '../../../language/ir/expression.ts';
+import { boundBy } from '../../../language/ir/pattern.ts';
 import type { Invariant, Program } from '../../../language/ir/program.ts';
 import { withoutEventualProperties } from '../../../language/ir/schema.ts';
 import type { Obligation } from '../../smt/obligation.ts';
@@ -53,6 +56,12 @@ export async function proveInvariants(
 ): Promise<readonly InvariantProof[]> {
   // An eventual property is false at some moments, so it is neither a goal nor a hypothesis.
   const program = withoutEventualProperties(declared);
+  const loose = program.roles.flatMap(({ clauses }) => clauses).find(hasLooseDefault);
+  if (loose !== undefined) {
+    const reason = `the \`over\` of \`${loose.head.relation}\` has a variable that is no column of its group`;
+    const all = [...program.invariants, ...program.lemmas];
+    return all.map((invariant) => ({ invariant, outcome: unproved(reason) }));
+  }
   const history = historyOf(program);
   const outcomes = new Map<Invariant, ProvedInvariant | UnprovedInvariant>();
   for (const [invariant, found] of await proveByTicks(program, solver, signal)) {
@@ -76,6 +85,14 @@ export async function proveInvariants(
     invariant,
     outcome: outcomes.get(invariant) ?? notInductive,
   }));
+}
+
+/** The encoding joins `over` with the body, which is right only for the variables of the group. */
+function hasLooseDefault(clause: Clause): boolean {
+  const { head } = clause;
+  const group = [head.destination ?? WILDCARD, ...plainArguments(head)].flatMap(boundBy);
+  const named = defaultAtoms(clause).flatMap(({ args }) => args.flatMap(variablesOf));
+  return named.some((name) => !group.includes(name));
 }
 
 interface Context {

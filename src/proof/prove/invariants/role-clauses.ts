@@ -6,10 +6,9 @@
 import { defined } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/collections.ts';
 import { reachable } from '../../../base/graph.ts';
-import { call, now } from '../../../language/ir/build.ts';
+import { now } from '../../../language/ir/build.ts';
 import { atomOf, type Clause, expressionsIn } from '../../../language/ir/clause.ts';
 import type { Expression } from '../../../language/ir/expression.ts';
-import { undefinedCase } from '../../../language/ir/partial-operations.ts';
 import { printExpression } from '../../../language/ir/print/expression.ts';
 import type {
   InitialFact,
@@ -24,6 +23,7 @@ import type { Term } from '../../smt/formula.ts';
 import { encodeClauses, encodeExpression, type Scope } from '../encode/clause.ts';
 import * as smt from '../encode/relational.ts';
 import { sortOf } from '../encode/sorts.ts';
+import { definednessOf } from './definedness.ts';
 import type { History } from './history.ts';
 
 /**
@@ -122,20 +122,14 @@ export function encodedRelation({ name, columns }: Relation): smt.Relation {
   );
 }
 
-/** `encodeClauses` takes operations to be total, but a valuation in which one fails derives nothing. */
+/** Encodes a clause so that a valuation in which an operation fails derives nothing. */
 function encodeExactly(scope: Scope, clause: Clause): readonly RoleClause[] {
   const { head, body } = clause;
-  const operands = (of: Expression): readonly Expression[] =>
-    of.kind === 'tuple' ? of.items.flatMap(operands) : [of];
   const areDefined = (expressions: readonly Expression[]): readonly smt.Condition[] =>
-    expressions
-      .flatMap(operands)
-      .filter((each) => undefinedCase(scope.program, each) !== null)
-      .map((each) => call('defined', each))
-      .map((test) => ({
-        formula: encodeExpression(scope, test, body),
-        text: printExpression(test),
-      }));
+    definednessOf(scope.program, expressions).map((test) => ({
+      formula: encodeExpression(scope, test, body),
+      text: printExpression(test),
+    }));
   const ofGroup = areDefined(
     head.args.flatMap((arg) => {
       if (arg.kind === 'plain') return [arg.value];

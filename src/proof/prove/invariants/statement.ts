@@ -19,6 +19,7 @@ import { intSort } from '../../smt/sort.ts';
 import { encodeClause, encodeExpression, type Scope } from '../encode/clause.ts';
 import type { Atom, Clause as Encoded } from '../encode/relational.ts';
 import { elementOf } from './cardinality.ts';
+import { withDefinedness } from './definedness.ts';
 import { emptyHead, type History, headlessClause, stableName } from './history.ts';
 
 /**
@@ -69,7 +70,7 @@ export function statementOf(
   history: History,
   invariant: Invariant,
 ): Statement {
-  const { name, body, conclusion, counted } = invariant;
+  const { name, body, conclusion, counted } = withDefinedness(program, invariant);
   const past = history.scope.role.relations
     .filter((each) => each.columns.length > 0)
     .flatMap((each): readonly Relation[] =>

@@ -143,7 +143,9 @@ export class Tick {
     // Every value of a role's sort is a member.
     if (kind === 'members') return truth;
     if (kind === 'static') return predicate(name, args);
-    if (relation.event === true) return predicate(`${this.#label} expired ${name}`, args);
+    if (relation.delay !== undefined) {
+      return predicate(`${this.#label} after ${relation.delay} since ${name}`, args);
+    }
     return relation.earlier === true ? this.kept(name, args) : this.holds(name, args);
   }
 
@@ -212,10 +214,16 @@ export class Tick {
         name: `${this.#label} leaves ${name}`,
         formula: forall(args, implies(this.leaves(name, args), or(alternatives))),
       },
-      ...clauses.map((clause) => ({
-        name: `${this.#label} ${clause.name}`,
-        formula: forAllOf(clause, implies(this.body(clause), this.leaves(name, clause.head.args))),
-      })),
+      // The result of an aggregate is a free variable here, so its clause would derive every value.
+      ...clauses
+        .filter(({ aggregates }) => aggregates.length === 0)
+        .map((clause) => ({
+          name: `${this.#label} ${clause.name}`,
+          formula: forAllOf(
+            clause,
+            implies(this.body(clause), this.leaves(name, clause.head.args)),
+          ),
+        })),
     ];
   }
 

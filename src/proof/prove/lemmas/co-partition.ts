@@ -162,5 +162,5 @@ function partitionOf(
     ]),
   );
   const values = key.map((term) => substitute(term, columns));
-  return [{ label: relation.name, term: uninterpreted('part', values, partition) }];
+  return [{ label: relation.name, term: uninterpreted('partition of', values, partition) }];
 }
