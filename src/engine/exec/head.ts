@@ -1,13 +1,14 @@
 /**
  * Plans clause heads: the raw row that each solution of the body yields, and how rows become facts.
  */
+
 import { defined } from '../../base/assert.ts';
 import type { Atom, Head } from '../../language/ir/clause.ts';
 import type { Expression } from '../../language/ir/expression.ts';
 import { aggregateRows, type DefaultGroup, type HeadPart } from './aggregate.ts';
 import type { FactSet } from './fact-set.ts';
 import type { FaultHandler } from './fault.ts';
-import { type Fact, keyOfFact, type Value } from './value.ts';
+import { compareValues, type Fact, keyOfFact, type Value } from './value.ts';
 
 export interface HeadPlan {
   /**
@@ -74,7 +75,7 @@ export function headFacts(
   return aggregateRows(plan.parts, rows.values(), groups, onFault);
 }
 
-/** Returns the groups that occur in the `over` of every fallback, with their defaults. */
+/** Returns the groups that occur in the `over` of every fallback, with their least defaults. */
 function groupsOf(plan: HeadPlan, fallbackRows: readonly FactSet[]): readonly DefaultGroup[] {
   const width = plan.parts.filter((part) => part.kind === 'plain').length;
   const groups = new Map<string, { plain: Fact; values: (Value | null)[]; seen: number }>();
@@ -84,8 +85,10 @@ function groupsOf(plan: HeadPlan, fallbackRows: readonly FactSet[]): readonly De
       const plain = row.slice(0, width);
       const key = keyOfFact(plain);
       const group = groups.get(key) ?? { plain, values: plan.parts.map(() => null), seen: 0 };
-      if (group.values[part] === null) group.seen += 1;
-      group.values[part] = defined(row[width], 'the default follows the plain values');
+      const value = defined(row[width], 'the default follows the plain values');
+      const earlier = group.values[part] ?? null;
+      if (earlier === null) group.seen += 1;
+      if (earlier === null || compareValues(value, earlier) < 0) group.values[part] = value;
       groups.set(key, group);
     }
   }

@@ -16,6 +16,7 @@ import {
 } from '../ir/clause.ts';
 import { replaceClause } from '../ir/edit.ts';
 import { type Expression, int, variable, variablesOf, WILDCARD } from '../ir/expression.ts';
+import { boundBy } from '../ir/pattern.ts';
 import type { Program } from '../ir/program.ts';
 import { channelNamed } from '../ir/schema.ts';
 import { BOOL, INT, type Type } from '../ir/type.ts';
@@ -56,7 +57,13 @@ function lowerDefault(expansion: Expansion, role: string, clause: Clause, over: 
     isKey ? value : variable(claimName('v', taken)),
   );
   const anyResult = columns.map(({ isKey, value }) => (isKey ? value : WILDCARD));
-  const fallback = columns.map(({ value }) => value);
+  const keys = args.flatMap((arg) => (arg.kind === 'plain' ? boundBy(arg.value) : []));
+  const fallback = args.flatMap((arg): readonly HeadArgument[] => {
+    if (arg.kind === 'plain') return [arg];
+    const of = defaultsOf(arg);
+    const isUnique = of.flatMap(variablesOf).every((name) => keys.includes(name));
+    return isUnique ? of.map(plain) : [{ kind: 'aggregate', aggregate: 'min', of, fallback: null }];
+  });
   // A default must be defined for every group, also for one that has values.
   const bindings = columns
     .filter(({ isKey }) => !isKey)
