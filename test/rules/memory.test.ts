@@ -40,6 +40,16 @@ test('a protocol cannot keep facts in a relation of its own', async () => {
   expect((await certify(step, solver, leaking)).problems.join()).toContain('may grow for ever');
 });
 
+test('nor under the name of a counter that the protocol does not use', soak, async () => {
+  const rule = ruleNamed('partition/partial');
+  const step = at(await stepsOf(rule, load(at(rule.examples.fires, 0).program), solver), 0);
+  const { argument } = step.witness;
+  const name = argument.kind === 'protocol' && argument.barrier?.counters.coordinator.counted;
+  const leak = `relation ${name}(c: client)  ${name}(c) :- client(c)  persist ${name}`;
+  const leaking = printProgram(step.after).replace(`role ${step.witness.subject} {`, `$& ${leak}`);
+  expect((await certify(step, solver, leaking)).problems.join()).toContain('may grow for ever');
+});
+
 /**
  * Lets a driver send one message on every client channel per command, with `value` in each integer
  * column. The examples have no workload, and need not answer.

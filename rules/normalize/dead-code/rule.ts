@@ -51,6 +51,16 @@ function* removeDeadCode({ view: { program, role } }: Site): Iterable<Respelling
   const { clauses, empty, unread } = withoutDeadCode(program, role, silent);
   const changed = role.clauses.filter((clause) => !clauses.includes(clause));
   if (changed.length === 0 || clauses.length === 0) return;
+  // Without its last `:+` clause, a durable relation would write other facts to its disk.
+  const carried = new Set(
+    clauses.flatMap(({ kind, head }) => (kind === 'next' ? head.relation : [])),
+  );
+  const changesDisk = ({ kind, head: { relation } }: Clause): boolean =>
+    kind === 'next' &&
+    !carried.has(relation) &&
+    !empty.includes(relation) &&
+    role.relations.some(({ name, durable }) => durable && name === relation);
+  if (changed.some(changesDisk)) return;
   const heads = [...new Set(changed.map(({ head }) => `\`${head.relation}\``))];
   yield {
     clauses,

@@ -3,18 +3,21 @@
  * columns that their proofs use (docs/correctness.md#partitioning).
  */
 
+import { reachable } from '../../../src/base/graph.ts';
 import {
   equationsOf,
   inferDependencies,
 } from '../../../src/language/analysis/dependencies/inference.ts';
 import { expressionOf } from '../../../src/language/analysis/partitioning/key-functions.ts';
-import { type Clause, readsOf } from '../../../src/language/ir/clause.ts';
+import { atomOf, type Clause, type Literal, readsOf } from '../../../src/language/ir/clause.ts';
 import type { Expression } from '../../../src/language/ir/expression.ts';
+import { callsIn } from '../../../src/language/ir/expression.ts';
 import { undefinedCase } from '../../../src/language/ir/partial-operations.ts';
 import { keyExpression } from '../../../src/language/ir/partition-key.ts';
+import { expressionsOf } from '../../../src/language/ir/pattern.ts';
 import { printExpression } from '../../../src/language/ir/print/expression.ts';
-import type { Role } from '../../../src/language/ir/program.ts';
-import { visibleIn } from '../../../src/language/ir/schema.ts';
+import type { Program, Role } from '../../../src/language/ir/program.ts';
+import { roleNamed, visibleIn } from '../../../src/language/ir/schema.ts';
 import type { Condition, Match } from '../../../src/optimizer/rewrite/rule.ts';
 import { no, yes } from '../../../src/proof/prove/condition-result.ts';
 import {
@@ -71,12 +74,12 @@ export const dependencyLemma: Condition = {
  */
 export const totalKeys: Condition = {
   name: 'total-keys',
-  holds: ({ site, proposal }) => {
+  holds: ({ base, site, proposal }) => {
     const policy = proposal.kind === 'partition' ? proposal.policy : {};
     const assumed = new Set<string>();
     const assumeTotal = (name: string): boolean => {
       assumed.add(`\`${name}\` gives a value for all arguments`);
-      return true;
+      return isCalledUnguarded(base, name);
     };
     for (const [name, key] of Object.entries(policy)) {
       for (const keyFunction of key.filter((term) => typeof term !== 'number')) {
@@ -87,6 +90,20 @@ export const totalKeys: Condition = {
     return yes([...assumed]);
   },
 };
+
+/** A function that the program calls only under guards is probably partial. */
+function isCalledUnguarded(program: Program, name: string): boolean {
+  const calleesOf = (caller: string): readonly string[] =>
+    program.functions.flatMap((each) =>
+      each.name === caller && each.body ? callsIn(each.body) : [],
+    );
+  const canBeFalse = (literal: Literal): boolean =>
+    literal.kind !== 'bind' && roleNamed(program, atomOf(literal)?.relation ?? '') === undefined;
+  return program.roles
+    .flatMap(({ clauses }) => clauses)
+    .filter(({ body }) => body.filter(canBeFalse).length === 1)
+    .some((clause) => reachable(expressionsOf(clause).flatMap(callsIn), calleesOf).has(name));
+}
 
 /**
  * Returns the equations between the columns of each relation or channel that a role reads, such as

@@ -27,6 +27,7 @@ import { type Term, term } from '../../egraph/term.ts';
 import type { Atom, Clause, ClauseKind, Head, Literal } from '../../language/ir/clause.ts';
 import { renameInClause } from '../../language/ir/edit.ts';
 import { type Expression, variable } from '../../language/ir/expression.ts';
+import { variablesOfClause } from '../../language/ir/names.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
 import type { Program } from '../../language/ir/program.ts';
 
@@ -194,6 +195,8 @@ export function restoringLookups(program: Program): (clause: Clause) => Clause {
       const isGenerated = bind !== null && /^v\d+$/.test(bind.variable);
       if (!isGenerated || written.has(canonicalJson(literal))) continue;
       const rest = clause.body.filter((each) => each !== literal);
+      // A bind whose lookup was removed as dead code still decides whether the clause faults.
+      if (!variablesOfClause({ ...clause, body: rest }).includes(bind.variable)) continue;
       const argument = new Map([[bind.variable, bind.value]]);
       return restore(renameInClause({ ...clause, body: rest }, new Map(), argument));
     }

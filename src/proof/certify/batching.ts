@@ -150,7 +150,8 @@ function claimPacking(proof: Proof, tick: Tick, service: ServiceParts): void {
   const { name } = service;
   const [command, open] = [name('command'), name('open')];
   const [commandSort, packedSort] = [at(tick.sorts(command), 1), at(tick.sorts(open), 1)];
-  const has = (batch: Term, x: Term): Formula => uninterpreted('has', [batch, x], boolSort);
+  const has = (batch: Term, x: Term): Formula =>
+    uninterpreted('has the element', [batch, x], boolSort);
   const received: FactSet = (fact) => uninterpreted('was received', fact, boolSort);
   const isValid = (queue: Term, batch: Term): Formula =>
     all([commandSort], (x) => implies(has(batch, at(x, 0)), received([queue, ...x])));

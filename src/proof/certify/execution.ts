@@ -16,7 +16,7 @@ import { uninterpreted } from '../prove/encode/sorts.ts';
 import * as smt from '../smt/build.ts';
 import type { Formula, Term } from '../smt/formula.ts';
 import { intSort, type Sort } from '../smt/sort.ts';
-import { isBest } from './aggregates.ts';
+import { isAsGood, isBest } from './aggregates.ts';
 import { type Aggregation, headSorts, type Source } from './clause.ts';
 import { all, arbitrary, type Fact, type FactSet, hasSorts, some } from './logic.ts';
 import { demand, type Proof } from './proof.ts';
@@ -191,7 +191,11 @@ export class Execution {
       this.#counts.set(clause, { ...values, size: sizeIn(name) });
       return (fact) => {
         const [group, result] = [groupOf(fact), resultOf(fact)];
-        const empty = fallback?.holds(group, result) ?? smt.falsity;
+        const isDefault: FactSet = (value) => fallback?.holds(group, value) ?? smt.falsity;
+        const isLeast = all([intSort], (other) =>
+          smt.implies(isDefault(other), isAsGood('min', result, other)),
+        );
+        const empty = smt.and([isDefault(result), isLeast]);
         const isSize = smt.equalAll(result, [sizeIn(name)(group)]);
         return smt.and([groups(group), smt.ite(isInhabited(name, group), isSize, empty)]);
       };

@@ -7,13 +7,14 @@ import { canonicalJson } from '../../base/digest.ts';
 import { namesReadBy } from '../../language/ir/clause.ts';
 import { printExpression } from '../../language/ir/print/expression.ts';
 import type { Channel, Program, Role } from '../../language/ir/program.ts';
-import { baseRole, channelNamed, roleNamed } from '../../language/ir/schema.ts';
+import { isFaultChannel, rejectionPortsOf } from '../../language/ir/rejection.ts';
+import { baseRole, channelNamed, relationsIn, roleNamed } from '../../language/ir/schema.ts';
 import { entersFamily, familyOf, membersOf, partitionsOf } from '../../language/ir/size.ts';
 import { sameTypes } from './compare.ts';
 import { equivalent } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, imagesOf, onlyImageOf, type Step } from './rewrite.ts';
-import { sentBy } from './tick.ts';
+import { sentBy, usesRelation } from './tick.ts';
 import type { Argument } from './witness.ts';
 
 /** Checks the declarations and the roles that the argument has not accounted for. */
@@ -21,6 +22,8 @@ export function checkFrame(step: Step, accounted: Accounted): void {
   const { before, after } = step;
   checkDefinitions(step);
   checkSpecification(step, accounted);
+  checkRelationsInUse(step);
+  checkRejection(step);
   const images = new Set(before.roles.flatMap((role) => imagesOf(step, role)));
   for (const role of after.roles) {
     demand(images.has(role), `the role \`${role.name}\` has no origin`);
@@ -75,7 +78,7 @@ function checkDefinitions({ before, after, proof }: Step): void {
     // A new function could shadow a built-in one.
     demand(declared.has(name), `the function \`${name}\` is new`);
     covered(body !== null || !['as', 'less'].includes(name), `the encoding reserves \`${name}\``);
-    if (body === null) proof.assume(`the external function \`${name}\` is pure and total`);
+    if (body === null) proof.assume(`the external function \`${name}\` is pure`);
   }
 }
 
@@ -93,6 +96,58 @@ function checkSpecification({ before, after }: Step, accounted: Accounted): void
       kept === undefined ? mayBeDropped : canonicalJson(kept) === canonicalJson(invariant),
       `the invariant \`${invariant.name}\` is not kept`,
     );
+  }
+}
+
+/**
+ * The arguments compare only the relations that both programs use. A relation of one program alone must
+ * not matter to an invariant, nor take over a key that the user declared for other facts.
+ */
+function checkRelationsInUse(step: Step): void {
+  const { before, after } = step;
+  const watched = after.invariants.flatMap(relationsIn);
+  for (const role of before.roles) {
+    for (const name of watched.filter((each) => usesRelation(role, each))) {
+      const isKept = imagesOf(step, role).some((image) => usesRelation(image, name));
+      covered(isKept, `an invariant needs \`${name}\``);
+    }
+  }
+  const added = after.roles.flatMap((image) => {
+    const origins = before.roles.filter((role) => imagesOf(step, role).includes(image));
+    // Fusion turns a channel into a relation.
+    const isOld = (name: string): boolean =>
+      origins.some(
+        (role) => usesRelation(role, name) || channelNamed(before, name)?.to === role.name,
+      );
+    return image.relations.filter(({ name }) => usesRelation(image, name) && !isOld(name));
+  });
+  const channels = after.channels.filter(({ name }) => channelNamed(before, name) === undefined);
+  for (const { name, dependencies } of [...added, ...channels]) {
+    demand(
+      dependencies.length === 0 && !watched.includes(name),
+      `\`${name}\` is new, but has the key or the invariant of an old name`,
+    );
+  }
+}
+
+/**
+ * The host of a replica rejects a command whose tick fails, which no clause shows (ADR 32). It finds the
+ * command's clauses through reserved names, so those and the clauses must stay on one process.
+ */
+function checkRejection({ before, after }: Step): void {
+  const rejectionIn = (program: Program): string => {
+    const replicas = program.roles.flatMap((role) => {
+      const ports = partitionsOf(program, role.name) === 1 ? rejectionPortsOf(role) : null;
+      if (ports === null) return [];
+      const clauses = ports.clauses.map(({ head }) => head.relation).sort();
+      return canonicalJson({ ...ports, state: [...ports.state].sort(), clauses });
+    });
+    return replicas.sort().join();
+  };
+  covered(rejectionIn(before) === rejectionIn(after), 'a replica would reject other commands');
+  for (const { name } of after.channels.filter(isFaultChannel)) {
+    const old = channelNamed(before, name);
+    demand(old !== undefined && isFaultChannel(old), `the name \`${name}\` is reserved`);
   }
 }
 

@@ -252,8 +252,10 @@ export function sameState(
   }
   for (const [index, process] of processes.entries()) {
     const tick = at(ticks, index)(PARTITION);
-    for (const { name } of process.role.relations) {
-      const isState = usesRelation(process.role, name) && !tick.isView(name);
+    for (const { name, durable, dependencies } of process.role.relations) {
+      // Later steps would assume the key of a new view.
+      const isPlainView = !durable && dependencies.length === 0 && tick.isView(name);
+      const isState = usesRelation(process.role, name) && !isPlainView;
       const isOld = usesRelation(original.role, process.originals?.get(name) ?? name);
       demand(
         !isState || isOld || except.includes(name),

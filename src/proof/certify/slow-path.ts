@@ -47,7 +47,7 @@ interface MatchedClauses {
 }
 
 /** The facts that the role has sent on `raise` before this tick. */
-const requested = arbitrary('requested');
+const requested = arbitrary('was requested');
 
 export function slowPath(step: Step, witness: SlowPath): Accounted {
   const role = internalRole(step, witness.role);

@@ -22,6 +22,7 @@ import { type Accounted, internalRole, oldChannel, onlyImageOf, type Step } from
 import {
   clausesOf,
   hasInitialFacts,
+  isCarried,
   isDurable,
   relationNamed,
   sentBy,
@@ -69,6 +70,11 @@ export function deadCode(step: Step, { role: name, empty, unread }: DeadCode): A
   for (const each of unread) {
     const isVolatile = relationNamed(role, each)?.durable === false;
     demand(isVolatile && !observed.includes(each), `something observes \`${each}\``);
+  }
+  // A durable relation without any `:+` clause writes other facts to its disk.
+  for (const { name: each, durable } of role.relations) {
+    const isWrittenAlike = isCarried({ ...role, clauses }, each) === isCarried(role, each);
+    demand(!durable || isWrittenAlike || empty.includes(each), `the disk of \`${each}\` changes`);
   }
   equivalent(step, { ...role, initial, clauses }, onlyImageOf(step, role));
   return { roles: [name], channels: [] };

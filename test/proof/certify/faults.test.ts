@@ -7,6 +7,8 @@ import { at, defined } from '../../../src/base/assert.ts';
 import { Machine } from '../../../src/engine/exec/machine.ts';
 import { defaultDeployOptions, deploy } from '../../../src/engine/sim/deployment.ts';
 import { defaultSimulationOptions, simulate } from '../../../src/engine/sim/simulate.ts';
+import { optimize } from '../../../src/index.ts';
+import { printProgram } from '../../../src/language/ir/print/program.ts';
 import { roleNamed } from '../../../src/language/ir/schema.ts';
 import { derivedBy } from '../../../src/proof/certify/clause.ts';
 import { claimLatticeLaws } from '../../../src/proof/certify/lattice-laws.ts';
@@ -21,6 +23,7 @@ import { intSort, namedSort } from '../../../src/proof/smt/sort.ts';
 import { commandSet, load } from '../../engine/verify/support.ts';
 import { verifyTiny } from '../../rules/support/apply-rules.ts';
 import { root } from '../../support/files.ts';
+import { soak } from '../../support/tiers.ts';
 
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
@@ -115,6 +118,22 @@ describe('a plan that answers where its original faults', () => {
     const external = 'function f(x: int): int extern';
     expect(await statusOf(projecting(value), equivalent, external)).toBe('failed');
   });
+});
+
+test.each([
+  'relation off(x: int)  out@c(1) :~ ask(c, x), !off(6 / x)',
+  'r(c, 6 / x) :- ask(c, x)  out@c(1) :~ r(c, _)',
+])('the optimizer proposes no step that drops the division of %s', soak, async (clauses) => {
+  const waste = `static d(n: int) { (0), (1), (2), (3), (4), (5), (6), (7) }
+    unread(x, a, b) :- ask(_, x), d(a), d(b)`;
+  const workload = 'workload { issue ask(me, 5) to server until out(_) }';
+  const text = printProgram(serverWith(`${clauses} ${waste}`, workload));
+  const result = await optimize({ name: 'divides.ir', text });
+  if (result.kind === 'err') throw new Error(result.error[0]?.message);
+  const { ir, trace, declined } = result.value.document;
+  expect(trace.map(({ rule }) => rule)).toContain('normalize/dead-code');
+  expect(ir).toContain('6 / x');
+  expect(declined.filter(({ condition }) => condition === 'certificate')).toEqual([]);
 });
 
 test('a merge that can fault has no laws', async () => {

@@ -1,9 +1,11 @@
 /** Hand-written wrong steps that aim at the corners of the language. None may be certified. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { at } from '../../../src/base/assert.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
+import { rejectionNames } from '../../../src/language/ir/rejection.ts';
 import { linksOf } from '../../../src/proof/certify/chain.ts';
 import { certifyStep } from '../../../src/proof/certify/step.ts';
 import { type Argument, parseWitness } from '../../../src/proof/certify/witness.ts';
@@ -95,6 +97,32 @@ const respellings: readonly (readonly [string, string, Change, string?])[] = [
     ['= x + 1', '= x + 2'],
     'function f(x: int): int = x + 1',
   ],
+  [
+    'drops a view that only an invariant reads',
+    'cell(k, k) :- get(_, k)  out@c(k) :~ get(c, k)',
+    ['cell(k, k) :- get(_, k)', ''],
+    'invariant asked: out(x) => cell(x, _)',
+  ],
+  [
+    'fills an unused relation that has a key',
+    `${cells}  relation v(a: int, b: int) key (a)`,
+    ['persist cell', 'persist cell  v(0, k) :- cell(k, _)'],
+  ],
+  [
+    'gives the role a disk',
+    cells,
+    ['persist cell', 'persist cell  durable relation v(k: int)  v(k) :- get(_, k)'],
+  ],
+  [
+    'makes the host take the role for a replica',
+    cells,
+    [
+      'persist cell',
+      `persist cell ${Object.values(rejectionNames)
+        .map((name) => `relation ${name}(s: int)`)
+        .join(' ')}`,
+    ],
+  ],
   ['drops an invariant', cells, [/^invariant.*/, ''], 'invariant small: out(x) => x < 9'],
   ['weakens an invariant', cells, ['x < 9', 'x < 99'], 'invariant small: out(x) => x < 9'],
   ['changes a parameter', 'out@c(n) :~ get(c, _)', ['n = 1', 'n = 2'], 'param n = 1'],
@@ -106,6 +134,17 @@ for (const [what, server, change, declarations] of respellings) {
     expect(await statusOf(program(server, declarations), [change])).not.toBe('certified');
   });
 }
+
+test('a dead clause stays if it decides what a durable relation writes', async () => {
+  const dead = 'log(k) :+ log(k), false';
+  const text = program(`durable relation log(k: int)  log(k) :- get(_, k)  ${dead}
+    out@c(k) :~ stable log(k), client(c)`);
+  const argument = { kind: 'dead-code', role: 'server', empty: [], unread: [] } as const;
+  expect(await statusOf(text, [[dead, '']], argument)).toBe('failed');
+  expect(await statusOf(text.replace(dead, `${dead}  persist log`), [[dead, '']], argument)).toBe(
+    'certified',
+  );
+});
 
 test('a wildcard in a tuple matches any item', async () => {
   const text = program(`${pairs}  out@c(k) :~ get(c, k), pair((k, _))`);

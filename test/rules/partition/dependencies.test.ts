@@ -158,3 +158,11 @@ test('an extern function can be a key, and is assumed to be total', async () => 
   expect(own?.match.proposal.summary).toContain('put(region(x))');
   expect(own?.assumed).toContain('`region` gives a value for all arguments');
 });
+
+test('an extern function that the program guards is no key', async () => {
+  const text = store(
+    `cell(region(x), x) :- put(_, _, x), x != 77  persist cell  ${answers}`,
+    'function region(x: int): int extern',
+  );
+  expect((await search(load(text), [partitionDependencies], solver)).applications.size).toBe(0);
+});

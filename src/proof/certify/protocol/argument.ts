@@ -106,7 +106,9 @@ function memberOf(layout: Layout): Member {
     ],
   };
   const originals = { staying: layout.relationsAt('staying'), moved: layout.relationsAt('moved') };
-  const named = new Set(stringsIn([barrier, stream]));
+  // Without sums, no obligation constrains what the witness calls a counter or a snapshot.
+  const unchecked = barrier?.sums.length === 0 && { counters: null, snapshots: null };
+  const named = new Set(stringsIn([{ ...barrier, ...unchecked }, stream]));
   for (const side of ['staying', 'moved'] as const) {
     const role = cut[side];
     for (const name of determined[side]) {
