@@ -111,6 +111,7 @@ export function addSessions(
     hint: (name) => (sessionNames.includes(name) ? name + suffix : name),
     constants: {
       waitsForDisk: int(waitsForDisk ? 1 : 0),
+      forgets: int(isDurable ? 0 : 1),
       idsAhead: int(isPartitioned ? idsAhead : 0),
     },
     rows: {

@@ -90,3 +90,36 @@ workload {
   const shares = history.filter(({ channel }) => channel === 'share').map(({ fact }) => fact[1]);
   expect(new Set(shares)).toEqual(new Set([60, 30]));
 });
+
+test('a restored state does not send its messages again', () => {
+  const sharing = `
+role client external
+role meter sequential replicated by paxos {
+  relation divisor(n: int)
+  init divisor(1)
+  divisor(n) :+ put(_, _, n)
+  divisor(n) :+ divisor(n), !put(_, _, _)
+  share@c(60 / n) :~ divisor(n), client(c)
+  done@c(id) :~ put(c, id, _)
+}
+channel put(c: client, id: int, n: int): client -> meter once
+channel done(id: int): meter -> client
+channel share(x: int): meter -> client
+workload {
+  issue put(me, id, 0) to meter until done(id)
+}`;
+  const sharesAfter = (commands: number): number => {
+    let shares = 0;
+    const { rejected } = simulate(programOf({ name: 'meter.ir', text: sharing }), {
+      ...defaultSimulationOptions,
+      clients: 1,
+      commands,
+      onTick: (_, { sent }) => {
+        shares += sent.filter(({ channel }) => channel === 'share').length;
+      },
+    });
+    expect(rejected.fault).toBe(commands);
+    return shares;
+  };
+  expect(sharesAfter(10)).toBe(sharesAfter(1));
+});
