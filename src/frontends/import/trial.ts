@@ -6,7 +6,11 @@ import type { RuntimeFault } from '../../engine/exec/fault.ts';
 import type { Machine } from '../../engine/exec/machine.ts';
 import { Cluster } from '../../engine/sim/cluster.ts';
 import { defaultDeployOptions, deploy } from '../../engine/sim/deployment.ts';
-import { defaultSimulationOptions, simulate } from '../../engine/sim/simulate.ts';
+import {
+  defaultSimulationOptions,
+  type SimulationResult,
+  simulate,
+} from '../../engine/sim/simulate.ts';
 import { type Clause, derivedFrom, isPersist } from '../../language/ir/clause.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
@@ -68,10 +72,16 @@ function simulated({ program, spans }: Checked, live: ReadonlySet<Clause>): read
   const sends = [...live].filter(({ kind }) => kind === 'send');
   const unsent = new Map(sends.toReversed().map(({ head, id }) => [head.relation, id]));
   let last = undefined as Machine | undefined;
-  const fault = run(program, (machine) => {
+  const { fault, oddity } = run(program, (machine) => {
     last = machine;
     for (const { channel } of machine.sent) unsent.delete(channel);
   });
+  if (fault === null && unsent.size === 0 && oddity !== null) {
+    const { channel, message } = oddity;
+    const sender = sends.findLast(({ head }) => head.relation === channel)?.id ?? '';
+    const help = '`optimize sim` shows the run';
+    return [messages.report('IM0003', spans.clause(sender), { message, help })];
+  }
   if (fault === null) {
     return [...unsent].map(([channel, id]) =>
       messages.report('IM0003', spans.clause(id), {
@@ -104,27 +114,48 @@ function simulated({ program, spans }: Checked, live: ReadonlySet<Clause>): read
   return [messages.report(mayEnd ? 'IM0003' : 'IM0001', span, { message, help })];
 }
 
+interface Trial {
+  readonly fault: RuntimeFault | null;
+  /** A reply that never came, or messages that never ceased. */
+  readonly oddity: { readonly channel: string; readonly message: string } | null;
+}
+
 /** Simulates the workload. That may end before a slow timer fires, so each is also fired by hand. */
-function run(program: Program, observe: (machine: Machine) => void): RuntimeFault | null {
+function run(program: Program, observe: (machine: Machine) => void): Trial {
   const { limits } = defaultSimulationOptions;
   const exec = { ...limits.exec, settleTicksMax, onFault: 'stop' } as const;
-  const { fault } = simulate(program, {
+  const result = simulate(program, {
     ...defaultSimulationOptions,
     commands: program.workload ? commands : 0,
     limits: { ...limits, exec, ticksMax: 5 * settleTicksMax, mustSettle: true },
     onTick: (_, machine) => observe(machine),
   });
-  if (fault !== null) return fault;
+  if (result.fault !== null) return { fault: result.fault, oddity: null };
   const cluster = new Cluster(deploy(program, { ...defaultDeployOptions, limits: exec }));
   for (const [index, { code }] of cluster.deployment.processes.entries()) {
     const firings = [...code.timers.keys()].map((timer) => [{ kind: 'timer', timer } as const]);
     const onTick = () => observe(cluster.machine(index));
     for (const inputs of [[], ...firings]) {
       const reaction = cluster.react(index, inputs, { ticksMax: null, onTick });
-      if (reaction.fault !== null) return reaction.fault;
+      if (reaction.fault !== null) return { fault: reaction.fault, oddity: null };
     }
   }
-  return null;
+  return { fault: null, oddity: oddityOf(program, result) };
+}
+
+function oddityOf({ roles, workload }: Program, result: SimulationResult): Trial['oddity'] {
+  const { stop, history, unanswered, figures, lastEvents } = result;
+  if (stop === 'stuck' || stop === 'idle') {
+    const request = history.find(({ command }) => command === unanswered[0])?.channel;
+    const awaited = workload?.commands.find(({ send }) => send.relation === request)?.until;
+    const message = `a request on \`${request}\` never got its \`${awaited?.relation}\` in a short simulation without faults`;
+    return awaited ? { channel: awaited.relation, message } : null;
+  }
+  const last = lastEvents.findLast((event) => event.kind === 'send');
+  const hasTimers = roles.some(({ timers }) => timers.length > 0);
+  if (last === undefined || hasTimers || figures.sent === figures.delivered) return null;
+  const message = `\`${last.channel}\` was still being sent at the end of a short simulation`;
+  return { channel: last.channel, message };
 }
 
 /** Returns the clauses on the cycles whose facts keep changing in a machine that does not settle. */

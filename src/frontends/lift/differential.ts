@@ -24,8 +24,6 @@ import { compareData, evaluate, infinity, nth } from './term.ts';
 export interface Tested {
   /** The number of calls whose replies were compared. */
   readonly tested: number;
-  /** The methods that returned an infinite number, for which a reply has `infinity`. */
-  readonly infinite: readonly string[];
 }
 
 const sampleCount = 100;
@@ -48,7 +46,6 @@ export function compareWithClass(
   });
   const answerOf = realClass(spec);
   const prng = Prng.fromSeed(0);
-  const infinite = new Set<string>();
   let tested = 0;
   // The long histories are yielded several times each, and one run of them is enough.
   const draws = new Map(
@@ -91,11 +88,10 @@ export function compareWithClass(
           }),
         );
       }
-      if ([...answer.values()].some(isInfinite)) infinite.add(method.name);
       tested++;
     }
   }
-  return ok({ tested, infinite: [...infinite] });
+  return ok({ tested });
 }
 
 function isInfinite(value: unknown): value is number {

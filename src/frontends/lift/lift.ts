@@ -35,6 +35,8 @@ export interface LiftOptions {
 
 interface Generated extends Tested {
   readonly ir: string;
+  /** The methods that may return an infinite number, for which a reply has `infinity`. */
+  readonly infinite: readonly string[];
   /** The methods whose request channel has another name, because theirs is taken. */
   readonly renamed: readonly { readonly method: string; readonly channel: string }[];
 }
@@ -50,6 +52,12 @@ interface Lifted {
   readonly proved: readonly string[];
 }
 
+interface SingleServer {
+  readonly verdict: 'single-server';
+  /** The methods of which only tests show that they compute with defined, finite values. */
+  readonly unproved: readonly string[];
+}
+
 interface Refused {
   /** `not-found` claims nothing about the class. The others come with an example. */
   readonly verdict: 'needs-order' | 'impossible' | 'not-found';
@@ -62,7 +70,7 @@ interface Refused {
 export type Outcome = { readonly class: string } & (
   | (Lifted & Generated)
   | Refused
-  | ({ readonly verdict: 'single-server' } & Generated)
+  | (SingleServer & Generated)
 );
 
 /**
@@ -81,7 +89,15 @@ export async function lift(
   if (hazard !== undefined) return err(hazard);
   if (options.singleServer) {
     const server = generated({ ...model, sorted: null }, emitSingleServer(model));
-    return map(server, (program) => ({ class: model.name, verdict: 'single-server', ...program }));
+    const unproved = model.methods
+      .filter((each) => each.hazards.length > 0)
+      .map(({ name }) => name);
+    return map(server, (program) => ({
+      class: model.name,
+      verdict: 'single-server',
+      unproved,
+      ...program,
+    }));
   }
   const order: ClassModel['order'] =
     options.order === undefined ? model.order : { text: options.order };
@@ -107,6 +123,7 @@ function generated(spec: Specification, service: Service): Result<Generated, Dia
   const renamed = all.filter(({ method, channel }) => method !== channel);
   return map(compareWithClass(spec, service), (tested) => ({
     ...tested,
+    infinite: spec.methods.filter((each) => each.mayReturnInfinity).map(({ name }) => name),
     renamed,
     ir: service.text,
   }));

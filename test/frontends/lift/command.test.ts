@@ -101,7 +101,17 @@ test('an infinite answer is reported, and an overflow is no difference', async (
   const { out } = await lift(`low = Infinity; lowest() { return this.low; }
     add(x: number) { this.low = Math.min(this.low, x); this.n += x * x * 5_000_000_000; }`);
   expect(out).toMatch(/^A: lifted/);
-  expect(out.match(/\w+(?= can return Infinity)/g)).toEqual(['lowest']);
+  expect(out.match(/\w+(?= may return Infinity)/g)).toEqual(['lowest']);
+});
+
+test('values that no random call reaches are reported too', async () => {
+  const rare = 'a * 7 === 86415 ? Infinity : this.n';
+  const { out } = await lift(
+    `add() { this.n++; } raw(a: number) { return ${rare}; } plus(a: number) { return (${rare}) + 1; }`,
+    '--single-server',
+  );
+  expect(out).toContain('raw may return Infinity');
+  expect(out).toContain('plus answers wrongly');
 });
 
 test.each(['', 'tim', 'set < get', 'set < set', 'set > set'])('"%s" is no order', async (order) => {

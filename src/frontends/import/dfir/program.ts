@@ -203,7 +203,7 @@ class ProgramWriter {
     if (responses.length > 0) {
       const message = `a call of \`${printer.nameOf(request)}\` returns the receipt \`${until}\`, and no value`;
       const choices = responses.map((each) => `\`until ${each}\``).join(' or ');
-      const help = `to return the response, write ${choices} in the workload; a call that gets no such response then times out`;
+      const help = `to return the response, write ${choices} in the workload; for the gateway, the response must also repeat the request's \`id\``;
       this.#translated.round.warnings.push(assumption(channel.at, message, help));
     }
     const members = this.#parameters.get(sizeOf(channel.to).name) ?? 1;

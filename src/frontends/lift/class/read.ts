@@ -105,7 +105,11 @@ function modelOf(declaration: ts.ClassDeclaration): ClassModel {
     name: declaration.name?.text ?? 'Anonymous',
     code: executable(declaration),
     cells: subject.cells,
-    methods: withFiniteOperands(subject.cells, methods),
+    methods: withFiniteOperands(
+      subject.cells,
+      methods,
+      mentionsInfinity(declaration.getSourceFile()),
+    ),
     ...(tag && { order: { text: ts.getTextOfJSDocComment(tag.comment) ?? '', span: spanOf(tag) } }),
   });
   if (updatesOf(model).length > 0) return model;
@@ -117,13 +121,18 @@ function modelOf(declaration: ts.ClassDeclaration): ClassModel {
 
 /** One number stands for both `Infinity` and the greatest safe integer, so they would be equal. */
 function requireOneExtreme(file: ts.SourceFile): void {
-  const find = (name: RegExp, node: ts.Node): ts.Node | undefined => {
-    const isWord = ts.isIdentifier(node) || ts.isNumericLiteral(node);
-    return isWord && name.test(node.text) ? node : node.forEachChild((each) => find(name, each));
-  };
-  const finite = find(new RegExp(`^(M.._SAFE_INTEGER|${infinity})$`), file);
-  if (finite && find(/^(Infinity|\w+TIVE_INFINITY)$/, file))
+  const finite = findWord(new RegExp(`^(M.._SAFE_INTEGER|${infinity})$`), file);
+  if (finite && mentionsInfinity(file))
     throw outside(finite, 'use either `Infinity` or the greatest safe integer, but not both');
+}
+
+function mentionsInfinity(file: ts.SourceFile): boolean {
+  return findWord(/^(Infinity|\w+TIVE_INFINITY)$/, file) !== undefined;
+}
+
+function findWord(name: RegExp, node: ts.Node): ts.Node | undefined {
+  const isWord = ts.isIdentifier(node) || ts.isNumericLiteral(node);
+  return isWord && name.test(node.text) ? node : node.forEachChild((each) => findWord(name, each));
 }
 
 /** Runs the initializers and the constructor, which yields the cells with their initial values. */
@@ -216,10 +225,11 @@ function callOf(
   return { span, code: ts.isMethodDeclaration(member) ? `${access}(${args})` : access };
 }
 
-/** Adds a hazard for each operand into which `Infinity` may flow. */
+/** Adds a hazard for each operand into which `Infinity` may flow, and marks such results. */
 function withFiniteOperands(
   cells: readonly Cell[],
   methods: readonly Executed[],
+  hasInfinity: boolean,
 ): readonly Method[] {
   const infinite = new Set<string>();
   const mayBeInfinite = (term: Expression): boolean =>
@@ -243,7 +253,9 @@ function withFiniteOperands(
         problem: 'an operand here can be infinite',
       });
     }
-    return { ...method, hazards };
+    const numbers = method.results.filter(({ type }) => type === 'int');
+    const mayReturnInfinity = hasInfinity && numbers.some(({ term }) => mayBeInfinite(term));
+    return { ...method, hazards, mayReturnInfinity };
   });
 }
 

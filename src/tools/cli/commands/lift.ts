@@ -82,12 +82,21 @@ function details(
         ]
       : [];
   const Warning = ('infinite' in outcome ? outcome.infinite : []).map(
-    (name) => `${name} can return Infinity or -Infinity, which its reply encodes as ±${infinity}`,
+    (name) => `${name} may return Infinity or -Infinity, which its reply encodes as ±${infinity}`,
   );
-  if (outcome.verdict === 'single-server') return { Test, Renamed, Warning, Next };
+  if (outcome.verdict === 'single-server') {
+    for (const name of outcome.unproved) {
+      Warning.push(
+        `${name} answers wrongly if it computes with undefined or Infinity; no test did, but that is not proved`,
+      );
+    }
+    return { Test, Renamed, Warning, Next };
+  }
   if (outcome.verdict === 'lifted') {
     const claim = `A replica answers as the class would after the updates that it has seen, ${outcome.order}.`;
-    const Proof = [`Z3 proved all ${counted(outcome.proved.length, 'obligation')}`];
+    const Proof = [
+      `Z3 proved all ${counted(outcome.proved.length, 'obligation')}, for integers that do not overflow`,
+    ];
     Warning.push(...outcome.ineffective.map((name) => `${name} never has an effect in this order`));
     return { Claim: [claim], State: outcome.state, Proof, Test, Renamed, Warning, Next };
   }

@@ -79,3 +79,10 @@ it.each([
   const { status, err } = await importFiles(server(`${rule}\n${answer}`));
   expect([status, err.match(/DD\d+|unsupported/g)]).toEqual([2, ['DD0004', 'unsupported']]);
 });
+
+it('a workload that waits for ever is reported at the rule of its reply', async () => {
+  const files = Object.entries(server('tell@c(n, n) :~ ask(c, n)'));
+  const waiting = files.map(([name, text]) => [name, text.replace('tell(_, _)', 'tell(4, _)')]);
+  const { err } = await importFiles(Object.fromEntries(waiting));
+  expect(err).toMatch(/IM0003.*never got its `tell`.*server\.ded:1/s);
+});

@@ -210,7 +210,8 @@ test('a body that stays true is sent again, with a warning', async () => {
   expect((await importFiles(files())).err).toContain('warning[DD0020]');
   expect(imported()).toContain('timer resend every 100');
   expect(imported()).toContain('tell@c(n, n) :~ resend(), open(c, n)');
-  expect((await importFiles(files('never'))).err).toBe('');
+  // The workload repeats one request, whose reply is then not sent again.
+  expect((await importFiles(files('never'))).err.match(/\w+(?=\]:)/g)).toEqual(['IM0003']);
   expect(imported()).not.toContain('resend');
 });
 
