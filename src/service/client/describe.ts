@@ -11,7 +11,7 @@ import { type Atom, atomOf, type Clause } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import { type Expression, subexpressions, variablesOf } from '../../language/ir/expression.ts';
 import type { Channel, HistoryOperation, Program } from '../../language/ir/program.ts';
-import { roleNamed } from '../../language/ir/schema.ts';
+import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
 import { type SessionChannels, sessionOf, sessionRetryMs } from '../../language/ir/sessions.ts';
 import { type Column, latticeType, type SourceTypes, type Type } from '../../language/ir/type.ts';
 import { elementOf } from '../../language/ir/typing.ts';
@@ -94,7 +94,13 @@ export function describeService(program: Program, source?: SourceTypes): Service
  * other requests too, and their ids never reach its `error` channel.
  */
 function mayReject(program: Program, { name, id }: RequestChannel, error: Channel): boolean {
+  if (program.written && !channelNamed(program.written, name)?.flags.once) return false;
   return id !== null && columnsReachedBy(program, name, id).has(`${error.name} 0`);
+}
+
+/** A log packs all requests into one column, so the written program tells their ids apart better. */
+function flowsOf(program: Program, request: string): Program {
+  return program.written && channelNamed(program.written, request) ? program.written : program;
 }
 
 function fieldsOf(columns: readonly Column[], topology: Topology, source?: SourceTypes): Field[] {
@@ -151,7 +157,8 @@ function requestOf(
   if (commands.length > 0) {
     until = commands.map((command) => completionOf(program, command.until, { me: client, id }));
   } else if (historyCompletions.length > 0) until = historyCompletions;
-  else if (id !== null) until = derivedReplies(program, channel, id, replies);
+  else if (id !== null)
+    until = derivedReplies(flowsOf(program, channel.name), channel, id, replies);
   const distinct = new Map(until.map((completion) => [JSON.stringify(completion), completion]));
   // Only the request id lets a program recognize a copy, and lets a client ignore its reply.
   const mayRetry = channel.flags.duplicating && until.every((reply) => repeatsId(reply, id));

@@ -31,7 +31,8 @@ export interface GatewayOptions {
   /** The most files that this process may have open. */
   readonly filesMax: number;
   readonly log: Logger;
-  readonly findAbsent: FindAbsent;
+  /** Null if the probes of the client reach all nodes. */
+  readonly findAbsent: FindAbsent | null;
   readonly moreMetrics?: MoreMetrics;
 }
 

@@ -1,6 +1,8 @@
 /** Decides whether a command could succeed (docs/clients.md#readiness, ADR 55). */
 
 import { get } from 'node:http';
+import type { Program } from '../../language/ir/program.ts';
+import { onceChannels } from '../../language/ir/schema.ts';
 import type { Client } from '../client/client.ts';
 import type { Peers } from '../wire/peers.ts';
 import { systemClock } from '../wire/sockets.ts';
@@ -18,48 +20,77 @@ const limits = {
 /** Resolves with the names of the nodes that do not respond, or are not ready. */
 export type FindAbsent = () => Promise<readonly string[]>;
 
+/**
+ * Checks whether the probes of a client reach every node that a command needs. They pass through the
+ * log of each role with sessions, but not through the role's own clauses.
+ */
+export function probesReachAll({ written }: Program): boolean {
+  if (written === undefined) return false;
+  return written.roles.every(
+    ({ name, external, log }) =>
+      external || (log !== undefined && onceChannels(written, name).length > 0),
+  );
+}
+
+/** A test of the service, whose success counts for a while. */
+class Check {
+  readonly #test: () => Promise<boolean>;
+  /** The test in progress, which concurrent requests share. */
+  #running: Promise<void> | null = null;
+  #passedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(test: () => Promise<boolean>) {
+    this.#test = test;
+  }
+
+  pass(): void {
+    this.#passedAt = systemClock.now();
+  }
+
+  async holds(): Promise<boolean> {
+    this.#running ??= this.#test().then((hasPassed) => {
+      if (hasPassed) this.pass();
+      systemClock.after(limits.pauseMs, () => {
+        this.#running = null;
+      });
+    });
+    const isValid = (): boolean => systemClock.now() - this.#passedAt < limits.validMs;
+    if (!isValid()) await waitAtMost(limits.waitMs, this.#running);
+    return isValid();
+  }
+}
+
 export class Readiness {
   readonly #client: Client;
-  /** Null if the program has a harmless request, which is better evidence. */
-  readonly #findAbsent: FindAbsent | null;
-  /** The probe in progress, which concurrent requests share. */
-  #probe: Promise<void> | null = null;
-  #workedAt = Number.NEGATIVE_INFINITY;
+  readonly #probes: Check;
+  readonly #nodes: Check;
   #absent: readonly string[] = [];
 
-  constructor(client: Client, findAbsent: FindAbsent) {
+  constructor(client: Client, findAbsent: FindAbsent | null) {
     this.#client = client;
-    this.#findAbsent = client.service.sessions === undefined ? findAbsent : null;
+    this.#probes = new Check(() => client.probe());
+    this.#nodes = new Check(async () => {
+      this.#absent = (await findAbsent?.()) ?? [];
+      return this.#absent.length === 0;
+    });
   }
 
-  /** Notes that a call got its reply. That shows that the protocol tolerates the absent nodes. */
+  /** Notes that a call got its reply. That shows that it needs none of the absent nodes. */
   handleReply(): void {
-    if (this.#findAbsent !== null) this.#workedAt = systemClock.now();
+    this.#nodes.pass();
   }
 
-  /** Returns null if ready. With `ignoresNodes`, a program without `once` needs only connections. */
+  /** Returns null if the service is ready, and otherwise the reason. */
   async whyNot({ ignoresNodes }: { readonly ignoresNodes: boolean }): Promise<string | null> {
     const unconnected = this.#client.whyNotReady();
     if (unconnected !== null) return unconnected.message;
-    if (ignoresNodes && this.#findAbsent !== null) return null;
-    this.#probe ??= this.#works().then((works) => {
-      if (works) this.#workedAt = systemClock.now();
-      systemClock.after(limits.pauseMs, () => {
-        this.#probe = null;
-      });
-    });
-    const isValid = (): boolean => systemClock.now() - this.#workedAt < limits.validMs;
-    if (!isValid()) await waitAtMost(limits.waitMs, this.#probe);
-    if (isValid()) return null;
-    return this.#absent.length === 0
-      ? 'the service does not answer a probe; it may have lost a quorum'
-      : `no call has succeeded lately, and these nodes are not ready: ${this.#absent.join(', ')}`;
-  }
-
-  async #works(): Promise<boolean> {
-    if (this.#findAbsent === null) return this.#client.probe();
-    this.#absent = await this.#findAbsent();
-    return this.#absent.length === 0;
+    const checks = [this.#probes.holds(), ignoresNodes || this.#nodes.holds()];
+    const [answers, hasNodes] = await Promise.all(checks);
+    if (!answers) return 'the service does not answer a probe; it may have lost a quorum';
+    if (hasNodes) return null;
+    if (this.#absent.length === 0)
+      return 'no call has succeeded lately, and a node is slow to respond';
+    return `no call has succeeded lately, and these nodes are not ready: ${this.#absent.join(', ')}`;
   }
 }
 

@@ -76,3 +76,24 @@ test('without declarations, a request whose id reaches no reply is one-way', () 
     give: 'client 0,0 id 1 until  retry null',
   });
 });
+
+test('replication changes neither the replies of a request nor whether it is `once`', () => {
+  const requestsOf = (annotation: string) =>
+    serviceOf(`
+      role client external
+      role store ${annotation} {
+        seen(k) :+ put(_, _, k)
+        persist seen
+        value@c(id) :~ get(c, id, k), seen(k)
+      }
+      channel put(c: client, id: int, k: int): client -> store once
+      channel get(c: client, id: int, k: int): client -> store
+      channel value(id: int): store -> client
+    `).requests.map(({ name, until, session }) => [name, until.length, session]);
+  for (const annotation of ['sequential', 'replicated by paxos']) {
+    expect(requestsOf(annotation)).toEqual([
+      ['put', 0, 0],
+      ['get', 1, undefined],
+    ]);
+  }
+});

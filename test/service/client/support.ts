@@ -1,4 +1,5 @@
 /** Scripted nodes for tests of clients. They decode with the codecs and routers of real nodes. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defined } from '../../../src/base/assert.ts';
@@ -24,6 +25,7 @@ import {
 } from '../../../src/service/wire/program-codecs.ts';
 import type { Clock, Dial } from '../../../src/service/wire/stream.ts';
 import { root } from '../../support/files.ts';
+import { readImport } from '../../support/protocols.ts';
 import { TestClock } from '../runtime/support/memory-network.ts';
 
 export const directoryFile: string = join(root, 'test/data/runtime/directory.ir');
@@ -40,7 +42,7 @@ export const card: Readonly<Record<string, unknown>> = {
 };
 
 function checked(text: string): Checked {
-  const loaded = loadProgram({ name: 'test.ir', text });
+  const loaded = loadProgram({ name: 'test.ir', text }, { readImport });
   if (loaded.kind === 'ok') return loaded.value;
   throw new Error(loaded.error.map(({ message }) => message).join('\n'));
 }

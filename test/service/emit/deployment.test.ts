@@ -121,9 +121,12 @@ test('network policies allow the links of the plan, and none between other roles
   const policies = manifests<NetworkPolicy>('NetworkPolicy');
   const policyOf = (node: string) =>
     policies.find(({ spec }) => selects(spec?.podSelector, node))?.spec;
-  const allows = (from: string, to: string): readonly boolean[] =>
+  const allows = (from: string, to: string, port = 7000): readonly boolean[] =>
     [
-      policyOf(from)?.egress?.some((rule) => rule.to?.some((p) => selects(p.podSelector, to))),
+      policyOf(from)?.egress?.some(
+        (rule) =>
+          rule.ports?.[0]?.port === port && rule.to?.some((p) => selects(p.podSelector, to)),
+      ),
       policyOf(to)?.ingress?.some((rule) => rule.from?.some((p) => selects(p.podSelector, from))),
     ].map(Boolean);
   const { nodes } = topology;
@@ -137,6 +140,7 @@ test('network policies allow the links of the plan, and none between other roles
   }
   expect(allows('the gateway', 'my_store:1/1')).toEqual([true, true]);
   expect(allows('the gateway', 'myStore:1')).toEqual([false, false]);
+  expect(allows('the gateway', 'myStore:1', 9000)[0]).toBe(true);
 });
 
 test('one budget covers all pods of a base role', () => {

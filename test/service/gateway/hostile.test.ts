@@ -29,7 +29,7 @@ function nextPut({ nodes }: Setting): Promise<() => void> {
   });
 }
 
-test('a budget evicts its oldest holders, and never the only one', () => {
+test('a budget evicts by age and size, and never the only one', () => {
   const budget = new Budget(10);
   const evicted: string[] = [];
   const holders = { a: {}, b: {}, c: {}, d: {} };
@@ -44,7 +44,11 @@ test('a budget evicts its oldest holders, and never the only one', () => {
     'a',
   ]);
   budget.release(holders.b);
-  expect([charge('a', 9), charge('d', 50), charge('d', 1)]).toEqual(['', 'c,a', '']);
+  // Large newcomers evict each other, and not the small old holder.
+  expect([charge('a', 8), charge('b', 4)]).toEqual(['', 'a']);
+  budget.release(holders.b);
+  budget.release(holders.c);
+  expect(charge('d', 50)).toBe('');
 });
 
 test('a number is accepted exactly if it is an integer as written, with seed 44', () => {

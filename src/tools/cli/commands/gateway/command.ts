@@ -3,7 +3,7 @@
 import { err, ok, type Result } from '../../../../base/result.ts';
 import { describeService } from '../../../../service/client/describe.ts';
 import { declarationsOf } from '../../../../service/client/service.ts';
-import { absentAmong } from '../../../../service/gateway/readiness.ts';
+import { absentAmong, probesReachAll } from '../../../../service/gateway/readiness.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
 import { type Peers, parseAddress, parsePeers } from '../../../../service/wire/peers.ts';
 import { systemClock } from '../../../../service/wire/sockets.ts';
@@ -78,9 +78,10 @@ async function readServing(
   const missing = missingFunctions(declarationsOf(service), functions);
   if (missing !== null) return err(inputError(missing));
   const log = newLogger('gateway', systemClock);
+  const isProbed = probesReachAll(read.value.program);
   const nodes = await readAllPeers(peers);
   const unchecked = [...nodes].flatMap(([name, { metrics }]) => (metrics === null ? name : []));
-  if (service.sessions === undefined && unchecked.length > 0) {
+  if (!isProbed && unchecked.length > 0) {
     log.warn({ nodes: unchecked }, `/readyz cannot ask nodes without "metrics" in ${peers}`);
   }
   const timeoutMs = seconds * 1000;
@@ -90,7 +91,7 @@ async function readServing(
     listen,
     token: token.value,
     log,
-    findAbsent: () => absentAmong(nodes),
+    findAbsent: isProbed ? null : () => absentAmong(nodes),
     ...tls.value,
   });
 }

@@ -10,6 +10,7 @@ import type { SourceTypes } from '../../../../language/ir/type.ts';
 import { describeService } from '../../../../service/client/describe.ts';
 import type { Service } from '../../../../service/client/service.ts';
 import { exampleOf, inputShape } from '../../../../service/client/shape.ts';
+import { probesReachAll } from '../../../../service/gateway/readiness.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
 import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
 import { systemClock } from '../../../../service/wire/sockets.ts';
@@ -19,6 +20,7 @@ import { cannotStart, checkToken, serve } from '../gateway/serve.ts';
 
 interface HttpSettings {
   readonly service: Service;
+  readonly isProbed: boolean;
   readonly port: number;
   /** The value of COMPART_TOKEN, or null to generate a token. */
   readonly token: string | null;
@@ -50,14 +52,20 @@ export function prepareHttp(
   const { COMPART_TOKEN: given = '' } = process.env;
   const checked = given === '' ? ok(null) : checkToken(given, 'COMPART_TOKEN');
   if (checked.kind === 'err') return checked;
-  const settings = { service, port, token: checked.value, functions };
+  const settings = {
+    service,
+    port,
+    token: checked.value,
+    functions,
+    isProbed: probesReachAll(program),
+  };
   return ok((supervisor, folder) => startHttp(supervisor, folder, settings));
 }
 
 async function startHttp(
   supervisor: Supervisor,
   folder: string,
-  { service, port, token: given, functions }: HttpSettings,
+  { service, port, token: given, functions, isProbed }: HttpSettings,
 ): Promise<Result<RunGateway, Failure>> {
   const token = given ?? randomBytes(24).toString('hex');
   const identity = join(supervisor.credentialsFolder, 'clients', 'gateway-0');
@@ -74,7 +82,7 @@ async function startHttp(
     listen: { kind: 'tcp', host: '127.0.0.1', port },
     token,
     log: newLogger('gateway', systemClock, join(folder, 'logs', 'gateway.log')),
-    findAbsent: () => supervisor.silentNodes(),
+    findAbsent: isProbed ? null : () => supervisor.silentNodes(),
     moreMetrics: () => supervisor.metrics(),
   });
   if (gateway.kind === 'err') return gateway;
