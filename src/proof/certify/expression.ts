@@ -156,7 +156,9 @@ export class Expressions {
       const result = this.evaluate(substitute(declared.body, new Map(given)), valuation);
       return strict(coerce(result.value, sortOf(declared.result)), [...operands, result]);
     }
-    const opaque = (): Term => this.#opaque(name, values, call);
+    // An external function may have the name of a built-in one, or of a symbol of the encoding.
+    const symbol = declared === undefined ? name : `external ${name}`;
+    const opaque = (): Term => this.#opaque(symbol, values, call);
     if (opaquePartialFunctions(program).includes(name)) {
       const fails = uninterpreted(`${name} fails`, values, boolSort);
       return strict(opaque(), operands, smt.and([canFail(name), fails]));

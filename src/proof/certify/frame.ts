@@ -77,7 +77,6 @@ function checkDefinitions({ before, after, proof }: Step): void {
   for (const { name, body } of after.functions) {
     // A new function could shadow a built-in one.
     demand(declared.has(name), `the function \`${name}\` is new`);
-    covered(body !== null || !['as', 'less'].includes(name), `the encoding reserves \`${name}\``);
     if (body === null) proof.assume(`the external function \`${name}\` is pure`);
   }
 }

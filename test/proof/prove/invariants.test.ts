@@ -131,10 +131,24 @@ test.each([
     't(count<k> default 0 over put(_), max<k> default 0 over put(_)) :- put(k), false',
     'now: put(_) => t(0, 5)',
   ],
+  [
+    'merged messages',
+    'm@me({k}) :~ put(k)  r(size(s)) :- m(s)',
+    ': r(n) => m(s), size(s) == n  channel m(s: set<int>): server -> server',
+  ],
+  ['another node', 'r(k) :- put(k)  peer(p) :- server(p)', 'now: r(k), peer(p) => r@p(k)'],
+  [
+    'a table that is named like a relation',
+    'static s(x: int) { (7) }  r(x) :- put(_), s(x)',
+    ': r(x) => x == 1  role other { relation s(x: int) init s(1) persist s }',
+  ],
+  ['a variable `any`', 'r(k, -1) :- put(k), k >= 0  n(count<x>) :- r(x, any)', ': n(_) => false'],
+  ['a variable `_1`', 'r(k, 1) :- put(k)  m(_1, max<y>) :- r(_1, y)', ': m(a, b) => a == b'],
+  ['a timer', 'timer t every 5  r(1) :- t()  r(k) :- put(k)', ': r(_) => t()'],
   ['a division', 'a(k) :- put(k)', ': a(k) => 10 / k == 10 / k'],
   ['an overflow', 'a(k) :- put(k)', ': a(k) => k + 1 > k'],
 ])('a false invariant about %s is not proved', async (_, clauses, invariant) => {
-  const text = `role client external  role server { ${clauses} }
+  const text = `role client external  role server[2] { ${clauses} }
     channel put(k: int): client -> server  invariant x ${invariant}`;
   expect(await provedIn(programOf({ name: 'false.ir', text }), ['x'])).toEqual([]);
 });

@@ -258,7 +258,7 @@ class Encoder {
 
   #fresh(sort: Sort): Variable {
     this.#unnamed += 1;
-    return this.#variable(`_${this.#unnamed}`, sort);
+    return this.#variable(`_.${this.#unnamed}`, sort);
   }
 
   #variable(name: string, sort: Sort): Variable {

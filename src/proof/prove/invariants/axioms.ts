@@ -92,7 +92,7 @@ export function orderByRank(formulas: readonly Formula[]): {
   };
   const all = formulas.map(replaced);
   const laws = [...sorts.values()].map((sort) => {
-    const any = variable('any', sort);
+    const any = variable('any value', sort);
     return forall([any], equal(uninterpreted('at place', [rank(any)], sort), any));
   });
   return { formulas: all, laws };

@@ -79,7 +79,7 @@ export function derivationsOf(
 ): readonly Derivation[] {
   const clauses = history.clauses.get(relation.name);
   if (clauses === undefined) {
-    const args = relation.columns.map(({ sort }, at) => variable(`any${at}.${copy}`, sort));
+    const args = relation.columns.map(({ sort }, at) => variable(`any ${at}.${copy}`, sort));
     return [{ clause: 'nobody here', head: { relation, args }, body: [], given: [] }];
   }
   return clauses

@@ -19,7 +19,7 @@ import {
 import { expandBody } from '../../../language/ir/pattern.ts';
 import type { Invariant, Program, Relation, Role } from '../../../language/ir/program.ts';
 import { baseRole, type Visible, visibleIn } from '../../../language/ir/schema.ts';
-import { type Column, printType } from '../../../language/ir/type.ts';
+import { type Column, hasLattice, printType } from '../../../language/ir/type.ts';
 import { type Scope, syntheticRole } from '../encode/clause.ts';
 
 export interface History {
@@ -51,6 +51,11 @@ export function unstableName(name: string): string | null {
   return name.startsWith(stablePrefix) ? name.slice(stablePrefix.length) : null;
 }
 
+/** The messages of a tick merge, so a reader may see a value that nobody has sent. */
+function mergedName(channel: string): string {
+  return `merged ${channel}`;
+}
+
 export function historyOf(program: Program): History {
   const nameOf = namesByRole(program);
   const relations = new Map<string, Relation>();
@@ -68,7 +73,10 @@ export function historyOf(program: Program): History {
     if (relations.get(name)?.columns.some(({ type }) => type.kind === 'lattice') === true) return;
     clauses.set(name, [...(clauses.get(name) ?? []), clause]);
   };
-  for (const { name, columns, to } of program.channels) declare(name, columns, to);
+  for (const { name, columns, to } of program.channels) {
+    declare(name, columns, to);
+    if (hasLattice(columns)) declare(mergedName(name), columns, to);
+  }
   for (const role of program.roles) {
     for (const { name, columns } of role.statics) declare(nameOf(role, name), columns, role.name);
     for (const { name, columns, durable } of role.relations) {
@@ -96,14 +104,14 @@ export function historyOf(program: Program): History {
 }
 
 /**
- * Qualifies a name with its role if two roles use it with different columns. Invariants cannot
- * mention such names.
+ * Qualifies a name with its role if two roles use it with different columns, or one for a table and
+ * one for a relation.
  */
 function namesByRole({ roles }: Program): (role: Role, name: string) => string {
   const columns = new Map<string, Set<string>>();
   for (const role of roles) {
     for (const each of [...role.relations, ...role.statics]) {
-      const types = each.columns.map(({ type }) => printType(type)).join();
+      const types = ['facts' in each, ...each.columns.map(({ type }) => printType(type))].join();
       columns.set(each.name, (columns.get(each.name) ?? new Set()).add(types));
     }
   }
@@ -147,7 +155,11 @@ class HistoryTranslator {
     this.#role = role;
     this.#base = baseRole(program, role.name);
     this.#kinds = (name) => visible.get(name)?.kind ?? 'relation';
-    this.#nameOf = nameOf;
+    this.#nameOf = (name) => {
+      const found = visible.get(name);
+      if (found?.kind !== 'channel') return nameOf(name);
+      return hasLattice(found.columns) ? mergedName(name) : name;
+    };
   }
 
   clause(clause: Clause): Clause {
@@ -197,7 +209,7 @@ class HistoryTranslator {
     const args = atom.args.map(meAsVariable);
     const kind = this.#kinds(atom.relation);
     if (kind === 'members') return { ...atom, args };
-    const relation = kind === 'channel' ? atom.relation : this.#nameOf(atom.relation);
+    const relation = this.#nameOf(atom.relation);
     return { ...atom, relation, args: [variable('me'), ...args] };
   }
 }

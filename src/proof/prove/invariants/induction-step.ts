@@ -144,7 +144,7 @@ function membershipAxioms(
   const { element, facts, group } = counted;
   const set = countedSet(counted, until);
   const formula = countedFormula(counted, until);
-  const any = variable('any', element.sort);
+  const any = variable('any value', element.sort);
   const matcher = new Matcher(facts.variables);
   matcher.add([element], [any]);
   const ofAny = and([...matcher.equations, formula].map((each) => matcher.of(each)));

@@ -98,7 +98,7 @@ function countOrigin(clause: Clause, body: Formula, fact: Formula, args: readonl
   const results = new Set(only.results.map(termKey));
   const countColumn = clause.head.args.findIndex((arg) => results.has(termKey(arg)));
   const groupOf = (terms: readonly Term[]) => terms.filter((_, column) => column !== countColumn);
-  const any = variable('any', element.sort);
+  const any = variable('any value', element.sort);
   const isCounted = and([fact, isIn(any, counted)]);
   const patterns = [...groupOf(clause.head.args), element];
   const isDerived = derivationFormula(clause, body, patterns, [...groupOf(args), any]);

@@ -8,7 +8,7 @@
  */
 
 import { defined } from '../../../base/assert.ts';
-import { type Clause, defaultAtoms, plainArguments } from '../../../language/ir/clause.ts';
+import { atomOf, type Clause, defaultAtoms, plainArguments } from '../../../language/ir/clause.ts';
 import { variablesOf, WILDCARD } from '../../../language/ir/expression.ts';
 import { boundBy } from '../../../language/ir/pattern.ts';
 import type { Invariant, Program } from '../../../language/ir/program.ts';
@@ -55,15 +55,17 @@ export async function proveInvariants(
   signal?: AbortSignal,
 ): Promise<readonly InvariantProof[]> {
   // An eventual property is false at some moments, so it is neither a goal nor a hypothesis.
-  const program = withoutEventualProperties(declared);
-  const loose = program.roles.flatMap(({ clauses }) => clauses).find(hasLooseDefault);
-  if (loose !== undefined) {
-    const reason = `the \`over\` of \`${loose.head.relation}\` has a variable that is no column of its group`;
-    const all = [...program.invariants, ...program.lemmas];
-    return all.map((invariant) => ({ invariant, outcome: unproved(reason) }));
-  }
-  const history = historyOf(program);
+  const whole = withoutEventualProperties(declared);
+  const all = [...whole.invariants, ...whole.lemmas];
+  const history = historyOf(whole);
   const outcomes = new Map<Invariant, ProvedInvariant | UnprovedInvariant>();
+  for (const invariant of all) {
+    const reason = whyUnsupported(whole, history, invariant);
+    if (reason !== null) outcomes.set(invariant, unproved(reason));
+  }
+  const isOpen = (invariant: Invariant): boolean => !outcomes.has(invariant);
+  const [invariants, lemmas] = [whole.invariants.filter(isOpen), whole.lemmas.filter(isOpen)];
+  const program = { ...whole, invariants, lemmas };
   for (const [invariant, found] of await proveByTicks(program, solver, signal)) {
     outcomes.set(invariant, { kind: 'proved', by: 'ticks', ...found });
   }
@@ -81,10 +83,32 @@ export async function proveInvariants(
   const notInductive = unproved(
     'the declared invariants do not imply that every tick preserves it',
   );
-  return [...program.invariants, ...program.lemmas].map((invariant) => ({
+  return all.map((invariant) => ({
     invariant,
     outcome: outcomes.get(invariant) ?? notInductive,
   }));
+}
+
+/** Returns why the encoding would not mean what the invariant does, or null. */
+function whyUnsupported(program: Program, history: History, invariant: Invariant): string | null {
+  const loose = program.roles.flatMap(({ clauses }) => clauses).find(hasLooseDefault);
+  if (loose !== undefined) {
+    return `the \`over\` of \`${loose.head.relation}\` has a variable that is no column of its group`;
+  }
+  const recorded = [...history.scope.role.relations, ...program.roles].map(({ name }) => name);
+  const { scope, body, conclusion, counted } = invariant;
+  for (const literal of [...body, ...conclusion, ...(counted?.body ?? [])]) {
+    const atom = atomOf(literal);
+    if (atom === null) continue;
+    const isPast = scope === 'ever' || atom.ever === true || counted?.body.includes(literal);
+    if (isPast && !recorded.includes(atom.relation)) {
+      return `the prover keeps no history of \`${atom.relation}\``;
+    }
+    if (!isPast && literal.kind === 'negated' && atom.at !== null) {
+      return `it negates \`${atom.relation}\` at a named node`;
+    }
+  }
+  return null;
 }
 
 /** The encoding joins `over` with the body, which is right only for the variables of the group. */

@@ -18,7 +18,7 @@ import type {
   Role,
 } from '../../../language/ir/program.ts';
 import { inboundChannels, outboundChannels, visibleIn } from '../../../language/ir/schema.ts';
-import type { Column } from '../../../language/ir/type.ts';
+import { type Column, hasLattice } from '../../../language/ir/type.ts';
 import type { Term } from '../../smt/formula.ts';
 import { encodeClauses, encodeExpression, type Scope } from '../encode/clause.ts';
 import * as smt from '../encode/relational.ts';
@@ -51,7 +51,7 @@ export class RoleClauses {
   readonly now: ReadonlyMap<string, readonly RoleClause[]>;
   readonly next: ReadonlyMap<string, readonly RoleClause[]>;
   readonly initial: readonly smt.Atom[];
-  /** The inbound channels. */
+  /** The inbound channels whose messages arrive as they were sent, because no lattice merges them. */
   readonly channels: ReadonlySet<string>;
 
   constructor(program: Program, role: Role) {
@@ -69,7 +69,11 @@ export class RoleClauses {
     this.now = byHead(role.clauses.filter(({ kind }) => kind !== 'next').map(asDerivation));
     this.next = byHead(role.clauses.filter(({ kind }) => kind === 'next'));
     this.initial = encode(role.initial.map(asClause)).map(({ head }) => head);
-    this.channels = new Set(inboundChannels(program, role.name).map(({ name }) => name));
+    this.channels = new Set(
+      inboundChannels(program, role.name).flatMap(({ name, columns }) =>
+        hasLattice(columns) ? [] : name,
+      ),
+    );
   }
 
   /** Checks that the role can read every single-tick atom of the invariant. */

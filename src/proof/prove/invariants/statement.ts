@@ -10,6 +10,7 @@ import {
   type Clause,
   type Atom as IrAtom,
   type Literal,
+  variablesIn,
 } from '../../../language/ir/clause.ts';
 import { type Expression, int, ME, WILDCARD } from '../../../language/ir/expression.ts';
 import type { Invariant, Relation } from '../../../language/ir/program.ts';
@@ -82,16 +83,20 @@ export function statementOf(
   };
   const isMembers = (relation: string): boolean =>
     program.roles.some((each) => each.name === relation);
-  const located = (literals: readonly Literal[], when: Invariant['scope']): readonly Literal[] =>
+  const located = (
+    literals: readonly Literal[],
+    when: Invariant['scope'],
+    bound: readonly string[] = [],
+  ): readonly Literal[] =>
     literals.flatMap((literal) =>
-      isMembers(atomOf(literal)?.relation ?? '') ? [literal] : locate(literal, when),
+      isMembers(atomOf(literal)?.relation ?? '') ? [literal] : locate(literal, when, bound),
     );
   const written = (literals: readonly Literal[]): Clause => {
     const clause = headlessClause(scope, name, literals);
     return { ...clause, body: clause.body.map(neverAsPositive) };
   };
   const premise = located(body, invariant.scope);
-  const whole = [...premise, ...located(conclusion, invariant.scope)];
+  const whole = [...premise, ...located(conclusion, invariant.scope, variablesIn(premise))];
   const all = [...whole, ...located(counted?.body ?? [], 'ever')];
   // Infer types from all literals, because a variable may occur only in counted or negated atoms.
   const number: Literal[] =
@@ -169,9 +174,13 @@ function neverAsPositive(literal: Literal): Literal {
 
 /**
  * Locates a literal. A single-tick atom is at the ticking node, and a history atom gets a node
- * column.
+ * column. `bound` are the variables that already have values.
  */
-function locate(literal: Literal, scope: Invariant['scope']): readonly Literal[] {
+function locate(
+  literal: Literal,
+  scope: Invariant['scope'],
+  bound: readonly string[],
+): readonly Literal[] {
   if (literal.kind === 'condition' || literal.kind === 'bind') return [literal];
   const { relation, args, at, ever, stable } = literal.atom;
   if (scope === 'ever' || ever === true) {
@@ -186,11 +195,11 @@ function locate(literal: Literal, scope: Invariant['scope']): readonly Literal[]
     return [{ kind: isNever ? 'negated' : 'atom', atom }];
   }
   const here: Literal = { ...literal, atom: { relation, args, at: null } };
-  return at === null ? [here] : [here, isHere(at)];
+  return at === null ? [here] : [here, isHere(at, bound)];
 }
 
-function isHere(at: Expression): Literal {
-  return at.kind === 'variable'
+function isHere(at: Expression, bound: readonly string[]): Literal {
+  return at.kind === 'variable' && !bound.includes(at.name)
     ? { kind: 'bind', variable: at.name, value: ME }
     : { kind: 'condition', expression: { kind: 'binary', operator: '==', left: at, right: ME } };
 }

@@ -256,7 +256,7 @@ export class Tick {
       const given = new Set(freeVariables(body).map(termKey));
       const addressed = clause.variables.filter((each) => !given.has(termKey(each)));
       const toSomebody = substitution(
-        addressed.map((each) => [each, variable('somebody', each.sort)] as const),
+        addressed.map((each) => [each, variable('some member', each.sort)] as const),
       );
       return [
         forAllOf(clause, derives),
@@ -390,7 +390,7 @@ export class Tick {
     const content = sha256([this.body(clause), element, ...group].map(termKey).join());
     const setBy = (by: readonly Term[]): Term =>
       uninterpreted(`set of ${content.slice(0, 12)}`, by, setSort(element.sort));
-    const any = variable('any', element.sort);
+    const any = variable('any value', element.sort);
     const anyGroup = columnVariables(relation).filter((_, at) => isGroup(args[at] ?? any));
     const isAnyIn = isIn(any, setBy(anyGroup));
     const isSome = this.#derivation(clause, [...group, element], [...anyGroup, any]);
