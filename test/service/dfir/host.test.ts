@@ -3,7 +3,7 @@
  * engine cover attacks, faulty networks, damaged folders and migration.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -175,6 +175,27 @@ describe('a single node', integration, () => {
       expect(cluster.events).toContain('server exited: SIGXFSZ');
     },
   );
+
+  test('both engines tell a folder from its copy', async () => {
+    const { cluster, folder } = await storeOn('both');
+    await cluster.start();
+    let restarts = 0;
+    const isCopyAfterRestart = async (): Promise<unknown> => {
+      restarts += 1;
+      process.kill(cluster.pidOf('server'), 'SIGKILL');
+      await cluster.until(([server]) => server?.restarts === restarts && server.phase === 'up');
+      return JSON.parse(readFileSync(join(folder, 'node.json'), 'utf8')).isCopy;
+    };
+    // The engines take turns, so each gets every step once.
+    for (let round = 0; round < 2; round++) {
+      expect(await isCopyAfterRestart()).toBe(false);
+      rmSync(join(folder, 'origin'));
+      writeFileSync(join(folder, 'origin'), '');
+      expect(await isCopyAfterRestart()).toBe(true);
+      rmSync(join(folder, 'origin'));
+      expect(await isCopyAfterRestart()).toBe(false);
+    }
+  });
 
   test('has the metrics and the status of a Node process', async () => {
     const observe = async (engines: Engines) => {
