@@ -18,7 +18,7 @@ import { variablesOfClause } from '../ir/names.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { faultChannelName, rejectionNames } from '../ir/rejection.ts';
 import { inboundChannels, roleNamed } from '../ir/schema.ts';
-import { STRING } from '../ir/type.ts';
+import { hasLattice, STRING } from '../ir/type.ts';
 import { addBatchedLog } from './batch.ts';
 import { trackChanges } from './changes.ts';
 import { type CommandLayout, commandLayout } from './command.ts';
@@ -120,6 +120,10 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     expansion.addClauses(role, [now(relation, columns, [executes, test])], channel.name);
   }
   expansion.program = redirected(expansion.program, inputs, group);
+  // Messages with a lattice column would merge into one command if they shared a tick.
+  if (inputs.some(({ columns }) => hasLattice(columns))) {
+    expansion.change(group.front, () => ({ sequential: true }));
+  }
   reportFaults(expansion, role);
   group.finish?.();
 }

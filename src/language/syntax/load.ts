@@ -7,6 +7,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import { parameterValues, withParameters } from '../ir/constant.ts';
 import type { Design } from '../ir/design.ts';
+import { designOf } from '../ir/design.ts';
 import { namesIn } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
@@ -17,6 +18,7 @@ import { type Expanded, expand, type Library } from '../replication/expand.ts';
 import type { Module } from '../replication/expansion.ts';
 import { findMissingFusion } from '../replication/fusion.ts';
 import type { Log } from '../replication/ports.ts';
+import { whyRepliesStray } from '../replication/stray-replies.ts';
 import type { LogItem } from './ast.ts';
 import type { TypeListener } from './check/context.ts';
 import { portsIn } from './check/log.ts';
@@ -165,6 +167,11 @@ export function withDesign(checked: Checked, design: Design): Result<Designed, s
   const hidden = written.functions.find(({ name }) => builtinsOfBatching.includes(name));
   if (hidden !== undefined) {
     return err(`the function \`${hidden.name}\` hides the built-in one, which batching needs`);
+  }
+  for (const role of written.roles) {
+    const keys = designOf(design, role.name)?.keys;
+    const stray = keys == null ? null : whyRepliesStray(written, role, keys);
+    if (stray !== null) return err(stray);
   }
   const expanded = expand(written, library, { replicates: true, design });
   const { services, fusions, unfused } = expanded;
