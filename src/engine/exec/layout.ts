@@ -6,7 +6,7 @@ import { defined, invariant } from '../../base/assert.ts';
 import { atomOf, type Clause, type Literal } from '../../language/ir/clause.ts';
 import type { Expression } from '../../language/ir/expression.ts';
 import type { Program, Role, StaticRelation } from '../../language/ir/program.ts';
-import { inboundChannels } from '../../language/ir/schema.ts';
+import { inboundChannels, relationsIn } from '../../language/ir/schema.ts';
 import type { Column } from '../../language/ir/type.ts';
 
 /**
@@ -69,8 +69,9 @@ export function layoutOf(
     channel.name,
     visible(channel.name, channel.columns),
   ]);
-  // A program may have many roles, so only the member lists that this role reads get a slot.
-  const named = namesIn(role.clauses);
+  // A program may have many roles, so only the member lists that a tick's readers need get a slot.
+  const watched = program.invariants.filter(({ scope }) => scope === 'now').flatMap(relationsIn);
+  const named = new Set([...namesIn(role.clauses), ...watched]);
   const members = program.roles
     .filter((each) => named.has(each.name))
     .map((each) => ({ slot: visible(each.name, memberColumns(each)), role: each.name }));

@@ -8,6 +8,7 @@
  *
  * The conclusion must already hold at the moment when the body does.
  */
+
 import { defined } from '../../base/assert.ts';
 import { atomOf, type Literal } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
@@ -20,7 +21,7 @@ import {
 } from '../../language/ir/expression.ts';
 import { printLiteral } from '../../language/ir/print/clause.ts';
 import { printExpression } from '../../language/ir/print/expression.ts';
-import type { Invariant, Program } from '../../language/ir/program.ts';
+import type { Invariant, Program, Role } from '../../language/ir/program.ts';
 import { safetyProperties } from '../../language/ir/schema.ts';
 import type { ExpressionScope } from '../exec/closures/expression.ts';
 import {
@@ -35,6 +36,7 @@ import { EMPTY, FactSet } from '../exec/fact-set.ts';
 import { asUndefined } from '../exec/fault.ts';
 import { type ExternalFunctions, functionTable, scopeOf } from '../exec/functions.ts';
 import { boundBy, evaluable, type Goal, goalOf, isRelational } from '../exec/goal.ts';
+import { layoutOf } from '../exec/layout.ts';
 import type { Machine } from '../exec/machine.ts';
 import type { NodeCode } from '../exec/node-code.ts';
 import { type Fact, keyOfFact, printValue, type Value } from '../exec/value.ts';
@@ -68,9 +70,23 @@ export function invariantOutcomes(program: Program, evidence: Evidence): Invaria
   return safetyProperties(program).map((each) => {
     const { name } = each;
     if (evidence.violated.includes(name)) return { name, verdict: 'violated' };
-    const isTested = evidence.matched.has(name) || (isDenial(each) && evidence.hasCommands);
+    const isTested =
+      evidence.matched.has(name) ||
+      (isDenial(each) && evidence.hasCommands && isEvaluated(program, each));
     return { name, verdict: isTested ? 'held' : 'not-tested' };
   });
+}
+
+/** A `now` invariant is evaluated only by a process that can read all of its atoms. */
+function isEvaluated(program: Program, { scope, body }: Invariant): boolean {
+  const needed = body
+    .filter((each) => atomOf(each) !== null)
+    .map((each) => slotName(program, each));
+  const readsAll = (role: Role): boolean => {
+    const { names } = layoutOf(program, role, (expression) => constantIn(program, expression));
+    return !role.external && needed.every((name) => names.includes(name));
+  };
+  return scope !== 'now' || program.roles.some(readsAll);
 }
 
 export interface BodyFact {

@@ -194,3 +194,15 @@ workload { issue save(me, id) to server until saved(id) clients 3 }
   expect(first?.[0]).toBe(second?.[0]);
   expect(first?.[1]).not.toBe(second?.[1]);
 });
+
+test('a `now` invariant may read a list of members that no clause reads', () => {
+  const program = programOf(`
+role client external
+role server[3] { r(id) :- put(_, id)  done@c(id) :~ put(c, id) }
+channel put(c: client, id: int): client -> server
+channel done(id: int): server -> client
+invariant none now: r(_), server(_) => false
+workload { issue put(me, id) to server until done(id) }
+`);
+  expect(run(program).invariants).toMatchObject([{ verdict: 'violated' }]);
+});
