@@ -4,12 +4,16 @@
  */
 
 import { at, defined } from '../../base/assert.ts';
+import { canonicalJson } from '../../base/digest.ts';
 import { camelCase } from '../../base/unused-name.ts';
 import { binary, call, holds, is, now, variables } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
+import { atomOf, type Literal } from '../ir/clause.ts';
 import { routeOf, type ServiceDesign } from '../ir/design.ts';
-import { type Expression, int, variable } from '../ir/expression.ts';
-import type { Channel, Program } from '../ir/program.ts';
+import { type Expression, int, variable, WILDCARD } from '../ir/expression.ts';
+import type { Keys } from '../ir/partition-key.ts';
+import { hasWildcard } from '../ir/pattern.ts';
+import type { Channel, Invariant, Program } from '../ir/program.ts';
 import { roleNamed } from '../ir/schema.ts';
 import { membersOf } from '../ir/size.ts';
 import { INT, type Type } from '../ir/type.ts';
@@ -107,7 +111,8 @@ export function addBatchedLog(
     state: [origin],
     finish: () => {
       const family = namesOf(log.program.roles).map(group.name);
-      if (groups !== null) expansion.program = inGroups(expansion, family, groups);
+      if (groups !== null)
+        expansion.program = inGroups(expansion, family, groups, design.keys ?? {});
     },
   };
 }
@@ -194,11 +199,30 @@ function inGroups(
   { program, added }: Expansion,
   roles: readonly string[],
   groups: string,
+  keys: Keys,
 ): Program {
   const names = new Set(roles);
   return {
     ...program,
     roles: program.roles.map((role) => (names.has(role.name) ? { ...role, groups } : role)),
-    invariants: program.invariants.filter(({ name, scope }) => scope === 'now' || !added.has(name)),
+    invariants: program.invariants.filter((each) =>
+      each.scope === 'now' ? !spansGroups(each, keys) : !added.has(each.name),
+    ),
   };
+}
+
+/** Checks whether a `now` invariant needs a fact that another group than its premise's may hold. */
+function spansGroups({ body, conclusion }: Invariant, keys: Keys): boolean {
+  const keysIn = (literals: readonly Literal[]) =>
+    literals
+      .flatMap((literal) => atomOf(literal) ?? [])
+      .filter(({ relation }) => Object.hasOwn(keys, relation))
+      .map(({ relation, args }) =>
+        (keys[relation] ?? []).map((term) =>
+          typeof term === 'number' ? at(args, term) : WILDCARD,
+        ),
+      );
+  const given = keysIn(body.filter(({ kind }) => kind !== 'negated')).map(canonicalJson);
+  const needed = keysIn([...body.filter(({ kind }) => kind === 'negated'), ...conclusion]);
+  return needed.some((key) => key.some(hasWildcard) || !given.includes(canonicalJson(key)));
 }

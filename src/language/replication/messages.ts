@@ -85,7 +85,11 @@ function isLattice({ columns }: Channel, index: number): boolean {
  * Puts each lattice value that the role sends on the channel into a tuple, and returns the new
  * columns. A relation would otherwise merge messages that the channel keeps apart.
  */
-function boxLattices(expansion: Expansion, role: string, channel: Channel): readonly Column[] {
+export function boxLattices(
+  expansion: Expansion,
+  role: string,
+  channel: Channel,
+): readonly Column[] {
   if (!hasLattice(channel.columns)) return channel.columns;
   const sends = ({ kind, head }: Clause) => kind === 'send' && head.relation === channel.name;
   for (const clause of expansion.role(role).clauses.filter(sends)) {
@@ -103,4 +107,16 @@ function boxLattices(expansion: Expansion, role: string, channel: Channel): read
     name,
     type: type.kind === 'lattice' ? { kind: 'tuple', items: [type, INT] } : type,
   }));
+}
+
+/** Makes the role send the lattice values that `boxLattices` has put into tuples. */
+export function unboxLattices(expansion: Expansion, role: string, channel: Channel): void {
+  const unboxed = (clause: Clause): Clause => {
+    if (clause.kind !== 'send' || clause.head.relation !== channel.name) return clause;
+    const args = plainArguments(clause.head).map((of, index) =>
+      plain(isLattice(channel, index) ? { kind: 'component', of, index: 0 } : of),
+    );
+    return { ...clause, head: { ...clause.head, args } };
+  };
+  expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(unboxed) }));
 }

@@ -7,7 +7,7 @@ import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, onceChannels, outboundChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
 import type { Expansion, Module } from './expansion.ts';
-import { addressedColumns, divertSends } from './messages.ts';
+import { addressedColumns, boxLattices, divertSends, unboxLattices } from './messages.ts';
 import { copyName, type Row } from './rows.ts';
 
 /** A channel that answers a request. `id` is the index of the request id, or -1 if it has none. */
@@ -74,8 +74,11 @@ export function addSessions(
   const requests = onceChannels(expansion.program, role);
   const client = at(requests, 0).from;
   const replies = new Map<string, Row>();
-  for (const { channel, id } of requests.flatMap((each) => repliesTo(expansion.program, each))) {
-    replies.set(channel.name, { name: channel.name, columns: channel.columns, key: [id] });
+  const awaited = requests.flatMap((each) => repliesTo(expansion.program, each));
+  const idColumns = new Map(awaited.map(({ channel, id }) => [channel, id]));
+  for (const [channel, id] of idColumns) {
+    const columns = boxLattices(expansion, role, channel);
+    replies.set(channel.name, { name: channel.name, columns, key: [id] });
   }
   // A rejection is stored like a reply, so that a retry gets the same answer.
   const error = sessionChannelNames.error + suffix;
@@ -125,6 +128,7 @@ export function addSessions(
       before.has(each) ? each : { ...each, durable: each.durable && isDurable },
     ),
   }));
+  for (const channel of idColumns.keys()) unboxLattices(expansion, role, channel);
   const horizon = instance('horizon');
   // An unused input would still take a case of the log's commands.
   if (!isPartitioned) expansion.program = withoutChannel(expansion.program, horizon);

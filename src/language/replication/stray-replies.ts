@@ -4,7 +4,7 @@
  */
 
 import { repeatUntilStable } from '../../base/collections.ts';
-import { atomOf, type Clause, defaultAtoms, isMinOrMax } from '../ir/clause.ts';
+import { type Atom, atomOf, type Clause, defaultAtoms, isMinOrMax } from '../ir/clause.ts';
 import { type Expression, variablesOf } from '../ir/expression.ts';
 import type { Keys } from '../ir/partition-key.ts';
 import { boundBy } from '../ir/pattern.ts';
@@ -50,7 +50,7 @@ export function whyRepliesStray(written: Program, role: Role, keys: Keys): strin
 function foreignColumns(clause: Clause, foreign: ReadonlySet<string>): readonly number[] {
   const { head, body } = clause;
   const positive = body.flatMap((each) => (each.kind === 'negated' ? [] : (atomOf(each) ?? [])));
-  const ownIn = (atoms: typeof positive): readonly string[] =>
+  const ownIn = (atoms: readonly Atom[]): readonly string[] =>
     atoms.flatMap(({ relation, args }) =>
       args.filter((_, column) => !foreign.has(`${relation} ${column}`)).flatMap(boundBy),
     );

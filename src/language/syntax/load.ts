@@ -10,7 +10,7 @@ import type { Design } from '../ir/design.ts';
 import { designOf } from '../ir/design.ts';
 import { namesIn } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
-import { roleNamed } from '../ir/schema.ts';
+import { roleNamed, visibleIn } from '../ir/schema.ts';
 import type { SourceTypes } from '../ir/type.ts';
 import { validateProgram } from '../ir/validate.ts';
 import { contractProgram } from '../replication/contract.ts';
@@ -170,7 +170,11 @@ export function withDesign(checked: Checked, design: Design): Result<Designed, s
   }
   for (const role of written.roles) {
     const keys = designOf(design, role.name)?.keys;
-    const stray = keys == null ? null : whyRepliesStray(written, role, keys);
+    if (keys == null) continue;
+    // The certificate checks the keys on the written role, so none may route a generated name.
+    const unknown = Object.keys(keys).find((name) => !visibleIn(written, role).get(name));
+    if (unknown !== undefined) return err(`\`${role.name}\` does not read \`${unknown}\``);
+    const stray = whyRepliesStray(written, role, keys);
     if (stray !== null) return err(stray);
   }
   const expanded = expand(written, library, { replicates: true, design });
