@@ -10,11 +10,12 @@ import type { Channel, Program, Role } from '../../language/ir/program.ts';
 import { isFaultChannel, rejectionPortsOf } from '../../language/ir/rejection.ts';
 import { baseRole, channelNamed, relationsIn, roleNamed } from '../../language/ir/schema.ts';
 import { entersFamily, familyOf, membersOf, partitionsOf } from '../../language/ir/size.ts';
+import { hasLattice } from '../../language/ir/type.ts';
 import { sameTypes } from './compare.ts';
 import { equivalent } from './product.ts';
 import { covered, demand } from './proof.ts';
 import { type Accounted, imagesOf, onlyImageOf, type Step } from './rewrite.ts';
-import { sentBy, usesRelation } from './tick.ts';
+import { relationNamed, sentBy, usesRelation } from './tick.ts';
 import type { Argument } from './witness.ts';
 
 /** Checks the declarations and the roles that the argument has not accounted for. */
@@ -130,15 +131,18 @@ function checkRelationsInUse(step: Step): void {
 }
 
 /**
- * The host of a replica rejects a command whose tick fails, which no clause shows (ADR 32). It finds the
- * command's clauses through reserved names, so those and the clauses must stay on one process.
+ * The host of a replica rejects a command whose merge fails, which no clause shows (ADR 32). It finds the
+ * command through reserved names, so those, the state and the lattices must stay on one process.
  */
 function checkRejection({ before, after }: Step): void {
   const rejectionIn = (program: Program): string => {
     const replicas = program.roles.flatMap((role) => {
       const ports = partitionsOf(program, role.name) === 1 ? rejectionPortsOf(role) : null;
       if (ports === null) return [];
-      const clauses = ports.clauses.map(({ head }) => head.relation).sort();
+      const merges = (name: string) => hasLattice(relationNamed(role, name)?.columns ?? []);
+      const clauses = [...new Set(ports.clauses.map(({ head }) => head.relation))]
+        .filter(merges)
+        .sort();
       return canonicalJson({ ...ports, state: [...ports.state].sort(), clauses });
     });
     return replicas.sort().join();

@@ -269,9 +269,11 @@ class Obligations {
   }
 
   #claim(lemma: string, title: string, goal: Formula, lemmas: readonly Statement[] = []): void {
-    const given = [...this.#given, ...lemmas];
+    // The lemmas mostly suffice, and the invariant beside them can exhaust the solver's budget.
+    const [given, spare] = lemmas.length > 0 ? [lemmas, this.#given] : [this.#given, []];
+    const premises = () => spare.map((each) => ({ ...each, standing: 'known' }) as const);
     // The counterexample may start in a state that no run reaches.
-    this.#step.proof.claim({ lemma, title, goal, given, isSufficient: true });
+    this.#step.proof.claim({ lemma, title, goal, given, premises, isSufficient: true });
   }
 }
 
