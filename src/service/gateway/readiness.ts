@@ -4,6 +4,7 @@ import { get } from 'node:http';
 import type { Program } from '../../language/ir/program.ts';
 import { onceChannels } from '../../language/ir/schema.ts';
 import type { Client } from '../client/client.ts';
+import type { Service } from '../client/service.ts';
 import type { Peers } from '../wire/peers.ts';
 import { systemClock } from '../wire/sockets.ts';
 import type { Address } from '../wire/stream.ts';
@@ -24,11 +25,13 @@ export type FindAbsent = () => Promise<readonly string[]>;
  * Checks whether the probes of a client reach every node that a command needs. They pass through the
  * log of each role with sessions, but not through the role's own clauses.
  */
-export function probesReachAll({ written }: Program): boolean {
+export function probesReachAll({ written }: Program, { requests }: Service): boolean {
   if (written === undefined) return false;
+  const answered = requests.filter(({ until }) => until.length > 0).map(({ name }) => name);
+  const canProbe = (role: string): boolean =>
+    onceChannels(written, role).some(({ name }) => answered.includes(name));
   return written.roles.every(
-    ({ name, external, log }) =>
-      external || (log !== undefined && onceChannels(written, name).length > 0),
+    ({ name, external, log }) => external || (log !== undefined && canProbe(name)),
   );
 }
 

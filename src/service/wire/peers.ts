@@ -24,8 +24,8 @@ export function parseAddress(text: string): Address | null {
 }
 
 /**
- * Parses a peers file, which must list at least the nodes in `names`. An error is a sentence that names the
- * faulty entry.
+ * Parses a peers file, which must list at least the nodes in `names`. An error is a sentence
+ * that names the faulty entry.
  */
 export function parsePeers(text: string, names: readonly string[]): Result<Peers, string> {
   let document: unknown;

@@ -5,7 +5,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { absentAmong } from '../../../src/service/gateway/readiness.ts';
+import { describeService } from '../../../src/service/client/describe.ts';
+import { absentAmong, probesReachAll } from '../../../src/service/gateway/readiness.ts';
+import { load } from '../../engine/verify/support.ts';
+import { shipped } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { freshFolder } from '../../tools/cli/support.ts';
 import { freePort, start } from '../client/deployment.ts';
@@ -29,6 +32,15 @@ test('a node is absent if it is unready, silent or unreachable', async () => {
     ['dead', peerAt(await freePort())],
   ]);
   expect(await absentAmong(peers)).toEqual(['unready', 'silent', 'dead']);
+});
+
+test('probes suffice only if every role is replicated, and answers a `once` request', () => {
+  const oneWay = load(`role client external
+    role store replicated by paxos { seen(id) :+ put(_, id)  persist seen }
+    channel put(c: client, id: int): client -> store once`);
+  const programs = [shipped('raft'), shipped('primary-backup'), shipped('voting'), oneWay];
+  const found = programs.map((each) => probesReachAll(each, describeService(each)));
+  expect(found).toEqual([true, false, false, false]);
 });
 
 test('a reply shows that an absent node is not needed', async () => {

@@ -78,7 +78,7 @@ async function readServing(
   const missing = missingFunctions(declarationsOf(service), functions);
   if (missing !== null) return err(inputError(missing));
   const log = newLogger('gateway', systemClock);
-  const isProbed = probesReachAll(read.value.program);
+  const isProbed = probesReachAll(read.value.program, service);
   const nodes = await readAllPeers(peers);
   const unchecked = [...nodes].flatMap(([name, { metrics }]) => (metrics === null ? name : []));
   if (!isProbed && unchecked.length > 0) {

@@ -57,7 +57,7 @@ export function prepareHttp(
     port,
     token: checked.value,
     functions,
-    isProbed: probesReachAll(program),
+    isProbed: probesReachAll(program, service),
   };
   return ok((supervisor, folder) => startHttp(supervisor, folder, settings));
 }
