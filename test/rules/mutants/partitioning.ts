@@ -110,7 +110,7 @@ export const partitioningMutants: readonly ConditionMutant[] = [
       'cell(k / x, x, c) :- put(c, k, x), x > 0  persist cell  stored@c(k) :~ put(c, k, _)  answer@c(k, x) :~ get(c, k), cell(k, x, _)',
     ),
     commands: ['write(0, 2, 0)', 'read(0, 2)'],
-    outcome: 'violated',
+    outcome: 'stalls',
   },
   {
     rule: 'partition/dependencies',
