@@ -203,6 +203,8 @@ class Routes {
     if (!this.#admission.beginCall(exchange.request)) return;
     const output = await this.#options.client.call(exchange.channel, input, options);
     if (output !== undefined) this.#readiness.handleReply();
+    // Nothing tells when a one-way request takes effect, so the next request could overtake it.
+    else if (!waivesOrder(exchange.request)) exchange.response.setHeader('connection', 'close');
     this.#respond(exchange, output === undefined ? 202 : 200, output ?? {});
   }
 
@@ -272,6 +274,11 @@ class Routes {
     response.end(text);
     this.#admission.responded(response);
   }
+}
+
+/** Checks for the preference `respond-async` of RFC 7240. */
+function waivesOrder({ headers: { prefer } }: IncomingMessage): boolean {
+  return /(^|,)\s*respond-async\s*($|[,;])/i.test(String(prefer));
 }
 
 /** Throws `ClientError`. */

@@ -118,6 +118,17 @@ test('nothing runs behind a pipelined request that may still take effect', async
   expect(nodes.received.map(({ channel }) => channel)).toEqual(['put']);
 });
 
+test('nothing runs behind a one-way request, unless its caller waives the order', async () => {
+  const { nodes, open, send } = await setUp();
+  const note = post('note', '{"text": "a"}');
+  expect(statusesIn(await (await open(note + get)).read())).toBe('202');
+  await send('/v1/echo', JSON.stringify({ t: { name: '' }, card }));
+  expect(nodes.received.map(({ channel }) => channel).sort()).toEqual(['echo', 'note']);
+
+  const peer = await open(note.replace('\r\n', '\r\nPrefer: wait=1, respond-async\r\n') + get);
+  expect(statusesIn(await peer.read(/^(HTTP[^H]+){2}/))).toBe('202,200');
+});
+
 test('a call in progress never gets the 400 of the malformed request behind it', async () => {
   const setting = await setUp();
   const { nodes, open, raw } = setting;
