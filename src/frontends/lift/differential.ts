@@ -19,7 +19,7 @@ import { type Invocation, printCalls, samples } from './histories.ts';
 import { liftMessages } from './messages.ts';
 import type { Method } from './model.ts';
 import { type Specification, sortKey } from './order.ts';
-import { compareData, evaluate, infinity, nth } from './term.ts';
+import { compareData, evaluate, nth } from './term.ts';
 
 export interface Tested {
   /** The number of calls whose replies were compared. */
@@ -94,18 +94,13 @@ export function compareWithClass(
   return ok({ tested });
 }
 
-function isInfinite(value: unknown): value is number {
-  return value === Infinity || value === -Infinity;
-}
-
 function expectedReply({ results }: Method, answer: Answer): readonly unknown[] {
   const zeros = { int: 0, bool: false, string: '' };
   const values = results.map(({ name, type }) => answer.get(name) ?? zeros[type]);
   // A reply lacks the `defined` columns that always hold. Any other missing column is a difference.
   const hasColumn = (name: string) => results.some((column) => column.name === name);
   const missing = [...answer].filter(([name]) => !hasColumn(name) && !name.startsWith('defined'));
-  const encoded = values.map((value) => (isInfinite(value) ? Math.sign(value) * infinity : value));
-  return [...encoded, ...missing];
+  return [...values, ...missing];
 }
 
 function printReply(fact: readonly unknown[]): string {

@@ -35,7 +35,7 @@ export interface LiftOptions {
 
 interface Generated extends Tested {
   readonly ir: string;
-  /** The methods that may return an infinite number, for which a reply has `infinity`. */
+  /** The methods that may return an infinite number, so that their reply has an `infinity` column. */
   readonly infinite: readonly string[];
   /** The methods whose request channel has another name, because theirs is taken. */
   readonly renamed: readonly { readonly method: string; readonly channel: string }[];
@@ -121,9 +121,12 @@ export async function lift(
 function generated(spec: Specification, service: Service): Result<Generated, Diagnostic> {
   const all = [...service.channels].map(([{ name }, channel]) => ({ method: name, channel }));
   const renamed = all.filter(({ method, channel }) => method !== channel);
+  const infinite = spec.methods.filter(({ results }) =>
+    results.some(({ name }) => name.startsWith('infinity')),
+  );
   return map(compareWithClass(spec, service), (tested) => ({
     ...tested,
-    infinite: spec.methods.filter((each) => each.mayReturnInfinity).map(({ name }) => name),
+    infinite: infinite.map(({ name }) => name),
     renamed,
     ir: service.text,
   }));

@@ -60,8 +60,6 @@ export interface Method {
   /** The columns of the reply, such as `threw`, `defined` and `value`. */
   readonly results: readonly (Typed & Parameter)[];
   readonly hazards: readonly Hazard[];
-  /** True if `Infinity` may flow into a result. */
-  readonly mayReturnInfinity?: boolean;
 }
 
 export interface ClassModel {

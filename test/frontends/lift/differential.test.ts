@@ -43,6 +43,7 @@ function invoke(object: Instance, { channel, fact }: Request): Instance {
     if (!(channel in object)) object[channel.slice(3).toLowerCase()] = fact[2];
     const value = typeof member === 'function' ? member.apply(object, fact.slice(2)) : member;
     if (value == null) return {};
+    if (value === -Infinity) return { defined: true, infinity: -1 };
     if (typeof value !== 'object') return { defined: true, value };
     const fields = Object.entries(value).map(([name, each]) => [`value${name}`, each]);
     return { defined: true, ...Object.fromEntries(fields) };
@@ -59,7 +60,7 @@ function columnsOf(program: Program, channel: string): readonly string[] {
 
 function expectReply(program: Program, reply: Request, expected: Instance, seed: number): void {
   const names = columnsOf(program, reply.channel).slice(1);
-  const plain = (value: unknown) => (value === -Infinity ? Number.MIN_SAFE_INTEGER : value || 0);
+  const plain = (value: unknown) => value || 0;
   expect(reply.fact.slice(1).map(plain), `seed ${seed}: ${reply.channel}(${reply.fact})`).toEqual(
     names.map((name) => plain(expected[name.toLowerCase()])),
   );

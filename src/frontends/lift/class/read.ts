@@ -22,7 +22,7 @@ import {
   valueAfter,
   type Write,
 } from '../model.ts';
-import { and, binary, constantOf, infinity, or, subterms } from '../term.ts';
+import { and, binary, constantOf, infinity, ite, or, subterms } from '../term.ts';
 import { create, Heap, isScalar, type Reference, reference, type Value } from './heap.ts';
 import { hasModifier, Interpreter, isStatic, located, Thrown } from './interpreter.ts';
 import { type Behaviour, execute, type Subject } from './paths.ts';
@@ -225,7 +225,7 @@ function callOf(
   return { span, code: ts.isMethodDeclaration(member) ? `${access}(${args})` : access };
 }
 
-/** Adds a hazard for each operand into which `Infinity` may flow, and marks such results. */
+/** Adds a hazard for each operand into which `Infinity` may flow, and a column for each such result. */
 function withFiniteOperands(
   cells: readonly Cell[],
   methods: readonly Executed[],
@@ -246,17 +246,32 @@ function withFiniteOperands(
     const hazards = [...method.hazards];
     for (const { term, when, span } of operands) {
       if (!mayBeInfinite(term)) continue;
-      const isInfinite = or(binary('==', term, int(infinity)), binary('==', term, int(-infinity)));
       hazards.push({
-        when: and(when, isInfinite),
+        when: and(when, isInfinite(term)),
         span,
         problem: 'an operand here can be infinite',
       });
     }
-    const numbers = method.results.filter(({ type }) => type === 'int');
-    const mayReturnInfinity = hasInfinity && numbers.some(({ term }) => mayBeInfinite(term));
-    return { ...method, hazards, mayReturnInfinity };
+    const results = method.results.flatMap((result) =>
+      hasInfinity && result.type === 'int' && mayBeInfinite(result.term)
+        ? withInfinityColumn(result)
+        : [result],
+    );
+    return { ...method, hazards, results };
   });
+}
+
+function isInfinite(term: Expression): Expression {
+  return or(binary('==', term, int(infinity)), binary('==', term, int(-infinity)));
+}
+
+/** No integer is infinite, so a reply has the sign of an infinite result in a column of its own. */
+function withInfinityColumn({ name, type, term }: Method['results'][number]): Method['results'] {
+  const sign = ite(binary('>', term, int(0)), int(1), int(-1));
+  return [
+    { name: name.replace('value', 'infinity'), type, term: ite(isInfinite(term), sign, int(0)) },
+    { name, type, term: ite(isInfinite(term), int(0), term) },
+  ];
 }
 
 /** Inlines the cells that never change, and drops those on which no result depends. */

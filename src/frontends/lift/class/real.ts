@@ -91,6 +91,9 @@ export function realClass(
 function columnsOf(value: unknown, path: readonly string[]): readonly [string, unknown][] {
   if (value == null) return [];
   const isDefined: [string, unknown] = [camelCase('defined', ...path), true];
+  if (value === Infinity || value === -Infinity) {
+    return [isDefined, [camelCase('infinity', ...path), Math.sign(value)]];
+  }
   if (typeof value !== 'object') return [isDefined, [camelCase('value', ...path), value]];
   const fields = Object.entries(value);
   return [isDefined, ...fields.flatMap(([name, field]) => columnsOf(field, [...path, name]))];

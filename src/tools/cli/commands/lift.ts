@@ -4,7 +4,7 @@ import { parse } from 'node:path';
 import { counted } from '../../../base/counted.ts';
 import { jsonText } from '../../../base/json-document.ts';
 import { type LiftOptions, lift, type Outcome } from '../../../frontends/lift/lift.ts';
-import { infinity } from '../../../frontends/lift/term.ts';
+
 import { withSolver } from '../../api/with-solver.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
@@ -82,7 +82,8 @@ function details(
         ]
       : [];
   const Warning = ('infinite' in outcome ? outcome.infinite : []).map(
-    (name) => `${name} may return Infinity or -Infinity, which its reply encodes as ±${infinity}`,
+    (name) =>
+      `${name} may return Infinity or -Infinity, so callers must test its reply's infinity column`,
   );
   if (outcome.verdict === 'single-server') {
     for (const name of outcome.unproved) {
