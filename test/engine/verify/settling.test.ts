@@ -2,6 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { at } from '../../../src/base/assert.ts';
+import { defaultScope } from '../../../src/engine/verify/model/scope.ts';
+import { roundTask, runRound } from '../../../src/engine/verify/random/scheduled-runs.ts';
 import {
   defaultVerifyOptions,
   type VerifyOptions,
@@ -67,6 +69,25 @@ describe('a role that settles', () => {
     const scope = { settleTicksMax: 4 };
     expect(checkPlan(settling, slower, oneKey, scope).verdict).toBe('refines');
   });
+});
+
+test('a skipped fault is a violation at the start, but not on generated commands', () => {
+  const atStart = countdown('n > 0', 'static zero(n: int) { (0) }  ratio(6 / n) :- zero(n)');
+  const result = check(atStart, atStart);
+  expect(result).toMatchObject({ verdict: 'violated', culprit: 'original' });
+  expect(result.counterexample?.claim).toContain('division by zero in server');
+
+  const onCommand = countdown('n > 0, n < 9', 'over@c(6 / n) :~ start(c, _, n)');
+  const { counterexample, random } = check(onCommand, onCommand);
+  expect(counterexample).toBeNull();
+  expect(random?.skippedFaults).toContain('division by zero in server');
+});
+
+test('a scheduled run of the workload fails at a skipped fault', () => {
+  const program = load(countdown('n > 0', 'over@c(6 / n) :~ left(c, _, n)') + workload);
+  const subject = { original: program, plan: program, functions: {}, scope: defaultScope };
+  const { found } = runRound(subject, roundTask('raced', 1, 3));
+  expect(found?.shown.claim).toBe('A process faults: division by zero in server.');
 });
 
 describe('a role that never settles', () => {

@@ -54,6 +54,8 @@ export function sendsNothing({ flight, queued, outputs }: Emission): boolean {
 
 export interface LocalStep extends Emission {
   readonly next: number;
+  /** Describes the first fault that the step has skipped, if any. */
+  readonly skipped?: string | undefined;
 }
 
 /**

@@ -301,7 +301,7 @@ export class System {
       const inputs = tick === 0 ? batch.map((id) => this.nodeInput(id)) : [];
       const result = this.engine.step(process, state, inputs);
       if (result.kind === 'fault') return this.#failed(role, result.fault.kind, sent);
-      for (const each of result.skipped) this.#skip(process, each);
+      for (const each of result.skipped) this.#skip(process, each, sent);
       const fault = this.#gather(process, result.outbox, sent);
       if (fault !== null) return this.#failed(role, fault.kind, sent);
       state = result.state;
@@ -314,8 +314,10 @@ export class System {
     return this.#failed(role, cause, sent);
   }
 
-  #skip(process: number, { message }: RuntimeFault): void {
-    this.skipped.add(`${message} in ${this.place(process).role}`);
+  #skip(process: number, { message }: RuntimeFault, sent: SendBuffer): void {
+    const fault = `${message} in ${this.place(process).role}`;
+    this.skipped.add(fault);
+    sent.skipped ??= fault;
   }
 
   /** An exceeded limit stops the process and appears in the client history. */
@@ -329,7 +331,7 @@ export class System {
       const target = this.engine.route(message, process);
       if (target.kind === 'fault') {
         if (target.fault.kind === 'message-too-large') return target.fault;
-        this.#skip(process, target.fault);
+        this.#skip(process, target.fault, sent);
         continue;
       }
       if (target.kind === 'client') {
@@ -420,11 +422,13 @@ interface SendBuffer {
   readonly flight: number[];
   readonly queued: number[];
   readonly outputs: number[];
+  skipped?: string;
 }
 
-function stepTo(next: number, { flight, queued, outputs }: SendBuffer): LocalStep {
+function stepTo(next: number, { flight, queued, outputs, skipped }: SendBuffer): LocalStep {
   return {
     next,
+    skipped,
     flight: flight.length === 0 ? nothing : flight.toSorted(compareNumbers),
     queued: queued.length === 0 ? nothing : queued.slice(),
     outputs: outputs.length === 0 ? nothing : outputs.toSorted(compareNumbers),

@@ -22,11 +22,11 @@ import { faultAssignments } from '../model/faults.ts';
 import { type Scope, scopeOfPlan } from '../model/scope.ts';
 import { System } from '../model/system.ts';
 import { trailOf } from '../model/trail.ts';
-import { noDuplicate } from '../model/transitions.ts';
+import { mapSteps, noDuplicate } from '../model/transitions.ts';
 import { isLossy } from '../refinement/quiescence.ts';
 import { withStaleReads } from '../refinement/stale-reads.ts';
 import type { Systems } from '../search/configuration.ts';
-import { InvariantChecker } from '../search/invariant-checker.ts';
+import { InvariantChecker, runsOf, startingRuns } from '../search/invariant-checker.ts';
 import { HistoryCheck } from './history-check.ts';
 import { isInScope, type RandomSubject, type RandomTask } from './random-run.ts';
 import { lastState, type ScheduledRun, schedule } from './scheduler.ts';
@@ -255,11 +255,11 @@ class Round {
     }
     const failure = lastState(run).emitted.find((output) => plan.clients.includesFailure([output]));
     const fails = failure !== undefined;
-    // Generated commands cannot be the cause of a fault at the start.
-    const isOwnFault =
-      plan.clients.includesFailure(run.start.emitted) ||
-      (script.followsWorkload && this.#subject.original.workload !== null);
-    if (fails && isOwnFault) {
+    // Generated commands are no excuse for a fault at the start, or under the program's workload.
+    const isOwnRun = script.followsWorkload && this.#subject.original.workload !== null;
+    const skipped = this.#skippedFault(isOwnRun ? run : { ...run, commands: [], transitions: [] });
+    if (skipped !== null) return skipped;
+    if (fails && (isOwnRun || plan.clients.includesFailure(run.start.emitted))) {
       const claim = `A process stops with a ${plan.clients.printOutput(failure)}.`;
       return { what: 'fault', claim, run };
     }
@@ -276,6 +276,28 @@ class Round {
     const answer = isMatched ? replayed : check.decide(quickSearchWork);
     if (answer !== 'yes' && answer !== 'fails') return { what: 'suspect', check, run };
     this.#countMatch(answer, run, counts);
+    return null;
+  }
+
+  /** Cuts a run off at the first step that skips a fault. */
+  #skippedFault(run: ScheduledRun): Defect | null {
+    const { plan } = this.#systems;
+    if (plan.skipped.size === 0) return null;
+    const steps = mapSteps(run.start, run.transitions, (before, step) =>
+      runsOf(plan, before, step),
+    );
+    for (const [count, runs] of [startingRuns(plan), ...steps].entries()) {
+      for (const { process, local, batch } of runs) {
+        const { skipped } = plan.advance(process, local, batch);
+        if (skipped === undefined) continue;
+        const transitions = run.transitions.slice(0, count);
+        return {
+          what: 'fault',
+          claim: `A process faults: ${skipped}.`,
+          run: { ...run, transitions },
+        };
+      }
+    }
     return null;
   }
 

@@ -96,9 +96,7 @@ export class InvariantChecker {
     transitions: readonly Transition[],
   ): { readonly violation: Violation; readonly steps: number } | null {
     const system = this.#system;
-    const boots = start.nodes.flatMap((_, process) =>
-      this.#observationsOf({ process, local: system.fresh(process), batch: [], ticks: null }),
-    );
+    const boots = startingRuns(system).flatMap((run) => this.#observationsOf(run));
     const steps = mapSteps(start, transitions, (before, step) =>
       this.#observe({ sends: step.sends, runs: runsOf(system, before, step) }),
     );
@@ -199,8 +197,15 @@ export class InvariantChecker {
   }
 }
 
+/** Returns the local runs that lead to the initial state. */
+export function startingRuns(system: System): StepActivity['runs'] {
+  return system.engine.places.map((_, process) => {
+    return { process, local: system.fresh(process), batch: [], ticks: null };
+  });
+}
+
 /** Returns the local runs that make up a transition. */
-function runsOf(
+export function runsOf(
   system: System,
   globalState: GlobalState,
   { move }: Transition,
