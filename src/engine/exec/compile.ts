@@ -5,7 +5,7 @@ import { isPersist } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import type { Expression } from '../../language/ir/expression.ts';
 import type { Program, Role } from '../../language/ir/program.ts';
-import { rejectionPortsOf } from '../../language/ir/rejection.ts';
+import { gateOf, rejectionPortsOf } from '../../language/ir/rejection.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
 import { partitionsOf } from '../../language/ir/size.ts';
 import { compileExpression, type ExpressionScope, frameOf } from './closures/expression.ts';
@@ -95,6 +95,7 @@ export function compileRole(program: Program, role: Role, options: CompileOption
     measure,
     limits,
     rejection: limits.onFault === 'reject' ? rejectionCode(role, layout) : null,
+    gate: limits.onFault === 'look-ahead' ? gateCode(program, role, layout) : null,
     kernel: kernel.make,
     text: kernel.text,
     persists: persists.map(({ slot, index }) => ({ slot, index })),
@@ -104,16 +105,20 @@ export function compileRole(program: Program, role: Role, options: CompileOption
 }
 
 /**
- * A replicated role skips nothing. It rejects the whole command, and where its clauses do not, only a
- * deployed replica can. One partition of a replica cannot, because the others would execute it.
+ * A replicated role skips nothing. It rejects the whole command, and where its clauses do not, its
+ * host must. One partition of a replica cannot, because the others would execute the command.
  */
 function limitsOf(program: Program, role: Role, limits: ExecLimits): ExecLimits {
-  const hasPorts = rejectionPortsOf(role) !== null;
-  if (limits.onFault === 'report' && (hasPorts || program.groups?.includes(role.name))) {
-    return { ...limits, onFault: 'stop' };
-  }
-  if (limits.onFault !== 'skip' || !hasPorts) return limits;
-  return partitionsOf(program, role.name) === 1 ? { ...limits, onFault: 'reject' } : limits;
+  if (gateOf(program, role) === null || partitionsOf(program, role.name) > 1) return limits;
+  if (limits.onFault === 'report') return { ...limits, onFault: 'look-ahead' };
+  const isDeployed = limits.onFault === 'skip' && rejectionPortsOf(role) !== null;
+  return isDeployed ? { ...limits, onFault: 'reject' } : limits;
+}
+
+function gateCode(program: Program, role: Role, { slotOf }: Layout): NodeCode['gate'] {
+  const { rejected, next } = defined(gateOf(program, role), 'only a role with a gate looks ahead');
+  const slot = (name: string): number => defined(slotOf.get(name), 'a gate has relations');
+  return { rejected: slot(rejected), next: next === null ? null : slot(next) };
 }
 
 function rejectionCode(role: Role, { slotOf }: Layout): RejectionCode {

@@ -6,7 +6,7 @@
  * facts of the tick alone do not need. A failed tick is therefore retried from the carried facts,
  * and only a second failure is a fault of the program.
  */
-import { defined, invariant } from '../../base/assert.ts';
+import { at, defined, invariant } from '../../base/assert.ts';
 import type { Kernel } from './codegen/kernel.ts';
 import { Meter } from './codegen/runtime/meter.ts';
 import { EMPTY, FactSet, type Merging } from './fact-set.ts';
@@ -24,6 +24,8 @@ export type MachineResult =
       readonly stats: TickStats | null;
       /** The first few faults that the tick skipped. */
       readonly skipped: readonly RuntimeFault[];
+      /** The fault for which the input was rejected after a look ahead, or null. */
+      readonly rejected: RuntimeFault | null;
     }
   /** The machine keeps the state of its last successful tick. */
   | { readonly kind: 'fault'; readonly fault: RuntimeFault };
@@ -38,6 +40,16 @@ export const skippedMax = 16;
 
 /** A tick number that is before all changes, and not adjacent to any tick. */
 const unknown = -2;
+
+/** A look ahead gives up after this many ticks, because the role may never settle. */
+const lookAheadTicksMax = 1024;
+
+/** The fact that makes a role reject its input, with its relation and the cause. */
+interface Rejection {
+  readonly slot: number;
+  readonly fact: Fact;
+  readonly fault: RuntimeFault;
+}
 
 const noFaults: readonly RuntimeFault[] = [];
 
@@ -60,6 +72,10 @@ export class Machine {
   /** Whether the last tick was the process's first. */
   #wasFresh = true;
   #skipped = noFaults;
+  /** The copy that looks ahead. If it is in step, it has the state in which this machine settles. */
+  #copy: Machine | null = null;
+  #isCopyInStep = false;
+  #rejection: Rejection | null = null;
 
   constructor(code: NodeCode, me: number) {
     this.code = code;
@@ -91,6 +107,32 @@ export class Machine {
   /** Runs one full tick with these inputs. */
   tick(inbox: readonly NodeInput[]): MachineResult {
     invariant(inbox.length < 2 || !this.code.isSequential, 'a sequential role takes one input');
+    this.#rejection = this.#lookAhead(inbox);
+    return this.#tick(inbox);
+  }
+
+  /**
+   * Runs the inputs on a copy, and returns a rejection if they fault. A deployed replica restarts
+   * instead (ADR 32), but a simulation cannot take back the ticks that it has shown.
+   */
+  #lookAhead(inbox: readonly NodeInput[]): Rejection | null {
+    const { gate } = this.code;
+    if (gate === null || inbox.length === 0) return null;
+    this.#copy ??= new Machine(this.code, this.me);
+    const copy = this.#copy;
+    if (!this.#isCopyInStep || !this.#settled) copy.load(this.save());
+    let result = copy.#tick(inbox);
+    for (let ticks = 1; ticks < lookAheadTicksMax; ticks++) {
+      if (result.kind === 'fault' || copy.settled) break;
+      result = copy.#tick([]);
+    }
+    this.#isCopyInStep = result.kind === 'ticked' && copy.settled;
+    if (result.kind === 'ticked' || result.fault.kind === 'tick-diverges') return null;
+    const [fact] = gate.next === null ? [[]] : at(this.save().carried, gate.next).values();
+    return fact === undefined ? null : { slot: gate.rejected, fact, fault: result.fault };
+  }
+
+  #tick(inbox: readonly NodeInput[]): MachineResult {
     let failed = this.#attempt(inbox);
     if (failed === null) return this.#finish(inbox);
     if (this.#pending === null) {
@@ -123,6 +165,7 @@ export class Machine {
       if (taken === 0) return 0;
     }
     this.#wasFresh = false;
+    this.#isCopyInStep = false;
     // If the last tick is still open, the next call of `tick` completes it.
     this.#settled = !this.#kernel.isTickOpen();
     return taken;
@@ -158,6 +201,7 @@ export class Machine {
     invariant(state.me === this.me, 'a state of this member');
     this.#phase = state.phase;
     this.#settled = state.settled;
+    this.#isCopyInStep = false;
     this.#pending = state;
   }
 
@@ -293,7 +337,7 @@ export class Machine {
 
   #onFault(thrown: unknown): void {
     const { onFault } = this.code.limits;
-    if (onFault === 'stop' || onFault === 'reject') throw thrown;
+    if (onFault !== 'report' && onFault !== 'skip') throw thrown;
     const { kind, message } = asUndefined(thrown);
     if (this.#skipped.length >= skippedMax) return;
     const clause = this.code.clauseIds[this.#kernel.at()] ?? null;
@@ -327,7 +371,8 @@ export class Machine {
     this.#settled = (kernel.idle() && isDiskSteady) || isSeenSettled;
     this.#phase = 'running';
     const stats = this.code.measure ? this.#stats() : null;
-    return { kind: 'ticked', outbox, stats, skipped: this.#skipped };
+    const rejected = this.#rejection?.fault ?? null;
+    return { kind: 'ticked', outbox, stats, skipped: this.#skipped, rejected };
   }
 
   #fill(state: NodeState): void {
@@ -362,6 +407,7 @@ export class Machine {
         this.#slot(slot).input(fact(this.me));
       }
     }
+    if (this.#rejection !== null) this.#slot(this.#rejection.slot).input(this.#rejection.fact);
     this.#kernel.deliver(inbox);
   }
 

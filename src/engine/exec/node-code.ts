@@ -1,5 +1,6 @@
 /** The compiled form of a role (compile.ts), which all of its members and partitions share. */
 
+import type { Gate } from '../../language/ir/rejection.ts';
 import type { Kernel } from './codegen/kernel.ts';
 import type { Meter } from './codegen/runtime/meter.ts';
 import type { FactSet, Merging } from './fact-set.ts';
@@ -74,6 +75,8 @@ export interface NodeCode {
   readonly limits: ExecLimits;
   /** Null unless `limits.onFault` is `reject`. */
   readonly rejection: RejectionCode | null;
+  /** Null unless `limits.onFault` is `look-ahead`. */
+  readonly gate: Gate<number> | null;
   /** Creates the kernel of one member. */
   readonly kernel: (me: number, meter: Meter, onFault: FaultHandler) => Kernel;
   /** The generated JavaScript. */
@@ -106,9 +109,11 @@ export interface ExecLimits {
    * - `skip` treats faults alike, and also recovers from an exceeded limit (ADR 32).
    * - `reject` takes the place of `skip` in a replica that can reject a command. A fault fails its
    *   tick, and does so at every replica alike.
+   * - `look-ahead` takes the place of `report` in a role that can reject a command. Each input is
+   *   tried first, and rejected if it faults. Any other fault fails its tick.
    * - `stop` fails the tick, for a caller that gives up at the first fault.
    */
-  readonly onFault: 'report' | 'skip' | 'reject' | 'stop';
+  readonly onFault: 'report' | 'skip' | 'reject' | 'look-ahead' | 'stop';
 }
 
 export const defaultExecLimits: ExecLimits = {

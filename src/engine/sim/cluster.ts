@@ -28,6 +28,8 @@ export interface TickOutput {
   readonly stats: TickStats | null;
   /** The first few faults that the tick skipped. */
   readonly skipped: readonly RuntimeFault[];
+  /** The fault for which the host rejected the tick's command, or null. */
+  readonly rejected: RuntimeFault | null;
 }
 
 /** The result of feeding a batch of inputs to a process and ticking it until it settles. */
@@ -94,7 +96,8 @@ export class Cluster {
       armed.push(...machine.newlyArmed());
       const skipped = [...result.skipped];
       const sent = this.#resolveAddresses(result.outbox, process, skipped);
-      options.onTick({ sent: Array.isArray(sent) ? sent : [], stats: result.stats, skipped });
+      const { stats, rejected } = result;
+      options.onTick({ sent: Array.isArray(sent) ? sent : [], stats, skipped, rejected });
       if (!Array.isArray(sent)) return reaction(tick + 1, sent);
       if (machine.settled) return reaction(tick + 1, null);
       const fault = watch.faultAfter(tick + 1);

@@ -302,9 +302,10 @@ export class Simulator {
     let unread = inputs;
     return this.cluster.react(index, inputs, {
       ticksMax,
-      onTick: ({ sent, skipped }) => {
+      onTick: ({ sent, skipped, rejected }) => {
         this.#counters.ticks += 1;
         for (const fault of skipped) this.#observer.onSkip?.({ ...fault, node: process.name });
+        if (rejected?.clause) this.#noteRejection(rejected.clause, [rejected.message]);
         this.#observer.log?.tick(process.name, this.now, unread, sent);
         unread = [];
         this.#observer.onTick(process, machine);
@@ -325,10 +326,14 @@ export class Simulator {
     }
   }
 
+  #noteRejection(clause: string, cause: Fact): void {
+    this.commandFaults.set(clause, commandFault(clause, cause));
+  }
+
   #post(process: Process, sent: SentMessage): void {
     const { channel, fact, address } = sent;
     if (isFaultChannel(channel)) {
-      this.commandFaults.set(sent.clause, commandFault(sent.clause, fact));
+      this.#noteRejection(sent.clause, fact);
       return;
     }
     const incarnation = this.cluster.incarnation(process.domain);

@@ -7,7 +7,7 @@
 import { reachable } from '../../base/graph.ts';
 import { memoized } from '../../base/memoized.ts';
 import { type Clause, derivedFrom, namesReadBy, presentAtoms } from './clause.ts';
-import type { Channel, Role } from './program.ts';
+import type { Channel, Program, Role } from './program.ts';
 
 /** The names of these relations of `std/replica.ir`. A name that is taken gets a number. */
 export const rejectionNames = {
@@ -30,6 +30,22 @@ export function isFaultChannel({ name, from, to }: Channel): boolean {
 
 function isNamed(name: string, hint: string): boolean {
   return name.startsWith(hint) && /^\d*$/.test(name.slice(hint.length));
+}
+
+/** `()`: the specification of a replicated role rejects the input of this tick. */
+export const specificationGateName = 'specification_rejects';
+
+/** A role rejects its input if `rejected` gets the fact of `next`, or `()` if there is no `next`. */
+export interface Gate<Relation> {
+  readonly rejected: Relation;
+  readonly next: Relation | null;
+}
+
+/** Returns the gate of a replica or of its specification, or null if the role has none. */
+export function gateOf(program: Program, role: Role): Gate<string> | null {
+  if (!program.groups?.includes(role.name)) return rejectionPortsOf(role);
+  const gate = role.relations.findLast(({ name }) => isNamed(name, specificationGateName));
+  return gate === undefined ? null : { rejected: gate.name, next: null };
 }
 
 export interface RejectionPorts {

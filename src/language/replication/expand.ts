@@ -17,7 +17,7 @@ import { lowerDefaults, splitSums } from './aggregates.ts';
 import type { ServiceParts } from './design.ts';
 import { Expansion, type Module } from './expansion.ts';
 import { type Fusion, possibleFusions, withFusion } from './fusion.ts';
-import { addRejection, canFaultInHost } from './limits.ts';
+import { addRejection, addSpecificationGate, canFaultInHost } from './limits.ts';
 import { addLoopback } from './loopback.ts';
 import { addSessions } from './once.ts';
 import { asOneMember } from './one-member.ts';
@@ -58,7 +58,7 @@ export interface Expanded {
   readonly unfused: Program;
 }
 
-/** Expands a program that has passed `checkServices`. Without `replicates`, only `once` is expanded. */
+/** Expands a program that has passed `checkServices`. Without `replicates`, returns its specification. */
 export function expand(
   written: Program,
   library: Library,
@@ -69,10 +69,16 @@ export function expand(
   const withSessions = written.roles.filter(({ name }) => onceChannels(written, name).length > 0);
   const replicated = written.roles.filter(({ log }) => replicates && log !== undefined);
   const suffixOf = (role: Role): string => (withSessions.length > 1 ? `_${role.name}` : '');
+  const errorOf = (role: Role): string => sessionChannelNames.error + suffixOf(role);
 
+  for (const role of written.roles.filter(({ log }) => !replicates && log !== undefined)) {
+    addSpecificationGate(expansion, role, errorOf(role));
+  }
   for (const role of withSessions.filter((each) => !replicated.includes(each))) {
-    const isDurable = role.relations.some(({ durable }) => durable);
-    const options = { suffix: suffixOf(role), isDurable, waitsForDisk: isDurable };
+    const waitsForDisk = role.relations.some(({ durable }) => durable);
+    // The specification of a replicated role must hand out the same ids as its replicas.
+    const isDurable = waitsForDisk || role.log !== undefined;
+    const options = { suffix: suffixOf(role), isDurable, waitsForDisk };
     addSessions(expansion, role.name, template('sessions'), options);
   }
   for (const { name } of replicated) lowerDefaults(expansion, name);
@@ -84,7 +90,7 @@ export function expand(
     const needsHost = canFaultInHost(expansion.program, expansion.role(name));
     const needsUndo = canFaultLate(expansion.program, expansion.role(name));
     const isPaced = needsUndo || !settlesAtOnce(expansion.program, expansion.role(name));
-    const error = sessionChannelNames.error + suffixOf(role);
+    const error = errorOf(role);
     if (needsUndo) addUndo(expansion, name, template('undo'), error);
     else addTrial(expansion, name, error);
     const rejects = needsHost ? addRejection(expansion, name, error) : null;

@@ -12,11 +12,12 @@ import { callsIn, type Expression, variablesOf } from '../ir/expression.ts';
 import { undefinedCase } from '../ir/partial-operations.ts';
 import { boundBy, expressionsOf } from '../ir/pattern.ts';
 import type { Program, Role } from '../ir/program.ts';
+import { specificationGateName } from '../ir/rejection.ts';
 import type { Lattice } from '../ir/type.ts';
 import type { Expansion } from './expansion.ts';
 import { keyIn } from './rows.ts';
 import { isFrame, rowOf } from './state.ts';
-import { gateInputs, inputsOf, recursiveAtoms } from './trial.ts';
+import { gateInputs, inputsOf, partialIn, recursiveAtoms } from './trial.ts';
 
 /** Is false if each command takes a bounded number of steps, and cannot fail in a merge or by size. */
 export function canFaultInHost(program: Program, role: Role): boolean {
@@ -77,8 +78,13 @@ function onlyLooksUp({ relations }: Role, events: ReadonlySet<string>, clause: C
  * Hides the input or expiry of a tick from the role while a new relation holds, and returns its
  * name. A `once` request is then answered on the channel `error`.
  */
-export function addRejection(expansion: Expansion, role: string, error: string): string {
-  const rejects = expansion.addRelation(role, 'rejects', []);
+export function addRejection(
+  expansion: Expansion,
+  role: string,
+  error: string,
+  hint = 'rejects',
+): string {
+  const rejects = expansion.addRelation(role, hint, []);
   const guarded = (clause: Clause): Clause =>
     clause.body.some(({ kind }) => kind === 'expired')
       ? { ...clause, body: [...clause.body, lacks(rejects, [])] }
@@ -86,4 +92,19 @@ export function addRejection(expansion: Expansion, role: string, error: string):
   expansion.change(role, ({ clauses }) => ({ clauses: clauses.map(guarded) }));
   gateInputs(expansion, role, inputsOf(expansion, role), { faulty: rejects, error });
   return rejects;
+}
+
+/**
+ * Lets the host reject any faulty command of the role's specification. The specification thus has
+ * neither the trial nor the undo log, and the model checker tests those against it.
+ */
+export function addSpecificationGate(expansion: Expansion, role: Role, error: string): void {
+  const { program } = expansion;
+  const canFault = (clause: Clause): boolean =>
+    partialIn(program, clause).length > 0 ||
+    clause.head.args.some((arg) => arg.kind === 'aggregate' && arg.aggregate === 'sum');
+  if (!role.clauses.some(canFault) && !canFaultInHost(program, role)) return;
+  const relation = addRejection(expansion, role.name, error, specificationGateName);
+  // Only a relation with an initial fact takes facts from the host. The first tick has no input.
+  expansion.change(role.name, ({ initial }) => ({ initial: [...initial, { relation, args: [] }] }));
 }
