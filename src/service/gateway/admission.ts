@@ -94,9 +94,11 @@ export class Admission {
   /** Protects the connection until the response. Returns false if it has been closed already. */
   beginCall(request: IncomingMessage): boolean {
     this.#callers.bytes.release(request);
+    // Node.js goes on parsing requests after a response has ended the connection.
+    if (!request.socket.writable) return false;
     this.#callers.connections.release(request.socket);
     this.#calling.add(request.socket);
-    return !request.socket.destroyed;
+    return true;
   }
 
   /** Makes the connection the newest, and accounts for what its peer has not read yet. */

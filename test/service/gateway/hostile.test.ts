@@ -121,7 +121,7 @@ test('nothing runs behind a pipelined request that may still take effect', async
 test('nothing runs behind a one-way request, unless its caller waives the order', async () => {
   const { nodes, open, send } = await setUp();
   const note = post('note', '{"text": "a"}');
-  expect(statusesIn(await (await open(note + get)).read())).toBe('202');
+  expect(statusesIn(await (await open(note.repeat(50) + get)).read())).toBe('202');
   await send('/v1/echo', JSON.stringify({ t: { name: '' }, card }));
   expect(nodes.received.map(({ channel }) => channel).sort()).toEqual(['echo', 'note']);
 
