@@ -132,7 +132,7 @@ const disk: readonly Mutant[] = [
   {
     name: 'one witness is enough to join',
     file: 'src/service/runtime/node/membership.ts',
-    edits: edit('2 * this.#acceptedBy.size <= this.#witnesses.length', 'this.#acceptedBy.size < 1'),
+    edits: edit('this.#acceptedBy.size < needed', 'this.#acceptedBy.size < 1'),
     test: 'a minority of peers that has lost its records',
     testFile: unit('membership'),
   },
