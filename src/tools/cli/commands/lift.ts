@@ -96,7 +96,7 @@ function details(
   if (outcome.verdict === 'lifted') {
     const claim = `A replica answers as the class would after the updates that it has seen, ${outcome.order}.`;
     const Proof = [
-      `Z3 proved all ${counted(outcome.proved.length, 'obligation')}, for integers that do not overflow`,
+      `Z3 proved all ${counted(outcome.proved.length, 'obligation')}, for integers of magnitude below 2^53 - 1`,
     ];
     Warning.push(...outcome.ineffective.map((name) => `${name} never has an effect in this order`));
     return { Claim: [claim], State: outcome.state, Proof, Test, Renamed, Warning, Next };
