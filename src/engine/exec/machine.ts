@@ -24,8 +24,8 @@ export type MachineResult =
       readonly stats: TickStats | null;
       /** The first few faults that the tick skipped. */
       readonly skipped: readonly RuntimeFault[];
-      /** The fault for which the input was rejected after a look ahead, or null. */
-      readonly rejected: RuntimeFault | null;
+      /** Null unless the input was rejected after a look ahead. */
+      readonly rejection: Rejection | null;
     }
   /** The machine keeps the state of its last successful tick. */
   | { readonly kind: 'fault'; readonly fault: RuntimeFault };
@@ -45,7 +45,7 @@ const unknown = -2;
 const lookAheadTicksMax = 1024;
 
 /** The fact that makes a role reject its input, with its relation and the cause. */
-interface Rejection {
+export interface Rejection {
   readonly slot: number;
   readonly fact: Fact;
   readonly fault: RuntimeFault;
@@ -371,8 +371,7 @@ export class Machine {
     this.#settled = (kernel.idle() && isDiskSteady) || isSeenSettled;
     this.#phase = 'running';
     const stats = this.code.measure ? this.#stats() : null;
-    const rejected = this.#rejection?.fault ?? null;
-    return { kind: 'ticked', outbox, stats, skipped: this.#skipped, rejected };
+    return { kind: 'ticked', outbox, stats, skipped: this.#skipped, rejection: this.#rejection };
   }
 
   #fill(state: NodeState): void {

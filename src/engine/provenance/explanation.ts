@@ -21,6 +21,7 @@ type Reason =
   | 'request'
   | 'timer'
   | 'initial'
+  | 'rejected'
   | 'static'
   | 'member'
   | 'absent';

@@ -241,7 +241,14 @@ class NodeDerivations {
       .filter((fact) => matches(row, fact))
       .map((fact): Derivation => ({ kind: 'initial', ...this.#about(slot, fact, tick) }));
     const inherited = code.carried.has(slot) ? this.#inherited(slot, row, tick) : [];
-    return [...initial, ...inherited];
+    return [...initial, ...this.#fromHost(slot, row, tick), ...inherited];
+  }
+
+  #fromHost(slot: number, row: Row, tick: number): readonly Derivation[] {
+    const rejection = this.#node.rejections.get(tick);
+    if (rejection?.slot !== slot || !matches(row, rejection.fact)) return [];
+    const note = `the command faults: ${rejection.fault.message}`;
+    return [{ kind: 'rejected', ...this.#about(slot, rejection.fact, tick), note }];
   }
 
   /** Derives the matching facts that the previous tick, or the disk, hands to a tick. */

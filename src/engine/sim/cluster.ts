@@ -96,7 +96,8 @@ export class Cluster {
       armed.push(...machine.newlyArmed());
       const skipped = [...result.skipped];
       const sent = this.#resolveAddresses(result.outbox, process, skipped);
-      const { stats, rejected } = result;
+      const { stats, rejection } = result;
+      const rejected = rejection?.fault ?? null;
       options.onTick({ sent: Array.isArray(sent) ? sent : [], stats, skipped, rejected });
       if (!Array.isArray(sent)) return reaction(tick + 1, sent);
       if (machine.settled) return reaction(tick + 1, null);

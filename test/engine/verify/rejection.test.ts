@@ -6,6 +6,7 @@ import { type Checked, loadProgram } from '../../../src/language/syntax/load.ts'
 import { readImport } from '../../support/protocols.ts';
 import { withTemplateChange } from '../../support/services.ts';
 import { soak } from '../../support/tiers.ts';
+import { valueIn, watch } from '../provenance/support.ts';
 
 /** The role counts its commands. The clauses make those with k = 0 fault. */
 function counter(clauses: string, read = readImport): Checked {
@@ -76,6 +77,12 @@ describe.each(Object.entries(faults))(`after a fault in %s (seed ${seed})`, (_, 
     expect(random).toMatchObject({ originalFails: 0, comparedUnknown: 0 });
     expect(random?.comparedCommandsMax).toBeGreaterThan(3);
   });
+});
+
+test('the explanation of a rejection names the failed merge', async () => {
+  const run = await watch(counter(faults['a late merge']), { seed, commands: 8 });
+  const { steps } = valueIn(run.why('session_error(_, "fault")'));
+  expect(steps.find(({ kind }) => kind === 'rejected')?.note).toContain('division by zero');
 });
 
 test('the comparison refutes an undo log that keeps the new facts', soak, () => {
