@@ -9,6 +9,7 @@ import type { Program } from '../../language/ir/program.ts';
 import { openProgram } from '../../language/replication/contract.ts';
 import { namesOf } from '../../language/replication/rows.ts';
 import { type Checked, contractOf } from '../../language/syntax/load.ts';
+import type { CoveredRuns } from '../../proof/prove/invariants/definedness.ts';
 import {
   type InvariantProof,
   proveInvariants,
@@ -19,7 +20,8 @@ import { withSolver } from './with-solver.ts';
 
 /**
  * Proves each log of a file on its own, for any payload and any replica, and then the other
- * invariants of the file's program.
+ * invariants of the file's program. The proof of a log assumes that its counters do not overflow,
+ * because no client can choose an integer in it (ADR 58).
  */
 export async function declaredProofs(checked: Checked, signal: AbortSignal): Promise<Proofs> {
   const { program, library, spans } = checked;
@@ -28,7 +30,8 @@ export async function declaredProofs(checked: Checked, signal: AbortSignal): Pro
   const parts: Proofs[] = [];
   for (const log of logs) {
     const closed = contractOf(checked, log.name).program;
-    const proofs = await invariantProofs(openProgram(log, closed), signal, closed);
+    const open = openProgram(log, closed);
+    const proofs = await invariantProofs(open, signal, closed, 'without overflow');
     const obligations = proofs.obligations.map((each) => ({ ...each, log: log.name }));
     parts.push({ ...proofs, obligations });
   }
@@ -43,6 +46,7 @@ export async function declaredProofs(checked: Checked, signal: AbortSignal): Pro
   return {
     verdict: overallVerdict(parts),
     obligations: parts.flatMap(({ obligations }) => obligations),
+    assumptions: logs.map(({ name }) => `no \`+\` or \`-\` in the log ${name} overflows`),
     answered: parts.flatMap(({ answered }) => answered),
   };
 }
@@ -55,15 +59,18 @@ export async function invariantProofs(
   program: Program,
   signal: AbortSignal,
   runnable: Program = program,
+  runs: CoveredRuns = 'all',
 ): Promise<Proofs> {
-  const proofs = await withSolver((solver) => proveInvariants(program, solver, signal));
+  const proofs = await withSolver((solver) => proveInvariants(program, solver, signal, runs));
   // Lemmas only support the proofs of invariants, so they are not model-checked.
   const open = proofs
     .filter(({ outcome }) => outcome.kind === 'not shown')
     .map(({ invariant }) => invariant)
     .filter((invariant) => program.invariants.includes(invariant));
   const bounded = await modelCheckInvariants(runnable, open, signal);
-  const obligations = proofs.map((each) => toObligation(each, bounded.get(each.invariant) ?? null));
+  const obligations = proofs.map((each) =>
+    toObligation(each, bounded.get(each.invariant) ?? null, runs),
+  );
   return {
     verdict: overallVerdict(obligations),
     obligations,
@@ -74,6 +81,7 @@ export async function invariantProofs(
 function toObligation(
   { invariant, outcome }: InvariantProof,
   bounded: BoundedResult | null,
+  runs: CoveredRuns,
 ): CheckedObligation {
   const { name } = invariant;
   const about = { id: name, rule: 'invariants', lemma: name } as const;
@@ -95,6 +103,7 @@ function toObligation(
       searched,
     };
   }
+  const covered = runs === 'all' ? 'every run' : 'every run without overflow';
   const others = outcome.restsOn.length;
   const isByTicks = outcome.by === 'ticks';
   const induction = isByTicks ? 'on the ticks of a run' : 'on the derivation of facts';
@@ -105,7 +114,7 @@ function toObligation(
     ...about,
     kind: 'instance',
     verdict: 'proved',
-    claim: `holds in every run, by induction ${induction}`,
+    claim: `holds in ${covered}, by induction ${induction}`,
     at: others === 0 ? 'without lemmas' : `with ${lemmas}`,
     satisfiable: true,
   };

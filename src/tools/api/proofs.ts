@@ -34,6 +34,8 @@ export interface Proofs {
   /** `proved` if every step is certified, or every invariant is proved. */
   readonly verdict: ObligationVerdict;
   readonly obligations: readonly CheckedObligation[];
+  /** What the proofs take for granted, one sentence each. */
+  readonly assumptions?: readonly string[];
   /** The solver queries with their results, from which SMT-LIB scripts are written. */
   readonly answered: readonly QueryResult[];
 }

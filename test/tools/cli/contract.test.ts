@@ -91,6 +91,20 @@ test('the proof of a log assumes nothing about its input ports', soak, async () 
   ]);
 });
 
+test.each([
+  ['s + 1', true],
+  ['6 / s', false],
+])('the proof of a log assumes only that sums do not overflow: %s', soak, async (value, holds) => {
+  const text = solo('o', 'invariant follows now: missing(s) => after(s, _)');
+  const clause = `after(s, ${value}) :- missing(s)`;
+  writeFileSync('after.ir', text.replace('persist entry', `persist entry  ${clause}`));
+  const { out } = await runProcess(['prove', 'after.ir', '--invariants']);
+  const fields = out.split(/^ {2}(?=\S)/m);
+  const isProved = fields.some((each) => each.startsWith('Proved') && each.includes('follows'));
+  expect(isProved, out).toBe(holds);
+  expect(out).toMatch(/Assumes +no `\+` or `-` in the log solo overflows/);
+});
+
 test("a plan's certificate says that its log was not checked", soak, async () => {
   const { out } = await run('good.ir', '--limit-iterations', '1', '--no-save', '--json');
   expect(JSON.parse(out).certificate.assumptions).toContain(

@@ -12,14 +12,19 @@ import type { Invariant, Program } from '../../../language/ir/program.ts';
 
 const comparisons: readonly string[] = ['==', '!=', '<', '<=', '>', '>='];
 
+/** The runs that a proof covers: all, or those in which no `+` or `-` of a clause overflows. */
+export type CoveredRuns = 'all' | 'without overflow';
+
 /** Returns calls of `defined` that all hold exactly if the expressions have values. */
 export function definednessOf(
   program: Program,
   expressions: readonly Expression[],
+  runs: CoveredRuns = 'all',
 ): readonly Expression[] {
+  const total = runs === 'all' ? comparisons : [...comparisons, '+', '-'];
   return expressions.flatMap((of) => {
-    if (of.kind === 'tuple' || (of.kind === 'binary' && comparisons.includes(of.operator))) {
-      return definednessOf(program, subexpressions(of));
+    if (of.kind === 'tuple' || (of.kind === 'binary' && total.includes(of.operator))) {
+      return definednessOf(program, subexpressions(of), runs);
     }
     const isConstant = evaluateInteger(of, parameterValues(program)).kind === 'ok';
     return isConstant || undefinedCase(program, of) === null ? [] : [call('defined', of)];

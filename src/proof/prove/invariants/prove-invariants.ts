@@ -18,6 +18,7 @@ import type { ObligationResult } from '../../smt/query-file.ts';
 import type { Solver } from '../../smt/solver.ts';
 import { auxiliaryClaims } from './auxiliary-claims.ts';
 import { type Claim, claimKey, claimOf, derivationsOf } from './claim.ts';
+import type { CoveredRuns } from './definedness.ts';
 import { type Case, casesOf, obligationOf } from './derivation-induction.ts';
 import { type History, historyOf } from './history.ts';
 import { proveByTicks } from './tick-induction.ts';
@@ -53,6 +54,7 @@ export async function proveInvariants(
   declared: Program,
   solver: Solver,
   signal?: AbortSignal,
+  runs: CoveredRuns = 'all',
 ): Promise<readonly InvariantProof[]> {
   // An eventual property is false at some moments, so it is neither a goal nor a hypothesis.
   const whole = withoutEventualProperties(declared);
@@ -66,7 +68,7 @@ export async function proveInvariants(
   const isOpen = (invariant: Invariant): boolean => !outcomes.has(invariant);
   const [invariants, lemmas] = [whole.invariants.filter(isOpen), whole.lemmas.filter(isOpen)];
   const program = { ...whole, invariants, lemmas };
-  for (const [invariant, found] of await proveByTicks(program, solver, signal)) {
+  for (const [invariant, found] of await proveByTicks(program, solver, signal, runs)) {
     outcomes.set(invariant, { kind: 'proved', by: 'ticks', ...found });
   }
   const claims = program.invariants

@@ -23,7 +23,7 @@ import type { Term } from '../../smt/formula.ts';
 import { encodeClauses, encodeExpression, type Scope } from '../encode/clause.ts';
 import * as smt from '../encode/relational.ts';
 import { sortOf } from '../encode/sorts.ts';
-import { definednessOf } from './definedness.ts';
+import { type CoveredRuns, definednessOf } from './definedness.ts';
 import type { History } from './history.ts';
 
 /**
@@ -54,7 +54,7 @@ export class RoleClauses {
   /** The inbound channels whose messages arrive as they were sent, because no lattice merges them. */
   readonly channels: ReadonlySet<string>;
 
-  constructor(program: Program, role: Role) {
+  constructor(program: Program, role: Role, runs: CoveredRuns) {
     const sent = outboundChannels(program, role.name).map(({ name, columns, to }): Relation => {
       const addressee: Column = { name: 'to', type: { kind: 'id', role: to } };
       const all = [addressee, ...columns];
@@ -62,7 +62,7 @@ export class RoleClauses {
     });
     const scope = { program, role: { ...role, relations: [...role.relations, ...sent] } };
     const encode = (clauses: readonly Clause[]): readonly RoleClause[] =>
-      clauses.flatMap((clause) => encodeExactly(scope, clause));
+      clauses.flatMap((clause) => encodeExactly(scope, clause, runs));
     const byHead = (clauses: readonly Clause[]): ReadonlyMap<string, readonly RoleClause[]> =>
       groupBy(encode(clauses), ({ head }) => head.relation.name);
     this.scope = scope;
@@ -127,10 +127,10 @@ export function encodedRelation({ name, columns }: Relation): smt.Relation {
 }
 
 /** Encodes a clause so that a valuation in which an operation fails derives nothing. */
-function encodeExactly(scope: Scope, clause: Clause): readonly RoleClause[] {
+function encodeExactly(scope: Scope, clause: Clause, runs: CoveredRuns): readonly RoleClause[] {
   const { head, body } = clause;
   const areDefined = (expressions: readonly Expression[]): readonly smt.Condition[] =>
-    definednessOf(scope.program, expressions).map((test) => ({
+    definednessOf(scope.program, expressions, runs).map((test) => ({
       formula: encodeExpression(scope, test, body),
       text: printExpression(test),
     }));

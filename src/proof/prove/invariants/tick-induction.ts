@@ -18,6 +18,7 @@ import type { ObligationResult } from '../../smt/query-file.ts';
 import type { Solver } from '../../smt/solver.ts';
 import { conjoinByName, type NamedFormula } from '../encode/relational.ts';
 import { backgroundAxioms, historyGrowthAxioms, orderByRank } from './axioms.ts';
+import type { CoveredRuns } from './definedness.ts';
 import { type History, historyOf } from './history.ts';
 import {
   countingAxioms,
@@ -64,13 +65,14 @@ export async function proveByTicks(
   program: Program,
   solver: Solver,
   signal?: AbortSignal,
+  runs: CoveredRuns = 'all',
 ): Promise<ReadonlyMap<Invariant, TickProof>> {
   // The processes of a member share one id, so the history cannot record which of them held a fact.
   const isDivided = program.roles.some(
     ({ of, parts, groups }) => of !== null || parts !== null || groups !== undefined,
   );
   if (isDivided) return new Map();
-  const induction = new Induction(program);
+  const induction = new Induction(program, runs);
   const search = new Search(induction, solver, signal);
   await search.run();
   const all = [...program.invariants, ...program.lemmas];
@@ -94,11 +96,11 @@ class Induction {
   readonly #steps: readonly InductionStep[];
   readonly #origins: Origins;
 
-  constructor(program: Program) {
+  constructor(program: Program, runs: CoveredRuns) {
     const history = historyOf(program);
     const roles = program.roles
       .filter(({ external }) => !external)
-      .map((role) => new RoleClauses(program, role));
+      .map((role) => new RoleClauses(program, role, runs));
     const statements: { invariant: Invariant; role: RoleClauses | null; statement: Statement }[] =
       [];
     for (const invariant of [...program.invariants, ...program.lemmas]) {

@@ -69,7 +69,7 @@ export function invariantsReport(
   verbose: boolean,
   stream: Stream,
 ): readonly string[] {
-  const { obligations, verdict } = proofs;
+  const { obligations, verdict, assumptions = [] } = proofs;
   const { columns } = stream;
   const having = (wanted: string): readonly CheckedObligation[] =>
     obligations.filter((each) => each.verdict === wanted);
@@ -84,22 +84,24 @@ export function invariantsReport(
     return `by induction, with Z3${subject}: ${nameList(names, 20)}`;
   });
   return [
-    ...headline(proofs, invariantsSentence(obligations), stream),
+    ...headline(proofs, invariantsSentence(proofs), stream),
     ...(verbose ? [] : limitLines(problems, 30)),
     ...field('Proved', provedTexts, columns),
+    ...field('Assumes', assumptions, columns),
     ...field('Next', verdict === 'unknown' ? [lemmaAdvice] : [], columns),
     ...(verbose ? detailLines(proofs, stream) : []),
   ];
 }
 
-function invariantsSentence(obligations: readonly CheckedObligation[]): string {
+function invariantsSentence({ obligations, assumptions = [] }: Proofs): string {
   if (obligations.length === 0) return 'The program declares no invariants.';
   const total = counted(obligations.length, 'declared invariant');
   const refuted = countVerdict(obligations, 'refuted');
   if (refuted > 0) return `${refuted} of ${total} ${be(refuted)} violated in a run.`;
   const proved = countVerdict(obligations, 'proved');
+  const runs = assumptions.length === 0 ? 'every run' : 'every run without overflow';
   const rest = proved === obligations.length ? '' : ', and none is refuted';
-  return `${proved} of ${total} ${be(obligations.length === 1 ? 1 : proved)} proved for every run${rest}.`;
+  return `${proved} of ${total} ${be(obligations.length === 1 ? 1 : proved)} proved for ${runs}${rest}.`;
 }
 
 const lemmaAdvice =
