@@ -90,6 +90,13 @@ export function openApiDocument(service: Service): Schema {
   };
 }
 
+const preferHeader = {
+  name: 'Prefer',
+  in: 'header',
+  description: 'Keeps the connection open. A later request on it may then overtake this one.',
+  schema: { const: 'respond-async' },
+};
+
 function operationOf(service: Service, request: RequestChannel): Schema {
   const { name, receivers, retryMs, session } = request;
   const statuses = Object.keys(errorMeanings).filter(
@@ -122,7 +129,10 @@ function operationOf(service: Service, request: RequestChannel): Schema {
       retryMs === null
         ? 'The gateway sends the request once.'
         : `The gateway sends the request again, with the same id, every ${retryMs} ms.`,
-    parameters: receivers.length > 1 ? [member] : [],
+    parameters: [
+      ...(receivers.length > 1 ? [member] : []),
+      ...(outputs.length === 0 ? [preferHeader] : []),
+    ],
     requestBody: { required: true, content: json(schemaOf(inputShape(request))) },
     responses: {
       ...success,
