@@ -25,7 +25,7 @@ export type MachineResult =
       /** The first few faults that the tick skipped. */
       readonly skipped: readonly RuntimeFault[];
       /** Null unless the input was rejected after a look ahead. */
-      readonly rejection: Rejection | null;
+      readonly rejection: RejectedInput | null;
     }
   /** The machine keeps the state of its last successful tick. */
   | { readonly kind: 'fault'; readonly fault: RuntimeFault };
@@ -45,7 +45,7 @@ const unknown = -2;
 const lookAheadTicksMax = 1024;
 
 /** The fact that makes a role reject its input, with its relation and the cause. */
-export interface Rejection {
+export interface RejectedInput {
   readonly slot: number;
   readonly fact: Fact;
   readonly fault: RuntimeFault;
@@ -75,7 +75,7 @@ export class Machine {
   /** The copy that looks ahead. If it is in step, it has the state in which this machine settles. */
   #copy: Machine | null = null;
   #isCopyInStep = false;
-  #rejection: Rejection | null = null;
+  #rejection: RejectedInput | null = null;
 
   constructor(code: NodeCode, me: number) {
     this.code = code;
@@ -115,7 +115,7 @@ export class Machine {
    * Runs the inputs on a copy, and returns a rejection if they fault. A deployed replica restarts
    * instead (ADR 32), but a simulation cannot take back the ticks that it has shown.
    */
-  #lookAhead(inbox: readonly NodeInput[]): Rejection | null {
+  #lookAhead(inbox: readonly NodeInput[]): RejectedInput | null {
     const { gate } = this.code;
     if (gate === null || inbox.length === 0) return null;
     this.#copy ??= new Machine(this.code, this.me);
@@ -128,8 +128,10 @@ export class Machine {
     }
     this.#isCopyInStep = result.kind === 'ticked' && copy.settled;
     if (result.kind === 'ticked' || result.fault.kind === 'tick-diverges') return null;
-    const [fact] = gate.next === null ? [[]] : at(this.save().carried, gate.next).values();
-    return fact === undefined ? null : { slot: gate.rejected, fact, fault: result.fault };
+    const rejected = { slot: gate.rejected, fault: result.fault };
+    if (gate.next === null) return { ...rejected, fact: [] };
+    const [nextCommand] = at(this.save().carried, gate.next).values();
+    return nextCommand === undefined ? null : { ...rejected, fact: nextCommand };
   }
 
   #tick(inbox: readonly NodeInput[]): MachineResult {

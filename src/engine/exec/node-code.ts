@@ -1,6 +1,6 @@
 /** The compiled form of a role (compile.ts), which all of its members and partitions share. */
 
-import type { Gate } from '../../language/ir/rejection.ts';
+import type { HostGate } from '../../language/ir/rejection.ts';
 import type { Kernel } from './codegen/kernel.ts';
 import type { Meter } from './codegen/runtime/meter.ts';
 import type { FactSet, Merging } from './fact-set.ts';
@@ -76,7 +76,7 @@ export interface NodeCode {
   /** Null unless `limits.onFault` is `reject`. */
   readonly rejection: RejectionCode | null;
   /** Null unless `limits.onFault` is `look-ahead`. */
-  readonly gate: Gate<number> | null;
+  readonly gate: HostGate<number> | null;
   /** Creates the kernel of one member. */
   readonly kernel: (me: number, meter: Meter, onFault: FaultHandler) => Kernel;
   /** The generated JavaScript. */

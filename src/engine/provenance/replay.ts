@@ -10,7 +10,7 @@ import { channelNamed, roleNamed, shownColumns } from '../../language/ir/schema.
 import { compileRole } from '../exec/compile.ts';
 import { type ExternalFunctions, functionTable } from '../exec/functions.ts';
 import { type Layout, layoutOf, slotOfLiteral } from '../exec/layout.ts';
-import { Machine, type Rejection } from '../exec/machine.ts';
+import { Machine, type RejectedInput } from '../exec/machine.ts';
 import { restart } from '../exec/node.ts';
 import { type NodeCode, simulatedLimits } from '../exec/node-code.ts';
 import type { Topology, TopologyNode } from '../exec/topology.ts';
@@ -88,7 +88,7 @@ export class ReplayedNode {
   /** For the first tick after each start: the tick whose flush is on disk, or null if none is. */
   readonly starts: Map<number, number | null> = new Map([[0, null]]);
   /** By tick: the commands that the host has rejected. */
-  readonly rejections: Map<number, Rejection> = new Map();
+  readonly rejections: Map<number, RejectedInput> = new Map();
 
   constructor(
     node: Pick<ReplayedNode, 'name' | 'member' | 'program' | 'role' | 'unifier'>,

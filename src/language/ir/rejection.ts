@@ -36,13 +36,13 @@ function isNamed(name: string, hint: string): boolean {
 export const specificationGateName = 'specification_rejects';
 
 /** A role rejects its input if `rejected` gets the fact of `next`, or `()` if there is no `next`. */
-export interface Gate<Relation> {
+export interface HostGate<Relation> {
   readonly rejected: Relation;
   readonly next: Relation | null;
 }
 
 /** Returns the gate of a replica or of its specification, or null if the role has none. */
-export function gateOf(program: Program, role: Role): Gate<string> | null {
+export function gateOf(program: Program, role: Role): HostGate<string> | null {
   if (!program.groups?.includes(role.name)) return rejectionPortsOf(role);
   const gate = role.relations.findLast(({ name }) => isNamed(name, specificationGateName));
   return gate === undefined ? null : { rejected: gate.name, next: null };

@@ -92,7 +92,7 @@ function defaultsOf(arg: Exclude<HeadArgument, { kind: 'plain' }>): readonly Exp
 /** A digit is below 2^27 in magnitude, so a group may have 2^26 values. The join limit is lower. */
 const base = 2 ** 26;
 
-function isSum(arg: HeadArgument): arg is Aggregate & { aggregate: 'sum' } {
+export function isSum(arg: HeadArgument): arg is Aggregate & { aggregate: 'sum' } {
   return arg.kind === 'aggregate' && arg.aggregate === 'sum';
 }
 

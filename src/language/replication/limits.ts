@@ -14,6 +14,7 @@ import { boundBy, expressionsOf } from '../ir/pattern.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { specificationGateName } from '../ir/rejection.ts';
 import type { Lattice } from '../ir/type.ts';
+import { isSum } from './aggregates.ts';
 import type { Expansion } from './expansion.ts';
 import { keyIn } from './rows.ts';
 import { isFrame, rowOf } from './state.ts';
@@ -101,8 +102,7 @@ export function addRejection(
 export function addSpecificationGate(expansion: Expansion, role: Role, error: string): void {
   const { program } = expansion;
   const canFault = (clause: Clause): boolean =>
-    partialIn(program, clause).length > 0 ||
-    clause.head.args.some((arg) => arg.kind === 'aggregate' && arg.aggregate === 'sum');
+    partialIn(program, clause).length > 0 || clause.head.args.some(isSum);
   if (!role.clauses.some(canFault) && !canFaultInHost(program, role)) return;
   const relation = addRejection(expansion, role.name, error, specificationGateName);
   // Only a relation with an initial fact takes facts from the host. The first tick has no input.

@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { defaultSimulationOptions, simulate } from '../../../src/engine/sim/simulate.ts';
 import { defaultVerifyOptions, verify } from '../../../src/engine/verify/verify.ts';
-import { type Checked, loadProgram } from '../../../src/language/syntax/load.ts';
-import { readImport } from '../../support/protocols.ts';
+import type { Checked } from '../../../src/language/syntax/load.ts';
+import { checkedOf, readImport } from '../../support/protocols.ts';
 import { withTemplateChange } from '../../support/services.ts';
 import { soak } from '../../support/tiers.ts';
 import { valueIn, watch } from '../provenance/support.ts';
@@ -27,9 +27,7 @@ function counter(clauses: string, read = readImport): Checked {
       issue add(me, id, below(3)) to counter until before(id, _)
       retry 300
     }`;
-  const loaded = loadProgram({ name: 'counter.ir', text }, { readImport: read });
-  if (loaded.kind === 'ok') return loaded.value;
-  throw new Error(loaded.error.map(({ message }) => message).join('\n'));
+  return checkedOf({ name: 'counter.ir', text }, { readImport: read });
 }
 
 const later = 'soon(k) :+ add(_, _, k)  later(k) :+ soon(k)';

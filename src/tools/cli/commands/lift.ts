@@ -4,7 +4,6 @@ import { parse } from 'node:path';
 import { counted } from '../../../base/counted.ts';
 import { jsonText } from '../../../base/json-document.ts';
 import { type LiftOptions, lift, type Outcome } from '../../../frontends/lift/lift.ts';
-
 import { withSolver } from '../../api/with-solver.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
