@@ -65,6 +65,8 @@ export interface VerificationResult {
   readonly invariants: readonly InvariantOutcome[];
   /** The same for eventual properties. Absent if there are none. */
   readonly eventually?: readonly EventualOutcome[];
+  /** The `now` invariants that the plan lacks, which were not checked. Absent if there are none. */
+  readonly notInPlan?: readonly string[];
   readonly counterexample: Counterexample | null;
 }
 
@@ -102,10 +104,10 @@ export function verify(
   const shown = finding === null ? null : randomCounterexample(subject, finding);
   const random = options.seeds + options.comparedSeeds === 0 ? null : { report, shown };
   if (options.scope === null || shown?.kind === 'violated') {
-    return combineResults(original, null, random);
+    return combineResults(subject, null, random);
   }
   const exhaustive = modelCheck(original, plan, { scope: options.scope, functions, commandSets });
-  return combineResults(original, blameModelCheck(subject, commandSets, exhaustive), random);
+  return combineResults(subject, blameModelCheck(subject, commandSets, exhaustive), random);
 }
 
 /** The report of random testing, with its counterexample if it found one. */
@@ -119,7 +121,7 @@ export interface RandomConclusion {
  * run.
  */
 export function combineResults(
-  original: Program,
+  { original, plan }: Readonly<Record<'original' | 'plan', Program>>,
   modelChecked: ModelCheckResult | null,
   random: RandomConclusion | null,
 ): VerificationResult {
@@ -137,6 +139,9 @@ export function combineResults(
     ...(exhaustive?.report.eventual?.outcomes ?? []),
     ...(random?.report.eventually ?? []),
   ]);
+  const kept = new Set(plan.invariants.map(({ name }) => name));
+  const declared = (original.written ?? original).invariants.filter(({ scope }) => scope === 'now');
+  const notInPlan = declared.map(({ name }) => name).filter((name) => !kept.has(name));
   return {
     schema: VERDICT_SCHEMA,
     verdict: counterexample?.kind ?? cleanVerdict(exhaustive, random?.report ?? null, eventually),
@@ -146,6 +151,7 @@ export function combineResults(
     random: random?.report ?? null,
     invariants: invariantsOf(exhaustive?.report.invariants ?? [], random?.report ?? null),
     ...(eventually.length > 0 && { eventually }),
+    ...(notInPlan.length > 0 && { notInPlan }),
     counterexample,
   };
 }

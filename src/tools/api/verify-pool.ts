@@ -190,10 +190,10 @@ class WorkerPool {
   }
 
   #result(shown: Counterexample | null): VerificationResult {
-    const { original, options } = this.#request;
+    const { options } = this.#request;
     const hasRuns = options.seeds + options.comparedSeeds > 0;
     const random = hasRuns ? { report: this.#merged().report, shown } : null;
-    return combineResults(original, this.#search, random);
+    return combineResults(this.#request, this.#search, random);
   }
 
   #report(): void {

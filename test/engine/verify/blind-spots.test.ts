@@ -182,7 +182,8 @@ describe('the culprit', () => {
 });
 
 test('the verdict is unknown if nothing was checked', () => {
-  const result = combineResults(load(echo('x')), null, null);
+  const program = load(echo('x'));
+  const result = combineResults({ original: program, plan: program }, null, null);
   expect(result).toMatchObject({ verdict: 'unknown', notCovered: ['ask'] });
   expect(result).not.toHaveProperty('culprit');
 });
@@ -264,4 +265,11 @@ workload { issue put(me, 0) to server until told(1000000) }
 `;
   const options = { ...oneRound, comparedCommands: 2 };
   expect(check(counting, counting, options).counterexample).toBeNull();
+});
+
+test('the result names an invariant that the plan has dropped', () => {
+  const original = `${echo('x')} invariant alone now: ask(c, id, x), ask(c, id, y) => x == y`;
+  const nothing = { ...oneRound, comparedSeeds: 0 };
+  expect(check(original, echo('x'), nothing).notInPlan).toEqual(['alone']);
+  expect(check(original, original, nothing).notInPlan).toBeUndefined();
 });

@@ -52,7 +52,7 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
   const stream = reportStream(output);
   const { columns } = stream;
   const { exhaustive, random, invariants, counterexample, verdict, notCovered } = result;
-  const { eventually = [] } = result;
+  const { eventually = [], notInPlan = [] } = result;
   const { verbose } = view;
   const summary = [...verdictLines(...conclusion(result, view), stream)];
   const add = (label: string, ...texts: readonly string[]): void => {
@@ -76,6 +76,10 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
     add('Not covered', `no command was sent on ${nameList(notCovered, namesMax(notCovered))}`);
   }
   add('Invariants', ...invariantTexts(invariants, namesMax(invariants)));
+  if (notInPlan.length > 0) {
+    const names = nameList(notInPlan, namesMax(notInPlan));
+    add('Not checked', `${names}: no single process of the plan has all the facts`);
+  }
   add('Eventually', ...eventualTexts(eventually, namesMax(eventually)));
   add('Log', ...(view.logs ?? []).map(logText));
   if (counterexample?.hint !== undefined) add('Hint', counterexample.hint);
