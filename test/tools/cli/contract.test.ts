@@ -95,8 +95,8 @@ test.each([
   ['s + 1', true],
   ['6 / s', false],
 ])('the proof of a log assumes only that sums do not overflow: %s', soak, async (value, holds) => {
-  const text = solo('o', 'invariant follows now: missing(s) => after(s, _)');
-  const clause = `after(s, ${value}) :- missing(s)`;
+  const text = solo('o', 'invariant follows now: missing(s) => successor(s, _)');
+  const clause = `successor(s, ${value}) :- missing(s)`;
   writeFileSync('after.ir', text.replace('persist entry', `persist entry  ${clause}`));
   const { out } = await runProcess(['prove', 'after.ir', '--invariants']);
   const fields = out.split(/^ {2}(?=\S)/m);
