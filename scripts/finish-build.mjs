@@ -21,6 +21,7 @@ const options = {
     'src/index.ts',
     'src/service/client/index.ts',
     'src/egraph/index.ts',
+    'src/frontends/class/guest/api.ts',
     'src/tools/cli/main.ts',
     // Child processes have their own entry points, so that they load only what they need.
     'src/tools/api/verify-worker.ts',
@@ -61,7 +62,7 @@ await build({
   entryPoints: ['src/tools/cli/main.ts', 'src/service/measure/load-process.ts'],
   outdir: image,
   packages: 'bundle',
-  external: ['z3-solver', '@hpcc-js/wasm-graphviz', 'vscode-languageserver', 'typescript'],
+  external: ['z3-solver', '@hpcc-js/wasm-graphviz', 'vscode-languageserver', 'typescript', 'esbuild'],
   // CommonJS packages call `require` for the modules of Node.js.
   banner: {
     js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);",
@@ -75,7 +76,8 @@ await rm('dist/src/service/dfir/crates', { recursive: true, force: true });
 const copied = [
   { folder: 'src', extensions: ['.mjs'] },
   { folder: 'src/service/dfir/crates', extensions: ['.rs', 'Cargo.toml', 'Cargo.lock'] },
-  { folder: 'protocols', extensions: ['.ir'] },
+  { folder: 'src/frontends/class/guest', extensions: ['.ts'] },
+  { folder: 'protocols', extensions: ['.ir', '.ts'] },
   { folder: 'cost-models/calibration/node', extensions: ['.ir'] },
 ];
 for (const { folder, extensions } of copied.filter((entry) => existsSync(entry.folder))) {

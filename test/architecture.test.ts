@@ -17,7 +17,8 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
   'pure-rand': ['src/base/prng.ts'],
   'hdr-histogram-js': ['src/service/measure/'],
   '@observablehq/plot': ['src/tools/cli/', 'src/tools/explorer/'],
-  typescript: ['src/frontends/lift/class/'],
+  typescript: ['src/frontends/class/', 'src/frontends/lift/class/'],
+  esbuild: ['src/frontends/class/bundle.ts'],
   linkedom: ['src/tools/cli/'],
   'vscode-languageserver': ['src/tools/lsp/server.ts'],
   'node:child_process': [
@@ -48,7 +49,11 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/service/wire/identity.ts',
   ],
   'node:fs/promises': ['src/tools/cli/', 'src/proof/smt/z3-worker.mjs'],
-  'node:vm': ['src/frontends/lift/class/real.ts'],
+  'node:vm': [
+    'src/engine/exec/embedded-function.ts',
+    'src/frontends/class/compile.ts',
+    'src/frontends/lift/class/real.ts',
+  ],
   'node:tls': ['src/service/wire/sockets.ts', 'src/tools/cli/'],
   '@peculiar/x509': ['src/service/runtime/authority.ts'],
   'node:net': ['src/service/wire/sockets.ts'],
@@ -72,7 +77,15 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
   { use: 'Math.random', allowed: [] },
   { use: '.localeCompare', allowed: [] },
   { use: 'Date.now', allowed: ['src/tools/cli/', 'src/service/client/connect.ts', 'bench/'] },
-  { use: 'new Date', allowed: ['src/tools/cli/', 'src/service/runtime/authority.ts', 'bench/'] },
+  {
+    use: 'new Date',
+    allowed: [
+      'src/tools/cli/',
+      'src/service/runtime/authority.ts',
+      'src/frontends/class/guest/',
+      'bench/',
+    ],
+  },
   { use: 'performance.now', allowed: ['src/tools/cli/', 'bench/', ...runtimeEdge] },
   {
     use: 'setTimeout',

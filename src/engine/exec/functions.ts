@@ -2,6 +2,7 @@
  * Resolves the calls in expressions to built-in, declared or external functions, and validates the
  * values that external functions return.
  */
+
 import { defined } from '../../base/assert.ts';
 import { isWellFormed } from '../../base/unicode.ts';
 import type { FunctionDeclaration, Program } from '../../language/ir/program.ts';
@@ -18,6 +19,7 @@ import {
   frameOf,
 } from './closures/expression.ts';
 import { variableTable } from './closures/join.ts';
+import { embeddedFunction } from './embedded-function.ts';
 import { EvaluationAbort } from './fault.ts';
 import { opaqueDepthMax } from './message-limits.ts';
 import { isTuple, makeMap, makeSet, printValue, type Value } from './value.ts';
@@ -44,8 +46,7 @@ export function functionTable(
     }
     const { body } = declaration;
     if (body === null) {
-      const implementation = Object.hasOwn(external, name) ? external[name] : undefined;
-      return externalFunction(declaration, implementation, program);
+      return externalFunction(declaration, implementationOf(declaration, external), program);
     }
     const table = variableTable();
     for (const parameter of declaration.parameters) table.at(parameter.name);
@@ -64,6 +65,15 @@ export function functionTable(
     return resolved;
   };
   return lookUp;
+}
+
+/** Returns the given implementation of an `extern` function, or else the one that it embeds. */
+export function implementationOf(
+  { name, code }: FunctionDeclaration,
+  external: ExternalFunctions,
+): ExternalFunctions[string] | undefined {
+  if (Object.hasOwn(external, name)) return external[name];
+  return code === undefined ? undefined : embeddedFunction(code);
 }
 
 /** Builds the scope for compiling an expression of the program. */
@@ -150,7 +160,8 @@ export function asValue(data: unknown): Value | null {
 }
 
 function allValues(data: readonly unknown[]): readonly Value[] | null {
-  const values = data.map(asValue);
+  // The copy belongs to our context, even if an embedded function made the array.
+  const values = [...data].map(asValue);
   return values.every((value) => value !== null) ? values : null;
 }
 

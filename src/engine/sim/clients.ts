@@ -105,6 +105,7 @@ export class Clients {
       client,
       id: this.#issued,
       prng: this.#prng,
+      nowMs: () => now / 1000,
       members: (role) => memberCount(this.#program, role, this.#options.clients),
     });
     if (command === null) return null;

@@ -13,7 +13,7 @@ import { roleNamed } from '../../language/ir/schema.ts';
 import { groupsOf, staysInGroup } from '../../language/ir/size.ts';
 import type { Column } from '../../language/ir/type.ts';
 import type { BrokenDependencyText } from '../../language/plan/document.ts';
-import { asValue, type ExternalFunctions } from '../exec/functions.ts';
+import { asValue, type ExternalFunctions, implementationOf } from '../exec/functions.ts';
 import type { Machine } from '../exec/machine.ts';
 import type { NodeCode } from '../exec/node-code.ts';
 import { compareFacts, equalValues, type Fact, keyOfFact, type Value } from '../exec/value.ts';
@@ -98,7 +98,7 @@ export class DependencyMonitor {
   watching(functions: ExternalFunctions): ExternalFunctions {
     const watched = this.#program.functions.flatMap((declared) => {
       const { name, parameters, result: type, body } = declared;
-      const call = functions[name];
+      const call = implementationOf(declared, functions);
       if (body !== null || call === undefined) return [];
       const isPure = { from: parameters.map((each) => each.name), to: ['result'] };
       const columns = [...parameters, { name: 'result', type }];

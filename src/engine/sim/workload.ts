@@ -40,6 +40,8 @@ export interface DrawContext {
   readonly client: number;
   readonly id: number;
   readonly prng: Prng;
+  /** Returns the time in milliseconds. A run without time uses 0. */
+  readonly nowMs?: () => number;
   /** Returns the number of members of a role. */
   readonly members: (role: string) => number;
 }
@@ -187,10 +189,14 @@ function evaluateArgument(
     case 'me':
       return draw.client;
     case 'variable':
+      if (arg.name === 'now') return Math.floor(draw.nowMs?.() ?? 0);
       return arg.name === 'key' ? valueOfType(key, type, 'k') : valueOfType(draw.id, type, '');
     case 'call': {
       if (arg.function === LIST && type?.kind === 'list') {
         return arg.args.map((item) => evaluateArgument(program, item, type.item, draw, key));
+      }
+      if (arg.function === 'oneOf') {
+        return evaluateArgument(program, draw.prng.pick(arg.args), type, draw, key);
       }
       const bound = arg.args[0] === undefined ? 1 : Math.max(constantIn(program, arg.args[0]), 1);
       if (arg.function === 'below') return valueOfType(draw.prng.below(bound), type, 'n');

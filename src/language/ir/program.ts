@@ -181,6 +181,8 @@ export interface FunctionDeclaration {
   readonly body: Expression | null;
   /** `extern cost N`: the processor time of one call, in microseconds. Only predictions use it. */
   readonly cost?: number;
+  /** `extern javascript ".."`: an expression that evaluates to the implementation (ADR 59). */
+  readonly code?: string;
   /**
    * Dependencies over the parameter names and `result`. `result -> x` declares injectivity in `x`.
    */

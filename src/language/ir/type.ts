@@ -3,6 +3,8 @@
  * The runtime representation of values is defined in `exec/value.ts`.
  */
 
+import type { Method } from './method.ts';
+
 export type Type =
   | { readonly kind: 'int' }
   | { readonly kind: 'bool' }
@@ -61,6 +63,8 @@ export interface SourceTypes {
   readonly enums: ReadonlyMap<string, readonly string[]>;
   /** The element type of each declared lattice. */
   readonly lattices: ReadonlyMap<string, Type>;
+  /** The channels that are declared with `method`. */
+  readonly methods: ReadonlyMap<string, Method>;
 }
 
 export const INT: Type = { kind: 'int' };

@@ -9,6 +9,7 @@ import type { Diagnostic } from '../../base/diagnostic.ts';
 import type { Span } from '../../base/source.ts';
 import type { Atom, ClauseKind, Head, Literal } from '../ir/clause.ts';
 import type { Expression } from '../ir/expression.ts';
+import type { Method } from '../ir/method.ts';
 import type { Counted } from '../ir/program.ts';
 import type { Comment } from './parse/lexer.ts';
 
@@ -81,6 +82,8 @@ export interface FunctionItem {
   readonly body: Expression | null;
   /** Microseconds per call, or null if no `cost` is given. */
   readonly cost: number | null;
+  /** The string after `javascript`, if any. */
+  readonly code: string | null;
   readonly dependencies: readonly SurfaceDependency[];
   readonly span: Span;
 }
@@ -143,6 +146,7 @@ export interface ChannelItem {
   readonly dependencies: readonly SurfaceDependency[];
   /** The expressions of `by (..)`, or empty if there is none. */
   readonly route: readonly Expression[];
+  readonly method?: Method;
   readonly span: Span;
 }
 

@@ -132,20 +132,21 @@ function itemPieces(item: PlainItem): Pieces {
     .with({ kind: 'parameter' }, ({ name, definition }) => parameterPieces(name.text, definition))
     .with({ kind: 'import' }, ({ path }) => [`import ${JSON.stringify(path.text)}`])
     .with({ kind: 'replicate' }, (each) => [replicateText(each)])
-    .with({ kind: 'function' }, ({ name, parameters, result, body, cost, dependencies }) =>
+    .with({ kind: 'function' }, ({ name, parameters, result, body, cost, code, dependencies }) =>
       functionPieces({
         name: name.text,
         parameters: parameters.map(columnText),
         result: typeText(result),
         body,
         cost,
+        code,
         dependencies: dependencies.map(dependencyText),
       }),
     )
     .with({ kind: 'lattice' }, ({ name, parameters, merge }) =>
       latticePieces(name.text, parameters.map(columnText), merge),
     )
-    .with({ kind: 'channel' }, ({ name, columns, from, to, flags, dependencies, route }) =>
+    .with({ kind: 'channel' }, ({ name, columns, from, to, flags, dependencies, route, method }) =>
       channelPieces({
         name: name.text,
         columns: columns.map(columnText),
@@ -154,6 +155,7 @@ function itemPieces(item: PlainItem): Pieces {
         flags: flags.map((flag) => flag.name),
         dependencies: dependencies.map(dependencyText),
         route,
+        method,
       }),
     )
     .with({ kind: 'invariant' }, { kind: 'lemma' }, ({ kind, name, ...implication }) =>

@@ -56,6 +56,9 @@ export function checkUnit(
     channels: new Map(written.channels.map(({ name, columns }) => [name, columns])),
     records: lowering.types.records,
     enums: enumsOf(scope),
+    methods: new Map(
+      [...scope.channels].flatMap(([name, { method }]) => (method ? [[name, method]] : [])),
+    ),
     lattices: new Map(written.lattices.map(({ name, element }) => [name, element])),
   };
   const known = {

@@ -108,9 +108,8 @@ function compileMerge(
   const name = 'the merge';
   const columns = parameters.map((each) => ({ name: each, type: element }));
   const declared = { name, parameters: columns, result: element, body: merge, dependencies: [] };
-  const apply = functionTable(
-    { ...program, functions: [...program.functions, declared] },
-    external,
-  )(name);
+  // An editor checks each file that it opens, which must not run the file's JavaScript.
+  const functions = program.functions.map(({ code: _, ...rest }) => rest);
+  const apply = functionTable({ ...program, functions: [...functions, declared] }, external)(name);
   return (a, b) => apply([a, b]);
 }

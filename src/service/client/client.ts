@@ -1,4 +1,5 @@
 /** The client of a service: one method that sends a request and resolves with its reply. */
+
 import { sum } from '../../base/collections.ts';
 import { Prng } from '../../base/prng.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
@@ -8,7 +9,8 @@ import type { Address, Clock, Dial } from '../wire/stream.ts';
 import { Caller } from './caller.ts';
 import { codecOf, Endpoint } from './endpoint.ts';
 import { ClientError, type ClientErrorCode } from './errors.ts';
-import type { Operations, RequestChannel, Service } from './service.ts';
+import { requestOfCall, resultOfReply } from './method-calls.ts';
+import { type Operations, publicName, type RequestChannel, type Service } from './service.ts';
 import { dataOf, exampleOf, inputShape, quoted } from './shape.ts';
 
 /** The settings that have defaults. */
@@ -32,6 +34,8 @@ export interface ClientEnvironment {
   readonly addressOf: (node: string) => Address | null;
   readonly dial: Dial;
   readonly clock: Clock;
+  /** Returns the whole milliseconds since 1970, which a method of a class takes for the time. */
+  readonly wallMs: () => number;
   readonly defer: (call: () => void) => void;
   /** For requests without a session: returns an id above all that these clients have ever used. */
   readonly nextId: () => number;
@@ -68,6 +72,7 @@ const timerMaxMs = 2 ** 31 - 1;
 export class Client<Typed extends Operations = Operations> {
   readonly service: Service<Typed>;
   readonly #clock: Clock;
+  readonly #wallMs: () => number;
   readonly #timeoutMs: number;
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #callers = new Map<string, Caller>();
@@ -79,6 +84,7 @@ export class Client<Typed extends Operations = Operations> {
     const { functions = {}, onMessage, onConnection } = settings;
     this.service = service;
     this.#clock = clock;
+    this.#wallMs = environment.wallMs;
     this.#timeoutMs = settings.timeoutMs ?? defaults.timeoutMs;
     const preferences = new Map<string, { member: number }>();
     const endpointOf = (channel: RequestChannel): Endpoint => {
@@ -88,7 +94,9 @@ export class Client<Typed extends Operations = Operations> {
       preferences.set(receivers, preferred);
       return new Endpoint(service, channel, { functions, preferred });
     };
-    for (const channel of service.requests) this.#endpoints.set(channel.name, endpointOf(channel));
+    for (const channel of service.requests) {
+      this.#endpoints.set(publicName(channel), endpointOf(channel));
+    }
     const sessions = (service.sessions ?? []).map((each) => ({
       ...each,
       open: endpointOf(each.open),
@@ -132,7 +140,8 @@ export class Client<Typed extends Operations = Operations> {
   /**
    * Sends a request, and resolves with the columns of its reply. Neither includes the client id or
    * the request id. On a one-way channel, it resolves with `undefined` once the request is handed to
-   * a connection. Rejects with `ClientError`.
+   * a connection. A method of a class takes its key and arguments, and gives `{ result }`.
+   * Rejects with `ClientError`.
    */
   call<Channel extends keyof Typed & string>(
     channel: Channel,
@@ -140,7 +149,10 @@ export class Client<Typed extends Operations = Operations> {
     options: CallOptions = {},
   ): Promise<Typed[Channel]['output']> {
     try {
-      return this.#call(channel, input, options);
+      const method = this.#endpoints.get(channel)?.channel.method;
+      if (method === undefined) return this.#call(channel, input, options);
+      const request = requestOfCall(method, input, this.#wallMs());
+      return this.#call(channel, request, options).then(resultOfReply);
     } catch (thrown) {
       return Promise.reject(thrown);
     }
@@ -169,7 +181,7 @@ export class Client<Typed extends Operations = Operations> {
       if (request === undefined) return [];
       return Array.from({ length }, async (_, at) => {
         const input = exampleOf(inputShape(request), at + 1, `${at}`);
-        return this.#call(request.name, input, { isProbe: true });
+        return this.#call(publicName(request), input, { isProbe: true });
       });
     });
     // The other two errors concern the probe itself, and say nothing about the service.

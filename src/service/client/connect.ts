@@ -69,6 +69,7 @@ export function createClient<Typed extends Operations>(
     addressOf: (node: string) => peers.get(node)?.address ?? null,
     dial,
     clock: systemClock,
+    wallMs: Date.now,
     defer: setImmediate,
     nextId: options.nextId ?? idsFromClock(Date.now),
     token: randomUUID(),

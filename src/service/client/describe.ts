@@ -60,7 +60,8 @@ export function describeService(program: Program, source?: SourceTypes): Service
   const isOwn = (channel: Channel): boolean => !ofSessions.includes(channel);
   const retryMs = program.workload?.retryMs ?? sessionRetryMs;
   const requests = inputs.filter(isOwn).map((channel): RequestChannel => {
-    const request = describe(channel, outputs.filter(isOwn));
+    const method = source?.methods.get(channel.name);
+    const request = { ...describe(channel, outputs.filter(isOwn)), ...(method && { method }) };
     const session = sessions.findIndex(({ error }) => mayReject(program, request, error));
     return session === -1 ? request : { ...request, retryMs, session };
   });

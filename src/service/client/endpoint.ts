@@ -15,6 +15,7 @@ import {
   type Condition,
   declarationsOf,
   type Path,
+  publicName,
   type RequestChannel,
   type Service,
   type ServiceChannel,
@@ -72,7 +73,7 @@ export class Endpoint {
   /** Checks the input of a call. Throws `ClientError`. */
   prepare(input: unknown): Prepared {
     if (this.#ambiguity !== null) throw new ClientError('ambiguous', this.#ambiguity);
-    const { name } = this.channel;
+    const name = publicName(this.channel);
     const fact = factOf(this.#input, input, name);
     this.codec.codec.encode(fact, this.#scratch);
     const bytes = TAG_BYTES + this.#scratch.at;

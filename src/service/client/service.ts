@@ -2,7 +2,9 @@
  * The service description: everything that a client must know about a program or a plan, as plain
  * JSON. `describe.ts` derives it, and docs/clients.md#the-wire-format explains its fields.
  */
+
 import type { Expression } from '../../language/ir/expression.ts';
+import type { Method } from '../../language/ir/method.ts';
 import type { Program } from '../../language/ir/program.ts';
 
 export const SERVICE_SCHEMA = 'compart/service@1';
@@ -58,6 +60,13 @@ export interface RequestChannel extends ServiceChannel {
   readonly until: readonly Completion[];
   /** Present for a `once` request: the position of its session in `Service.sessions`. */
   readonly session?: number;
+  /** Present if the request calls a method of a class. Applications then see this, not the columns. */
+  readonly method?: Method;
+}
+
+/** Returns the name by which applications call a request. */
+export function publicName({ name, method }: RequestChannel): string {
+  return method?.name ?? name;
 }
 
 /** The channels with which a client gets request ids, and learns that a request was rejected. */

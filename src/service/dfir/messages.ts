@@ -9,6 +9,7 @@ type DfirMessages = {
   readonly CF0072: { readonly names: readonly string[]; readonly file: string | null };
   readonly CF0073: { readonly file: string; readonly output: readonly string[] };
   readonly CF0074: { readonly folder: string; readonly problem: string };
+  readonly CF0075: Record<string, never>;
 };
 
 export const dfirMessages: Messages<DfirMessages> = defineMessages<DfirMessages>()({
@@ -50,6 +51,12 @@ export const dfirMessages: Messages<DfirMessages> = defineMessages<DfirMessages>
     render: ({ folder, problem }) => ({
       message: `cannot write the build cache ${folder}: ${problem}`,
       help: ['set COMPART_CACHE to a folder that you can write'],
+    }),
+  },
+  CF0075: {
+    title: 'a class on the DFIR engine',
+    render: () => ({
+      message: 'the engine `dfir` cannot run the JavaScript of a class, so use `--engine node`',
     }),
   },
 });

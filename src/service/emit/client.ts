@@ -1,5 +1,7 @@
 /** Writes the TypeScript module with which `compart/client` calls a program. */
-import type { RequestChannel, Service } from '../client/service.ts';
+import type { JsonSchema } from '../../language/ir/method.ts';
+import { inputSchema, outputSchema } from '../client/method-calls.ts';
+import { publicName, type RequestChannel, type Service } from '../client/service.ts';
 import { inputShape, isVisible, outputShapes, REPLY_FIELD, type Shape } from '../client/shape.ts';
 
 export function printClient(service: Service): string {
@@ -8,11 +10,14 @@ export function printClient(service: Service): string {
     const types = outputs.map(([channel, shape]) =>
       typeOf(shape, outputs.length === 1 ? [] : [`readonly ${REPLY_FIELD}: '${channel}'`]),
     );
+    const { method } = request;
+    const input = method ? jsonTypeOf(inputSchema(method)) : typeOf(inputShape(request));
+    const output = method ? jsonTypeOf(outputSchema(method)) : types.join(' | ');
     return [
       `  /** ${summaryOf(request)} */`,
-      `  readonly ${request.name}: {`,
-      `    readonly input: ${typeOf(inputShape(request))};`,
-      `    readonly output: ${types.join(' | ') || 'undefined'};`,
+      `  readonly ${publicName(request)}: {`,
+      `    readonly input: ${input};`,
+      `    readonly output: ${output || 'undefined'};`,
       '  };',
     ];
   });
@@ -42,7 +47,7 @@ export function printService(service: Service): string {
       return `[\n${items.join(',\n')}\n${indent}]`;
     }
     const fields = Object.entries(value).map(
-      ([key, part]) => `${inner}"${key}": ${print(part, inner)}`,
+      ([key, part]) => `${inner}${JSON.stringify(key)}: ${print(part, inner)}`,
     );
     return `{\n${fields.join(',\n')}\n${indent}}`;
   };
@@ -88,4 +93,32 @@ function typeOf(shape: Shape, more: readonly string[] = []): string {
     default:
       return 'compart.Opaque';
   }
+}
+
+function jsonTypeOf(schema: JsonSchema): string {
+  const { type = 'unknown', anyOf, prefixItems, minItems = 0, items } = schema;
+  if (schema.const !== undefined) return JSON.stringify(schema.const);
+  if (anyOf !== undefined) return [...new Set(anyOf.map(jsonTypeOf))].join(' | ');
+  if (type === 'object') return jsonObjectTypeOf(schema);
+  if (type !== 'array') return type;
+  const rest = `ReadonlyArray<${jsonTypeOf(items || {})}>`;
+  if (prefixItems === undefined) return rest;
+  const fixed = prefixItems
+    .map(jsonTypeOf)
+    .map((each, at) => (at < minItems ? each : `(${each})?`));
+  return `readonly [${[...fixed, ...(items ? [`...${rest}`] : [])].join(', ')}]`;
+}
+
+function jsonObjectTypeOf({
+  properties = {},
+  required = [],
+  additionalProperties,
+}: JsonSchema): string {
+  const fields = Object.entries(properties).map(([name, schema]) => {
+    const key = /^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name);
+    return `readonly ${key}${required.includes(name) ? '' : '?'}: ${jsonTypeOf(schema)}`;
+  });
+  if (additionalProperties)
+    fields.push(`readonly [key: string]: ${jsonTypeOf(additionalProperties)}`);
+  return `{ ${fields.join('; ')} }`;
 }

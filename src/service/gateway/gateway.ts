@@ -10,6 +10,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import { requestBytesMax } from '../../engine/exec/message-limits.ts';
 import type { CallOptions, Client } from '../client/client.ts';
 import { ClientError } from '../client/errors.ts';
+import { publicName } from '../client/service.ts';
 import { quoted } from '../client/shape.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { bind, systemClock } from '../wire/sockets.ts';
@@ -17,7 +18,7 @@ import type { Address } from '../wire/stream.ts';
 import { Admission } from './admission.ts';
 import { parseBody } from './json.ts';
 import { GatewayMetrics, type MoreMetrics } from './metrics.ts';
-import { errorStatus, type GatewayErrorCode, openApiDocument } from './openapi.ts';
+import { errorStatus, type GatewayErrorCode, openApiDocument, pathOf } from './openapi.ts';
 import { type FindAbsent, Readiness, waitAtMost } from './readiness.ts';
 
 export interface GatewayOptions {
@@ -119,6 +120,7 @@ class Routes {
   readonly #openApi: string;
   readonly #loggedAt = new Map<GatewayErrorCode, number>();
   readonly #admission: Admission;
+  readonly #methods: ReadonlySet<string>;
   readonly #readiness: Readiness;
   /** The scrape in progress, which concurrent requests share. */
   #scrape: Promise<string> | null = null;
@@ -131,7 +133,9 @@ class Routes {
     this.#readiness = new Readiness(client, options.findAbsent);
     this.#token = Buffer.from(token);
     this.#metrics = new GatewayMetrics(() => client.statistics());
-    this.#channels = new Map(client.service.requests.map(({ name }) => [`/v1/${name}`, name]));
+    const { requests } = client.service;
+    this.#channels = new Map(requests.map((each) => [pathOf(each), publicName(each)]));
+    this.#methods = new Set(requests.flatMap(({ method }) => method?.name ?? []));
     this.#openApi = `${JSON.stringify(openApiDocument(client.service), null, 2)}\n`;
   }
 
@@ -199,7 +203,7 @@ class Routes {
 
   async #call(exchange: Exchange, body: Buffer, query: string): Promise<void> {
     const options = callOptions(query);
-    const input = parseBody(body);
+    const input = parseBody(body, { allowsFractions: this.#methods.has(exchange.channel) });
     if (!this.#admission.beginCall(exchange.request)) return;
     const output = await this.#options.client.call(exchange.channel, input, options);
     if (output !== undefined) this.#readiness.handleReply();

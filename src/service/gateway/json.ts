@@ -10,9 +10,13 @@ const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?(\d+)(?:\.(\d+))?(?:[eE]([+-]
 /**
  * An empty body is an empty object. Every number must be an integer as it is written, because
  * `JSON.parse` rounds `1.0000000000000001` to 1. Large integers are left to the client's check.
+ * With `allowsFractions`, a fraction is refused only if it would be rounded to an integer.
  * Throws `SyntaxError` or `ClientError`.
  */
-export function parseBody(body: Buffer): unknown {
+export function parseBody(
+  body: Buffer,
+  { allowsFractions = false }: { readonly allowsFractions?: boolean } = {},
+): unknown {
   if (!isUtf8(body)) throw new SyntaxError('it is not UTF-8');
   const text = body.toString();
   const input: unknown = text === '' ? {} : JSON.parse(text);
@@ -20,6 +24,7 @@ export function parseBody(body: Buffer): unknown {
     const [token, whole = '', fraction = '', exponent = '0'] = match;
     const point = Math.max(whole.length + Number(exponent), 0);
     if (!/[1-9]/.test((whole + fraction).slice(point))) continue;
+    if (allowsFractions && !Number.isInteger(Number(token))) continue;
     const message = `the number ${quoted(token)} at position ${match.index} is not an integer`;
     throw new ClientError('invalid-value', message);
   }

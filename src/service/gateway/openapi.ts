@@ -1,6 +1,8 @@
 /** The OpenAPI 3.1 document of a gateway. */
+
 import type { ClientErrorCode } from '../client/errors.ts';
-import { type RequestChannel, type Service, whyAmbiguous } from '../client/service.ts';
+import { inputSchema, outputSchema } from '../client/method-calls.ts';
+import { publicName, type RequestChannel, type Service, whyAmbiguous } from '../client/service.ts';
 import { inputShape, isVisible, outputShapes, REPLY_FIELD, type Shape } from '../client/shape.ts';
 
 export type GatewayErrorCode =
@@ -54,6 +56,10 @@ type Schema = Readonly<Record<string, unknown>>;
 
 const opaque: Schema = { $ref: '#/components/schemas/Opaque' };
 
+export function pathOf(request: RequestChannel): string {
+  return `/v1/${encodeURI(publicName(request))}`;
+}
+
 export function openApiDocument(service: Service): Schema {
   const text = { type: 'string' };
   const error = objectOf({ code: { ...text, enum: Object.keys(errorStatus) }, message: text });
@@ -65,7 +71,7 @@ export function openApiDocument(service: Service): Schema {
     paths: Object.fromEntries(
       service.requests
         .filter((each) => whyAmbiguous(each) === null)
-        .map((each) => [`/v1/${each.name}`, { post: operationOf(service, each) }]),
+        .map((each) => [pathOf(each), { post: operationOf(service, each) }]),
     ),
     components: {
       securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
@@ -98,7 +104,7 @@ const preferHeader = {
 };
 
 function operationOf(service: Service, request: RequestChannel): Schema {
-  const { name, receivers, retryMs, session } = request;
+  const { name, receivers, retryMs, session, method } = request;
   const statuses = Object.keys(errorMeanings).filter(
     (status) => session !== undefined || !sessionStatuses.includes(status),
   );
@@ -122,7 +128,7 @@ function operationOf(service: Service, request: RequestChannel): Schema {
     description: 'Sends the request only to this member of the receiving role.',
     schema: { type: 'integer', minimum: 0, maximum: receivers.length - 1 },
   };
-  return {
+  const operation = {
     operationId: name,
     summary: outputs.length === 0 ? `Sends \`${name}\`` : `Sends \`${name}\` and awaits ${replies}`,
     description:
@@ -140,6 +146,18 @@ function operationOf(service: Service, request: RequestChannel): Schema {
         statuses.map((status) => [status, { $ref: `#/components/responses/Error${status}` }]),
       ),
     },
+  };
+  if (method === undefined) return operation;
+  const returned = {
+    description: 'What the method returned.',
+    content: json(outputSchema(method)),
+  };
+  return {
+    ...operation,
+    operationId: method.name,
+    summary: `Calls \`${method.name}\` on the instance of a key`,
+    requestBody: { required: true, content: json(inputSchema(method)) },
+    responses: { ...operation.responses, 200: returned },
   };
 }
 

@@ -18,6 +18,7 @@ import type { Program } from '../../language/ir/program.ts';
 import { channelNamed } from '../../language/ir/schema.ts';
 import { sessionRetryMs } from '../../language/ir/sessions.ts';
 import { RequestIds } from '../client/request-ids.ts';
+import { wallClockMs } from '../wire/sockets.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 import type { Load, LoadReading, RetryPolicy } from './load-protocol.ts';
 import type { CallRecorder, OutcomeType, Recorder } from './recorder.ts';
@@ -262,7 +263,8 @@ export class LoadGenerator {
       this.#waiting.set(client, { choice, since: since ?? now });
       return;
     }
-    const draw = { client: client.number + (deployed?.firstClient ?? 0), id, prng, members };
+    const sender = client.number + (deployed?.firstClient ?? 0);
+    const draw = { client: sender, id, prng, members, nowMs: wallClockMs };
     this.#issue(client, commandOf(program, choice, draw), now);
   }
 

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import type { ExternalFunctions } from '../../engine/exec/functions.ts';
+import { type ExternalFunctions, implementationOf } from '../../engine/exec/functions.ts';
 import type { FunctionDeclaration, Program } from '../../language/ir/program.ts';
 import { printType, type Type } from '../../language/ir/type.ts';
 import { apiMessages } from './messages.ts';
@@ -30,7 +30,7 @@ export function missingFunctions(
   functions: ExternalFunctions,
 ): Diagnostic | null {
   const missing = program.functions.filter(
-    ({ name, body }) => body === null && !Object.hasOwn(functions, name),
+    (each) => each.body === null && implementationOf(each, functions) === undefined,
   );
   if (missing.length === 0) return null;
   const names = missing.map(({ name }) => name);

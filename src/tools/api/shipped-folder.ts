@@ -11,7 +11,11 @@ import { fileURLToPath } from 'node:url';
 const shippedFolder = fileURLToPath(new URL('../../../protocols', import.meta.url));
 
 /** The folders in which a bare name is looked up, in order. */
-export const shippedFolders: readonly string[] = [shippedFolder, join(shippedFolder, 'calm')];
+export const shippedFolders: readonly string[] = [
+  shippedFolder,
+  join(shippedFolder, 'calm'),
+  join(shippedFolder, 'classes'),
+];
 
 /** The programs that `calibrate` measures. */
 export const calibrationFolder: string = fileURLToPath(

@@ -41,6 +41,7 @@ type CommandMessages = {
     readonly guesses: readonly string[];
     readonly command: string | undefined;
   };
+  readonly CF0076: { readonly file: string };
   readonly CF0020: { readonly file: string; readonly command: string };
   readonly CF0022: { readonly flag: string };
   readonly CF0040: { readonly target: string };
@@ -198,6 +199,13 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
     render: ({ file, command }) => ({
       message: `\`${command}\` takes a program, and ${file} is JSON`,
       help: ['`optimize emit PLAN --target ir` converts a plan to a program'],
+    }),
+  },
+  CF0076: {
+    title: 'a class where only `.ir` text will do',
+    render: ({ file }) => ({
+      message: `\`fmt\` formats only .ir files, and ${file} is TypeScript`,
+      help: ['use a formatter for TypeScript'],
     }),
   },
   CF0040: {

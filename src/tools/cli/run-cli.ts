@@ -78,5 +78,5 @@ function resolveHelp(words: readonly string[], known: readonly string[]): Invoca
 }
 
 function looksLikeFile(word: string): boolean {
-  return word.endsWith('.ir') || word.includes('/') || locate(word) !== null;
+  return /\.(ir|ts)$/.test(word) || word.includes('/') || locate(word) !== null;
 }

@@ -40,6 +40,7 @@ const rows: readonly Row[] = [
   ['IR0115', 'count<x', '~ r(x) :+ r(x), count<x> >= 3'],
   ['IR0116', 'isue', 'workload {\n isue c(1) to a until c(_)\n}\n~ r(x) :+ r(x)'],
   ['IR0117', ',', '~ r(x) :+ r(x),'],
+  ['IR0119', '"{}"', 'channel m(x: int): client -> server method "{}"\n~ r(x) :+ r(x)'],
   ['IR0118', 'cost', 'function f(x: int): int = x cost 5\n~ r(f(x)) :+ r(x)'],
   ['IR0118', 'cost', 'function f(x: int): int extern fd (result -> x) cost 5\n~ r(f(x)) :+ r(x)'],
   ['IR0101', '-', 'function f(x: int): int extern cost -5\n~ r(f(x)) :+ r(x)'],

@@ -96,6 +96,7 @@ export class ScriptedNodes {
       dial: this.#dial,
       clock: this.#clock,
       defer: (call: () => void) => void this.#clock.after(0, call),
+      wallMs: () => 0,
       nextId: () => ++id,
       token: 'test',
       seed: 1,

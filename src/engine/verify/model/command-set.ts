@@ -154,6 +154,9 @@ function argument(program: Program, arg: Expression, type: Type, draw: Draw): Va
       if (arg.function === LIST && type.kind === 'list') {
         return arg.args.map((item) => argument(program, item, type.item, draw));
       }
+      if (arg.function === 'oneOf') {
+        return argument(program, at(arg.args, draw.id % arg.args.length), type, draw);
+      }
       if (arg.function !== 'below') return ofType(type, draw.id + 1, 'x');
       const bound = arg.args[0] === undefined ? 1 : constant(program, arg.args[0]);
       return ofType(type, draw.id % Math.max(bound, 1), 'n');

@@ -4,6 +4,7 @@
  */
 
 import type { Expression } from '../expression.ts';
+import type { Method } from '../method.ts';
 import { expressionPieces, printExpression } from './expression.ts';
 import { enclosed, joinIfFits, type Pieces, withSuffix } from './layout.ts';
 
@@ -31,14 +32,16 @@ export interface FunctionText {
   readonly result: string;
   readonly body: Expression | null;
   readonly cost?: number | null;
+  readonly code?: string | null;
   readonly dependencies: readonly DependencyText[];
 }
 
 export function functionPieces(declaration: FunctionText): Pieces {
-  const { name, parameters, result, body, cost = null, dependencies } = declaration;
+  const { name, parameters, result, body, cost = null, code = null, dependencies } = declaration;
   const head = joinIfFits(enclosed(`function ${name}(`, parameters, `): ${result}`));
   const extern = cost === null ? 'extern' : `extern cost ${cost}`;
-  const tail = body === null ? [extern] : expressionPieces(body);
+  const embedded = code === null ? [] : [`javascript ${JSON.stringify(code)}`];
+  const tail = body === null ? [extern, ...embedded] : expressionPieces(body);
   const signature = body === null ? head : withSuffix(head, ' =');
   return [...signature, ...tail, ...dependencies];
 }
@@ -83,6 +86,7 @@ export interface ChannelText {
   readonly flags: readonly string[];
   readonly dependencies: readonly DependencyText[];
   readonly route: readonly Expression[];
+  readonly method?: Method | undefined;
 }
 
 export function channelPieces(channel: ChannelText): Pieces {
@@ -94,6 +98,7 @@ export function channelPieces(channel: ChannelText): Pieces {
     ...channel.flags,
     ...channel.dependencies,
     ...route,
+    ...(channel.method ? [`method ${JSON.stringify(JSON.stringify(channel.method))}`] : []),
   ];
 }
 

@@ -159,9 +159,10 @@ function issuedTypes(
     case 'me':
       return [`id ${baseRole(context.program, channel.from)}`];
     case 'variable':
-      if (arg.name === 'id') return ['int'];
+      if (arg.name === 'id' || arg.name === 'now') return ['int'];
       return arg.name === 'key' ? ['int', 'string', 'opaque'] : null;
     case 'call': {
+      if (arg.function === 'oneOf') return typeOfChoices(arg.args);
       const [amount] = arg.args;
       if (arg.args.length !== 1 || amount?.kind !== 'int' || amount.value < 1) return null;
       if (arg.function === 'bytes') {
@@ -179,6 +180,12 @@ function issuedTypes(
     default:
       return null;
   }
+}
+
+/** The arguments of `oneOf` are literals of one type. */
+function typeOfChoices(choices: readonly Expression[]): readonly string[] | null {
+  const kinds = new Set(choices.map(({ kind }) => kind));
+  return kinds.size === 1 && choices.every((each) => 'value' in each) ? [...kinds] : null;
 }
 
 function checkAwaited(arg: Expression, context: Context): void {

@@ -89,7 +89,7 @@ export function lower(
 /** Derives the program's name from its path: `protocols/voting.ir` gives `voting`. */
 function programName(path: string): string {
   const file = path.split(/[/\\]/).at(-1) ?? path;
-  return file.replace(/\.ir$/, '').replace(/^<(.*)>$/, '$1');
+  return file.replace(/(\.ts)?\.ir$/, '').replace(/^<(.*)>$/, '$1');
 }
 
 function newLowering(ast: Ast, scope: Scope): Lowering {
@@ -137,6 +137,7 @@ function lowerFunction(item: FunctionItem, lowering: Lowering): FunctionDeclarat
     result,
     body: item.body === null ? null : resolveExpression(item.body, names),
     ...(item.cost === null ? {} : { cost: item.cost }),
+    ...(item.code === null ? {} : { code: item.code }),
     dependencies: lowerDependencies(item.dependencies, all, lowering),
   };
   const cost = { what: 'the cost of a call, in microseconds,', value: item.cost ?? 0 };

@@ -28,6 +28,7 @@ export type GrammarTable = {
   IR0115: { aggregate: string };
   IR0117: object;
   IR0118: { isExtern: boolean };
+  IR0119: Record<string, never>;
   IR0116: { word: string; nearest: string | null; known: string };
 };
 
@@ -233,6 +234,13 @@ export const grammarMessages: MessageTable<GrammarTable> = {
               'remove it: a function with a body costs as much as the functions that it calls',
             ],
           },
+  },
+  IR0119: {
+    title: 'invalid `method`',
+    render: () => ({
+      message: 'this string does not describe a method',
+      help: ['the compiler writes it for a class; pass the `.ts` file instead of editing it'],
+    }),
   },
   IR0116: {
     title: 'unknown workload entry',

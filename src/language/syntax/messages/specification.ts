@@ -135,7 +135,7 @@ export const specificationMessages: MessageTable<SpecificationTable> = {
         ? `column \`${column}\` needs ${expected}, but this argument has another type`
         : 'clients cannot generate this argument',
       help: [
-        'write `me` (the client), `id` (a fresh integer), `key` (one of the keys), `bytes(N)` (a fresh payload), `below(N)` (an integer from 0 to N - 1), a constant, or a tuple, record or list of these',
+        'write `me` (the client), `id` (a fresh integer), `key` (one of the keys), `now` (the time), `bytes(N)` (a fresh payload), `below(N)` (an integer from 0 to N - 1), a constant, `oneOf(..)` of literals of one type, or a tuple, record or list of these',
       ],
     }),
   },

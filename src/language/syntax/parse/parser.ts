@@ -26,6 +26,7 @@ import { close, parseExpression, parseExpressions } from './expression.ts';
 import { itemWords } from './keywords.ts';
 import { decodeString, lex } from './lexer.ts';
 import { isItemStart } from './lookahead.ts';
+import { methodIn } from './method.ts';
 import { parseHistory, parseInvariant, parseWorkload } from './specification.ts';
 import { parseStatements } from './statement.ts';
 import {
@@ -137,13 +138,18 @@ function strayItem(c: Cursor): null {
 function parseImport(c: Cursor): ImportItem {
   const start = c.start();
   c.advance();
-  return { kind: 'import', path: parsePath(c), span: c.spanFrom(start) };
+  return { kind: 'import', path: parseQuoted(c), span: c.spanFrom(start) };
 }
 
-function parsePath(c: Cursor): Name {
-  const path = { text: decodeString(c.word()) ?? '', span: c.currentSpan() };
+function parseQuoted(c: Cursor): Name {
+  const quoted = { text: decodeString(c.word()) ?? '', span: c.currentSpan() };
   c.advance();
-  return path;
+  return quoted;
+}
+
+/** Parses a word that a string follows, and returns the string. Returns null at anything else. */
+function acceptQuoted(c: Cursor, word: string): Name | null {
+  return c.kind(1) === 'string' && c.acceptWord(word) ? parseQuoted(c) : null;
 }
 
 function parseParameter(c: Cursor): ParameterItem | null {
@@ -188,6 +194,7 @@ function parseFunction(c: Cursor): FunctionItem | null {
   const hasCost = body === null && c.acceptWord('cost');
   const cost = hasCost ? c.decimal('the microseconds that one call takes') : null;
   if (hasCost && cost === null) return null;
+  const code = body === null ? acceptQuoted(c, 'javascript') : null;
   const dependencies = parseDependencies(c);
   if (dependencies === null) return null;
   if (c.isWord('cost')) {
@@ -201,6 +208,7 @@ function parseFunction(c: Cursor): FunctionItem | null {
     result,
     body,
     cost,
+    code: code?.text ?? null,
     dependencies,
     span: c.spanFrom(start),
   };
@@ -296,7 +304,7 @@ function parseReplicate(c: Cursor): ReplicateItem | null {
   let log: ReplicateItem['log'] = null;
   if (c.acceptWord('by')) {
     const isPath = c.kind() === 'string';
-    const name = isPath ? parsePath(c) : c.name('the name of a log, or a path in quotes');
+    const name = isPath ? parseQuoted(c) : c.name('the name of a log, or a path in quotes');
     if (name === null) return null;
     log = { ...name, isPath };
   }
@@ -320,9 +328,22 @@ function parseChannel(c: Cursor): ChannelItem | null {
   const to = c.name('the receiving role');
   if (to === null) return null;
   const options = parseChannelOptions(c);
-  return (
-    options && { kind: 'channel', name, columns, from, to, ...options, span: c.spanFrom(start) }
-  );
+  if (options === null) return null;
+  const described = acceptQuoted(c, 'method');
+  const channel = {
+    kind: 'channel',
+    name,
+    columns,
+    from,
+    to,
+    ...options,
+    span: c.spanFrom(start),
+  } as const;
+  if (described === null) return channel;
+  const method = methodIn(described.text);
+  return method
+    ? { ...channel, method }
+    : c.report(syntaxMessages.report('IR0119', described.span, {}));
 }
 
 type ChannelOptions = Pick<ChannelItem, 'flags' | 'dependencies' | 'route'>;

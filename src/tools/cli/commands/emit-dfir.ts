@@ -21,7 +21,7 @@ import { type LoadedPlan, loadBounded, loadLawful } from '../../api/load.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, loadFailure, reportFailure } from '../failure.ts';
-import { readExterns } from '../input/dfir-engine.ts';
+import { hasJavaScript, readExterns } from '../input/dfir-engine.ts';
 import { checkWritableFolder, noteShipped, writeFailure } from '../input/files.ts';
 import { readPlanOrProgram } from '../input/read-plan.ts';
 import { commandMessages } from '../messages.ts';
@@ -96,7 +96,8 @@ async function writeProject(
   const described = await readDescribed(context, file);
   if (described.kind === 'err') return described;
   const { program, original } = described.value.lineage;
-  const given = functions === undefined ? ok(undefined) : readExterns(program, functions);
+  const isDraft = functions === undefined && !hasJavaScript(program);
+  const given = isDraft ? ok(undefined) : readExterns(program, functions);
   if (given.kind === 'err') return given;
   // The user fills in the draft, so a later run must keep it.
   const externsFile = join(out, externsPath);

@@ -5,9 +5,10 @@ import { jsonText } from '../../../base/json-document.ts';
 import { format } from '../../../language/syntax/format.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
-import { type Failure, reportFailure, sourceError } from '../failure.ts';
+import { type Failure, inputError, reportFailure, sourceError } from '../failure.ts';
 import { noteShipped, writeAtomically } from '../input/files.ts';
 import { readProgramFile } from '../input/program-text.ts';
+import { commandMessages } from '../messages.ts';
 
 export interface FmtFlags {
   readonly check: boolean;
@@ -58,6 +59,9 @@ async function formatOne(
       diagnostics,
     };
   };
+  if (file.endsWith('.ts')) {
+    return fail(inputError(commandMessages.report('CF0076', undefined, { file })));
+  }
   const text = await readProgramFile(file, 'fmt');
   if (text.kind === 'err') return fail(text.error);
   const { source, path, isShipped } = text.value;

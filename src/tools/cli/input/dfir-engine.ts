@@ -24,6 +24,10 @@ export function engineCache(): string {
   return resolve(COMPART_CACHE || join(userCache, 'compart'), 'dfir');
 }
 
+export function hasJavaScript({ functions }: Program): boolean {
+  return functions.some(({ code }) => code !== undefined);
+}
+
 /**
  * Reads the Rust implementation of the `extern` functions: the `.rs` file beside the module that
  * `--functions` names. Returns undefined if the program has no such function.
@@ -33,6 +37,7 @@ export function readExterns(
   functionsFile: string | null | undefined,
 ): Result<Source | undefined, Failure> {
   if (!hasExterns(program)) return ok(undefined);
+  if (hasJavaScript(program)) return err(inputError(dfirMessages.report('CF0075', undefined, {})));
   const module = functionsFile == null ? null : parse(functionsFile);
   const file = module && join(module.dir, `${module.name}.rs`);
   if (file !== null && exists(file) && !isDirectory(file))

@@ -1,6 +1,7 @@
 /** Reads the text of a program, with its options and the files that it imports. */
 
 import { err, ok, type Result } from '../../../base/result.ts';
+import type { Source } from '../../../base/source.ts';
 import { linkImports } from '../../../language/syntax/link.ts';
 import { withReplication } from '../../../language/syntax/services.ts';
 import { importsBeside } from '../../api/import-files.ts';
@@ -27,10 +28,19 @@ export async function withImports(
   const path = text.path ?? '.';
   const options = readReplication(replication, path);
   if (options.kind === 'err') return err(inputError(...options.error));
-  const source = withReplication(text.source, options.value);
+  const main = path.endsWith('.ts') ? await programOfClass(text.source, path) : ok(text.source);
+  if (main.kind === 'err') return main;
+  const source = withReplication(main.value, options.value);
   const linked = linkImports(source, importsBeside(path));
   if (linked.kind === 'err') return err(sourceError(linked.error, source));
   return ok({ ...text, source: linked.value });
+}
+
+/** The TypeScript compiler takes long to load, so only a class loads it. */
+async function programOfClass(source: Source, path: string): Promise<Result<Source, Failure>> {
+  const { compileClass } = await import('../../../frontends/class/compile.ts');
+  const compiled = await compileClass(source, path);
+  return compiled.kind === 'ok' ? compiled : err(sourceError(compiled.error, source));
 }
 
 /** Like `readText`, but rejects JSON documents such as plans. `command` appears in the error. */

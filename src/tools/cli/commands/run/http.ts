@@ -10,6 +10,7 @@ import type { SourceTypes } from '../../../../language/ir/type.ts';
 import { describeService } from '../../../../service/client/describe.ts';
 import type { Service } from '../../../../service/client/service.ts';
 import { exampleOf, inputShape } from '../../../../service/client/shape.ts';
+import { pathOf } from '../../../../service/gateway/openapi.ts';
 import { probesReachAll } from '../../../../service/gateway/readiness.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
 import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
@@ -91,12 +92,13 @@ async function startHttp(
   await client.ready().catch(() => undefined);
   const url = `http://${printAddress(address)}`;
   const request = at(service.requests, 0);
-  const body = JSON.stringify(exampleOf(inputShape(request), 1, 'hello'));
+  const call = request.method && { key: 'hello', ...request.method.example };
+  const body = JSON.stringify(call ?? exampleOf(inputShape(request), 1, 'hello'));
   const lines = [
     `gateway  ${url} (see /openapi.json, /metrics, /healthz, /readyz)`,
     `token    ${given === null ? token : 'the value of COMPART_TOKEN'}`,
     `  curl -H "Authorization: Bearer ${given === null ? token : '$COMPART_TOKEN'}" \\`,
-    `    -d '${body}' ${url}/v1/${request.name}`,
+    `    -d '${body}' ${url}${pathOf(request)}`,
   ];
   return ok({ lines, stop });
 }

@@ -1,0 +1,90 @@
+/** Turns a TypeScript file whose default export is a class into a program (docs/classes.md). */
+
+import { dirname, join, relative, resolve } from 'node:path';
+import { runInNewContext } from 'node:vm';
+import { defined } from '../../base/assert.ts';
+import type { Diagnostic } from '../../base/diagnostic.ts';
+import { err, ok, type Result } from '../../base/result.ts';
+import type { Source } from '../../base/source.ts';
+import { bundleClass } from './bundle.ts';
+import type { Call, Host } from './guest/host.ts';
+import { classMessages, type Finding, finding } from './messages.ts';
+import { type ExportedClass, readExportedClass } from './read.ts';
+import { printRole } from './role.ts';
+import { typeCheck } from './type-check.ts';
+import { generatedCalls, suppliedCalls } from './workload.ts';
+
+/**
+ * Returns the `.ir` text, which contains the code of the class and of its imports. `path` is where
+ * the source is on disk. The class runs briefly. Each diagnostic has the source that it is about.
+ */
+export async function compileClass(
+  source: Source,
+  path: string,
+): Promise<Result<Source, readonly Diagnostic[]>> {
+  const absolute = resolve(path);
+  const exported = readExportedClass(typeCheck(absolute, source.text));
+  const text = exported.kind === 'ok' ? await programOf(absolute, exported.value) : exported;
+  // The name tells that line numbers are not those of the class.
+  if (text.kind === 'ok') return ok({ name: `${source.name}.ir`, text: text.value });
+  const located = ({ code, file, start, end, problem, help }: Finding): Diagnostic => {
+    const name = join(dirname(source.name), relative(dirname(absolute), file.fileName));
+    const diagnostic = classMessages.report(code, { start, end }, { problem, help });
+    return { ...diagnostic, source: { name, text: file.text } };
+  };
+  return err(text.error.map(located));
+}
+
+async function programOf(
+  path: string,
+  exported: ExportedClass,
+): Promise<Result<string, readonly Finding[]>> {
+  const { place, methods, workload } = exported;
+  let code: string;
+  let host: Host;
+  try {
+    code = await bundleClass(path, exported);
+    host = runInNewContext(code, Object.create(null));
+  } catch (thrown) {
+    const help =
+      'its modules must load without Node.js, and `new` must give an object that can be stored';
+    return err([finding('CL0005', place, `the class fails to load: ${messageOf(thrown)}`, help)]);
+  }
+  const generated = generatedCalls(methods);
+  let calls: readonly Call[];
+  try {
+    calls = workload === null ? generated : suppliedCalls(host);
+  } catch (thrown) {
+    const help = 'it gets a stand-in for an instance, whose methods return nothing';
+    return err([
+      finding('CL0005', workload ?? place, `the workload fails: ${messageOf(thrown)}`, help),
+    ]);
+  }
+  const unrepeatable = findUnrepeatable(host, new Set([...calls, ...generated]));
+  if (unrepeatable === null) return ok(printRole(exported, code, calls));
+  const [name, args] = unrepeatable;
+  const method = defined(
+    methods.find((each) => each.name === name),
+    'a call names a method',
+  );
+  const problem = `two calls with the arguments ${args} had different effects on equal instances`;
+  const help = 'look for state outside the instance, such as a variable of a closure';
+  return err([finding('CL0004', method.place, problem, help)]);
+}
+
+/** Makes each call twice, and returns the first whose effects differ. */
+function findUnrepeatable(host: Host, calls: Iterable<Call>): Call | null {
+  let state = '';
+  for (const [id, call] of [...calls].entries()) {
+    const effect = host.invoke(...call, state, id, id * 1000);
+    const again = host.invoke(...call, state, id, id * 1000);
+    if (effect.some((part, at) => part !== again[at])) return call;
+    [state] = effect;
+  }
+  return null;
+}
+
+/** An error from another context is no instance of our `Error`. */
+function messageOf(thrown: unknown): string {
+  return String(Object(thrown).message ?? thrown).replace(/\s+/g, ' ');
+}

@@ -1,0 +1,89 @@
+/** Makes what a call sees of the world, and how long it may run, the same on all replicas. */
+
+import { type Alarm, sleeping } from './alarm.ts';
+import { StateCodec } from './state.ts';
+
+/** The most calls of functions and iterations of loops in one request. */
+const stepsMax = 5_000_000;
+
+/** The last time that a `Date` can hold, in milliseconds since 1970. */
+export const timeMaxMs = 8.64e15;
+
+/** The inputs of a call from the log, and what it has done with them so far. */
+export interface CallContext {
+  readonly seed: number;
+  /** Null while the modules are loaded. */
+  readonly nowMs: number | null;
+  alarm: Alarm | null;
+  steps: number;
+  draws: number;
+  hasReadClock: boolean;
+}
+
+let current: CallContext;
+
+export function beginCall(seed: number, nowMs: number | null, alarm: Alarm | null): CallContext {
+  current = { seed, nowMs, alarm, steps: 0, draws: 0, hasReadClock: false };
+  return current;
+}
+
+/** The compiler puts a call of this into each function and loop. Once it throws, it always does. */
+export function step(): void {
+  current.steps += 1;
+  if (current.steps > stepsMax) throw new RangeError(`the call took more than ${stepsMax} steps`);
+}
+
+export function setAlarm(atMs: number | null): void {
+  if (atMs === null) current.alarm = null;
+  else if (!(Math.abs(atMs) <= timeMaxMs)) throw new RangeError(`${atMs} is no time for an alarm`);
+  // Setting the same time again must not restart the sleep.
+  else if (atMs !== current.alarm?.atMs) {
+    current.alarm = sleeping({ atMs, seed: random() * 2 ** 53 }, now());
+  }
+}
+
+/** SplitMix64 (Steele, Lea and Flood, OOPSLA 2014). */
+function random(): number {
+  current.draws += 1;
+  const { seed, draws } = current;
+  let bits = BigInt.asUintN(64, BigInt(seed) + BigInt(draws) * 0x9e3779b97f4a7c15n);
+  bits = BigInt.asUintN(64, (bits ^ (bits >> 30n)) * 0xbf58476d1ce4e5b9n);
+  bits = BigInt.asUintN(64, (bits ^ (bits >> 27n)) * 0x94d049bb133111ebn);
+  return Number((bits ^ (bits >> 31n)) >> 11n) / 2 ** 53;
+}
+
+function now(): number {
+  if (current.nowMs === null) throw new TypeError('only a call has a time, and a module has none');
+  current.hasReadClock = true;
+  return current.nowMs;
+}
+
+/** These run code after a call, block, or show the clock or the garbage collector. */
+export const removedGlobals: readonly string[] = [
+  'Promise',
+  'Atomics',
+  'Intl',
+  'Temporal',
+  'WeakRef',
+  'FinalizationRegistry',
+];
+
+/** Changes the built-in objects of the context in which the class runs. */
+export function replaceGlobals(): void {
+  Object.assign(Math, { random });
+  Object.assign(Date, { now });
+  const LogDate = new Proxy(Date, {
+    apply: (RealDate) => new RealDate(now()).toString(),
+    construct: (RealDate, args, derived) =>
+      Reflect.construct(RealDate, args.length === 0 ? [now()] : args, derived),
+  });
+  Date.prototype.constructor = LogDate;
+  // A stack has the paths of one machine.
+  Error.stackTraceLimit = 0;
+  const plain = new StateCodec({ byName: new Map(), names: new Map() });
+  Object.assign(globalThis, {
+    Date: LogDate,
+    structuredClone: (value: unknown) => Reflect.get(plain.restore(plain.save([value])), 0),
+  });
+  for (const name of removedGlobals) Reflect.deleteProperty(globalThis, name);
+}

@@ -1,0 +1,105 @@
+/**
+ * Turns a class into one pure function from text to text (ADR 59). This folder is bundled with the
+ * class, and runs in its context. It may therefore import only types from elsewhere.
+ */
+
+import type { CallOutcome, JsonSchema } from '../../../language/ir/method.ts';
+import { beginCall, replaceGlobals, setAlarm, step, timeMaxMs } from './environment.ts';
+import { Instances, messageOf, parseStored, printStored, type Stored } from './instances.ts';
+import { fromJson, toJson } from './json.ts';
+
+export interface Signature {
+  readonly name: string;
+  readonly parameters: JsonSchema;
+  /** True if the last parameter is an array of the remaining arguments. */
+  readonly hasRest: boolean;
+}
+
+export interface Modules {
+  readonly Class: new () => object;
+  readonly workload?: (object: object) => void;
+  /** The top-level variables of all modules. */
+  readonly variables: Readonly<Record<string, unknown>>;
+}
+
+/** The name of a method, and its arguments as a JSON object. */
+export type Call = readonly [method: string, args: string];
+
+/** The empty state stands for a new instance. `sleepMs` is 0 if it has no alarm. */
+export type Effect = readonly [
+  state: string,
+  outcome: CallOutcome,
+  value: string,
+  sleepMs: number,
+  wakesAtMs: number,
+];
+
+export interface Host {
+  /** The method `""` ends a sleep. `atMs` is the end of that sleep, or when the request was sent. */
+  invoke(method: string, args: string, state: string, id: number, atMs: number): Effect;
+  /** Runs the exported `workload` once, and returns its calls without making them. */
+  recordWorkload(seed: number): readonly Call[];
+}
+
+/** Loads the modules, and constructs one instance. Throws what they throw. */
+export function host(
+  signatures: readonly Signature[],
+  load: ($step: typeof step, $setAlarm: typeof setAlarm) => Modules,
+): Host {
+  replaceGlobals();
+  beginCall(0, null, null);
+  const { Class, workload, variables } = load(step, setAlarm);
+  const instances = new Instances(Class, variables);
+  const byName = new Map(signatures.map((each) => [each.name, each]));
+
+  function invoke(method: string, text: string, state: string, id: number, atMs: number): Effect {
+    const before = parseStored(state);
+    const nowMs = Math.max(before.clockMs, Math.min(atMs, timeMaxMs));
+    if (method === '') return effectOf(instances.wake(before, nowMs), 'returned', '');
+    // A sleep can end late, and no call should see a time at which the alarm is overdue.
+    const stored = instances.fireIfDue(before, nowMs);
+    const { failure } = stored;
+    if (failure !== null) return effectOf({ ...stored, failure: null }, 'threw', failure);
+    let args: readonly unknown[] | null = null;
+    try {
+      args = argumentsOf(byName.get(method) as Signature, text);
+      const { after, result } = instances.call(stored, { method, args, seed: id, nowMs });
+      return effectOf(after, 'returned', result);
+    } catch (thrown) {
+      return effectOf(stored, args === null ? 'invalid' : 'threw', messageOf(thrown));
+    }
+  }
+
+  function recordWorkload(seed: number): readonly Call[] {
+    const calls: Call[] = [];
+    const recorders = signatures.map((each) => [
+      each.name,
+      (...args: unknown[]) => void calls.push([each.name, textOf(each, args)]),
+    ]);
+    beginCall(seed, 0, null);
+    workload?.(Object.fromEntries(recorders));
+    return calls;
+  }
+
+  return { invoke, recordWorkload };
+}
+
+function argumentsOf({ name, parameters, hasRest }: Signature, text: string): readonly unknown[] {
+  const named = fromJson(parameters, JSON.parse(text), name) as Record<string, unknown>;
+  const args = Object.keys(parameters.properties ?? {}).map((each) =>
+    Object.hasOwn(named, each) ? named[each] : undefined,
+  );
+  return hasRest ? args.slice(0, -1).concat(args.at(-1) ?? []) : args;
+}
+
+function textOf({ parameters, hasRest }: Signature, args: readonly unknown[]): string {
+  const names = Object.keys(parameters.properties ?? {});
+  const isRest = (at: number): boolean => hasRest && at === names.length - 1;
+  const named = names.map((name, at) => [name, isRest(at) ? args.slice(at) : args[at]]);
+  return toJson(Object.fromEntries(named));
+}
+
+function effectOf(stored: Stored, outcome: CallOutcome, value: string): Effect {
+  const { alarm } = stored;
+  return [printStored(stored), outcome, value, alarm?.sleepMs ?? 0, alarm?.wakesAtMs ?? 0];
+}

@@ -1,0 +1,108 @@
+/** Runs the methods and alarms of stored instances. What throws changes nothing. */
+
+import { type Alarm, sleeping } from './alarm.ts';
+import { freezeConstants } from './constants.ts';
+import { beginCall, step } from './environment.ts';
+import { toJson } from './json.ts';
+import { requireShort, StateCodec } from './state.ts';
+
+/** All that a service knows about one key. */
+export interface Stored {
+  /** The empty text stands for a new instance. */
+  readonly fields: string;
+  /** The latest time that the instance has read, in milliseconds since 1970. */
+  readonly clockMs: number;
+  readonly alarm: Alarm | null;
+  /** What an alarm has thrown, until a caller is told. */
+  readonly failure: string | null;
+}
+
+/** Most classes use no time. For the others, a line of JSON precedes the fields. */
+export function printStored({ fields, clockMs, alarm, failure }: Stored): string {
+  const hasOnlyFields = alarm === null && failure === null && (clockMs === 0 || fields === '');
+  return hasOnlyFields ? fields : `${JSON.stringify({ clockMs, alarm, failure })}\n${fields}`;
+}
+
+export function parseStored(text: string): Stored {
+  if (!text.startsWith('{')) return { fields: text, clockMs: 0, alarm: null, failure: null };
+  const end = text.indexOf('\n');
+  return { fields: text.slice(end + 1), ...JSON.parse(text.slice(0, end)) };
+}
+
+interface Invocation {
+  readonly method: string;
+  readonly args: readonly unknown[];
+  readonly seed: number;
+  readonly nowMs: number;
+}
+
+export class Instances {
+  readonly #Class: new () => object;
+  readonly #codec: StateCodec;
+  readonly #patterns: readonly RegExp[];
+  /** The fields of a new instance, which need no storage. Null if they are not always the same. */
+  readonly #initial: string | null;
+
+  /** Constructs one instance, and throws if that fails. `variables` are those of all modules. */
+  constructor(Class: new () => object, variables: Readonly<Record<string, unknown>>) {
+    const constants = freezeConstants(variables);
+    this.#Class = Class;
+    this.#codec = new StateCodec(constants);
+    this.#patterns = [...constants.names.keys()].filter((each) => each instanceof RegExp);
+    const call = beginCall(0, 0, null);
+    const constructed = this.#codec.save(new Class());
+    this.#initial = call.draws > 0 || call.hasReadClock ? null : constructed;
+  }
+
+  /** Returns what to store, and the result as JSON. Throws what the method throws. */
+  call(
+    stored: Stored,
+    { method, args, seed, nowMs }: Invocation,
+  ): { after: Stored; result: string } {
+    const call = beginCall(seed, nowMs, stored.alarm);
+    for (const pattern of this.#patterns) pattern.lastIndex = 0;
+    const instance = stored.fields === '' ? new this.#Class() : this.#codec.restore(stored.fields);
+    const returned = Reflect.apply(Reflect.get(instance, method), instance, args);
+    // A method that returns `this` does so for chaining, and not to publish the fields.
+    const result = toJson(returned === instance ? null : returned);
+    requireShort('result', result.length);
+    const saved = this.#codec.save(instance);
+    // The method may have caught the error of the limit.
+    step();
+    const fields = saved === this.#initial ? '' : saved;
+    const clockMs = call.hasReadClock ? nowMs : stored.clockMs;
+    return { after: { fields, clockMs, alarm: call.alarm, failure: null }, result };
+  }
+
+  /** Fires the alarm if it is due. One that throws is dropped, because it would throw again. */
+  fireIfDue(stored: Stored, nowMs: number): Stored {
+    const { alarm } = stored;
+    if (alarm === null || nowMs < alarm.atMs) return stored;
+    const cleared = { ...stored, clockMs: nowMs, alarm: null };
+    try {
+      return this.call(cleared, { method: 'alarm', args: [], seed: alarm.seed, nowMs }).after;
+    } catch (thrown) {
+      return { ...cleared, failure: `the alarm threw: ${messageOf(thrown)}` };
+    }
+  }
+
+  /** Ends a sleep. The alarm fires, or the next sleep begins. */
+  wake(stored: Stored, nowMs: number): Stored {
+    const { alarm } = stored;
+    const isEarly = alarm !== null && nowMs < alarm.atMs;
+    return isEarly ? { ...stored, alarm: sleeping(alarm, nowMs) } : this.fireIfDue(stored, nowMs);
+  }
+}
+
+const messageLengthMax = 1_000;
+
+export function messageOf(thrown: unknown): string {
+  try {
+    const what = thrown instanceof Error ? thrown.message : thrown;
+    const message = typeof what === 'string' ? what : toJson(what);
+    // A string of the language has no lone surrogates.
+    return message.slice(0, messageLengthMax).replace(/\p{Surrogate}/gu, '\uFFFD');
+  } catch {
+    return 'a value that cannot be printed was thrown';
+  }
+}

@@ -1,0 +1,102 @@
+/** Converts arguments from JSON, and results to JSON (docs/classes.md#types). */
+
+import type { JsonSchema } from '../../../language/ir/method.ts';
+import { define } from './state.ts';
+
+/** Checks JSON data, and returns the value that it stands for. Throws `TypeError`. */
+export function fromJson(schema: JsonSchema, data: unknown, place: string): unknown {
+  if (!hasForm(schema, data)) {
+    const found = data === undefined ? 'missing' : JSON.stringify(data).slice(0, 40);
+    throw new TypeError(`${place} is ${found}, expected ${describe(schema)}`);
+  }
+  if (schema.anyOf !== undefined) return fromUnion(schema.anyOf, data, place);
+  if (schema.type === 'object') return fromObject(schema, data as Record<string, unknown>, place);
+  if (schema.type === 'array') return fromArray(schema, data as unknown[], place);
+  if (schema.format === 'bigint') return BigInt(data as string | number);
+  if (schema.format === 'date-time') return new Date(data as string);
+  return schema.format === 'undefined' ? undefined : data;
+}
+
+/** Without a zone, each replica would use its own. */
+const timeWithZone = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/;
+
+/** Checks the data, but not its parts. */
+function hasForm(schema: JsonSchema, data: unknown): boolean {
+  const { type, format, anyOf } = schema;
+  if (anyOf !== undefined) return anyOf.some((each) => hasForm(each, data));
+  if (schema.const !== undefined) return data === schema.const;
+  if (type === undefined) return data !== undefined;
+  if (data === null) return type === 'null';
+  if (Array.isArray(data)) return type === 'array';
+  if (format === 'bigint')
+    return typeof data === 'string' ? /^-?\d+$/.test(data) : Number.isSafeInteger(data);
+  if (format !== 'date-time') return typeof data === type;
+  return typeof data === 'string' && timeWithZone.test(data) && !Number.isNaN(Date.parse(data));
+}
+
+function describe(schema: JsonSchema): string {
+  const { type = 'value', format, anyOf } = schema;
+  if (anyOf !== undefined) return [...new Set(anyOf.map(describe))].join(' or ');
+  if (schema.const !== undefined) return JSON.stringify(schema.const);
+  if (format === 'bigint') return 'a string of digits';
+  if (format === 'date-time') return 'a time such as "2030-01-31T12:00:00Z"';
+  if (type === 'null') return type;
+  return type === 'array' || type === 'object' ? `an ${type}` : `a ${type}`;
+}
+
+function fromUnion(cases: readonly JsonSchema[], data: unknown, place: string): unknown {
+  const problems = new Set<string>();
+  for (const schema of cases.filter((each) => hasForm(each, data))) {
+    try {
+      return fromJson(schema, data, place);
+    } catch (thrown) {
+      problems.add((thrown as TypeError).message);
+    }
+  }
+  throw new TypeError([...problems].join('; or '));
+}
+
+function fromObject(schema: JsonSchema, data: Record<string, unknown>, place: string): object {
+  const { properties = {}, required = [], additionalProperties } = schema;
+  const object = {};
+  for (const name of Object.keys(data)) {
+    const field = Object.hasOwn(properties, name) ? properties[name] : additionalProperties;
+    if (!field) {
+      const known = Object.keys(properties).join(', ') || 'none';
+      throw new TypeError(
+        `${place} has no field ${JSON.stringify(name.slice(0, 40))}; it has ${known}`,
+      );
+    }
+    define(object, name, fromJson(field, data[name], `${place}.${name}`));
+  }
+  for (const name of required) {
+    if (!Object.hasOwn(data, name)) fromJson(properties[name] ?? {}, undefined, `${place}.${name}`);
+  }
+  return object;
+}
+
+function fromArray(schema: JsonSchema, data: readonly unknown[], place: string): object {
+  const { prefixItems = [], minItems = 0, items, format } = schema;
+  if (data.length < minItems) throw new TypeError(`${place} has fewer than ${minItems} items`);
+  const values = data.map((each, at) => {
+    const item = prefixItems[at] ?? items;
+    if (!item) throw new TypeError(`${place} has more than ${prefixItems.length} items`);
+    return fromJson(item, each, `${place}[${at}]`);
+  });
+  if (format === 'map') return new Map(values as [unknown, unknown][]);
+  return format === 'set' ? new Set(values) : values;
+}
+
+/** Prints a value as JSON. Throws `TypeError` if it has a cycle or a part without such a form. */
+export function toJson(value: unknown): string {
+  return JSON.stringify(value ?? null, jsonFormOf);
+}
+
+function jsonFormOf(_: string, value: unknown): unknown {
+  if (typeof value === 'number') return Number.isFinite(value) ? value : `${value}`;
+  if (typeof value === 'bigint') return `${value}`;
+  if (typeof value === 'function' || typeof value === 'symbol') {
+    throw new TypeError(`a ${typeof value} cannot be returned`);
+  }
+  return value instanceof Map || value instanceof Set ? [...value] : value;
+}

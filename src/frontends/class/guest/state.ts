@@ -1,0 +1,209 @@
+/**
+ * Stores an instance as text, with its shared parts, cycles, classes and order of insertion.
+ *
+ * The text is a JSON array with one row per object, starting with the instance. Neither direction
+ * recurses, because replicas would run out of stack at different depths.
+ */
+
+import type { Constants } from './constants.ts';
+
+/** The most UTF-16 code units in the text of an instance or of a result. */
+const textLengthMax = 4 * 2 ** 20;
+
+/** JSON's own scalars, the number of a row, or a tagged value. */
+type Cell = null | boolean | number | string | [row: number] | [tag: Tag, text: string];
+type Tag = 'undefined' | 'hole' | 'number' | 'bigint' | 'constant';
+
+/** The properties alternate between key and value, and so do the contents of a map. */
+type Row = readonly [prototype: string, properties: readonly Cell[], contents: readonly Cell[]];
+
+const hole = Symbol('hole');
+
+/** A built-in class. `create` gets the contents as cells, because other objects do not exist yet. */
+interface Container<T = object> {
+  create(contents: readonly Cell[]): T;
+  read?(from: T, add: (value: unknown) => void): void;
+  fill?(target: T, contents: readonly unknown[]): void;
+}
+
+const array: Container<unknown[]> = {
+  create: ({ length }) => new Array(length),
+  read(from, add) {
+    for (let at = 0; at < from.length; at++) add(at in from ? from[at] : hole);
+  },
+  fill(target, contents) {
+    for (let at = 0; at < contents.length; at++) {
+      if (contents[at] !== hole) target[at] = contents[at];
+    }
+  },
+};
+
+// A subclass may override methods, so these call the built-in ones.
+const map: Container<Map<unknown, unknown>> = {
+  create: () => new Map(),
+  read(from, add) {
+    Map.prototype.forEach.call(from, (value, key) => {
+      add(key);
+      add(value);
+    });
+  },
+  fill(target, contents) {
+    for (let at = 0; at < contents.length; at += 2) {
+      Map.prototype.set.call(target, contents[at], contents[at + 1]);
+    }
+  },
+};
+
+const set: Container<Set<unknown>> = {
+  create: () => new Set(),
+  read: (from, add) => Set.prototype.forEach.call(from, add),
+  fill(target, contents) {
+    for (const item of contents) Set.prototype.add.call(target, item);
+  },
+};
+
+const date: Container<Date> = {
+  create: ([ms]) => new Date(typeof ms === 'number' ? ms : Number.NaN),
+  read: (from, add) => add(Date.prototype.getTime.call(from)),
+};
+
+/** A prototype, with its name in rows. A class without a container has only properties. */
+interface Kind {
+  readonly name: string;
+  readonly prototype: object | null;
+  readonly container: Container | null;
+  readonly isBuiltIn: boolean;
+}
+
+// No constant has such a name.
+const builtInKinds: readonly Kind[] = [
+  { name: '{}', prototype: Object.prototype, container: null },
+  { name: '{null}', prototype: null, container: null },
+  { name: '[]', prototype: Array.prototype, container: array },
+  { name: '{Map}', prototype: Map.prototype, container: map },
+  { name: '{Set}', prototype: Set.prototype, container: set },
+  { name: '{Date}', prototype: Date.prototype, container: date },
+].map((kind) => ({ ...kind, isBuiltIn: true }));
+
+export class StateCodec {
+  readonly #constants: Constants;
+  /** By prototype and by name. */
+  readonly #kinds = new Map<unknown, Kind>();
+
+  constructor(constants: Constants) {
+    this.#constants = constants;
+    for (const kind of builtInKinds) this.#kinds.set(kind.name, kind).set(kind.prototype, kind);
+  }
+
+  /** Throws `TypeError` if a part cannot be stored, and `RangeError` if the text is too long. */
+  save(instance: object): string {
+    const numbers = new Map([[instance, 0]]);
+    const rows: Row[] = [];
+    // The loop also visits the objects that `#cellOf` adds.
+    for (const object of numbers.keys()) {
+      const kind = this.#kindOf(Object.getPrototypeOf(object));
+      const contents: Cell[] = [];
+      kind.container?.read?.(object, (value) => {
+        requireShort('object', contents.push(this.#cellOf(value, numbers)));
+      });
+      const properties: Cell[] = [];
+      for (const key of keysOf(object, kind)) {
+        properties.push(
+          this.#cellOf(key, numbers),
+          this.#cellOf(Reflect.get(object, key), numbers),
+        );
+      }
+      rows.push([kind.name, properties, contents]);
+    }
+    const text = JSON.stringify(rows);
+    requireShort('object', text.length);
+    return text;
+  }
+
+  /** Builds a new instance from the text. It runs no code of the class. */
+  restore(text: string): object {
+    const rows: readonly Row[] = JSON.parse(text);
+    const objects = rows.map(([name, , contents]): object => {
+      const { prototype, container, isBuiltIn } = this.#kindNamed(name);
+      if (container === null) return Object.create(prototype);
+      const created = container.create(contents);
+      return isBuiltIn ? created : Object.setPrototypeOf(created, prototype);
+    });
+    const valueIn = (cell?: Cell): unknown => this.#valueIn(cell, objects);
+    objects.forEach((object, number) => {
+      const [name, properties, contents] = rows[number] as Row;
+      this.#kindNamed(name).container?.fill?.(object, contents.map(valueIn));
+      for (let at = 0; at < properties.length; at += 2) {
+        define(object, valueIn(properties[at]) as PropertyKey, valueIn(properties[at + 1]));
+      }
+    });
+    return objects[0] as object;
+  }
+
+  #cellOf(value: unknown, numbers: Map<object, number>): Cell {
+    if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value;
+    if (typeof value === 'number') {
+      if (Object.is(value, -0)) return ['number', '-0'];
+      return Number.isFinite(value) ? value : ['number', `${value}`];
+    }
+    if (typeof value === 'bigint') return ['bigint', `${value}`];
+    if (value === undefined) return ['undefined', ''];
+    if (value === hole) return ['hole', ''];
+    const name = this.#constants.names.get(value);
+    if (name !== undefined) return ['constant', name];
+    if (typeof value !== 'object') throw new TypeError(`a ${typeof value} cannot be stored`);
+    const number = numbers.get(value) ?? numbers.size;
+    numbers.set(value, number);
+    return [number];
+  }
+
+  #valueIn(cell: Cell | undefined, objects: readonly object[]): unknown {
+    if (!Array.isArray(cell)) return cell;
+    if (cell.length === 1) return objects[cell[0]];
+    const [tag, text] = cell;
+    if (tag === 'number') return Number(text);
+    if (tag === 'bigint') return BigInt(text);
+    if (tag === 'constant') return this.#constants.byName.get(text);
+    return tag === 'hole' ? hole : undefined;
+  }
+
+  #kindNamed(name: string): Kind {
+    return this.#kinds.get(name) ?? this.#kindOf(this.#constants.byName.get(name) as object);
+  }
+
+  #kindOf(prototype: object): Kind {
+    const known = this.#kinds.get(prototype);
+    if (known !== undefined) return known;
+    const name = this.#constants.names.get(prototype);
+    if (name === undefined) {
+      throw new TypeError(`an instance of ${prototype.constructor?.name} cannot be stored`);
+    }
+    const { container } = this.#kindOf(Object.getPrototypeOf(prototype));
+    const kind = { name, prototype, container, isBuiltIn: false };
+    this.#kinds.set(name, kind).set(prototype, kind);
+    return kind;
+  }
+}
+
+function keysOf(object: object, { container, isBuiltIn }: Kind): readonly PropertyKey[] {
+  // The type of a built-in collection has no further properties.
+  if (container !== null && isBuiltIn) return [];
+  return [...Object.keys(object), ...Object.getOwnPropertySymbols(object)];
+}
+
+/** An assignment is faster, but would call an inherited setter, such as that of `__proto__`. */
+export function define(object: object, key: PropertyKey, value: unknown): void {
+  if (key in object) {
+    Object.defineProperty(object, key, {
+      value,
+      writable: true,
+      enumerable: true,
+      configurable: true,
+    });
+  } else (object as Record<PropertyKey, unknown>)[key] = value;
+}
+
+export function requireShort(what: 'object' | 'result', length: number): void {
+  if (length <= textLengthMax) return;
+  throw new RangeError(`the ${what} would take more than ${textLengthMax} characters`);
+}

@@ -1,0 +1,164 @@
+/** Describes TypeScript types as JSON Schema, and finds those that cannot be serialized. */
+
+import ts from 'typescript';
+import { at } from '../../base/assert.ts';
+import type { JsonSchema } from '../../language/ir/method.ts';
+import { isStandard, type TypedFile } from './type-check.ts';
+
+const { TypeFlags, SymbolFlags } = ts;
+
+const scalars: readonly (readonly [ts.TypeFlags, JsonSchema])[] = [
+  [TypeFlags.Any | TypeFlags.Unknown, {}],
+  [TypeFlags.NonPrimitive, { type: 'object', additionalProperties: {} }],
+  [TypeFlags.VoidLike | TypeFlags.Never, { type: 'null', format: 'undefined' }],
+  [TypeFlags.Null, { type: 'null' }],
+  [TypeFlags.Boolean, { type: 'boolean' }],
+  [TypeFlags.NumberLike, { type: 'number' }],
+  [TypeFlags.StringLike, { type: 'string' }],
+  [TypeFlags.BigIntLike, { type: 'string', format: 'bigint' }],
+];
+
+/** A generic type can expand without ever repeating itself. */
+const depthMax = 24;
+
+/** A named part of an object. */
+export interface Property {
+  readonly name: string;
+  readonly schema: JsonSchema;
+  readonly isOptional: boolean;
+}
+
+export function objectSchema(
+  all: readonly Property[],
+  others: JsonSchema | false = false,
+): JsonSchema {
+  return {
+    type: 'object',
+    properties: Object.fromEntries(all.map(({ name, schema }) => [name, schema])),
+    required: all.filter((each) => !mayBeAbsent(each)).map(({ name }) => name),
+    additionalProperties: others,
+  };
+}
+
+function mayBeAbsent({ isOptional, schema }: Property): boolean {
+  return isOptional || (schema.anyOf ?? [schema]).some(({ format }) => format === 'undefined');
+}
+
+/** Checks whether the instances of a class get the member from its prototype. */
+export function isOnPrototype({ flags, valueDeclaration }: ts.Symbol): boolean {
+  const isCode = (flags & (SymbolFlags.Method | SymbolFlags.Accessor)) !== 0;
+  return isCode && valueDeclaration !== undefined && ts.isClassLike(valueDeclaration.parent);
+}
+
+export type Use = 'field' | 'parameter' | 'result';
+
+/** Describes the type of one field, parameter or result. */
+export class SchemaBuilder {
+  /** The first part that cannot be serialized. */
+  unsupported: ts.Type | null = null;
+  readonly #typed: TypedFile;
+  readonly #use: Use;
+  readonly #open = new Set<ts.Type>();
+  readonly #recursive = new Set<ts.Type>();
+  readonly #known = new Map<ts.Type, JsonSchema>();
+
+  constructor(typed: TypedFile, use: Use) {
+    this.#typed = typed;
+    this.#use = use;
+  }
+
+  /** Where a type repeats itself, the schema allows any JSON. */
+  of(type: ts.Type): JsonSchema {
+    if (this.#open.has(type) || this.#open.size > depthMax) {
+      this.#recursive.add(type);
+      return {};
+    }
+    this.#open.add(type);
+    const schema = this.#known.get(type) ?? this.#describe(type);
+    this.#open.delete(type);
+    this.#known.set(type, schema);
+    // The inner levels of such an argument are not converted.
+    const mustBePlain = this.#use === 'parameter' && this.#recursive.has(type);
+    if (mustBePlain && /"format":"(?!undefined)/.test(JSON.stringify(schema))) this.#refuse(type);
+    return schema;
+  }
+
+  #describe(type: ts.Type): JsonSchema {
+    const { checker } = this.#typed;
+    if (type.isStringLiteral() || type.isNumberLiteral()) return { const: type.value };
+    if (type.flags & TypeFlags.BooleanLiteral)
+      return { const: checker.typeToString(type) === 'true' };
+    const scalar = scalars.find(([flags]) => type.flags & flags);
+    if (scalar !== undefined) return scalar[1];
+    if (type.flags & TypeFlags.Instantiable) {
+      return this.of(checker.getBaseConstraintOfType(type) ?? checker.getUnknownType());
+    }
+    if (type.isUnion()) {
+      const cases = type.types.map((each) => this.of(each));
+      // JSON that fits several cases is taken as it is, so `null` stays `null`.
+      return { anyOf: cases.toSorted((a, b) => Number('format' in a) - Number('format' in b)) };
+    }
+    if (type.isIntersection()) {
+      const branded = type.types.find(({ flags }) => !(flags & TypeFlags.StructuredOrInstantiable));
+      return branded === undefined ? this.#record(type) : this.of(branded);
+    }
+    if (!(type.flags & TypeFlags.Object)) return this.#refuse(type);
+    if (checker.isTupleType(type)) return this.#tuple(type as ts.TupleTypeReference);
+    const isBuiltIn =
+      isStandard(this.#typed, type.symbol) && type.symbol.flags & SymbolFlags.Interface;
+    return isBuiltIn ? this.#builtIn(type as ts.TypeReference) : this.#record(type);
+  }
+
+  #builtIn(type: ts.TypeReference): JsonSchema {
+    const part = (index: number) => this.of(at(this.#typed.checker.getTypeArguments(type), index));
+    switch (type.symbol.name.replace(/^Readonly/, '')) {
+      case 'Array':
+        return { type: 'array', items: part(0) };
+      case 'Set':
+        return { type: 'array', format: 'set', items: part(0) };
+      case 'Map': {
+        const prefixItems = [part(0), part(1)];
+        const entry = { type: 'array', prefixItems, minItems: 2, items: false } as const;
+        return { type: 'array', format: 'map', items: entry };
+      }
+      case 'Date':
+        return { type: 'string', format: 'date-time' };
+      default:
+        return this.#refuse(type);
+    }
+  }
+
+  #tuple(type: ts.TupleTypeReference): JsonSchema {
+    const { fixedLength, minLength } = type.target;
+    const parts = this.#typed.checker.getTypeArguments(type).map((each) => this.of(each));
+    const rest = parts.slice(fixedLength);
+    const items = rest.length > 0 && { anyOf: rest };
+    return { type: 'array', prefixItems: parts.slice(0, fixedLength), minItems: minLength, items };
+  }
+
+  #record(type: ts.Type): JsonSchema {
+    const { checker } = this.#typed;
+    const isCallable = type.getCallSignatures().length + type.getConstructSignatures().length > 0;
+    const isInstance = ((type.getSymbol()?.flags ?? 0) & SymbolFlags.Class) !== 0;
+    if (isCallable || (isInstance && this.#use === 'parameter')) return this.#refuse(type);
+    const members = checker.getPropertiesOfType(type);
+    // Its JSON is then that of a built-in base class, or whatever `toJSON` returns.
+    const hasOwnForm = (each: ts.Symbol) => isStandard(this.#typed, each) || each.name === 'toJSON';
+    if (isInstance && members.some(hasOwnForm)) return {};
+    const properties = members
+      .filter((each) => !isOnPrototype(each))
+      .filter(({ name }) => this.#use === 'field' || !name.startsWith('#'))
+      .map((each) => ({
+        name: each.name,
+        schema: this.of(checker.getTypeOfSymbol(each)),
+        isOptional: (each.flags & SymbolFlags.Optional) !== 0,
+      }));
+    const [index] = checker.getIndexInfosOfType(type);
+    return objectSchema(properties, index !== undefined && this.of(index.type));
+  }
+
+  #refuse(type: ts.Type): JsonSchema {
+    this.unsupported ??= type;
+    return {};
+  }
+}

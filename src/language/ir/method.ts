@@ -1,0 +1,29 @@
+/** How applications see a request that calls a method of a class (docs/classes.md). */
+
+/** The part of JSON Schema 2020-12 that describes TypeScript types. `{}` allows any JSON. */
+export type JsonSchema = {
+  readonly type?: 'null' | 'boolean' | 'number' | 'string' | 'array' | 'object';
+  /** The JavaScript value that the JSON stands for. */
+  readonly format?: 'undefined' | 'bigint' | 'date-time' | 'set' | 'map';
+  readonly const?: boolean | number | string;
+  readonly anyOf?: readonly JsonSchema[];
+  readonly prefixItems?: readonly JsonSchema[];
+  readonly minItems?: number;
+  readonly items?: JsonSchema | false;
+  readonly properties?: Readonly<Record<string, JsonSchema>>;
+  readonly required?: readonly string[];
+  readonly additionalProperties?: JsonSchema | false;
+};
+
+export interface Method {
+  /** Unlike the name of the channel, it may be a keyword. */
+  readonly name: string;
+  /** An object with the parameters in their order. It lacks the key. */
+  readonly parameters: JsonSchema;
+  readonly result: JsonSchema;
+  /** Valid arguments. */
+  readonly example: Readonly<Record<string, unknown>>;
+}
+
+/** How a call ended. Its reply has the result as JSON if it `returned`, and otherwise a message. */
+export type CallOutcome = 'returned' | 'threw' | 'invalid';
