@@ -123,7 +123,13 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
 
 /** Entry points, which no other source file imports. */
 const publicEntries = ['src/index.ts', 'src/service/client/index.ts', 'src/egraph/index.ts'];
-const entries = [...publicEntries, 'src/tools/cli/main.ts', 'src/tools/explorer/page/main.tsx'];
+const entries = [
+  ...publicEntries,
+  'src/tools/cli/main.ts',
+  'src/tools/explorer/page/main.tsx',
+  'src/frontends/class/guest/api.ts',
+  'src/frontends/class/guest/host.ts',
+];
 
 const sources = ['src', 'rules', 'cost-models']
   .flatMap((folder) => filesUnder(folder, ['.ts', '.tsx', '.mts', '.cts', '.js', '.mjs']))

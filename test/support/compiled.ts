@@ -39,7 +39,8 @@ export function compileSources(): string {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text.replace(/((?:from |import\(?) ?"\.[^"]*)\.ts"/g, '$1.js"'));
   }
-  for (const path of sources(['.mjs', '.json', '.rs', '.toml', '.lock'])) {
+  const guest = filesUnder('src/frontends/class/guest', ['.ts']);
+  for (const path of [...sources(['.mjs', '.json', '.rs', '.toml', '.lock']), ...guest]) {
     cpSync(join(root, path), join(folder, path));
   }
   execFileSync(process.execPath, [join(root, 'scripts/build-page.mjs'), folder], { cwd: root });

@@ -1,7 +1,6 @@
 /** Finds the class that a file exports by default, and the signatures of its public methods. */
 
 import ts from 'typescript';
-import { at } from '../../base/assert.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { unusedName } from '../../base/unused-name.ts';
 import type { JsonSchema } from '../../language/ir/method.ts';
@@ -31,10 +30,11 @@ export function readExportedClass(typed: TypedFile): Result<ExportedClass, reado
   const { checker, file, errors } = typed;
   if (errors.length > 0) return err(errors);
   const exported = exportNamed(typed, 'default');
-  const symbol = exported && checker.getTypeOfSymbol(exported).getSymbol();
-  const declaration = symbol?.declarations?.find(ts.isClassLike);
-  if (symbol === undefined || declaration === undefined) {
-    const near = exported?.valueDeclaration ?? file.statements.find(ts.isClassDeclaration) ?? file;
+  const type = exported && checker.getTypeOfSymbol(exported);
+  const declaration = type?.getSymbol()?.declarations?.find(ts.isClassLike);
+  const [creator] = type?.getConstructSignatures() ?? [];
+  if (creator === undefined || declaration === undefined) {
+    const near = file.statements.find(ts.isClassDeclaration) ?? exported?.valueDeclaration ?? file;
     const problem = 'the default export of this file must be a class';
     return err([
       finding('CL0002', placeOf(near), problem, 'write `export default class Name { .. }`'),
@@ -42,7 +42,6 @@ export function readExportedClass(typed: TypedFile): Result<ExportedClass, reado
   }
   const reader = new MemberReader(typed);
   const place = placeOf(declaration);
-  const creator = at(checker.getTypeOfSymbol(symbol).getConstructSignatures(), 0);
   reader.checkConstructor(creator);
   const members = checker.getPropertiesOfType(creator.getReturnType());
   const hasAlarm = typed.program.getSourceFile(apiFile) !== undefined;

@@ -1,0 +1,203 @@
+/** A class that is stored between its calls behaves as it does in plain JavaScript. */
+import { transformSync } from 'esbuild';
+import { describe, expect, test } from 'vitest';
+import { Prng } from '../../../src/base/prng.ts';
+import { Instance, roleOf } from './support.ts';
+
+const awkward = `
+  const IDLE = { name: 'idle' };
+  enum Color { Red, Green }
+  class Link { next: Link | null = null; #n: number; constructor(n: number) { this.#n = n; }
+    static of(link: Link | null) { return link && #n in link ? link.#n : -1; } }
+  class Tally extends Map<number, bigint> { adds = 0;
+    add(n: number) { this.adds++; this.set(n, (this.get(n) ?? 2n ** 70n) + 1n); } }
+  class Base { #count = 0; bump(n: number) { return this.#count += n; } }
+  export default class Awkward extends Base {
+    #count = 100;
+    mode = IDLE;
+    color?: Color;
+    ring = new Link(0);
+    jobs: { n: number }[] = [];
+    marked = new Set<{ n: number }>();
+    tally = new Tally();
+    odd: (number | undefined)[] = new Array(3);
+    names: Record<string, Date> = {};
+    toggle(n: number) { this.mode = n % 2 ? IDLE : { name: 'idle' }; this.color = n % 2; return this.#less(); }
+    #less() { do this.#count--; while (this.#count % 3); return this.#count; }
+    link(n: number) { const link = new Link(n); link.next = this.ring.next ?? this.ring; this.ring.next = link; return 0; }
+    mark(n: number) { const job = this.jobs[n] ?? { n }; job.n++; this.jobs.push(job); return this.marked.add(job).size; }
+    count(n: number) { if (!this.tally.delete(n + 1)) this.tally.add(n); return this.tally.adds; }
+    put(n: number) { this.odd[n] = [-0, NaN, Infinity, undefined, 0.1][n]; return this.odd.length; }
+    name(n: number) { this.names = { ...this.names, [['__proto__', 'constructor', '\\ud800'][n % 3]]: new Date(n) }; return 0; }
+    show(n: number) {
+      let link = this.ring;
+      while (n-- > 0) link = link.next ?? link;
+      return [this.mode === IDLE, this.color, Link.of(link), link.constructor.name, [...this.tally],
+        this.odd.map((x) => 1 / x!), Object.keys(this.odd), JSON.stringify(structuredClone([this.jobs, this.names]))].join('|');
+    }
+  }`;
+
+const seed = 0;
+
+test(`random calls get the answers of an object that stays in memory (seed ${seed})`, async () => {
+  const { code } = transformSync(awkward, {
+    loader: 'ts',
+    format: 'iife',
+    globalName: 'plain',
+    keepNames: true,
+  });
+  const real = new Function(`${code}; return new plain.default()`)();
+  const instance = new Instance(await roleOf(awkward));
+  const prng = Prng.fromSeed(seed);
+  const methods = ['bump', 'toggle', 'link', 'mark', 'count', 'put', 'name'];
+  for (let round = 0; round < 200; round++) {
+    for (const method of [prng.pick(methods), 'show']) {
+      const n = prng.below(6);
+      expect(instance.call(method, { n }), `${method}(${n})`).toEqual(real[method](n));
+    }
+  }
+});
+
+describe('a call', async () => {
+  const role = await roleOf(
+    `import { shared, twice } from './other.js';
+    type Shape = { kind: 'dot' } | { kind: 'box'; size: [number, number?] };
+    type List = { next?: List };
+    export default class {
+      items: unknown[] = [];
+      add(...items: number[]) { return this.items.push(...items.map(twice)); }
+      clear() { this.items = []; return this; }
+      convert(m: Map<string, Set<bigint>>, d: Date, o = 7) { return [m, m.get('a')?.has(5n), d.getTime(), o, 1 / 0]; }
+      shape(key: string, { shape }: { shape: Shape }) { return key + shape.kind; }
+      chain(n: number) { let list: List = {}; while (n-- > 0) list = { next: list }; this.items.push(list); }
+      time() { this.items = [1]; return [Date.now(), +new Date()]; }
+      dice() { return Math.random(); }
+      fail(how: string) {
+        this.items.push(1);
+        const alias = shared;
+        const fork = (n: number): number => n && fork(n - 1) + fork(n - 1);
+        if (how === 'throw') throw new Error('full');
+        if (how === 'loop') for (;;);
+        if (how === 'catch') try { fork(99); } catch {}
+        if (how === 'closure') this.items.push(fork);
+        if (how === 'weak') this.items.push(new WeakMap());
+        if (how === 'large') this.items[1e9] = 1;
+        if (how === 'list') alias.list.push(1);
+        if (how === 'set') alias.set.add(1);
+      }
+    }`,
+    {
+      'other.ts':
+        'export const shared = { list: [0], set: new Set() }, twice = (n: number) => 2 * n;',
+    },
+  );
+
+  test.each([
+    ['throw', 'full'],
+    ['loop', 'more than 5000000 steps'],
+    ['catch', 'more than 5000000 steps'],
+    ['closure', 'a function cannot be stored'],
+    ['weak', 'WeakMap cannot be stored'],
+    ['large', 'more than 4194304 characters'],
+    ['list', 'not extensible'],
+    ['set', 'shared.set is outside the instance'],
+  ])('that fails changes nothing: %s', (how, message) => {
+    const instance = new Instance(role);
+    expect(instance.call('add', { items: [1, 2] })).toBe(2);
+    expect(instance.call('fail', { how })).toEqual({ threw: expect.stringContaining(message) });
+    expect(instance.call('add')).toBe(2);
+  });
+
+  const converted = { m: [['a', ['5']]], d: '1970-01-01T01:00:01+01:00' };
+  const box = (size: unknown) => ({ key2: 'a ', argument2: { shape: { kind: 'box', size } } });
+
+  test('converts its arguments and its result', () => {
+    const instance = new Instance(role);
+    expect(instance.call('convert', converted)).toEqual([converted.m, true, 1000, 7, 'Infinity']);
+    expect(instance.call('shape', box([0.5]))).toBe('a box');
+  });
+
+  test.each([
+    ['add', { items: [1, '2'] }, 'add.items[1] is "2", expected a number'],
+    ['add', { constructor: 1 }, 'add has no field "constructor"'],
+    ['chain', {}, 'chain.n is missing'],
+    ['convert', { ...converted, d: '1970-01-01T00:00:00' }, 'expected a time'],
+    ['convert', { ...converted, m: [['a', [2 ** 53]]] }, 'expected a string of digits'],
+    ['shape', box([]), 'size has fewer than 1 items'],
+    ['shape', box([1, 2, 3]), 'size has more than 2 items'],
+  ])('of %s with %j is invalid', (method, args, message) => {
+    const invalid = expect.stringContaining(message);
+    expect(new Instance(role).call(method, args)).toEqual({ invalid });
+  });
+
+  test('stores a long chain, and nothing for an instance that is like new', () => {
+    const instance = new Instance(role);
+    expect(instance.call('chain', { n: 50_000 })).toBeNull();
+    expect(instance.call('clear')).toBeNull();
+    expect(instance.state).toBe('');
+  });
+
+  test('has the time of its request, unless the instance has seen a later one', () => {
+    const instance = new Instance(role);
+    const times = [50, 40, 60].map((nowMs) => Object.assign(instance, { nowMs }).call('time'));
+    expect(times.flat()).toEqual([50, 50, 50, 50, 60, 60]);
+  });
+
+  test('has the random numbers of its request id', () => {
+    const [first, second] = [new Instance(role), new Instance(role)].map((each) =>
+      Array.from({ length: 100 }, () => Math.floor(6 * Number(each.call('dice')))),
+    );
+    expect(first).toEqual(second);
+    expect(new Set(first)).toEqual(new Set([0, 1, 2, 3, 4, 5]));
+  });
+});
+
+describe('an alarm', async () => {
+  const role = await roleOf(`
+    import { setAlarm } from 'compart/class';
+    export default class Clock {
+      rings: number[] = [];
+      fails = false;
+      set(at: number | null, fails = false) { setAlarm(at); this.fails = fails; if (at === 0) throw 'no'; }
+      rung() { return this.rings; }
+      alarm() { this.rings.push(Date.now()); if (this.fails) throw new Error('broken'); }
+    }`);
+  const atMs = 1_065_520;
+  const armed = (fails = false): Instance => {
+    const instance = new Instance(role);
+    instance.call('set', { at: atMs, fails });
+    return instance;
+  };
+
+  test('fires once, and never early', () => {
+    const instance = armed();
+    expect(instance.wait(65_519)).toBe(3);
+    expect(instance.call('rung')).toEqual([]);
+    expect(instance.wait(1e6)).toBe(1);
+    expect(instance.call('rung')).toEqual([1_065_550]);
+  });
+
+  test('that is overdue fires before a call', () => {
+    const instance = Object.assign(armed(), { nowMs: atMs });
+    expect(instance.call('rung')).toEqual([atMs]);
+    expect(instance.wakesAtMs).toBeNull();
+  });
+
+  test.each([
+    ['cancelled', null, []],
+    ['replaced', 1_000_500, [1_000_500]],
+    ['kept by a call that throws', 0, [1_065_550]],
+  ])('is %s', (_, at, rings) => {
+    const instance = armed();
+    instance.call('set', { at });
+    instance.wait(1e6);
+    expect(instance.call('rung')).toEqual(rings);
+  });
+
+  test('that throws changes nothing, and the next caller is told', () => {
+    const instance = armed(true);
+    instance.wait(1e6);
+    expect(instance.call('rung')).toEqual({ threw: 'the alarm threw: broken' });
+    expect(instance.call('rung')).toEqual([]);
+  });
+});
