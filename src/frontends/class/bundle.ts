@@ -36,7 +36,7 @@ export async function bundleClass(
     ({ name, parameters, hasRest }): Signature => ({ name, parameters, hasRest }),
   );
   const { code, variables } = instrumented(modules);
-  const load = `($step, $setAlarm, $exports) => { ${code}; return { ...$exports, variables: { ${variables} } }; }`;
+  const load = `($compartStep, $setAlarm, $exports) => { ${code}; return { ...$exports, variables: { ${variables} } }; }`;
   const body = `${guest} return $guest.host(${JSON.stringify(signatures)}, ${load});`;
   return `(() => { 'use strict'; const { ${frequentGlobals} } = globalThis; ${body} })()`;
 }
@@ -97,9 +97,9 @@ function withStep(node: ts.Node, code: string): string {
   if (ts.isSourceFile(node)) return code;
   const { parent } = node;
   if (ts.isIterationStatement(parent, false) && parent.statement === node)
-    return `{$step();${code}}`;
+    return `{$compartStep();${code}}`;
   if (!ts.isFunctionLike(parent) || !('body' in parent) || parent.body !== node) return code;
-  return ts.isBlock(node) ? code.replace('{', '{$step();') : `($step(),${code})`;
+  return ts.isBlock(node) ? code.replace('{', '{$compartStep();') : `($compartStep(),${code})`;
 }
 
 /** A class and its subclass may each have their own field of one private name. */

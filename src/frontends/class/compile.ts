@@ -8,6 +8,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import { bundleClass } from './bundle.ts';
 import type { Call, Host } from './guest/host.ts';
+import { frozenHint } from './guest/instances.ts';
 import { classMessages, type Finding, finding } from './messages.ts';
 import { type ExportedClass, readExportedClass } from './read.ts';
 import { printRole } from './role.ts';
@@ -60,26 +61,34 @@ async function programOf(
       finding('CL0005', workload ?? place, `the workload fails: ${messageOf(thrown)}`, help),
     ]);
   }
-  const unrepeatable = findUnrepeatable(host, new Set([...calls, ...generated]));
-  if (unrepeatable === null) return ok(printRole(exported, code, calls));
-  const [name, args] = unrepeatable;
+  const shared = findSharedState(host, new Set([...calls, ...generated]));
+  if (shared === null) return ok(printRole(exported, code, calls));
+  const [name, args] = shared.call;
   const method = defined(
     methods.find((each) => each.name === name),
     'a call names a method',
   );
-  const problem = `two calls with the arguments ${args} had different effects on equal instances`;
-  const help = 'look for state outside the instance, such as a variable of a closure';
+  const problem = `a call with the arguments ${args} ${shared.symptom}`;
+  const help = 'keep all state in fields, and copy a constant with `structuredClone` to change it';
   return err([finding('CL0004', method.place, problem, help)]);
 }
 
-/** Makes each call twice, and returns the first whose effects differ. */
-function findUnrepeatable(host: Host, calls: Iterable<Call>): Call | null {
+/** Makes each call twice, and returns the first that shows state outside the instance. */
+function findSharedState(
+  host: Host,
+  calls: Iterable<Call>,
+): { call: Call; symptom: string } | null {
   let state = '';
   for (const [id, call] of [...calls].entries()) {
-    const effect = host.invoke(...call, state, id, id * 1000);
-    const again = host.invoke(...call, state, id, id * 1000);
-    if (effect.some((part, at) => part !== again[at])) return call;
-    [state] = effect;
+    const atMs = id * 1000;
+    const effect = host.invoke(...call, state, id, atMs);
+    const again = host.invoke(...call, state, id, atMs);
+    if (effect.some((part, at) => part !== again[at])) {
+      return { call, symptom: 'had different effects on two equal instances' };
+    }
+    const [after, , value] = effect;
+    if (value.endsWith(frozenHint)) return { call, symptom: `threw: ${value}` };
+    state = after;
   }
   return null;
 }

@@ -50,6 +50,9 @@ function problemAt(
   if (node.kind === ts.SyntaxKind.AsyncKeyword) {
     return ['a class cannot use `async`', 'remove it: each call runs to its end before the next'];
   }
+  if (node.kind === ts.SyntaxKind.ImportKeyword) {
+    return ['a class cannot use `import()`', 'import the module at the top of the file'];
+  }
   if (ts.isIdentifier(node) && refusedGlobals.includes(node.text) && isGlobal(typed, node)) {
     return [`a class cannot use \`${node.text}\``, 'compute the result from arguments and fields'];
   }

@@ -31,7 +31,8 @@ export function readExportedClass(typed: TypedFile): Result<ExportedClass, reado
   if (errors.length > 0) return err(errors);
   const exported = exportNamed(typed, 'default');
   const type = exported && checker.getTypeOfSymbol(exported);
-  const declaration = type?.getSymbol()?.declarations?.find(ts.isClassLike);
+  const declaration =
+    type?.getSymbol()?.declarations?.find(ts.isClassLike) ?? exported?.valueDeclaration;
   const [creator] = type?.getConstructSignatures() ?? [];
   if (creator === undefined || declaration === undefined) {
     const near = file.statements.find(ts.isClassDeclaration) ?? exported?.valueDeclaration ?? file;
@@ -42,6 +43,9 @@ export function readExportedClass(typed: TypedFile): Result<ExportedClass, reado
   }
   const reader = new MemberReader(typed);
   const place = placeOf(declaration);
+  if (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Abstract) {
+    return err([finding('CL0002', place, 'the class is abstract', 'export one that extends it')]);
+  }
   reader.checkConstructor(creator);
   const members = checker.getPropertiesOfType(creator.getReturnType());
   const hasAlarm = typed.program.getSourceFile(apiFile) !== undefined;
@@ -60,7 +64,7 @@ export function readExportedClass(typed: TypedFile): Result<ExportedClass, reado
     ]);
   }
   const workload = exportNamed(typed, 'workload')?.valueDeclaration;
-  const name = declaration.name?.text ?? 'Service';
+  const name = ts.getNameOfDeclaration(declaration)?.getText() ?? 'Service';
   return ok({ name, place, methods, hasAlarm, workload: workload ? placeOf(workload) : null });
 }
 
@@ -108,7 +112,8 @@ class MemberReader {
     if (isStandard(this.#typed, member)) return null;
     const type = checker.getTypeOfSymbol(member);
     // Of an overloaded method, this is the implementation.
-    const declaration = member.declarations?.at(-1);
+    const declaration =
+      member.declarations?.findLast(ts.isMethodDeclaration) ?? member.valueDeclaration;
     const place = declaration ? placeOf(declaration) : fallback;
     if (!isOnPrototype(member)) this.#schemaOf(type, 'field', place);
     if (!declaration || !ts.isMethodDeclaration(declaration) || !isPublic(declaration)) return null;

@@ -15,7 +15,8 @@ const quoted = (value: unknown): string => JSON.stringify(value);
 /** `host` is the bundled code, and the workload chooses among `calls`. */
 export function printRole(exported: ExportedClass, host: string, calls: readonly Call[]): string {
   const taken = new Set([...reservedWords, ...Object.values(sessionChannelNames), 'client']);
-  const fresh = (hint: string): string => claimName(hint.replace(/\W/g, '_'), taken);
+  const fresh = (hint: string): string =>
+    claimName(hint.replace(/\W/g, '_').replace(/^_/, 'x_'), taken);
   const methods = exported.methods.map((each) => ({ ...each, channel: fresh(each.name) }));
   const role = fresh(exported.name.replace(/^./, (first) => first.toLowerCase()));
   const [instance, called, ran, effect, returned, invoke, woke] = [

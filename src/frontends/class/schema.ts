@@ -85,7 +85,8 @@ export class SchemaBuilder {
 
   #describe(type: ts.Type): JsonSchema {
     const { checker } = this.#typed;
-    if (type.isStringLiteral() || type.isNumberLiteral()) return { const: type.value };
+    if (type.isStringLiteral()) return { const: type.value };
+    if (type.isNumberLiteral() && Number.isFinite(type.value)) return { const: type.value };
     if (type.flags & TypeFlags.BooleanLiteral)
       return { const: checker.typeToString(type) === 'true' };
     const scalar = scalars.find(([flags]) => type.flags & flags);
@@ -147,6 +148,8 @@ export class SchemaBuilder {
     if (isInstance && members.some(hasOwnForm)) return {};
     const properties = members
       .filter((each) => !isOnPrototype(each))
+      // A class may implement the interface. A call throws if it stores a function instead.
+      .filter((each) => this.#use === 'parameter' || !each.declarations?.some(ts.isMethodSignature))
       .filter(({ name }) => this.#use === 'field' || !name.startsWith('#'))
       .map((each) => ({
         name: each.name,

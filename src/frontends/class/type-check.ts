@@ -62,7 +62,7 @@ function findingOf(diagnostic: ts.Diagnostic, main: ts.SourceFile): Finding {
     ...place,
     code: 'CL0004',
     problem: `\`${name}\` belongs to Node.js, and a class has only JavaScript's own library`,
-    help: 'every replica runs each call, so leave I/O to the caller',
+    help: 'let the caller do this, and pass the result as an argument',
   };
 }
 

@@ -148,7 +148,7 @@ class Routes {
     const { url = '', method } = request;
     const mark = url.indexOf('?');
     const path = mark === -1 ? url : url.slice(0, mark);
-    const channel = this.#channels.get(path) ?? '';
+    const channel = this.#channels.get(path.replace(/%../g, (byte) => byte.toUpperCase())) ?? '';
     const exchange = { request, response, channel, began: systemClock.now() };
     const reject = (thrown: unknown): void => this.#reject(exchange, thrown);
     if (!path.startsWith('/v1/')) {

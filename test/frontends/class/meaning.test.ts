@@ -84,11 +84,17 @@ describe('a call', async () => {
         if (how === 'large') this.items[1e9] = 1;
         if (how === 'list') alias.list.push(1);
         if (how === 'set') alias.set.add(1);
+        if (how === 'date') alias.date.setTime(1);
+        if (how === 'getter') this.items.push({ get n() { return 1; } });
+        const table: any = {};
+        (table[how] ??= {}).polluted = true;
+        table.constructor = 1;
+        if (how === 'named') throw Object.assign(new RangeError(), { name: 'Mine' }) + ' ' + table.constructor;
       }
     }`,
     {
       'other.ts':
-        'export const shared = { list: [0], set: new Set() }, twice = (n: number) => 2 * n;',
+        'export const shared = { list: [0], set: new Set(), date: new Date(0) }, twice = (n: number) => 2 * n;',
     },
   );
 
@@ -100,7 +106,12 @@ describe('a call', async () => {
     ['weak', 'WeakMap cannot be stored'],
     ['large', 'more than 4194304 characters'],
     ['list', 'not extensible'],
-    ['set', 'shared.set is outside the instance'],
+    ['set', 'shared.set is read only'],
+    ['date', 'shared.date is read only'],
+    ['getter', 'accessor n cannot be stored'],
+    ['__proto__', 'outside the instance are frozen'],
+    ['toString', 'outside the instance are frozen'],
+    ['named', 'Mine 1'],
   ])('that fails changes nothing: %s', (how, message) => {
     const instance = new Instance(role);
     expect(instance.call('add', { items: [1, 2] })).toBe(2);
@@ -123,6 +134,7 @@ describe('a call', async () => {
     ['chain', {}, 'chain.n is missing'],
     ['convert', { ...converted, d: '1970-01-01T00:00:00' }, 'expected a time'],
     ['convert', { ...converted, m: [['a', [2 ** 53]]] }, 'expected a string of digits'],
+    ['convert', { ...converted, d: '2030-02-31T00:00:00Z' }, 'expected a time'],
     ['shape', box([]), 'size has fewer than 1 items'],
     ['shape', box([1, 2, 3]), 'size has more than 2 items'],
   ])('of %s with %j is invalid', (method, args, message) => {
@@ -200,4 +212,22 @@ describe('an alarm', async () => {
     expect(instance.call('rung')).toEqual({ threw: 'the alarm threw: broken' });
     expect(instance.call('rung')).toEqual([]);
   });
+});
+
+test('a call finds no deadline that has passed, also in a class from a mixin', async () => {
+  const role = await roleOf(`
+    import { setAlarm } from 'compart/class';
+    interface Timed { at(): number }
+    class Deadline implements Timed { constructor(private ms: number) {} at() { return this.ms; } }
+    class Queue {
+      due: Timed[] = [];
+      $() { this.due = [1, 2, 3, 2e6].map((ms) => new Deadline(ms)); setAlarm(1); }
+      alarm() { this.due.shift(); setAlarm(this.due[0]?.at() ?? null); }
+    }
+    const sized = <T extends new (...args: any[]) => Queue>(Base: T) =>
+      class extends Base { size() { return this.due.length; } };
+    export default sized(Queue);`);
+  const instance = new Instance(role);
+  instance.call('$');
+  expect(instance.call('size')).toBe(1);
 });

@@ -38,6 +38,8 @@ test.each([
       'let n = 0; const seen = { a: 0 }; seen.a = 2; function note() { seen.a = 1; }',
     ),
   ],
+  ['CL0004', ['m'], withMembers('all = none; m() { this.all.push(1); }', 'const none = [0];')],
+  ['CL0002', ['A'], 'export default abstract class A { abstract get(): void }'],
   ['CL0004', ['m'], withMembers('m() { return next(); }', counter)],
   ['CL0005', ['A'], withMembers('m() { return began; }', 'const began = Date.now();')],
   ['CL0005', ['A'], withMembers('constructor() { for (;;); }')],

@@ -10,7 +10,7 @@ export interface Constants {
 
 /** Freezes and names everything that the top-level variables reach. */
 export function freezeConstants(variables: Readonly<Record<string, unknown>>): Constants {
-  const builtIn = builtInObjects();
+  const builtIn = freezeBuiltIns();
   const byName = new Map<string, unknown>();
   const names = new Map<unknown, string>();
   const add = (path: string, value: unknown): void => {
@@ -30,9 +30,33 @@ export function freezeConstants(variables: Readonly<Record<string, unknown>>): C
   return { byName, names };
 }
 
-function builtInObjects(): ReadonlySet<unknown> {
-  const globals = Reflect.ownKeys(globalThis).map((name) => Reflect.get(globalThis, name));
-  return new Set(globals.flatMap((each) => [each, each?.prototype]));
+/** An argument such as `"__proto__"` could otherwise make a method change them for all keys. */
+function freezeBuiltIns(): ReadonlySet<unknown> {
+  const reached = new Set<object>([globalThis]);
+  for (const value of reached) {
+    for (const [, part] of partsOf(value)) if (Object(part) === part) reached.add(part as object);
+  }
+  for (const value of reached) {
+    const isOftenShadowed =
+      value === Object.prototype || value === Error.prototype || value instanceof Error;
+    if (isOftenShadowed) allowShadowing(value);
+    // The global object of a context cannot be frozen.
+    if (value !== globalThis) Object.freeze(value);
+  }
+  return reached;
+}
+
+/** A frozen prototype would forbid assignments such as `counts.constructor = 1` or `error.name = ..`. */
+function allowShadowing(prototype: object): void {
+  for (const [key, inherited] of partsOf(prototype)) {
+    if (inherited === undefined) continue;
+    Object.defineProperty(prototype, key, {
+      get: () => inherited,
+      set(value) {
+        define(this, key, value);
+      },
+    });
+  }
 }
 
 function* partsOf(value: object): Iterable<readonly [PropertyKey, unknown]> {
@@ -53,16 +77,33 @@ function isPrototype(value: object): boolean {
   return Object.hasOwn(value, 'constructor');
 }
 
+/** The methods that change even a frozen map, set or date. */
+const mutators = [Map, Set, Date]
+  .flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype))
+  .filter((name) => /^(set|add|delete|clear)/.test(name));
+
 function freeze(name: string, value: object): void {
   // A match writes `lastIndex`, and JavaScript cannot freeze a typed array.
   if (value instanceof RegExp || ArrayBuffer.isView(value)) return;
   const refuse = (): never => {
-    throw new TypeError(`${name} is outside the instance, and cannot be changed`);
+    throw new TypeError(`${name} is read only`);
   };
-  if (isCollection(value)) {
-    for (const method of ['set', 'add', 'delete', 'clear']) {
-      if (method in value) Reflect.defineProperty(value, method, { value: refuse });
+  if (!isPrototype(value) && (isCollection(value) || value instanceof Date)) {
+    for (const method of mutators.filter((each) => each in value)) {
+      Reflect.defineProperty(value, method, { value: refuse });
     }
   }
   Object.freeze(value);
+}
+
+/** An assignment is faster, but would call an inherited setter, such as that of `__proto__`. */
+export function define(object: object, key: PropertyKey, value: unknown): void {
+  if (key in object) {
+    Object.defineProperty(object, key, {
+      value,
+      writable: true,
+      enumerable: true,
+      configurable: true,
+    });
+  } else (object as Record<PropertyKey, unknown>)[key] = value;
 }

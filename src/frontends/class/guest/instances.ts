@@ -36,6 +36,9 @@ interface Invocation {
   readonly nowMs: number;
 }
 
+/** The most firings of an alarm in one entry of the log. */
+const firingsMax = 100;
+
 export class Instances {
   readonly #Class: new () => object;
   readonly #codec: StateCodec;
@@ -74,10 +77,18 @@ export class Instances {
     return { after: { fields, clockMs, alarm: call.alarm, failure: null }, result };
   }
 
-  /** Fires the alarm if it is due. One that throws is dropped, because it would throw again. */
-  fireIfDue(stored: Stored, nowMs: number): Stored {
-    const { alarm } = stored;
-    if (alarm === null || nowMs < alarm.atMs) return stored;
+  /** Fires the alarm while it is due. It may set the next one to a time that has passed too. */
+  fireIfDue(before: Stored, nowMs: number): Stored {
+    let stored = before;
+    for (let fired = 0; fired < firingsMax; fired++) {
+      if (stored.alarm === null || nowMs < stored.alarm.atMs) break;
+      stored = this.#fire(stored, stored.alarm, nowMs);
+    }
+    return stored;
+  }
+
+  /** An alarm that throws is dropped, because it would throw again. */
+  #fire(stored: Stored, alarm: Alarm, nowMs: number): Stored {
     const cleared = { ...stored, clockMs: nowMs, alarm: null };
     try {
       return this.call(cleared, { method: 'alarm', args: [], seed: alarm.seed, nowMs }).after;
@@ -96,12 +107,17 @@ export class Instances {
 
 const messageLengthMax = 1_000;
 
+/** Ends the message of a call that has tried to change a frozen object. */
+export const frozenHint = '; objects outside the instance are frozen';
+
 export function messageOf(thrown: unknown): string {
   try {
     const what = thrown instanceof Error ? thrown.message : thrown;
     const message = typeof what === 'string' ? what : toJson(what);
+    const isFrozen = thrown instanceof TypeError && /read only|not extensible/.test(message);
+    const hint = isFrozen ? frozenHint : '';
     // A string of the language has no lone surrogates.
-    return message.slice(0, messageLengthMax).replace(/\p{Surrogate}/gu, '\uFFFD');
+    return message.slice(0, messageLengthMax).replace(/\p{Surrogate}/gu, '\uFFFD') + hint;
   } catch {
     return 'a value that cannot be printed was thrown';
   }

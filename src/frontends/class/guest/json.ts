@@ -1,7 +1,7 @@
 /** Converts arguments from JSON, and results to JSON (docs/classes.md#types). */
 
 import type { JsonSchema } from '../../../language/ir/method.ts';
-import { define } from './state.ts';
+import { define } from './constants.ts';
 
 /** Checks JSON data, and returns the value that it stands for. Throws `TypeError`. */
 export function fromJson(schema: JsonSchema, data: unknown, place: string): unknown {
@@ -31,7 +31,14 @@ function hasForm(schema: JsonSchema, data: unknown): boolean {
   if (format === 'bigint')
     return typeof data === 'string' ? /^-?\d+$/.test(data) : Number.isSafeInteger(data);
   if (format !== 'date-time') return typeof data === type;
-  return typeof data === 'string' && timeWithZone.test(data) && !Number.isNaN(Date.parse(data));
+  return typeof data === 'string' && isTime(data);
+}
+
+function isTime(text: string): boolean {
+  if (!timeWithZone.test(text) || Number.isNaN(Date.parse(text))) return false;
+  // JavaScript takes 31 February for a day in March.
+  const day = text.slice(0, 10);
+  return new Date(day).toISOString().startsWith(day);
 }
 
 function describe(schema: JsonSchema): string {

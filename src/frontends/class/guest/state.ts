@@ -5,7 +5,7 @@
  * recurses, because replicas would run out of stack at different depths.
  */
 
-import type { Constants } from './constants.ts';
+import { type Constants, define } from './constants.ts';
 
 /** The most UTF-16 code units in the text of an instance or of a result. */
 const textLengthMax = 4 * 2 ** 20;
@@ -108,10 +108,7 @@ export class StateCodec {
       });
       const properties: Cell[] = [];
       for (const key of keysOf(object, kind)) {
-        properties.push(
-          this.#cellOf(key, numbers),
-          this.#cellOf(Reflect.get(object, key), numbers),
-        );
+        properties.push(this.#cellOf(key, numbers), this.#cellOf(dataOf(object, key), numbers));
       }
       rows.push([kind.name, properties, contents]);
     }
@@ -191,16 +188,10 @@ function keysOf(object: object, { container, isBuiltIn }: Kind): readonly Proper
   return [...Object.keys(object), ...Object.getOwnPropertySymbols(object)];
 }
 
-/** An assignment is faster, but would call an inherited setter, such as that of `__proto__`. */
-export function define(object: object, key: PropertyKey, value: unknown): void {
-  if (key in object) {
-    Object.defineProperty(object, key, {
-      value,
-      writable: true,
-      enumerable: true,
-      configurable: true,
-    });
-  } else (object as Record<PropertyKey, unknown>)[key] = value;
+function dataOf(object: object, key: PropertyKey): unknown {
+  const property = Object.getOwnPropertyDescriptor(object, key) ?? {};
+  if ('value' in property) return property.value;
+  throw new TypeError(`the accessor ${String(key)} cannot be stored, unless a class declares it`);
 }
 
 export function requireShort(what: 'object' | 'result', length: number): void {
