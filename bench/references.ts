@@ -1,8 +1,8 @@
 /**
- * Compares Paxos with references other than its original, by the method of `optimize bench`
- * (docs/bench.md).
+ * Compares Paxos with references other than its original, and a class with a role, by the method of
+ * `optimize bench` (docs/bench.md).
  *
- *     npx tsx bench/references.ts expansion|groups|unreplicated [--rounds 12] [--seconds 3] [--warmup 100]
+ *     npx tsx bench/references.ts expansion|groups|unreplicated|class [--rounds 12] [--seconds 3] [--warmup 100]
  */
 
 import { fileURLToPath } from 'node:url';
@@ -11,12 +11,14 @@ import { match } from 'ts-pattern';
 import { serviceRules } from '../rules/index.ts';
 import { defined } from '../src/base/assert.ts';
 import { renderDiagnostics } from '../src/base/diagnostic-text.ts';
+import type { Source } from '../src/base/source.ts';
 import { type OptimizeOptions, optimize } from '../src/index.ts';
 import { designOf } from '../src/language/ir/design.ts';
 import type { Program } from '../src/language/ir/program.ts';
 import { withCountsOf, withDesign } from '../src/language/syntax/load.ts';
 import type { Measured } from '../src/service/measure/comparison.ts';
 import { type LoadedPlan, loadPlan, specificationOf } from '../src/tools/api/load.ts';
+import { readProgramText } from '../src/tools/cli/input/program-text.ts';
 import { headerLines, tableLine, times } from './markdown-table.ts';
 import { shippedText } from './shipped.ts';
 import { compareSides, programIn } from './side-by-side.ts';
@@ -59,12 +61,26 @@ async function serverAndOneLog(): Promise<Pair> {
   ];
 }
 
-async function paxosPlan(options: Partial<OptimizeOptions>): Promise<LoadedPlan> {
-  const source = { name: 'paxos.ir', text: shippedText('paxos') };
+/** Both are default plans for `--tolerate 1`, each under its own workload. */
+async function roleAndClass(): Promise<Pair> {
+  const side = async (name: string): Promise<Side> => {
+    const file = fileURLToPath(new URL(`../test/cases/services/${name}`, import.meta.url));
+    const text = await readProgramText(file, 'optimize', { tolerate: '1' });
+    if (text.kind === 'err') throw new Error(`${name} cannot be read`);
+    return [`plan of ${name}`, (await planOf(text.value.source, {})).program];
+  };
+  return [await side('store.ir'), await side('seats.ts')];
+}
+
+function paxosPlan(options: Partial<OptimizeOptions>): Promise<LoadedPlan> {
+  return planOf({ name: 'paxos.ir', text: shippedText('paxos') }, options);
+}
+
+async function planOf(source: Source, options: Partial<OptimizeOptions>): Promise<LoadedPlan> {
   const result = await optimize(source, options);
   if (result.kind === 'err') throw new Error(renderDiagnostics(result.error, source));
   const plan = loadPlan(result.value.document, 'plan.json');
-  if (plan.kind === 'err') throw new Error('the plan of Paxos does not load');
+  if (plan.kind === 'err') throw new Error(`the plan of ${source.name} does not load`);
   return plan.value;
 }
 
@@ -93,8 +109,9 @@ const [[reference, before], [subject, after]] = await match(positionals[0])
   .with('expansion', baselineAndExpansion)
   .with('groups', plainGroupsAndPlan)
   .with('unreplicated', serverAndOneLog)
+  .with('class', roleAndClass)
   .otherwise(() => {
-    throw new Error('usage: references.ts expansion|groups|unreplicated');
+    throw new Error('usage: references.ts expansion|groups|unreplicated|class');
   });
 const options = { reference: {}, subject: {} };
 const { ratio, sides, obstacles, notes } = await compareSides(after, options, values, {

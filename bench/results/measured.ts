@@ -63,7 +63,7 @@ export function measuredReference(name: string): Promise<string> {
   return outputOf('bench/references.ts', name);
 }
 
-async function outputOf(script: string, ...args: readonly string[]): Promise<string> {
+export async function outputOf(script: string, ...args: readonly string[]): Promise<string> {
   const argv = [...process.execArgv, join(root, script), ...args];
   return execFileSync(process.execPath, argv, { cwd: root, encoding: 'utf8' }).trimEnd();
 }

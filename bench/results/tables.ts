@@ -23,6 +23,7 @@ import {
   measuredPeers,
   measuredReference,
   measuredReplicas,
+  outputOf,
 } from './measured.ts';
 import { paxosSummary, paxosTable, repeatedTable } from './series.ts';
 
@@ -226,6 +227,8 @@ export const sections: readonly Section[] = [
     expansion: stamped(() => measuredReference('expansion')),
     groups: stamped(() => measuredReference('groups')),
     unreplicated: stamped(() => measuredReference('unreplicated')),
+    class: stamped(() => measuredReference('class')),
+    instances: stamped(() => outputOf('bench/classes.ts')),
     peers: measuredPeers,
     storage: stamped(damageTable),
   }).map(([name, compute]) => ({ name, document: 'docs/results.md', compute })),
