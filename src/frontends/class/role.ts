@@ -19,9 +19,10 @@ export function printRole(exported: ExportedClass, host: string, calls: readonly
     claimName(hint.replace(/\W/g, '_').replace(/^_/, 'x_'), taken);
   const methods = exported.methods.map((each) => ({ ...each, channel: fresh(each.name) }));
   const role = fresh(exported.name.replace(/^./, (first) => first.toLowerCase()));
-  const [instance, called, ran, effect, returned, invoke, woke] = [
+  const [instance, called, before, ran, effect, returned, invoke, woke] = [
     'instance',
     'called',
+    'before',
     'ran',
     'effect',
     'returned',
@@ -53,6 +54,7 @@ export function printRole(exported: ExportedClass, host: string, calls: readonly
     const request = `${channel}(me, id, key, oneOf(${choices.join(', ')}), now)`;
     return `issue ${request} to ${role} until ${returned}(id, _, _) weight ${choices.length}`;
   });
+  // A request calls the function in one clause only. The engine may evaluate a call before its guards.
   return `// Generated from the class ${exported.name}.
 
 role client external
@@ -60,8 +62,9 @@ role ${role} sequential {
   durable relation ${instance}(k: string, state: string) key (k)
 
   ${dispatch.join('\n  ')}
-  ${ran}(c, id, k, ${invoke}(m, args, state, id, t)) :- ${called}(c, id, k, m, args, t), ${instance}(k, state)
-  ${ran}(c, id, k, ${invoke}(m, args, "", id, t)) :- ${called}(c, id, k, m, args, t), !${instance}(k, _)
+  ${before}(k, state) :- ${called}(_, _, k, _, _, _), ${instance}(k, state)
+  ${before}(k, "") :- ${called}(_, _, k, _, _, _), !${instance}(k, _)
+  ${ran}(c, id, k, ${invoke}(m, args, state, id, t)) :- ${called}(c, id, k, m, args, t), ${before}(k, state)
   ${returned}@c(id, outcome, value) :~ ${ran}(c, id, _, (_, outcome, value, _, _))
   ${effect}(k, e) :- ${ran}(_, _, k, e)
   ${instance}(k, state) :+ ${effect}(k, (state, _, _, _, _)), state != ""
