@@ -5,10 +5,10 @@
  *     npm run results -- plans experts only these sections
  *
  * The sections `measured`, `larger`, `replicas`, `expansion`, `groups`, `unreplicated`, `class`,
- * `instances` and `peers` need an idle machine.
- * `peers` also needs Go and root. `storage` needs cargo, and runs real processes. All
- * others are deterministic, except for dates and the seconds in `certificates`. The sections `paxos`,
- * `repeated` and `summary` present the runs that `record-runs.ts` has recorded.
+ * `instances` and `peers` need an idle machine. `peers` also needs Go and root. `storage` needs cargo,
+ * and runs real processes. All others are deterministic, except for dates and the seconds in
+ * `certificates`. The sections `paxos`, `repeated` and `summary` present the runs that
+ * `record-runs.ts` has recorded.
  */
 
 import { writeFileSync } from 'node:fs';

@@ -2,7 +2,6 @@
  * Resolves the calls in expressions to built-in, declared or external functions, and validates the
  * values that external functions return.
  */
-
 import { defined } from '../../base/assert.ts';
 import { isWellFormed } from '../../base/unicode.ts';
 import type { FunctionDeclaration, Program } from '../../language/ir/program.ts';

@@ -1,5 +1,4 @@
 /** The client of a service: one method that sends a request and resolves with its reply. */
-
 import { sum } from '../../base/collections.ts';
 import { Prng } from '../../base/prng.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
