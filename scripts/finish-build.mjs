@@ -62,7 +62,13 @@ await build({
   entryPoints: ['src/tools/cli/main.ts', 'src/service/measure/load-process.ts'],
   outdir: image,
   packages: 'bundle',
-  external: ['z3-solver', '@hpcc-js/wasm-graphviz', 'vscode-languageserver', 'typescript', 'esbuild'],
+  external: [
+    'z3-solver',
+    '@hpcc-js/wasm-graphviz',
+    'vscode-languageserver',
+    'typescript',
+    'esbuild',
+  ],
   // CommonJS packages call `require` for the modules of Node.js.
   banner: {
     js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);",
