@@ -9,7 +9,13 @@ import { Caller } from './caller.ts';
 import { codecOf, Endpoint } from './endpoint.ts';
 import { ClientError, type ClientErrorCode } from './errors.ts';
 import { requestOfCall, resultOfReply } from './method-calls.ts';
-import { type Operations, publicName, type RequestChannel, type Service } from './service.ts';
+import {
+  type Operations,
+  publicName,
+  type RequestChannel,
+  type Service,
+  whyAmbiguous,
+} from './service.ts';
 import { dataOf, exampleOf, inputShape, quoted } from './shape.ts';
 
 /** The settings that have defaults. */
@@ -162,6 +168,14 @@ export class Client<Typed extends Operations = Operations> {
     if (this.#isClosed) return new ClientError('closed', 'the client is closed');
     const problems = Array.from(this.#callers.values(), (caller) => caller.whyNotReady());
     return problems.find((problem) => problem !== null) ?? null;
+  }
+
+  /** Returns null if this client may make some request, or else why it may make none. */
+  whyNoRequest(): string | null {
+    const own = this.service.requests.filter(({ role }) => this.#callers.has(role));
+    const problems = own.map(whyAmbiguous);
+    if (problems.includes(null)) return null;
+    return problems[0] ?? 'the program takes none from the roles of this client';
   }
 
   /**

@@ -85,6 +85,8 @@ export class Readiness {
 
   /** Returns null if the service is ready, and otherwise the reason. */
   async whyNot({ ignoresNodes }: { readonly ignoresNodes: boolean }): Promise<string | null> {
+    const refusal = this.#client.whyNoRequest();
+    if (refusal !== null) return `no request can succeed: ${refusal}`;
     const unconnected = this.#client.whyNotReady();
     if (unconnected !== null) return unconnected.message;
     const checks = [this.#probes.holds(), ignoresNodes || this.#nodes.holds()];

@@ -53,6 +53,35 @@ test('a reply shows that an absent node is not needed', async () => {
   expect((await send('/readyz')).status).toBe(200);
 });
 
+const lateReply = (issues: string): string => `role client external
+  role server {
+    owner@c(k) :~ late(c, _, k)
+    ${issues && 'found@c(id, "value") :~ get(c, id)'}
+  }
+  channel late(c: client, id: int, k: int): client -> server
+  channel owner(of: int): server -> client
+  ${issues && 'channel get(c: client, id: int): client -> server'}
+  ${issues && 'channel found(id: int, v: string): server -> client'}
+  workload { issue late(me, id, key) to server until owner(_)  ${issues} }`;
+
+test('a gateway that refuses every request is not ready', async () => {
+  const { send } = await setUp({ text: lateReply('') });
+  expect((await send('/v1/late', '{"k": 1}')).status).toBe(501);
+  for (const path of ['/readyz', '/readyz?exclude=nodes']) {
+    const text = expect.stringContaining('owner does not repeat the request id of late');
+    expect(await send(path)).toMatchObject({ status: 503, text });
+  }
+});
+
+test('a gateway that refuses only some requests is ready', async () => {
+  const { send } = await setUp({
+    text: lateReply('issue get(me, id) to server until found(id, _)'),
+  });
+  expect((await send('/readyz')).status).toBe(200);
+  expect((await send('/v1/late', '{"k": 1}')).status).toBe(501);
+  expect((await send('/v1/get', '{}')).status).toBe(200);
+});
+
 test('the gateway of voting is unready while a participant hangs', soak, async () => {
   freshFolder();
   const port = await freePort();
