@@ -99,11 +99,12 @@ export class Readiness {
   }
 }
 
-/** Asks the `/readyz` of each node that serves one. */
+/** Asks each node whether it is ready and has all its links. One that cannot be asked is absent. */
 export async function absentAmong(peers: Peers): Promise<readonly string[]> {
-  const absent = Array.from(peers, async ([name, { metrics }]) =>
-    metrics === null || (await isReadyAt(metrics)) ? [] : [name],
-  );
+  const absent = Array.from(peers, async ([name, { metrics }]) => {
+    if (metrics === null) return [`${name} (the peers file lacks its "metrics")`];
+    return (await isReadyAt(metrics)) ? [] : [name];
+  });
   return (await Promise.all(absent)).flat();
 }
 
@@ -111,7 +112,7 @@ function isReadyAt(address: Address): Promise<boolean> {
   const target = address.kind === 'unix' ? { socketPath: address.path } : address;
   const signal = AbortSignal.timeout(limits.validMs);
   return new Promise((resolve) => {
-    get({ ...target, path: '/readyz', agent: false, signal })
+    get({ ...target, path: '/readyz/links', agent: false, signal })
       .on('response', (page) => resolve(page.resume().statusCode === 200))
       .on('error', () => resolve(false));
   });

@@ -136,10 +136,11 @@ function serve(registry: Registry, status: () => NodeStatus): Server {
     const [path] = url.split('?');
     if (path === '/metrics') reply(200, await registry.metrics(), registry.contentType);
     else if (path === '/healthz') reply(200, 'ok\n');
-    else if (path === '/readyz') {
-      const { waitsFor } = status();
-      if (waitsFor === null) reply(200, 'ok\n');
-      else reply(503, `waiting for ${waitsFor}\n`);
+    else if (path === '/readyz' || path === '/readyz/links') {
+      const { waitsFor, connected } = status();
+      if (waitsFor !== null) reply(503, `waiting for ${waitsFor}\n`);
+      else if (connected || path === '/readyz') reply(200, 'ok\n');
+      else reply(503, 'waiting for a link\n');
     } else reply(404, 'the paths are /metrics, /healthz and /readyz\n');
   });
   // Strangers must not use up the file descriptors that the log and the peers need.

@@ -7,6 +7,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { describeService } from '../../../src/service/client/describe.ts';
 import { absentAmong, probesReachAll } from '../../../src/service/gateway/readiness.ts';
+import { nodeMetrics } from '../../../src/service/runtime/metrics.ts';
+import type { NodeStatus } from '../../../src/service/runtime/status.ts';
+import type { PeerEntry } from '../../../src/service/wire/peers.ts';
 import { load } from '../../engine/verify/support.ts';
 import { shipped } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
@@ -25,13 +28,29 @@ test('a node is absent if it is unready, silent or unreachable', async () => {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     return peerAt((server.address() as AddressInfo).port);
   };
-  const peers = new Map([
+  const peers = new Map<string, PeerEntry>([
     ['ready', await answering(200)],
     ['unready', await answering(503)],
     ['silent', await answering(null)],
     ['dead', peerAt(await freePort())],
+    ['unknown', { ...peerAt(1), metrics: null }],
   ]);
-  expect(await absentAmong(peers)).toEqual(['unready', 'silent', 'dead']);
+  expect(await absentAmong(peers)).toEqual([
+    'unready',
+    'silent',
+    'dead',
+    expect.stringMatching(/^unknown/),
+  ]);
+});
+
+test.each([true, false])('a ready node tells whether it has all links (%s)', async (connected) => {
+  const { server } = nodeMetrics('node', () => ({ waitsFor: null, connected }) as NodeStatus);
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const address = { kind: 'tcp', host: '127.0.0.1', port } as const;
+  const absent = await absentAmong(new Map([['node', { address, metrics: address }]]));
+  expect(absent).toEqual(connected ? [] : ['node']);
 });
 
 test('probes suffice only if every role is replicated, and answers a `once` request', () => {

@@ -158,11 +158,12 @@ export class Supervisor {
     return (await Promise.all(this.#records.map((record) => this.#metricsOf(record)))).flat();
   }
 
-  /** Returns the names of the nodes that are down, or that do not respond in time. */
+  /** Returns the names of the nodes that are down, lack a link, or do not respond in time. */
   async silentNodes(): Promise<readonly string[]> {
-    const silent = this.#records.map(async (record) =>
-      (await this.#metricsOf(record)).length === 0 ? [record.identity.name] : [],
-    );
+    const silent = this.#records.map(async (record) => {
+      const responds = (await this.#metricsOf(record)).length > 0;
+      return responds && record.status?.connected ? [] : [record.identity.name];
+    });
     return (await Promise.all(silent)).flat();
   }
 

@@ -187,8 +187,13 @@ impl Scrape {
             ("/metrics", _) => {
                 ("200 OK", "text/plain; version=0.0.4; charset=utf-8", print(&collect(node)))
             }
-            ("/healthz", _) | ("/readyz", None) => ("200 OK", plain, "ok\n".into()),
-            ("/readyz", Some(what)) => {
+            ("/readyz/links", None) if !node.status().connected => {
+                ("503 Service Unavailable", plain, "waiting for a link\n".into())
+            }
+            ("/healthz", _) | ("/readyz" | "/readyz/links", None) => {
+                ("200 OK", plain, "ok\n".into())
+            }
+            ("/readyz" | "/readyz/links", Some(what)) => {
                 ("503 Service Unavailable", plain, format!("waiting for {what}\n"))
             }
             _ => ("404 Not Found", plain, "the paths are /metrics, /healthz and /readyz\n".into()),
