@@ -21,6 +21,7 @@
  */
 
 import type { Program } from '../../language/ir/program.ts';
+import { droppedInvariants } from '../../language/ir/schema.ts';
 import { type EventualOutcome, mergeEventual, uncheckedOutcomes } from '../sim/eventual-monitor.ts';
 import type { InvariantOutcome } from '../sim/invariant-monitor.ts';
 import type { Counterexample, Culprit } from './counterexample.ts';
@@ -139,9 +140,7 @@ export function combineResults(
     ...(exhaustive?.report.eventual?.outcomes ?? []),
     ...(random?.report.eventually ?? []),
   ]);
-  const kept = new Set(plan.invariants.map(({ name }) => name));
-  const declared = (original.written ?? original).invariants.filter(({ scope }) => scope === 'now');
-  const notInPlan = declared.map(({ name }) => name).filter((name) => !kept.has(name));
+  const notInPlan = droppedInvariants(original, plan);
   return {
     schema: VERDICT_SCHEMA,
     verdict: counterexample?.kind ?? cleanVerdict(exhaustive, random?.report ?? null, eventually),

@@ -165,6 +165,13 @@ export function withoutEventualProperties(program: Program): Program {
   return invariants.length === program.invariants.length ? program : { ...program, invariants };
 }
 
+/** Names the `now` invariants that a plan lacks, because none of its processes has all their facts. */
+export function droppedInvariants(original: Program, plan: Program): readonly string[] {
+  const kept = new Set(plan.invariants.map(({ name }) => name));
+  const declared = (original.written ?? original).invariants.filter(({ scope }) => scope === 'now');
+  return declared.map(({ name }) => name).filter((name) => !kept.has(name));
+}
+
 /** Returns the channels to the role that are `once`. */
 export function onceChannels(program: Program, role: string): readonly Channel[] {
   return inboundChannels(program, role).filter(({ flags }) => flags.once === true);

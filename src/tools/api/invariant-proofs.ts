@@ -5,6 +5,8 @@
 
 import { defined } from '../../base/assert.ts';
 import { counted } from '../../base/counted.ts';
+import { overflowMessage } from '../../engine/exec/arithmetic.ts';
+import { defaultSimulationOptions, simulate } from '../../engine/sim/simulate.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { openProgram } from '../../language/replication/contract.ts';
 import { namesOf } from '../../language/replication/rows.ts';
@@ -31,9 +33,16 @@ export async function declaredProofs(checked: Checked, signal: AbortSignal): Pro
   for (const log of logs) {
     const closed = contractOf(checked, log.name).program;
     const open = openProgram(log, closed);
-    const proofs = await invariantProofs(open, signal, closed, 'without overflow');
+    // An assumption that the first run breaks would make the proof vacuous.
+    const { fault } = simulate(closed, { ...defaultSimulationOptions, commands: 10 });
+    const runs = fault?.message.includes(overflowMessage) ? 'all' : 'without overflow';
+    const proofs = await invariantProofs(open, signal, closed, runs);
     const obligations = proofs.obligations.map((each) => ({ ...each, log: log.name }));
-    parts.push({ ...proofs, obligations });
+    const others = namesOf(closed.invariants.filter((each) => !open.invariants.includes(each)));
+    const notChecked = [`${others.join(', ')}: \`verify --contract ${log.name}\` tests these`];
+    const assumptions =
+      runs === 'all' ? [] : [`no \`+\` or \`-\` in the log ${log.name} overflows`];
+    parts.push({ ...proofs, obligations, assumptions, notChecked });
   }
   if (checked.contractOf === undefined) {
     // The expansion may rename an invariant of a log, but keeps its span.
@@ -46,7 +55,8 @@ export async function declaredProofs(checked: Checked, signal: AbortSignal): Pro
   return {
     verdict: overallVerdict(parts),
     obligations: parts.flatMap(({ obligations }) => obligations),
-    assumptions: logs.map(({ name }) => `no \`+\` or \`-\` in the log ${name} overflows`),
+    assumptions: parts.flatMap(({ assumptions = [] }) => assumptions),
+    notChecked: parts.flatMap(({ notChecked = [] }) => notChecked),
     answered: parts.flatMap(({ answered }) => answered),
   };
 }

@@ -36,6 +36,8 @@ export interface Proofs {
   readonly obligations: readonly CheckedObligation[];
   /** What the proofs take for granted, one sentence each. */
   readonly assumptions?: readonly string[];
+  /** The declared properties that no obligation is about, each with the reason. */
+  readonly notChecked?: readonly string[];
   /** The solver queries with their results, from which SMT-LIB scripts are written. */
   readonly answered: readonly QueryResult[];
 }

@@ -103,6 +103,18 @@ test.each([
   const isProved = fields.some((each) => each.startsWith('Proved') && each.includes('follows'));
   expect(isProved, out).toBe(holds);
   expect(out).toMatch(/Assumes +no `\+` or `-` in the log solo overflows/);
+  expect(out).toMatch(/Not checked +retention, progress, noHoles, catchUp/);
+});
+
+test('a log that overflows in its first run is proved under no assumption', soak, async () => {
+  const clauses = 'big(9007199254740991) :- propose(_)  bigger(k + 1) :- big(k)';
+  const text = solo('o', 'invariant follows now: big(_) => bigger(_)');
+  writeFileSync('big.ir', text.replace('persist entry', `persist entry  ${clauses}`));
+  const { out } = await runProcess(['prove', 'big.ir', '--invariants', '--json']);
+  const { assumptions, obligations } = JSON.parse(out);
+  expect(assumptions).toEqual([]);
+  const verdict = expect.stringMatching(/refuted|unknown/);
+  expect(obligations[0]).toMatchObject({ lemma: 'follows', verdict });
 });
 
 test("a plan's certificate says that its log was not checked", soak, async () => {

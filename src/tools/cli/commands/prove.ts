@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { counted } from '../../../base/counted.ts';
 import { jsonText } from '../../../base/json-document.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
+import { droppedInvariants } from '../../../language/ir/schema.ts';
 import { makeFolder } from '../../../service/runtime/make-folder.ts';
 import { declaredProofs } from '../../api/invariant-proofs.ts';
 import { planProofs } from '../../api/plan-proofs.ts';
@@ -16,7 +17,7 @@ import { obtainPlan, type PlanFlags } from '../input/obtain-plan.ts';
 import { readWithTypes, selectContract } from '../input/read-program.ts';
 import { commandMessages } from '../messages.ts';
 import { readFunctionsFlag, readSettings } from '../options/values.ts';
-import { field, reportStream, textOf } from '../report/common.ts';
+import { droppedTexts, field, reportStream, textOf } from '../report/common.ts';
 import { invariantsReport, planReport } from '../report/prove-report.ts';
 import { watchInterrupts } from '../terminal/interrupt.ts';
 import type { Stream } from '../terminal/terminal.ts';
@@ -95,8 +96,12 @@ async function proveInvariants(
   const read = await readWithTypes(context, file, settings.value);
   const texts = read.kind === 'err' ? read : selectContract(read.value.texts, flags.contract);
   if (texts.kind === 'err') return texts;
-  const prove = ({ signal }: ProofOptions): Promise<Proofs> =>
-    declaredProofs(texts.value.running, signal);
+  const { original, running } = texts.value;
+  const dropped = droppedTexts(droppedInvariants(original.program, running.program));
+  const prove = async ({ signal }: ProofOptions): Promise<Proofs> => {
+    const { notChecked = [], ...proofs } = await declaredProofs(running, signal);
+    return { ...proofs, notChecked: [...dropped, ...notChecked] };
+  };
   return ok(await runMode(context, prove, invariantsReport));
 }
 

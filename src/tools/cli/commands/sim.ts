@@ -17,6 +17,7 @@ import type { ClientEvent } from '../../../engine/sim/history.ts';
 import { printMessage, printTraceEvent, type TraceEvent } from '../../../engine/sim/trace.ts';
 import { invariantClaim } from '../../../engine/verify/counterexample.ts';
 import type { Program } from '../../../language/ir/program.ts';
+import { droppedInvariants } from '../../../language/ir/schema.ts';
 import { clausePlaces } from '../../api/clause-places.ts';
 import type { Explainer } from '../../api/explain.ts';
 import type { Texts } from '../../api/load.ts';
@@ -189,7 +190,8 @@ function printRun(
     const { workload } = program;
     const history = flags.history ? result.history.map((each) => historyLine(program, each)) : [];
     const places = clausePlaces(texts);
-    const view = { places, file, result, faults, workload, trace, events, history };
+    const dropped = droppedInvariants(texts.original.program, program);
+    const view = { dropped, places, file, result, faults, workload, trace, events, history };
     const reports = provenance.map((each) =>
       provenanceReport(each, result, flags.verbose, terminal.out),
     );

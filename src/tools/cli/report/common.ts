@@ -128,3 +128,9 @@ export function rejectedTexts({ expired, fault }: Readonly<Record<Rejection, num
   if (fault > 0) texts.push(`${counted(fault, 'command')} that faulted and changed nothing`);
   return texts;
 }
+
+/** Explains the result of `droppedInvariants`. */
+export function droppedTexts(names: readonly string[]): readonly string[] {
+  if (names.length === 0) return [];
+  return [`${names.join(', ')}: no single process of the plan has all the facts`];
+}

@@ -88,6 +88,7 @@ export function invariantsReport(
     ...(verbose ? [] : limitLines(problems, 30)),
     ...field('Proved', provedTexts, columns),
     ...field('Assumes', assumptions, columns),
+    ...field('Not checked', proofs.notChecked ?? [], columns),
     ...field('Next', verdict === 'unknown' ? [lemmaAdvice] : [], columns),
     ...(verbose ? detailLines(proofs, stream) : []),
   ];

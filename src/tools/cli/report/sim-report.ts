@@ -10,6 +10,7 @@ import type { Program } from '../../../language/ir/program.ts';
 import type { Simulation } from '../../api/simulate.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import {
+  droppedTexts,
   eventualTexts,
   field,
   invariantTexts,
@@ -25,6 +26,8 @@ export interface SimulationView {
   readonly file: string;
   readonly result: Simulation;
   readonly places?: ClausePlaces;
+  /** The invariants that the plan lacks. */
+  readonly dropped?: readonly string[];
   readonly faults: readonly string[];
   readonly workload: Program['workload'];
   /** The events that led to a violation. Empty if there is none. */
@@ -65,6 +68,7 @@ export function simulationReport(view: SimulationView, output: Stream): string {
   ];
   add('Processes', processCounts.join(', '));
   add('Invariants', ...invariantTexts(invariants, invariants.length));
+  add('Not checked', ...droppedTexts(view.dropped ?? []));
   add('Eventually', ...eventualTexts(result.eventually, result.eventually.length));
   add('Violated by', ...result.violations.map(violationText));
   add('Hint', ...result.metLate.slice(0, 1).map(eventuallyHint));

@@ -14,6 +14,7 @@ import type { Checked } from '../../../language/syntax/load.ts';
 import { labelled, truncate, wrap } from '../terminal/layout.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import {
+  droppedTexts,
   eventualTexts,
   field,
   invariantTexts,
@@ -72,14 +73,12 @@ export function verifyReport(result: VerificationResult, view: VerifyView, outpu
     add('Simulation', ...simulationTexts(random, counterexample === null));
     add('Schedules', ...scheduleTexts(random, view));
   }
-  if (notCovered.length > 0) {
+  if (notCovered.length > 0 && counterexample === null) {
     add('Not covered', `no command was sent on ${nameList(notCovered, namesMax(notCovered))}`);
   }
-  add('Invariants', ...invariantTexts(invariants, namesMax(invariants)));
-  if (notInPlan.length > 0) {
-    const names = nameList(notInPlan, namesMax(notInPlan));
-    add('Not checked', `${names}: no single process of the plan has all the facts`);
-  }
+  const scope = invariants.length > 0 ? ['only the values that the workload sends count'] : [];
+  add('Invariants', ...invariantTexts(invariants, namesMax(invariants)), ...scope);
+  add('Not checked', ...droppedTexts(notInPlan));
   add('Eventually', ...eventualTexts(eventually, namesMax(eventually)));
   add('Log', ...(view.logs ?? []).map(logText));
   if (counterexample?.hint !== undefined) add('Hint', counterexample.hint);

@@ -80,10 +80,6 @@ async function readServing(
   const log = newLogger('gateway', systemClock);
   const isProbed = probesReachAll(read.value.program, service);
   const nodes = await readAllPeers(peers);
-  const unchecked = [...nodes].flatMap(([name, { metrics }]) => (metrics === null ? name : []));
-  if (!isProbed && unchecked.length > 0) {
-    log.warn({ nodes: unchecked }, `/readyz cannot ask nodes without "metrics" in ${peers}`);
-  }
   const timeoutMs = seconds * 1000;
   return ok({
     service,
