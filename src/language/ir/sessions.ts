@@ -24,7 +24,7 @@ export interface SessionChannels {
   readonly open: Channel;
   /** `(id, first, count)`: hands out the request ids `first` to `first + count - 1`. */
   readonly opened: Channel;
-  /** `(id, reason)`: rejects the request `id` as `"expired"` or as a `"fault"`. */
+  /** `(id, reason)`: rejects the request `id` as `"expired"`, `"fault"` or `"key-reused"`. */
   readonly error: Channel;
 }
 

@@ -56,9 +56,9 @@ const idsAhead = 2 ** 28;
 export interface Sessions {
   /** Keeps the role's replies from being sent. */
   readonly silent: string;
-  /** The table of the sessions, whose key is the client. */
+  /** The table of the sessions. */
   readonly table: string;
-  /** The stored replies, whose first column is the client. A request may have several. */
+  /** The stored replies, whose first column is the session. A request may have several. */
   readonly stored: readonly string[];
   /** The channel on which the groups of a partitioned role hear of the request ids, or null. */
   readonly horizon: string | null;
@@ -118,7 +118,7 @@ export function addSessions(
       idsAhead: int(isPartitioned ? idsAhead : 0),
     },
     rows: {
-      Request: requests.map(({ name, columns }) => ({ name, columns: columns.slice(2), key: [] })),
+      Request: requests.map(rowOfRequest),
       Reply: [...replies.values()],
     },
   });
@@ -140,6 +140,13 @@ export function addSessions(
   const stored = [...replies.values()].map((reply) => instance(copyName('stored', reply)));
   const [silent, table] = [instance('silent'), instance('session')];
   return { silent, table, stored, horizon: isPartitioned ? horizon : null };
+}
+
+/** The key of the row is what a repetition with the same idempotency key must not change. */
+function rowOfRequest({ name, columns: all }: Channel): Row {
+  const columns = all.slice(2);
+  const key = [...columns.keys()].filter((index) => at(columns, index).name !== 'sentAt');
+  return { name, columns, key };
 }
 
 /** Removes a channel on which nothing is sent, with the clauses that need it and its negations. */

@@ -69,7 +69,7 @@ export function withRows(template: Program, type: string, rows: readonly Row[]):
     ...template,
     opaqueTypes: template.opaqueTypes.filter((name) => !types.includes(name)),
     parameters: template.parameters.filter(({ name }) => name !== 'table'),
-    functions: template.functions.filter(({ name }) => name !== 'keyOf'),
+    functions: template.functions.filter(({ name }) => !isKeyFunction(name)),
     channels: template.channels.flatMap(tables),
     roles: template.roles.map((role) => ({
       ...role,
@@ -78,6 +78,9 @@ export function withRows(template: Program, type: string, rows: readonly Row[]):
     })),
   };
 }
+
+/** A template with several row types declares one such function for each. */
+const isKeyFunction = (name: string): boolean => name.startsWith('keyOf');
 
 type Table = Pick<Relation, 'name' | 'columns'>;
 
@@ -124,7 +127,7 @@ function copyClause(
     if (placed.has(of)) return of;
     if (isRow(of)) return tupleOf(values);
     if (of.kind === 'parameter' && of.name === 'table') return int(table);
-    const isKey = of.kind === 'call' && of.function === 'keyOf';
+    const isKey = of.kind === 'call' && isKeyFunction(of.function);
     return isKey ? tupleOf(keyIn(row, values)) : mapSubexpressions(of, expression);
   };
   const headPlace = places.get(clause.head.relation);

@@ -43,6 +43,8 @@ export interface Request extends Prepared {
   readonly member: number | null;
   /** True if the request gets a negative id, which every session rejects without any effect. */
   readonly isProbe?: boolean;
+  /** The request id that stands for its idempotency key, or null if it has no key. */
+  readonly keyId: number | null;
 }
 
 interface Call {
@@ -218,12 +220,13 @@ export class Caller {
 
   /** Gives the call its request id and sends it, or leaves it to wait for a block of ids. */
   #number(call: Call): void {
-    const { endpoint, fact, member, isProbe } = call.request;
+    const { endpoint, fact, member, isProbe, keyId } = call.request;
     const { channel, preferred } = endpoint;
     call.member =
       member ?? (channel.toAny ? this.#prng.below(channel.receivers.length) : preferred.member);
     call.firstMember = call.member;
     if (isProbe) call.id = -this.#options.nextId();
+    else if (keyId !== null) call.id = keyId;
     else if (channel.session === undefined) call.id = this.#options.nextId();
     else call.id = at(this.#requestIds, channel.session).take(this.#clock.now());
     if (call.id === null) {
@@ -302,7 +305,14 @@ export class Caller {
   #receive(client: number, channel: string, fact: Fact): void {
     const call = this.#open.get(client);
     const isSent = call !== undefined && call.attempts > 0;
-    const result = isSent ? call.request.endpoint.resultOf(call.request.fact, channel, fact) : null;
+    const result = isSent
+      ? call.request.endpoint.resultOf(
+          call.request.fact,
+          channel,
+          fact,
+          call.request.keyId !== null,
+        )
+      : null;
     if (call !== undefined && result !== null) {
       this.#noteReply(call);
       this.#succeed(call, result);
@@ -335,6 +345,8 @@ export class Caller {
     const { name } = call.request.endpoint.channel;
     if (reason === 'fault') {
       call.reject(new ClientError('fault', `${name} faulted in the service, and changed nothing`));
+    } else if (reason === 'key-reused') {
+      call.reject(new ClientError(reason, 'the idempotency key was used for another request'));
     } else {
       at(this.#requestIds, session).expire(call.id);
       const message = `the session of ${name} has expired; the request may have taken effect`;
@@ -354,9 +366,10 @@ export class Caller {
   }
 
   /** Hands the client id on. `mayReuse` is false if an old message could confuse its next call. */
-  #release({ client }: Call, mayReuse: boolean): void {
+  #release({ client, request }: Call, mayReuse: boolean): void {
     this.#open.delete(client);
-    if (mayReuse) this.#free.push(client);
+    // Another request with the same key would take a late copy of this reply for its own.
+    if (mayReuse && request.keyId === null) this.#free.push(client);
     else this.#resting.add(client);
     // A call can end as soon as it begins, so recursion would be as deep as the queue is long.
     if (this.#isDraining || this.#waiting.size === 0) return;

@@ -1,5 +1,6 @@
 /** The client of a service: one method that sends a request and resolves with its reply. */
 import { sum } from '../../base/collections.ts';
+import { sha256 } from '../../base/digest.ts';
 import { Prng } from '../../base/prng.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import type { ClientRange } from '../wire/identity.ts';
@@ -15,6 +16,7 @@ import {
   type RequestChannel,
   type Service,
   whyAmbiguous,
+  whyNotIdempotent,
 } from './service.ts';
 import { dataOf, exampleOf, inputShape, quoted } from './shape.ts';
 
@@ -24,6 +26,8 @@ export interface ClientSettings {
   readonly timeoutMs?: number;
   /** The most calls that may wait while all client ids are in use. The default is 10,000. */
   readonly queueMax?: number;
+  /** Who calls, unless a call names someone. By default, it is the certificate's `ROLE:FIRST-LAST`. */
+  readonly caller?: string;
   /** The `extern` functions that partition keys call. */
   readonly functions?: ExternalFunctions;
   /** Called for each reply that completes no call, which includes the copies of replies. */
@@ -53,6 +57,10 @@ export interface CallOptions {
   readonly timeoutMs?: number;
   /** Sends the request only to this member of the receiving role. */
   readonly member?: number;
+  /** On whose behalf the call is made. The nodes trust a client with this, as they do a gateway. */
+  readonly caller?: string;
+  /** Calls of one caller with the same key execute once, and get the same reply, from any process. */
+  readonly idempotencyKey?: string;
 }
 
 export interface ClientStatistics {
@@ -79,6 +87,7 @@ export class Client<Typed extends Operations = Operations> {
   readonly #clock: Clock;
   readonly #wallMs: () => number;
   readonly #timeoutMs: number;
+  readonly #callerName: string;
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #callers = new Map<string, Caller>();
   readonly #watchers = new Set<() => void>();
@@ -91,6 +100,7 @@ export class Client<Typed extends Operations = Operations> {
     this.#clock = clock;
     this.#wallMs = environment.wallMs;
     this.#timeoutMs = settings.timeoutMs ?? defaults.timeoutMs;
+    this.#callerName = settings.caller ?? 'anonymous';
     const preferences = new Map<string, { member: number }>();
     const endpointOf = (channel: RequestChannel): Endpoint => {
       // Channels to the same nodes learn from each other's failovers.
@@ -266,7 +276,17 @@ export class Client<Typed extends Operations = Operations> {
       throw new ClientError('invalid-value', `member must be from 0 to ${receivers.length - 1}`);
     }
     if (!(timeoutMs > 0)) throw new ClientError('invalid-value', 'timeoutMs must be above 0');
-    const { fact, bytes } = endpoint.prepare(input);
-    return caller.call({ fact, bytes, endpoint, timeoutMs, member, isProbe });
+    const { caller: name = this.#callerName, idempotencyKey: key } = options;
+    const keyId = key === undefined ? null : idOfKey(endpoint.channel, name, key);
+    const { fact, bytes } = endpoint.prepare(input, name);
+    return caller.call({ fact, bytes, endpoint, timeoutMs, member, isProbe, keyId });
   }
+}
+
+/** Returns an id from 2^52 on, as `std/sessions.ir` expects. Throws `ClientError`. */
+function idOfKey(channel: RequestChannel, caller: string, key: string): number {
+  const problem = key === '' ? 'it is empty' : whyNotIdempotent(channel);
+  if (problem !== null)
+    throw new ClientError('invalid-value', `the idempotency key cannot be used: ${problem}`);
+  return 2 ** 52 + Number.parseInt(sha256(`${caller}\n${key}`).slice(0, 13), 16);
 }

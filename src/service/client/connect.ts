@@ -75,7 +75,9 @@ export function createClient<Typed extends Operations>(
     token: randomUUID(),
     seed: randomInt(2 ** 32),
   };
-  return new Client(service, environment, options);
+  const [own] = allowed ?? [];
+  const identity = own && { caller: `${own.role}:${own.first}-${own.first + own.count - 1}` };
+  return new Client(service, environment, { ...identity, ...options });
 }
 
 /**

@@ -1,15 +1,8 @@
-/**
- * Derives the service description of a program.
- *
- * The replies that complete a request come from the workload's `issue .. until`, or else from the
- * `history`. A channel that neither mentions follows a convention: its request id is the integer
- * named `id`, and it is completed by the replies whose `id` the clauses derive from that.
- */
-import { repeatUntilStable } from '../../base/collections.ts';
 import { clientFacingNodes, type Topology, wireTopology } from '../../engine/exec/topology.ts';
-import { type Atom, atomOf, type Clause } from '../../language/ir/clause.ts';
+import { type Atom, presentAtoms } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
 import { type Expression, subexpressions, variablesOf } from '../../language/ir/expression.ts';
+import { expressionsOf } from '../../language/ir/pattern.ts';
 import type { Channel, HistoryOperation, Program } from '../../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
 import { type SessionChannels, sessionOf, sessionRetryMs } from '../../language/ir/sessions.ts';
@@ -18,6 +11,7 @@ import { elementOf } from '../../language/ir/typing.ts';
 import { CHANNEL_0 } from '../wire/handshake.ts';
 import { planHash } from '../wire/plan-hash.ts';
 import { leavesOf, senderPath } from '../wire/service.ts';
+import { columnsReachedBy } from './column-flow.ts';
 import {
   type Completion,
   type Condition,
@@ -63,7 +57,9 @@ export function describeService(program: Program, source?: SourceTypes): Service
     const method = source?.methods.get(channel.name);
     const request = { ...describe(channel, outputs.filter(isOwn)), ...(method && { method }) };
     const session = sessions.findIndex(({ error }) => mayReject(program, request, error));
-    return session === -1 ? request : { ...request, retryMs, session };
+    if (session === -1) return request;
+    const isGroupedByClient = selectsGroupByClient(program, channel);
+    return { ...request, retryMs, session, ...(isGroupedByClient && { isGroupedByClient }) };
   });
   const describeSession = ({ open, opened, error }: SessionChannels): Session => ({
     open: { ...describe(open, [opened]), retryMs },
@@ -97,6 +93,24 @@ export function describeService(program: Program, source?: SourceTypes): Service
 function mayReject(program: Program, { name, id }: RequestChannel, error: Channel): boolean {
   if (program.written && !channelNamed(program.written, name)?.flags.once) return false;
   return id !== null && columnsReachedBy(program, name, id).has(`${error.name} 0`);
+}
+
+/** Looks for the expression `key % groups` with which a batcher routes a `once` request. */
+function selectsGroupByClient({ roles }: Program, { name }: Channel): boolean {
+  const isGroups = (of: Expression): boolean =>
+    of.kind === 'parameter' && roles.some(({ groups }) => groups === of.name);
+  const keysIn = (of: Expression): readonly string[] =>
+    of.kind === 'binary' && isGroups(of.right)
+      ? variablesOf(of)
+      : subexpressions(of).flatMap(keysIn);
+  return roles
+    .flatMap(({ clauses }) => clauses)
+    .some((clause) => {
+      const client = presentAtoms(clause, name)[0]?.args[0];
+      return (
+        client?.kind === 'variable' && expressionsOf(clause).flatMap(keysIn).includes(client.name)
+      );
+    });
 }
 
 /** A log packs all requests into one column, so the written program tells their ids apart better. */
@@ -166,8 +180,12 @@ function requestOf(
   const receivers = nodes.filter(({ role }) => role === channel.to);
   const nodesOf = (member: number): readonly string[] =>
     receivers.filter((node) => node.member === member).map(({ name }) => name);
+  const caller = channel.columns.findIndex(
+    ({ name, type }) => name === 'caller' && type.kind === 'string',
+  );
   return {
     ...described,
+    ...(caller !== -1 && { caller: [caller] }),
     receivers: Array.from({ length: members(channel.to) }, (_, member) => nodesOf(member)),
     key: channel.route,
     toAny: commands.some(({ toAny }) => toAny === true),
@@ -263,56 +281,6 @@ function derivedReplies(
     const isReply = at !== undefined && role === channel.from;
     return isReply ? [{ channel: name, where: [{ at, request: id }] }] : [];
   });
-}
-
-/**
- * Follows the column of a request's id through the clauses. A column is `channel 2` or
- * `role.relation 2`, because each role has its own relations.
- */
-function columnsReachedBy(program: Program, request: string, id: Path): ReadonlySet<string> {
-  const channels = new Set(program.channels.map(({ name }) => name));
-  const reached = new Set([`${request} ${id[0]}`]);
-  repeatUntilStable(reached, () => {
-    for (const role of program.roles) {
-      const column = (relation: string, at: number): string =>
-        channels.has(relation) ? `${relation} ${at}` : `${role.name}.${relation} ${at}`;
-      const isReached = (relation: string, at: number) => reached.has(column(relation, at));
-      for (const clause of role.clauses) {
-        for (const at of derivedColumns(clause, isReached)) {
-          reached.add(column(clause.head.relation, at));
-        }
-      }
-    }
-  });
-  return reached;
-}
-
-/** Returns the columns of the head whose values depend on a reached column of the body. */
-function derivedColumns(
-  { head, body }: Clause,
-  isReached: (relation: string, column: number) => boolean,
-): readonly number[] {
-  const variables = new Set<string>();
-  for (const literal of body) {
-    const atom = literal.kind === 'negated' ? null : atomOf(literal);
-    const reachedArgs = atom?.args.filter((_, at) => isReached(atom.relation, at)) ?? [];
-    for (const name of reachedArgs.flatMap(variablesOf)) variables.add(name);
-  }
-  const depends = (value: Expression): boolean =>
-    variablesOf(value).some((name) => variables.has(name));
-  repeatUntilStable(variables, () => {
-    for (const literal of body) {
-      if (literal.kind === 'bind' && depends(literal.value)) variables.add(literal.variable);
-    }
-  });
-  // The expressions whose values reach each column. `min<a, b>` fills one column per expression.
-  const columns = head.args.flatMap((arg): (readonly Expression[])[] => {
-    if (arg.kind === 'plain') return [[arg.value]];
-    if (arg.kind === 'index' || arg.aggregate === 'count') return [[]];
-    const isExtremum = arg.aggregate === 'min' || arg.aggregate === 'max';
-    return isExtremum ? arg.of.map((each) => [each]) : [arg.of];
-  });
-  return columns.flatMap((values, at) => (values.some(depends) ? [at] : []));
 }
 
 /** Keeps the functions that the keys call, and of the roles only their sizes. */

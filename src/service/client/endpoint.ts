@@ -71,10 +71,11 @@ export class Endpoint {
   }
 
   /** Checks the input of a call. Throws `ClientError`. */
-  prepare(input: unknown): Prepared {
+  prepare(input: unknown, caller: string): Prepared {
     if (this.#ambiguity !== null) throw new ClientError('ambiguous', this.#ambiguity);
     const name = publicName(this.channel);
     const fact = factOf(this.#input, input, name);
+    if (this.channel.caller !== undefined) setValue(fact, this.channel.caller, caller);
     this.codec.codec.encode(fact, this.#scratch);
     const bytes = TAG_BYTES + this.#scratch.at;
     this.#scratch.reset();
@@ -98,8 +99,10 @@ export class Endpoint {
   }
 
   /** Returns the result of `request` if this reply completes it, and null otherwise. */
-  resultOf(request: Fact, channel: string, reply: Fact): object | null {
+  resultOf(request: Fact, channel: string, reply: Fact, hasKey: boolean): object | null {
     const holds = (condition: Condition): boolean => {
+      // The stored reply of an idempotency key may repeat the client id of an earlier attempt.
+      if (hasKey && 'request' in condition && condition.request[0] === 0) return true;
       const expected = 'value' in condition ? condition.value : valueAt(request, condition.request);
       return equalValues(valueAt(reply, condition.at), expected);
     };
@@ -158,7 +161,7 @@ function valueAt(fact: Fact, path: Path): Value {
   return value;
 }
 
-function setValue(fact: Value[], path: Path, value: number): void {
+function setValue(fact: Value[], path: Path, value: Value): void {
   let parent = fact;
   for (let depth = 0; depth < path.length - 1; depth++) parent = parent[at(path, depth)] as Value[];
   parent[at(path, path.length - 1)] = value;

@@ -26,6 +26,8 @@ export type ClientErrorCode =
   | 'expired'
   /** The command faulted in the service, as by a division by zero, and changed nothing. */
   | 'fault'
+  /** The caller has used the idempotency key for a different request. */
+  | 'key-reused'
   /** The options of the client are wrong. */
   | 'configuration';
 

@@ -54,12 +54,16 @@ export interface RequestChannel extends ServiceChannel {
   readonly client: Path | null;
   /** The place of the request id, if there is one. */
   readonly id: Path | null;
+  /** The place of the column `caller`, if there is one. It gets the name of who calls. */
+  readonly caller?: Path;
   /** Milliseconds without a reply until the request is sent again, or null if that is not safe. */
   readonly retryMs: number | null;
   /** The replies that complete a request. A channel without any is one-way. */
   readonly until: readonly Completion[];
   /** Present for a `once` request: the position of its session in `Service.sessions`. */
   readonly session?: number;
+  /** Present if the client id selects the group, so that two client ids share no session. */
+  readonly isGroupedByClient?: true;
   /** Present if the request calls a method of a class. Applications then see this, not the columns. */
   readonly method?: Method;
 }
@@ -109,6 +113,16 @@ export function whyAmbiguous({ name, until, id }: RequestChannel): string | null
   if (reply === undefined) return null;
   const advice = `give both an id column, as in \`issue ${name}(me, id, ..) .. until ${reply}(id, ..)\``;
   return `${reply} does not repeat the request id of ${name}, so calls could swap replies; ${advice}`;
+}
+
+/** Returns why an idempotency key would not make the request execute once, or null if it would. */
+export function whyNotIdempotent({
+  name,
+  session,
+  isGroupedByClient,
+}: RequestChannel): string | null {
+  if (session === undefined) return `only a \`once\` channel can recognize it, and ${name} is none`;
+  return isGroupedByClient ? `the plan routes ${name} by client id; use --no-partition` : null;
 }
 
 /** A node that receives requests or sends replies. */

@@ -47,8 +47,8 @@ export type Opaque =
 /** The field that names the reply's channel, if a request can be completed on several. */
 export const REPLY_FIELD = '$reply';
 
-export function inputShape({ columns, client, id }: RequestChannel): RecordShape {
-  return recordShape(columns, [client ?? [], id ?? []]);
+export function inputShape({ columns, client, id, caller = [] }: RequestChannel): RecordShape {
+  return recordShape(columns, [client ?? [], id ?? [], caller]);
 }
 
 /** Returns the shape of each reply channel that completes a request. */

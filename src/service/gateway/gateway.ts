@@ -3,7 +3,6 @@
  * which also validates the input.
  */
 
-import { timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { err, ok, type Result } from '../../base/result.ts';
@@ -20,12 +19,13 @@ import { parseBody } from './json.ts';
 import { GatewayMetrics, type MoreMetrics } from './metrics.ts';
 import { errorStatus, type GatewayErrorCode, openApiDocument, pathOf } from './openapi.ts';
 import { type FindAbsent, Readiness, waitAtMost } from './readiness.ts';
+import { callerOf } from './tokens.ts';
 
 export interface GatewayOptions {
   /** The gateway closes the client when it stops. */
   readonly client: Client;
   readonly listen: Address;
-  /** The bearer token that requests to `/v1` must present. */
+  /** Requests to `/v1` must present this bearer token, or that of a caller (tokens.ts). */
   readonly token: string;
   /** PEM texts for HTTPS. */
   readonly tls?: { readonly cert: string; readonly key: string };
@@ -50,6 +50,8 @@ const limits = {
   requestMs: 30_000,
   /** Above the 60 s of common load balancers, which should be the ones to close. */
   idleMs: 65_000,
+  /** The longest that a caller may ask to wait for a reply. It holds a client id meanwhile. */
+  waitMaxMs: 300_000,
   drainMs: 5_000,
   /** Each kind of failure is logged at most once in this time. */
   logMs: 1_000,
@@ -113,7 +115,6 @@ interface Exchange {
 
 class Routes {
   readonly #options: GatewayOptions;
-  readonly #token: Buffer;
   readonly #metrics: GatewayMetrics;
   /** The channel of each path. */
   readonly #channels: ReadonlyMap<string, string>;
@@ -127,11 +128,10 @@ class Routes {
   isStopping = false;
 
   constructor(options: GatewayOptions, admission: Admission) {
-    const { client, token } = options;
+    const { client } = options;
     this.#options = options;
     this.#admission = admission;
     this.#readiness = new Readiness(client, options.findAbsent);
-    this.#token = Buffer.from(token);
     this.#metrics = new GatewayMetrics(() => client.statistics());
     const { requests } = client.service;
     this.#channels = new Map(requests.map((each) => [pathOf(each), publicName(each)]));
@@ -140,11 +140,11 @@ class Routes {
   }
 
   handle(request: IncomingMessage, response: ServerResponse): void {
-    const hasToken = this.#isAuthorized(request.headers.authorization);
-    this.#admission.admit(response, hasToken, () => this.#route(request, response, hasToken));
+    const caller = callerOf(request.headers.authorization, this.#options.token);
+    this.#admission.admit(response, caller !== null, () => this.#route(request, response, caller));
   }
 
-  #route(request: IncomingMessage, response: ServerResponse, hasToken: boolean): void {
+  #route(request: IncomingMessage, response: ServerResponse, caller: string | null): void {
     const { url = '', method } = request;
     const mark = url.indexOf('?');
     const path = mark === -1 ? url : url.slice(0, mark);
@@ -153,7 +153,7 @@ class Routes {
     const reject = (thrown: unknown): void => this.#reject(exchange, thrown);
     if (!path.startsWith('/v1/')) {
       this.#page(exchange, path, method).catch(reject);
-    } else if (!hasToken) {
+    } else if (caller === null) {
       response.setHeader('www-authenticate', 'Bearer');
       this.#fail(exchange, 'unauthorized', 'send the header "Authorization: Bearer TOKEN"');
     } else if (channel === '') {
@@ -164,16 +164,8 @@ class Routes {
       this.#fail(exchange, 'method-not-allowed', `${path} takes POST`);
     } else {
       const query = mark === -1 ? '' : url.slice(mark + 1);
-      this.#readBody(exchange, (body) => this.#call(exchange, body, query).catch(reject));
+      this.#readBody(exchange, (body) => this.#call(exchange, body, query, caller).catch(reject));
     }
-  }
-
-  #isAuthorized(header: string | undefined): boolean {
-    if (header === undefined || header.slice(0, 7).toLowerCase() !== 'bearer ') return false;
-    const given = Buffer.from(header.slice(7), 'latin1');
-    const isSameLength = given.length === this.#token.length;
-    // The comparison needs equal lengths. It runs in any case, so that its time reveals nothing.
-    return timingSafeEqual(isSameLength ? given : this.#token, this.#token) && isSameLength;
   }
 
   /**
@@ -201,8 +193,8 @@ class Routes {
     request.on('data', onData).on('end', onEnd);
   }
 
-  async #call(exchange: Exchange, body: Buffer, query: string): Promise<void> {
-    const options = callOptions(query);
+  async #call(exchange: Exchange, body: Buffer, query: string, caller: string): Promise<void> {
+    const options = { caller, ...callOptions(query), ...headerOptions(exchange.request) };
     const input = parseBody(body, { allowsFractions: this.#methods.has(exchange.channel) });
     if (!this.#admission.beginCall(exchange.request)) return;
     const output = await this.#options.client.call(exchange.channel, input, options);
@@ -283,6 +275,17 @@ class Routes {
 /** Checks for the preference `respond-async` of RFC 7240. */
 function waivesOrder({ headers: { prefer } }: IncomingMessage): boolean {
   return /(^|,)\s*respond-async\s*($|[,;])/i.test(String(prefer));
+}
+
+/** Reads `Idempotency-Key`, and the preference `wait` of RFC 7240. */
+function headerOptions({
+  headers: { prefer = '', 'idempotency-key': key },
+}: IncomingMessage): CallOptions {
+  const [, seconds] = /(?:^|,)\s*wait=([1-9]\d*)/i.exec(String(prefer)) ?? [];
+  return {
+    ...(key !== undefined && { idempotencyKey: String(key) }),
+    ...(seconds !== undefined && { timeoutMs: Math.min(Number(seconds) * 1000, limits.waitMaxMs) }),
+  };
 }
 
 /** Throws `ClientError`. */

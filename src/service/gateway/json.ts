@@ -23,6 +23,11 @@ export function parseBody(
   for (const match of text.matchAll(stringOrNumber)) {
     const [token, whole = '', fraction = '', exponent = '0'] = match;
     const point = Math.max(whole.length + Number(exponent), 0);
+    const isWhole = /^-?\d+$/.test(token);
+    if (allowsFractions && isWhole && !Number.isSafeInteger(Number(token))) {
+      const message = `the integer ${quoted(token)} at position ${match.index} could be rounded; pass a bigint as a string`;
+      throw new ClientError('invalid-value', message);
+    }
     if (!/[1-9]/.test((whole + fraction).slice(point))) continue;
     if (allowsFractions && !Number.isInteger(Number(token))) continue;
     const message = `the number ${quoted(token)} at position ${match.index} is not an integer`;

@@ -2,7 +2,13 @@
 
 import type { ClientErrorCode } from '../client/errors.ts';
 import { inputSchema, outputSchema } from '../client/method-calls.ts';
-import { publicName, type RequestChannel, type Service, whyAmbiguous } from '../client/service.ts';
+import {
+  publicName,
+  type RequestChannel,
+  type Service,
+  whyAmbiguous,
+  whyNotIdempotent,
+} from '../client/service.ts';
 import { inputShape, isVisible, outputShapes, REPLY_FIELD, type Shape } from '../client/shape.ts';
 
 export type GatewayErrorCode =
@@ -25,6 +31,7 @@ export const errorStatus: Readonly<Record<GatewayErrorCode, number>> = {
   expired: 410,
   'too-large': 413,
   fault: 422,
+  'key-reused': 422,
   overloaded: 429,
   internal: 500,
   configuration: 500,
@@ -42,7 +49,7 @@ const errorMeanings: Readonly<Record<number, string>> = {
   403: "The gateway's credentials do not allow this request.",
   410: 'The session has expired. The request may have taken effect, and will not from now on.',
   413: 'The request is too large.',
-  422: 'The command faulted in the service, and changed nothing.',
+  422: 'The command faulted, or its idempotency key is taken. It changed nothing.',
   429: 'Too many requests are waiting. This one was not sent.',
   502: 'The deployment runs another plan than the gateway. The request was not sent.',
   503: 'No node could be reached. The request was not sent.',
@@ -103,6 +110,13 @@ const preferHeader = {
   schema: { const: 'respond-async' },
 };
 
+const idempotencyHeader = {
+  name: 'Idempotency-Key',
+  in: 'header',
+  description: 'A repetition with the same key executes once, and gets the same reply.',
+  schema: { type: 'string', minLength: 1 },
+};
+
 function operationOf(service: Service, request: RequestChannel): Schema {
   const { name, receivers, retryMs, session, method } = request;
   const statuses = Object.keys(errorMeanings).filter(
@@ -138,6 +152,7 @@ function operationOf(service: Service, request: RequestChannel): Schema {
     parameters: [
       ...(receivers.length > 1 ? [member] : []),
       ...(outputs.length === 0 ? [preferHeader] : []),
+      ...(whyNotIdempotent(request) === null ? [idempotencyHeader] : []),
     ],
     requestBody: { required: true, content: json(schemaOf(inputShape(request))) },
     responses: {

@@ -33,6 +33,7 @@ type CommandMessages = {
   readonly CF0060: { readonly problem: string; readonly help: readonly string[] };
   readonly CF0061: { readonly file: string; readonly problem: string };
   readonly CF0062: { readonly address: string; readonly code: string };
+  readonly CF0063: { readonly problem: string; readonly help: string };
   readonly CF0016: { readonly flag: string };
 
   readonly CF0018: { readonly file: string; readonly what: string; readonly flag: string };
@@ -172,6 +173,10 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
       message: `the explorer cannot listen on ${address} (${code})`,
       help: ['choose another `--port`, or leave it out to get any free one'],
     }),
+  },
+  CF0063: {
+    title: 'token cannot be made',
+    render: ({ problem, help }) => ({ message: `cannot make a token: ${problem}`, help: [help] }),
   },
   CF0016: {
     title: 'a flag that is given twice',

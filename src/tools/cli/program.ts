@@ -8,7 +8,7 @@ import { setFlagsFromString } from 'node:v8';
 import { Command, type CommanderError, Option } from 'commander';
 import { VERSION } from '../../language/plan/document.ts';
 import { defineBench } from './commands/bench/options.ts';
-import { defineGateway } from './commands/gateway/options.ts';
+import { defineGateway, defineToken } from './commands/gateway/options.ts';
 import { defineCredentials, defineNode } from './commands/node/options.ts';
 import { defineRun } from './commands/run/options.ts';
 import type { Context } from './context.ts';
@@ -93,6 +93,10 @@ export function commandProgram(
   defineGateway(program).action(async (file, flags) => {
     const { gatewayCommand } = await import('./commands/gateway/command.ts');
     await record(gatewayCommand(context, file, flags));
+  });
+  defineToken(program).action(async (name, flags) => {
+    const { tokenCommand } = await import('./commands/gateway/command.ts');
+    await record(tokenCommand(context, name, flags));
   });
   defineBench(program).action(async (file, flags) => {
     const { benchCommand } = await import('./commands/bench/command.ts');

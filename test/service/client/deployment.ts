@@ -1,6 +1,7 @@
 /** Starts commands that keep running, such as `run` and `gateway`, as child processes. */
 import { spawn } from 'node:child_process';
 import { createServer } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 import { compiledPath } from '../../support/compiled.ts';
 
@@ -44,4 +45,45 @@ export async function freePort(): Promise<number> {
   const { port } = server.address() as { port: number };
   await new Promise((resolve) => server.close(resolve));
   return port;
+}
+
+export const deploymentToken: string = 'a'.repeat(64);
+
+/** Resolves with the status and the fields of the response. */
+type Post = (
+  channel: string,
+  input: object,
+  headers?: Readonly<Record<string, string>>,
+) => Promise<Record<string, unknown> & { status: number; result?: unknown }>;
+
+export interface Served extends Running {
+  readonly url: string;
+  readonly post: Post;
+}
+
+/** Runs a program in the folder `data`, and resolves once its gateway is ready. */
+export async function served(...argv: readonly string[]): Promise<Served> {
+  const port = await freePort();
+  const flags = ['--folder', 'data', '--http', `${port}`];
+  const running = await start(['run', ...argv, ...flags], /v1\/\w+\n/, deploymentToken);
+  return { ...running, ...(await gatewayAt(port)) };
+}
+
+export async function gatewayAt(port: number): Promise<Pick<Served, 'url' | 'post'>> {
+  const url = `http://127.0.0.1:${port}`;
+  while (!(await fetch(`${url}/readyz?exclude=nodes`)).ok) await sleep(100);
+  const post: Post = async (channel, input, headers = {}) => {
+    const response = await fetch(`${url}/v1/${channel}`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${deploymentToken}`, ...headers },
+      body: JSON.stringify(input),
+    });
+    return { status: response.status, ...JSON.parse(await response.text()) };
+  };
+  return { url, post };
+}
+
+/** Returns the first process of a node, from the table that `run` prints. */
+export function pidOf({ output }: Running, node: string): number {
+  return Number(new RegExp(`^${node} +(\\d+)`, 'm').exec(output())?.[1]);
 }

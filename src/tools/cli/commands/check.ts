@@ -6,6 +6,7 @@ import { type DiagnosticJson, diagnosticsJson } from '../../../base/diagnostic-j
 import { jsonText } from '../../../base/json-document.ts';
 import type { Source } from '../../../base/source.ts';
 import { loadProgram } from '../../../language/syntax/load.ts';
+import { findBorrowedIds } from '../../../service/client/borrowed-ids.ts';
 import { checkLattices } from '../../api/load.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
@@ -51,7 +52,10 @@ export async function checkCommand(
     const { source } = text.value;
     const loaded = loadProgram(source, { set: set.value });
     const laws = loaded.kind === 'ok' ? await checkLattices(loaded.value) : [];
-    const found = loaded.kind === 'ok' ? [...loaded.value.warnings, ...laws] : loaded.error;
+    const found =
+      loaded.kind === 'ok'
+        ? [...loaded.value.warnings, ...laws, ...findBorrowedIds(loaded.value)]
+        : loaded.error;
     record(source, inSourceOrder(found));
     if (loaded.kind === 'err' || hasErrors(laws) || flags.json) continue;
     const { roles, channels } = loaded.value.written;

@@ -4,6 +4,7 @@ import { err, ok, type Result } from '../../../../base/result.ts';
 import { describeService } from '../../../../service/client/describe.ts';
 import { declarationsOf } from '../../../../service/client/service.ts';
 import { absentAmong, probesReachAll } from '../../../../service/gateway/readiness.ts';
+import { callerNamePattern, tokenOf } from '../../../../service/gateway/tokens.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
 import { type Peers, parseAddress, parsePeers } from '../../../../service/wire/peers.ts';
 import { systemClock } from '../../../../service/wire/sockets.ts';
@@ -14,6 +15,7 @@ import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { type Failure, inputError, reportFailure } from '../../failure.ts';
 import { readText } from '../../input/files.ts';
 import { readWithTypes } from '../../input/read-program.ts';
+import { commandMessages } from '../../messages.ts';
 import {
   allParsed,
   badValue,
@@ -46,6 +48,36 @@ export async function gatewayCommand(
   } finally {
     stop.dispose();
   }
+}
+
+/** `optimize token NAME`. */
+export async function tokenCommand(
+  { terminal }: Context,
+  name: string,
+  { tokenFile }: Pick<GatewayFlags, 'tokenFile'>,
+): Promise<ExitStatus> {
+  const fail = (problem: string, help: string): ExitStatus =>
+    reportFailure(
+      terminal,
+      inputError(commandMessages.report('CF0063', undefined, { problem, help })),
+      false,
+    );
+  if (!callerNamePattern.test(name)) {
+    return fail(
+      `${JSON.stringify(name)} is no name of a caller`,
+      'use up to 128 letters, digits and _ . @ + -',
+    );
+  }
+  if (tokenFile === undefined && !('COMPART_TOKEN' in process.env)) {
+    return fail(
+      "the gateways' own token is unknown",
+      'set COMPART_TOKEN to it, or use --token-file',
+    );
+  }
+  const secret = await readToken(tokenFile);
+  if (secret.kind === 'err') return reportFailure(terminal, secret.error, false);
+  terminal.out.write(`${tokenOf(name, secret.value)}\n`);
+  return EXIT.yes;
 }
 
 async function readServing(

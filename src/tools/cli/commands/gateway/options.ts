@@ -28,6 +28,20 @@ export function defineGateway(program: Command): Command {
     .addOption(functionsOption());
 }
 
+export function defineToken(program: Command): Command {
+  return program
+    .command('token')
+    .summary('print the bearer token of a caller')
+    .description(
+      `Derives a token from the gateways' own, which is in COMPART_TOKEN or --token-file. A program
+sees the name as the caller of each request with that token.
+
+  curl -H "Authorization: Bearer $(optimize token ann)" ...`,
+    )
+    .argument('<name>', 'the name of the caller')
+    .option('--token-file <file>', "read the gateways' token from this file");
+}
+
 export interface GatewayFlags {
   readonly peers: string;
   readonly credentials?: string;

@@ -98,7 +98,7 @@ async function startHttp(
     `gateway  ${url} (see /openapi.json, /metrics, /healthz, /readyz)`,
     `token    ${given === null ? token : 'the value of COMPART_TOKEN'}`,
     `  curl -H "Authorization: Bearer ${given === null ? token : '$COMPART_TOKEN'}" \\`,
-    `    -d '${body}' ${url}${pathOf(request)}`,
+    `    -d '${body.replaceAll("'", '\\u0027')}' ${url}${pathOf(request)}`,
   ];
   return ok({ lines, stop });
 }

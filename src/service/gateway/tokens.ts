@@ -1,0 +1,33 @@
+/**
+ * The bearer tokens of callers (ADR 60). Each is a name with its HMAC under the deployment's token, so
+ * all gateways recognize it without any shared state.
+ */
+
+import { createHmac, timingSafeEqual } from 'node:crypto';
+
+/** The caller who presents the deployment's own token. */
+const administrator = 'admin';
+
+export const callerNamePattern: RegExp = /^[\w.@+-]{1,128}$/;
+
+export function tokenOf(caller: string, secret: string): string {
+  return `${caller}.${createHmac('sha256', secret).update(`caller ${caller}`).digest('hex')}`;
+}
+
+/** Returns the name that an `Authorization` header proves, or null if it proves none. */
+export function callerOf(header: string | undefined, secret: string): string | null {
+  if (header?.slice(0, 7).toLowerCase() !== 'bearer ') return null;
+  const given = header.slice(7);
+  if (isSameToken(given, secret)) return administrator;
+  const caller = given.slice(0, given.lastIndexOf('.'));
+  return callerNamePattern.test(caller) && isSameToken(given, tokenOf(caller, secret))
+    ? caller
+    : null;
+}
+
+/** The comparison needs equal lengths. It runs in any case, so that its time reveals nothing. */
+function isSameToken(givenText: string, expectedText: string): boolean {
+  const [given, expected] = [Buffer.from(givenText), Buffer.from(expectedText)];
+  const isSameLength = given.length === expected.length;
+  return timingSafeEqual(isSameLength ? given : expected, expected) && isSameLength;
+}
