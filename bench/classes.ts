@@ -29,7 +29,7 @@ function filled(keys: number, seats: number): () => number {
   const machine = new Machine(code, 0);
   let id = 0;
   const call = (channel: string, key: number, seat: number): void => {
-    const fact = [0, id++, `k${key}`, `{"seat":${seat},"name":"a"}`, 0];
+    const fact = [0, id++, `k${key}`, `{"seat":${seat},"name":"a"}`, 0, 'ann'];
     machine.tick([{ kind: 'message', channel, fact }]);
     const flushed = machine.tick([]);
     invariant(flushed.kind === 'ticked' && flushed.outbox[0]?.fact[2] === 'true', 'it succeeds');

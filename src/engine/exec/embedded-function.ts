@@ -8,17 +8,29 @@ type Implementation = (...args: Value[]) => unknown;
 /** The optimizer compiles one program many times, and a new context takes milliseconds. */
 let latest: { readonly code: string; readonly call: Implementation } | null = null;
 
+/** Makes a call by way of `direct`, or in some other way with the same result. */
+type Interceptor = (args: readonly Value[], direct: Implementation) => unknown;
+
 /**
  * Returns the function that the code evaluates to. The code sees only the built-in objects of
  * JavaScript. It is evaluated at the first call, which throws if that fails.
  */
-export function embeddedFunction(code: string): Implementation {
-  if (latest?.code !== code) latest = { code, call: rememberingLastCall(code) };
+export function embeddedFunction(code: string, intercept?: Interceptor): Implementation {
+  if (intercept !== undefined) return rememberingLastCall(code, intercept);
+  if (latest?.code !== code)
+    latest = { code, call: rememberingLastCall(code, (args, direct) => direct(...args)) };
   return latest.call;
 }
 
-/** A replicated role evaluates a call several times, because it first tests for a fault. */
-function rememberingLastCall(code: string): Implementation {
+/** Returns what the function's property `abandon` gives for a call that does not end. Throws without one. */
+export function abandonedCall(code: string, args: readonly Value[]): unknown {
+  const { abandon } = runInNewContext(code, Object.create(null));
+  if (abandon === undefined) throw new Error('it threw, or took too much time or memory');
+  return abandon(...args);
+}
+
+/** The engine evaluates a call again if its tick leaves the fast path. */
+function rememberingLastCall(code: string, intercept: Interceptor): Implementation {
   let evaluated: Implementation | undefined;
   let last: { readonly args: readonly Value[]; readonly result: unknown } | undefined;
   return (...args) => {
@@ -26,7 +38,7 @@ function rememberingLastCall(code: string): Implementation {
       return last.result;
     }
     evaluated ??= runInNewContext(code, Object.create(null)) as Implementation;
-    last = { args, result: evaluated(...args) };
+    last = { args, result: intercept(args, evaluated) };
     return last.result;
   };
 }

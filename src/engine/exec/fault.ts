@@ -3,6 +3,7 @@
  * fault is returned as the outcome of a run and is never thrown to the caller.
  */
 
+import { divergenceCause } from '../../language/ir/rejection.ts';
 import type { Fact } from './value.ts';
 
 export type FaultKind =
@@ -63,6 +64,11 @@ export function asUndefined(thrown: unknown): EvaluationAbort {
 
 /** Describes a message on the channel that `isFaultChannel` selects. */
 export function commandFault(clause: string, [cause]: Fact): RuntimeFault {
+  if (cause === divergenceCause) {
+    const message =
+      'this replica has diverged from the others, and answers no request until they agree again; see docs/classes.md, "Divergence"';
+    return { kind: 'function', message, clause: null, node: null };
+  }
   return {
     kind: 'expression',
     message: `${cause}, so the command was rejected`,

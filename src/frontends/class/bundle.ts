@@ -36,7 +36,7 @@ export async function bundleClass(
     ({ name, parameters, hasRest }): Signature => ({ name, parameters, hasRest }),
   );
   const { code, variables } = instrumented(modules);
-  const load = `($compartStep, $setAlarm, $exports) => { ${code}; return { ...$exports, variables: { ${variables} } }; }`;
+  const load = `($compartStep, $service, $exports) => { ${code}; return { ...$exports, variables: { ${variables} } }; }`;
   const body = `${guest} return $guest.host(${JSON.stringify(signatures)}, ${load});`;
   return `(() => { 'use strict'; const { ${frequentGlobals} } = globalThis; ${body} })()`;
 }

@@ -1,14 +1,14 @@
 /** Turns a TypeScript file whose default export is a class into a program (docs/classes.md). */
 
 import { dirname, join, relative, resolve } from 'node:path';
-import { runInNewContext } from 'node:vm';
+import { createContext, runInContext, runInNewContext } from 'node:vm';
 import { defined } from '../../base/assert.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import { bundleClass } from './bundle.ts';
-import type { Call, Host } from './guest/host.ts';
-import { frozenHint } from './guest/instances.ts';
+import { frozenHint } from './guest/errors.ts';
+import type { Call, Effect, Host } from './guest/host.ts';
 import { classMessages, type Finding, finding } from './messages.ts';
 import { type ExportedClass, readExportedClass } from './read.ts';
 import { printRole } from './role.ts';
@@ -54,7 +54,12 @@ async function programOf(
   const generated = generatedCalls(methods);
   let calls: readonly Call[];
   try {
-    calls = workload === null ? generated : suppliedCalls(host);
+    // Clients that all wait for each other would stall.
+    const prompt = methods.filter(({ mayWait }) => !mayWait);
+    calls =
+      workload === null
+        ? generatedCalls(prompt.length > 0 ? prompt : methods)
+        : suppliedCalls(host);
   } catch (thrown) {
     const help = 'it gets a stand-in for an instance, whose methods return nothing';
     return err([
@@ -73,17 +78,29 @@ async function programOf(
   return err([finding('CL0004', method.place, problem, help)]);
 }
 
+/** The trial ends at a call that takes longer than this. */
+const trialMs = 1_000;
+
 /** Makes each call twice, and returns the first that shows state outside the instance. */
 function findSharedState(
   host: Host,
   calls: Iterable<Call>,
 ): { call: Call; symptom: string } | null {
   let state = '';
+  const context = createContext({ invoke: host.invoke, args: [] });
   for (const [id, call] of [...calls].entries()) {
-    const atMs = id * 1000;
-    const effect = host.invoke(...call, state, id, atMs);
-    const again = host.invoke(...call, state, id, atMs);
-    if (effect.some((part, at) => part !== again[at])) {
+    Object.assign(context, { args: [...call, state, id, id * 1000, 'ann', 0] });
+    let effect: Effect;
+    let again: Effect;
+    try {
+      [effect, again] = runInContext('[invoke(...args), invoke(...args)]', context, {
+        timeout: trialMs,
+      });
+    } catch {
+      // A deployment gives up such a call. Waiting for each would make every command slow.
+      return null;
+    }
+    if (JSON.stringify(effect) !== JSON.stringify(again)) {
       return { call, symptom: 'had different effects on two equal instances' };
     }
     const [after, , value] = effect;

@@ -8,10 +8,12 @@ import { findNondeterminism } from './determinism.ts';
 import type { Signature } from './guest/host.ts';
 import { type Finding, finding } from './messages.ts';
 import { isOnPrototype, objectSchema, SchemaBuilder, type Use } from './schema.ts';
-import { apiFile, isStandard, resolved, type TypedFile } from './type-check.ts';
+import { isOfApi, isStandard, resolved, type TypedFile, usesApi } from './type-check.ts';
 
 export interface PublicMethod extends Signature {
   readonly result: JsonSchema;
+  /** True if it may return a `Reply`. */
+  readonly mayWait: boolean;
   /** Where a problem with it is reported. */
   readonly place: ts.Node;
 }
@@ -22,6 +24,8 @@ export interface ExportedClass {
   readonly methods: readonly PublicMethod[];
   /** True if a module imports `setAlarm`. The method `alarm` is then no request. */
   readonly hasAlarm: boolean;
+  /** True if a module uses `Reply`. */
+  readonly hasReplies: boolean;
   /** The place of the exported function `workload`, if there is one. */
   readonly workload: ts.Node | null;
 }
@@ -48,7 +52,7 @@ export function readExportedClass(typed: TypedFile): Result<ExportedClass, reado
   }
   reader.checkConstructor(creator);
   const members = checker.getPropertiesOfType(creator.getReturnType());
-  const hasAlarm = typed.program.getSourceFile(apiFile) !== undefined;
+  const hasAlarm = usesApi(typed, 'setAlarm');
   const alarm = hasAlarm ? members.find(({ name }) => name === 'alarm') : undefined;
   if (hasAlarm) reader.checkAlarm(alarm, place);
   const methods = members
@@ -65,7 +69,14 @@ export function readExportedClass(typed: TypedFile): Result<ExportedClass, reado
   }
   const workload = exportNamed(typed, 'workload')?.valueDeclaration;
   const name = ts.getNameOfDeclaration(declaration)?.getText() ?? 'Service';
-  return ok({ name, place, methods, hasAlarm, workload: workload ? placeOf(workload) : null });
+  return ok({
+    name,
+    place,
+    methods,
+    hasAlarm,
+    hasReplies: usesApi(typed, 'Reply'),
+    workload: workload ? placeOf(workload) : null,
+  });
 }
 
 function exportNamed(typed: TypedFile, name: string): ts.Symbol | undefined {
@@ -127,6 +138,9 @@ class MemberReader {
       name: member.name,
       place,
       parameters: this.#parametersOf(signature),
+      mayWait: (result.isUnion() ? result.types : [result]).some(({ symbol }) =>
+        isOfApi(this.#typed, symbol, 'Reply'),
+      ),
       hasRest: ts.hasRestParameter(declaration),
       result: this.#schemaOf(result, 'result', declaration.type ?? place),
     };

@@ -12,6 +12,43 @@ import { generatedCalls } from './workload.ts';
 
 const quoted = (value: unknown): string => JSON.stringify(value);
 
+// In these clauses, `$name` stands for a name that no method has. A request calls the function in one
+// clause only, because the engine may evaluate a call before its guards.
+const callClauses = `
+  durable relation $instance(k: string, state: string) key (k)
+  $before(k, state) :- $called(_, _, k, _, _, _, _), $instance(k, state)
+  $before(k, "") :- $called(_, _, k, _, _, _, _), !$instance(k, _)
+  $ran(c, id, k, $invoke(m, args, state, id, t, who, ordinal(c))) :-
+    $called(c, id, k, m, args, t, who), $before(k, state)
+  $returned@c(id, outcome, value) :~ $ran(c, id, _, (_, outcome, value, _, _, _)), outcome != "waits"
+  $effect(k, e) :- $ran(_, _, k, e)
+  $instance(k, state) :+ $effect(k, (state, _, _, _, _, _)), state != ""
+  $instance(k, state) :+ $instance(k, state), !$effect(k, _)
+`;
+
+const sleepClauses = (ms: number): string => `
+  durable relation $sleeps${ms}(k: string, t: int) key (k)
+  $sleeps${ms}(k, t) :+ $effect(k, (_, _, _, ${ms}, t, _))
+  $sleeps${ms}(k, t) :+ $sleeps${ms}(k, t), !$effect(k, _)
+  $woke(k, t) :- after ${ms} since $sleeps${ms}(k, t)
+`;
+
+const alarmClauses = `${sleepsMs.map(sleepClauses).join('')}
+  $effect(k, $invoke("", "", state, 0, t, "", 0)) :- $woke(k, t), $instance(k, state)
+`;
+
+const replyClauses = `
+  durable relation $waiting(k: string, n: int, id: int, c: client) key (k, n, id)
+  $waiting(k, ordinal(c), id, c) :+ $ran(c, id, k, (_, "waits", _, _, _, _))
+  $waiting(k, n, id, c) :+ $waiting(k, n, id, c), !$settled(k, n, id, _, _)
+  $settled(k, n, id, outcome, value) :- $effect(k, (_, _, _, _, _, answers)),
+    (n, id, outcome, value) in answers
+  $returned@c(id, outcome, value) :~ $settled(k, n, id, outcome, value), $waiting(k, n, id, c)
+`;
+
+const requestColumns =
+  'c: client, id: int, key: string, arguments: string, sentAt: int, caller: string';
+
 /** `host` is the bundled code, and the workload chooses among `calls`. */
 export function printRole(exported: ExportedClass, host: string, calls: readonly Call[]): string {
   const taken = new Set([...reservedWords, ...Object.values(sessionChannelNames), 'client']);
@@ -19,60 +56,39 @@ export function printRole(exported: ExportedClass, host: string, calls: readonly
     claimName(hint.replace(/\W/g, '_').replace(/^_/, 'x_'), taken);
   const methods = exported.methods.map((each) => ({ ...each, channel: fresh(each.name) }));
   const role = fresh(exported.name.replace(/^./, (first) => first.toLowerCase()));
-  const [instance, called, before, ran, effect, returned, invoke, woke] = [
-    'instance',
-    'called',
-    'before',
-    'ran',
-    'effect',
-    'returned',
-    'invoke',
-    'woke',
-  ].map(fresh);
-  const sleeps = sleepsMs.map((ms) => {
-    const relation = fresh(`sleeps${ms}`);
-    return `
-  durable relation ${relation}(k: string, t: int) key (k)
-  ${relation}(k, t) :+ ${effect}(k, (_, _, _, ${ms}, t))
-  ${relation}(k, t) :+ ${relation}(k, t), !${effect}(k, _)
-  ${woke}(k, t) :- after ${ms} since ${relation}(k, t)`;
-  });
-  const alarms = `${sleeps.join('')}
-  ${effect}(k, ${invoke}("", "", state, 0, t)) :- ${woke}(k, t), ${instance}(k, state)
-`;
+  const names = new Map<string, string>();
+  const own = (hint: string): string => {
+    const name = names.get(hint) ?? fresh(hint);
+    names.set(hint, name);
+    return name;
+  };
+  const clauses =
+    callClauses +
+    (exported.hasAlarm ? alarmClauses : '') +
+    (exported.hasReplies ? replyClauses : '');
   const dispatch = methods.map(
     ({ name, channel }) =>
-      `${called}(c, id, k, ${quoted(name)}, args, t) :- ${channel}(c, id, k, args, t)`,
+      `${own('called')}(c, id, k, ${quoted(name)}, args, t, who) :- ${channel}(c, id, k, args, t, who)`,
   );
   const requests = methods.flatMap((each) => [
-    `channel ${each.channel}(c: client, id: int, key: string, arguments: string, sentAt: int): client -> ${role} once`,
+    `channel ${each.channel}(${requestColumns}): client -> ${role} once`,
     `  method ${quoted(quoted(descriptionOf(each)))}`,
   ]);
   const commands = methods.flatMap(({ name, channel }) => {
     const choices = calls.filter(([method]) => method === name).map(([, args]) => quoted(args));
     if (choices.length === 0) return [];
-    const request = `${channel}(me, id, key, oneOf(${choices.join(', ')}), now)`;
-    return `issue ${request} to ${role} until ${returned}(id, _, _) weight ${choices.length}`;
+    const request = `${channel}(me, id, key, oneOf(${choices.join(', ')}), now, oneOf("ann", "bob"))`;
+    return `issue ${request} to ${role} until ${own('returned')}(id, _, _) weight ${choices.length}`;
   });
-  // A request calls the function in one clause only. The engine may evaluate a call before its guards.
   return `// Generated from the class ${exported.name}.
 
 role client external
 role ${role} sequential {
-  durable relation ${instance}(k: string, state: string) key (k)
-
   ${dispatch.join('\n  ')}
-  ${before}(k, state) :- ${called}(_, _, k, _, _, _), ${instance}(k, state)
-  ${before}(k, "") :- ${called}(_, _, k, _, _, _), !${instance}(k, _)
-  ${ran}(c, id, k, ${invoke}(m, args, state, id, t)) :- ${called}(c, id, k, m, args, t), ${before}(k, state)
-  ${returned}@c(id, outcome, value) :~ ${ran}(c, id, _, (_, outcome, value, _, _))
-  ${effect}(k, e) :- ${ran}(_, _, k, e)
-  ${instance}(k, state) :+ ${effect}(k, (state, _, _, _, _)), state != ""
-  ${instance}(k, state) :+ ${instance}(k, state), !${effect}(k, _)
-${exported.hasAlarm ? alarms : ''}}
+${clauses.replace(/\$(\w+)/g, (_, hint) => own(hint))}}
 
 ${requests.join('\n')}
-channel ${returned}(id: int, outcome: string, value: string): ${role} -> client
+channel ${own('returned')}(id: int, outcome: string, value: string): ${role} -> client
 
 workload {
   ${commands.join('\n  ')}
@@ -81,8 +97,8 @@ workload {
   retry 500
 }
 
-function ${invoke}(method: string, arguments: string, state: string, id: int, t: int):
-  (string, string, string, int, int)
+function ${own('invoke')}(method: string, arguments: string, state: string, id: int, t: int, caller: string,
+  n: int): (string, string, string, int, int, list<(int, int, string, string)>)
   extern javascript ${quoted(`${host}.invoke`)}
 `;
 }

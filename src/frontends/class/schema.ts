@@ -3,7 +3,7 @@
 import ts from 'typescript';
 import { at } from '../../base/assert.ts';
 import type { JsonSchema } from '../../language/ir/method.ts';
-import { isStandard, type TypedFile } from './type-check.ts';
+import { isOfApi, isStandard, type TypedFile } from './type-check.ts';
 
 const { TypeFlags, SymbolFlags } = ts;
 
@@ -105,6 +105,9 @@ export class SchemaBuilder {
     }
     if (!(type.flags & TypeFlags.Object)) return this.#refuse(type);
     if (checker.isTupleType(type)) return this.#tuple(type as ts.TupleTypeReference);
+    if (this.#use === 'result' && isOfApi(this.#typed, type.symbol, 'Reply')) {
+      return this.of(at(checker.getTypeArguments(type as ts.TypeReference), 0));
+    }
     const isBuiltIn =
       isStandard(this.#typed, type.symbol) && type.symbol.flags & SymbolFlags.Interface;
     return isBuiltIn ? this.#builtIn(type as ts.TypeReference) : this.#record(type);

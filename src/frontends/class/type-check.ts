@@ -76,3 +76,26 @@ export function isStandard({ program }: TypedFile, symbol: ts.Symbol | undefined
 export function resolved({ checker }: TypedFile, symbol: ts.Symbol): ts.Symbol {
   return symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
 }
+
+/** Checks whether the symbol is this export of `compart/class`. */
+export function isOfApi(
+  { program }: TypedFile,
+  symbol: ts.Symbol | undefined,
+  name: string,
+): boolean {
+  const file = symbol?.valueDeclaration?.getSourceFile();
+  return symbol?.name === name && file !== undefined && file === program.getSourceFile(apiFile);
+}
+
+/** Checks whether some module mentions this export of `compart/class`. */
+export function usesApi(typed: TypedFile, name: string): boolean {
+  const { program, checker } = typed;
+  const mentions = (node: ts.Node): boolean =>
+    ts.isIdentifier(node) && node.text === name
+      ? isOfApi(typed, checker.getTypeAtLocation(node).symbol, name)
+      : node.forEachChild(mentions) === true;
+  const api = program.getSourceFile(apiFile);
+  return program
+    .getSourceFiles()
+    .some((file) => !file.isDeclarationFile && file !== api && mentions(file));
+}

@@ -24,6 +24,9 @@ export const rejectionNames = {
  */
 export const faultChannelName = 'replica_fault';
 
+/** The cause with which a replica reports that it is fenced (`std/audit.ir`). */
+export const divergenceCause = 'diverged';
+
 export function isFaultChannel({ name, from, to }: Channel): boolean {
   return from === to && isNamed(name, faultChannelName);
 }

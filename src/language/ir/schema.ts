@@ -176,3 +176,8 @@ export function droppedInvariants(original: Program, plan: Program): readonly st
 export function onceChannels(program: Program, role: string): readonly Channel[] {
   return inboundChannels(program, role).filter(({ flags }) => flags.once === true);
 }
+
+/** Checks whether a function is declared `extern javascript`. */
+export function isEmbedded({ functions }: Program, name: string): boolean {
+  return functions.some((each) => each.name === name && each.code !== undefined);
+}

@@ -36,6 +36,7 @@ export type TemplateName =
   | 'sessions'
   | 'delays'
   | 'replica'
+  | 'audit'
   | 'batched'
   | 'contract';
 
@@ -111,6 +112,7 @@ export function expand(
     addReplica(expansion, name, {
       log: defined(library.logs.get(role.log ?? ''), 'the checker has resolved the log'),
       template: template('replica'),
+      audit: library.templates.get('audit') ?? null,
       batching:
         chosen?.isBatched || chosen?.keys
           ? { design: chosen, template: template('batched') }

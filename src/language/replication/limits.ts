@@ -13,6 +13,7 @@ import { undefinedCase } from '../ir/partial-operations.ts';
 import { boundBy, expressionsOf } from '../ir/pattern.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { specificationGateName } from '../ir/rejection.ts';
+import { isEmbedded } from '../ir/schema.ts';
 import type { Lattice } from '../ir/type.ts';
 import { isSum } from './aggregates.ts';
 import type { Expansion } from './expansion.ts';
@@ -28,7 +29,7 @@ export function canFaultInHost(program: Program, role: Role): boolean {
     .some(({ type }) => type.kind === 'lattice' && isPartial(program, type.lattice));
   return (
     mergesPartially ||
-    role.clauses.some((each) => growsValues(program, expressionsOf(each))) ||
+    role.clauses.some((each) => failsUntested(program, expressionsOf(each))) ||
     role.clauses.some((each) => recursiveAtoms(role, each).length > 0) ||
     role.clauses.some((each) => !isFrame(each, events) && !onlyLooksUp(role, events, each))
   );
@@ -39,17 +40,19 @@ function isPartial(program: Program, lattice: Lattice): boolean {
   if (lattice.kind !== 'declared') return false;
   const declared = program.lattices.filter(({ name }) => name === lattice.name);
   return declared.some(
-    ({ merge }) => undefinedCase(program, merge) !== null || growsValues(program, [merge]),
+    ({ merge }) => undefinedCase(program, merge) !== null || failsUntested(program, [merge]),
   );
 }
 
-/** These functions count as total, but fail if their result is too large. */
-function growsValues({ functions }: Program, expressions: readonly Expression[]): boolean {
+/** No clause tests whether a result is too large, or whether JavaScript throws. */
+function failsUntested(program: Program, expressions: readonly Expression[]): boolean {
   const called = reachable(expressions.flatMap(callsIn), (name) => {
-    const body = functions.find((each) => each.name === name)?.body;
+    const body = program.functions.find((each) => each.name === name)?.body;
     return body == null ? [] : callsIn(body);
   });
-  return ['concat', 'str', 'sign'].some((name) => called.has(name));
+  return [...called].some(
+    (name) => ['concat', 'str', 'sign'].includes(name) || isEmbedded(program, name),
+  );
 }
 
 /**

@@ -17,8 +17,9 @@ import { int, variable, WILDCARD } from '../ir/expression.ts';
 import { variablesOfClause } from '../ir/names.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { faultChannelName, rejectionNames } from '../ir/rejection.ts';
-import { inboundChannels, roleNamed } from '../ir/schema.ts';
+import { inboundChannels, outboundChannels, roleNamed } from '../ir/schema.ts';
 import { hasLattice, STRING } from '../ir/type.ts';
+import { addAudit, addChain } from './audit.ts';
 import { addBatchedLog } from './batch.ts';
 import { trackChanges } from './changes.ts';
 import { type CommandLayout, commandLayout } from './command.ts';
@@ -34,6 +35,8 @@ const defaultRetryMs = 500;
 export interface ReplicaOptions {
   readonly log: Log;
   readonly template: Module;
+  /** `std/audit.ir`, or null if the role is deterministic by construction. */
+  readonly audit: Module | null;
   /** The role's design and `std/batched.ir`, or null for the direct expansion. */
   readonly batching: { readonly design: ServiceDesign; readonly template: Module } | null;
   /** True if the role can need several ticks for one command. */
@@ -56,11 +59,13 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
   const hint = (name: string): string => hostNames.get(name) ?? name;
   const inputs = inboundChannels(expansion.program, role);
   const layout = commandLayout(inputs);
+  const chain = addChain(expansion, role);
   const state = expansion
     .role(role)
     .relations.filter(({ durable }) => durable)
     .map(rowOf)
     .map((row) => (sessions?.stored.includes(row.name) ? { ...row, key: [0] } : row));
+  const outputs = namesOf(outboundChannels(expansion.program, role));
   const events = new Set(eventRelations(expansion.program, expansion.role(role)));
   const restore = expansion.addRelation(role, hint('restore'), []);
   const commands = inputs.map((channel) => {
@@ -119,6 +124,8 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     const executes = holds(replica('execute'), [command, WILDCARD]);
     expansion.addClauses(role, [now(relation, columns, [executes, test])], channel.name);
   }
+  if (options.audit !== null && chain !== null)
+    addAudit(expansion, role, options.audit, { replica, chain, outputs });
   expansion.program = redirected(expansion.program, inputs, group);
   // Messages with a lattice column would merge into one command if they shared a tick.
   if (inputs.some(({ columns }) => hasLattice(columns))) {
@@ -140,7 +147,7 @@ function noteCarriers(expansion: Expansion, layout: CommandLayout): void {
   }
 }
 
-/** Makes each replica tell its host why it has rejected a command. */
+/** Makes each replica tell its host why it has rejected a command, or is fenced. */
 function reportFaults(expansion: Expansion, role: string): void {
   const tests = expansion.faultTests.filter((each) => each.role === role);
   if (tests.length === 0) return;

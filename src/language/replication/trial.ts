@@ -25,7 +25,7 @@ import { variablesOfClause } from '../ir/names.ts';
 import { undefinedCase, undefinedCases } from '../ir/partial-operations.ts';
 import { expressionsOf } from '../ir/pattern.ts';
 import type { Program, Role } from '../ir/program.ts';
-import { channelNamed, inboundChannels, visibleIn } from '../ir/schema.ts';
+import { channelNamed, inboundChannels, isEmbedded, visibleIn } from '../ir/schema.ts';
 import type { Expansion } from './expansion.ts';
 import { mapClause } from './rewrite.ts';
 import { namesOf, tupleOf } from './rows.ts';
@@ -130,7 +130,12 @@ function hasNoDelay({ body }: Clause): boolean {
 
 /** Returns the expressions of a clause that may be undefined. */
 export function partialIn(program: Program, clause: Clause): readonly Expression[] {
-  return expressionsOf(clause).filter((each) => undefinedCase(program, each) !== null);
+  return expressionsOf(clause).filter((each) => isTested(program, each));
+}
+
+/** The function of a class never throws, so the failures of JavaScript are left to the host (limits.ts). */
+function isTested(program: Program, of: Expression): boolean {
+  return undefinedCase(program, of, (name) => isEmbedded(program, name)) !== null;
 }
 
 const isDefined = (operands: readonly Expression[]): Expression =>
@@ -178,7 +183,7 @@ export function faultsOf(
   // No literal is false: each is true, or has an undefined operand.
   let bodies: readonly (readonly Literal[])[] = [[]];
   for (const literal of flat.body) {
-    const partial = expressionsIn(literal).filter((each) => undefinedCase(program, each) !== null);
+    const partial = expressionsIn(literal).filter((each) => isTested(program, each));
     const ways = partial.length === 0 ? [[literal]] : notFalse(literal, isDefined(partial));
     bodies = bodies.flatMap((body) => ways.map((way) => [...body, ...way]));
   }
@@ -218,7 +223,7 @@ function flattened(program: Program, clause: Clause) {
   const taken = new Set(variablesOfClause(clause));
   const equations: Literal[] = [];
   const matched = (arg: Expression): Expression => {
-    if (undefinedCase(program, arg) === null) return arg;
+    if (!isTested(program, arg)) return arg;
     const value = variable(claimName('value', taken));
     equations.push(is(binary(value, '==', arg)));
     return value;

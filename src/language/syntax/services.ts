@@ -64,6 +64,8 @@ export function templatesFor(items: readonly Item[]): ReadonlyMap<TemplateName, 
   if (log !== undefined) {
     for (const name of ['replica', 'delays', 'loopback', 'undo', 'batched'] as const)
       templates.set(name, log.span);
+    const hasJavaScript = items.some((item) => item.kind === 'function' && item.code != null);
+    if (hasJavaScript) templates.set('audit', log.span);
   }
   const declared = items.find((item) => item.kind === 'log');
   if (declared !== undefined) templates.set('contract', declared.name.span);

@@ -27,6 +27,7 @@ import { addExpiry, nodeMetrics } from './metrics.ts';
 import type { Batching } from './node/dispatcher.ts';
 import { type HostFailure, NodeHost, orSystemError } from './node/host.ts';
 import { lacksDurableWitness } from './node/membership.ts';
+import { guardedFunctions } from './runaway-calls.ts';
 import { type ProgramRecord, writeRecord } from './volume.ts';
 
 /** The settings of V8 that a node makes when it starts. */
@@ -105,13 +106,6 @@ export async function serveNode(
     topology.nodes.find((node) => node.name === name),
     'the plan has this node',
   );
-  const code = compileRole(program, defined(roleNamed(program, identity.role), 'a role'), {
-    ...defaultCompileOptions,
-    limits: limits.exec,
-    source: settings.source,
-    functions,
-    members: (role) => memberCount(program, role, settings.clients),
-  });
   let disk: Disk;
   try {
     disk = folderDisk(folder);
@@ -120,6 +114,13 @@ export async function serveNode(
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
     return err({ kind: 'log', message: `cannot use ${folder}: ${reason}` });
   }
+  const code = compileRole(program, defined(roleNamed(program, identity.role), 'a role'), {
+    ...defaultCompileOptions,
+    limits: limits.exec,
+    source: settings.source,
+    functions: { ...guardedFunctions(program, disk, logger), ...functions },
+    members: (role) => memberCount(program, role, settings.clients),
+  });
   const { registry, timings, server } = nodeMetrics(name, () => host.status());
   if (credentials !== null) addExpiry(registry, credentials);
   const opened = NodeHost.open({

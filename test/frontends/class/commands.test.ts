@@ -1,17 +1,14 @@
 /** The commands take a class wherever they take a program. */
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, test } from 'vitest';
 import { format } from '../../../src/language/syntax/format.ts';
-import { freePort, start } from '../../service/client/deployment.ts';
+import { served } from '../../service/client/deployment.ts';
 import { root } from '../../support/files.ts';
 import { checkedOf } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 import { freshFolder, run, runProcess } from '../../tools/cli/support.ts';
 import { roleOf } from './support.ts';
-
-const token = 'a'.repeat(64);
 
 const bank = `export default class Client {
   amounts: number[] = [];
@@ -23,24 +20,6 @@ beforeEach(() => {
   freshFolder();
   writeFileSync('bank.ts', bank);
 });
-
-async function served(...argv: readonly string[]) {
-  const port = await freePort();
-  const flags = ['--folder', 'data', '--http', `${port}`];
-  const { stop } = await start(['run', ...argv, ...flags], /v1\/\w+\n/, token);
-  const url = `http://127.0.0.1:${port}`;
-  while (!(await fetch(`${url}/readyz`)).ok) await sleep(100);
-  const post = async (method: string, input: object) => {
-    const headers = { authorization: `Bearer ${token}` };
-    const response = await fetch(`${url}/v1/${method}`, {
-      method: 'POST',
-      headers,
-      body: JSON.stringify(input),
-    });
-    return { status: response.status, ...JSON.parse(await response.text()) };
-  };
-  return { url, post, stop };
-}
 
 test('the gateway serves the methods under their own names, with an instance per key', async () => {
   const { url, post } = await served('bank.ts');

@@ -231,3 +231,35 @@ test('a call finds no deadline that has passed, also in a class from a mixin', a
   instance.call('$');
   expect(instance.call('size')).toBe(1);
 });
+
+test('a reply is settled once, by a call that does not throw', async () => {
+  const gate = new Instance(
+    await roleOf(`import { caller, Reply } from 'compart/class';
+    export default class Gate {
+      waiting: Reply<string>[] = [];
+      wait() { const reply = new Reply<string>(); this.waiting.push(reply); return reply; }
+      open(fails: boolean) { for (const each of this.waiting) each.resolve(caller()); if (fails) throw new Error('no'); }
+      close() { for (const each of this.waiting) each.reject('closed'); }
+      steal() { return this.waiting[0]; }
+    }`),
+  );
+  expect(gate.call('wait')).toEqual({ waits: '' });
+  expect(gate.call('steal')).toEqual({ threw: expect.stringContaining('only the call') });
+  gate.call('open', { fails: true });
+  expect(gate.answers).toEqual([]);
+  gate.caller = 'bob';
+  gate.call('open', { fails: false });
+  gate.call('wait');
+  gate.call('close');
+  expect(gate.answers).toEqual(['0 returned "bob"', '4 threw closed']);
+});
+
+test('the constructor sees the first caller', async () => {
+  const diary = new Instance(
+    await roleOf(`import { caller } from 'compart/class';
+    export default class Diary { owner = caller(); isMine() { return this.owner === caller(); } }`),
+  );
+  expect(diary.call('isMine')).toBe(true);
+  diary.caller = 'bob';
+  expect(diary.call('isMine')).toBe(false);
+});

@@ -32,6 +32,9 @@ export async function roleOf(text: string, others: Files = {}): Promise<Source> 
 export class Instance {
   state = '';
   id = 0;
+  caller = 'ann';
+  /** The late replies so far, as `ID OUTCOME VALUE`. */
+  readonly answers: string[] = [];
   nowMs = 1_000_000;
   /** Null if no alarm is set. */
   wakesAtMs: number | null = null;
@@ -61,8 +64,17 @@ export class Instance {
   }
 
   #apply(method: string, args: string): Effect {
-    const effect = this.#invoke(method, args, this.state, this.id++, this.nowMs) as Effect;
-    const [state, , , sleepMs, wakesAtMs] = effect;
+    const effect = this.#invoke(
+      method,
+      args,
+      this.state,
+      this.id++,
+      this.nowMs,
+      this.caller,
+      0,
+    ) as Effect;
+    const [state, , , sleepMs, wakesAtMs, answers] = effect;
+    for (const [, ...answer] of answers) this.answers.push(answer.join(' '));
     this.state = state;
     this.wakesAtMs = sleepMs === 0 ? null : wakesAtMs;
     return effect;

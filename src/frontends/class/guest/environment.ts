@@ -1,7 +1,10 @@
 /** Makes what a call sees of the world, and how long it may run, the same on all replicas. */
 
 import { type Alarm, sleeping } from './alarm.ts';
-import { StateCodec } from './state.ts';
+import type { Service, Ticket } from './api.ts';
+import { messageOf } from './errors.ts';
+import { toJson } from './json.ts';
+import { requireShort, StateCodec } from './state.ts';
 
 /** The most calls of functions and iterations of loops in one request. */
 const stepsMax = 5_000_000;
@@ -9,21 +12,51 @@ const stepsMax = 5_000_000;
 /** The last time that a `Date` can hold, in milliseconds since 1970. */
 export const timeMaxMs = 8.64e15;
 
+/** Who has made a call. An alarm has no origin. */
+export interface Origin {
+  readonly caller: string;
+  readonly ticket: Ticket;
+}
+
+/** The reply to a call that has waited. */
+export type Answer = readonly [...Ticket, outcome: 'returned' | 'threw', value: string];
+
 /** The inputs of a call from the log, and what it has done with them so far. */
 export interface CallContext {
   readonly seed: number;
   /** Null while the modules are loaded. */
   readonly nowMs: number | null;
+  readonly origin: Origin | undefined;
+  readonly answers: Answer[];
+  /** The `Reply` that the call has made. */
+  reply: object | null;
   alarm: Alarm | null;
   steps: number;
   draws: number;
   hasReadClock: boolean;
+  hasReadCaller: boolean;
 }
 
 let current: CallContext;
 
-export function beginCall(seed: number, nowMs: number | null, alarm: Alarm | null): CallContext {
-  current = { seed, nowMs, alarm, steps: 0, draws: 0, hasReadClock: false };
+export function beginCall(
+  seed: number,
+  nowMs: number | null,
+  alarm: Alarm | null,
+  origin?: Origin,
+): CallContext {
+  current = {
+    seed,
+    nowMs,
+    origin,
+    answers: [],
+    reply: null,
+    alarm,
+    steps: 0,
+    draws: 0,
+    hasReadClock: false,
+    hasReadCaller: false,
+  };
   return current;
 }
 
@@ -33,7 +66,27 @@ export function step(): void {
   if (current.steps > stepsMax) throw new RangeError(`the call took more than ${stepsMax} steps`);
 }
 
-export function setAlarm(atMs: number | null): void {
+export const service: Service = {
+  setAlarm,
+  caller() {
+    current.hasReadCaller = true;
+    return current.origin?.caller ?? '';
+  },
+  defer(reply) {
+    if (current.origin === undefined || current.reply !== null) {
+      throw new TypeError('a request can make one Reply, and other code none');
+    }
+    current.reply = reply;
+    return current.origin.ticket;
+  },
+  answer(ticket, outcome, value) {
+    const text = outcome === 'returned' ? toJson(value) : messageOf(value);
+    requireShort('result', text.length);
+    current.answers.push([...ticket, outcome, text]);
+  },
+};
+
+function setAlarm(atMs: number | null): void {
   if (atMs === null) current.alarm = null;
   else if (!(Math.abs(atMs) <= timeMaxMs)) throw new RangeError(`${atMs} is no time for an alarm`);
   // Setting the same time again must not restart the sleep.

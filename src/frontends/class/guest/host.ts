@@ -4,8 +4,9 @@
  */
 
 import type { CallOutcome, JsonSchema } from '../../../language/ir/method.ts';
-import { beginCall, replaceGlobals, setAlarm, step, timeMaxMs } from './environment.ts';
-import { Instances, messageOf, parseStored, printStored, type Stored } from './instances.ts';
+import { type Answer, beginCall, replaceGlobals, service, step, timeMaxMs } from './environment.ts';
+import { messageOf } from './errors.ts';
+import { Instances, parseStored, printStored, type Stored } from './instances.ts';
 import { fromJson, toJson } from './json.ts';
 
 export interface Signature {
@@ -28,15 +29,27 @@ export type Call = readonly [method: string, args: string];
 /** The empty state stands for a new instance. `sleepMs` is 0 if it has no alarm. */
 export type Effect = readonly [
   state: string,
-  outcome: CallOutcome,
+  outcome: CallOutcome | 'waits',
   value: string,
   sleepMs: number,
   wakesAtMs: number,
+  answers: readonly Answer[],
 ];
 
+/** The method `""` ends a sleep. `atMs` is the end of that sleep, or when the request was sent. */
+type Invoke = (
+  method: string,
+  args: string,
+  state: string,
+  id: number,
+  atMs: number,
+  caller: string,
+  client: number,
+) => Effect;
+
 export interface Host {
-  /** The method `""` ends a sleep. `atMs` is the end of that sleep, or when the request was sent. */
-  invoke(method: string, args: string, state: string, id: number, atMs: number): Effect;
+  /** `abandon` gives the effect of a call that a node has given up, without running the class. */
+  readonly invoke: Invoke & { readonly abandon: Invoke };
   /** Runs the exported `workload` once, and returns its calls without making them. */
   recordWorkload(seed: number): readonly Call[];
 }
@@ -44,15 +57,15 @@ export interface Host {
 /** Loads the modules, and constructs one instance. Throws what they throw. */
 export function host(
   signatures: readonly Signature[],
-  load: ($step: typeof step, $setAlarm: typeof setAlarm) => Modules,
+  load: ($step: typeof step, $service: typeof service) => Modules,
 ): Host {
   replaceGlobals();
   beginCall(0, null, null);
-  const { Class, workload, variables } = load(step, setAlarm);
+  const { Class, workload, variables } = load(step, service);
   const instances = new Instances(Class, variables);
   const byName = new Map(signatures.map((each) => [each.name, each]));
 
-  function invoke(method: string, text: string, state: string, id: number, atMs: number): Effect {
+  const invoke: Invoke = (method, text, state, id, atMs, caller, client) => {
     const before = parseStored(state);
     const nowMs = Math.max(before.clockMs, Math.min(atMs, timeMaxMs));
     if (method === '') return effectOf(instances.wake(before, nowMs), 'returned', '');
@@ -63,12 +76,16 @@ export function host(
     let args: readonly unknown[] | null = null;
     try {
       args = argumentsOf(byName.get(method) as Signature, text);
-      const { after, result } = instances.call(stored, { method, args, seed: id, nowMs });
-      return effectOf(after, 'returned', result);
+      const origin = { caller, ticket: [client, id] as const };
+      const { after, result } = instances.call(stored, { method, args, seed: id, nowMs, origin });
+      if (result !== null) return effectOf(after, 'returned', result);
+      const own = after.answers?.find(([to, request]) => to === client && request === id);
+      const [, , outcome = 'waits', value = ''] = own ?? [];
+      return effectOf(after, outcome, value);
     } catch (thrown) {
       return effectOf(stored, args === null ? 'invalid' : 'threw', messageOf(thrown));
     }
-  }
+  };
 
   function recordWorkload(seed: number): readonly Call[] {
     const calls: Call[] = [];
@@ -81,8 +98,15 @@ export function host(
     return calls;
   }
 
-  return { invoke, recordWorkload };
+  return { invoke: Object.assign(invoke, { abandon }), recordWorkload };
 }
+
+const abandon: Invoke = (method, _, state) => {
+  const stored = parseStored(state);
+  const problem = 'took too much time or memory, and was given up';
+  if (method !== '') return effectOf(stored, 'threw', `the call ${problem}`);
+  return effectOf({ ...stored, alarm: null, failure: `the alarm ${problem}` }, 'returned', '');
+};
 
 function argumentsOf({ name, parameters, hasRest }: Signature, text: string): readonly unknown[] {
   const named = fromJson(parameters, JSON.parse(text), name) as Record<string, unknown>;
@@ -99,7 +123,7 @@ function textOf({ parameters, hasRest }: Signature, args: readonly unknown[]): s
   return toJson(Object.fromEntries(named));
 }
 
-function effectOf(stored: Stored, outcome: CallOutcome, value: string): Effect {
-  const { alarm } = stored;
-  return [printStored(stored), outcome, value, alarm?.sleepMs ?? 0, alarm?.wakesAtMs ?? 0];
+function effectOf(stored: Stored, outcome: CallOutcome | 'waits', value: string): Effect {
+  const { alarm, answers = [] } = stored;
+  return [printStored(stored), outcome, value, alarm?.sleepMs ?? 0, alarm?.wakesAtMs ?? 0, answers];
 }

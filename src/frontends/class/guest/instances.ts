@@ -2,7 +2,8 @@
 
 import { type Alarm, sleeping } from './alarm.ts';
 import { freezeConstants } from './constants.ts';
-import { beginCall, step } from './environment.ts';
+import { type Answer, beginCall, type Origin, step } from './environment.ts';
+import { messageOf } from './errors.ts';
 import { toJson } from './json.ts';
 import { requireShort, StateCodec } from './state.ts';
 
@@ -15,6 +16,8 @@ export interface Stored {
   readonly alarm: Alarm | null;
   /** What an alarm has thrown, until a caller is told. */
   readonly failure: string | null;
+  /** What this entry of the log has answered to waiting calls. It is not stored. */
+  readonly answers?: readonly Answer[];
 }
 
 /** Most classes use no time. For the others, a line of JSON precedes the fields. */
@@ -34,6 +37,7 @@ interface Invocation {
   readonly args: readonly unknown[];
   readonly seed: number;
   readonly nowMs: number;
+  readonly origin?: Origin;
 }
 
 /** The most firings of an alarm in one entry of the log. */
@@ -54,27 +58,30 @@ export class Instances {
     this.#patterns = [...constants.names.keys()].filter((each) => each instanceof RegExp);
     const call = beginCall(0, 0, null);
     const constructed = this.#codec.save(new Class());
-    this.#initial = call.draws > 0 || call.hasReadClock ? null : constructed;
+    this.#initial = call.draws > 0 || call.hasReadClock || call.hasReadCaller ? null : constructed;
   }
 
-  /** Returns what to store, and the result as JSON. Throws what the method throws. */
+  /** Returns what to store, and the result as JSON, or null for a `Reply`. Throws what the method throws. */
   call(
     stored: Stored,
-    { method, args, seed, nowMs }: Invocation,
-  ): { after: Stored; result: string } {
-    const call = beginCall(seed, nowMs, stored.alarm);
+    { method, args, seed, nowMs, origin }: Invocation,
+  ): { after: Stored; result: string | null } {
+    const call = beginCall(seed, nowMs, stored.alarm, origin);
     for (const pattern of this.#patterns) pattern.lastIndex = 0;
     const instance = stored.fields === '' ? new this.#Class() : this.#codec.restore(stored.fields);
     const returned = Reflect.apply(Reflect.get(instance, method), instance, args);
+    const waits = call.reply !== null && returned === call.reply;
     // A method that returns `this` does so for chaining, and not to publish the fields.
-    const result = toJson(returned === instance ? null : returned);
+    const result = toJson(waits || returned === instance ? null : returned);
     requireShort('result', result.length);
     const saved = this.#codec.save(instance);
     // The method may have caught the error of the limit.
     step();
     const fields = saved === this.#initial ? '' : saved;
     const clockMs = call.hasReadClock ? nowMs : stored.clockMs;
-    return { after: { fields, clockMs, alarm: call.alarm, failure: null }, result };
+    const answers = stored.answers?.concat(call.answers) ?? call.answers;
+    const after = { fields, clockMs, alarm: call.alarm, failure: null, answers };
+    return { after, result: waits ? null : result };
   }
 
   /** Fires the alarm while it is due. It may set the next one to a time that has passed too. */
@@ -102,23 +109,5 @@ export class Instances {
     const { alarm } = stored;
     const isEarly = alarm !== null && nowMs < alarm.atMs;
     return isEarly ? { ...stored, alarm: sleeping(alarm, nowMs) } : this.fireIfDue(stored, nowMs);
-  }
-}
-
-const messageLengthMax = 1_000;
-
-/** Ends the message of a call that has tried to change a frozen object. */
-export const frozenHint = '; objects outside the instance are frozen';
-
-export function messageOf(thrown: unknown): string {
-  try {
-    const what = thrown instanceof Error ? thrown.message : thrown;
-    const message = typeof what === 'string' ? what : toJson(what);
-    const isFrozen = thrown instanceof TypeError && /read only|not extensible/.test(message);
-    const hint = isFrozen ? frozenHint : '';
-    // A string of the language has no lone surrogates.
-    return message.slice(0, messageLengthMax).replace(/\p{Surrogate}/gu, '\uFFFD') + hint;
-  } catch {
-    return 'a value that cannot be printed was thrown';
   }
 }
