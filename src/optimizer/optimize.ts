@@ -36,7 +36,9 @@ import type {
   Objective,
   PlanDocument,
   UncheckedPlan,
+  Zones,
 } from '../language/plan/document.ts';
+import { survivalOf } from '../language/plan/survival.ts';
 import { type Checked, loadProgram } from '../language/syntax/load.ts';
 import { printChecked } from '../language/syntax/round-trip.ts';
 import { certifyLink, type Link, linksOf, withCertificate } from '../proof/certify/chain.ts';
@@ -60,6 +62,7 @@ import {
   type Cluster,
   extractFitting,
   findShortage,
+  findZoneShortage,
   machineLimit,
   onCluster,
 } from './extract/on-machines.ts';
@@ -67,6 +70,7 @@ import { stepsOf } from './extract/place.ts';
 import type { PlanRoot, PlanTable } from './extract/plan-table.ts';
 import { checkedPrediction } from './extract/predict.ts';
 import { bestReplicaCount } from './extract/replica-count.ts';
+import { assess, type Choices } from './extract/requirements.ts';
 import { checkLaws } from './lattice/check.ts';
 import { findRefutation, type Verifier } from './refute.ts';
 import type { Rule } from './rewrite/rule.ts';
@@ -111,6 +115,10 @@ export interface OptimizeRequest {
   readonly cores?: number;
   /** The target throughput in commands per second. Null means as high as possible. */
   readonly target: number | null;
+  /** The highest predicted latency of one command without load, in milliseconds. */
+  readonly latencyMs?: number;
+  /** With several zones, the plan has a placement and must survive the loss of any one. */
+  readonly zones?: Zones;
   readonly seed: number;
   readonly limits: SearchLimits;
   readonly functions: ExternalFunctions;
@@ -154,13 +162,17 @@ export interface Optimized {
  * costed.
  */
 export async function optimize(
-  request: OptimizeRequest,
+  given: OptimizeRequest,
 ): Promise<Result<Optimized, readonly Diagnostic[]>> {
+  const request = acrossZones(given);
   report(request, 'load', request.source.name);
   const loaded = loadProgram(request.source, { set: request.set ?? {} });
   if (loaded.kind === 'err') return loaded;
   const base = loaded.value.program;
   const { cores } = request;
+  const zones = request.zones?.count ?? 1;
+  const zoneShortage = findZoneShortage(loaded.value, zones);
+  if (zoneShortage !== null) return err([zoneShortage]);
   const machines = cores === undefined ? request.machinesMax : machineLimit(base, request, cores);
   // Without cores or logs, a program that is too large may still shrink by fusion.
   const mustFit = cores !== undefined || loaded.value.written.roles.some(({ log }) => log);
@@ -180,12 +192,24 @@ export async function optimize(
     const input = await measuredVariants(loaded.value, request, solver);
     if (input.kind === 'err') return input;
     if (cores === undefined) return await bestCheckedPlan(input.value, request, solver);
-    const cluster = { cores, machines, spares: sparesOf(input.value.variants) };
+    const cluster = { cores, zones, machines, spares: sparesOf(input.value.variants) };
     const inCores = { ...request, machinesMax: machines && machines * cores };
     return await bestCheckedPlan({ ...input.value, cluster }, inCores, solver);
   } finally {
     await solver.dispose();
   }
+}
+
+/** Clients and leaders may be anywhere, so any message may cross between zones. */
+function acrossZones(request: OptimizeRequest): OptimizeRequest {
+  const { zones, model, cores = 1 } = request;
+  if (zones === undefined || zones.count === 1) return request;
+  const latency = { ...model.latency, hopMs: model.latency.hopMs + zones.delayMs };
+  return { ...request, cores, model: { ...model, latency } };
+}
+
+function hasRequirements({ target, latencyMs, zones }: Omit<OptimizeRequest, 'source'>): boolean {
+  return (target ?? latencyMs ?? zones) !== undefined;
 }
 
 function report(request: OptimizeRequest, phase: Phase, text: string): void {
@@ -195,7 +219,7 @@ function report(request: OptimizeRequest, phase: Phase, text: string): void {
 /** Fused roles pause and restart together, so the request must be about saving machines (ADR 51). */
 export function usableRules(request: Omit<OptimizeRequest, 'source'>): readonly ServiceRule[] {
   const { serviceRules = [], objective, machinesMax, cores } = request;
-  const isLimited = machinesMax !== null || cores !== undefined;
+  const isLimited = machinesMax !== null || cores !== undefined || hasRequirements(request);
   const savesMachines = isLimited || objective === 'machines' || objective === 'dollars';
   return serviceRules.filter((rule) => savesMachines || !rule.fuses);
 }
@@ -264,6 +288,7 @@ interface Candidate {
   readonly reached: boolean;
   /** The refinement that each step after the passes makes, or prepares by an equation. */
   readonly refinements: readonly Application[];
+  readonly choices: Choices;
   /** Predicts the best plan of the same search if clients routed their own messages. */
   readonly ifClientsRouted: () => Promise<FrontierPoint | null>;
 }
@@ -307,6 +332,7 @@ async function bestCheckedPlan(
     const { declined, search: stopped } = best.document;
     const plan: UncheckedPlan = {
       ...best.document,
+      ...requirementsOf(best, at(input.variants, 0).checked, request),
       ...(await adviceFor(best, input, request, solver)),
       declined: [
         ...exclusions.rejected,
@@ -321,6 +347,21 @@ async function bestCheckedPlan(
     const services = { services: input.services, terms: variant.terms };
     return ok({ document, ...services, saturated, extracted, reached, certificates: results });
   }
+}
+
+function requirementsOf(
+  { document, choices, extracted }: Candidate,
+  original: Checked,
+  request: OptimizeRequest,
+): Pick<PlanDocument, 'cost' | 'survives' | 'requirements'> {
+  const { zones } = request;
+  const survives = survivalOf(original, zones?.count);
+  const isAssessed = hasRequirements(request) || !extracted.reached;
+  return {
+    cost: { ...document.cost, ...(zones && { zones }) },
+    survives,
+    ...(isAssessed && { requirements: assess(choices, extracted, (survives.machines ?? 0) > 0) }),
+  };
 }
 
 /** Excludes the steps of a plan that the checker has refused. Returns true if there were any. */
@@ -409,7 +450,10 @@ function candidateFinder(
   const searches = new Map<string, Result<Searched, readonly Diagnostic[]>>();
   const original = at(input.variants, 0);
   const maximizes = request.objective === 'throughput' && request.target === null;
-  const cap = maximizes ? machineCap(request, machinesOf(original.program)) : null;
+  const cap =
+    maximizes && request.latencyMs === undefined
+      ? machineCap(request, machinesOf(original.program))
+      : null;
   // Three nested choices: the number of replicas, the default passes, and the plan of one search.
   const best = async (exclusions: Exclusions, { routeClients }: { routeClients: boolean }) => {
     const bestWith = async (rules: readonly Rule[], replicas: number) => {
@@ -657,5 +701,15 @@ async function extract(
     return runTimeSliced(routed, request.signal);
   };
   const { reached } = extracted;
-  return { document, variant, saturated, extracted, reached, refinements, ifClientsRouted };
+  const choices = { tables, cluster: cluster ?? null };
+  return {
+    document,
+    variant,
+    saturated,
+    extracted,
+    reached,
+    refinements,
+    choices,
+    ifClientsRouted,
+  };
 }

@@ -7,7 +7,6 @@ import { publishedModel } from '../../cost-models/index.ts';
 import type { Source } from '../../src/base/source.ts';
 import { wireTopology } from '../../src/engine/exec/topology.ts';
 import { type OptimizeOptions, optimize, type PlanDocument } from '../../src/index.ts';
-import { processName } from '../../src/language/plan/machines.ts';
 import { describeDeployment } from '../../src/service/emit/deployment.ts';
 import { kubernetesFiles } from '../../src/service/emit/kubernetes.ts';
 import { type LoadedPlan, loadPlan } from '../../src/tools/api/load.ts';
@@ -49,13 +48,9 @@ function selectedMachines({ document, program }: LoadedPlan): ReadonlyMap<string
   return new Map(pairs);
 }
 
-function placedMachines({
-  plan: { placement = [], roles },
-}: PlanDocument): ReadonlyMap<string, number> {
+function placedMachines({ plan: { placement = [] } }: PlanDocument): ReadonlyMap<string, number> {
   return new Map(
-    placement.flatMap((machine, index) =>
-      machine.map((each) => [processName(each, roles), index] as const),
-    ),
+    placement.flatMap(({ machine, nodes }) => nodes.map((each) => [each, machine] as const)),
   );
 }
 
@@ -63,11 +58,11 @@ test('a plan fills the cores of its machines, and each pod selects its machine',
   const plan = await planOf(shippedSource('voting'), { machinesMax: 3, cores: 3 });
   const { document } = plan;
   expect([document.original.machines, document.plan.machines]).toEqual([3, 3]);
-  expect(document.plan.placement?.flat().length).toBeGreaterThan(7);
+  expect(document.plan.processes).toBeGreaterThan(7);
   expect(document.trace.at(-1)?.after.machines).toBe(3);
   expect(selectedMachines(plan)).toEqual(placedMachines(document));
 
-  const placement = [document.plan.placement?.flat() ?? []];
+  const placement = [{ machine: 0, zone: 0, nodes: [...placedMachines(document).keys()] }];
   const crowded = {
     ...document,
     cost: { ...document.cost, cores: 9 },
@@ -95,7 +90,7 @@ test(
       'fuse/batchers',
       'fuse/log-roles',
     ]);
-    expect(document.plan.placement?.flat()).toHaveLength(5);
+    expect(document.plan.processes).toBe(5);
     expect(document.certificate.verdict).toBe('certified');
   },
 );

@@ -1,45 +1,56 @@
 /** Turns a TypeScript file whose default export is a class into a program (docs/classes.md). */
 
 import { dirname, join, relative, resolve } from 'node:path';
-import { createContext, runInContext, runInNewContext } from 'node:vm';
+import { runInNewContext } from 'node:vm';
 import { defined } from '../../base/assert.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import { bundleClass } from './bundle.ts';
-import { frozenHint } from './guest/errors.ts';
-import type { Call, Effect, Host } from './guest/host.ts';
+import type { Call, Host } from './guest/host.ts';
 import { classMessages, type Finding, finding } from './messages.ts';
 import { type ExportedClass, readExportedClass } from './read.ts';
 import { printRole } from './role.ts';
+import { findSharedState } from './trials.ts';
 import { typeCheck } from './type-check.ts';
 import { generatedCalls, suppliedCalls } from './workload.ts';
 
+export interface CompiledClass {
+  /** The `.ir` text, which contains the code of the class and of its imports. */
+  readonly role: Source;
+  readonly exported: ExportedClass;
+  readonly host: Host;
+}
+
 /**
- * Returns the `.ir` text, which contains the code of the class and of its imports. `path` is where
+ * Checks and bundles a class, and writes its role. `path` is where
  * the source is on disk. The class runs briefly. Each diagnostic has the source that it is about.
  */
 export async function compileClass(
   source: Source,
   path: string,
-): Promise<Result<Source, readonly Diagnostic[]>> {
+): Promise<Result<CompiledClass, readonly Diagnostic[]>> {
   const absolute = resolve(path);
   const exported = readExportedClass(typeCheck(absolute, source.text));
-  const text = exported.kind === 'ok' ? await programOf(absolute, exported.value) : exported;
   // The name tells that line numbers are not those of the class.
-  if (text.kind === 'ok') return ok({ name: `${source.name}.ir`, text: text.value });
+  const compiled =
+    exported.kind === 'ok'
+      ? await programOf(absolute, `${source.name}.ir`, exported.value)
+      : exported;
+  if (compiled.kind === 'ok') return compiled;
   const located = ({ code, file, start, end, problem, help }: Finding): Diagnostic => {
     const name = join(dirname(source.name), relative(dirname(absolute), file.fileName));
     const diagnostic = classMessages.report(code, { start, end }, { problem, help });
     return { ...diagnostic, source: { name, text: file.text } };
   };
-  return err(text.error.map(located));
+  return err(compiled.error.map(located));
 }
 
 async function programOf(
   path: string,
+  roleName: string,
   exported: ExportedClass,
-): Promise<Result<string, readonly Finding[]>> {
+): Promise<Result<CompiledClass, readonly Finding[]>> {
   const { place, methods, workload } = exported;
   let code: string;
   let host: Host;
@@ -67,7 +78,8 @@ async function programOf(
     ]);
   }
   const shared = findSharedState(host, new Set([...calls, ...generated]));
-  if (shared === null) return ok(printRole(exported, code, calls));
+  if (shared === null)
+    return ok({ role: { name: roleName, text: printRole(exported, code, calls) }, exported, host });
   const [name, args] = shared.call;
   const method = defined(
     methods.find((each) => each.name === name),
@@ -76,38 +88,6 @@ async function programOf(
   const problem = `a call with the arguments ${args} ${shared.symptom}`;
   const help = 'keep all state in fields, and copy a constant with `structuredClone` to change it';
   return err([finding('CL0004', method.place, problem, help)]);
-}
-
-/** The trial ends at a call that takes longer than this. */
-const trialMs = 1_000;
-
-/** Makes each call twice, and returns the first that shows state outside the instance. */
-function findSharedState(
-  host: Host,
-  calls: Iterable<Call>,
-): { call: Call; symptom: string } | null {
-  let state = '';
-  const context = createContext({ invoke: host.invoke, args: [] });
-  for (const [id, call] of [...calls].entries()) {
-    Object.assign(context, { args: [...call, state, id, id * 1000, 'ann', 0] });
-    let effect: Effect;
-    let again: Effect;
-    try {
-      [effect, again] = runInContext('[invoke(...args), invoke(...args)]', context, {
-        timeout: trialMs,
-      });
-    } catch {
-      // A deployment gives up such a call. Waiting for each would make every command slow.
-      return null;
-    }
-    if (JSON.stringify(effect) !== JSON.stringify(again)) {
-      return { call, symptom: 'had different effects on two equal instances' };
-    }
-    const [after, , value] = effect;
-    if (value.endsWith(frozenHint)) return { call, symptom: `threw: ${value}` };
-    state = after;
-  }
-  return null;
 }
 
 /** An error from another context is no instance of our `Error`. */

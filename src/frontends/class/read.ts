@@ -12,6 +12,8 @@ import { isOfApi, isStandard, resolved, type TypedFile, usesApi } from './type-c
 
 export interface PublicMethod extends Signature {
   readonly result: JsonSchema;
+  /** The default value of each parameter if it is a constant, and otherwise null. */
+  readonly defaults: readonly unknown[];
   /** True if it may return a `Reply`. */
   readonly mayWait: boolean;
   /** Where a problem with it is reported. */
@@ -141,6 +143,10 @@ class MemberReader {
       mayWait: (result.isUnion() ? result.types : [result]).some(({ symbol }) =>
         isOfApi(this.#typed, symbol, 'Reply'),
       ),
+      defaults: declaration.parameters.map(({ initializer }) => {
+        const type = initializer && checker.getTypeAtLocation(initializer);
+        return (type && new SchemaBuilder(this.#typed, 'parameter').of(type).const) ?? null;
+      }),
       hasRest: ts.hasRestParameter(declaration),
       result: this.#schemaOf(result, 'result', declaration.type ?? place),
     };

@@ -46,6 +46,9 @@ const replyClauses = `
   $returned@c(id, outcome, value) :~ $settled(k, n, id, outcome, value), $waiting(k, n, id, c)
 `;
 
+/** The time that predictions assume for a call, in microseconds. It fits an instance of a few entries. */
+const callUs = 20;
+
 const requestColumns =
   'c: client, id: int, key: string, arguments: string, sentAt: int, caller: string';
 
@@ -99,11 +102,11 @@ workload {
 
 function ${own('invoke')}(method: string, arguments: string, state: string, id: int, t: int, caller: string,
   n: int): (string, string, string, int, int, list<(int, int, string, string)>)
-  extern javascript ${quoted(`${host}.invoke`)}
+  extern cost ${callUs} javascript ${quoted(`${host}.invoke`)}
 `;
 }
 
-function descriptionOf(method: PublicMethod): Method {
+export function descriptionOf(method: PublicMethod): Method {
   const { name, parameters, result } = method;
   const [, args] = at(generatedCalls([method]), 0);
   return { name, parameters, result, example: JSON.parse(args) };

@@ -85,22 +85,32 @@ export async function lift(
   const read = readClass(source);
   if (read.kind === 'err') return read;
   const model = read.value;
+  if (!options.singleServer) {
+    return liftModel(
+      options.order === undefined ? model : { ...model, order: { text: options.order } },
+      solver,
+    );
+  }
   const hazard = reachableHazard(model);
   if (hazard !== undefined) return err(hazard);
-  if (options.singleServer) {
-    const server = generated({ ...model, sorted: null }, emitSingleServer(model));
-    const unproved = model.methods
-      .filter((each) => each.hazards.length > 0)
-      .map(({ name }) => name);
-    return map(server, (program) => ({
-      class: model.name,
-      verdict: 'single-server',
-      unproved,
-      ...program,
-    }));
-  }
-  const order: ClassModel['order'] =
-    options.order === undefined ? model.order : { text: options.order };
+  const server = generated({ ...model, sorted: null }, emitSingleServer(model));
+  const unproved = model.methods.filter((each) => each.hazards.length > 0).map(({ name }) => name);
+  return map(server, (program) => ({
+    class: model.name,
+    verdict: 'single-server',
+    unproved,
+    ...program,
+  }));
+}
+
+/** Like `lift`, for a class that has been read. */
+export async function liftModel(
+  model: ClassModel,
+  solver: Solver,
+): Promise<Result<Exclude<Outcome, SingleServer>, Diagnostic>> {
+  const hazard = reachableHazard(model);
+  if (hazard !== undefined) return err(hazard);
+  const { order } = model;
   const spec = order ? withOrder(model, order.text) : ok({ ...model, sorted: null });
   if (spec.kind === 'err')
     return err(liftMessages.report('LF0004', order?.span, { problem: spec.error }));

@@ -23,6 +23,11 @@ export interface Method {
   readonly result: JsonSchema;
   /** Valid arguments. */
   readonly example: Readonly<Record<string, unknown>>;
+  /**
+   * Present if `lift` has translated the method. Its request then has a column for the key, for each
+   * parameter and perhaps for the time. `defaults` has null for a parameter that must be given.
+   */
+  readonly lifted?: { readonly defaults: readonly unknown[] };
 }
 
 /** How a call ended. Its reply has the result as JSON if it `returned`, and otherwise a message. */

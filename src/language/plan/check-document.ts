@@ -47,11 +47,13 @@ export function checkDocument(
   );
   if (problems.length > 0) return problems;
   const { cores } = document.cost;
+  const zones = document.cost.zones?.count ?? 1;
   const { placement = [] } = document.plan;
-  const misplaced = cores && findMisplaced(placement, describeRoles(plan), { cores, spares });
+  const misplaced =
+    cores && findMisplaced(placement, describeRoles(plan), { cores, spares, zones });
   if (misplaced) return [codecMessages.report('PL0109', undefined, { file, problem: misplaced })];
   const machines = cores
-    ? [placeOnMachines(describeRoles(original), { cores, spares }).length, placement.length]
+    ? [placeOnMachines(describeRoles(original), { cores, spares, zones }).length, placement.length]
     : [machinesOf(original), machinesOf(plan)];
   const contradictions = [
     ...differences('program.parameters', document.program.parameters, parametersOf(original)),

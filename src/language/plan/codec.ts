@@ -9,6 +9,7 @@ import { sha256 } from '../../base/digest.ts';
 import { describeJson, fieldName, parseJson, valueAt } from '../../base/json-document.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { PLAN_SCHEMA, type PlanDocument } from './document.ts';
+import { zonesMax } from './machines.ts';
 import { codecMessages } from './messages.ts';
 
 const amount = z.number().nonnegative();
@@ -54,8 +55,10 @@ const replicaGroups = z.object({
 });
 
 const deployment = summary.extend({
+  processes: count.exactOptional(),
   roles: z.array(role),
   groups: z.array(replicaGroups).exactOptional(),
+  placement: z.array(z.object({ machine: count, zone: count, nodes: texts })).exactOptional(),
 });
 
 /** The keys of groups are plain columns. */
@@ -70,9 +73,18 @@ const design = z.record(
   }),
 );
 
-const machine = z.array(
-  z.object({ role: z.string(), group: count, member: count, partition: count }),
-);
+const requirement = z.enum(['tolerate', 'target', 'latency', 'zones', 'machines']);
+
+const assessment = z.object({
+  binds: z.array(requirement),
+  relax: z.array(z.partialRecord(requirement, amount)),
+});
+
+const survival = z.object({
+  machines: count.exactOptional(),
+  zones: count.exactOptional(),
+  limitedBy: texts,
+});
 
 const runnerUp = summary.extend({ lost: z.string() });
 
@@ -187,6 +199,8 @@ const cost = z.object({
   machinesMax: count.exactOptional(),
   cores: z.int().positive().exactOptional(),
   target: amount.exactOptional(),
+  latencyMs: amount.exactOptional(),
+  zones: z.object({ count: z.int().positive().max(zonesMax), delayMs: amount }).exactOptional(),
   routeClients: z.literal(true).exactOptional(),
 });
 
@@ -206,10 +220,10 @@ const schema: z.ZodType<PlanDocument> = z.object({
   cost,
   design: design.exactOptional(),
   original: deployment,
-  plan: deployment.extend({
-    channels: z.array(channel),
-    placement: z.array(machine).exactOptional(),
-  }),
+  plan: deployment.extend({ channels: z.array(channel) }),
+  survives: survival.exactOptional(),
+  requirements: assessment.exactOptional(),
+  consistency: z.string().exactOptional(),
   runnerUp: runnerUp.exactOptional(),
   measured: z.array(measuredPlan).exactOptional(),
   frontier: z.array(frontierPoint),

@@ -34,11 +34,13 @@ export interface PlanDocument {
   /** The deployment of the original program. */
   readonly original: Deployment;
   /** The deployment of `ir`. */
-  readonly plan: Deployment & {
-    readonly channels: readonly PlanChannel[];
-    /** The processes of each machine. Present exactly if `cost.cores` is. */
-    readonly placement?: readonly Machine[];
-  };
+  readonly plan: Deployment & { readonly channels: readonly PlanChannel[] };
+  /** The failures after which the plan still answers. Absent in plans of earlier versions. */
+  readonly survives?: Survival;
+  /** Absent if the request has neither a requirement nor a problem. */
+  readonly requirements?: Assessment;
+  /** One sentence on how the plan meets `--consistency`. Absent without that flag. */
+  readonly consistency?: string;
   /** The second-best plan. Absent if no other plan was found. */
   readonly runnerUp?: RunnerUp;
   /** The plans that `--measure` has benchmarked, in the order of their discovery. */
@@ -62,6 +64,25 @@ export interface PlanDocument {
   readonly diagnoses: readonly RoleDiagnosis[];
   /** Sentences on how lattice state is replicated, or why it is not. Absent if there is none. */
   readonly replication?: readonly string[];
+}
+
+export interface Survival {
+  /** How many machines may be down at once, whichever they are. Absent if that is unknown. */
+  readonly machines?: number;
+  /** The same for whole zones, instead of those machines. Absent without zones. */
+  readonly zones?: number;
+  /** The roles that make the number 0, or unknown. */
+  readonly limitedBy: readonly string[];
+}
+
+/** A requirement, named like its flag. */
+export type Requirement = 'tolerate' | 'target' | 'latency' | 'zones' | 'machines';
+
+export interface Assessment {
+  /** The requirements without which a better plan would do. */
+  readonly binds: readonly Requirement[];
+  /** If no plan meets the request: alternative sets of values with which one does. */
+  readonly relax: readonly Readonly<Partial<Record<Requirement, number>>>[];
 }
 
 /** A plan that has run beside the original. Gains are its capacity over that of the original. */
@@ -169,8 +190,17 @@ export interface CostRequest {
   readonly cores?: number;
   /** The required throughput, in commands per second. */
   readonly target?: number;
+  /** The highest allowed latency of one command without load, in milliseconds. */
+  readonly latencyMs?: number;
+  readonly zones?: Zones;
   /** Present if clients must follow the receivers and routes of the plan's channels. */
   readonly routeClients?: true;
+}
+
+/** The machines are spread over `count` zones, between which a message takes `delayMs` longer. */
+export interface Zones {
+  readonly count: number;
+  readonly delayMs: number;
 }
 
 /** The cost model's predictions for a deployment. */
@@ -195,16 +225,17 @@ export interface Deployment {
   readonly traffic?: readonly RoleTraffic[];
   /** One entry for each replicated role. Absent if there is none. */
   readonly groups?: readonly ReplicaGroups[];
+  /** Present exactly if `cost.cores` is. */
+  readonly placement?: readonly PlacedMachine[];
+  /** Absent in plans of earlier versions. */
+  readonly processes?: number;
 }
 
-export type Machine = readonly PlacedProcess[];
-
-/** One process of a role. All numbers start at 0. */
-export interface PlacedProcess {
-  readonly role: string;
-  readonly group: number;
-  readonly member: number;
-  readonly partition: number;
+/** Machines and zones are numbered from 0. `nodes` has the names of the machine's processes. */
+export interface PlacedMachine {
+  readonly machine: number;
+  readonly zone: number;
+  readonly nodes: readonly string[];
 }
 
 /** How one replicated role is deployed. */

@@ -1,24 +1,39 @@
 /**
  * Places the processes of a deployment on machines with several cores (ADR 49). Each process gets a
- * core, and no machine holds processes of two members of one group.
+ * core, and no machine holds processes of two members of one group. The members of a group are
+ * spread evenly over the zones.
  */
 
 import { at } from '../../base/assert.ts';
 import { groupBy, sum } from '../../base/collections.ts';
 import { by, inOrder, sorted, sortedBy } from '../../base/order.ts';
-import type { Machine, PlacedProcess, PlanRole } from './document.ts';
+import type { PlacedMachine, PlanRole } from './document.ts';
 
 export type RoleSize = Pick<PlanRole, 'name' | 'origin' | 'instances' | 'of' | 'groups'>;
 
 export interface Hardware {
   /** The most processes on one machine. */
   readonly cores: number;
+  /** The default is 1. */
+  readonly zones?: number;
   /**
    * The roles whose members are interchangeable, with the number of them of which one must survive.
    * Their further members may be on any machine.
    */
   readonly spares: ReadonlyMap<string, number>;
 }
+
+export const zonesMax = 32;
+
+/** One process of a role. All numbers start at 0. */
+interface PlacedProcess {
+  readonly role: string;
+  readonly group: number;
+  readonly member: number;
+  readonly partition: number;
+}
+
+type Machine = readonly PlacedProcess[];
 
 /** The members that must be on different machines, each as a list of its processes. */
 type Peers = readonly (readonly PlacedProcess[])[];
@@ -31,13 +46,26 @@ export function processesOf(roles: readonly RoleSize[]): number {
 export function placeOnMachines(
   roles: readonly RoleSize[],
   hardware: Hardware,
-): readonly Machine[] {
-  const { cores, spares } = hardware;
-  const sets = sortedBy(peersOf(roles, spares), (peers) => -peers.flat().length);
+): readonly PlacedMachine[] {
+  const { cores, spares, zones = 1 } = hardware;
+  let members = 0;
+  const sets = peersOf(roles, spares).map((peers) => groupBy(peers, () => members++ % zones));
+  const machines = upTo(zones).flatMap((zone) => {
+    const local = sets.map((byZone) => byZone.get(zone)).filter((peers) => peers !== undefined);
+    return placeInZone(local, cores).map((processes) => ({
+      zone,
+      nodes: processes.map((each) => processName(each, roles)),
+    }));
+  });
+  return machines.map((each, machine) => ({ machine, ...each }));
+}
+
+function placeInZone(local: readonly Peers[], cores: number): readonly Machine[] {
+  const sets = sortedBy(local, (peers) => -peers.flat().length);
   // A large member can fill a machine that a larger group needs, so that order is tried too.
   const orders = [sets, sortedBy(sets, (peers) => -peers.length)];
   const spans = sets.map((peers) => peers.length * Math.ceil(at(peers, 0).length / cores));
-  for (let count = Math.max(Math.ceil(processesOf(roles) / cores), ...spans); ; count++) {
+  for (let count = Math.max(Math.ceil(sets.flat(2).length / cores), ...spans); ; count++) {
     for (const order of orders) {
       const machines = Array.from({ length: count }, (): PlacedProcess[] => []);
       const fits = order.every((peers) => placePeers(peers, machines, cores));
@@ -109,22 +137,24 @@ function leastRepeating<M extends Machine>(machines: readonly M[], peers: Peers)
 
 /** Says what is wrong with a placement, which its owner may have edited. Returns null if nothing. */
 export function findMisplaced(
-  machines: readonly Machine[],
+  machines: readonly PlacedMachine[],
   roles: readonly RoleSize[],
-  { cores, spares }: Hardware,
+  { cores, spares, zones = 1 }: Hardware,
 ): string | null {
-  const full = machines.findIndex((machine) => machine.length > cores);
-  if (full !== -1) return `machine ${full} has more processes than its ${cores} cores`;
+  for (const [index, { machine, zone, nodes }] of machines.entries()) {
+    if (machine !== index) return `machine ${machine} stands where machine ${index} should`;
+    if (zone >= zones) return `machine ${machine} is in zone ${zone}, but the last is ${zones - 1}`;
+    if (nodes.length > cores)
+      return `machine ${machine} has more processes than its ${cores} cores`;
+  }
   const name = (process: PlacedProcess): string => processName(process, roles);
-  const keyOf = ({ role, group, member, partition }: PlacedProcess): string =>
-    JSON.stringify([role, group, member, partition]);
   const machineOf = new Map(
-    machines.flatMap((machine, index) => machine.map((each) => [keyOf(each), index] as const)),
+    machines.flatMap(({ machine, nodes }) => nodes.map((each) => [each, machine] as const)),
   );
   for (const peers of peersOf(roles, spares)) {
     const residents = new Map<number, PlacedProcess>();
     for (const process of peers.flat()) {
-      const machine = machineOf.get(keyOf(process));
+      const machine = machineOf.get(name(process));
       if (machine === undefined) return `${name(process)} is on no machine`;
       const other = residents.get(machine) ?? process;
       if (other.member !== process.member) {
@@ -132,13 +162,18 @@ export function findMisplaced(
       }
       residents.set(machine, process);
     }
+    for (const [zone, local] of groupBy(residents, ([machine]) => at(machines, machine).zone)) {
+      const members = new Set(local.map(([, { member }]) => member));
+      if (members.size <= Math.ceil(peers.length / zones)) continue;
+      return `${local.map(([, each]) => name(each)).join(' and ')} would fail together in zone ${zone}`;
+    }
   }
-  const isExact = machines.flat().length === processesOf(roles);
+  const isExact = machines.flatMap(({ nodes }) => nodes).length === processesOf(roles);
   return isExact ? null : 'it lists a process twice, or one that the plan does not have';
 }
 
 /** Names a process as `role.group:member/partition`, without the numbers that are always 0. */
-export function processName(process: PlacedProcess, roles: readonly RoleSize[]): string {
+function processName(process: PlacedProcess, roles: readonly RoleSize[]): string {
   const {
     groups = 1,
     of = 1,

@@ -2,7 +2,7 @@
 
 import { counted } from '../../base/counted.ts';
 import { rate } from '../../base/figures.ts';
-import type { BlockedRewrite, PlanDocument } from './document.ts';
+import type { BlockedRewrite, PlanDocument, Survival } from './document.ts';
 
 /** States the predicted value of the objective. For `machines`, that is the throughput. */
 export function gainText({ original, plan, cost }: PlanDocument): string {
@@ -56,9 +56,22 @@ export function asSentence(text: string): string {
 }
 
 /** Says that no plan meets the request. */
-export function failureText({ cost: { target, machinesMax } }: PlanDocument): string {
+export function failureText({ cost: { target, machinesMax, latencyMs } }: PlanDocument): string {
   const within = machinesMax === undefined ? '' : ` on ${counted(machinesMax, 'machine')}`;
-  return `no plan ${target === undefined ? 'fits' : `reaches ${rate(target)}`}${within}`;
+  const demands = [
+    ...(target === undefined ? [] : [`reaches ${rate(target)}`]),
+    ...(latencyMs === undefined ? [] : [`answers within ${latencyMs} ms`]),
+  ];
+  return `no plan ${demands.join(' and ') || 'fits'}${within}`;
+}
+
+/** Says after which crashes the plan still answers. */
+export function survivalText({ machines, zones = 0, limitedBy }: Survival): string {
+  const roles = limitedBy.join(' or ');
+  if (machines === undefined) return `the crashes of ${roles} that the protocol as written does`;
+  if (machines === 0) return `no crash of ${roles}`;
+  const ofZones = zones === 0 ? '' : `, or of any ${counted(zones, 'whole zone')}`;
+  return `the crash of any ${counted(machines, 'machine')}${ofZones}`;
 }
 
 /** Returns whether the request allows this many machines. */
@@ -75,12 +88,16 @@ export function originalFits({ original, cost }: PlanDocument): boolean {
 export function meetsRequest({ plan, cost }: PlanDocument): boolean {
   // Extraction compares whole picoseconds, so the throughput may fall short by a rounding error.
   const isFastEnough = plan.predicted.throughput * 1.001 >= (cost.target ?? 0);
-  return isFastEnough && isWithinLimit(plan.machines, cost);
+  const isPrompt = (plan.predicted.latencyMs ?? Infinity) <= (cost.latencyMs ?? Infinity);
+  return isFastEnough && isPrompt && isWithinLimit(plan.machines, cost);
 }
 
 /** Says why a program is unchanged. Returns null if its blocked rewrites do. */
 export function whyUnchanged(document: PlanDocument): string | null {
   const { blocked, original, search, frontier, cost, runnerUp } = document;
+  if (document.requirements !== undefined && (cost.target ?? cost.latencyMs) !== undefined) {
+    return 'The program meets the requirements as it is.';
+  }
   const within = frontier.filter(({ machines }) => isWithinLimit(machines, cost));
   const gain = (within.at(-1)?.throughput ?? 0) / original.predicted.throughput;
   // A smaller gain would be printed as 1.00x.

@@ -103,6 +103,7 @@ export function documentOf(
     model: table.model.name,
     ...(extracted.isCapped ? { machinesMax: extracted.machinesMax } : {}),
     ...(request.target === null ? {} : { target: request.target }),
+    ...(request.latencyMs !== undefined && { latencyMs: request.latencyMs }),
     ...(saturated.space.introduced.routeClients === true && redirectsClients(base, plan.program)
       ? { routeClients: true }
       : {}),
@@ -241,7 +242,8 @@ function deploymentOf({ program, forecast, by, leaves }: LoweredPlan): Deploymen
     };
   });
   const traffic = trafficOf(program, leaves);
-  return { machines: forecast.machines, roles, predicted: forecast.prediction, traffic };
+  const { machines, prediction } = forecast;
+  return { machines, roles, predicted: prediction, traffic, processes: machines };
 }
 
 interface LoweredPlan {

@@ -28,6 +28,8 @@ export interface ExtractRequest {
    * objectives keep the original's throughput, and the others have no requirement.
    */
   readonly target: number | null;
+  /** The highest latency without load, in milliseconds. With it, no throughput needs to be kept. */
+  readonly latencyMs?: number;
 }
 
 export interface Extracted {
@@ -55,11 +57,13 @@ export interface Extracted {
    * `cheapest-plan.ts`), and the latency search is unless it was cut off.
    */
   readonly optimal: boolean;
+  /** True if the best plan would be another one without the limit on latency. */
+  readonly latencyBinds: boolean;
 }
 
 const FRONT_FACTOR = 2;
 const DEFAULT_CAP_FACTOR = 3;
-const PICOSECONDS_PER_SECOND = 1e12;
+export const PICOSECONDS_PER_SECOND = 1e12;
 
 /**
  * Extracts the best plan. An interruption thins out the Pareto front and cuts the latency search
@@ -85,11 +89,11 @@ export function* extractPlan(
     tables,
     request,
     machinesMax,
-    period: baseline.period,
+    period: request.latencyMs === undefined ? baseline.period : Number.POSITIVE_INFINITY,
     periodSweep,
     front: points,
   };
-  const { ranked, optimal } = yield* rankPlans(problem);
+  const { ranked, optimal, latencyBinds = false } = yield* rankPromptPlans(problem);
   const isInterrupted = yield;
   const [best, second] = ranked;
   const forest = best ?? originalForest(at(tables, 0));
@@ -105,6 +109,7 @@ export function* extractPlan(
     reached: best !== undefined,
     runnerUp: second ?? null,
     optimal,
+    latencyBinds,
   };
 }
 
@@ -134,7 +139,7 @@ interface Problem {
   readonly tables: readonly PlanTable[];
   readonly request: ExtractRequest;
   readonly machinesMax: number;
-  /** The original's picoseconds per command. */
+  /** The picoseconds per command to keep without a target. */
   readonly period: number;
   readonly periodSweep: Sweep;
   readonly front: readonly PlanForest[];
@@ -144,6 +149,35 @@ interface Ranking {
   /** Plans that meet the cap and the target, best first. Empty if there are none. */
   readonly ranked: readonly PlanForest[];
   readonly optimal: boolean;
+  readonly latencyBinds?: boolean;
+}
+
+/** Returns the predicted latency without load in milliseconds, which is infinite if no command is answered. */
+export function latencyOf(forest: PlanForest): number {
+  return predictForest(forest).prediction.latencyMs ?? Number.POSITIVE_INFINITY;
+}
+
+/** Latency is no sum over components. If the best plan is too slow, the enumerated ones compete. */
+function* rankPromptPlans(problem: Problem): TimeSliced<Ranking> {
+  const { request, tables, machinesMax } = problem;
+  const { latencyMs, objective, target } = request;
+  const free = yield* rankPlans(problem);
+  if (latencyMs === undefined) return free;
+  const isPrompt = (forest: PlanForest): boolean => latencyOf(forest) <= latencyMs;
+  if (free.ranked.slice(0, 1).every(isPrompt))
+    return { ...free, ranked: free.ranked.filter(isPrompt) };
+  const fastest = tables.flatMap(
+    (table) => fastestWithin(sweep([table], machinesMax), machinesMax) ?? [],
+  );
+  const { ranked } = yield* rankByLatency({
+    ...problem,
+    front: [...problem.front, ...fastest],
+    machinesMax: isCapped(request) ? machinesMax : Number.POSITIVE_INFINITY,
+  });
+  const smallestFirst = sortedBy(ranked.filter(isPrompt), ({ machines }) => machines);
+  const maximizes = objective === 'throughput' && target === null;
+  const best = maximizes ? sortedBy(smallestFirst, ({ period }) => period) : smallestFirst;
+  return { ranked: best, optimal: false, latencyBinds: true };
 }
 
 function* rankPlans(problem: Problem): TimeSliced<Ranking> {
@@ -210,14 +244,11 @@ function cheapestAt(
 function* rankByLatency({ tables, request, machinesMax, front }: Problem): TimeSliced<Ranking> {
   const period =
     request.target === null ? Number.POSITIVE_INFINITY : PICOSECONDS_PER_SECOND / request.target;
-  const latencyOf = (forest: PlanForest): number => {
-    return predictForest(forest).prediction.latencyMs ?? 0;
-  };
   const { ranked, complete } = yield* searchByLatencyTimeSliced(at(tables, 0), {
     cap: machinesMax,
     period,
     tolerance: toleranceOf(request.model, request.machinesMax),
-    latencyOf,
+    latencyOf: (forest) => predictForest(forest).prediction.latencyMs ?? 0,
     known: [...front, ...cheapestOfEach(tables.slice(1), period)],
   });
   return { ranked, optimal: complete };

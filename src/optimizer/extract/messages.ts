@@ -31,6 +31,11 @@ type Table = {
     /** The machines that are needed with the given cores. */
     readonly withSameCores: number;
   };
+  readonly CM0008: {
+    readonly zones: number;
+    readonly enough: number;
+    readonly limitedBy: readonly string[];
+  };
 };
 
 export const costModelMessages: Messages<Table> = defineMessages<Table>()({
@@ -93,6 +98,23 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
         help: [
           `it needs at least ${[flags(fewest.machines, fewest.cores), ...more].join(', or ')}`,
         ],
+      };
+    },
+  },
+  CM0008: {
+    title: 'no plan survives the loss of a zone',
+    render: ({ zones, enough, limitedBy: [role] }) => {
+      const cause =
+        role === undefined
+          ? 'some zone would hold too many members of a group'
+          : `\`${role}\` has no member to spare`;
+      const remedy =
+        role === undefined
+          ? `use \`--zones ${enough}\``
+          : 'replicate it with `--tolerate 1` or `replicated by`';
+      return {
+        message: `no plan survives the loss of one of ${zones} zones, because ${cause}`,
+        help: [`${remedy}, or relax to \`--zones 1\``],
       };
     },
   },

@@ -17,6 +17,8 @@ import type {
 import { lowerPlacement } from '../../language/plan/lower.ts';
 import { type Hardware, placeOnMachines, processesOf } from '../../language/plan/machines.ts';
 import { explainRunnerUp } from '../../language/plan/runner-up.ts';
+import { survivalOf } from '../../language/plan/survival.ts';
+import type { Checked } from '../../language/syntax/load.ts';
 import type { PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
 import {
@@ -70,6 +72,23 @@ export function findShortage(program: Program, machines: number, cores: number):
   });
 }
 
+/** Returns CM0008 if the program would not survive the loss of a zone, and otherwise null. */
+export function findZoneShortage(checked: Checked, zones: number): Diagnostic | null {
+  const { zones: survived, limitedBy } = survivalOf(checked, zones);
+  if (survived !== 0) return null;
+  let enough = zones;
+  while (limitedBy.length === 0 && survivalOf(checked, enough).zones === 0) enough += 1;
+  return costModelMessages.report('CM0008', undefined, { zones, enough, limitedBy });
+}
+
+/** Returns the number of whole machines that a plan needs. */
+export function machinesFor(forest: PlanForest, hardware: Hardware | null): number {
+  if (hardware === null || hardware.cores === 1) return forest.machines;
+  const { placement } = placeForest(forest.table, forest);
+  const { program } = lowerPlacement(forest.table.searched.base, placement);
+  return placeOnMachines(describeRoles(program), hardware).length;
+}
+
 /** Extracts ever smaller plans, until one can be placed on the cluster. Some plan can. */
 export function* extractFitting(
   tables: readonly PlanTable[],
@@ -77,12 +96,8 @@ export function* extractFitting(
   request: ExtractRequest,
   cluster: Cluster | null,
 ): TimeSliced<Extracted> {
-  const fits = (forest: PlanForest): boolean => {
-    if (cluster?.machines == null) return true;
-    const { placement } = placeForest(forest.table, forest);
-    const { program } = lowerPlacement(forest.table.searched.base, placement);
-    return placeOnMachines(describeRoles(program), cluster).length <= cluster.machines;
-  };
+  const fits = (forest: PlanForest): boolean =>
+    cluster?.machines == null || machinesFor(forest, cluster) <= cluster.machines;
   let found = yield* extractPlan(tables, given, request);
   while (found.reached && !fits(found.forest)) {
     const smaller = { ...request, machinesMax: found.forest.machines - 1 };
@@ -133,7 +148,7 @@ export function onCluster(document: UncheckedPlan, cluster: Cluster): UncheckedP
   return {
     ...document,
     cost,
-    original,
+    original: { ...original, placement: placeOnMachines(original.roles, cluster) },
     plan: { ...plan, placement: placeOnMachines(plan.roles, cluster) },
     ...(second && { runnerUp: { ...second, lost: explainRunnerUp(plan, second, cost) } }),
     frontier: sortedBy(

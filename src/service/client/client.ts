@@ -164,10 +164,10 @@ export class Client<Typed extends Operations = Operations> {
     options: CallOptions = {},
   ): Promise<Typed[Channel]['output']> {
     try {
-      const method = this.#endpoints.get(channel)?.channel.method;
+      const { method, columns = [] } = this.#endpoints.get(channel)?.channel ?? {};
       if (method === undefined) return this.#call(channel, input, options);
-      const request = requestOfCall(method, input, this.#wallMs());
-      return this.#call(channel, request, options).then(resultOfReply);
+      const request = requestOfCall(method, columns, input, this.#wallMs());
+      return this.#call(channel, request, options).then((reply) => resultOfReply(method, reply));
     } catch (thrown) {
       return Promise.reject(thrown);
     }

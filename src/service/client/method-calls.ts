@@ -1,13 +1,24 @@
 /** Converts between the call of a method and the columns of its request and reply. */
 
+import { at } from '../../base/assert.ts';
+import { camelCase } from '../../base/unused-name.ts';
 import type { CallOutcome, JsonSchema, Method } from '../../language/ir/method.ts';
 import { ClientError } from './errors.ts';
+import type { Field } from './service.ts';
+import { factOf } from './shape.ts';
 
 /**
  * Returns the columns of the request. The service checks the arguments. `sentAt` is in milliseconds
  * since 1970. Throws `ClientError`.
  */
-export function requestOfCall({ name }: Method, input: unknown, sentAt: number): object {
+export function requestOfCall(
+  method: Method,
+  columns: readonly Field[],
+  input: unknown,
+  sentAt: number,
+): object {
+  if (method.lifted) return liftedRequest(method, columns, Object(input), sentAt);
+  const { name } = method;
   const { key, ...rest } = Object(input);
   try {
     return { key, arguments: JSON.stringify(rest, requireJson), sentAt };
@@ -27,10 +38,60 @@ function requireJson(name: string, value: unknown): unknown {
 }
 
 /** Returns what the method has returned. Throws `ClientError` if it has not. */
-export function resultOfReply(reply: unknown): { readonly result: unknown } {
+export function resultOfReply(
+  { name, lifted, result }: Method,
+  reply: unknown,
+): { readonly result: unknown } {
+  if (lifted && Object(reply).threw) throw new ClientError('fault', `${name} threw`);
+  if (lifted) return { result: liftedValue(result, Object(reply), []) ?? null };
   const { outcome, value } = reply as { readonly outcome: CallOutcome; readonly value: string };
   if (outcome === 'returned') return { result: JSON.parse(value) };
   throw new ClientError(outcome === 'invalid' ? 'invalid-value' : 'fault', value);
+}
+
+type Data = Readonly<Record<string, unknown>>;
+
+function liftedRequest(
+  method: Method,
+  columns: readonly Field[],
+  input: Data,
+  sentAt: number,
+): object {
+  const own = columns.slice(2);
+  const parameters = Object.entries(inputSchema(method).properties ?? {});
+  const given = { ...input };
+  for (const [index, [name, schema]] of parameters.entries()) {
+    given[name] ??= method.lifted?.defaults[index - 1] ?? undefined;
+    const literals = casesOf(schema).map((each) => each.const);
+    if (literals.includes(undefined) || literals.some((each) => each === given[name])) continue;
+    throw new ClientError(
+      'invalid-value',
+      `${method.name}.${name} must be one of ${literals.join(', ')}`,
+    );
+  }
+  // Errors must use the names of the parameters, which the columns may lack.
+  const fields = parameters.map(([name], index) => ({ name, type: at(own, index).type }));
+  const values = [...factOf({ kind: 'record', fields }, given, method.name), sentAt];
+  return Object.fromEntries(own.map(({ name }, index) => [name, values[index]]));
+}
+
+/** Builds a result from the columns into which `lift` has flattened it. */
+function liftedValue(schema: JsonSchema, reply: Data, path: readonly string[]): unknown {
+  const column = (kind: string): unknown => reply[camelCase(kind, ...path)];
+  const absent = schema.anyOf?.some(({ type, format }) => type === 'null' && !format)
+    ? null
+    : undefined;
+  if (column('defined') === false) return absent;
+  if (column('infinity')) return `${Number(column('infinity')) * Infinity}`;
+  const fields = casesOf(schema).flatMap(({ properties = {} }) => Object.entries(properties));
+  if (fields.length === 0) return column('value') ?? absent;
+  return Object.fromEntries(
+    fields.map(([name, field]) => [name, liftedValue(field, reply, [...path, name])]),
+  );
+}
+
+function casesOf(schema: JsonSchema): readonly JsonSchema[] {
+  return (schema.anyOf ?? [schema]).filter(({ type }) => type !== 'null');
 }
 
 /** Describes the argument of `requestOfCall`. */

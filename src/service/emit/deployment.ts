@@ -17,8 +17,7 @@ import {
 } from '../../engine/exec/topology.ts';
 import { awaitedCounts } from '../../language/ir/awaited-counts.ts';
 import { parameterValues } from '../../language/ir/constant.ts';
-import { partitionsOf } from '../../language/ir/size.ts';
-import type { Machine, PlacedProcess, PlanDocument } from '../../language/plan/document.ts';
+import type { PlacedMachine, PlanDocument } from '../../language/plan/document.ts';
 import { fileNameOf } from '../wire/identity.ts';
 import { printPeers } from '../wire/peers.ts';
 
@@ -62,6 +61,8 @@ export interface Deployment {
   readonly image: string;
   readonly topology: Topology;
   readonly groups: readonly Group[];
+  /** Empty if the plan has none. */
+  readonly placement: readonly PlacedMachine[];
   /** The name of the gateways' group, or null if there are none. */
   readonly gateway: string | null;
   /** The client identity of each gateway. */
@@ -132,25 +133,17 @@ export function describeDeployment(
       secondsPerCommand: utilization / plan.predicted.throughput,
       linked: targets.map((target) => target.name),
       isClientFacing: clientFacing.has(first),
-      ...(placement && { machine: machineOf(first, placement, topology) }),
+      ...(placement && { machine: placement.findIndex((each) => each.nodes.includes(first.name)) }),
     };
   });
   const hasGateway = options.gatewayIdentities.length > 0;
-  return { ...options, topology, groups, gateway: hasGateway ? gateway : null };
-}
-
-function machineOf(
-  node: TopologyNode,
-  placement: readonly Machine[],
-  { program }: Topology,
-): number {
-  const partition = node.part % partitionsOf(program, node.role);
-  const isNode = (each: PlacedProcess): boolean =>
-    each.role === node.role &&
-    each.group === node.group &&
-    each.member === node.member &&
-    each.partition === partition;
-  return placement.findIndex((machine) => machine.some(isNode));
+  return {
+    ...options,
+    topology,
+    groups,
+    placement: placement ?? [],
+    gateway: hasGateway ? gateway : null,
+  };
 }
 
 /** The label that gives a host its number in the placement. */

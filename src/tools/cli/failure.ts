@@ -11,6 +11,7 @@ import { jsonText } from '../../base/json-document.ts';
 import type { Source } from '../../base/source.ts';
 import type { LoadError } from '../api/load.ts';
 import { EXIT, type ExitStatus } from './exit-status.ts';
+import { commandMessages } from './messages.ts';
 import { paletteOf, type Stream, type Terminal } from './terminal/terminal.ts';
 
 export interface Failure extends LoadError {
@@ -69,4 +70,12 @@ export function showDiagnostics(
     return;
   }
   for (const each of diagnostics) write(`${renderDiagnostic(each, undefined, options)}\n`);
+}
+
+/** A requirement that no plan meets. */
+export function unmet(problem: string, help: string): Failure {
+  return {
+    ...inputError(commandMessages.report('CF0064', undefined, { problem, help })),
+    status: EXIT.no,
+  };
 }

@@ -34,6 +34,7 @@ type CommandMessages = {
   readonly CF0061: { readonly file: string; readonly problem: string };
   readonly CF0062: { readonly address: string; readonly code: string };
   readonly CF0063: { readonly problem: string; readonly help: string };
+  readonly CF0064: { readonly problem: string; readonly help: string };
   readonly CF0016: { readonly flag: string };
 
   readonly CF0018: { readonly file: string; readonly what: string; readonly flag: string };
@@ -177,6 +178,10 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
   CF0063: {
     title: 'token cannot be made',
     render: ({ problem, help }) => ({ message: `cannot make a token: ${problem}`, help: [help] }),
+  },
+  CF0064: {
+    title: 'requirement that no plan meets',
+    render: ({ problem, help }) => ({ message: problem, help: [help] }),
   },
   CF0016: {
     title: 'a flag that is given twice',

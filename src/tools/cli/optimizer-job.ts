@@ -8,7 +8,7 @@ import { type Optimized, optimize } from '../../optimizer/optimize.ts';
 import { missingFunctions } from '../api/external-functions.ts';
 import { loadBounded } from '../api/load.ts';
 import type { Context } from './context.ts';
-import type { ExitStatus } from './exit-status.ts';
+import { EXIT, type ExitStatus } from './exit-status.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics, sourceError } from './failure.ts';
 import type { Job } from './options/optimizer.ts';
 import { refutedRewriteTexts, warnIfUncertified } from './report/certificate.ts';
@@ -30,7 +30,7 @@ export async function runJob(
   source: Source,
   job: Job,
 ): Promise<Result<JobResult, Failure>> {
-  const { limitMs, ...request } = job;
+  const { limitMs, consistency, ...request } = job;
   const started = terminal.clock();
   const original = loadBounded(source, job.set ?? {});
   if (original.kind === 'err') return err(loadFailure(original.error));
@@ -52,7 +52,10 @@ export async function runJob(
       onProgress: view.onEvent,
     });
     view.end(interrupt.userSignal.aborted);
-    if (result.kind === 'err') return err(sourceError(result.error, source));
+    if (result.kind === 'err') {
+      const isUnmet = result.error.some(({ code }) => code === 'CM0008');
+      return err({ ...sourceError(result.error, source), ...(isUnmet && { status: EXIT.no }) });
+    }
     for (const broken of result.value.document.brokenDependencies ?? []) {
       terminal.err.write(`warning: ${violatedDependencyText(broken)}\n`);
     }
@@ -63,7 +66,11 @@ export async function runJob(
     const elapsedMs = Math.round(terminal.clock() - started);
     return ok({
       optimized: result.value,
-      document: withTiming(result.value.document, interrupt, elapsedMs),
+      document: withTiming(
+        { ...result.value.document, ...(consistency && { consistency }) },
+        interrupt,
+        elapsedMs,
+      ),
       original: original.value.program,
       interrupted: interrupt.status(),
     });

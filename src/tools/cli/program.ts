@@ -16,6 +16,7 @@ import type { ExitStatus } from './exit-status.ts';
 import { engineOption } from './options/engine.ts';
 import { addReplicationOptions, type ReplicationFlags } from './options/replication.ts';
 import {
+  addRequirementOptions,
   contractOption,
   coresOption,
   functionsOption,
@@ -47,8 +48,8 @@ export function commandProgram(
   const context = { ...environment, replication: {} };
   const program = new Command('optimize');
   program.hook('preAction', (_, command) => {
-    const { tolerate, log } = command.opts<ReplicationFlags>();
-    context.replication = { tolerate, log };
+    const { tolerate, log, consistency } = command.opts<ReplicationFlags>();
+    context.replication = { tolerate, log, consistency };
   });
   program
     .description('Rewrites a distributed protocol into a faster or cheaper deployment.')
@@ -112,6 +113,7 @@ export function commandProgram(
   program.addHelpCommand(help.helpGroup('Inspect and check:'));
   for (const command of program.commands) {
     const hasSettings = command.options.some(({ long }) => long === '--set');
+    if (command.options.some(({ long }) => long === '--cores')) addRequirementOptions(command);
     if (hasSettings || command.name() === 'emit') addReplicationOptions(command);
     command
       .copyInheritedSettings(program)
@@ -144,14 +146,16 @@ only where its side conditions hold.
   optimize paxos.ir --machines 20 --set f=2
   optimize - --json < paxos.ir`,
     )
-    .argument('<program>', 'a .ir file, or - for stdin')
+    .argument('<program>', 'a .ir file, a .ts class, or - for stdin')
     .optionsGroup('What to optimize:')
-    .option('-c, --cost <objective>', 'throughput, latency, machines or dollars', 'throughput')
+    .option(
+      '-c, --cost <objective>',
+      'throughput (default without --latency), latency, machines or dollars',
+    )
     .addOption(machinesOption())
     .addOption(coresOption())
     .addOption(routeClientsOption())
     .addOption(noPartitionOption())
-    .option('--target <rate>', 'commands per second to reach with the fewest machines')
     .addOption(setOption())
     .option('--rules <list>', 'all, published, or comma-separated rule names', 'all')
     .option('--allow-uncertified', 'also use rewrites that are not proved, and may be wrong', false)

@@ -25,7 +25,7 @@ export async function compiled(text: string, others: Files = {}): ReturnType<typ
 export async function roleOf(text: string, others: Files = {}): Promise<Source> {
   const result = await compiled(text, others);
   if (result.kind === 'err') throw new Error(result.error.map(({ message }) => message).join('\n'));
-  return result.value;
+  return result.value.role;
 }
 
 /** One key of a compiled class. */

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import type { Machine } from '../../../src/language/plan/document.ts';
+import type { PlacedMachine } from '../../../src/language/plan/document.ts';
 import {
   findMisplaced,
   placeOnMachines,
@@ -21,15 +21,19 @@ function paxos(groups: number, batchers: number): readonly RoleSize[] {
 
 const spares = new Map([['batcher', 2]]);
 
-function machinesOfMember(machines: readonly Machine[], name: string, number: number): number[] {
-  return machines.flatMap((machine, index) =>
-    machine.filter((each) => each.role === name && each.member === number).map(() => index),
+function machinesOfMember(
+  machines: readonly PlacedMachine[],
+  name: string,
+  number: number,
+): number[] {
+  return machines.flatMap(({ machine, nodes }) =>
+    nodes.filter((each) => each.startsWith(name) && each.endsWith(`:${number}`)).map(() => machine),
   );
 }
 
 test('three groups and six batchers fill three machines with ten cores', () => {
   const machines = placeOnMachines(paxos(3, 6), { cores: 10, spares });
-  expect(machines.map(({ length }) => length)).toEqual([10, 10, 10]);
+  expect(machines.map(({ nodes }) => nodes.length)).toEqual([10, 10, 10]);
 });
 
 test('members with the same number are on different machines in different groups', () => {
@@ -58,15 +62,13 @@ test('no machine holds two members of a group, for random plans (seed 0)', () =>
       const base = role(origin, upTo(5), { groups: upTo(3) });
       return [base, { ...base, name: `${origin}2`, instances: upTo(6) }].slice(0, upTo(2));
     });
-    const hardware = { cores: upTo(12), spares };
+    const hardware = { cores: upTo(12), spares, zones: upTo(4) };
     const machines = placeOnMachines(roles, hardware);
-    expect(new Set(machines.flat().map((each) => JSON.stringify(each))).size).toBe(
-      processesOf(roles),
-    );
-    for (const machine of machines) {
-      expect(machine.length).toBeLessThanOrEqual(hardware.cores);
-      const groups = machine.map((each) => `${each.role[0]} ${each.group}`);
-      const members = machine.map((each) => `${each.role[0]} ${each.group} ${each.member}`);
+    expect(new Set(machines.flatMap(({ nodes }) => nodes)).size).toBe(processesOf(roles));
+    for (const { nodes } of machines) {
+      expect(nodes.length).toBeLessThanOrEqual(hardware.cores);
+      const members = nodes.map((each) => each.replace(/^(.)2/, '$1').replace(/\/.*/, ''));
+      const groups = members.map((each) => each.replace(/:.*/, ''));
       expect(new Set(members).size).toBe(new Set(groups).size);
     }
     expect(findMisplaced(machines, roles, hardware)).toBeNull();
@@ -75,9 +77,16 @@ test('no machine holds two members of a group, for random plans (seed 0)', () =>
 
 test('an edited placement is refused with its fault', () => {
   const roles = paxos(1, 2);
-  const [first = [], second = [], third = []] = placeOnMachines(roles, { cores: 4, spares });
-  const problemOf = (cores: number, ...machines: Machine[]) =>
-    findMisplaced(machines, roles, { cores, spares });
+  const [first = [], second = [], third = []] = placeOnMachines(roles, { cores: 4, spares }).map(
+    ({ nodes }) => nodes,
+  );
+  const placed = (...machines: (readonly string[])[]) =>
+    machines.map((nodes, machine) => ({ machine, zone: 0, nodes }));
+  const problemOf = (cores: number, ...machines: (readonly string[])[]) =>
+    findMisplaced(placed(...machines), roles, { cores, spares });
+  expect(
+    findMisplaced(placed(first, second, third), roles, { cores: 4, spares, zones: 3 }),
+  ).toContain('would fail together in zone 0');
   expect(problemOf(8, [...first, ...second], third)).toBe(
     'store:0 and store:1 would fail together on machine 0',
   );

@@ -140,8 +140,8 @@ describe('the operations guide on Kubernetes', integration, () => {
       ${labels.join('; ')}
       kubectl create namespace placed; kubectl -n placed apply -f placed/manifests/nodes.yaml`);
     const { plan }: PlanDocument = JSON.parse(await sandbox.run('cat placed.json'));
-    const expected = (plan.placement ?? []).flatMap((processes, machine) =>
-      processes.map(({ role }) => `paxos-${role} ${hosts[machine]}`),
+    const expected = (plan.placement ?? []).flatMap(({ nodes, machine }) =>
+      nodes.map((node) => `paxos-${node.replace(/\W.*/, '')} ${hosts[machine]}`),
     );
     const columns = `'{range .items[*]}{.metadata.labels.compart/role} {.spec.nodeName}{"\\n"}{end}'`;
     const scheduled = await sandbox.run(`

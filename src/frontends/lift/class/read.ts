@@ -41,8 +41,14 @@ import {
 type Field = ts.PropertyDeclaration | ts.ParameterDeclaration;
 type Executed = Method & Behaviour;
 
-/** Reads the only class of a file. The error is its first syntax error or unsupported construct. */
-export function readClass({ text }: Source): Result<ClassModel, Diagnostic> {
+/**
+ * Reads the only class of a file. The error is its first syntax error or unsupported construct.
+ * With `requests`, the model has exactly those methods.
+ */
+export function readClass(
+  { text }: Source,
+  requests?: readonly string[],
+): Result<ClassModel, Diagnostic> {
   const [error] = ts.transpileModule(text, { reportDiagnostics: true }).diagnostics ?? [];
   if (error !== undefined) {
     const { start = 0, length = 0, messageText } = error;
@@ -56,7 +62,7 @@ export function readClass({ text }: Source): Result<ClassModel, Diagnostic> {
       const help = 'give each class its own file';
       throw new Unsupported('the file must declare exactly one class', help, second);
     }
-    return ok(located(declaration, () => modelOf(declaration)));
+    return ok(located(declaration, () => modelOf(declaration, requests)));
   } catch (thrown) {
     if (!(thrown instanceof Unsupported)) throw thrown;
     const { node, message: problem, help } = thrown;
@@ -64,7 +70,7 @@ export function readClass({ text }: Source): Result<ClassModel, Diagnostic> {
   }
 }
 
-function modelOf(declaration: ts.ClassDeclaration): ClassModel {
+function modelOf(declaration: ts.ClassDeclaration, requests?: readonly string[]): ClassModel {
   const base = declaration.heritageClauses?.find(
     ({ token }) => token === ts.SyntaxKind.ExtendsKeyword,
   );
@@ -83,8 +89,16 @@ function modelOf(declaration: ts.ClassDeclaration): ClassModel {
   const visible = members.filter(
     (each) =>
       !hasModifier(each, ts.ModifierFlags.NonPublicAccessibilityModifier) &&
-      !each.name?.getText().startsWith('#'),
+      !each.name?.getText().startsWith('#') &&
+      requests?.includes(each.name?.getText() ?? '') !== false,
   );
+  if (
+    requests &&
+    !hasModifier(declaration, ts.ModifierFlags.Default) &&
+    !isExportedByName(declaration)
+  ) {
+    throw outside(declaration, 'make it the default export');
+  }
   const methods = visible
     .filter((each) => ts.isMethodDeclaration(each) || ts.isAccessor(each))
     .map((each) => located(each, () => methodOf(subject, each)));
@@ -117,6 +131,11 @@ function modelOf(declaration: ts.ClassDeclaration): ClassModel {
     'no method returns anything that a method changes',
     'give the class a public update and a public query',
   );
+}
+
+function isExportedByName(declaration: ts.ClassDeclaration): boolean {
+  const exported = declaration.getSourceFile().statements.find(ts.isExportAssignment);
+  return exported?.expression.getText() === declaration.name?.text;
 }
 
 /** One number stands for both `Infinity` and the greatest safe integer, so they would be equal. */
@@ -196,7 +215,7 @@ function fieldShape(field: Field, self: Reference): Shape {
 
 function methodOf(subject: Subject, node: ts.MethodDeclaration | ts.AccessorDeclaration): Executed {
   // The generated clauses have their own uses for these names.
-  const taken = new Set([...expressionWords, '_', 'c', 'req', 'replicas']);
+  const taken = new Set([...expressionWords, '_', 'c', 'req', 'replicas', 'caller']);
   const parameters = node.parameters.map((parameter): Parameter => {
     const typed = parameter.type ?? parameter.initializer;
     const shape = typed && shapeOf(typed);

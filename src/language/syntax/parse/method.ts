@@ -24,6 +24,7 @@ const method = z.strictObject({
   parameters: schema,
   result: schema,
   example: z.record(z.string(), z.unknown()),
+  lifted: z.strictObject({ defaults: z.array(z.unknown()) }).exactOptional(),
 });
 
 /** Returns null if the text describes no method. */

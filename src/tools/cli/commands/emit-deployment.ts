@@ -2,6 +2,7 @@
 
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
+import { groupBy } from '../../../base/collections.ts';
 import { counted } from '../../../base/counted.ts';
 import { sha256 } from '../../../base/digest.ts';
 import { rate as rateText } from '../../../base/figures.ts';
@@ -209,11 +210,14 @@ interface Summary {
 }
 
 function labelSteps(deployment: Deployment): readonly string[] {
-  const machines = new Set(deployment.groups.flatMap(({ machine }) => machine ?? []));
-  if (machines.size === 0) return [];
-  return [
-    `for N from 0 to ${machines.size - 1}: kubectl label node NODE ${machineLabel(deployment)}=N`,
-  ];
+  const zones = groupBy(deployment.placement, ({ zone }) => zone);
+  return Array.from(zones, ([zone, machines]) => {
+    const numbers =
+      zones.size === 1
+        ? `from 0 to ${machines.length - 1}`
+        : `in ${machines.map(({ machine }) => machine).join(', ')}, all in zone ${zone}`;
+    return `for N ${numbers}: kubectl label node NODE ${machineLabel(deployment)}=N`;
+  });
 }
 
 function report(deployment: Deployment, { out, plan, sizedFor }: Summary, stream: Stream): string {

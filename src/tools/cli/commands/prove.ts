@@ -13,7 +13,7 @@ import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, reportFailure } from '../failure.ts';
 import { checkWritableFolder, writeAtomically, writeFailure } from '../input/files.ts';
-import { obtainPlan, type PlanFlags } from '../input/obtain-plan.ts';
+import { obtainPlan, type PlanFlags, requirementWords } from '../input/obtain-plan.ts';
 import { readWithTypes, selectContract } from '../input/read-program.ts';
 import { commandMessages } from '../messages.ts';
 import { readFunctionsFlag, readSettings } from '../options/values.ts';
@@ -79,7 +79,7 @@ function optimizerFlagIn(flags: PlanFlags): string | null {
   if (cores !== undefined) return '--cores';
   if (routeClients === true) return '--route-clients';
   if (partition === false) return '--no-partition';
-  return functions === undefined ? null : '--functions';
+  return functions === undefined ? (requirementWords(flags)[0] ?? null) : '--functions';
 }
 
 async function proveInvariants(

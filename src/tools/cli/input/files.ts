@@ -30,6 +30,8 @@ export interface InputText {
   readonly path: string | null;
   /** True if the name resolved to a shipped protocol. */
   readonly isShipped: boolean;
+  /** One sentence on how the program meets `--consistency`, if that is given. */
+  readonly consistency?: string;
 }
 
 /**
@@ -204,4 +206,8 @@ function namesIn(folder: string): readonly string[] {
 export function noteShipped({ err }: Terminal, file: string): void {
   const text = `using the shipped ${shippedPath(file)}`;
   err.write(`${wrap(text, err.columns, 2).join('\n')}\n`);
+}
+
+export function noteConsistency({ err }: Terminal, { consistency }: InputText): void {
+  if (consistency !== undefined) err.write(`${wrap(consistency, err.columns, 2).join('\n')}\n`);
 }

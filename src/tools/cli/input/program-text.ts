@@ -7,7 +7,11 @@ import { withReplication } from '../../../language/syntax/services.ts';
 import { importsBeside } from '../../api/import-files.ts';
 import { type Failure, inputError, sourceError } from '../failure.ts';
 import { commandMessages } from '../messages.ts';
-import { type ReplicationFlags, readReplication } from '../options/replication.ts';
+import {
+  type Replication,
+  type ReplicationFlags,
+  readReplication,
+} from '../options/replication.ts';
 import { type InputText, readText } from './files.ts';
 
 /** Reads a program with the files that it imports. `command` appears in errors. */
@@ -28,19 +32,52 @@ export async function withImports(
   const path = text.path ?? '.';
   const options = readReplication(replication, path);
   if (options.kind === 'err') return err(inputError(...options.error));
-  const main = path.endsWith('.ts') ? await programOfClass(text.source, path) : ok(text.source);
+  const isClass = path.endsWith('.ts');
+  const main = isClass
+    ? await programOfClass(text.source, path, options.value)
+    : ok({ source: withReplication(text.source, options.value) });
   if (main.kind === 'err') return main;
-  const source = withReplication(main.value, options.value);
-  const linked = linkImports(source, importsBeside(path));
-  if (linked.kind === 'err') return err(sourceError(linked.error, source));
-  return ok({ ...text, source: linked.value });
+  const linked = linkImports(main.value.source, importsBeside(path));
+  if (linked.kind === 'err') return err(sourceError(linked.error, main.value.source));
+  const whole = { ...text, ...main.value, source: linked.value };
+  const { consistency } = options.value;
+  if (isClass || consistency === null) return ok(whole);
+  return (await import('./consistency.ts')).withConsistency(whole, consistency);
 }
 
 /** The TypeScript compiler takes long to load, so only a class loads it. */
-async function programOfClass(source: Source, path: string): Promise<Result<Source, Failure>> {
+async function programOfClass(
+  source: Source,
+  path: string,
+  options: Replication,
+): Promise<Result<Pick<InputText, 'source' | 'consistency'>, Failure>> {
   const { compileClass } = await import('../../../frontends/class/compile.ts');
   const compiled = await compileClass(source, path);
-  return compiled.kind === 'ok' ? compiled : err(sourceError(compiled.error, source));
+  if (compiled.kind === 'err') return err(sourceError(compiled.error, source));
+  const { role } = compiled.value;
+  if (options.consistency !== 'convergent') {
+    const consistency = 'linearizable: the calls of a key run one after the other';
+    return ok({
+      source: withReplication(role, options),
+      ...(options.consistency && { consistency }),
+    });
+  }
+  const { convergentProgram } = await import('../../../frontends/class/convergent.ts');
+  const { withSolver } = await import('../../api/with-solver.ts');
+  const tolerate = options.tolerate ?? 1;
+  const lifted = await withSolver((solver) =>
+    convergentProgram(source, compiled.value, tolerate + 1, solver),
+  );
+  if (lifted.kind === 'ok') {
+    return ok({
+      source: { ...role, text: lifted.value.text },
+      consistency: `convergent, without coordination. ${lifted.value.claim}`,
+    });
+  }
+  return ok({
+    source: withReplication(role, { ...options, tolerate }),
+    consistency: `linearizable, with a log. ${lifted.error}`,
+  });
 }
 
 /** Like `readText`, but rejects JSON documents such as plans. `command` appears in the error. */

@@ -2,20 +2,19 @@
 
 import { basename, dirname, join } from 'node:path';
 import { err, ok, type Result } from '../../../base/result.ts';
-import type { Source } from '../../../base/source.ts';
 import type { PlanUse } from '../../../language/plan/check-document.ts';
 import { readPlan } from '../../../language/plan/codec.ts';
 import { type LoadedPlan, loadPlan } from '../../api/load.ts';
 import { type Failure, inputError, loadFailure } from '../failure.ts';
 import { commandMessages } from '../messages.ts';
 import { type ReplicationFlags, replicationWords } from '../options/replication.ts';
-import { exists, isDirectory, readText } from './files.ts';
+import { exists, type InputText, isDirectory, readText } from './files.ts';
 import { withImports } from './program-text.ts';
 import { latestPlan, runsFolder } from './saved-runs.ts';
 
 export type PlanOrProgram =
   | { readonly kind: 'plan'; readonly plan: LoadedPlan }
-  | { readonly kind: 'program'; readonly source: Source; readonly isShipped: boolean };
+  | ({ readonly kind: 'program' } & InputText);
 
 /** `name` is a file, the folder of a saved run, or `latest` for the most recently saved run. */
 export async function readPlanOrProgram(
@@ -29,12 +28,12 @@ export async function readPlanOrProgram(
   }
   const text = await readText(file);
   if (text.kind === 'err') return text;
-  const { source, isShipped } = text.value;
+  const { source } = text.value;
   const isJson = file.endsWith('.json') || /^\s*[{[]/.test(source.text);
   if (!isJson) {
     const linked = await withImports(text.value, replication);
     if (linked.kind === 'err') return linked;
-    return ok({ kind: 'program', source: linked.value.source, isShipped });
+    return ok({ kind: 'program', ...linked.value });
   }
   const flag = replicationWords(replication).join(' ');
   if (flag !== '') {

@@ -13,7 +13,7 @@ import type { Context } from '../context.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics } from '../failure.ts';
 import { commandMessages } from '../messages.ts';
 import { warnIfUncertified } from '../report/certificate.ts';
-import { noteShipped } from './files.ts';
+import { noteConsistency, noteShipped } from './files.ts';
 import { rejectPlanFlags } from './obtain-plan.ts';
 import { readPlanOrProgram } from './read-plan.ts';
 
@@ -81,6 +81,7 @@ export async function readWithTypes(
   }
   const { source, isShipped } = read.value;
   if (isShipped) noteShipped(terminal, file);
+  noteConsistency(terminal, read.value);
   const loaded = await loadLawful(source, set, functions);
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
   showDiagnostics(terminal.err, loaded.value.warnings, source);

@@ -7,7 +7,8 @@ import { rules as flatRules, serviceRules } from '../../../../rules/index.ts';
 import { defaultLimits } from '../../../base/limits.ts';
 import { sortedStrings } from '../../../base/order.ts';
 import { err, mapErr, ok, type Result } from '../../../base/result.ts';
-import type { Objective } from '../../../language/plan/document.ts';
+import type { Objective, Zones } from '../../../language/plan/document.ts';
+import { zonesMax } from '../../../language/plan/machines.ts';
 import type { CostModel } from '../../../optimizer/extract/cost-model.ts';
 import { readCostModel } from '../../../optimizer/extract/cost-model-file.ts';
 import type { OptimizeRequest } from '../../../optimizer/optimize.ts';
@@ -19,25 +20,31 @@ import { locate, readText } from '../input/files.ts';
 import { commandMessages } from '../messages.ts';
 import {
   allParsed,
+  badValue,
   oneOf,
   optional,
   type Parsed,
   readFunctionsFlag,
   readInteger,
+  readMilliseconds,
   readRate,
   readSettings,
   unknownName,
 } from './values.ts';
 
 export interface JobFlags {
-  readonly cost: string;
-  readonly machines?: string;
-  readonly cores?: string;
-  readonly target?: string;
+  readonly cost?: string;
+  readonly machines?: string | undefined;
+  readonly cores?: string | undefined;
+  readonly target?: string | undefined;
+  readonly latency?: string | undefined;
+  readonly zones?: string | undefined;
+  readonly zoneDelay?: string | undefined;
+  readonly consistency?: string | undefined;
   readonly set: readonly string[];
   readonly rules: string;
-  readonly model?: string;
-  readonly functions?: string;
+  readonly model?: string | undefined;
+  readonly functions?: string | undefined;
   readonly seed: string;
   readonly limitIterations?: string;
   readonly limitMs?: string;
@@ -47,7 +54,6 @@ export interface JobFlags {
 }
 
 export const defaultJobFlags: JobFlags = {
-  cost: 'throughput',
   set: [],
   rules: 'all',
   seed: '0',
@@ -56,6 +62,8 @@ export const defaultJobFlags: JobFlags = {
 /** A validated request. `limitMs` is the time limit, or null for none. */
 export type Job = Omit<OptimizeRequest, 'source' | 'signal' | 'searchSignal' | 'onProgress'> & {
   readonly limitMs: number | null;
+  /** How the program's text meets `--consistency`. */
+  readonly consistency?: string | undefined;
 };
 
 const coresMax = 256;
@@ -63,7 +71,11 @@ const coresMax = 256;
 /** Validates the optimizer's flags and reports all errors together. */
 export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
   const parsed = allParsed({
-    objective: oneOf('objective', flags.cost, objectives),
+    objective: oneOf(
+      'objective',
+      flags.cost ?? (flags.latency === undefined ? 'throughput' : 'machines'),
+      objectives,
+    ),
     rules: readRules(flags.rules),
     iterations: optional(flags.limitIterations, (text) =>
       readInteger('--limit-iterations', text, 1),
@@ -75,6 +87,8 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     ),
     cores: optional(flags.cores, (text) => readInteger('--cores', text, 1, coresMax)),
     target: optional(flags.target, (text) => readRate('--target', text)),
+    latencyMs: optional(flags.latency, (text) => readMilliseconds('--latency', text)),
+    zones: readZones(flags),
     limitMs: optional(flags.limitMs, (text) => readInteger('--limit-ms', text, 1, 2 ** 31 - 1)),
     functions: await readFunctionsFlag(flags.functions),
   });
@@ -86,9 +100,11 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
   if (parsed.kind === 'err') return err(inputError(...parsed.error));
   const { objective, rules, iterations, set, seed, machines, cores, target, limitMs, functions } =
     parsed.value;
+  const { latencyMs, zones } = parsed.value;
+  const readsStale = (rule: Rule): boolean => rule.kind === 'program' && rule.replicates === true;
   return ok({
     objective,
-    rules: rules.rules,
+    rules: rules.rules.filter((rule) => flags.consistency !== 'linearizable' || !readsStale(rule)),
     serviceRules: rules.serviceRules.filter(({ keys }) => flags.partition !== false || !keys),
     limits: { ...searchLimits, iterationsMax: iterations ?? searchLimits.iterationsMax },
     set,
@@ -96,11 +112,25 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
     machinesMax: machines,
     ...(cores !== null && { cores }),
     target,
+    ...(latencyMs !== null && { latencyMs }),
+    ...(zones !== null && { zones }),
     limitMs,
     allowUncertified: flags.allowUncertified ?? false,
     routeClients: flags.routeClients ?? false,
     functions,
     model: model.value,
+  });
+}
+
+function readZones({ zones, zoneDelay }: JobFlags): Parsed<Zones | null> {
+  if (zones === undefined) {
+    return zoneDelay === undefined
+      ? ok(null)
+      : badValue('--zone-delay', zoneDelay, '`--zones` beside it');
+  }
+  return allParsed({
+    count: readInteger('--zones', zones, 1, zonesMax),
+    delayMs: readMilliseconds('--zone-delay', zoneDelay ?? '1'),
   });
 }
 

@@ -1,14 +1,19 @@
-/** `--tolerate` and `--log`, which every command that loads a program has. */
+/** `--tolerate`, `--log` and `--consistency`, which every command that loads a program has. */
 
 import { dirname, relative, sep } from 'node:path';
 import type { Command } from 'commander';
 import { ok } from '../../../base/result.ts';
 import type { ReplicationOptions } from '../../../language/syntax/services.ts';
-import { allParsed, badValue, optional, type Parsed, readInteger } from './values.ts';
+import { allParsed, badValue, oneOf, optional, type Parsed, readInteger } from './values.ts';
 
 export interface ReplicationFlags {
   readonly tolerate?: string | undefined;
   readonly log?: string | undefined;
+  readonly consistency?: string | undefined;
+}
+
+export interface Replication extends Required<ReplicationOptions> {
+  readonly consistency: 'linearizable' | 'convergent' | null;
 }
 
 /** A group of 2 * 15 + 1 replicas is far beyond any practical one. */
@@ -16,24 +21,30 @@ const toleratedMax = 15;
 
 export function addReplicationOptions(command: Command): void {
   command
-    .optionsGroup('Replication:')
+    .optionsGroup('Requirements:')
     .option('--tolerate <f>', 'replicate each role that has state, so that f members may fail')
-    .option('--log <name>', 'the log: paxos (the default), raft, vr, or a .ir file');
+    .option('--log <name>', 'the log: paxos (the default), raft, vr, or a .ir file')
+    .option('--consistency <level>', 'linearizable, or convergent to avoid a log where possible');
 }
 
 /** Spells the flags that were given, for a command line that a report suggests. */
-export function replicationWords({ tolerate, log }: ReplicationFlags): readonly string[] {
+export function replicationWords({
+  tolerate,
+  log,
+  consistency,
+}: ReplicationFlags): readonly string[] {
   return [
     ...(tolerate === undefined ? [] : [`--tolerate ${tolerate}`]),
     ...(log === undefined ? [] : [`--log ${log}`]),
+    ...(consistency === undefined ? [] : [`--consistency ${consistency}`]),
   ];
 }
 
 /** Parses the flags for the program at `programPath`. A log's path becomes relative to it. */
 export function readReplication(
-  { tolerate, log }: ReplicationFlags,
+  { tolerate, log, consistency }: ReplicationFlags,
   programPath: string,
-): Parsed<Required<ReplicationOptions>> {
+): Parsed<Replication> {
   const readLog = (text: string): Parsed<string> => {
     if (/^[A-Za-z_]\w*$/.test(text)) return ok(text);
     if (!/^[^\n]+\.ir$/.test(text)) return badValue('--log', text, "a log's name, or a .ir file");
@@ -42,5 +53,8 @@ export function readReplication(
   return allParsed({
     tolerate: optional(tolerate, (text) => readInteger('--tolerate', text, 1, toleratedMax)),
     log: optional(log, readLog),
+    consistency: optional(consistency, (text) =>
+      oneOf('consistency', text, ['linearizable', 'convergent'] as const),
+    ),
   });
 }

@@ -1,6 +1,6 @@
 /** Definitions of the flags that several commands share. */
 
-import { Option } from 'commander';
+import { type Command, Option } from 'commander';
 
 /** Collects the values of a flag that may be repeated. */
 export const repeatable = (value: string, before: readonly string[]): readonly string[] => [
@@ -30,6 +30,16 @@ export function machinesOption(): Option {
 
 export function coresOption(): Option {
   return new Option('--cores <n>', 'place up to n processes on each machine (default: 1)');
+}
+
+/** Adds the requirements that only the optimizer reads. */
+export function addRequirementOptions(command: Command): void {
+  command
+    .optionsGroup('Requirements:')
+    .option('--target <rate>', 'commands per second to reach with the fewest machines')
+    .option('--latency <ms>', 'the highest predicted latency of one command, without load')
+    .option('--zones <n>', 'spread the machines over n zones, and survive the loss of one')
+    .option('--zone-delay <ms>', 'what a message between zones takes longer (default: 1)');
 }
 
 export function routeClientsOption(): Option {

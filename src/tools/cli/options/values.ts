@@ -43,6 +43,13 @@ export function readRate(flag: string, text: string): Parsed<number> {
   return badValue(flag, text, 'commands per second above 0, such as `5000` or `5k`');
 }
 
+export function readMilliseconds(flag: string, text: string): Parsed<number> {
+  const [, digits] = /^(\d{1,7}(?:\.\d+)?)(?:ms)?$/.exec(text.trim()) ?? [];
+  return digits === undefined
+    ? badValue(flag, text, 'milliseconds, such as `2.5`')
+    : ok(Number(digits));
+}
+
 /** Parses the values of `--set name=value`. The program loader checks the names. */
 export function readSettings(texts: readonly string[]): Parsed<Readonly<Record<string, number>>> {
   const settings: Record<string, number> = Object.create(null);

@@ -4,18 +4,19 @@
  */
 
 import stringWidth from 'string-width';
+import { groupBy } from '../../../base/collections.ts';
 import { counted, grouped } from '../../../base/counted.ts';
 import { sha256 } from '../../../base/digest.ts';
 import { dollars, milliseconds, percent, rate, ratio } from '../../../base/figures.ts';
 import { changedRole, type RoleChange, roleChanges } from '../../../language/plan/changes.ts';
 import { commandKey } from '../../../language/plan/describe.ts';
-import type { FrontierPoint, PlanDocument } from '../../../language/plan/document.ts';
-import { processName } from '../../../language/plan/machines.ts';
+import type { FrontierPoint, PlanDocument, Requirement } from '../../../language/plan/document.ts';
 import {
   failureText,
   gainText,
   isWithinLimit,
   originalFits,
+  survivalText,
   whyUnchanged,
 } from '../../../language/plan/wording.ts';
 import { fitTable, labelled, table, truncate, wrap } from '../terminal/layout.ts';
@@ -81,13 +82,18 @@ export function optimizeReport(
   ];
   const closing = [
     ...limit(unsafeLines(document, stream), 4),
+    ...requirementLines(document, columns),
     ...limit(field('Groups', groupTexts(document), columns), 4),
     ...limit(field('Placement', placementTexts(document), columns), 4),
     ...limit(field('Replicas', document.replication ?? [], columns), 4),
     ...field('Measured', measuredTexts(document), columns),
     ...field('Rewrites', [rewritesText(document, verbose)], columns),
     ...certificateLines(document, columns, { verbose }),
-    ...field('Faults', ['the plan assumes crash faults, not Byzantine ones'], columns),
+    ...field(
+      'Survives',
+      document.survives ? [`${survivalText(document.survives)}; no Byzantine fault`] : [],
+      columns,
+    ),
     ...limit(field('Bug', refutedRewriteTexts(document), columns), 3).map(style.error),
     ...(verbose ? searchLines(document, columns) : []),
     ...limit(field('Clients', clientTexts(document), columns), 4),
@@ -119,11 +125,15 @@ function headline(
     return `${file}: ${style.error(failureText(document))}; the original is shown below`;
   }
   const early = earlyStopText(search.stop);
+  if (cost.latencyMs !== undefined || cost.zones !== undefined) {
+    const size = counted(plan.machines, 'machine');
+    return `${file}: ${style.strong('the requirements are met')} on ${size}, as predicted below${early}`;
+  }
   if (document.trace.length === 0 && document.measured !== undefined)
     return `${file}: ${style.strong('no plan was measured to be faster')}, so the original is kept`;
   if (document.trace.length === 0)
     return `${file}: ${style.strong('no better plan')} was found${early}`;
-  const cores = cost.cores === undefined ? '' : ` with ${counted(cost.cores, 'core')}`;
+  const cores = (cost.cores ?? 1) === 1 ? '' : ` with ${cost.cores} cores`;
   const before = `${originalFits(document) ? 'was' : 'the original needs'} ${original.machines}`;
   const machines = `${counted(plan.machines, 'machine')}${cores} (${before})`;
   const measured = document.measured?.find(({ isChosen }) => isChosen);
@@ -257,11 +267,44 @@ function groupTexts({ plan }: PlanDocument): readonly string[] {
   );
 }
 
-function placementTexts({ plan: { placement = [], roles } }: PlanDocument): readonly string[] {
-  return placement.map(
-    (machine, index) =>
-      `machine ${index}: ${machine.map((each) => processName(each, roles)).join(', ')}`,
+function placementTexts({ plan: { placement = [] }, cost }: PlanDocument): readonly string[] {
+  if (cost.zones === undefined)
+    return placement.map(({ machine, nodes }) => `machine ${machine}: ${nodes.join(', ')}`);
+  return Array.from(
+    groupBy(placement, ({ zone }) => zone),
+    ([zone, machines]) =>
+      `zone ${zone}: ${machines.map(({ nodes }) => nodes.join(' + ')).join(', ')}`,
   );
+}
+
+const bindingTexts: Readonly<Record<Requirement, string>> = {
+  tolerate: '--tolerate: fewer machines cannot hold the replicas',
+  target: '--target: fewer machines are too slow',
+  latency: '--latency: the plan that is otherwise best answers too late',
+  zones: '--zones: one zone would need fewer machines',
+  machines: '--machines: more would be faster',
+};
+
+function requirementLines(
+  { requirements, consistency }: PlanDocument,
+  columns: number,
+): readonly string[] {
+  const { binds = [], relax = [] } = requirements ?? {};
+  const alternatives = relax.map((values) =>
+    Object.entries(values)
+      .map(([flag, value]) => `--${flag} ${value}`)
+      .join(' with '),
+  );
+  const isSlack = requirements !== undefined && binds.length + relax.length === 0;
+  return [
+    ...field('Relax to', relax.length > 0 ? [alternatives.join(', or ')] : [], columns),
+    ...field(
+      'Binding',
+      isSlack ? ['no requirement'] : binds.map((each) => bindingTexts[each]),
+      columns,
+    ),
+    ...field('Consistency', consistency === undefined ? [] : [consistency], columns),
+  ];
 }
 
 /** States the routes that clients must know. */

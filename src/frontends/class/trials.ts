@@ -1,0 +1,74 @@
+/** Runs a class at compile time, to find what its text does not show. */
+
+import { createContext, runInContext } from 'node:vm';
+import { Prng } from '../../base/prng.ts';
+import { frozenHint } from './guest/errors.ts';
+import type { Call, Effect, Host } from './guest/host.ts';
+
+/** A trial ends without a finding after this time. A deployment gives up a call that never ends. */
+const trialMs = 1_500;
+
+function withinTime<T>(trial: () => T | null): T | null {
+  try {
+    return runInContext('trial()', createContext({ trial }), { timeout: trialMs });
+  } catch (thrown) {
+    if (Object(thrown).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return null;
+    throw thrown;
+  }
+}
+
+/** Makes each call twice, and returns the first that shows state outside the instance. */
+export function findSharedState(
+  host: Host,
+  calls: Iterable<Call>,
+): { call: Call; symptom: string } | null {
+  return withinTime(() => {
+    let state = '';
+    for (const [id, call] of [...calls].entries()) {
+      const invoke = (): Effect => host.invoke(...call, state, id, id * 1000, 'ann', 0);
+      const effect = invoke();
+      if (JSON.stringify(effect) !== JSON.stringify(invoke())) {
+        return { call, symptom: 'had different effects on two equal instances' };
+      }
+      const [after, outcome, value] = effect;
+      if (outcome === 'threw' && value.endsWith(frozenHint))
+        return { call, symptom: `threw: ${value}` };
+      state = after;
+    }
+    return null;
+  });
+}
+
+/** The first pairs start from a new instance, and the others after a few calls. */
+const pairs = { tried: 2_000, perHistory: 200 };
+
+/** Returns a sentence about two updates whose order a caller can tell, or null if it finds none. */
+export function findConflict(host: Host, calls: readonly Call[]): string | null {
+  const prng = Prng.fromSeed(0);
+  const run = (call: Call, before: string) => {
+    const [state, outcome, value] = host.invoke(...call, before, 0, 1e12, 'ann', 0);
+    return { state, answer: `${outcome} ${value}` };
+  };
+  const conflictAfter = (start: string): string | null => {
+    const [a, b, probe] = [prng.pick(calls), prng.pick(calls), prng.pick(calls)];
+    const [earlyA, earlyB] = [run(a, start), run(b, start)];
+    if (earlyA.state === start || earlyB.state === start) return null;
+    const [lateA, lateB] = [run(a, earlyB.state), run(b, earlyA.state)];
+    const pair = a[0] === b[0] ? `Two calls of ${a[0]}` : `Calls of ${a[0]} and ${b[0]}`;
+    const example = `with ${a[1]} and ${b[1]}`;
+    if (lateA.answer !== earlyA.answer && lateB.answer !== earlyB.answer) {
+      return `${pair} do not commute: ${example}, whichever comes second gets another answer.`;
+    }
+    if (run(probe, lateA.state).answer === run(probe, lateB.state).answer) return null;
+    return `${pair} do not commute: ${example}, ${probe[0]} can tell which came first.`;
+  };
+  return withinTime(() => {
+    let state = '';
+    for (let tried = 1; tried <= pairs.tried; tried++) {
+      const conflict = conflictAfter(state);
+      if (conflict !== null) return conflict;
+      if (tried % pairs.perHistory === 0) state = run(prng.pick(calls), state).state;
+    }
+    return null;
+  });
+}

@@ -1,0 +1,64 @@
+/** Applies `--consistency` to the text of an `.ir` program (docs/requirements.md#consistency). */
+
+import { err, ok, type Result } from '../../../base/result.ts';
+import { staticVerdicts } from '../../../language/analysis/consistency/verdicts.ts';
+import { roleNamed } from '../../../language/ir/schema.ts';
+import { machinesOf } from '../../../language/ir/size.ts';
+import { isStale, storesOf } from '../../../language/ir/stale.ts';
+import { applyReplacements } from '../../../language/plan/changes.ts';
+import { type Checked, loadProgram } from '../../../language/syntax/load.ts';
+import { staleFlags } from '../../../optimizer/advice/edits.ts';
+import { type Failure, unmet } from '../failure.ts';
+import type { InputText } from './files.ts';
+
+/** `text` is linked. If it has errors, the command will report them. */
+export function withConsistency(
+  text: InputText,
+  level: 'linearizable' | 'convergent',
+): Result<InputText, Failure> {
+  const loaded = loadProgram(text.source);
+  if (loaded.kind === 'err') return ok(text);
+  const { written } = loaded.value;
+  if (machinesOf(written) === 1) {
+    if (level === 'convergent') return ok({ ...text, ...withStaleReads(loaded.value) });
+    return ok({
+      ...text,
+      consistency: 'linearizable: the plan behaves like one process, and no read is stale',
+    });
+  }
+  const weak = staticVerdicts(written).find(({ consistency }) => consistency === 'convergent');
+  if (weak === undefined) {
+    return ok({
+      ...text,
+      consistency: `that of the protocol as written, which is not shown to be ${level}`,
+    });
+  }
+  if (level === 'convergent')
+    return ok({ ...text, consistency: `\`${weak.channel}\` is convergent as written` });
+  const help = 'relax to `--consistency convergent`, or write one role and pass `--tolerate 1`';
+  return err(
+    unmet(`no plan is known to be linearizable: \`${weak.channel}\` is only convergent`, help),
+  );
+}
+
+function withStaleReads(checked: Checked): Pick<InputText, 'source' | 'consistency'> {
+  const { written, program, source } = checked;
+  const stores = storesOf(written);
+  const reads = stores
+    .filter(({ obstacle }) => obstacle === null)
+    .flatMap((store) => store.reads)
+    .filter(({ to }) => roleNamed(written, to)?.external);
+  if (reads.length === 0 || program !== written) {
+    const expanded = 'lattice replicas of a role fail together, and have no sessions';
+    const cause = reads.length > 0 ? expanded : (stores[0]?.obstacle ?? 'no reply reads state');
+    const hasLog = written.roles.some(({ log }) => log !== undefined);
+    return { source, consistency: `linearizable${hasLog ? ', with a log' : ''}: ${cause}` };
+  }
+  const strict = reads.filter((each) => !isStale(each)).map(({ name }) => name);
+  const text = applyReplacements(source.text, staleFlags(checked, strict));
+  const names = reads.map(({ name }) => `\`${name}\``).join(' and ');
+  return {
+    source: { ...source, text },
+    consistency: `convergent: ${names} may miss recent writes`,
+  };
+}
