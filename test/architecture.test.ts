@@ -25,6 +25,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/tools/cli/',
     'src/tools/api/verify-worker.ts',
     'src/service/dfir/build.ts',
+    'src/service/runtime/runaway-calls.ts',
     'src/service/runtime/supervisor/child.ts',
     'src/service/measure/load-child.ts',
   ],
@@ -40,6 +41,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/service/measure/load-process.ts',
     'src/service/migrate/source.ts',
     'src/service/migrate/target.ts',
+    'src/service/runtime/runaway-calls.ts',
     'src/service/runtime/supervisor/child.ts',
     'src/service/runtime/supervisor/deployment-folder.ts',
     'src/service/runtime/log/disk.ts',
@@ -52,13 +54,18 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
   'node:vm': [
     'src/engine/exec/embedded-function.ts',
     'src/frontends/class/compile.ts',
+    'src/frontends/class/trials.ts',
     'src/frontends/lift/class/real.ts',
   ],
   'node:tls': ['src/service/wire/sockets.ts', 'src/tools/cli/'],
   '@peculiar/x509': ['src/service/runtime/authority.ts'],
   'node:net': ['src/service/wire/sockets.ts'],
   'node:os': ['src/tools/cli/', 'src/proof/smt/solver.ts'],
-  'node:worker_threads': ['src/proof/smt/z3-', 'src/tools/cli/'],
+  'node:worker_threads': [
+    'src/proof/smt/z3-',
+    'src/service/runtime/runaway-calls.ts',
+    'src/tools/cli/',
+  ],
 };
 
 /**

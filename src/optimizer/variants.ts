@@ -288,6 +288,10 @@ export function isWorthSearching(
   const batchers = new Set(variant.counts?.map(({ role }) => role));
   const times = timesOf(variant, model).filter(({ role }) => !batchers.has(role));
   const replicas = times.filter(({ role }) => hosts.has(role));
+  // The call of a class reads and writes the state, so no rewrite can move it.
+  const isClass = variant.program.functions.some(({ code }) => code !== undefined);
+  if (isClass && replicas.length > 0)
+    return times.some(({ time }) => replicas.every((each) => time > each.time));
   const floor = Math.max(0, ...replicas.map(({ time, functionTime }) => time - functionTime));
   if (variant.step !== null) return times.some(({ time }) => time > floor);
   const beatsFloor = (other: Variant): boolean =>

@@ -43,7 +43,11 @@ async function follow(path: string, given: readonly string[] = []): Promise<read
 }
 
 test('the tutorial works as written', soak, async () => {
-  expect(await follow('docs/tutorial.md')).toEqual(
+  expect(await follow('docs/tutorial.md', [textbook])).toHaveLength(6);
+});
+
+test('the guide to protocols works as written', soak, async () => {
+  expect(await follow('docs/protocols.md')).toEqual(
     expect.arrayContaining(['check', 'sim', 'board.ir', 'trace', 'prove', 'verify', 'run']),
   );
 });

@@ -7,6 +7,7 @@ type ApiMessages = {
   readonly CF0013: { readonly machines: number; readonly max: number };
   /** `stubs` holds one line of JavaScript per missing function. */
   readonly CF0017: { readonly names: readonly string[]; readonly stubs: readonly string[] };
+  readonly CF0065: { readonly name: string };
 };
 
 export const apiMessages: Messages<ApiMessages> = defineMessages<ApiMessages>()({
@@ -29,6 +30,16 @@ export const apiMessages: Messages<ApiMessages> = defineMessages<ApiMessages>()(
     render: ({ names, stubs }) => ({
       message: `no implementation was given for extern ${names.map((name) => `\`${name}\``).join(', ')}`,
       help: ['pass a module with `--functions FILE.mjs` that exports:', ...stubs],
+    }),
+  },
+  CF0065: {
+    title: 'a client id that is kept as if it named a caller',
+    severity: 'warning',
+    render: ({ name }) => ({
+      message: `\`${name}\` takes a client id for a caller, but each call only borrows one from a pool`,
+      help: [
+        'add the column `caller: string` to the requests, and keep that; the gateway fills it',
+      ],
     }),
   },
 });

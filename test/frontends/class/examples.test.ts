@@ -33,7 +33,12 @@ async function resultsOf<Result>(text: string, log: string, seed: number) {
       }
     },
   });
-  expect(run).toMatchObject({ fault: null, violations: [], figures: { answered: commands } });
+  expect(run).toMatchObject({
+    fault: null,
+    commandFaults: [],
+    violations: [],
+    figures: { answered: commands },
+  });
   expect(run.figures.restarts).toBeGreaterThan(0);
   const results: Result[] = Array.from(replies.values(), (each) => JSON.parse(String(each)));
   return { results, seconds: run.figures.simulatedUs / 1e6 };
@@ -105,3 +110,27 @@ test.each(['paxos', 'raft'])(
     expect(Math.max(...results)).toBeGreaterThan(1);
   },
 );
+
+test('if all replicas differ, one goes on answering (seed 0)', async () => {
+  const role = await roleOf(example('limiter'));
+  const { program } = checkedOf({ ...role, text: `${role.text}replicate all` });
+  let calls = 0;
+  const answering: string[] = [];
+  const run = simulate(program, {
+    ...defaultSimulationOptions,
+    clients: 1,
+    commands,
+    functions: { invoke: () => [`${calls++}`, 'returned', '', 0, 0, []] },
+    onTick: ({ name }, { sent }) => {
+      if (sent.some(({ channel }) => channel === 'replica_fault'))
+        answering.push(`${name} is fenced`);
+      if (sent.some(({ channel }) => channel === 'returned')) answering.push(name);
+    },
+  });
+  expect(run.figures.answered).toBe(commands);
+  expect(answering.filter((each) => each.endsWith('fenced')).sort()).toEqual([
+    'limiter:1 is fenced',
+    'limiter:2 is fenced',
+  ]);
+  expect(new Set(answering.slice(-50))).toEqual(new Set(['limiter:0']));
+});

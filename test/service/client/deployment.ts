@@ -8,8 +8,8 @@ import { compiledPath } from '../../support/compiled.ts';
 export interface Running {
   /** Standard output and standard error so far. */
   readonly output: () => string;
-  /** Sends SIGTERM, and resolves to the exit status. */
-  readonly stop: () => Promise<number | null>;
+  /** Sends SIGTERM or this signal, and resolves to the exit status. */
+  readonly stop: (signal?: NodeJS.Signals) => Promise<number | null>;
 }
 
 /** Resolves once the output matches `started`. The command is stopped when the test ends. */
@@ -22,8 +22,8 @@ export function start(
     env: { ...process.env, COMPART_TOKEN: token },
   });
   const exited = new Promise<number | null>((resolve) => child.on('close', resolve));
-  const stop = (): Promise<number | null> => {
-    child.kill('SIGTERM');
+  const stop = (signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> => {
+    child.kill(signal);
     return exited;
   };
   onTestFinished(async () => void (await stop()));

@@ -46,14 +46,14 @@ test('a token proves one name, under one secret', async () => {
 const locks = join(root, 'test/cases/gateway');
 
 test('check warns of a lock that a borrowed id holds', async () => {
-  expect((await run('check', join(locks, 'lock.ir'))).err).toContain('warning[IR0816]: `holder`');
+  expect((await run('check', join(locks, 'lock.ir'))).err).toContain('warning[CF0065]: `holder`');
   const borrowed = readFileSync(join(locks, 'lock.ir'), 'utf8');
   const withId = borrowed
     .replace('holder(k: int, c: client)', 'holder(k: int, c: client, id: int)')
     .replace('holder(k, c) :+ winner(c, k)', 'holder(k, c, id) :+ winner(c, k), acquire(c, id, k)')
     .replace(/holder\(k, (\w)\)/g, 'holder(k, $1, _)');
   writeFileSync('with-id.ir', withId);
-  expect((await run('check', 'with-id.ir')).err).toContain('warning[IR0816]: `holder`');
+  expect((await run('check', 'with-id.ir')).err).toContain('warning[CF0065]: `holder`');
   const innocent = [
     join(locks, 'lock-by-caller.ir'),
     'kvs.ir',
@@ -63,7 +63,7 @@ test('check warns of a lock that a borrowed id holds', async () => {
   ];
   expect(await run('check', ...innocent)).toMatchObject({
     status: 0,
-    err: expect.not.stringContaining('IR0816'),
+    err: expect.not.stringContaining('CF0065'),
   });
 });
 

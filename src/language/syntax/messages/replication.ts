@@ -21,7 +21,6 @@ export type ReplicationTable = {
   IR0813: { name: string; role: string; other: string };
   IR0814: { name: string };
   IR0815: { name: string };
-  IR0816: { name: string };
 };
 
 export const replicationMessages: MessageTable<ReplicationTable> = {
@@ -157,16 +156,6 @@ export const replicationMessages: MessageTable<ReplicationTable> = {
     render: ({ name }) => ({
       message: `clients send \`${name}\`, but only \`pack\` can build a packed sequence`,
       help: ['send a `list<..>` instead'],
-    }),
-  },
-  IR0816: {
-    title: 'client id is kept as if it named a caller',
-    severity: 'warning',
-    render: ({ name }) => ({
-      message: `\`${name}\` takes a client id for a caller, but each call only borrows one from a pool`,
-      help: [
-        'add the column `caller: string` to the requests, and keep that; the gateway fills it',
-      ],
     }),
   },
 };

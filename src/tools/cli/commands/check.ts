@@ -6,7 +6,7 @@ import { type DiagnosticJson, diagnosticsJson } from '../../../base/diagnostic-j
 import { jsonText } from '../../../base/json-document.ts';
 import type { Source } from '../../../base/source.ts';
 import { loadProgram } from '../../../language/syntax/load.ts';
-import { findBorrowedIds } from '../../../service/client/borrowed-ids.ts';
+import { findBorrowedIds } from '../../api/borrowed-ids.ts';
 import { checkLattices } from '../../api/load.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';

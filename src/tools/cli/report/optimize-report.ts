@@ -278,7 +278,7 @@ function placementTexts({ plan: { placement = [] }, cost }: PlanDocument): reado
 }
 
 const bindingTexts: Readonly<Record<Requirement, string>> = {
-  tolerate: '--tolerate: fewer machines cannot hold the replicas',
+  tolerate: '--tolerate: this is the smallest plan with that many replicas',
   target: '--target: fewer machines are too slow',
   latency: '--latency: the plan that is otherwise best answers too late',
   zones: '--zones: one zone would need fewer machines',

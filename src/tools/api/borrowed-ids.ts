@@ -5,10 +5,10 @@ import { atomOf, type Clause, presentAtoms, variablesIn } from '../../language/i
 import { type Expression, variablesOf } from '../../language/ir/expression.ts';
 import type { Relation } from '../../language/ir/program.ts';
 import type { Checked } from '../../language/syntax/load.ts';
-import { syntaxMessages } from '../../language/syntax/messages.ts';
-import { columnsReachedBy } from './column-flow.ts';
-import { describeService } from './describe.ts';
-import type { RequestChannel } from './service.ts';
+import { columnsReachedBy } from '../../service/client/column-flow.ts';
+import { describeService } from '../../service/client/describe.ts';
+import type { RequestChannel } from '../../service/client/service.ts';
+import { apiMessages } from './messages.ts';
 
 /**
  * Returns a warning for each stored relation that has a client id without a request id, or that is
@@ -40,7 +40,7 @@ export function findBorrowedIds({ written, writtenSpans }: Checked): readonly Di
           ? storing
           : role.clauses.find((clause) => looksUpByClient(clause, relation, own, requests));
       if (culprit === undefined) return [];
-      return [syntaxMessages.report('IR0816', writtenSpans.clause(culprit.id), { name })];
+      return [apiMessages.report('CF0065', writtenSpans.clause(culprit.id), { name })];
     }),
   );
 }

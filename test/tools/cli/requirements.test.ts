@@ -1,0 +1,199 @@
+/** The optimizer meets requirements, says what to relax, and its plans survive what it says. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { beforeEach, expect, test } from 'vitest';
+import { groupBy } from '../../../src/base/collections.ts';
+import type { PlanDocument } from '../../../src/language/plan/document.ts';
+import { survivalOf } from '../../../src/language/plan/survival.ts';
+import { loadProgram } from '../../../src/language/syntax/load.ts';
+import {
+  deploymentToken,
+  freePort,
+  gatewayAt,
+  type Running,
+  served,
+  start,
+} from '../../service/client/deployment.ts';
+import { root } from '../../support/files.ts';
+import { shippedSource } from '../../support/protocols.ts';
+import { soak } from '../../support/tiers.ts';
+import { freshFolder, run, runProcess } from './support.ts';
+
+const likes = `export default class Likes {
+  private total = 0;
+  private fans = new Set<string>();
+  like(key: string, by = 1): void {
+    if (by < 0) throw new Error('negative');
+    this.total += by;
+    this.fans.add(key);
+  }
+  count(): { total: number; fans: number } { return { total: this.total, fans: this.fans.size }; }
+}`;
+
+beforeEach(() => {
+  freshFolder();
+  writeFileSync('likes.ts', likes);
+});
+
+async function planned(line: string): Promise<PlanDocument & { readonly status: number | null }> {
+  const { status, out } = await runProcess([
+    ...line.split(' '),
+    '--json',
+    '--no-save',
+    '--out=plan.json',
+  ]);
+  return { status, ...JSON.parse(out) };
+}
+
+test('each suggested relaxation has a plan, and a smaller one has none', soak, async () => {
+  const asked = { target: 400_000, latency: 1.4 };
+  const withValues = (values: object) =>
+    planned(
+      `voting.ir ${Object.entries({ ...asked, ...values })
+        .map(([flag, value]) => `--${flag}=${value}`)
+        .join(' ')}`,
+    );
+  const { status, requirements } = await withValues({});
+  expect(status).toBe(1);
+  const { latency, target } = Object.assign({}, ...(requirements?.relax ?? []));
+  expect(await withValues({ latency })).toMatchObject({
+    status: 0,
+    requirements: { binds: ['target'] },
+  });
+  expect((await withValues({ target })).plan.predicted.throughput).toBeGreaterThanOrEqual(target);
+  expect((await withValues({ latency: latency - 0.02 })).status).toBe(1);
+  expect((await withValues({ target: target * 1.03 })).status).toBe(1);
+});
+
+test('a limit on latency rules out the relay of the fastest plan', async () => {
+  const { plan, original, requirements } = await planned(
+    'voting.ir --cost throughput --latency 1.4',
+  );
+  expect(requirements?.binds).toEqual(['latency']);
+  expect(plan.predicted.latencyMs).toBeLessThanOrEqual(1.4);
+  expect(plan.predicted.throughput).toBeGreaterThan(original.predicted.throughput);
+});
+
+test.each([
+  ['paxos', {}, 3, { machines: 1, zones: 1 }],
+  ['raft', {}, 2, { machines: 1, zones: 0 }],
+  ['vr', { f: 2 }, 4, { machines: 2, zones: 1 }],
+  ['raft', { f: 2 }, 5, { machines: 2, zones: 2 }],
+  ['paxos', { phase2: 1 }, 3, { machines: 0, zones: 0, limitedBy: ['store'] }],
+  ['voting', {}, 1, { machines: 0, limitedBy: ['leader'] }],
+])('%s with %j in %i zones survives %j', (name, set, zones, expected) => {
+  const loaded = loadProgram(shippedSource(name), { set });
+  expect(loaded.kind === 'ok' && survivalOf(loaded.value, zones)).toEqual({
+    limitedBy: [],
+    ...expected,
+  });
+});
+
+test.each([
+  ['raft.ir --zones 2', 1, 'use `--zones 3`'],
+  ['tickets.ir --zones 3', 1, '`--tolerate 1`'],
+  ['kvs-replicated.ir --consistency linearizable', 1, '`--consistency convergent`'],
+  ['voting.ir --latency soon', 2, 'milliseconds'],
+  ['voting.ir --zone-delay 2', 2, '`--zones`'],
+  ['voting.ir --consistency eventual', 2, 'convergent'],
+  [
+    'check tickets.ir --consistency convergent --tolerate 1',
+    0,
+    'with a log: `next` can lose facts',
+  ],
+  ['check kvs-lww.ir --consistency convergent', 0, '`value` may miss recent writes'],
+])('%s exits with %i', async (line, status, text) => {
+  expect(await run(...line.split(' '))).toMatchObject({
+    status,
+    err: expect.stringContaining(text),
+  });
+});
+
+test('a class that `lift` cannot read gets a log, and its conflict is named', async () => {
+  const { out, err } = await run(
+    'check',
+    join(root, 'test/cases/services/seats.ts'),
+    '--consistency=convergent',
+  );
+  expect(err).toContain('Two calls of book do not commute');
+  expect(out).toMatch(/replicated\s+by\s+paxos/);
+});
+
+test.each(['linearizable', 'convergent'])(
+  'a %s class has the same requests',
+  soak,
+  async (level) => {
+    const { post, output } = await served('likes.ts', '--consistency', level);
+    expect(output()).toMatch(new RegExp(`^${level}`));
+    const like = (input: object) => post('like?member=0', { key: 'a', key2: 'ann', ...input });
+    expect(await like({})).toEqual({ status: 200, result: null });
+    await like({ by: 4 });
+    await like({ key: 'b', key2: 'bob' });
+    expect((await like({ by: -1, key2: 'eve' })).status).toBe(422);
+    expect((await like({ by: '1' })).status).toBe(400);
+    expect((await post('count?member=0', { key: 'a' })).result).toEqual({ total: 5, fans: 1 });
+  },
+);
+
+/** Runs `plan.json` without a supervisor, so that a killed node stays down. */
+async function unsupervised(names: readonly string[]) {
+  const addresses: Record<string, object> = {};
+  for (const name of names) addresses[name] = { address: `127.0.0.1:${await freePort()}` };
+  writeFileSync('peers.json', JSON.stringify({ schema: 'compart/peers@1', nodes: addresses }));
+  const common = ['plan.json', '--peers=peers.json', '--insecure'];
+  const nodes = new Map<string, Running>();
+  const startNode = async (name: string) =>
+    nodes.set(
+      name,
+      await start(
+        ['node', ...common, `--name=${name}`, `--folder=${names.indexOf(name)}`],
+        /"running"/,
+      ),
+    );
+  await Promise.all(names.map(startNode));
+  const port = await freePort();
+  await start(
+    ['gateway', ...common, `--listen=127.0.0.1:${port}`, '--timeout=60'],
+    /listening/,
+    deploymentToken,
+  );
+  return {
+    ...(await gatewayAt(port)),
+    restart: (some: readonly string[]) => Promise.all(some.map(startNode)),
+    kill: (some: readonly string[]) =>
+      Promise.all(some.map((name) => nodes.get(name)?.stop('SIGKILL'))),
+  };
+}
+
+test.each([
+  ['zone', '--tolerate 1 --zones 3 --target 50k'],
+  ['machine', '--tolerate 1 --log raft --cores 1 --latency 50'],
+  ['zone', '--consistency convergent --zones 2 --latency 50'],
+] as const)('any one %s may be killed, but not two, with %s', soak, async (unit, flags) => {
+  const {
+    plan: { placement = [] },
+    survives,
+  } = await planned(`likes.ts ${flags}`);
+  expect(survives?.[`${unit}s`]).toBe(1);
+  const units = Array.from(groupBy(placement, (each) => each[unit]).values(), (machines) =>
+    machines.flatMap(({ nodes }) => nodes),
+  );
+  const { post, kill, restart } = await unsupervised(units.flat());
+  const keys = ['a', 'b', 'c', 'd', 'e', 'f'];
+  for (const [before, nodes] of units.entries()) {
+    await kill(nodes);
+    for (const key of keys) {
+      expect((await post('like', { key, key2: 'ann' })).status).toBe(200);
+      expect((await post('count', { key })).result).toEqual({ total: before + 1, fans: 1 });
+    }
+    await restart(nodes);
+    // A convergent replica must have heard the gossip before its peer is killed.
+    const isBehind = async () =>
+      Object((await post(`count?member=${before}`, { key: 'f' })).result).total !== before + 1;
+    while (flags.includes('convergent') && (await isBehind())) await sleep(100);
+  }
+  await kill(units.slice(0, 2).flat());
+  expect((await post('count', { key: 'a' }, { prefer: 'wait=3' })).status).toBeGreaterThan(500);
+});
