@@ -41,7 +41,6 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/service/measure/load-process.ts',
     'src/service/migrate/source.ts',
     'src/service/migrate/target.ts',
-    'src/service/runtime/runaway-calls.ts',
     'src/service/runtime/supervisor/child.ts',
     'src/service/runtime/supervisor/deployment-folder.ts',
     'src/service/runtime/log/disk.ts',

@@ -8,7 +8,8 @@ import { membersOf } from '../ir/size.ts';
 import type { SourceTypes } from '../ir/type.ts';
 import type { Survival } from './document.ts';
 
-interface Subject {
+/** A program with its expansion. */
+export interface Subject {
   readonly program: Program;
   readonly written: Program;
   readonly types: SourceTypes;

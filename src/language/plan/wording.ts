@@ -66,9 +66,11 @@ export function failureText({ cost: { target, machinesMax, latencyMs } }: PlanDo
 }
 
 /** Says after which crashes the plan still answers. */
-export function survivalText({ machines, zones = 0, limitedBy }: Survival): string {
+export function survivalText(
+  { machines, zones = 0, limitedBy }: Survival = { limitedBy: [] },
+): string {
   const roles = limitedBy.join(' or ');
-  if (machines === undefined) return `the crashes of ${roles} that the protocol as written does`;
+  if (machines === undefined) return 'the same crashes as the protocol as written';
   if (machines === 0) return `no crash of ${roles}`;
   const ofZones = zones === 0 ? '' : `, or of any ${counted(zones, 'whole zone')}`;
   return `the crash of any ${counted(machines, 'machine')}${ofZones}`;

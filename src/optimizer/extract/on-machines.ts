@@ -17,8 +17,7 @@ import type {
 import { lowerPlacement } from '../../language/plan/lower.ts';
 import { type Hardware, placeOnMachines, processesOf } from '../../language/plan/machines.ts';
 import { explainRunnerUp } from '../../language/plan/runner-up.ts';
-import { survivalOf } from '../../language/plan/survival.ts';
-import type { Checked } from '../../language/syntax/load.ts';
+import { type Subject, survivalOf } from '../../language/plan/survival.ts';
 import type { PlanForest } from './cheapest-plan.ts';
 import type { Measured } from './component-load.ts';
 import {
@@ -73,7 +72,7 @@ export function findShortage(program: Program, machines: number, cores: number):
 }
 
 /** Returns CM0008 if the program would not survive the loss of a zone, and otherwise null. */
-export function findZoneShortage(checked: Checked, zones: number): Diagnostic | null {
+export function findZoneShortage(checked: Subject, zones: number): Diagnostic | null {
   const { zones: survived, limitedBy } = survivalOf(checked, zones);
   if (survived !== 0) return null;
   let enough = zones;

@@ -79,7 +79,7 @@ test('a limit on latency rules out the relay of the fastest plan', async () => {
 test.each([
   ['paxos', {}, 3, { machines: 1, zones: 1 }],
   ['raft', {}, 2, { machines: 1, zones: 0 }],
-  ['vr', { f: 2 }, 4, { machines: 2, zones: 1 }],
+  ['paxos', { f: 2 }, 4, { machines: 2, zones: 1 }],
   ['raft', { f: 2 }, 5, { machines: 2, zones: 2 }],
   ['paxos', { phase2: 1 }, 3, { machines: 0, zones: 0, limitedBy: ['store'] }],
   ['voting', {}, 1, { machines: 0, limitedBy: ['leader'] }],

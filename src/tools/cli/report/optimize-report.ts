@@ -89,11 +89,7 @@ export function optimizeReport(
     ...field('Measured', measuredTexts(document), columns),
     ...field('Rewrites', [rewritesText(document, verbose)], columns),
     ...certificateLines(document, columns, { verbose }),
-    ...field(
-      'Survives',
-      document.survives ? [`${survivalText(document.survives)}; no Byzantine fault`] : [],
-      columns,
-    ),
+    ...field('Survives', [`${survivalText(document.survives)}; no Byzantine fault`], columns),
     ...limit(field('Bug', refutedRewriteTexts(document), columns), 3).map(style.error),
     ...(verbose ? searchLines(document, columns) : []),
     ...limit(field('Clients', clientTexts(document), columns), 4),
