@@ -6,28 +6,24 @@
 import { caller, Reply, setAlarm } from 'compart/class';
 
 type Lease = { owner: string; token: number; expiresAt: number };
+type Waiter = { owner: string; ttlMs: number; until: number; reply: Reply<Lease | null> };
 
 export default class Lock {
   private lease: Lease = { owner: '', token: 0, expiresAt: 0 };
-  private queue: { owner: string; ttlMs: number; reply: Reply<Lease> }[] = [];
+  private queue: Waiter[] = [];
 
-  /** Waits for the lock, in the order of arrival. */
-  acquire(ttlMs = 10_000): Reply<Lease> {
-    const reply = new Reply<Lease>();
-    this.queue.push({ owner: caller(), ttlMs: checked(ttlMs), reply });
+  /** Waits for the lock in the order of arrival. Returns null if that takes more than `waitMs`. */
+  acquire(ttlMs = 10_000, waitMs = 5_000): Reply<Lease | null> {
+    const reply = new Reply<Lease | null>();
+    this.queue.push({ owner: caller(), ttlMs, until: Date.now() + waitMs, reply });
     this.alarm();
     return reply;
-  }
-
-  /** Returns null while the lock is held. */
-  tryAcquire(ttlMs = 10_000): Lease | null {
-    return this.holder() === null ? this.grant(caller(), checked(ttlMs)) : null;
   }
 
   /** Makes the caller's lease end `ttlMs` from now. Returns false if it has ended already. */
   renew(token: number, ttlMs = 10_000): boolean {
     if (this.holder() !== caller() || this.lease.token !== token) return false;
-    this.lease.expiresAt = Date.now() + checked(ttlMs);
+    this.lease.expiresAt = Date.now() + ttlMs;
     this.alarm();
     return true;
   }
@@ -40,20 +36,21 @@ export default class Lock {
     return Date.now() < this.lease.expiresAt ? this.lease.owner : null;
   }
 
-  /** Passes a free lock on. */
+  /** Passes a free lock on, and sends away those who have waited long enough. */
   alarm(): void {
-    const next = this.holder() === null ? this.queue.shift() : undefined;
-    next?.reply.resolve(this.grant(next.owner, next.ttlMs));
-    setAlarm(this.queue.length > 0 ? this.lease.expiresAt : null);
-  }
-
-  private grant(owner: string, ttlMs: number): Lease {
-    this.lease = { owner, token: this.lease.token + 1, expiresAt: Date.now() + ttlMs };
-    return this.lease;
+    const waiters = this.queue.splice(0);
+    for (const { owner, ttlMs, until, reply } of waiters) {
+      if (this.holder() === null && Date.now() <= until) {
+        this.lease = { owner, token: this.lease.token + 1, expiresAt: Date.now() + ttlMs };
+        reply.resolve(this.lease);
+      } else if (Date.now() < until) this.queue.push({ owner, ttlMs, until, reply });
+      else reply.resolve(null);
+    }
+    const deadlines = this.queue.map(({ until }) => until);
+    setAlarm(deadlines.length > 0 ? Math.min(this.lease.expiresAt, ...deadlines) : null);
   }
 }
 
-function checked(ttlMs: number): number {
-  if (ttlMs < 0 || ttlMs > 3_600_000) throw new Error('a lease lasts up to 1 hour');
-  return ttlMs;
+export function workload(lock: Lock): void {
+  lock.acquire(100, 0);
 }

@@ -62,12 +62,13 @@ export function asUndefined(thrown: unknown): EvaluationAbort {
   throw thrown;
 }
 
+export const divergenceMessage =
+  'this replica has diverged from the others, and is fenced; see docs/classes.md, "Divergence"';
+
 /** Describes a message on the channel that `isFaultChannel` selects. */
 export function commandFault(clause: string, [cause]: Fact): RuntimeFault {
   if (cause === divergenceCause) {
-    const message =
-      'this replica has diverged from the others, and answers no request until they agree again; see docs/classes.md, "Divergence"';
-    return { kind: 'function', message, clause: null, node: null };
+    return { kind: 'function', message: divergenceMessage, clause: null, node: null };
   }
   return {
     kind: 'expression',

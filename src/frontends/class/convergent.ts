@@ -55,6 +55,6 @@ export async function convergentProgram(
       (found) => `${found}\n  method ${JSON.stringify(description)}`,
     );
   }
-  const claim = `Z3 proved that a replica answers as the class would after the updates that it has seen, ${outcome.order}. Numbers must be integers. The last updates of a crashed replica are missing until it returns.`;
+  const claim = `Z3 proved that a replica answers as the class would after the updates that it has seen, ${outcome.order}. Numbers must be integers, and only a linearizable plan partitions the keys. The last updates of a crashed replica are missing until it returns.`;
   return ok({ text, claim });
 }

@@ -4,6 +4,7 @@
  */
 
 import ts from 'typescript';
+import { hasModifier } from '../lift/class/interpreter.ts';
 import { removedGlobals } from './guest/environment.ts';
 import { type Finding, finding } from './messages.ts';
 import { isStandard, resolved, type TypedFile } from './type-check.ts';
@@ -48,7 +49,10 @@ function problemAt(
   node: ts.Node,
 ): readonly [problem: string, help: string] | null {
   if (node.kind === ts.SyntaxKind.AsyncKeyword) {
-    return ['a class cannot use `async`', 'remove it: each call runs to its end before the next'];
+    return [
+      'a class cannot use `async`',
+      'remove it: each call runs to completion, and can return a `Reply` to answer later',
+    ];
   }
   if (node.kind === ts.SyntaxKind.ImportKeyword) {
     return ['a class cannot use `import()`', 'import the module at the top of the file'];
@@ -96,8 +100,7 @@ function isShared(typed: TypedFile, place: ts.Expression): boolean {
   }
   const declaration = symbolOf(typed, place)?.valueDeclaration;
   if (ts.isIdentifier(place)) return declaration !== undefined && !isInFunction(declaration.parent);
-  if (declaration && ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Static)
-    return true;
+  if (declaration && hasModifier(declaration, ts.ModifierFlags.Static)) return true;
   const isPart =
     ts.isPropertyAccessExpression(place) ||
     ts.isElementAccessExpression(place) ||

@@ -4,6 +4,7 @@ import ts from 'typescript';
 import { err, ok, type Result } from '../../base/result.ts';
 import { unusedName } from '../../base/unused-name.ts';
 import type { JsonSchema } from '../../language/ir/method.ts';
+import { hasModifier } from '../lift/class/interpreter.ts';
 import { findNondeterminism } from './determinism.ts';
 import type { Signature } from './guest/host.ts';
 import { type Finding, finding } from './messages.ts';
@@ -49,7 +50,7 @@ export function readExportedClass(typed: TypedFile): Result<ExportedClass, reado
   }
   const reader = new MemberReader(typed);
   const place = placeOf(declaration);
-  if (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Abstract) {
+  if (hasModifier(declaration, ts.ModifierFlags.Abstract)) {
     return err([finding('CL0002', place, 'the class is abstract', 'export one that extends it')]);
   }
   reader.checkConstructor(creator);
@@ -187,7 +188,6 @@ function isOptional({
 }
 
 function isPublic(method: ts.MethodDeclaration): boolean {
-  const isHidden =
-    ts.getCombinedModifierFlags(method) & ts.ModifierFlags.NonPublicAccessibilityModifier;
+  const isHidden = hasModifier(method, ts.ModifierFlags.NonPublicAccessibilityModifier);
   return !isHidden && ts.isIdentifier(method.name);
 }

@@ -3,6 +3,8 @@
  * them apart, so the result holds for all of its plans.
  */
 
+import { awaitedCounts } from '../ir/awaited-counts.ts';
+import { parameterValues } from '../ir/constant.ts';
 import type { Program } from '../ir/program.ts';
 import { membersOf } from '../ir/size.ts';
 import type { SourceTypes } from '../ir/type.ts';
@@ -19,12 +21,11 @@ export interface Subject {
 export function survivalOf({ program, written, types }: Subject, zones = 1): Survival {
   const ofLogs = new Map(program.display?.tolerated);
   const isLifted = [...types.methods.values()].some(({ lifted }) => lifted !== undefined);
-  const roles = written.roles
-    .filter(({ external, of }) => !external && of === null)
-    .map(({ name }) => {
-      const spare = membersOf(written, name) - 1;
-      return { name, tolerates: ofLogs.get(name) ?? (isLifted || spare === 0 ? spare : null) };
-    });
+  const withoutSpare = rolesWithoutSpare(written);
+  const roles = baseRolesOf(written).map((name) => {
+    const spare = withoutSpare.includes(name) ? 0 : membersOf(written, name) - 1;
+    return { name, tolerates: ofLogs.get(name) ?? (isLifted || spare === 0 ? spare : null) };
+  });
   const tolerating = (count: number | null): readonly string[] =>
     roles.filter(({ tolerates }) => tolerates === count).map(({ name }) => name);
   if (tolerating(0).length === 0 && tolerating(null).length > 0)
@@ -41,4 +42,16 @@ export function survivalOf({ program, written, types }: Subject, zones = 1): Sur
   let lost = 0;
   while (membersIn(lost + 1) <= machines) lost += 1;
   return { machines, ...(zones > 1 && { zones: lost }), limitedBy: tolerating(0) };
+}
+
+/** Returns the base roles that have one member, or all of whose members some clause waits for. */
+export function rolesWithoutSpare(program: Program): readonly string[] {
+  const awaited = program.roles.flatMap((role) => awaitedCounts(role, parameterValues(program)));
+  const needsAll = (role: string): boolean =>
+    awaited.some(({ roles, count }) => roles.has(role) && count >= membersOf(program, role));
+  return baseRolesOf(program).filter((role) => membersOf(program, role) === 1 || needsAll(role));
+}
+
+function baseRolesOf({ roles }: Program): readonly string[] {
+  return roles.filter(({ external, of }) => !external && of === null).map(({ name }) => name);
 }

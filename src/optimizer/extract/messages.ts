@@ -111,7 +111,7 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
       const remedy =
         role === undefined
           ? `use \`--zones ${enough}\``
-          : 'replicate it with `--tolerate 1` or `replicated by`';
+          : 'replicate a single member with `--tolerate 1`, wait only for a quorum of several';
       return {
         message: `no plan survives the loss of one of ${zones} zones, because ${cause}`,
         help: [`${remedy}, or relax to \`--zones 1\``],

@@ -45,6 +45,10 @@ export interface Request extends Prepared {
   readonly isProbe?: boolean;
   /** The request id that stands for its idempotency key, or null if it has no key. */
   readonly keyId: number | null;
+  /** True if the call has asked for more time than others, as one that waits for a lock does. */
+  readonly isPatient: boolean;
+  /** Returns true once nobody awaits the result. */
+  readonly isAbandoned: (() => boolean) | undefined;
 }
 
 interface Call {
@@ -80,6 +84,13 @@ const silenceMs = 4000;
  * is slow in itself, and its copies would make it slower.
  */
 const bytesPerRetry = 256 << 10;
+
+/**
+ * A patient call waits one more retry interval for each `patientMs` of its age, up to `slownessMax`. At
+ * that age it also yields its client id to a call that has none, which may be the one to end its wait.
+ */
+const patientMs = 1000;
+const slownessMax = 8;
 
 const refusalCodes: Readonly<Record<string, ClientErrorCode>> = {
   forbidden: 'forbidden',
@@ -268,13 +279,18 @@ export class Caller {
       call.attempts += 1;
       call.member = member;
       call.node = node;
-      const slowness = 1 + Math.floor((call.attempts * call.request.bytes) / bytesPerRetry);
+      const bySize = Math.floor((call.attempts * call.request.bytes) / bytesPerRetry);
+      const slowness = 1 + bySize + Math.min(this.#patienceOf(call), slownessMax);
       call.dueAt = this.#clock.now() + (retryMs ?? Number.POSITIVE_INFINITY) * slowness;
       if (until.length === 0) this.#succeed(call, undefined);
       else this.#silentSince ??= this.#clock.now();
       return;
     }
     if (call.attempts === 0) this.#failIfRefused(call);
+  }
+
+  #patienceOf({ request, began }: Call): number {
+    return request.isPatient ? Math.floor((this.#clock.now() - began) / patientMs) : 0;
   }
 
   #failIfRefused(call: Call): void {
@@ -409,6 +425,12 @@ export class Caller {
     }
     let isLate = false;
     for (const call of [...this.#open.values()]) {
+      const yields = this.#waiting.size > 0 && this.#patienceOf(call) > 0;
+      if (yields || call.request.isAbandoned?.()) {
+        const message = 'the call has stopped waiting, to free its client id; it may take effect';
+        this.#fail(call, new ClientError('interrupted', message));
+        continue;
+      }
       const isOver = now - call.began >= call.request.timeoutMs;
       if (!isOver && now < call.dueAt) continue;
       isLate ||= call.node !== null || call.id === null;

@@ -61,6 +61,8 @@ export interface CallOptions {
   readonly caller?: string;
   /** Calls of one caller with the same key execute once, and get the same reply, from any process. */
   readonly idempotencyKey?: string;
+  /** Is asked from time to time. If it returns true, the call ends as `interrupted`. */
+  readonly isAbandoned?: () => boolean;
 }
 
 export interface ClientStatistics {
@@ -276,10 +278,21 @@ export class Client<Typed extends Operations = Operations> {
       throw new ClientError('invalid-value', `member must be from 0 to ${receivers.length - 1}`);
     }
     if (!(timeoutMs > 0)) throw new ClientError('invalid-value', 'timeoutMs must be above 0');
-    const { caller: name = this.#callerName, idempotencyKey: key } = options;
+    const { caller: name = this.#callerName, idempotencyKey: key, isAbandoned } = options;
     const keyId = key === undefined ? null : idOfKey(endpoint.channel, name, key);
     const { fact, bytes } = endpoint.prepare(input, name);
-    return caller.call({ fact, bytes, endpoint, timeoutMs, member, isProbe, keyId });
+    const isPatient = timeoutMs > this.#timeoutMs;
+    return caller.call({
+      fact,
+      bytes,
+      endpoint,
+      timeoutMs,
+      member,
+      isProbe,
+      keyId,
+      isPatient,
+      isAbandoned,
+    });
   }
 }
 

@@ -20,7 +20,7 @@ export type ClientErrorCode =
   | 'closed'
   /** The request was sent, and no reply came in time. It may or may not take effect. */
   | 'timeout'
-  /** The request was sent, and the client was closed. It may or may not take effect. */
+  /** The request was sent, and the call was ended early. It may or may not take effect. */
   | 'interrupted'
   /** The service has forgotten the session. The request may have taken effect, but not from now on. */
   | 'expired'

@@ -15,8 +15,6 @@ import {
   type Topology,
   type TopologyNode,
 } from '../../engine/exec/topology.ts';
-import { awaitedCounts } from '../../language/ir/awaited-counts.ts';
-import { parameterValues } from '../../language/ir/constant.ts';
 import type { PlacedMachine, PlanDocument } from '../../language/plan/document.ts';
 import { fileNameOf } from '../wire/identity.ts';
 import { printPeers } from '../wire/peers.ts';
@@ -149,15 +147,6 @@ export function describeDeployment(
 /** The label that gives a host its number in the placement. */
 export function machineLabel({ name }: Pick<Deployment, 'name'>): string {
   return `compart/${name}-machine`;
-}
-
-/** Returns the base roles that have one member, or all of whose members some clause waits for. */
-export function rolesWithoutSpare({ program, domains, members }: Topology): readonly string[] {
-  const awaited = program.roles.flatMap((role) => awaitedCounts(role, parameterValues(program)));
-  const needsAll = (role: string): boolean =>
-    awaited.some(({ roles, count }) => roles.has(role) && count >= members(role));
-  const baseRoles = [...new Set(domains.map(({ role }) => role))];
-  return baseRoles.filter((role) => members(role) === 1 || needsAll(role));
 }
 
 /** One node with the container that runs it. */

@@ -280,11 +280,15 @@ function waivesOrder({ headers: { prefer } }: IncomingMessage): boolean {
 /** Reads `Idempotency-Key`, and the preference `wait` of RFC 7240. */
 function headerOptions({
   headers: { prefer = '', 'idempotency-key': key },
+  socket,
 }: IncomingMessage): CallOptions {
   const [, seconds] = /(?:^|,)\s*wait=([1-9]\d*)/i.exec(String(prefer)) ?? [];
   return {
     ...(key !== undefined && { idempotencyKey: String(key) }),
-    ...(seconds !== undefined && { timeoutMs: Math.min(Number(seconds) * 1000, limits.waitMaxMs) }),
+    ...(seconds !== undefined && {
+      timeoutMs: Math.min(Number(seconds) * 1000, limits.waitMaxMs),
+      isAbandoned: () => socket.destroyed,
+    }),
   };
 }
 

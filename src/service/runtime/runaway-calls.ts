@@ -16,7 +16,6 @@ import type { Value } from '../../engine/exec/value.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { systemClock } from '../wire/sockets.ts';
 import type { Disk, DiskFile } from './log/disk.ts';
-import type { Logger } from './logger.ts';
 
 const limits = {
   /** The watchdog counts its looks, so a pause of the whole process is no long call. */
@@ -57,23 +56,25 @@ const apartCode = `
   const options = { timeout: ${limits.apartMs} };
   process.stdout.write(require('node:vm').runInNewContext(call, Object.create(null), options));`;
 
+type Report = (fault: string) => void;
+
 /** Returns the embedded functions of a program. The first call starts the watchdog. */
 export function guardedFunctions(
   { functions }: Program,
   disk: Disk,
-  logger: Logger,
+  report: Report,
 ): ExternalFunctions {
   let guard: Guard | undefined;
   const guarded = functions.flatMap(({ name, code }) => {
     if (code === undefined) return [];
     const call = embeddedFunction(code, (args, direct) => {
       try {
-        guard ??= new Guard(disk, logger);
+        guard ??= new Guard(disk, report);
         return guard.call(code, args, direct);
       } catch (thrown) {
         if (!(thrown instanceof Error && 'syscall' in thrown)) throw thrown;
         // The engine would take an exception for a fault of the command, on this replica alone.
-        logger.error({ problem: thrown.message }, 'a call cannot be guarded');
+        report(`a call cannot be guarded: ${thrown.message}`);
         return process.kill(process.pid, 'SIGKILL');
       }
     });
@@ -83,7 +84,7 @@ export function guardedFunctions(
 }
 
 class Guard {
-  readonly #logger: Logger;
+  readonly #report: Report;
   readonly #file: DiskFile;
   readonly #lines: Set<string>;
   /** Its first element is odd during a call. The watchdog sleeps on the second. */
@@ -91,8 +92,8 @@ class Guard {
   #carefulCalls: number;
   #notedAt = 0;
 
-  constructor(disk: Disk, logger: Logger) {
-    this.#logger = logger;
+  constructor(disk: Disk, report: Report) {
+    this.#report = report;
     const text = disk.list().includes(SUSPECTS_FILE) ? disk.read(SUSPECTS_FILE).toString() : '';
     const [latest = '', ...earlier] = text.trim().split('\n');
     this.#lines = new Set([...earlier, latest].slice(-limits.linesMax));
@@ -135,10 +136,8 @@ class Guard {
     if (!pid) throw error;
     this.#lines.add(verdict);
     this.#file.appendBlocking(Buffer.from(`${verdict}\n`));
-    this.#logger.warn(
-      { call: String(args[0]).slice(0, 40) },
-      'a call took too much time or memory, and was given up',
-    );
+    const call = `a call with ${JSON.stringify(String(args[0]).slice(0, 40))}`;
+    this.#report(`${call} took too much time or memory, and was given up`);
     return abandonedCall(code, args);
   }
 }

@@ -114,11 +114,17 @@ export async function serveNode(
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
     return err({ kind: 'log', message: `cannot use ${folder}: ${reason}` });
   }
+  const reportFault = (fault: string): void => {
+    const { counters } = host.status();
+    counters.faults += 1;
+    counters.lastFault = fault;
+    logger.warn({ fault }, 'the program has faulted');
+  };
   const code = compileRole(program, defined(roleNamed(program, identity.role), 'a role'), {
     ...defaultCompileOptions,
     limits: limits.exec,
     source: settings.source,
-    functions: { ...guardedFunctions(program, disk, logger), ...functions },
+    functions: { ...guardedFunctions(program, disk, reportFault), ...functions },
     members: (role) => memberCount(program, role, settings.clients),
   });
   const { registry, timings, server } = nodeMetrics(name, () => host.status());

@@ -1,18 +1,27 @@
 /** Finds the state that takes a borrowed client id for the name of a caller (docs/clients.md#callers). */
 
 import type { Diagnostic } from '../../base/diagnostic.ts';
-import { atomOf, type Clause, presentAtoms, variablesIn } from '../../language/ir/clause.ts';
-import { type Expression, variablesOf } from '../../language/ir/expression.ts';
-import type { Relation } from '../../language/ir/program.ts';
+import { reachable } from '../../base/graph.ts';
+import {
+  type Atom,
+  atomOf,
+  type Clause,
+  derivedFrom,
+  variablesIn,
+} from '../../language/ir/clause.ts';
+import { eventRelations } from '../../language/ir/events.ts';
+import { variablesOf } from '../../language/ir/expression.ts';
 import type { Checked } from '../../language/syntax/load.ts';
 import { columnsReachedBy } from '../../service/client/column-flow.ts';
 import { describeService } from '../../service/client/describe.ts';
-import type { RequestChannel } from '../../service/client/service.ts';
 import { apiMessages } from './messages.ts';
 
+/** Returns the arguments of an atom into which the client id, or the id, of a request can flow. */
+type Holding = (atom: Atom, place: 'client' | 'id') => Atom['args'];
+
 /**
- * Returns a warning for each stored relation that has a client id without a request id, or that is
- * looked up by the client id alone. With a request id, it is an address or a filter of duplicates.
+ * Returns a warning for each stored relation whose client id a clause compares with another, while it ignores the
+ * request id. With the request id, such state is the address of a reply, or a filter of duplicates.
  */
 export function findBorrowedIds({ written, writtenSpans }: Checked): readonly Diagnostic[] {
   const requests = describeService(written).requests.filter(({ client, id }) => client && id);
@@ -20,71 +29,53 @@ export function findBorrowedIds({ written, writtenSpans }: Checked): readonly Di
     new Set(
       requests.flatMap((each) => [...columnsReachedBy(written, each.name, each[place] ?? [])]),
     );
-  const [clients, ids] = [reachedBy('client'), reachedBy('id')];
-  return written.roles.flatMap((role) =>
-    role.relations.flatMap((relation) => {
-      const { name, columns } = relation;
-      const among = (reached: ReadonlySet<string>): readonly number[] =>
-        [...columns.keys()].filter((column) => reached.has(`${role.name}.${name} ${column}`));
-      const own = {
-        clients: among(clients).filter((each) => columns[each]?.type.kind === 'id'),
-        ids: among(ids),
-      };
-      const storing = role.clauses.find(
-        ({ kind, head }) => kind === 'next' && head.relation === name,
+  const reached = { client: reachedBy('client'), id: reachedBy('id') };
+  return written.roles.flatMap((role) => {
+    const holding: Holding = ({ relation, args }, place) =>
+      args.filter((_, column) =>
+        [`${role.name}.`, ''].some((owner) => reached[place].has(`${owner}${relation} ${column}`)),
       );
-      if (storing === undefined || own.clients.length === 0) return [];
-      if (!role.clauses.some((clause) => readsAsData(clause, name, own.clients))) return [];
-      const culprit =
-        own.ids.length === 0
-          ? storing
-          : role.clauses.find((clause) => looksUpByClient(clause, relation, own, requests));
-      if (culprit === undefined) return [];
-      return [apiMessages.report('CF0065', writtenSpans.clause(culprit.id), { name })];
-    }),
-  );
-}
-
-/** `own` has the columns of the relation that hold client ids and request ids. */
-function looksUpByClient(
-  clause: Clause,
-  { name }: Relation,
-  own: Readonly<Record<'clients' | 'ids', readonly number[]>>,
-  requests: readonly RequestChannel[],
-): boolean {
-  const senders = requests.flatMap((request) =>
-    presentAtoms(clause, request.name).flatMap(({ args }) =>
-      variablesAt(args, request.client?.slice(0, 1) ?? []),
-    ),
-  );
-  return presentAtoms(clause, name).some(
-    ({ args }) =>
-      variablesAt(args, own.ids).length === 0 &&
-      variablesAt(args, own.clients).some((each) => senders.includes(each)),
-  );
-}
-
-/** Checks whether a clause does more with these columns than to keep them, or to send to them. */
-function readsAsData(
-  { head, body }: Clause,
-  relation: string,
-  columns: readonly number[],
-): boolean {
-  if (head.relation === relation) return false;
-  const results = head.args.flatMap((arg) => (arg.kind === 'plain' ? [arg.value] : arg.of));
-  return body.some((literal) => {
-    const atom = atomOf(literal);
-    const others = [
-      ...variablesIn(body.filter((each) => each !== literal)),
-      ...results.flatMap(variablesOf),
-    ];
-    return (
-      atom?.relation === relation &&
-      variablesAt(atom.args, columns).some((each) => others.includes(each))
+    const events = eventRelations(written, role);
+    const views = role.clauses.filter(
+      ({ kind, head }) => kind === 'now' && !events.has(head.relation),
     );
+    const stored = role.clauses
+      .filter(({ kind }) => kind === 'next')
+      .map(({ head }) => head.relation);
+    return [...new Set(stored)].flatMap((name) => {
+      const state = reachable([name], (each) => derivedFrom(views, each));
+      const culprit = role.clauses
+        .filter(({ head }) => head.relation !== name)
+        .find((clause) => comparesClients(clause, state, events, holding));
+      return culprit
+        ? [apiMessages.report('CF0065', writtenSpans.clause(culprit.id), { name })]
+        : [];
+    });
   });
 }
 
-function variablesAt(args: readonly Expression[], columns: readonly number[]): readonly string[] {
-  return args.filter((_, column) => columns.includes(column)).flatMap(variablesOf);
+function comparesClients(
+  { body }: Clause,
+  state: ReadonlySet<string>,
+  events: ReadonlySet<string>,
+  holding: Holding,
+): boolean {
+  const present = body.flatMap((each) => (each.kind === 'atom' ? each.atom : []));
+  const links = body.filter((each) => atomOf(each) === null).map((each) => variablesIn([each]));
+  const clientsIn = (atom: Atom): readonly string[] => holding(atom, 'client').flatMap(variablesOf);
+  return body.some((literal) => {
+    const atom = atomOf(literal);
+    if (atom === null || !state.has(atom.relation)) return false;
+    const ids = holding(atom, 'id');
+    // `!last(c, _)` only asks whether this is the first request.
+    const usesId = (literal.kind === 'negated' ? ids : ids.flatMap(variablesOf)).length > 0;
+    if (usesId) return false;
+    const linked = reachable(clientsIn(atom), (name) =>
+      links.filter((names) => names.includes(name)).flat(),
+    );
+    const others = present.filter(
+      (each) => each !== atom && (ids.length === 0 || events.has(each.relation)),
+    );
+    return others.flatMap(clientsIn).some((name) => linked.has(name));
+  });
 }

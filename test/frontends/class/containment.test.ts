@@ -42,6 +42,7 @@ for (const flags of [[], ['--log', 'paxos'], ['--log', 'raft']]) {
     expect(response).toMatchObject(givenUp);
     while (response.status === 422) response = await add();
     expect(response).toMatchObject({ result: 3 });
+    expect(output()).toContain('a call with "hang" took too much');
     expect(output()).not.toContain('diverged');
   });
 }

@@ -52,7 +52,7 @@ describe.each([
   const tier = soakUnless(seed === 0);
 
   test('leases never overlap, and their tokens count up', tier, async () => {
-    const text = `${example('lock')} export const workload = (it: Lock) => Math.random() < 0.1 ? it.acquire(100) : it.tryAcquire(100);`;
+    const text = example('lock').replace('(100, 0)', '(100, Math.random() < 0.5 ? 0 : 300)');
     const { results } = await resultsOf<{ token: number; expiresAt: number } | null>(
       text,
       log,

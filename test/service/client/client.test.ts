@@ -27,6 +27,23 @@ test('each client id has one request outstanding, and further calls wait or are 
   expect(calls.map(({ outcome }) => outcome)).toEqual(['pending', {}, 'pending', 'overloaded']);
 });
 
+test('a patient call retries slowly, yields its client id, and ends if it is abandoned', async () => {
+  const { pass, call, sent } = scriptedClient(retrying, 2);
+  let isGone = false;
+  const options = { timeoutMs: 300_000, isAbandoned: () => isGone };
+  const calls = ['a', 'b'].map((v) => call('put', { v }, options));
+  await pass(3500);
+  // They are sent after 0, 0.5, 1 and 2 s, and again after 3.5 s.
+  expect(sent().length).toBeLessThanOrEqual(2 * 5);
+  calls.push(call('put', { v: 'c' }));
+  await pass(50);
+  expect(sent()).toContain('server:0 10,3,c');
+  expect(calls.map(({ outcome }) => outcome)).toEqual(['interrupted', 'pending', 'pending']);
+  isGone = true;
+  await pass(50);
+  expect(calls[1]?.outcome).toBe('interrupted');
+});
+
 test('a late reply sends the same request to the next member, which is then remembered', async () => {
   const { nodes, pass, call, sent } = scriptedClient(retrying);
   nodes.onRequest = ({ node, fact }) =>

@@ -6,12 +6,12 @@ import type { NetworkPolicy } from 'kubernetes-types/networking/v1.d.ts';
 import { expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { linkedNodes, wireTopology } from '../../../src/engine/exec/topology.ts';
+import { rolesWithoutSpare } from '../../../src/language/plan/survival.ts';
 import { composeFiles } from '../../../src/service/emit/compose.ts';
 import {
   containersOf,
   describeDeployment,
   dnsLabel,
-  rolesWithoutSpare,
 } from '../../../src/service/emit/deployment.ts';
 import { kubernetesFiles } from '../../../src/service/emit/kubernetes.ts';
 import { parsePeers } from '../../../src/service/wire/peers.ts';
@@ -148,7 +148,7 @@ test('one budget covers all pods of a base role', () => {
     ({ spec }) => pods.filter(({ node }) => selects(spec?.selector, node)).length,
   );
   expect(covered).toEqual([1, 9, 2, 2, 2]);
-  expect(rolesWithoutSpare(topology)).toEqual(['gateway']);
+  expect(rolesWithoutSpare(topology.program)).toEqual(['gateway']);
 });
 
 test('CPU requests follow the predicted utilization and the rate', () => {

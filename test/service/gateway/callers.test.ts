@@ -67,6 +67,21 @@ test('check warns of a lock that a borrowed id holds', async () => {
   });
 });
 
+test.each([
+  ['s(ordinal(c), v) :+ put(c, _, v)', 's(ordinal(c), v)'],
+  ['s((c, v)) :+ put(c, _, v)', 's((c, v))'],
+  ['s(c, id, v) :+ put(c, id, v)  mine(c, v) :- s(c, _, v)', 'mine(c, v)'],
+  ['s(c, id, v) :+ put(c, id, v)', 's(d, _, v), c == d'],
+])('check warns of private data in %s, read by %s', async (storing, reading) => {
+  const text = `role client external
+    role server { ${storing}  persist s  got@c(id, v) :~ get(c, id), ${reading} }
+    channel put(c: client, id: int, v: int): client -> server
+    channel get(c: client, id: int): client -> server
+    channel got(id: int, v: int): server -> client`;
+  writeFileSync('private.ir', text);
+  expect((await run('check', 'private.ir')).err).toContain('warning[CF0065]: `s`');
+});
+
 test('one of eight callers holds a lock, and each can release its own at another gateway', async () => {
   const program = join(locks, 'lock-by-caller.ir');
   const first = await served(program);
@@ -138,16 +153,17 @@ test('a blocked acquire keeps its place when it is repeated at another gateway',
   const program = ['lock.ts', '--tolerate', '1'];
   const first = await served(...program);
   const second = await secondGateway(...program);
-  const [key, ttlMs] = ['printer', 600_000];
+  const [key, ttlMs, waitMs] = ['printer', 600_000, 600_000];
   expect(await first.post('acquire', { key, ttlMs }, as('ann'))).toMatchObject({
     result: { owner: 'ann', token: 1 },
   });
+  expect(await first.post('acquire', { key, waitMs: 100 })).toMatchObject({ result: null });
   const bob = keyed('a', 'bob');
   expect(
-    (await first.post('acquire', { key, ttlMs: 500 }, { ...bob, prefer: 'wait=2' })).status,
+    (await first.post('acquire', { key, ttlMs: 500, waitMs }, { ...bob, prefer: 'wait=2' })).status,
   ).toBe(504);
-  const again = second.post('acquire', { key, ttlMs: 500 }, { ...bob, prefer: 'wait=60' });
-  const third = first.post('acquire', { key }, { ...as('eve'), prefer: 'wait=60' });
+  const again = second.post('acquire', { key, ttlMs: 500, waitMs }, { ...bob, prefer: 'wait=60' });
+  const third = first.post('acquire', { key, waitMs }, { ...as('eve'), prefer: 'wait=60' });
   expect(await first.post('release', { key, token: 1 }, as('bob'))).toMatchObject({
     result: false,
   });

@@ -82,7 +82,7 @@ test.each([
   ['paxos', { f: 2 }, 4, { machines: 2, zones: 1 }],
   ['raft', { f: 2 }, 5, { machines: 2, zones: 2 }],
   ['paxos', { phase2: 1 }, 3, { machines: 0, zones: 0, limitedBy: ['store'] }],
-  ['voting', {}, 1, { machines: 0, limitedBy: ['leader'] }],
+  ['voting', {}, 1, { machines: 0, limitedBy: ['leader', 'participant'] }],
 ])('%s with %j in %i zones survives %j', (name, set, zones, expected) => {
   const loaded = loadProgram(shippedSource(name), { set });
   expect(loaded.kind === 'ok' && survivalOf(loaded.value, zones)).toEqual({
@@ -93,6 +93,7 @@ test.each([
 
 test.each([
   ['raft.ir --zones 2', 1, 'use `--zones 3`'],
+  ['voting.ir --tolerate 1 --zones 3', 1, '`participant` has no member to spare'],
   ['tickets.ir --zones 3', 1, '`--tolerate 1`'],
   ['kvs-replicated.ir --consistency linearizable', 1, '`--consistency convergent`'],
   ['voting.ir --latency soon', 2, 'milliseconds'],

@@ -9,6 +9,7 @@ import { defined } from '../../../base/assert.ts';
 import { counted } from '../../../base/counted.ts';
 import type { RoleSource } from '../../../engine/exec/codegen/compile-kernel.ts';
 import { roleSource } from '../../../engine/exec/compile.ts';
+import { divergenceMessage } from '../../../engine/exec/fault.ts';
 import { memberCount, type Topology, wireTopology } from '../../../engine/exec/topology.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { roleNamed } from '../../../language/ir/schema.ts';
@@ -344,7 +345,8 @@ export class Supervisor {
     if (lastFault !== null) {
       // A process counts from 0, but the record spans all processes of the node.
       const reported = record.status?.counters.faults ?? 0;
-      if (reported === 0) this.#emit('fault', record, lastFault);
+      const hasDiverged = faults > reported && lastFault.startsWith(divergenceMessage);
+      if (reported === 0 || hasDiverged) this.#emit('fault', record, lastFault);
       record.faults = { count: (record.faults?.count ?? 0) + faults - reported, latest: lastFault };
     }
     record.status = status;

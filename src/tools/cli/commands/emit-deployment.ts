@@ -9,6 +9,7 @@ import { rate as rateText } from '../../../base/figures.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { wireTopology } from '../../../engine/exec/topology.ts';
 import { writePlan } from '../../../language/plan/codec.ts';
+import { rolesWithoutSpare } from '../../../language/plan/survival.ts';
 import { rustVersionMin, standaloneProject } from '../../../service/dfir/project.ts';
 import { composeFiles } from '../../../service/emit/compose.ts';
 import {
@@ -19,7 +20,6 @@ import {
   type Files,
   imageFiles,
   machineLabel,
-  rolesWithoutSpare,
   USER_ID,
 } from '../../../service/emit/deployment.ts';
 import { kubernetesFiles } from '../../../service/emit/kubernetes.ts';
@@ -225,7 +225,7 @@ function report(deployment: Deployment, { out, plan, sizedFor }: Summary, stream
   const { columns } = stream;
   const nodes = counted(topology.nodes.length, 'node');
   const verdict = `${out} deploys ${nodes} and ${counted(deployment.gatewayIdentities.length, 'gateway')}`;
-  const essential = rolesWithoutSpare(topology);
+  const essential = rolesWithoutSpare(topology.program);
   const next = [
     `optimize credentials ${plan} --out ${join(out, 'credentials')}`,
     ...(gateway === null ? [] : [`openssl rand -hex 32 > ${join(out, 'credentials/token')}`]),

@@ -123,6 +123,9 @@ function headline(
   const early = earlyStopText(search.stop);
   if (cost.latencyMs !== undefined || cost.zones !== undefined) {
     const size = counted(plan.machines, 'machine');
+    if ((cost.zones?.count ?? 1) > 1 && document.survives?.zones === undefined) {
+      return `${file}: a plan on ${size}, but ${style.strong('it is unknown whether the protocol survives the loss of a zone')}${early}`;
+    }
     return `${file}: ${style.strong('the requirements are met')} on ${size}, as predicted below${early}`;
   }
   if (document.trace.length === 0 && document.measured !== undefined)

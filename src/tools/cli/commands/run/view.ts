@@ -5,6 +5,7 @@ import { sum } from '../../../../base/collections.ts';
 import { counted } from '../../../../base/counted.ts';
 import { rate } from '../../../../base/figures.ts';
 import { jsonText } from '../../../../base/json-document.ts';
+import { divergenceMessage } from '../../../../engine/exec/fault.ts';
 import type { DeploymentEvent } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import type { NodeView } from '../../../../service/runtime/supervisor/state.ts';
 import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
@@ -42,6 +43,9 @@ export class RunView {
     const { nodes } = this.#supervisor;
     const { before, now, seconds } = this.#nextInterval();
     const up = nodes.filter(({ phase }) => phase === 'up').length;
+    const diverged = nodes.filter(({ faults }) =>
+      faults?.latest.startsWith(divergenceMessage),
+    ).length;
     // A process that restarts counts from zero again.
     const received = now.received.map((count, at) =>
       Math.max(0, count - (before.received[at] ?? 0)),
@@ -51,7 +55,7 @@ export class RunView {
     const waiting = sum(nodes.map(({ status }) => status?.inbox ?? 0));
     const parts = [
       `${((now.at - this.#startedAt) / 1000).toFixed(0).padStart(5)} s`,
-      `${up} of ${nodes.length} up`,
+      `${up} of ${nodes.length} up${diverged > 0 ? `, ${diverged} diverged` : ''}`,
       `${rate(messages)} messages`,
       `${waiting} waiting, ${bytes(queued)} queued`,
     ];
