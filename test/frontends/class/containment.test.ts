@@ -1,19 +1,17 @@
 /** Real replicas of a class that diverges, hangs or exhausts the memory. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, test } from 'vitest';
-import { pidOf, served } from '../../service/client/deployment.ts';
-import { soak, soakUnless } from '../../support/tiers.ts';
+import { served, unsupervised } from '../../service/client/deployment.ts';
+import { soak } from '../../support/tiers.ts';
 import { freshFolder } from '../../tools/cli/support.ts';
 
 // The trial calls of the compiler never pass 1000.
 const unruly = `import { setAlarm } from 'compart/class';
-const hidden = (() => { const seen: number[] = []; return { get: () => seen }; })();
 const backtrack = (n: number) => /^(a+)+$/.test('a'.repeat(n) + '!');
 export default class Unruly {
   count = 0;
   add() { return ++this.count; }
-  leak(n: number) { return n === 1000 ? hidden.get().push(n) : 0; }
   hang(n: number) { this.count++; return backtrack(n); }
   crash(n: number) { this.count++; return n === 1000 && 'x'.repeat(2 ** 28).split('').length; }
   later(n: number) { if (n === 1000) setAlarm(Date.now()); }
@@ -47,31 +45,26 @@ for (const flags of [[], ['--log', 'paxos'], ['--log', 'raft']]) {
   });
 }
 
-for (const log of ['paxos', 'raft']) {
-  test(
-    `on ${log}, a replica that diverges is reported, and answers no more`,
-    soakUnless(log === 'raft'),
-    async () => {
-      const running = await served('unruly.ts', '--log', log);
-      const { post, output } = running;
-      const leak = async () => (await post('leak', input, patient)).result;
-      const logOf = (member: number) => readFileSync(`data/logs/unruly-${member}.log`, 'utf8');
-      let calls = 0;
-      while (calls < 10) expect(await leak()).toBe(++calls);
-      // After a checkpoint, a restart loses the hidden state. The first replica answers the first slots.
-      await sleep(2000);
-      process.kill(pidOf(running, 'unruly:0'), 'SIGKILL');
-      for (; !output().includes('has diverged'); calls++) {
-        await leak();
-        await sleep(200);
-      }
-      await sleep(2000);
-      for (let more = 0; more < 50; more++) expect(await leak()).toBe(++calls);
-      expect([0, 1, 2].map((member) => logOf(member).includes('has diverged'))).toEqual([
-        true,
-        false,
-        false,
-      ]);
-    },
+test('a replica in another time zone is reported, and answers no more', soak, async () => {
+  writeFileSync(
+    'clock.ts',
+    'export default class Clock { hour() { return new Date(0).getHours(); } }',
   );
-}
+  const odd = 'clock:0';
+  const { post, outputOf, kill, restart } = await unsupervised(
+    ['clock.ts', '--log=raft'],
+    [odd, 'clock:1', 'clock:2'],
+    (name) => ({ TZ: name === odd ? 'Asia/Tokyo' : 'UTC' }),
+  );
+  await post('hour', { key: 'a' });
+  for (const isRestarted of [false, true]) {
+    if (isRestarted) await kill([odd]).then(() => restart([odd]));
+    while (!outputOf(odd).includes('has diverged')) await sleep(100);
+    // Every replica answers the repetition of a request.
+    for (let calls = 0; calls < 30; calls++) {
+      expect(await post('hour', { key: 'a' }, { 'idempotency-key': `${calls % 5}` })).toMatchObject(
+        { result: 0 },
+      );
+    }
+  }
+});

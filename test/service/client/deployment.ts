@@ -1,6 +1,8 @@
 /** Starts commands that keep running, such as `run` and `gateway`, as child processes. */
 import { spawn } from 'node:child_process';
+import { rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { resolve as resolvePath } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 import { compiledPath } from '../../support/compiled.ts';
@@ -17,9 +19,10 @@ export function start(
   argv: readonly string[],
   started: RegExp,
   token: string = '',
+  env: NodeJS.ProcessEnv = {},
 ): Promise<Running> {
   const child = spawn(process.execPath, [compiledPath('src/tools/cli/main.ts'), ...argv], {
-    env: { ...process.env, COMPART_TOKEN: token },
+    env: { ...process.env, ...env, COMPART_TOKEN: token },
   });
   const exited = new Promise<number | null>((resolve) => child.on('close', resolve));
   const stop = (signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> => {
@@ -83,7 +86,49 @@ export async function gatewayAt(port: number): Promise<Pick<Served, 'url' | 'pos
   return { url, post };
 }
 
-/** Returns the first process of a node, from the table that `run` prints. */
-export function pidOf({ output }: Running, node: string): number {
-  return Number(new RegExp(`^${node} +(\\d+)`, 'm').exec(output())?.[1]);
+export interface Unsupervised extends Pick<Served, 'post'> {
+  readonly outputOf: (node: string) => string;
+  readonly kill: (nodes: readonly string[]) => Promise<unknown>;
+  readonly restart: (nodes: readonly string[]) => Promise<unknown>;
+}
+
+/** Runs nodes and a gateway without a supervisor, so that a killed node stays down. */
+export async function unsupervised(
+  program: readonly string[],
+  names: readonly string[],
+  envOf: (node: string) => NodeJS.ProcessEnv = () => ({}),
+): Promise<Unsupervised> {
+  const addresses = names.map((name, index) => [name, { address: resolvePath(`${index}.sock`) }]);
+  writeFileSync(
+    'peers.json',
+    JSON.stringify({ schema: 'compart/peers@1', nodes: Object.fromEntries(addresses) }),
+  );
+  const common = [...program, '--peers=peers.json', '--insecure'];
+  const nodes = new Map<string, Running>();
+  const startNode = async (name: string): Promise<void> => {
+    const index = names.indexOf(name);
+    rmSync(`${index}.sock`, { force: true });
+    nodes.set(
+      name,
+      await start(
+        ['node', ...common, `--name=${name}`, `--folder=${index}`],
+        /"running"/,
+        '',
+        envOf(name),
+      ),
+    );
+  };
+  await Promise.all(names.map(startNode));
+  const port = await freePort();
+  await start(
+    ['gateway', ...common, `--listen=127.0.0.1:${port}`, '--timeout=60'],
+    /listening/,
+    deploymentToken,
+  );
+  return {
+    ...(await gatewayAt(port)),
+    outputOf: (name) => nodes.get(name)?.output() ?? '',
+    kill: (some) => Promise.all(some.map((name) => nodes.get(name)?.stop('SIGKILL'))),
+    restart: (some) => Promise.all(some.map(startNode)),
+  };
 }

@@ -211,7 +211,7 @@ describe('a single node', integration, () => {
       const text = await (await get('/metrics')).text();
       execFileSync('promtool', ['check', 'metrics'], { input: text });
       expect(text).toMatch(/^compart_timer_events_total{node="server"} [1-9]/m);
-      const pages = ['/healthz', '/readyz?x', '/other'].map(async (path) => {
+      const pages = ['/healthz', '/readyz?x', '/readyz/links', '/other'].map(async (path) => {
         const response = await get(path);
         return [response.status, await response.text()];
       });

@@ -8,14 +8,7 @@ import { groupBy } from '../../../src/base/collections.ts';
 import type { PlanDocument } from '../../../src/language/plan/document.ts';
 import { survivalOf } from '../../../src/language/plan/survival.ts';
 import { loadProgram } from '../../../src/language/syntax/load.ts';
-import {
-  deploymentToken,
-  freePort,
-  gatewayAt,
-  type Running,
-  served,
-  start,
-} from '../../service/client/deployment.ts';
+import { served, unsupervised } from '../../service/client/deployment.ts';
 import { root } from '../../support/files.ts';
 import { shippedSource } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
@@ -138,36 +131,6 @@ test.each(['linearizable', 'convergent'])(
   },
 );
 
-/** Runs `plan.json` without a supervisor, so that a killed node stays down. */
-async function unsupervised(names: readonly string[]) {
-  const addresses: Record<string, object> = {};
-  for (const name of names) addresses[name] = { address: `127.0.0.1:${await freePort()}` };
-  writeFileSync('peers.json', JSON.stringify({ schema: 'compart/peers@1', nodes: addresses }));
-  const common = ['plan.json', '--peers=peers.json', '--insecure'];
-  const nodes = new Map<string, Running>();
-  const startNode = async (name: string) =>
-    nodes.set(
-      name,
-      await start(
-        ['node', ...common, `--name=${name}`, `--folder=${names.indexOf(name)}`],
-        /"running"/,
-      ),
-    );
-  await Promise.all(names.map(startNode));
-  const port = await freePort();
-  await start(
-    ['gateway', ...common, `--listen=127.0.0.1:${port}`, '--timeout=60'],
-    /listening/,
-    deploymentToken,
-  );
-  return {
-    ...(await gatewayAt(port)),
-    restart: (some: readonly string[]) => Promise.all(some.map(startNode)),
-    kill: (some: readonly string[]) =>
-      Promise.all(some.map((name) => nodes.get(name)?.stop('SIGKILL'))),
-  };
-}
-
 test.each([
   ['zone', '--tolerate 1 --zones 3 --target 50k'],
   ['machine', '--tolerate 1 --log raft --cores 1 --latency 50'],
@@ -181,7 +144,7 @@ test.each([
   const units = Array.from(groupBy(placement, (each) => each[unit]).values(), (machines) =>
     machines.flatMap(({ nodes }) => nodes),
   );
-  const { post, kill, restart } = await unsupervised(units.flat());
+  const { post, kill, restart } = await unsupervised(['plan.json'], units.flat());
   const keys = ['a', 'b', 'c', 'd', 'e', 'f'];
   for (const [before, nodes] of units.entries()) {
     await kill(nodes);
