@@ -18,9 +18,9 @@ import { systemClock } from '../wire/sockets.ts';
 import type { Disk, DiskFile } from './log/disk.ts';
 
 const limits = {
-  /** The watchdog counts its looks, so a pause of the whole process is no long call. */
   lookMs: 100,
-  looksMax: 10,
+  /** Times are processor time, so that a paused or starved process suspects and gives up nothing. */
+  callMs: 1_000,
   /** A call that one replica has finished in its own process must surely finish apart on the others. */
   apartMs: 4_000,
   apartHeapMiB: 1024,
@@ -34,12 +34,13 @@ const limits = {
 /** Its first line is the mark of the latest call. The others are earlier marks, and verdicts. */
 const SUSPECTS_FILE = 'suspects';
 
-const watchdogCode = `
+const watchdogCode = (limitMs: number): string => `
   const { workerData: running } = require('node:worker_threads');
-  for (let seen = 0, looks = 0; looks < ${limits.looksMax}; ) {
+  const usedMs = ({ user, system } = process.cpuUsage()) => (user + system) / 1000;
+  for (let seen = 0, since = usedMs(); usedMs() - since < ${limitMs}; ) {
     Atomics.wait(running, 1, 0, ${limits.lookMs});
     const call = Atomics.load(running, 0);
-    looks = call % 2 !== 0 && call === seen ? looks + 1 : 0;
+    if (call % 2 === 0 || call !== seen) since = usedMs();
     seen = call;
   }
   const line = { level: 'error', msg: 'a call does not end; it will run apart after the restart' };
@@ -49,12 +50,14 @@ const watchdogCode = `
     process.kill(process.pid, 'SIGKILL');
   }`;
 
-// Its own time limit ends the process even if the node is killed meanwhile.
+// Its own watchdog ends the process even if the node is killed meanwhile.
 const apartCode = `
   const [code, args] = JSON.parse(require('node:fs').readFileSync(0, 'utf8'));
   const call = 'JSON.stringify((' + code + ')(...' + JSON.stringify(args) + '))';
-  const options = { timeout: ${limits.apartMs} };
-  process.stdout.write(require('node:vm').runInNewContext(call, Object.create(null), options));`;
+  const workerData = new Int32Array(new SharedArrayBuffer(8)).fill(1, 0, 1);
+  const { Worker } = require('node:worker_threads');
+  new Worker(${JSON.stringify(watchdogCode(limits.apartMs))}, { eval: true, workerData }).unref();
+  process.stdout.write(require('node:vm').runInNewContext(call, Object.create(null)));`;
 
 type Report = (fault: string) => void;
 
@@ -100,7 +103,11 @@ class Guard {
     this.#carefulCalls = text === '' ? 0 : limits.carefulCalls;
     this.#file = disk.create(SUSPECTS_FILE);
     this.#file.appendBlocking(Buffer.from([markOf([]), ...this.#lines, ''].join('\n')));
-    new Worker(watchdogCode, { eval: true, workerData: this.#running, execArgv: [] }).unref();
+    new Worker(watchdogCode(limits.callMs), {
+      eval: true,
+      workerData: this.#running,
+      execArgv: [],
+    }).unref();
   }
 
   call(code: string, args: readonly Value[], direct: (...args: Value[]) => unknown): unknown {
@@ -127,13 +134,15 @@ class Guard {
     const input = JSON.stringify([code, args]);
     const verdict = sha256(input);
     if (this.#lines.has(verdict)) return abandonedCall(code, args);
-    const { status, stdout, error, pid } = spawnSync(
+    const { status, stdout, error, pid, signal } = spawnSync(
       process.execPath,
       [`--max-old-space-size=${limits.apartHeapMiB}`, '--eval', apartCode],
-      { input, timeout: 2 * limits.apartMs, killSignal: 'SIGKILL', maxBuffer: Infinity },
+      { input, maxBuffer: Infinity },
     );
     if (status === 0) return JSON.parse(stdout.toString());
     if (!pid) throw error;
+    // A shutdown signals the whole process group, and says nothing about the call.
+    if (signal === 'SIGINT' || signal === 'SIGTERM') return this.#callApart(code, args);
     this.#lines.add(verdict);
     this.#file.appendBlocking(Buffer.from(`${verdict}\n`));
     const call = `a call with ${JSON.stringify(String(args[0]).slice(0, 40))}`;
