@@ -4,19 +4,14 @@ import { repeatUntilStable } from '../../base/collections.ts';
 import { atomOf, type Clause } from '../../language/ir/clause.ts';
 import { type Expression, variablesOf } from '../../language/ir/expression.ts';
 import type { Program } from '../../language/ir/program.ts';
-import type { Path } from './service.ts';
 
 /**
- * Follows a column of a request through the clauses. A column is `channel 2` or
+ * Follows some columns through the clauses. A column is `channel 2` or
  * `role.relation 2`, because each role has its own relations.
  */
-export function columnsReachedBy(
-  program: Program,
-  request: string,
-  from: Path,
-): ReadonlySet<string> {
+export function columnsReachedBy(program: Program, start: readonly string[]): ReadonlySet<string> {
   const channels = new Set(program.channels.map(({ name }) => name));
-  const reached = new Set([`${request} ${from[0]}`]);
+  const reached = new Set(start);
   repeatUntilStable(reached, () => {
     for (const role of program.roles) {
       const column = (relation: string, at: number): string =>

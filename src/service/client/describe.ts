@@ -86,13 +86,33 @@ export function describeService(program: Program, source?: SourceTypes): Service
   };
 }
 
+/** Returns the columns into which the client ids, and the ids, of all requests with both can flow. */
+export function columnsWithIds(
+  program: Program,
+): Readonly<Record<'client' | 'id', ReadonlySet<string>>> {
+  // A topology would list every process, and `check` takes programs of any size.
+  const sizes = { program, members: () => 0 };
+  const requests = program.channels.flatMap((channel) => {
+    if (!roleNamed(program, channel.from)?.external) return [];
+    const client = senderPath(program, channel);
+    const id = requestIdOf(program, channel, fieldsOf(channel.columns, sizes));
+    return client && id ? { name: channel.name, client, id } : [];
+  });
+  const reachedBy = (place: 'client' | 'id'): ReadonlySet<string> =>
+    columnsReachedBy(
+      program,
+      requests.map((each) => `${each.name} ${each[place][0]}`),
+    );
+  return { client: reachedBy('client'), id: reachedBy('id') };
+}
+
 /**
  * Whether a session guards the request, which then is `once`. The role of the session may have
  * other requests too, and their ids never reach its `error` channel.
  */
 function mayReject(program: Program, { name, id }: RequestChannel, error: Channel): boolean {
   if (program.written && !channelNamed(program.written, name)?.flags.once) return false;
-  return id !== null && columnsReachedBy(program, name, id).has(`${error.name} 0`);
+  return id !== null && columnsReachedBy(program, [`${name} ${id[0]}`]).has(`${error.name} 0`);
 }
 
 /** Looks for the expression `key % groups` with which a batcher routes a `once` request. */
@@ -118,7 +138,11 @@ function flowsOf(program: Program, request: string): Program {
   return program.written && channelNamed(program.written, request) ? program.written : program;
 }
 
-function fieldsOf(columns: readonly Column[], topology: Topology, source?: SourceTypes): Field[] {
+function fieldsOf(
+  columns: readonly Column[],
+  topology: Pick<Topology, 'program' | 'members'>,
+  source?: SourceTypes,
+): Field[] {
   const typeOf = (type: Type): ValueType => {
     switch (type.kind) {
       case 'id':
@@ -275,7 +299,7 @@ function derivedReplies(
   id: Path,
   replies: readonly ServiceChannel[],
 ): readonly Completion[] {
-  const reached = columnsReachedBy(program, channel.name, id);
+  const reached = columnsReachedBy(program, [`${channel.name} ${id[0]}`]);
   return replies.flatMap(({ name, role, columns }) => {
     const at = idsOf(columns).find(([column]) => reached.has(`${name} ${column}`));
     const isReply = at !== undefined && role === channel.from;

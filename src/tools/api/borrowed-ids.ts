@@ -12,8 +12,7 @@ import {
 import { eventRelations } from '../../language/ir/events.ts';
 import { variablesOf } from '../../language/ir/expression.ts';
 import type { Checked } from '../../language/syntax/load.ts';
-import { columnsReachedBy } from '../../service/client/column-flow.ts';
-import { describeService } from '../../service/client/describe.ts';
+import { columnsWithIds } from '../../service/client/describe.ts';
 import { apiMessages } from './messages.ts';
 
 /** Returns the arguments of an atom into which the client id, or the id, of a request can flow. */
@@ -24,12 +23,7 @@ type Holding = (atom: Atom, place: 'client' | 'id') => Atom['args'];
  * request id. With the request id, such state is the address of a reply, or a filter of duplicates.
  */
 export function findBorrowedIds({ written, writtenSpans }: Checked): readonly Diagnostic[] {
-  const requests = describeService(written).requests.filter(({ client, id }) => client && id);
-  const reachedBy = (place: 'client' | 'id'): ReadonlySet<string> =>
-    new Set(
-      requests.flatMap((each) => [...columnsReachedBy(written, each.name, each[place] ?? [])]),
-    );
-  const reached = { client: reachedBy('client'), id: reachedBy('id') };
+  const reached = columnsWithIds(written);
   return written.roles.flatMap((role) => {
     const holding: Holding = ({ relation, args }, place) =>
       args.filter((_, column) =>
