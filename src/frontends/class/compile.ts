@@ -23,8 +23,8 @@ export interface CompiledClass {
 }
 
 /**
- * Checks and bundles a class, and writes its role. `path` is where
- * the source is on disk. The class runs briefly. Each diagnostic has the source that it is about.
+ * Checks and bundles a class, and writes its role. `path` is where the source is on disk.
+ * The class runs briefly. Each diagnostic has the source that it is about.
  */
 export async function compileClass(
   source: Source,

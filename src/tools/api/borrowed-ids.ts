@@ -19,8 +19,8 @@ import { apiMessages } from './messages.ts';
 type Holding = (atom: Atom, place: 'client' | 'id') => Atom['args'];
 
 /**
- * Returns a warning for each stored relation whose client id a clause compares with another, while it ignores the
- * request id. With the request id, such state is the address of a reply, or a filter of duplicates.
+ * Returns a warning for each stored relation whose client id a clause compares with another, while it
+ * ignores the request id. With that id, such state is the address of a reply, or a filter of duplicates.
  */
 export function findBorrowedIds({ written, writtenSpans }: Checked): readonly Diagnostic[] {
   const reached = columnsWithIds(written);
