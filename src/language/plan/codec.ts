@@ -58,7 +58,6 @@ const deployment = summary.extend({
   processes: count.exactOptional(),
   roles: z.array(role),
   groups: z.array(replicaGroups).exactOptional(),
-  placement: z.array(z.object({ machine: count, zone: count, nodes: texts })).exactOptional(),
 });
 
 /** The keys of groups are plain columns. */
@@ -72,6 +71,8 @@ const design = z.record(
     isFused: z.literal(true).exactOptional(),
   }),
 );
+
+const placement = z.array(z.object({ machine: count, zone: count, nodes: texts })).exactOptional();
 
 const requirement = z.enum(['tolerate', 'target', 'latency', 'zones', 'machines']);
 
@@ -219,11 +220,8 @@ const schema: z.ZodType<PlanDocument> = z.object({
   ir: z.string(),
   cost,
   design: design.exactOptional(),
-  original: deployment,
-  plan: deployment.extend({ channels: z.array(channel) }),
-  survives: survival.exactOptional(),
-  requirements: assessment.exactOptional(),
-  consistency: z.string().exactOptional(),
+  original: deployment.extend({ placement }),
+  plan: deployment.extend({ channels: z.array(channel), placement }),
   runnerUp: runnerUp.exactOptional(),
   measured: z.array(measuredPlan).exactOptional(),
   frontier: z.array(frontierPoint),
@@ -234,8 +232,11 @@ const schema: z.ZodType<PlanDocument> = z.object({
   // Earlier versions wrote plans without advice.
   blocked: z.array(blocked).default([]),
   diagnoses: z.array(diagnosis).default([]),
+  survives: survival.exactOptional(),
+  requirements: assessment.exactOptional(),
   replication: z.array(z.string()).exactOptional(),
   certificate,
+  consistency: z.string().exactOptional(),
 });
 
 /** Returns the text that `--json` prints and `--out` writes. */
