@@ -175,3 +175,15 @@ test('a runtime error stops all keys, so the search is not decomposed', () => {
     expect(report.composed).toBe(0);
   }
 });
+
+test.each([
+  ['s(k, _, x), s(k, _, y) => x == y', true],
+  ['s(_, _, x), server(_) => x >= 0', true],
+  ['answer(k, x), answer(k, y) => x == y', true],
+  ['s(k, _, x), s(j, _, x) => k == j', false],
+  ['answer(k, x), answer(j, x) => k == j', false],
+  ['done(x), s(_, _, y) => x == y', false],
+])('keys are searched together if the invariant %s joins them', (invariant, isKeySeparable) => {
+  const program = store('answer@c(k, x) :~ get(c, k), s(k, _, x)');
+  expect(columnsOf(`${program}\ninvariant i: ${invariant}`).length > 0).toBe(isKeySeparable);
+});

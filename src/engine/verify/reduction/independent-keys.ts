@@ -9,13 +9,14 @@
  *
  * These constructs make a program inseparable: a join on other columns, an aggregate across keys,
  * `index` (a rank among all facts of a tick), periodic timers and initial facts (which have no
- * key), and a `bag` output without the key (equal facts of two keys merge within a tick).
+ * key), and a `bag` output without the key (equal facts of two keys merge within a tick). So does
+ * a property whose body joins two keys, because no single-key run could violate it.
  */
 
 import { groupBy } from '../../../base/collections.ts';
 import { type Atom, type Clause, type HeadArgument, widthOf } from '../../../language/ir/clause.ts';
 import type { Expression } from '../../../language/ir/expression.ts';
-import type { Program, Role } from '../../../language/ir/program.ts';
+import type { Invariant, Program, Role } from '../../../language/ir/program.ts';
 import { channelNamed, roleNamed, visibleIn } from '../../../language/ir/schema.ts';
 import { keyOfFact } from '../../exec/value.ts';
 import type { ClientCommand, CommandSet } from '../model/command-set.ts';
@@ -68,10 +69,31 @@ export function splitByKey(
 function isKeySeparable(program: Program, columns: KeyColumns): boolean {
   const roles = program.roles.filter((role) => !role.external);
   if (roles.some((role) => role.timers.length > 0 || role.initial.length > 0)) return false;
+  const properties = program.invariants.flatMap((each) => propertySites(program, each));
+  const joined = new Set(properties.flatMap(({ sites }) => sites.map(({ table }) => table)));
   const clauses = roles.flatMap((role) =>
-    role.clauses.map((clause) => sitesOf(program, role, clause)),
+    role.clauses.map((clause) => sitesOf(program, role, clause, joined)),
   );
-  return isConsistent(clauses, columns);
+  return isConsistent([...clauses, ...properties], columns);
+}
+
+/** Treats the body of a property like that of a clause. A single atom joins nothing. */
+function propertySites(program: Program, { body }: Invariant): readonly ClauseSites[] {
+  const sitesOfAtom = ({ relation, args, at }: Atom): readonly Site[] => {
+    const variables = args.map(variableOf);
+    const channel = channelNamed(program, relation);
+    if (channel !== undefined) {
+      if (isExternal(program, channel.to)) variables.push(variableOf(at));
+      return [{ table: relation, variables }];
+    }
+    return program.roles
+      .filter(({ clauses }) => clauses.some(({ head }) => head.relation === relation))
+      .map(({ name }) => ({ table: `${name} ${relation}`, variables }));
+  };
+  const atoms = body
+    .map((literal) => ('atom' in literal ? sitesOfAtom(literal.atom) : []))
+    .filter((sites) => sites.length > 0);
+  return atoms.length < 2 ? [] : [{ isMixed: false, sites: atoms.flat(), mustHoldKey: null }];
 }
 
 /** The atoms of a clause, each of which must contain the key. */
@@ -96,7 +118,13 @@ interface Site {
   readonly variables: readonly (string | null)[];
 }
 
-function sitesOf(program: Program, role: Role, clause: Clause): ClauseSites {
+/** An output needs a key only if it is `joined` by a property. Its receiver is its last column. */
+function sitesOf(
+  program: Program,
+  role: Role,
+  clause: Clause,
+  joined: ReadonlySet<string>,
+): ClauseSites {
   const names = visibleIn(program, role);
   const { args, relation } = clause.head;
   let isMixed = args.some((arg) => arg.kind === 'index');
@@ -123,6 +151,8 @@ function sitesOf(program: Program, role: Role, clause: Clause): ClauseSites {
   const toClients = channel !== null && isExternal(program, channel.to);
   if (!toClients) {
     sites.push({ table: channel === null ? `${role.name} ${relation}` : relation, variables });
+  } else if (joined.has(relation)) {
+    sites.push({ table: relation, variables: [...variables, variableOf(clause.head.destination)] });
   }
   const isMerged = channel?.flags.bag === true || args.some((arg) => arg.kind === 'aggregate');
   const mustHoldKey = toClients && isMerged ? plain.filter((arg) => arg !== null) : null;

@@ -4,8 +4,7 @@
  * Invariants refer to all facts that were ever held or sent, which are a property of a run and not
  * of a state. A search keeps only the first run to each state, and checks each transition as an
  * extension of that run. A reported violation is therefore real, but the check is incomplete. It
- * can miss a violation on another path to the same state, or between independent keys that are
- * searched separately (decomposition.ts).
+ * can miss a violation on another path to the same state.
  */
 
 import { at, invariant } from '../../../base/assert.ts';
