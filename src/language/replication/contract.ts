@@ -4,7 +4,7 @@ import { at, defined } from '../../base/assert.ts';
 import { camelCase } from '../../base/unused-name.ts';
 import { unreliable } from '../ir/build.ts';
 import type { Atom } from '../ir/clause.ts';
-import type { Program } from '../ir/program.ts';
+import type { Invariant, Program } from '../ir/program.ts';
 import { relationsIn } from '../ir/schema.ts';
 import { type Expanded, finishExpansion } from './expand.ts';
 import { declaredNames, Expansion, type Module } from './expansion.ts';
@@ -17,10 +17,7 @@ import { namesOf } from './rows.ts';
  * log's name as a prefix.
  */
 export function contractProgram(log: Log, contract: Module): Expanded {
-  const laws = new Set(namesOf(contract.program.invariants));
-  const invariants = log.program.invariants.map((each) =>
-    laws.has(each.name) ? { ...each, name: camelCase(log.name, each.name) } : each,
-  );
+  const invariants = renameClashes(log, log.program.invariants, contract.program.invariants);
   const parameters = new Set(namesOf(log.program.parameters));
   const expansion = new Expansion({ ...log.program, invariants, lemmas: [] }, parameters);
   const isOnAbsentPort = (name: string) => Object.hasOwn(ports, name) && !log.ports.has(name);
@@ -75,6 +72,18 @@ export function openProgram(log: Log, closed: Program): Program {
     ...program,
     roles: [...roles, ...clients],
     channels: [...program.channels, ...inputs],
+    lemmas: renameClashes(log, program.lemmas, closed.invariants),
     invariants: closed.invariants.filter((each) => relationsIn(each).every((n) => own.has(n))),
   };
+}
+
+function renameClashes(
+  log: Log,
+  own: readonly Invariant[],
+  laws: readonly Invariant[],
+): Invariant[] {
+  const taken = new Set(namesOf(laws));
+  return own.map((each) =>
+    taken.has(each.name) ? { ...each, name: camelCase(log.name, each.name) } : each,
+  );
 }
