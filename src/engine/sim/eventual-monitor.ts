@@ -18,7 +18,12 @@ import { Machine } from '../exec/machine.ts';
 import type { NodeState } from '../exec/node-state.ts';
 import type { Fact } from '../exec/value.ts';
 import type { Deployment, Process } from './deployment.ts';
-import { compileStateCheck, type StateCheck, type Violation } from './invariant-monitor.ts';
+import {
+  compileStateCheck,
+  isDenial,
+  type StateCheck,
+  type Violation,
+} from './invariant-monitor.ts';
 
 /** A command that a member has received, or an output that was sent to a client. */
 export interface ClientFact {
@@ -50,6 +55,8 @@ export interface EventualOutcome {
    * means that no facts matched the body.
    */
   readonly verdict: 'held' | 'violated' | 'vacuous' | 'unchecked';
+  /** Marks a `=> false` property. Its body matches only in a violation. */
+  readonly denial?: true;
   /** The numbers of runs that did and did not become quiescent. */
   readonly checked: number;
   readonly unchecked: number;
@@ -65,11 +72,11 @@ export interface EventualResult {
 export function mergeEventual(outcomes: readonly EventualOutcome[]): readonly EventualOutcome[] {
   const precedence = ['violated', 'unchecked', 'held', 'vacuous'] as const;
   const byName = groupBy(outcomes, ({ name }) => name);
-  return Array.from(byName, ([name, all]) => {
+  return Array.from(byName.values(), (all) => {
     const withRuns = all.filter(({ checked, unchecked }) => checked + unchecked > 0);
     const verdicts = new Set(withRuns.map(({ verdict }) => verdict));
     return {
-      name,
+      ...at(all, 0),
       verdict: precedence.find((verdict) => verdicts.has(verdict)) ?? 'unchecked',
       checked: sum(all.map(({ checked }) => checked)),
       unchecked: sum(all.map(({ unchecked }) => unchecked)),
@@ -82,8 +89,10 @@ export function uncheckedOutcomes(
   program: Deployment['program'],
   runs: number,
 ): readonly EventualOutcome[] {
-  return eventualProperties(program).map(({ name }) => {
-    return { name, verdict: 'unchecked', checked: 0, unchecked: runs };
+  return eventualProperties(program).map((property) => {
+    const { name } = property;
+    const denial = isDenial(property);
+    return { name, verdict: 'unchecked', checked: 0, unchecked: runs, ...(denial && { denial }) };
   });
 }
 
@@ -136,17 +145,18 @@ export class EventualMonitor {
   /** Further cycles only repeat outputs, so `messages` are those at the end of the first one. */
   #check(cycle: readonly NodeStates[], messages: readonly ClientFact[]): EventualResult {
     const violations: Violation[] = [];
-    const outcomes = this.#checks.map(({ name, reads, run }, index): EventualOutcome => {
+    const outcomes = this.#checks.map(({ reads, run }, index): EventualOutcome => {
       const [facts = [], ...later] = cycle.map((nodes) =>
         reads.map((read) => FactSet.of(this.#factsOf(read, nodes, messages))),
       );
       const isSame = (set: FactSet, slot: number): boolean => set.text() === facts[slot]?.text();
       const isQuiescent = later.every((sets) => sets.every(isSame));
-      if (!isQuiescent) return at(this.unchecked.outcomes, index);
+      const outcome = at(this.unchecked.outcomes, index);
+      if (!isQuiescent) return outcome;
       const found = run(facts);
       if (typeof found !== 'string') violations.push(found);
       const verdict = typeof found === 'string' ? found : 'violated';
-      return { name, verdict, checked: 1, unchecked: 0 };
+      return { ...outcome, verdict, checked: 1, unchecked: 0 };
     });
     return { outcomes, violations };
   }

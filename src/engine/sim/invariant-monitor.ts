@@ -56,24 +56,24 @@ export interface Violation {
 export interface InvariantOutcome {
   readonly name: string;
   readonly verdict: 'held' | 'violated' | 'not-tested';
+  /** Marks a `=> false` invariant that was evaluated. Its body matches only in a violation. */
+  readonly denial?: true;
 }
 
 /** What some runs have shown. `matched` names the invariants whose body has matched in one. */
 interface Evidence {
   readonly violated: readonly string[];
   readonly matched: ReadonlySet<string>;
-  readonly hasCommands: boolean;
 }
 
-/** The body of `=> false` never matches in a correct run, so any command tests such an invariant. */
+/** An invariant has `held` only if its body has matched. */
 export function invariantOutcomes(program: Program, evidence: Evidence): InvariantOutcome[] {
   return safetyProperties(program).map((each) => {
     const { name } = each;
     if (evidence.violated.includes(name)) return { name, verdict: 'violated' };
-    const isTested =
-      evidence.matched.has(name) ||
-      (isDenial(each) && evidence.hasCommands && isEvaluated(program, each));
-    return { name, verdict: isTested ? 'held' : 'not-tested' };
+    if (evidence.matched.has(name)) return { name, verdict: 'held' };
+    const denial = isDenial(each) && isEvaluated(program, each);
+    return { name, verdict: 'not-tested', ...(denial && { denial }) };
   });
 }
 
@@ -296,7 +296,7 @@ function printInstance(invariant: Invariant, binding: Violation['binding']): str
 }
 
 /** Returns whether the conclusion is `false`. */
-function isDenial({ conclusion }: Invariant): boolean {
+export function isDenial({ conclusion }: Invariant): boolean {
   return conclusion.some(
     (each) =>
       each.kind === 'condition' && each.expression.kind === 'bool' && !each.expression.value,
@@ -326,7 +326,7 @@ export function compileStateCheck(
     const matched = new Set<string>();
     const row = firstFailure(check, whole, { slots, me: 0, delta: EMPTY }, matched);
     if (row !== null) return violationOf(check, row);
-    return matched.size > 0 || isDenial(property) ? 'held' : 'vacuous';
+    return matched.size > 0 ? 'held' : 'vacuous';
   };
   return { name: property.name, reads: [...tracked.keys()], run };
 }

@@ -107,8 +107,7 @@ export const defaultSimulationOptions: SimulationOptions = {
   onTick: null,
 };
 
-export interface InvariantVerdict {
-  readonly name: string;
+export interface InvariantVerdict extends Omit<InvariantOutcome, 'verdict'> {
   /** `vacuous` means that the run did not test the invariant, because no facts matched its body. */
   readonly verdict: 'held' | 'violated' | 'vacuous';
   readonly violation: Violation | null;
@@ -301,7 +300,6 @@ export function* simulateTimeSliced(
     invariants: invariantOutcomes(program, {
       violated: violations.map(({ violation }) => violation.invariant),
       matched,
-      hasCommands: simulator.clients.issued > 0,
     }).map((outcome) => verdictOf(outcome, violations)),
     eventually: eventually.outcomes,
     metLate: violations.flatMap(({ violation }) =>
@@ -358,10 +356,11 @@ function faultStop({ fault }: Simulator, { mustSettle }: SimulationLimits): Simu
 }
 
 function verdictOf(
-  { name, verdict }: InvariantOutcome,
+  outcome: InvariantOutcome,
   violations: readonly { readonly violation: Violation; readonly at: number }[],
 ): InvariantVerdict {
+  const { name, verdict } = outcome;
   const found = violations.find(({ violation }) => violation.invariant === name);
   const place = found ?? { violation: null, at: null };
-  return { name, verdict: verdict === 'not-tested' ? 'vacuous' : verdict, ...place };
+  return { ...outcome, verdict: verdict === 'not-tested' ? 'vacuous' : verdict, ...place };
 }

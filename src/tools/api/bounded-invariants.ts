@@ -5,6 +5,7 @@
  */
 
 import { counted } from '../../base/counted.ts';
+import { isDenial } from '../../engine/sim/invariant-monitor.ts';
 import { defaultScope } from '../../engine/verify/model/scope.ts';
 import type { ExhaustiveReport } from '../../engine/verify/search/model-check.ts';
 import { defaultVerifyOptions } from '../../engine/verify/verify.ts';
@@ -70,7 +71,7 @@ export async function modelCheckInvariants(
     const claim = result?.counterexample?.claim;
     for (const each of remaining) {
       const verdict = verdicts.get(each.name);
-      if (!isViolated) found.set(each, held(searched, verdict === 'held'));
+      if (!isViolated) found.set(each, notViolated(searched, verdict === 'held' || isDenial(each)));
       else if (verdict === 'violated') found.set(each, violated(claim, searched));
     }
     remaining = remaining.filter((each) => !found.has(each));
@@ -104,7 +105,7 @@ function violated(claim: string | undefined, searched: SearchedRuns): BoundedRes
   return { verdict: 'refuted', text: claim ?? 'violated in a run', searched };
 }
 
-function held(searched: SearchedRuns, isTested: boolean): BoundedResult {
+function notViolated(searched: SearchedRuns, isTested: boolean): BoundedResult {
   const { parameters, commands, faults, states, complete, delays } = searched;
   if (commands === 0 || states === 0) {
     const text = 'not model-checked, because the search ran no command';

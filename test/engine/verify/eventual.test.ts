@@ -70,7 +70,7 @@ test.each([
     'unchecked',
     relaying('relay@me(x) :~ publish(_, x)\nrelay@me(x) :~ relay(x)'),
   ],
-  ['a negated premise', 'held', stating('has(x), peer(q), !has@q(x) => false')],
+  ['a negated premise', 'vacuous', stating('has(x), peer(q), !has@q(x) => false')],
   ['a negated conclusion', 'violated', stating('taken(x) => !has(x)')],
   ['commands and outputs', 'held', stating('publish@p(c, x) => taken@c(x), has@p(x)')],
   ['a command at another member', 'violated', stating('has@p(x) => publish@p(_, x)')],

@@ -135,7 +135,8 @@ invariant absent: limit(n), n > 5 => false`),
   );
   const { invariants } = verify(program, program, { ...noPhase, ...phases });
   const verdicts = invariants.map(({ verdict }) => verdict);
-  expect(verdicts).toEqual(['not-tested', 'not-tested', 'held', 'held', 'held']);
+  expect(verdicts).toEqual(['not-tested', 'not-tested', 'held', 'held', 'not-tested']);
+  expect(invariants.filter(({ denial }) => denial)).toMatchObject([{ name: 'absent' }]);
 });
 
 test('a match in one phase is enough', () => {

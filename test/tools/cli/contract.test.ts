@@ -60,7 +60,7 @@ test('verify reports on the service and on its log', soak, async () => {
   expect(status, err + out).toBe(0);
   expectOneScreen(out, /^\[incomplete\]/);
   expect(out.replace(/\s+/g, ' ')).toMatch(
-    /Log solo alone broke no law .* 2 runs .*\(1 process, 2 commands.*Held: agreement, validity/,
+    /Log solo alone broke no law .* 2 runs .*\(1 process, 2 commands.*held: agreement, validity/,
   );
 });
 

@@ -129,7 +129,8 @@ invariant absent: saved(id), id < -1 => false
 `;
   writeFileSync('saves.ir', program('') + invariants);
   const { out } = await run('sim', 'saves.ir', '--commands', '3');
-  expect(out).toContain('2 of 3 held: asked, absent');
+  expect(out).toContain('1 of 3 held: asked');
+  expect(out).toContain('1 of 3 never matched, as `=> false` requires: absent');
   expect(out).toContain('1 of 3 not tested, because the body never matched: negative');
 });
 

@@ -227,7 +227,6 @@ export function mergeOutcomes(
     invariants: invariantOutcomes(plan, {
       violated: counted.flatMap((each) => each.broken),
       matched: new Set(counted.flatMap((each) => each.matched)),
-      hasCommands: counted.some((each) => each.channels.length > 0),
     }),
     ...(eventually.length > 0 && { eventually }),
     brokenDependencies: [...dependencies.values()],

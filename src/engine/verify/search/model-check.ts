@@ -130,7 +130,6 @@ export function modelCheck(
       invariants: invariantOutcomes(plan, {
         violated: tally.brokenInvariant === null ? [] : [tally.brokenInvariant],
         matched: systems.plan.matched,
-        hasCommands: commands > 0 && states + tally.near.states > 0,
       }),
       ...(eventual && { eventual: eventual.report }),
       channels: [...tally.channels],

@@ -86,23 +86,34 @@ export function violatedDependencyText(broken: BrokenDependencyText): string {
   return `the declared \`${dependency}\` of ${relation} does not hold: ${describeConflict(broken)}`;
 }
 
+interface PropertyOutcome {
+  readonly name: string;
+  readonly verdict: string;
+  readonly denial?: true;
+}
+
+const outcomeTexts = {
+  violated: 'violated',
+  held: 'held',
+  denied: 'never matched, as `=> false` requires',
+  untested: 'not tested, because the body never matched',
+};
+
+function kindOf({ verdict, denial }: PropertyOutcome): string {
+  if (verdict !== 'vacuous' && verdict !== 'not-tested') return verdict;
+  return denial ? 'denied' : 'untested';
+}
+
 /** Summarizes the invariants checked in a run, naming at most `namesMax` of each outcome. */
 export function invariantTexts(
-  invariants: readonly { readonly name: string; readonly verdict: string }[],
+  invariants: readonly PropertyOutcome[],
   namesMax: number,
 ): readonly string[] {
-  const named = (...verdicts: readonly string[]): readonly string[] =>
-    invariants.filter((each) => verdicts.includes(each.verdict)).map(({ name }) => name);
-  const [held, violated] = [named('held'), named('violated')];
-  const share = (names: readonly string[], verb: string): readonly string[] =>
-    names.length === 0
-      ? []
-      : [`${names.length} of ${invariants.length} ${verb}: ${nameList(names, namesMax)}`];
-  return [
-    ...share(violated, 'violated'),
-    ...share(held, 'held'),
-    ...share(named('vacuous', 'not-tested'), 'not tested, because the body never matched'),
-  ];
+  return Object.entries(outcomeTexts).flatMap(([kind, text]) => {
+    const names = invariants.filter((each) => kindOf(each) === kind).map(({ name }) => name);
+    if (names.length === 0) return [];
+    return [`${names.length} of ${invariants.length} ${text}: ${nameList(names, namesMax)}`];
+  });
 }
 
 /** Summarizes the eventual properties, naming at most `namesMax` of each outcome. */

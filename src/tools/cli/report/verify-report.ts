@@ -143,13 +143,13 @@ function gapText(exhaustive: ModelCheck | null): string {
 
 /** Summarizes the check of a log against the contract. */
 function logText({ log, exhaustive, random, invariants, eventually = [] }: LogResult): string {
-  const held = [...invariants, ...eventually].filter(({ verdict }) => verdict === 'held');
-  const names = held.map(({ name }) => name).join(', ');
+  const laws = [...invariants, ...eventually];
+  const outcomes = invariantTexts(laws, laws.length).join('. ');
   const runs = counted(random?.simulated ?? 0, 'run');
   const search = exhaustive?.complete ? 'a complete' : 'an incomplete';
   const states = counted(exhaustive?.states ?? 0, 'state');
   const bounds = exhaustive === null ? '' : ` (${boundsText(exhaustive)})`;
-  return `${log} alone broke no law of the contract in ${runs} with faults and ${search} model check of ${states}${bounds}. Held: ${names}`;
+  return `${log} alone broke no law of the contract in ${runs} with faults and ${search} model check of ${states}${bounds}. ${outcomes}`;
 }
 
 /** Names the log and the properties that it violates, with the lines that declare them. */

@@ -118,8 +118,9 @@ function summaryOf(document: TitledRun['document']): string {
   return [
     `Seed ${seed}: ${figures.answered} of ${counted(figures.commands, 'command')} answered, ${counted(figures.faults, 'fault')}.`,
     ...violated.map(({ name }) => `The invariant \`${name}\` is violated.`),
-    ...(document.eventually ?? []).map(({ name, verdict }) => {
-      const outcome = verdict === 'held' ? verdict : `is ${verdict}`;
+    ...(document.eventually ?? []).map(({ name, verdict, denial }) => {
+      let outcome = verdict === 'held' ? verdict : `is ${verdict}`;
+      if (denial && verdict === 'vacuous') outcome = 'is not violated';
       return `The eventual property \`${name}\` ${outcome}.`;
     }),
     ...brokenDependencies.map(
