@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { areas, foldersIn, importRules, listedFolders } from './support/areas.ts';
+import { valuesReachedFrom } from './support/declarations.ts';
 import { filesUnder, root } from './support/files.ts';
 import { factsOf, readFacts, type SourceFacts } from './support/source-facts.ts';
 
@@ -285,22 +286,25 @@ test('the certificate checker depends on no analysis, no rule and nothing of the
   expect(searchCode(['src/optimizer/optimize.ts'])).toContain('src/language/analysis/component.ts');
 });
 
-/** Returns the files that both sets of files run, apart from the definition of the language. */
+/** Returns the values that both sets of files use, apart from the definition of the language. */
 function sharedCode(checker: readonly string[], checked: readonly string[]): readonly string[] {
   // The loader defines what a text means, and `sorts.ts` names the sort of each type (ADR 19).
-  const definition = importClosure([
+  const definition = valuesReachedFrom([
     'src/language/syntax/load.ts',
     'src/proof/prove/encode/sorts.ts',
   ]);
-  const neutral = ['src/base/', 'src/proof/smt/', 'src/proof/certify/witness.ts', ...definition];
-  const ofRules = importClosure(checked);
-  return importClosure(checker).filter((path) => ofRules.includes(path) && !isUnder(path, neutral));
+  const ofRules = valuesReachedFrom(checked);
+  return [...valuesReachedFrom(checker)]
+    .filter((value) => ofRules.has(value) && !definition.has(value))
+    .filter((value) => !isUnder(value, ['src/base/', 'src/proof/smt/']));
 }
 
 test('the certificate checker shares no code with the rules', () => {
   const rules = filesUnder('rules', ['.ts']);
   expect(sharedCode(filesUnder('src/proof/certify', ['.ts']), rules)).toEqual([]);
-  expect(sharedCode(['src/engine/verify/verify.ts'], rules)).toContain('src/language/ir/stale.ts');
+  expect(sharedCode(['src/engine/verify/verify.ts'], rules)).toContain(
+    'src/language/ir/stale.ts#storesOf',
+  );
 });
 
 test('the client library loads no part of the compiler or the runtime', () => {

@@ -8,7 +8,7 @@ import { canonicalJson } from '../../src/base/digest.ts';
 import { memoized } from '../../src/base/memoized.ts';
 import { type Component, referencesOf } from '../../src/language/analysis/component.ts';
 import { independent, mutuallyIndependent } from '../../src/language/analysis/independence.ts';
-import { atomsOf, type Clause, mayAddressSelf, readsOf } from '../../src/language/ir/clause.ts';
+import { atomsOf, type Clause, readsOf } from '../../src/language/ir/clause.ts';
 import { type Expression, substitute, WILDCARD } from '../../src/language/ir/expression.ts';
 import { keyExpression } from '../../src/language/ir/partition-key.ts';
 import type { Channel, Program, Role } from '../../src/language/ir/program.ts';
@@ -279,4 +279,17 @@ export function cachedLemmas(
   const found = known.get(cacheKey) ?? make();
   known.set(cacheKey, found);
   return found;
+}
+
+/** Checks whether a sending clause can address its own member. It cannot if it tests `to != me`. */
+function mayAddressSelf({ head: { destination }, body }: Clause): boolean {
+  if (destination?.kind !== 'variable') return true;
+  const isDestination = (term: Expression): boolean =>
+    term.kind === 'variable' && term.name === destination.name;
+  const excludesSelf = (test: Expression): boolean => {
+    if (test.kind !== 'binary' || test.operator !== '!=') return false;
+    const sides = [test.left, test.right];
+    return sides.some(isDestination) && sides.some(({ kind }) => kind === 'me');
+  };
+  return !body.some((literal) => literal.kind === 'condition' && excludesSelf(literal.expression));
 }

@@ -3,7 +3,7 @@
 import { repeatUntilStable } from '../../../src/base/collections.ts';
 import { reachable } from '../../../src/base/graph.ts';
 import { type Clause, type Literal, readsOf } from '../../../src/language/ir/clause.ts';
-import { isAlwaysFalse } from '../../../src/language/ir/constant.ts';
+import { evaluateConstant, parameterValues } from '../../../src/language/ir/constant.ts';
 import type { Channel, Program, Role } from '../../../src/language/ir/program.ts';
 import { relationsIn, roleNamed } from '../../../src/language/ir/schema.ts';
 import type { DeadCode } from '../../../src/proof/certify/witness.ts';
@@ -67,7 +67,10 @@ function canFire(program: Program, { head, body }: Clause, empty: ReadonlySet<st
   // A default derives facts although the body has no solution.
   if (head.args.some((arg) => arg.kind === 'aggregate' && arg.fallback !== null)) return true;
   return body.every((literal) => {
-    if (literal.kind === 'condition') return !isAlwaysFalse(program, literal.expression);
+    if (literal.kind === 'condition') {
+      const constant = evaluateConstant(literal.expression, parameterValues(program));
+      return constant.kind === 'err' || constant.value !== false;
+    }
     return (
       literal.kind === 'bind' || literal.kind === 'negated' || !empty.has(literal.atom.relation)
     );

@@ -179,19 +179,6 @@ export function widthOf(argument: HeadArgument): number {
   return argument.kind === 'aggregate' && isMinOrMax(argument) ? argument.of.length : 1;
 }
 
-/** Checks whether a sending clause can address its own member. It cannot if it tests `to != me`. */
-export function mayAddressSelf({ head: { destination }, body }: Clause): boolean {
-  if (destination?.kind !== 'variable') return true;
-  const isDestination = (term: Expression): boolean =>
-    term.kind === 'variable' && term.name === destination.name;
-  const excludesSelf = (test: Expression): boolean => {
-    if (test.kind !== 'binary' || test.operator !== '!=') return false;
-    const sides = [test.left, test.right];
-    return sides.some(isDestination) && sides.some(({ kind }) => kind === 'me');
-  };
-  return !body.some((literal) => literal.kind === 'condition' && excludesSelf(literal.expression));
-}
-
 /** Checks whether a clause is `r(x, ..) :+ r(x, ..)`, which keeps every fact. */
 export function isPersist({ kind, head, body: [only, ...others] }: Clause): boolean {
   if (kind !== 'next' || only?.kind !== 'atom' || others.length > 0) return false;

@@ -26,14 +26,8 @@ export function evaluateInteger(
   return typeof value.value === 'number' ? ok(value.value) : err('it is not an integer');
 }
 
-/** Checks whether a condition is false whatever its clause matches. */
-export function isAlwaysFalse(program: Program, condition: Expression): boolean {
-  const value = evaluateConstant(condition, parameterValues(program));
-  return value.kind === 'ok' && value.value === false;
-}
-
 /** Evaluates an integer or boolean expression. Variables and function calls are errors. */
-function evaluateConstant(
+export function evaluateConstant(
   expression: Expression,
   parameters: ReadonlyMap<string, number>,
 ): Result<Constant, ConstantError> {

@@ -9,7 +9,7 @@
 
 import { reachable } from '../../base/graph.ts';
 import { plain } from '../../language/ir/build.ts';
-import { type Clause, isPersist, namesReadBy, plainArguments } from '../../language/ir/clause.ts';
+import { type Clause, namesReadBy, plainArguments } from '../../language/ir/clause.ts';
 import { substitute } from '../../language/ir/expression.ts';
 import { printClause } from '../../language/ir/print/clause.ts';
 import type { Channel, Program, Role } from '../../language/ir/program.ts';
@@ -29,6 +29,8 @@ import {
   clausesOf,
   hasInitialFacts,
   isRead,
+  keepsAll,
+  patternOf,
   relationNamed,
   type Tick,
   union,
@@ -72,7 +74,7 @@ function join(
   const names = new Set(forwards.map(({ name }) => name));
   const local = clauses.filter((each) => !reads(each, names) && !names.has(each.head.relation));
   const arrivals = forwards.flatMap((forward) => arrivalsOf(forward, clauses));
-  const kept = new Set(local.filter(isPersist).map(({ head }) => head.relation));
+  const kept = new Set(local.filter(keepsAll).map(({ head }) => head.relation));
   const stored = arrivals.map(({ head }) => head.relation);
   for (const name of stored) covered(kept.has(name), `\`${name}\` forgets forwarded facts`);
   const deriving = local.filter(({ kind }) => kind !== 'send');
@@ -82,9 +84,7 @@ function join(
   });
   // Persisting a relation that grows anyway changes nothing. `claimMonotonic` shows that it does.
   const isAdded = (clause: Clause): boolean =>
-    isPersist(clause) &&
-    late.has(clause.head.relation) &&
-    !persists(original, clause.head.relation);
+    keepsAll(clause) && late.has(clause.head.relation) && !persists(original, clause.head.relation);
   const usedRelations = (process: Role) =>
     process.relations.filter(({ name }) => usesRelation(process, name));
   const readTimers = (process: Role) => process.timers.filter(({ name }) => isRead(process, name));
@@ -150,7 +150,7 @@ function claimMonotonic({ proof }: Step, joined: Joined): void {
   const isFunction = (name: string): boolean => definitions.isView(name) && !kept.has(name);
   const deriving = (name: string): readonly Clause[] =>
     persists(role, name) ? [] : [...clausesOf(role, 'now', name), ...clausesOf(role, 'next', name)];
-  const observers = role.clauses.filter((each) => reads(each, late) && !isPersist(each));
+  const observers = role.clauses.filter((each) => reads(each, late) && !keepsAll(each));
   const upstream = reachable([...late, ...observers.flatMap(namesReadBy)], (name) =>
     deriving(name).flatMap(namesReadBy),
   );
@@ -222,14 +222,6 @@ function reads(clause: Clause, names: ReadonlySet<string>): boolean {
   return namesReadBy(clause).some((name) => names.has(name));
 }
 
-/** Returns the variables of the clause's only atom, or null unless it maps each fact to one. */
-function patternOf(clause: Clause): readonly string[] | null {
-  const [only, ...others] = clause.body;
-  if (only?.kind !== 'atom' || others.length > 0 || isAggregating(clause)) return null;
-  const names = only.atom.args.flatMap((arg) => (arg.kind === 'variable' ? arg.name : []));
-  return new Set(names).size === only.atom.args.length ? names : null;
-}
-
 function persists(role: Role, name: string): boolean {
-  return clausesOf(role, 'next', name).some(isPersist);
+  return clausesOf(role, 'next', name).some(keepsAll);
 }

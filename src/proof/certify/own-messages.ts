@@ -5,7 +5,8 @@
  */
 
 import { reachable } from '../../base/graph.ts';
-import { mayAddressSelf } from '../../language/ir/clause.ts';
+import type { Clause } from '../../language/ir/clause.ts';
+import type { Expression } from '../../language/ir/expression.ts';
 import type { Channel, Program, Role } from '../../language/ir/program.ts';
 import { baseRole, channelNamed, roleNamed } from '../../language/ir/schema.ts';
 import { imagesOf, type Step, subjectOf } from './rewrite.ts';
@@ -52,7 +53,21 @@ export function hasDisk(role: Role): boolean {
 /** Returns the channels on which a role may send to its own member. */
 function channelsToSelf(program: Program, role: Role): readonly Channel[] {
   return role.clauses
-    .filter((clause) => clause.kind === 'send' && mayAddressSelf(clause))
+    .filter((clause) => clause.kind === 'send' && !skipsSelf(clause))
     .flatMap(({ head }) => channelNamed(program, head.relation) ?? [])
     .filter(({ to }) => baseRole(program, to) === baseRole(program, role.name));
+}
+
+/** Checks whether the body has the test `to != me`, where `to` is the receiver. */
+function skipsSelf({ head: { destination }, body }: Clause): boolean {
+  const isPair = (to: Expression, self: Expression): boolean =>
+    self.kind === 'me' &&
+    to.kind === 'variable' &&
+    destination?.kind === 'variable' &&
+    to.name === destination.name;
+  return body.some((literal) => {
+    if (literal.kind !== 'condition' || literal.expression.kind !== 'binary') return false;
+    const { operator, left, right } = literal.expression;
+    return operator === '!=' && (isPair(left, right) || isPair(right, left));
+  });
 }

@@ -3,10 +3,11 @@
  * (docs/correctness.md#spellings).
  */
 
+import { isMatching } from 'ts-pattern';
 import { reachable } from '../../base/graph.ts';
 import { binary, is } from '../../language/ir/build.ts';
 import { atomOf, defaultAtoms, type Literal, namesReadBy } from '../../language/ir/clause.ts';
-import { isAlwaysFalse } from '../../language/ir/constant.ts';
+import { evaluateConstant, parameterValues } from '../../language/ir/constant.ts';
 import { type Expression, subexpressions } from '../../language/ir/expression.ts';
 import { hasWildcard } from '../../language/ir/pattern.ts';
 import type { Role } from '../../language/ir/program.ts';
@@ -41,7 +42,10 @@ export function deadCode(step: Step, { role: name, empty, unread }: DeadCode): A
   const needsEmpty = (literal: Literal): boolean => empty.includes(atomOf(literal)?.relation ?? '');
   const isFalse = (literal: Literal): boolean =>
     literal.kind === 'condition'
-      ? isAlwaysFalse(before, literal.expression)
+      ? isMatching(
+          { kind: 'ok', value: false },
+          evaluateConstant(literal.expression, parameterValues(before)),
+        )
       : literal.kind !== 'negated' && needsEmpty(literal);
   // A default derives facts although the body has no solution.
   const firing = role.clauses.filter(

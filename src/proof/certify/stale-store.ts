@@ -7,11 +7,11 @@ import { at } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import { reachable } from '../../base/graph.ts';
 import { plain } from '../../language/ir/build.ts';
-import { atomsOf, type Clause, isPersist, namesReadBy } from '../../language/ir/clause.ts';
+import { atomsOf, type Clause, namesReadBy } from '../../language/ir/clause.ts';
 import { eventRelations, isEventClause } from '../../language/ir/events.ts';
 import { hasWildcard } from '../../language/ir/pattern.ts';
 import type { Channel, Program, Relation, Role } from '../../language/ir/program.ts';
-import { baseRole, inboundChannels, isStatic, visibleIn } from '../../language/ir/schema.ts';
+import { baseRole, inboundChannels } from '../../language/ir/schema.ts';
 import { plainColumns } from '../../language/ir/type.ts';
 import { and, equalAll, falsity, implies, or, truth } from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
@@ -20,7 +20,7 @@ import { all, type Fact, type FactSet, some, sortsOf } from './logic.ts';
 import { mayDerive } from './product.ts';
 import { demand } from './proof.ts';
 import { internalRole, oldChannel, type Step } from './rewrite.ts';
-import { clausesOf, hasInitialFacts, isCarried, pick, sentBy, Tick } from './tick.ts';
+import { clausesOf, hasInitialFacts, isCarried, keepsAll, pick, sentBy, Tick } from './tick.ts';
 import type { Replicated } from './witness.ts';
 
 /** Clauses that keep state, and share no relation or channel with the rest of their role. */
@@ -43,7 +43,7 @@ export function staleStore(step: Step, witness: Replicated): Store {
   const role = internalRole(step, witness.role);
   const namesIn = (clause: Clause): readonly string[] =>
     [clause.head.relation, ...namesReadBy(clause)].filter(
-      (name) => !isStatic(visibleIn(before, role).get(name)?.kind ?? 'channel'),
+      (name) => ![...role.statics, ...before.roles].some((each) => each.name === name),
     );
   const kept = witness.state.map(({ of }) => of);
   const names = reachable(kept.slice(0, 1), (name) =>
@@ -54,7 +54,7 @@ export function staleStore(step: Step, witness: Replicated): Store {
   const inputs = inboundChannels(before, role.name).filter(({ name }) => names.has(name));
   const outputs = sentBy([{ ...role, clauses }]).map((name) => oldChannel(step, name));
   const state = relations.filter(({ name }) => isCarried(role, name));
-  const writes = clauses.filter((each) => kept.includes(each.head.relation) && !isPersist(each));
+  const writes = clauses.filter((each) => kept.includes(each.head.relation) && !keepsAll(each));
   const needsState = (clause: Clause): boolean =>
     withViews(role, kept, [clause]).some((each) => namesReadBy(each).some((n) => kept.includes(n)));
   const reads = outputs.filter(({ name }) => clausesOf(role, 'send', name).some(needsState));
@@ -67,7 +67,7 @@ export function staleStore(step: Step, witness: Replicated): Store {
     'the witness lists its state and its inputs':
       state.map(({ name }) => name).join() === kept.join() &&
       inputs.map(({ name }) => name).join() === witness.inputs.map(({ of }) => of).join(),
-    'it is persisted': kept.every((name) => clausesOf(role, 'next', name).some(isPersist)),
+    'it is persisted': kept.every((name) => clausesOf(role, 'next', name).some(keepsAll)),
     'it starts empty': relations.every(
       (each) => !each.durable && !hasInitialFacts(role, each.name),
     ),

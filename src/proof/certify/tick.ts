@@ -290,3 +290,21 @@ export function sentBy(roles: readonly Role[]): readonly string[] {
   const sends = roles.flatMap(({ clauses }) => clauses.filter(({ kind }) => kind === 'send'));
   return [...new Set(sends.map(({ head }) => head.relation))];
 }
+
+/** Returns the variables of the clause's only atom, or null unless it maps each fact to one. */
+export function patternOf(clause: Clause): readonly string[] | null {
+  const [only, ...others] = clause.body;
+  if (only?.kind !== 'atom' || others.length > 0 || isAggregating(clause)) return null;
+  const names = only.atom.args.flatMap((arg) => (arg.kind === 'variable' ? arg.name : []));
+  return new Set(names).size === only.atom.args.length ? names : null;
+}
+
+/** Checks whether a clause carries every fact of its relation into the next tick, unchanged. */
+export function keepsAll(clause: Clause): boolean {
+  const { relation, args } = clause.head;
+  const copied = args.map((arg) =>
+    arg.kind === 'plain' && arg.value.kind === 'variable' ? arg.value.name : '?',
+  );
+  const readsItself = namesReadBy(clause).includes(relation);
+  return clause.kind === 'next' && readsItself && patternOf(clause)?.join() === copied.join();
+}
