@@ -67,6 +67,8 @@ export class Marks {
     this.write();
     this.flush();
     disk.rename(`${MARKS_FILE}.new`, MARKS_FILE);
+    // After a slow flush, the renamed file would look backdated.
+    this.#file.overwriteBlocking(this.#bytes);
   }
 
   /** Hands the changes to the operating system. Throws system errors. */

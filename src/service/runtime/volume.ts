@@ -118,7 +118,8 @@ export function withOrigin(disk: Disk, record: VolumeRecord): VolumeRecord {
     disk.syncFolder();
   }
   const origin = disk.changedAt(ORIGIN_FILE);
-  const hasChanged = (record.origin ?? origin) !== origin;
+  // A tool that restores only changed files leaves `origin` alone.
+  const hasChanged = (record.origin ?? origin) !== origin || disk.isBackdated(MARKS_FILE);
   return { ...record, origin, isCopy: existed && (hasChanged || record.isCopy === true) };
 }
 

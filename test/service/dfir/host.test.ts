@@ -3,7 +3,7 @@
  * engine cover attacks, faulty networks, damaged folders and migration.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -191,6 +191,11 @@ describe('a single node', integration, () => {
       expect(await isCopyAfterRestart()).toBe(false);
       rmSync(join(folder, 'origin'));
       writeFileSync(join(folder, 'origin'), '');
+      expect(await isCopyAfterRestart()).toBe(true);
+      rmSync(join(folder, 'origin'));
+      expect(await isCopyAfterRestart()).toBe(false);
+      process.kill(cluster.pidOf('server'), 'SIGSTOP');
+      utimesSync(join(folder, 'marks'), 0, 0);
       expect(await isCopyAfterRestart()).toBe(true);
       rmSync(join(folder, 'origin'));
       expect(await isCopyAfterRestart()).toBe(false);

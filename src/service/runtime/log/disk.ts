@@ -42,6 +42,8 @@ export interface Disk {
   readonly read: (file: string, from?: number, length?: number) => Buffer;
   /** Returns the time of the file's last change of status, which no copy can preserve. */
   readonly changedAt: (file: string) => string;
+  /** Checks whether a tool has set the time of the file's last write back, as `rsync -a` does. */
+  readonly isBackdated: (file: string) => boolean;
   /** Creates an empty file, replacing any file of that name. */
   readonly create: (file: string) => DiskFile;
   /** Renames a file. The new name is durable on return. */
@@ -50,6 +52,9 @@ export interface Disk {
   /** Makes earlier creations and removals of files durable. */
   readonly syncFolder: () => void;
 }
+
+/** A rename also changes the status of a file, but this soon after its last write. */
+const renameMs = 1_000;
 
 /** Returns the disk backed by `folder`, which is created if necessary. Its files are private. */
 export function folderDisk(folder: string): Disk {
@@ -67,6 +72,10 @@ export function folderDisk(folder: string): Disk {
     list: () => readdirSync(folder),
     read: (file, from = 0, length = Infinity) => readRange(join(folder, file), from, length),
     changedAt: (file) => `${statSync(join(folder, file), { bigint: true }).ctimeNs}`,
+    isBackdated: (file) => {
+      const status = statSync(join(folder, file), { throwIfNoEntry: false });
+      return status !== undefined && status.ctimeMs - status.mtimeMs > renameMs;
+    },
     create: (file) => openedFile(openSync(join(folder, file), 'w', 0o600)),
     rename: (from, to) => {
       renameSync(join(folder, from), join(folder, to));

@@ -68,6 +68,7 @@ export function memoryDisk(before: ReadonlyMap<string, Buffer> = new Map()): Mem
     read: (name, from = 0, length = Infinity) =>
       (files.get(name)?.all ?? Buffer.alloc(0)).subarray(from, from + length),
     changedAt: () => '0',
+    isBackdated: () => false,
     create: fileOf,
     rename: (from, to) => {
       const content = files.get(from);

@@ -59,8 +59,9 @@ impl Marks {
     pub fn create(&mut self, disk: &Disk) -> io::Result<()> {
         disk.replace(FILE, ".new", &self.bytes, true)?;
         self.file = Some(File::options().write(true).open(disk.path(FILE))?.into());
-        (self.is_written, self.is_flushed) = (true, true);
-        Ok(())
+        // After a slow flush, the renamed file would look backdated.
+        self.is_written = false;
+        self.write(false)
     }
 
     /// Hands the changes to the operating system, and makes them durable if `is_flushed`.

@@ -130,7 +130,11 @@ impl Volume {
         let status = disk.path(ORIGIN_FILE).metadata()?;
         let origin = (status.ctime() * 1_000_000_000 + status.ctime_nsec()).to_string();
         let has_changed = self.origin.as_ref().is_some_and(|known| *known != origin);
-        self.is_copy = existed && (has_changed || self.is_copy);
+        // A tool that restores only changed files leaves `origin` alone, but backdates the others.
+        let is_backdated = disk.path(marks::FILE).metadata().is_ok_and(|marks| {
+            (marks.ctime(), marks.ctime_nsec()) > (marks.mtime() + 1, marks.mtime_nsec())
+        });
+        self.is_copy = existed && (has_changed || is_backdated || self.is_copy);
         self.origin = Some(origin);
         Ok(())
     }
