@@ -5,7 +5,7 @@ import type * as TreeSitter from '@vscode/tree-sitter-wasm';
 import { defined } from '../../../../base/assert.ts';
 import type { Source, Span } from '../../../../base/source.ts';
 import type { Origin } from '../../importer.ts';
-import { malformed, refuse } from '../messages.ts';
+import { refuse } from '../messages.ts';
 import { isEnabled } from './attributes.ts';
 
 export interface Node extends Origin {
@@ -133,11 +133,11 @@ export function descendants(node: Node): readonly Node[] {
 
 /** The grammar lacks a few rare forms of Rust, so its failure does not show that the text is wrong. */
 export function syntaxError(at: Origin): never {
-  const message = 'this is either not valid Rust, or Rust syntax that is unsupported';
-  malformed(
+  refuse(
     at,
-    message,
-    '`cargo check` tells which; if it accepts this, write it in a simpler way',
+    'this syntax',
+    'it is unsupported, unless `cargo check` finds that it is not valid Rust',
+    'write it in a simpler way',
   );
 }
 
