@@ -8,11 +8,11 @@ import type { Program, Role } from '../ir/program.ts';
 import { channelNamed, roleNamed } from '../ir/schema.ts';
 import type { PlacedComponent, Placement } from './placement.ts';
 
-type Job = 'Worker' | 'Sender' | 'Collector' | 'Storage';
+type Job = 'Worker' | 'Sender' | 'Collector' | 'Storage' | 'Sequencer';
 
 /**
  * Returns a distinct name for each component, in placement order. The home component keeps the
- * role's name. A channel that a component sends sets it apart from others with the same job.
+ * role's name. One of its channels sets a component apart from others with the same job.
  */
 export function nameComponents(base: Program, placement: Placement): readonly string[] {
   const taken = new Set([
@@ -21,14 +21,22 @@ export function nameComponents(base: Program, placement: Placement): readonly st
     ...placement.kept.map(({ name }) => name),
   ]);
   const nameOf = (component: PlacedComponent): string => {
-    const { role, home, clauses } = component;
+    const { role, home, clauses, relayed } = component;
     if (home) return role;
-    const job = jobOf(base, component);
     const heads = new Set(clauses.map(({ head }) => head.relation));
     const sent = [...heads].filter((name) => channelNamed(base, name) !== undefined);
+    const leads = placement.forwards.some(
+      ({ channel, counts }) => counts && heads.has(channel.name),
+    );
+    const job = leads && sent.length === 0 ? 'Sequencer' : jobOf(base, component);
+    // A channel within the role may come from a rewrite, and would then tell the reader nothing.
+    const [subject = ''] = [...sent, ...relayed, ...clauses.flatMap(readsOf)].filter((name) => {
+      const { from, to } = channelNamed(base, name) ?? {};
+      return from !== to;
+    });
     const plain = camelCase(role, job);
     const namesChannel = taken.has(plain) || (job === 'Sender' && sent.length === 1);
-    return claimName(namesChannel ? camelCase(role, ...sent.slice(0, 1), job) : plain, taken);
+    return claimName(namesChannel ? camelCase(role, subject, job) : plain, taken);
   };
   // The component that left its role first comes last. It keeps its name when others follow.
   return placement.components.toReversed().map(nameOf).toReversed();

@@ -93,6 +93,10 @@ test.each([
   expect(namesOf(heads)).toEqual([name]);
 });
 
+test('a component that sends nothing is set apart by the channel that it reads', () => {
+  expect(namesOf('votes size', 'go')).toEqual(['hubVoteWorker', 'hubWorker']);
+});
+
 test('a second component with the same job gets the name of its channel', () => {
   expect(namesOf('saved echo', 'saved copy')).toEqual(['hubEchoStorage', 'hubStorage']);
 });
