@@ -30,8 +30,17 @@ export async function convergentProgram(
     source,
     methods.map(({ name }) => name),
   );
+  const descriptions = new Map(
+    methods.map((each) => {
+      const lifted = { defaults: each.defaults };
+      return [each.name, JSON.stringify({ ...descriptionOf(each), lifted })];
+    }),
+  );
+  const served = { replicas, descriptions };
   const lifted =
-    read.kind === 'ok' ? await liftModel(withInstancePerKey(read.value), solver) : read;
+    read.kind === 'ok'
+      ? await liftModel(withInstancePerKey({ ...read.value, served }), solver)
+      : read;
   if (lifted.kind === 'err') return refused(`${lifted.error.message}.`);
   const outcome = lifted.value;
   if (outcome.verdict !== 'lifted') {
@@ -41,20 +50,6 @@ export async function convergentProgram(
     );
     return err([outcome.reason, ...remedies.slice(0, 1)].join(' '));
   }
-  let text = outcome.ir.replace(/^param replicas = .*/m, `param replicas = ${replicas}`);
-  for (const method of methods) {
-    const channel =
-      outcome.renamed.find((each) => each.method === method.name)?.channel ?? method.name;
-    const description = JSON.stringify({
-      ...descriptionOf(method),
-      lifted: { defaults: method.defaults },
-    });
-    const declaration = new RegExp(`^channel ${channel}\\(.*?key \\(c, req\\)`, 'ms');
-    text = text.replace(
-      declaration,
-      (found) => `${found}\n  method ${JSON.stringify(description)}`,
-    );
-  }
-  const claim = `Z3 proved that a replica answers as the class would after the updates that it has seen, ${outcome.order}. Numbers must be integers, and only a linearizable plan partitions the keys. The last updates of a crashed replica are missing until it returns.`;
-  return ok({ text, claim });
+  const claim = `Z3 proved that a replica answers as the class would after the updates that it has seen, ${outcome.order}. Numbers must be integers. The last updates of a crashed replica are missing until it returns.`;
+  return ok({ text: outcome.ir, claim });
 }

@@ -2,7 +2,7 @@
 
 import { at } from '../../base/assert.ts';
 import { claimName } from '../../base/unused-name.ts';
-import type { Method } from '../../language/ir/method.ts';
+import { type Method, SENT_AT } from '../../language/ir/method.ts';
 import { sessionChannelNames } from '../../language/ir/sessions.ts';
 import { reservedWords } from '../../language/syntax/parse/keywords.ts';
 import { sleepsMs } from './guest/alarm.ts';
@@ -49,8 +49,7 @@ const replyClauses = `
 /** The time that predictions assume for a call, in microseconds. It fits an instance of a few entries. */
 const callUs = 20;
 
-const requestColumns =
-  'c: client, id: int, key: string, arguments: string, sentAt: int, caller: string';
+const requestColumns = `c: client, id: int, key: string, arguments: string, ${SENT_AT}: int, caller: string`;
 
 /** `host` is the bundled code, and the workload chooses among `calls`. */
 export function printRole(exported: ExportedClass, host: string, calls: readonly Call[]): string {

@@ -70,6 +70,11 @@ export interface ClassModel {
   readonly methods: readonly Method[];
   /** The text of the class's `@order` tag. */
   readonly order?: { readonly text: string; readonly span?: Span };
+  /** Present if gateways serve the class. `descriptions` has each method's `Method` as JSON. */
+  readonly served?: {
+    readonly replicas: number;
+    readonly descriptions: ReadonlyMap<string, string>;
+  };
 }
 
 export function cellNamed({ cells }: ClassModel, name: string): Cell {

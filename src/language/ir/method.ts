@@ -32,3 +32,6 @@ export interface Method {
 
 /** How a call ended. Its reply has the result as JSON if it `returned`, and otherwise a message. */
 export type CallOutcome = 'returned' | 'threw' | 'invalid';
+
+/** The column with the sender's clock. A repetition with the same idempotency key may change it. */
+export const SENT_AT = 'call_sent_at';

@@ -41,3 +41,6 @@ export function sessionOf(program: Program, request: Channel): SessionChannels |
   }
   return null;
 }
+
+/** A request id from here on is the hash of an idempotency key, as in `std/sessions.ir`. */
+export const idempotentIdMin: number = 2 ** 52;

@@ -3,6 +3,7 @@
 import { at, defined } from '../../base/assert.ts';
 import { atomOf, type Clause, type Literal, presentAtoms } from '../ir/clause.ts';
 import { int } from '../ir/expression.ts';
+import { SENT_AT } from '../ir/method.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, onceChannels, outboundChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
@@ -145,7 +146,7 @@ export function addSessions(
 /** The key of the row is what a repetition with the same idempotency key must not change. */
 function rowOfRequest({ name, columns: all }: Channel): Row {
   const columns = all.slice(2);
-  const key = [...columns.keys()].filter((index) => at(columns, index).name !== 'sentAt');
+  const key = [...columns.keys()].filter((index) => at(columns, index).name !== SENT_AT);
   return { name, columns, key };
 }
 

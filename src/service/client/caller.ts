@@ -46,7 +46,7 @@ export interface Request extends Prepared {
   /** The request id that stands for its idempotency key, or null if it has no key. */
   readonly keyId: number | null;
   /** True if the call has asked for more time than others, as one that waits for a lock does. */
-  readonly isPatient: boolean;
+  readonly isLongPoll: boolean;
   /** Returns true once nobody awaits the result. */
   readonly isAbandoned: (() => boolean) | undefined;
 }
@@ -86,10 +86,10 @@ const silenceMs = 4000;
 const bytesPerRetry = 256 << 10;
 
 /**
- * A patient call waits one more retry interval for each `patientMs` of its age, up to `slownessMax`. At
+ * A long poll waits one more retry interval for each `longPollMs` of its age, up to `slownessMax`. At
  * that age it also yields its client id to a call that has none, which may be the one to end its wait.
  */
-const patientMs = 1000;
+const longPollMs = 1000;
 const slownessMax = 8;
 
 const refusalCodes: Readonly<Record<string, ClientErrorCode>> = {
@@ -280,7 +280,7 @@ export class Caller {
       call.member = member;
       call.node = node;
       const bySize = Math.floor((call.attempts * call.request.bytes) / bytesPerRetry);
-      const slowness = 1 + bySize + Math.min(this.#patienceOf(call), slownessMax);
+      const slowness = 1 + bySize + Math.min(this.#backoffOf(call), slownessMax);
       call.dueAt = this.#clock.now() + (retryMs ?? Number.POSITIVE_INFINITY) * slowness;
       if (until.length === 0) this.#succeed(call, undefined);
       else this.#silentSince ??= this.#clock.now();
@@ -289,8 +289,8 @@ export class Caller {
     if (call.attempts === 0) this.#failIfRefused(call);
   }
 
-  #patienceOf({ request, began }: Call): number {
-    return request.isPatient ? Math.floor((this.#clock.now() - began) / patientMs) : 0;
+  #backoffOf({ request, began }: Call): number {
+    return request.isLongPoll ? Math.floor((this.#clock.now() - began) / longPollMs) : 0;
   }
 
   #failIfRefused(call: Call): void {
@@ -425,7 +425,7 @@ export class Caller {
     }
     let isLate = false;
     for (const call of [...this.#open.values()]) {
-      const yields = this.#waiting.size > 0 && this.#patienceOf(call) > 0;
+      const yields = this.#waiting.size > 0 && this.#backoffOf(call) > 0;
       if (yields || call.request.isAbandoned?.()) {
         const message = 'the call has stopped waiting, to free its client id; it may take effect';
         this.#fail(call, new ClientError('interrupted', message));

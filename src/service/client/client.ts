@@ -3,6 +3,7 @@ import { sum } from '../../base/collections.ts';
 import { sha256 } from '../../base/digest.ts';
 import { Prng } from '../../base/prng.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
+import { idempotentIdMin } from '../../language/ir/sessions.ts';
 import type { ClientRange } from '../wire/identity.ts';
 import { defaultWireLimits } from '../wire/limits.ts';
 import type { Address, Clock, Dial } from '../wire/stream.ts';
@@ -279,9 +280,9 @@ export class Client<Typed extends Operations = Operations> {
     }
     if (!(timeoutMs > 0)) throw new ClientError('invalid-value', 'timeoutMs must be above 0');
     const { caller: name = this.#callerName, idempotencyKey: key, isAbandoned } = options;
-    const keyId = key === undefined ? null : idOfKey(endpoint.channel, name, key);
+    const keyId = key === undefined ? null : idOfKey(endpoint.channel, name, key, input);
     const { fact, bytes } = endpoint.prepare(input, name);
-    const isPatient = timeoutMs > this.#timeoutMs;
+    const isLongPoll = timeoutMs > this.#timeoutMs;
     return caller.call({
       fact,
       bytes,
@@ -290,16 +291,18 @@ export class Client<Typed extends Operations = Operations> {
       member,
       isProbe,
       keyId,
-      isPatient,
+      isLongPoll,
       isAbandoned,
     });
   }
 }
 
-/** Returns an id from 2^52 on, as `std/sessions.ir` expects. Throws `ClientError`. */
-function idOfKey(channel: RequestChannel, caller: string, key: string): number {
+/** Hashes an idempotency key to a request id. Throws `ClientError`. */
+function idOfKey(channel: RequestChannel, caller: string, key: string, input: unknown): number {
   const problem = key === '' ? 'it is empty' : whyNotIdempotent(channel);
   if (problem !== null)
     throw new ClientError('invalid-value', `the idempotency key cannot be used: ${problem}`);
-  return 2 ** 52 + Number.parseInt(sha256(`${caller}\n${key}`).slice(0, 13), 16);
+  // Lattice replicas cannot refuse a reused key, so other arguments make it another request.
+  const call = channel.method?.lifted ? JSON.stringify([channel.name, input]) : '';
+  return idempotentIdMin + Number.parseInt(sha256(`${caller}\n${key}${call}`).slice(0, 13), 16);
 }

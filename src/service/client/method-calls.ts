@@ -2,7 +2,12 @@
 
 import { at } from '../../base/assert.ts';
 import { camelCase } from '../../base/unused-name.ts';
-import type { CallOutcome, JsonSchema, Method } from '../../language/ir/method.ts';
+import {
+  type CallOutcome,
+  type JsonSchema,
+  type Method,
+  SENT_AT,
+} from '../../language/ir/method.ts';
 import { ClientError } from './errors.ts';
 import type { Field } from './service.ts';
 import { factOf } from './shape.ts';
@@ -21,7 +26,7 @@ export function requestOfCall(
   const { name } = method;
   const { key, ...rest } = Object(input);
   try {
-    return { key, arguments: JSON.stringify(rest, requireJson), sentAt };
+    return { key, arguments: JSON.stringify(rest, requireJson), [SENT_AT]: sentAt };
   } catch (thrown) {
     const problem = thrown instanceof Error ? thrown.message : String(thrown);
     throw new ClientError('invalid-value', `the arguments of ${name} are not JSON: ${problem}`);
@@ -62,8 +67,12 @@ function liftedRequest(
   const given = { ...input };
   for (const [index, [name, schema]] of parameters.entries()) {
     given[name] ??= method.lifted?.defaults[index - 1] ?? undefined;
+    // In a lifted program, the extreme integers stand for `Infinity`.
+    const value = given[name];
+    if (typeof value === 'number' && Math.abs(value) === Number.MAX_SAFE_INTEGER)
+      throw new ClientError('invalid-value', `${method.name}.${name} must be below 2^53 - 1`);
     const literals = casesOf(schema).map((each) => each.const);
-    if (literals.includes(undefined) || literals.some((each) => each === given[name])) continue;
+    if (literals.includes(undefined) || literals.some((each) => each === value)) continue;
     throw new ClientError(
       'invalid-value',
       `${method.name}.${name} must be one of ${literals.join(', ')}`,

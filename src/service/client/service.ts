@@ -120,7 +120,16 @@ export function whyNotIdempotent({
   name,
   session,
   isGroupedByClient,
+  method,
+  columns,
 }: RequestChannel): string | null {
+  if (method?.lifted) {
+    // The client, the request id and the key precede the parameters.
+    const isStamped = columns.length > 3 + method.lifted.defaults.length;
+    return isStamped
+      ? `a retry of ${name} would get a later time; make the time a parameter`
+      : null;
+  }
   if (session === undefined) return `only a \`once\` channel can recognize it, and ${name} is none`;
   return isGroupedByClient ? `the plan routes ${name} by client id; use --no-partition` : null;
 }

@@ -28,6 +28,7 @@ import {
   requestChannels,
   requestId,
   type Service,
+  sender,
   shortName,
   signature,
 } from './service.ts';
@@ -43,7 +44,9 @@ export interface Replicated extends Service {
 export function emitReplicated(spec: Specification, { summaries, couplings }: Design): Replicated {
   const names = new Names(['replica', 'replicas', ...gossipNames]);
   const channels = requestChannels(spec, names);
-  const tables = new Map(summaries.map((summary) => [summary.name, tableFor(summary, names)]));
+  const tables = new Map(
+    summaries.map((summary) => [summary.name, tableFor(summary, names, spec)]),
+  );
   const tableOf = ({ name }: Summary): Table => defined(tables.get(name), 'a summary has a table');
   const members = new Map<Cell, string>();
 
@@ -61,7 +64,7 @@ export function emitReplicated(spec: Specification, { summaries, couplings }: De
   const handle = ([method, channel]: [Method, string]): readonly string[] => {
     const clauses = new Clauses(callsIn(channel, method), names, access);
     for (const summary of summaries) {
-      const request = summary.merge === 'sum' ? namesOf(requestId) : [];
+      const request = summary.merge === 'sum' ? [spec.served ? sender : 'c', 'req'] : [];
       const deltas = summary.deltas.filter((each) => each.method === method.name);
       for (const { keys, value, guard } of deltas) {
         clauses.add(tableOf(summary).name, [...keys, ...request, value], ':-', guard);
@@ -111,7 +114,7 @@ export function emitReplicated(spec: Specification, { summaries, couplings }: De
     '// A replica answers as the class would after the updates that it has seen,',
     `// ${describeOrder(spec.sorted)}.`,
     '',
-    'param replicas = 3',
+    `param replicas = ${spec.served?.replicas ?? 3}`,
     '',
     'role client external',
     'role replica[replicas] {',
@@ -137,7 +140,8 @@ function summaryAccess({ merge, isTimed = false }: Summary, relation: string): A
   return { kind: 'aggregate', relation, isTimed, rest: ['from', 'n', 'x'], aggregate };
 }
 
-function tableFor(summary: Summary, names: Names): Table {
+function tableFor(summary: Summary, names: Names, { served }: Specification): Table {
+  const request = requestId.map((column) => (served ? { ...column, type: 'int' } : column));
   const { name, merge, type } = summary;
   const [keys, position] = splitKeys(summary, summary.keys);
   const element = printType(type);
@@ -154,7 +158,7 @@ function tableFor(summary: Summary, names: Names): Table {
     columns: [
       ...keyColumns(keys),
       ...position.map((each, at) => ({ name: at === 0 ? 'time' : 'rank', type: each })),
-      ...(merge === 'sum' ? requestId : []),
+      ...(merge === 'sum' ? request : []),
       { name: 'x', type: lattices[merge] },
     ],
     element,

@@ -3,16 +3,17 @@
 import { invariant } from '../../../base/assert.ts';
 import { reachable } from '../../../base/graph.ts';
 import { camelCase, unusedName } from '../../../base/unused-name.ts';
-import { type Expression, variable, variablesOf } from '../../../language/ir/expression.ts';
+import { type Expression, int, variable, variablesOf } from '../../../language/ir/expression.ts';
 import type { Call } from '../../../language/ir/notation.ts';
 import { conjuncts } from '../../../language/ir/predicate.ts';
 import { printExpression } from '../../../language/ir/print/expression.ts';
+import { idempotentIdMin } from '../../../language/ir/sessions.ts';
 import { format } from '../../../language/syntax/format.ts';
 import { reservedWords } from '../../../language/syntax/parse/keywords.ts';
 import { splitKeys } from '../design.ts';
 import { constantsOf } from '../histories.ts';
 import { type ClassModel, keyName, type Method, readsState, termsOf } from '../model.ts';
-import { binary, call, constantOf, replaceCalls, subterms, TRUE } from '../term.ts';
+import { binary, call, constantOf, ite, replaceCalls, subterms, TRUE } from '../term.ts';
 
 export interface Column {
   readonly name: string;
@@ -30,6 +31,13 @@ export const requestId: readonly Column[] = [
   { name: 'c', type: 'client' },
   { name: 'req', type: 'int' },
 ];
+
+/** Any client may repeat a request that has an idempotency key, so its id alone identifies it. */
+export const sender: Expression = ite(
+  binary('<', variable('req'), int(idempotentIdMin)),
+  call('ordinal', variable('c')),
+  int(0),
+);
 
 export function keyColumns(types: readonly string[]): readonly Column[] {
   return types.map((type, at) => ({ name: keyName(at), type }));
@@ -233,8 +241,9 @@ export function clientInterface(
     return [...new Set(variants)];
   });
   return [
-    ...[...channels].flatMap(([{ parameters, results }, channel]) => [
+    ...[...channels].flatMap(([{ name, parameters, results }, channel]) => [
       `channel ${signature(channel, ...requestId, ...parameters)}: client -> ${role} key (c, req)`,
+      ...(model.served ? [`  method ${JSON.stringify(model.served.descriptions.get(name))}`] : []),
       `channel ${signature(`${channel}Reply`, ...requestId.slice(1), ...results)}: ${role} -> client`,
     ]),
     '',

@@ -20,7 +20,7 @@ import { loadProgram } from '../../../language/syntax/load.ts';
 import { type Delta, lookup, type Summary, splitKeys } from '../design.ts';
 import { gossipStatements } from '../emit/gossip.ts';
 import type { Replicated } from '../emit/replicated.ts';
-import { keyGuards } from '../emit/service.ts';
+import { keyGuards, sender } from '../emit/service.ts';
 import { type Cell, keyVariables, type Method } from '../model.ts';
 import { and, binary, call, constantOf, nth, or, type ScalarType, tuple } from '../term.ts';
 
@@ -130,7 +130,9 @@ class Reader {
         const isStateless = clause.body.slice(1).every(({ kind }) => kind === 'condition');
         const used = [...keys, value, guard].flatMap(variablesOf);
         check(isStateless && !used.includes('c') && !used.includes('req'), clause);
-        check(same(head.slice(width, -1), lattice.merge === 'sum' ? request : []), clause);
+        const identities = lattice.merge === 'sum' ? [request, request.with(0, sender)] : [[]];
+        const isIdentified = identities.some((each) => same(head.slice(width, -1), each));
+        check(isIdentified, clause);
         deltas.push({ method: method.name, keys, guard, value });
       }
     }
@@ -180,7 +182,7 @@ class Reader {
     check(declared?.durable && last?.kind === 'lattice', `the declaration of ${relation}`);
     const { merge, type } = mergeOf(last.lattice);
     // The columns of a sum end in client, request and amount. A timed sum has `rank` before them.
-    const isSum = types.at(-2)?.kind === 'id' && merge === 'max';
+    const isSum = declared.columns.at(-2)?.name === 'req' && merge === 'max';
     const keys = (isSum ? types.slice(0, -2) : types).map(({ kind }) => kind as ScalarType);
     const hasScalarKeys = keys.every((kind) => ['int', 'bool', 'string'].includes(kind));
     check(hasScalarKeys, `a key of ${relation}`);
