@@ -73,7 +73,7 @@ import { bestReplicaCount } from './extract/replica-count.ts';
 import { assess, type Choices } from './extract/requirements.ts';
 import { checkLaws } from './lattice/check.ts';
 import { findRefutation, type Verifier } from './refute.ts';
-import type { Rule } from './rewrite/rule.ts';
+import { type Rule, replicates } from './rewrite/rule.ts';
 import {
   type Application,
   type Progress,
@@ -173,12 +173,13 @@ export async function optimize(
   const zones = request.zones?.count ?? 1;
   const zoneShortage = findZoneShortage(loaded.value, zones);
   if (zoneShortage !== null) return err([zoneShortage]);
-  const machines = cores === undefined ? request.machinesMax : machineLimit(base, request, cores);
+  const layout = { cores: cores ?? 1, zones };
+  const machines = cores === undefined ? request.machinesMax : machineLimit(base, request, layout);
   // Without cores or logs, a program that is too large may still shrink by fusion.
   const mustFit = cores !== undefined || loaded.value.written.roles.some(({ log }) => log);
-  if (mustFit && machines !== null && findShortage(base, machines, cores ?? 1) !== null) {
+  if (mustFit && machines !== null && findShortage(base, machines, layout) !== null) {
     const smallest = smallestExpansion(loaded.value, usableRules(request));
-    const shortage = findShortage(smallest, machines, cores ?? 1);
+    const shortage = findShortage(smallest, machines, layout);
     if (shortage !== null) return err([shortage]);
   }
 
@@ -504,10 +505,6 @@ function candidateFinder(
     const needsRoutes = routed.value.document.cost.routeClients === true;
     return needsRoutes || isBetter(fixed.value, routed.value, request) ? fixed : routed;
   };
-}
-
-function replicates(rule: Rule): boolean {
-  return rule.kind === 'program' && rule.replicates === true;
 }
 
 /**

@@ -11,7 +11,7 @@ import type { MeasuredLoad } from '../engine/sim/profile/profiler.ts';
 import type { Design } from '../language/ir/design.ts';
 import type { Keys } from '../language/ir/partition-key.ts';
 import type { Program } from '../language/ir/program.ts';
-import { channelNamed, roleNamed } from '../language/ir/schema.ts';
+import { channelNamed, hasJavaScript, roleNamed } from '../language/ir/schema.ts';
 import { machinesOf, membersOf } from '../language/ir/size.ts';
 import type { ServiceParts } from '../language/replication/design.ts';
 import { logRolesIn } from '../language/replication/fusion.ts';
@@ -289,8 +289,7 @@ export function isWorthSearching(
   const times = timesOf(variant, model).filter(({ role }) => !batchers.has(role));
   const replicas = times.filter(({ role }) => hosts.has(role));
   // The call of a class reads and writes the state, so no rewrite can move it.
-  const isClass = variant.program.functions.some(({ code }) => code !== undefined);
-  if (isClass && replicas.length > 0)
+  if (hasJavaScript(variant.program) && replicas.length > 0)
     return times.some(({ time }) => replicas.every((each) => time > each.time));
   const floor = Math.max(0, ...replicas.map(({ time, functionTime }) => time - functionTime));
   if (variant.step !== null) return times.some(({ time }) => time > floor);

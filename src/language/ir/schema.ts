@@ -181,3 +181,7 @@ export function onceChannels(program: Program, role: string): readonly Channel[]
 export function isEmbedded({ functions }: Program, name: string): boolean {
   return functions.some((each) => each.name === name && each.code !== undefined);
 }
+
+export function hasJavaScript({ functions }: Program): boolean {
+  return functions.some(({ code }) => code !== undefined);
+}

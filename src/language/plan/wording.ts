@@ -2,7 +2,7 @@
 
 import { counted } from '../../base/counted.ts';
 import { rate } from '../../base/figures.ts';
-import type { BlockedRewrite, PlanDocument, Survival } from './document.ts';
+import type { Assessment, BlockedRewrite, PlanDocument, Survival } from './document.ts';
 
 /** States the predicted value of the objective. For `machines`, that is the throughput. */
 export function gainText({ original, plan, cost }: PlanDocument): string {
@@ -63,6 +63,13 @@ export function failureText({ cost: { target, machinesMax, latencyMs } }: PlanDo
     ...(latencyMs === undefined ? [] : [`answers within ${latencyMs} ms`]),
   ];
   return `no plan ${demands.join(' and ') || 'fits'}${within}`;
+}
+
+/** Spells the alternative flags with which there is a plan. */
+export function relaxationText(alternatives: Assessment['relax']): string {
+  const flagsOf = (values: object): readonly string[] =>
+    Object.entries(values).map(([flag, value]) => `--${flag} ${value}`);
+  return alternatives.map((values) => flagsOf(values).join(' with ')).join(', or ');
 }
 
 /** Says after which crashes the plan still answers. */

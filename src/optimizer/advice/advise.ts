@@ -66,6 +66,8 @@ export async function advise(input: AdviceInput): Promise<Advice> {
   const { notes, unblocked } = input.replicates
     ? await adviseReplication(input)
     : { notes: [], unblocked: null };
+  // The clauses of a class are generated, so its author could not act on a blocked rewrite.
+  if (input.checked.types.methods.size > 0) return { blocked: [], diagnoses };
   // A bound is only a fallback for a role without a remedy.
   const blocked = [
     ...(await blockedByClients(input, diagnosisOf)),

@@ -93,7 +93,7 @@ export function* extractPlan(
     periodSweep,
     front: points,
   };
-  const { ranked, optimal, latencyBinds = false } = yield* rankPromptPlans(problem);
+  const { ranked, optimal, latencyBinds = false } = yield* rankWithinLatency(problem);
   const isInterrupted = yield;
   const [best, second] = ranked;
   const forest = best ?? originalForest(at(tables, 0));
@@ -158,7 +158,7 @@ export function latencyOf(forest: PlanForest): number {
 }
 
 /** Latency is no sum over components. If the best plan is too slow, the enumerated ones compete. */
-function* rankPromptPlans(problem: Problem): TimeSliced<Ranking> {
+function* rankWithinLatency(problem: Problem): TimeSliced<Ranking> {
   const { request, tables, machinesMax } = problem;
   const { latencyMs, objective, target } = request;
   const free = yield* rankPlans(problem);
@@ -208,12 +208,15 @@ function rankByThroughput({
   request,
   machinesMax,
   periodSweep,
+  period: original,
 }: Problem): readonly PlanForest[] {
   const best = fastestWithin(periodSweep, machinesMax);
   if (best === null) return [];
   const margin = 1 + toleranceOf(request.model, request.machinesMax);
   const smallestNear = ({ period }: PlanForest): PlanForest => {
-    const machines = cheapestPlan(tables, period * margin)?.machines ?? machinesMax;
+    // A fused plan is smaller than the original, but that is no reason to accept a slower one.
+    const slowest = Math.min(period * margin, period <= original ? original : Infinity);
+    const machines = cheapestPlan(tables, slowest)?.machines ?? machinesMax;
     return fastestWithin(periodSweep, machines) ?? best;
   };
   const nearBest = smallestNear(best);

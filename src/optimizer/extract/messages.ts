@@ -23,6 +23,7 @@ type Table = {
   readonly CM0007: {
     readonly program: string;
     readonly given: Configuration;
+    readonly zones: number;
     readonly processes: number;
     /** The role with the most members. */
     readonly widest: { readonly role: string; readonly members: number };
@@ -85,11 +86,11 @@ export const costModelMessages: Messages<Table> = defineMessages<Table>()({
   },
   CM0007: {
     title: 'too few machines or cores for a program',
-    render: ({ program, given, processes, widest, fewest, withSameCores }) => {
+    render: ({ program, given, zones, processes, widest, fewest, withSameCores }) => {
       const cause =
         given.machines < widest.members
           ? `the ${widest.members} members of \`${widest.role}\` must not share a machine`
-          : `it has ${processes} processes, and each needs a core`;
+          : `it has ${processes} processes${zones > 1 ? ` in ${zones} zones` : ''}, and each needs a core`;
       const flags = (machines: number, cores: number): string =>
         `\`--machines ${machines}${cores > 1 ? ` --cores ${cores}` : ''}\``;
       const more = withSameCores > fewest.machines ? [flags(withSameCores, given.cores)] : [];

@@ -37,33 +37,40 @@ export interface Cluster extends Hardware {
   readonly machines: number | null;
 }
 
+type Layout = Required<Pick<Hardware, 'cores' | 'zones'>>;
+
 /** Returns the machine limit, which by default is a multiple of the machines of the original. */
 export function machineLimit(
   original: Program,
   request: ExtractRequest,
-  cores: number,
+  layout: Layout,
 ): number | null {
-  const needed = placeOnMachines(describeRoles(original), { cores, spares: new Map() }).length;
+  const needed = placeOnMachines(describeRoles(original), { ...layout, spares: new Map() }).length;
   return isCapped(request) ? machineCap(request, needed) : null;
 }
 
 /** Returns CM0007 if the smallest form of a program does not fit, and otherwise null. */
-export function findShortage(program: Program, machines: number, cores: number): Diagnostic | null {
+export function findShortage(
+  program: Program,
+  machines: number,
+  { cores, zones }: Layout,
+): Diagnostic | null {
   const roles = describeRoles(program);
   const processes = processesOf(roles);
   const machinesWith = (count: number): number =>
-    placeOnMachines(roles, { cores: count, spares: new Map() }).length;
+    placeOnMachines(roles, { cores: count, zones, spares: new Map() }).length;
   if (machinesWith(cores) <= machines) return null;
   const widest = defined(
     sortedBy(roles, ({ of }) => -of)[0],
     'a program that needs machines has a role',
   );
-  const fewest = Math.max(machines, widest.of);
+  const fewest = Math.max(machines, machinesWith(processes));
   let enough = Math.ceil(processes / fewest);
   while (machinesWith(enough) > fewest) enough += 1;
   return costModelMessages.report('CM0007', undefined, {
     program: program.name,
     given: { machines, cores },
+    zones,
     processes,
     widest: { role: widest.origin, members: widest.of },
     fewest: { machines: fewest, cores: enough },

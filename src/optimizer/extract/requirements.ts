@@ -1,5 +1,7 @@
 /** Finds the requirements that bind a plan, or those to relax if there is none (ADR 62). */
 
+import { at } from '../../base/assert.ts';
+import { groupBy } from '../../base/collections.ts';
 import { sortedBy } from '../../base/order.ts';
 import type { Assessment, Requirement } from '../../language/plan/document.ts';
 import type { PlanForest } from './cheapest-plan.ts';
@@ -83,6 +85,16 @@ function relaxations(choices: Choices, limits: Limits): Assessment['relax'] {
   if (alone.length > 0) return alone;
   const target = highestTarget(choices, { ...limits, latency: Infinity });
   return [{ target, latency: lowestLatency(target) }].filter(isPossible);
+}
+
+/** Keeps the smallest change of each set of requirements. */
+export function leastRelaxations(all: Assessment['relax']): Assessment['relax'] {
+  const ranked = sortedBy(
+    all,
+    ({ target = 0, latency = 0, machines = 0 }) => latency + machines - target,
+  );
+  const byNames = groupBy(ranked, (each) => Object.keys(each).join());
+  return Array.from(byNames.values(), (same) => at(same, 0));
 }
 
 function isPossible(values: object): boolean {

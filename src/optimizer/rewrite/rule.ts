@@ -296,3 +296,8 @@ export function drafterFor(site: Site): (clause: Clause) => DraftClause {
   const known = new Map(site.clauses.map((each) => [each.clause, each]));
   return (clause) => known.get(clause) ?? site.draft(clause);
 }
+
+/** Checks whether a rule makes replicas whose reads may be stale. */
+export function replicates(rule: Rule): boolean {
+  return rule.kind === 'program' && rule.replicates === true;
+}

@@ -6,7 +6,6 @@ import { join, resolve } from 'node:path';
 import { at } from '../../base/assert.ts';
 import { sortedBy } from '../../base/order.ts';
 import { err, ok, type Result } from '../../base/result.ts';
-import type { Source } from '../../base/source.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { MeasuredPlan, PlanDocument } from '../../language/plan/document.ts';
 import { isWithinLimit, originalFits } from '../../language/plan/wording.ts';
@@ -22,6 +21,7 @@ import type { Context } from './context.ts';
 import { EXIT, type ExitStatus } from './exit-status.ts';
 import { type Failure, loadFailure } from './failure.ts';
 import { obtainBinaries } from './input/dfir-engine.ts';
+import type { ProgramText } from './input/files.ts';
 import { commandMessages } from './messages.ts';
 import { type JobResult, runJob } from './optimizer-job.ts';
 import type { Job } from './options/optimizer.ts';
@@ -50,13 +50,13 @@ const settings = {
  */
 export async function runMeasuredJob(
   context: Context,
-  source: Source,
+  text: ProgramText,
   job: Job,
   functionsFile: string | undefined,
 ): Promise<Result<JobResult, Failure>> {
-  const first = await runJob(context, source, job);
+  const first = await runJob(context, text, job);
   if (first.kind === 'err' || first.value.interrupted !== null) return first;
-  const candidates = await candidatesOf(context, source, job, first.value);
+  const candidates = await candidatesOf(context, text, job, first.value);
   if (candidates.kind === 'err') return candidates;
   const stopped = candidates.value.find(({ interrupted }) => interrupted !== null);
   if (stopped !== undefined) return ok(unmeasured(first.value, stopped.interrupted));
@@ -78,7 +78,7 @@ export async function runMeasuredJob(
   const fastest = fastestOf(results.value, { mayKeepOriginal: originalFits(first.value.document) });
   const chosen =
     fastest === null
-      ? await keepingOriginal(context, source, job, first.value)
+      ? await keepingOriginal(context, text, job, first.value)
       : ok(at(candidates.value, results.value.indexOf(fastest)));
   if (chosen.kind === 'err') return chosen;
   const measured = results.value.map((each) => ({ ...each, isChosen: each === fastest }));
@@ -89,13 +89,13 @@ export async function runMeasuredJob(
 /** Returns the original as the result of the user's search, which `first` has concluded. */
 async function keepingOriginal(
   context: Context,
-  source: Source,
+  text: ProgramText,
   job: Job,
   first: JobResult,
 ): Promise<Result<JobResult, Failure>> {
   const { trace, search, declined } = first.document;
   if (trace.length === 0) return ok(first);
-  const unchanged = await runJob(context, source, { ...job, rules: [], serviceRules: [] });
+  const unchanged = await runJob(context, text, { ...job, rules: [], serviceRules: [] });
   if (unchanged.kind === 'err') return unchanged;
   // The advice of a search without rules would be wrong, and that of `first` is about its plan.
   const document = { ...unchanged.value.document, search, declined, blocked: [], diagnoses: [] };
@@ -111,7 +111,7 @@ function unmeasured(choice: JobResult, interrupted: JobResult['interrupted']): J
 /** Returns the distinct plans to measure, without the original. The last may be interrupted. */
 async function candidatesOf(
   context: Context,
-  source: Source,
+  text: ProgramText,
   job: Job,
   first: JobResult,
 ): Promise<Result<readonly JobResult[], Failure>> {
@@ -121,7 +121,7 @@ async function candidatesOf(
   // The limits below only select a point of the front, so they must not allow further rules.
   const serviceRules = usableRules(job);
   for (const machinesMax of otherSizes(first.document, plansMax - candidates.length)) {
-    const other = await runJob(context, source, { ...job, model, serviceRules, machinesMax });
+    const other = await runJob(context, text, { ...job, model, serviceRules, machinesMax });
     if (other.kind === 'err') return other;
     const { document, interrupted } = other.value;
     if (interrupted !== null) return ok([...candidates, other.value]);

@@ -1,15 +1,16 @@
 /** Runs the optimizer for a command, with progress on stderr, signal handling and a time limit. */
 
 import { err, ok, type Result } from '../../base/result.ts';
-import type { Source } from '../../base/source.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
+import { leastRelaxations } from '../../optimizer/extract/requirements.ts';
 import { type Optimized, optimize } from '../../optimizer/optimize.ts';
 import { missingFunctions } from '../api/external-functions.ts';
 import { loadBounded } from '../api/load.ts';
 import type { Context } from './context.ts';
 import { EXIT, type ExitStatus } from './exit-status.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics, sourceError } from './failure.ts';
+import type { ProgramText } from './input/files.ts';
 import type { Job } from './options/optimizer.ts';
 import { refutedRewriteTexts, warnIfUncertified } from './report/certificate.ts';
 import { violatedDependencyText } from './report/common.ts';
@@ -26,11 +27,29 @@ export interface JobResult {
 
 /** Runs the optimizer. A signal or the time limit ends it early with the best plan so far. */
 export async function runJob(
-  { terminal }: Context,
-  source: Source,
+  context: Context,
+  text: ProgramText,
   job: Job,
 ): Promise<Result<JobResult, Failure>> {
-  const { limitMs, consistency, ...request } = job;
+  const first = await optimizeText(context, text, job);
+  if (first.kind === 'err' || text.fallback === undefined) return first;
+  const { optimized, document, interrupted } = first.value;
+  if (optimized.reached || interrupted !== null) return first;
+  const second = await optimizeText(context, text.fallback, job);
+  // A log needs more machines and zones, and may not get them.
+  if (second.kind === 'err') return first;
+  if (second.value.optimized.reached || second.value.interrupted !== null) return second;
+  const all = [document, second.value.document].flatMap((each) => each.requirements?.relax ?? []);
+  const requirements = { binds: [], relax: leastRelaxations(all) };
+  return ok({ ...first.value, document: { ...document, requirements } });
+}
+
+async function optimizeText(
+  { terminal }: Context,
+  { source, consistency }: ProgramText,
+  job: Job,
+): Promise<Result<JobResult, Failure>> {
+  const { limitMs, ...request } = job;
   const started = terminal.clock();
   const original = loadBounded(source, job.set ?? {});
   if (original.kind === 'err') return err(loadFailure(original.error));

@@ -14,18 +14,14 @@ import { defineRun } from './commands/run/options.ts';
 import type { Context } from './context.ts';
 import type { ExitStatus } from './exit-status.ts';
 import { engineOption } from './options/engine.ts';
+import { addPlanningOptions, type PlanFlags } from './options/planning.ts';
 import { addReplicationOptions, type ReplicationFlags } from './options/replication.ts';
 import {
-  addRequirementOptions,
   contractOption,
-  coresOption,
   functionsOption,
   limitTicksOption,
-  machinesOption,
   modelOption,
-  noPartitionOption,
   repeatable,
-  routeClientsOption,
   setOption,
   verboseOption,
 } from './options/shared.ts';
@@ -39,17 +35,29 @@ export interface Outcome {
 const exitText = `Exit status: 0 yes, 1 the answer is no, 2 invalid input, 3 unknown, 4 the environment
 failed, 70 internal error, 130/143 interrupted`;
 
+/** The commands that can optimize a program. */
+const planningCommands = new Set([
+  'optimize',
+  'explore',
+  'trace',
+  'run',
+  'bench',
+  'prove',
+  'verify',
+  'sim',
+]);
+
 /** Builds the command-line parser. The command that runs stores its exit status in `outcome`. */
 export function commandProgram(
-  environment: Omit<Context, 'replication'>,
+  environment: Pick<Context, 'terminal' | 'argv'>,
   outcome: Outcome,
 ): Command {
   const { out, err } = environment.terminal;
-  const context = { ...environment, replication: {} };
+  const context = { ...environment, replication: {}, planning: null as PlanFlags | null };
   const program = new Command('optimize');
   program.hook('preAction', (_, command) => {
-    const { tolerate, log, consistency } = command.opts<ReplicationFlags>();
-    context.replication = { tolerate, log, consistency };
+    context.replication = command.opts<ReplicationFlags>();
+    if (planningCommands.has(command.name())) context.planning = command.opts<PlanFlags>();
   });
   program
     .description('Rewrites a distributed protocol into a faster or cheaper deployment.')
@@ -113,7 +121,7 @@ export function commandProgram(
   program.addHelpCommand(help.helpGroup('Inspect and check:'));
   for (const command of program.commands) {
     const hasSettings = command.options.some(({ long }) => long === '--set');
-    if (command.options.some(({ long }) => long === '--cores')) addRequirementOptions(command);
+    if (planningCommands.has(command.name())) addPlanningOptions(command);
     if (hasSettings || command.name() === 'emit') addReplicationOptions(command);
     command
       .copyInheritedSettings(program)
@@ -152,10 +160,6 @@ only where its side conditions hold.
       '-c, --cost <objective>',
       'throughput (default without --latency), latency, machines or dollars',
     )
-    .addOption(machinesOption())
-    .addOption(coresOption())
-    .addOption(routeClientsOption())
-    .addOption(noPartitionOption())
     .addOption(setOption())
     .option('--rules <list>', 'all, published, or comma-separated rule names', 'all')
     .option('--allow-uncertified', 'also use rewrites that are not proved, and may be wrong', false)
@@ -210,10 +214,6 @@ playground. Without an argument, it opens the latest saved run, if there is one.
     )
     .addOption(functionsOption())
     .optionsGroup('When the input is a program:')
-    .addOption(machinesOption())
-    .addOption(coresOption())
-    .addOption(routeClientsOption())
-    .addOption(noPartitionOption())
     .addOption(setOption())
     .addOption(modelOption())
     .action(async (file, flags) => {
@@ -243,10 +243,6 @@ the proof of one.
     .option('--why-not <role|rule[@role]>', 'what keeps a rewrite out of the plan')
     .option('--json', 'print JSON', false)
     .optionsGroup('When the input is a program:')
-    .addOption(machinesOption())
-    .addOption(coresOption())
-    .addOption(routeClientsOption())
-    .addOption(noPartitionOption())
     .addOption(setOption())
     .addOption(functionsOption())
     .action(async (file, flags) => {
@@ -470,10 +466,6 @@ invariants of a program for every run and any number of nodes.
     .addOption(verboseOption('every solver query'))
     .option('--json', 'print JSON', false)
     .optionsGroup('When the input is a program:')
-    .addOption(machinesOption())
-    .addOption(coresOption())
-    .addOption(routeClientsOption())
-    .addOption(noPartitionOption())
     .addOption(setOption())
     .addOption(functionsOption())
     .action(async (file, flags) => {

@@ -45,26 +45,34 @@ for (const flags of [[], ['--log', 'paxos'], ['--log', 'raft']]) {
   });
 }
 
-test('a replica in another time zone is reported, and answers no more', soak, async () => {
-  writeFileSync(
-    'clock.ts',
-    'export default class Clock { hour() { return new Date(0).getHours(); } }',
-  );
-  const odd = 'clock:0';
-  const { post, outputOf, kill, restart } = await unsupervised(
-    ['clock.ts', '--log=raft'],
-    [odd, 'clock:1', 'clock:2'],
-    (name) => ({ TZ: name === odd ? 'Asia/Tokyo' : 'UTC' }),
-  );
-  await post('hour', { key: 'a' });
-  for (const isRestarted of [false, true]) {
-    if (isRestarted) await kill([odd]).then(() => restart([odd]));
-    while (!outputOf(odd).includes('has diverged')) await sleep(100);
-    // Every replica answers the repetition of a request.
-    for (let calls = 0; calls < 30; calls++) {
-      expect(await post('hour', { key: 'a' }, { 'idempotency-key': `${calls % 5}` })).toMatchObject(
-        { result: 0 },
-      );
+test.each([
+  ['raft', []],
+  ['paxos', ['proposer:0', 'proposer:1', 'acceptor:0', 'acceptor:1', 'acceptor:2']],
+])(
+  'a replica of %s in another time zone is reported, and answers no more',
+  soak,
+  async (log, nodes) => {
+    writeFileSync(
+      'clock.ts',
+      'export default class Clock { hour() { return new Date(0).getHours(); } }',
+    );
+    const odd = 'clock:0';
+    const { post, outputOf, kill, restart } = await unsupervised(
+      ['clock.ts', `--log=${log}`],
+      [odd, 'clock:1', 'clock:2', ...nodes],
+      (name) => ({ TZ: name === odd ? 'Asia/Tokyo' : 'UTC' }),
+    );
+    await post('hour', { key: 'a' });
+    for (const isRestarted of [false, true]) {
+      if (isRestarted) await kill([odd]).then(() => restart([odd]));
+      while (!outputOf(odd).includes('has diverged')) await sleep(100);
+      // Every replica answers the repetition of a request.
+      for (let calls = 0; calls < 30; calls++) {
+        expect(
+          await post('hour', { key: 'a' }, { 'idempotency-key': `${calls % 5}` }),
+        ).toMatchObject({ result: 0 });
+      }
     }
-  }
-});
+    expect(outputOf('clock:1') + outputOf('clock:2')).not.toContain('diverged');
+  },
+);

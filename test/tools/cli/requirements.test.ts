@@ -89,6 +89,8 @@ test.each([
   ['voting.ir --tolerate 1 --zones 3', 1, '`participant` has no member to spare'],
   ['tickets.ir --zones 3', 1, '`--tolerate 1`'],
   ['kvs-replicated.ir --consistency linearizable', 1, '`--consistency convergent`'],
+  ['paxos.ir --zones 5 --cores 8 --machines 3', 2, 'in 5 zones'],
+  ['check kvs-lww.ir --consistency linearizable', 0, '`put` counts as a new request'],
   ['voting.ir --latency soon', 2, 'milliseconds'],
   ['voting.ir --zone-delay 2', 2, '`--zones`'],
   ['voting.ir --consistency eventual', 2, 'convergent'],
@@ -128,6 +130,34 @@ test.each(['linearizable', 'convergent'])(
     expect((await like({ by: -1, key2: 'eve' })).status).toBe(422);
     expect((await like({ by: '1' })).status).toBe(400);
     expect((await post('count?member=0', { key: 'a' })).result).toEqual({ total: 5, fans: 1 });
+    // Concurrent calls borrow different client ids.
+    const repeat = () =>
+      post('like?member=0', { key: 'c', key2: 'ann' }, { 'idempotency-key': '7' });
+    const replies = await Promise.all(Array.from({ length: 8 }, repeat));
+    expect(replies.filter(({ status }) => status !== 200)).toEqual([]);
+    expect((await post('count?member=0', { key: 'c' })).result).toEqual({ total: 1, fans: 1 });
+  },
+);
+
+test('a class gets a log if its lifted form misses the target', soak, async () => {
+  expect(await planned('likes.ts --consistency convergent --target 400k')).toMatchObject({
+    status: 0,
+    consistency: expect.stringMatching(/^linearizable.*misses a requirement/),
+  });
+});
+
+test.each(['sim', 'verify --seeds 1 --commands 1', 'run --for 1'])(
+  '%s takes the plan that meets its requirements',
+  soak,
+  async (command) => {
+    const withFlags = (flags: string) => runProcess(`${command} voting.ir ${flags}`.split(' '));
+    const met = await withFlags('--target 200k');
+    expect(met).toMatchObject({
+      status: 0,
+      err: expect.stringMatching(/a plan on [5-9] machines/),
+    });
+    const missed = await withFlags('--latency 1');
+    expect(missed).toMatchObject({ status: 1, err: expect.stringContaining('relax to --latency') });
   },
 );
 

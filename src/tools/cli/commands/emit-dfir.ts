@@ -6,6 +6,7 @@ import { invariant } from '../../../base/assert.ts';
 import { counted } from '../../../base/counted.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import type { Source } from '../../../base/source.ts';
+import { hasJavaScript } from '../../../language/ir/schema.ts';
 import type { Checked } from '../../../language/syntax/load.ts';
 import {
   type Described,
@@ -21,7 +22,7 @@ import { type LoadedPlan, loadBounded, loadLawful } from '../../api/load.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, loadFailure, reportFailure } from '../failure.ts';
-import { hasJavaScript, readExterns } from '../input/dfir-engine.ts';
+import { readExterns } from '../input/dfir-engine.ts';
 import { checkWritableFolder, noteShipped, writeFailure } from '../input/files.ts';
 import { readPlanOrProgram } from '../input/read-plan.ts';
 import { commandMessages } from '../messages.ts';

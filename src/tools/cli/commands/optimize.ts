@@ -49,8 +49,7 @@ export async function optimizeCommand(
   }
   // The runtime is loaded only if it is needed.
   const run = flags.measure ? (await import('../measured-job.ts')).runMeasuredJob : runJob;
-  const { source, consistency } = text.value;
-  const finished = await run(context, source, { ...job.value, consistency }, flags.functions);
+  const finished = await run(context, text.value, job.value, flags.functions);
   if (finished.kind === 'err') return reportFailure(terminal, finished.error, flags.json);
   return writeResults(context, file, flags, finished.value, job.value.functions);
 }

@@ -13,9 +13,10 @@ import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, reportFailure } from '../failure.ts';
 import { checkWritableFolder, writeAtomically, writeFailure } from '../input/files.ts';
-import { obtainPlan, type PlanFlags, requirementWords } from '../input/obtain-plan.ts';
+import { obtainPlan } from '../input/obtain-plan.ts';
 import { readWithTypes, selectContract } from '../input/read-program.ts';
 import { commandMessages } from '../messages.ts';
+import { type PlanFlags, planningWords } from '../options/planning.ts';
 import { readFunctionsFlag, readSettings } from '../options/values.ts';
 import { droppedTexts, field, reportStream, textOf } from '../report/common.ts';
 import { invariantsReport, planReport } from '../report/prove-report.ts';
@@ -74,12 +75,8 @@ export async function proveCommand(
 
 /** Returns the first given flag that only makes sense if the program is optimized. */
 function optimizerFlagIn(flags: PlanFlags): string | null {
-  const { machines, cores, routeClients, partition, functions } = flags;
-  if (machines !== undefined) return '--machines';
-  if (cores !== undefined) return '--cores';
-  if (routeClients === true) return '--route-clients';
-  if (partition === false) return '--no-partition';
-  return functions === undefined ? (requirementWords(flags)[0] ?? null) : '--functions';
+  if (flags.functions !== undefined) return '--functions';
+  return planningWords(flags)[0]?.flag.split(' ')[0] ?? null;
 }
 
 async function proveInvariants(

@@ -19,10 +19,10 @@ import { type PoolOutcome, verifyInWorkers } from '../../api/verify-pool.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { errorDocument, type Failure, inputError, loadFailure, reportFailure } from '../failure.ts';
-import { checkWritable, noteShipped } from '../input/files.ts';
-import { rejectPlanFlags } from '../input/obtain-plan.ts';
-import { readPlanOrProgram } from '../input/read-plan.ts';
+import { checkWritable, noteConsistency, noteShipped } from '../input/files.ts';
+import { readAsRequested } from '../input/obtain-plan.ts';
 import { selectContract } from '../input/read-program.ts';
+import { planningWords } from '../options/planning.ts';
 import { replicationWords } from '../options/replication.ts';
 import { readScope, type ScopeFlags, withSends } from '../options/scope.ts';
 import { allParsed, readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
@@ -125,8 +125,10 @@ export async function verifyCommand(
   else {
     const settings = flags.set.map((each) => `--set ${each}`);
     const selection = contract ? [`--contract ${original.name}`] : [];
+    const planning = planningWords(contract ? null : context.planning).map(({ flag }) => flag);
+    const requirements = [...replicationWords(context.replication), ...planning];
     const view = {
-      input: [file, ...selection, ...settings, ...replicationWords(context.replication)].join(' '),
+      input: [file, ...selection, ...settings, ...requirements].join(' '),
       logs,
       ...(contract && { contract }),
       original: nameOf(original),
@@ -201,24 +203,24 @@ function contractSubject(texts: Texts, log: string): Result<Subject, Failure> {
 }
 
 async function readSubject(
-  { terminal, replication }: Context,
+  context: Context,
   file: string,
   { set: settings, contract, send }: VerifyFlags,
   functions: ExternalFunctions,
 ): Promise<Result<Subject, Failure>> {
   const set = readSettings(settings);
   if (set.kind === 'err') return err(inputError(...set.error));
-  const read = await readPlanOrProgram(file, replication, 'to-verify');
+  const { terminal } = context;
+  const read = await readAsRequested(context, file, settings, 'to-verify');
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') {
     const { file: name, program, document } = read.value.plan;
     warnIfUncertified(terminal, document);
-    const fixed = rejectPlanFlags(file, settings);
-    if (fixed !== null) return err(fixed);
     if (contract !== undefined) return contractSubject(read.value.plan.texts, contract);
     return ok({ name, original: specificationOf(read.value.plan), plan: program });
   }
   if (read.value.isShipped) noteShipped(terminal, file);
+  noteConsistency(terminal, read.value);
   const loaded = await loadLawful(read.value.source, set.value, functions);
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
   const checked = loaded.value;

@@ -1,7 +1,10 @@
 /** Applies `--consistency` to the text of an `.ir` program (docs/requirements.md#consistency). */
 
+import { reachable } from '../../../base/graph.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { staticVerdicts } from '../../../language/analysis/consistency/verdicts.ts';
+import { namesReadBy } from '../../../language/ir/clause.ts';
+import type { Program } from '../../../language/ir/program.ts';
 import { roleNamed } from '../../../language/ir/schema.ts';
 import { machinesOf } from '../../../language/ir/size.ts';
 import { isStale, storesOf } from '../../../language/ir/stale.ts';
@@ -15,15 +18,16 @@ import type { InputText } from './files.ts';
 export function withConsistency(
   text: InputText,
   level: 'linearizable' | 'convergent',
+  set: Readonly<Record<string, number>>,
 ): Result<InputText, Failure> {
-  const loaded = loadProgram(text.source);
+  const loaded = loadProgram(text.source, { set });
   if (loaded.kind === 'err') return ok(text);
   const { written } = loaded.value;
   if (machinesOf(written) === 1) {
     if (level === 'convergent') return ok({ ...text, ...withStaleReads(loaded.value) });
     return ok({
       ...text,
-      consistency: 'linearizable: the plan behaves like one process, and no read is stale',
+      consistency: `linearizable: the plan behaves like one process, and no read is stale${repetitionText(written)}`,
     });
   }
   const weak = staticVerdicts(written).find(({ consistency }) => consistency === 'convergent');
@@ -52,7 +56,10 @@ function withStaleReads(checked: Checked): Pick<InputText, 'source' | 'consisten
     const expanded = 'lattice replicas of a role fail together, and have no sessions';
     const cause = reads.length > 0 ? expanded : (stores[0]?.obstacle ?? 'no reply reads state');
     const hasLog = written.roles.some(({ log }) => log !== undefined);
-    return { source, consistency: `linearizable${hasLog ? ', with a log' : ''}: ${cause}` };
+    return {
+      source,
+      consistency: `linearizable${hasLog ? ', with a log' : ''}: ${cause}${repetitionText(written)}`,
+    };
   }
   const strict = reads.filter((each) => !isStale(each)).map(({ name }) => name);
   const text = applyReplacements(source.text, staleFlags(checked, strict));
@@ -61,4 +68,19 @@ function withStaleReads(checked: Checked): Pick<InputText, 'source' | 'consisten
     source: { ...source, text },
     consistency: `convergent: ${names} may miss recent writes`,
   };
+}
+
+/** A write that arrives twice executes twice, even on one process. */
+function repetitionText(program: Program): string {
+  const repeated = storesOf(program).flatMap(({ clauses, inputs }) => {
+    const readersOf = (name: string) => clauses.filter((each) => namesReadBy(each).includes(name));
+    const reachedBy = (name: string) =>
+      reachable(readersOf(name), ({ head }) => readersOf(head.relation));
+    return inputs
+      .filter(({ flags }) => flags.duplicating && !flags.once)
+      .filter(({ name }) => [...reachedBy(name)].some(({ kind }) => kind === 'next'));
+  });
+  if (repeated.length === 0) return '';
+  const names = repeated.map(({ name }) => `\`${name}\``).join(' or ');
+  return `. But a retry of ${names} counts as a new request, unless you declare it \`once\``;
 }

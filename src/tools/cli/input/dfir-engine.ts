@@ -7,6 +7,7 @@ import { defined } from '../../../base/assert.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import type { Source } from '../../../base/source.ts';
 import type { Program } from '../../../language/ir/program.ts';
+import { hasJavaScript } from '../../../language/ir/schema.ts';
 import { buildEngine } from '../../../service/dfir/build.ts';
 import { dfirMessages } from '../../../service/dfir/messages.ts';
 import { hasExterns } from '../../../service/dfir/project.ts';
@@ -22,10 +23,6 @@ export function engineCache(): string {
   const { COMPART_CACHE, XDG_CACHE_HOME } = process.env;
   const userCache = XDG_CACHE_HOME || join(homedir(), '.cache');
   return resolve(COMPART_CACHE || join(userCache, 'compart'), 'dfir');
-}
-
-export function hasJavaScript({ functions }: Program): boolean {
-  return functions.some(({ code }) => code !== undefined);
 }
 
 /**

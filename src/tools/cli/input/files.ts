@@ -24,14 +24,20 @@ import { describeSystemError } from '../system-error.ts';
 import { wrap } from '../terminal/layout.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
-export interface InputText {
+/** A program, as the flags have shaped it. */
+export interface ProgramText {
   readonly source: Source;
+  /** One sentence on how the program meets `--consistency`, if that is given. */
+  readonly consistency?: string;
+  /** Of a lifted class: the same class over a log, which can be partitioned. */
+  readonly fallback?: ProgramText;
+}
+
+export interface InputText extends ProgramText {
   /** The path that was read, or null for stdin. */
   readonly path: string | null;
   /** True if the name resolved to a shipped protocol. */
   readonly isShipped: boolean;
-  /** One sentence on how the program meets `--consistency`, if that is given. */
-  readonly consistency?: string;
 }
 
 /**
@@ -208,6 +214,9 @@ export function noteShipped({ err }: Terminal, file: string): void {
   err.write(`${wrap(text, err.columns, 2).join('\n')}\n`);
 }
 
-export function noteConsistency({ err }: Terminal, { consistency }: InputText): void {
+export function noteConsistency(
+  { err }: Terminal,
+  { consistency }: Pick<ProgramText, 'consistency'>,
+): void {
   if (consistency !== undefined) err.write(`${wrap(consistency, err.columns, 2).join('\n')}\n`);
 }

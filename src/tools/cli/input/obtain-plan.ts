@@ -1,49 +1,25 @@
 /** Obtains the plan that a command works on: reads it, or optimizes the given program. */
 
+import { counted } from '../../../base/counted.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
-import { failureText } from '../../../language/plan/wording.ts';
+import type { PlanUse } from '../../../language/plan/check-document.ts';
+import { failureText, relaxationText, survivalText } from '../../../language/plan/wording.ts';
 import { type LoadedPlan, loadPlan } from '../../api/load.ts';
 import type { Context } from '../context.ts';
 import type { ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, loadFailure, unmet } from '../failure.ts';
 import { commandMessages } from '../messages.ts';
 import { type JobResult, runJob } from '../optimizer-job.ts';
-import { defaultJobFlags, type JobFlags, readJob } from '../options/optimizer.ts';
-import { noteShipped } from './files.ts';
-import { readPlanOrProgram } from './read-plan.ts';
+import { defaultJobFlags, readJob } from '../options/optimizer.ts';
+import { type PlanFlags, planningWords } from '../options/planning.ts';
+import { noteConsistency, noteShipped } from './files.ts';
+import { type PlanOrProgram, readPlanOrProgram } from './read-plan.ts';
 
 export interface ObtainedPlan {
   readonly plan: LoadedPlan;
   /** The optimizer's result if the input was a program, otherwise null. */
   readonly finished: JobResult | null;
   readonly interrupted: ExitStatus | null;
-}
-
-/** The flags that configure optimizing a program. Only `functions` also applies to a plan. */
-export type PlanFlags = Pick<
-  JobFlags,
-  | 'set'
-  | 'machines'
-  | 'cores'
-  | 'functions'
-  | 'model'
-  | 'routeClients'
-  | 'partition'
-  | 'target'
-  | 'latency'
-  | 'zones'
-  | 'zoneDelay'
->;
-
-/** Spells the requirements that were given. */
-export function requirementWords({
-  target,
-  latency,
-  zones,
-  zoneDelay,
-}: PlanFlags): readonly string[] {
-  const given = Object.entries({ target, latency, zones, 'zone-delay': zoneDelay });
-  return given.flatMap(([flag, value]) => (value === undefined ? [] : `--${flag} ${value}`));
 }
 
 /** Reads a plan or optimizes a program. `--set` and `--machines` are errors for a plan. */
@@ -55,17 +31,11 @@ export async function obtainPlan(
 ): Promise<Result<ObtainedPlan, Failure>> {
   const { set, machines, cores, functions, model, routeClients = false, partition = true } = flags;
   const { target, latency, zones, zoneDelay } = flags;
-  const [requirement] = requirementWords(flags);
   const read = await readPlanOrProgram(file, context.replication);
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') {
-    const fixed = rejectPlanFlags(file, set, machines);
+    const fixed = rejectPlanFlags(file, flags);
     if (fixed !== null) return err(fixed);
-    if (cores !== undefined) return err(fixedBy(file, 'placement', `--cores ${cores}`));
-    if (model !== undefined) return err(fixedBy(file, 'cost model', `--model ${model}`));
-    if (routeClients) return err(fixedBy(file, 'routes', '--route-clients'));
-    if (requirement !== undefined) return err(fixedBy(file, 'requirements', requirement));
-    if (!partition) return err(fixedBy(file, 'groups', '--no-partition'));
     return ok({ plan: read.value.plan, finished: null, interrupted: null });
   }
   if (read.value.isShipped) noteShipped(context.terminal, file);
@@ -85,13 +55,12 @@ export async function obtainPlan(
     consistency: context.replication.consistency,
   });
   if (job.kind === 'err') return job;
-  const { source, consistency } = read.value;
-  const finished = await runJob(context, source, { ...job.value, consistency });
+  const finished = await runJob(context, read.value, job.value);
   if (finished.kind === 'err') return finished;
-  if (requirement !== undefined && !finished.value.optimized.reached) {
-    return err(
-      unmet(failureText(finished.value.document), '`optimize` with these flags says what to relax'),
-    );
+  if ((target ?? latency ?? zones) !== undefined && !finished.value.optimized.reached) {
+    const { document } = finished.value;
+    const help = relaxationText(document.requirements?.relax ?? []) || 'fewer requirements';
+    return err(unmet(failureText(document), `relax to ${help}`));
   }
   const plan = loadPlan(finished.value.document, file);
   if (plan.kind === 'err') return err(loadFailure(plan.error));
@@ -99,18 +68,39 @@ export async function obtainPlan(
   return ok({ plan: plan.value, finished: finished.value, interrupted });
 }
 
-/** Returns an error if `--set` or `--machines` was given for an existing plan, or null. */
-export function rejectPlanFlags(
+/** Reads a plan or a program. A program is optimized only if a flag asks for one of its plans. */
+export async function readAsRequested(
+  context: Context,
   file: string,
   set: readonly string[],
-  machines?: string,
-): Failure | null {
-  const [first] = set;
-  const [name = ''] = first?.split('=') ?? [];
-  if (machines !== undefined) return fixedBy(file, 'number of machines', `--machines ${machines}`);
-  return first === undefined ? null : fixedBy(file, `\`${name}\``, `--set ${first}`);
+  use?: PlanUse,
+): Promise<Result<PlanOrProgram, Failure>> {
+  const { planning, replication, terminal } = context;
+  if (planning === null || planningWords(planning).length === 0) {
+    const read = await readPlanOrProgram(file, replication, use);
+    const isPlan = read.kind === 'ok' && read.value.kind === 'plan';
+    const fixed = isPlan ? rejectPlanFlags(file, { set }) : null;
+    return fixed === null ? read : err(fixed);
+  }
+  const obtained = await obtainPlan(context, file, planning);
+  if (obtained.kind === 'err') return obtained;
+  const { plan, interrupted } = obtained.value;
+  if (interrupted !== null) return err({ ...inputError(), status: interrupted });
+  const { document } = plan;
+  const size = counted(document.plan.machines, 'machine');
+  terminal.err.write(
+    `using a plan on ${size}, which survives ${survivalText(document.survives)}\n`,
+  );
+  noteConsistency(terminal, document);
+  return ok({ kind: 'plan', plan });
 }
 
-function fixedBy(file: string, what: string, flag: string): Failure {
-  return inputError(commandMessages.report('CF0018', undefined, { file, what, flag }));
+/** Returns an error if a flag would change an existing plan, or null. */
+function rejectPlanFlags(file: string, flags: PlanFlags): Failure | null {
+  const settings = flags.set.map((each) => ({
+    flag: `--set ${each}`,
+    what: `\`${each.split('=')[0]}\``,
+  }));
+  const [first] = [...planningWords(flags), ...settings];
+  return first ? inputError(commandMessages.report('CF0018', undefined, { file, ...first })) : null;
 }

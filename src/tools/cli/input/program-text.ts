@@ -1,6 +1,6 @@
 /** Reads the text of a program, with its options and the files that it imports. */
 
-import { err, ok, type Result } from '../../../base/result.ts';
+import { err, map, ok, type Result } from '../../../base/result.ts';
 import type { Source } from '../../../base/source.ts';
 import { linkImports } from '../../../language/syntax/link.ts';
 import { withReplication } from '../../../language/syntax/services.ts';
@@ -12,7 +12,7 @@ import {
   type ReplicationFlags,
   readReplication,
 } from '../options/replication.ts';
-import { type InputText, readText } from './files.ts';
+import { type InputText, type ProgramText, readText } from './files.ts';
 
 /** Reads a program with the files that it imports. `command` appears in errors. */
 export async function readProgramText(
@@ -37,12 +37,20 @@ export async function withImports(
     ? await programOfClass(text.source, path, options.value)
     : ok({ source: withReplication(text.source, options.value) });
   if (main.kind === 'err') return main;
-  const linked = linkImports(main.value.source, importsBeside(path));
-  if (linked.kind === 'err') return err(sourceError(linked.error, main.value.source));
-  const whole = { ...text, ...main.value, source: linked.value };
-  const { consistency } = options.value;
+  const linked = link(main.value, path);
+  if (linked.kind === 'err') return linked;
+  const whole = { ...text, ...linked.value };
+  const { consistency, set } = options.value;
   if (isClass || consistency === null) return ok(whole);
-  return (await import('./consistency.ts')).withConsistency(whole, consistency);
+  return (await import('./consistency.ts')).withConsistency(whole, consistency, set);
+}
+
+function link(text: ProgramText, path: string): Result<ProgramText, Failure> {
+  const source = linkImports(text.source, importsBeside(path));
+  if (source.kind === 'err') return err(sourceError(source.error, text.source));
+  const linked = { ...text, source: source.value };
+  if (text.fallback === undefined) return ok(linked);
+  return map(link(text.fallback, path), (fallback) => ({ ...linked, fallback }));
 }
 
 /** The TypeScript compiler takes long to load, so only a class loads it. */
@@ -50,7 +58,7 @@ async function programOfClass(
   source: Source,
   path: string,
   options: Replication,
-): Promise<Result<Pick<InputText, 'source' | 'consistency'>, Failure>> {
+): Promise<Result<ProgramText, Failure>> {
   const { compileClass } = await import('../../../frontends/class/compile.ts');
   const compiled = await compileClass(source, path);
   if (compiled.kind === 'err') return err(sourceError(compiled.error, source));
@@ -68,15 +76,17 @@ async function programOfClass(
   const lifted = await withSolver((solver) =>
     convergentProgram(source, compiled.value, tolerate + 1, solver),
   );
-  if (lifted.kind === 'ok') {
-    return ok({
-      source: { ...role, text: lifted.value.text },
-      consistency: `convergent, without coordination. ${lifted.value.claim}`,
-    });
-  }
-  return ok({
+  const withLog = (reason: string): ProgramText => ({
     source: withReplication(role, { ...options, tolerate }),
-    consistency: `linearizable, with a log. ${lifted.error}`,
+    consistency: `linearizable, with a log. ${reason}`,
+  });
+  if (lifted.kind === 'err') return ok(withLog(lifted.error));
+  return ok({
+    source: { ...role, text: lifted.value.text },
+    consistency: `convergent, without coordination. ${lifted.value.claim}`,
+    fallback: withLog(
+      'The lifted class misses a requirement, because its keys cannot be partitioned.',
+    ),
   });
 }
 

@@ -14,8 +14,7 @@ import { type Failure, inputError, loadFailure, showDiagnostics } from '../failu
 import { commandMessages } from '../messages.ts';
 import { warnIfUncertified } from '../report/certificate.ts';
 import { noteConsistency, noteShipped } from './files.ts';
-import { rejectPlanFlags } from './obtain-plan.ts';
-import { readPlanOrProgram } from './read-plan.ts';
+import { readAsRequested } from './obtain-plan.ts';
 
 /** A program with its lineage, and with the records and enums of its source. */
 interface Loaded extends Lineage {
@@ -65,19 +64,19 @@ export function selectContract(texts: Texts, log: string | undefined): Result<Te
 
 /** Reads a program or a plan. Prints warnings, and the path of a shipped protocol, on stderr. */
 export async function readWithTypes(
-  { terminal, replication }: Context,
+  context: Context,
   file: string,
   set: Readonly<Record<string, number>>,
   functions: ExternalFunctions = {},
 ): Promise<Result<Loaded, Failure>> {
-  const read = await readPlanOrProgram(file, replication);
+  const { terminal } = context;
+  const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);
+  const read = await readAsRequested(context, file, settings);
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') {
     const { plan } = read.value;
     warnIfUncertified(terminal, plan.document);
-    const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);
-    const fixed = rejectPlanFlags(file, settings);
-    return fixed === null ? ok({ ...plan, steps: plan.document.trace }) : err(fixed);
+    return ok({ ...plan, steps: plan.document.trace });
   }
   const { source, isShipped } = read.value;
   if (isShipped) noteShipped(terminal, file);

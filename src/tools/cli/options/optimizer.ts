@@ -12,7 +12,7 @@ import { zonesMax } from '../../../language/plan/machines.ts';
 import type { CostModel } from '../../../optimizer/extract/cost-model.ts';
 import { readCostModel } from '../../../optimizer/extract/cost-model-file.ts';
 import type { OptimizeRequest } from '../../../optimizer/optimize.ts';
-import type { Rule } from '../../../optimizer/rewrite/rule.ts';
+import { type Rule, replicates } from '../../../optimizer/rewrite/rule.ts';
 import { searchLimits } from '../../../optimizer/rewrite/saturate.ts';
 import type { ServiceRule } from '../../../optimizer/rewrite/services.ts';
 import { type Failure, inputError } from '../failure.ts';
@@ -62,8 +62,6 @@ export const defaultJobFlags: JobFlags = {
 /** A validated request. `limitMs` is the time limit, or null for none. */
 export type Job = Omit<OptimizeRequest, 'source' | 'signal' | 'searchSignal' | 'onProgress'> & {
   readonly limitMs: number | null;
-  /** How the program's text meets `--consistency`. */
-  readonly consistency?: string | undefined;
 };
 
 const coresMax = 256;
@@ -101,10 +99,9 @@ export async function readJob(flags: JobFlags): Promise<Result<Job, Failure>> {
   const { objective, rules, iterations, set, seed, machines, cores, target, limitMs, functions } =
     parsed.value;
   const { latencyMs, zones } = parsed.value;
-  const readsStale = (rule: Rule): boolean => rule.kind === 'program' && rule.replicates === true;
   return ok({
     objective,
-    rules: rules.rules.filter((rule) => flags.consistency !== 'linearizable' || !readsStale(rule)),
+    rules: rules.rules.filter((rule) => flags.consistency !== 'linearizable' || !replicates(rule)),
     serviceRules: rules.serviceRules.filter(({ keys }) => flags.partition !== false || !keys),
     limits: { ...searchLimits, iterationsMax: iterations ?? searchLimits.iterationsMax },
     set,

@@ -4,16 +4,27 @@ import { dirname, relative, sep } from 'node:path';
 import type { Command } from 'commander';
 import { ok } from '../../../base/result.ts';
 import type { ReplicationOptions } from '../../../language/syntax/services.ts';
-import { allParsed, badValue, oneOf, optional, type Parsed, readInteger } from './values.ts';
+import {
+  allParsed,
+  badValue,
+  oneOf,
+  optional,
+  type Parsed,
+  readInteger,
+  readSettings,
+} from './values.ts';
 
 export interface ReplicationFlags {
   readonly tolerate?: string | undefined;
   readonly log?: string | undefined;
   readonly consistency?: string | undefined;
+  /** The consistency of a program can depend on its parameters. */
+  readonly set?: readonly string[] | undefined;
 }
 
 export interface Replication extends Required<ReplicationOptions> {
   readonly consistency: 'linearizable' | 'convergent' | null;
+  readonly set: Readonly<Record<string, number>>;
 }
 
 /** A group of 2 * 15 + 1 replicas is far beyond any practical one. */
@@ -42,7 +53,7 @@ export function replicationWords({
 
 /** Parses the flags for the program at `programPath`. A log's path becomes relative to it. */
 export function readReplication(
-  { tolerate, log, consistency }: ReplicationFlags,
+  { tolerate, log, consistency, set = [] }: ReplicationFlags,
   programPath: string,
 ): Parsed<Replication> {
   const readLog = (text: string): Parsed<string> => {
@@ -53,6 +64,7 @@ export function readReplication(
   return allParsed({
     tolerate: optional(tolerate, (text) => readInteger('--tolerate', text, 1, toleratedMax)),
     log: optional(log, readLog),
+    set: readSettings(set),
     consistency: optional(consistency, (text) =>
       oneOf('consistency', text, ['linearizable', 'convergent'] as const),
     ),

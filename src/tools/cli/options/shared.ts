@@ -1,6 +1,6 @@
 /** Definitions of the flags that several commands share. */
 
-import { type Command, Option } from 'commander';
+import { Option } from 'commander';
 
 /** Collects the values of a flag that may be repeated. */
 export const repeatable = (value: string, before: readonly string[]): readonly string[] => [
@@ -21,36 +21,6 @@ export function functionsOption(): Option {
 export function modelOption(): Option {
   const text = 'cost model: node, dfir, published or a JSON file (default: node)';
   return new Option('--model <name>', text);
-}
-
-export function machinesOption(): Option {
-  const text = 'machine limit (default: 3 times the machines of the original)';
-  return new Option('--machines <n>', text);
-}
-
-export function coresOption(): Option {
-  return new Option('--cores <n>', 'place up to n processes on each machine (default: 1)');
-}
-
-/** Adds the requirements that only the optimizer reads. */
-export function addRequirementOptions(command: Command): void {
-  command
-    .optionsGroup('Requirements:')
-    .option('--target <rate>', 'commands per second to reach with the fewest machines')
-    .option('--latency <ms>', 'the highest predicted latency of one command, without load')
-    .option('--zones <n>', 'spread the machines over n zones, and survive the loss of one')
-    .option('--zone-delay <ms>', 'what a message between zones takes longer (default: 1)');
-}
-
-export function routeClientsOption(): Option {
-  return new Option(
-    '--route-clients',
-    'let clients address partitions themselves, without a relay',
-  );
-}
-
-export function noPartitionOption(): Option {
-  return new Option('--no-partition', 'keep each replicated role on one log');
 }
 
 export function verboseOption(details: string): Option {

@@ -16,6 +16,7 @@ import {
   gainText,
   isWithinLimit,
   originalFits,
+  relaxationText,
   survivalText,
   whyUnchanged,
 } from '../../../language/plan/wording.ts';
@@ -289,14 +290,9 @@ function requirementLines(
   columns: number,
 ): readonly string[] {
   const { binds = [], relax = [] } = requirements ?? {};
-  const alternatives = relax.map((values) =>
-    Object.entries(values)
-      .map(([flag, value]) => `--${flag} ${value}`)
-      .join(' with '),
-  );
   const isSlack = requirements !== undefined && binds.length + relax.length === 0;
   return [
-    ...field('Relax to', relax.length > 0 ? [alternatives.join(', or ')] : [], columns),
+    ...field('Relax to', relax.length > 0 ? [relaxationText(relax)] : [], columns),
     ...field(
       'Binding',
       isSlack ? ['no requirement'] : binds.map((each) => bindingTexts[each]),

@@ -9,17 +9,9 @@ import {
   defaultDeploymentOptions,
 } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import { type Failure, inputError } from '../../failure.ts';
-import type { PlanFlags } from '../../input/obtain-plan.ts';
 import { type Engine, engineOption, readEngine } from '../../options/engine.ts';
-import {
-  coresOption,
-  functionsOption,
-  machinesOption,
-  modelOption,
-  noPartitionOption,
-  routeClientsOption,
-  setOption,
-} from '../../options/shared.ts';
+import type { PlanFlags } from '../../options/planning.ts';
+import { functionsOption, modelOption, setOption } from '../../options/shared.ts';
 import {
   allParsed,
   oneOf,
@@ -61,10 +53,6 @@ the same share of a core. The default run takes about 3 minutes.
     )
     .argument('<plan>', 'a program, a plan, or latest')
     .optionsGroup('When the input is a program:')
-    .addOption(machinesOption())
-    .addOption(coresOption())
-    .addOption(routeClientsOption())
-    .addOption(noPartitionOption())
     .addOption(setOption())
     .addOption(modelOption())
     .optionsGroup('Processes:')
