@@ -4,7 +4,7 @@ import { type BuiltinName, isBuiltin } from '../../language/ir/builtins.ts';
 import { LIST } from '../../language/ir/notation.ts';
 import { EvaluationAbort } from './fault.ts';
 import { entriesOf, itemsOf } from './lattice.ts';
-import { hashText } from './route.ts';
+import { hashText48 } from './route.ts';
 import {
   compareValues,
   equalValues,
@@ -31,10 +31,7 @@ export function builtinImplementation(name: string): ((args: readonly Value[]) =
 
 export const builtinFunctions: Readonly<Record<BuiltinName, Implementation>> = {
   // 48 bits leave room for further arithmetic within the 53 bits of an exact integer.
-  hash: (value) => {
-    const text = keyOfValue(value);
-    return hashText(text) * 0x10000 + (hashText(`(${text})`) & 0xffff);
-  },
+  hash: (value) => hashText48(keyOfValue(value)),
   sign: signature,
   verify: (signer, value, given) => equalValues(given, signature(signer, value)),
   size: (of) => sizeOf(of),

@@ -22,14 +22,35 @@ export function routeHash(values: Fact): number {
   return hashText(keyOfFact(values));
 }
 
+const fnvBasis = 0x811c9dc5;
+
 /** Hashes a text to an unsigned 32-bit integer. */
 export function hashText(text: string): number {
-  let hash = 0x811c9dc5;
+  let hash = fnvBasis;
+  const bytes = utf8Of(text);
+  for (let at = 0; at < bytes.length; at++) hash = withByte(hash, bytes.charCodeAt(at));
+  return finalized(hash);
+}
+
+/** Appends 16 bits of the hash of the text in parentheses to `hashText`. One pass computes both. */
+export function hashText48(text: string): number {
+  let plain = fnvBasis;
+  let enclosed = withByte(fnvBasis, '('.charCodeAt(0));
   const bytes = utf8Of(text);
   for (let at = 0; at < bytes.length; at++) {
-    hash = Math.imul(hash ^ bytes.charCodeAt(at), 0x01000193);
+    const byte = bytes.charCodeAt(at);
+    plain = withByte(plain, byte);
+    enclosed = withByte(enclosed, byte);
   }
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  return finalized(plain) * 0x10000 + (finalized(withByte(enclosed, ')'.charCodeAt(0))) & 0xffff);
+}
+
+function withByte(hash: number, byte: number): number {
+  return Math.imul(hash ^ byte, 0x01000193);
+}
+
+function finalized(state: number): number {
+  let hash = Math.imul(state ^ (state >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return (hash ^ (hash >>> 16)) >>> 0;
 }
