@@ -82,6 +82,25 @@ describe('the operations guide on Docker Compose', integration, () => {
     expect(await clients.finish()).toMatchObject(intact);
   });
 
+  test('a class keeps its state while a replica is killed', async () => {
+    await sandbox.run(`rm -rf local
+      echo 'export default class Tally { n = 0; add() { return ++this.n; } }' >tally.ts
+      npx optimize tally.ts --log raft --machines 3 --out tally.json; rm tally.ts
+      npx optimize emit tally.json -t compose --image tally:1 --out local
+      npx optimize credentials tally.json --out local/credentials
+      echo secret >local/credentials/token
+      chown -R 1234:1234 local/credentials; echo COMPART_USER=1234:1234 >local/.env
+      docker build --tag tally:1 local`);
+    await compose('up --detach');
+    const add = (port: number, key: string) =>
+      sandbox.run(`curl -fsS --retry 120 --retry-delay 1 --retry-all-errors --oauth2-bearer secret \\
+        localhost:${port}/v1/add --json '{"key": "a"}' -H 'Idempotency-Key: ${key}'`);
+    expect(await add(8080, 'first')).toBe('{"result":1}\n');
+    await compose('kill tally-tally-0');
+    expect(await add(8081, 'first')).toBe('{"result":1}\n');
+    expect(await add(8081, 'second')).toBe('{"result":2}\n');
+  });
+
   test('another program with external functions is restored, and changes its engine', async () => {
     writeFileSync(join(sandbox.folder, 'adder.ir'), adder);
     writeFileSync(join(sandbox.folder, 'twice.mjs'), 'export const twice = (x) => 2 * x;');

@@ -90,7 +90,7 @@ test.each([
   ['tickets.ir --zones 3', 1, '`--tolerate 1`'],
   ['kvs-replicated.ir --consistency linearizable', 1, '`--consistency convergent`'],
   ['paxos.ir --zones 5 --cores 8 --machines 3', 2, 'in 5 zones'],
-  ['check kvs-lww.ir --consistency linearizable', 0, '`put` counts as a new request'],
+  ['check kvs-lww.ir --consistency linearizable', 0, 'a retry of `put`'],
   ['voting.ir --latency soon', 2, 'milliseconds'],
   ['voting.ir --zone-delay 2', 2, '`--zones`'],
   ['voting.ir --consistency eventual', 2, 'convergent'],
