@@ -25,7 +25,7 @@ export function routeHash(values: Fact): number {
 const fnvBasis = 0x811c9dc5;
 
 /** Hashes a text to an unsigned 32-bit integer. */
-export function hashText(text: string): number {
+function hashText(text: string): number {
   let hash = fnvBasis;
   const bytes = utf8Of(text);
   for (let at = 0; at < bytes.length; at++) hash = withByte(hash, bytes.charCodeAt(at));
