@@ -197,8 +197,9 @@ class Routes {
     const options = { caller, ...callOptions(query), ...headerOptions(exchange.request) };
     const input = parseBody(body, { allowsFractions: this.#methods.has(exchange.channel) });
     if (!this.#admission.beginCall(exchange.request)) return;
+    const sentAt = systemClock.now();
     const output = await this.#options.client.call(exchange.channel, input, options);
-    if (output !== undefined) this.#readiness.handleReply();
+    if (output !== undefined) this.#readiness.handleReply(sentAt);
     // Nothing tells when a one-way request takes effect, so the next request could overtake it.
     else if (!waivesOrder(exchange.request)) exchange.response.setHeader('connection', 'close');
     this.#respond(exchange, output === undefined ? 202 : 200, output ?? {});

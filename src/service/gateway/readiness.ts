@@ -1,6 +1,7 @@
 /** Decides whether a command could succeed (docs/clients.md#readiness, ADR 55). */
 
 import { get } from 'node:http';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Program } from '../../language/ir/program.ts';
 import { onceChannels } from '../../language/ir/schema.ts';
 import type { Client } from '../client/client.ts';
@@ -11,11 +12,11 @@ import type { Address } from '../wire/stream.ts';
 
 const limits = {
   /** `/readyz` needs no token, so the service is probed at most once in this time. */
-  pauseMs: 500,
-  /** Below the 1 s for which Kubernetes waits. */
-  waitMs: 800,
-  /** Long enough for the election of a leader. */
-  validMs: 3_000,
+  pauseMs: 200,
+  /** Below the 3 s for which the Kubernetes manifests wait. */
+  waitMs: 2_000,
+  /** Two rounds of questions to a silent node fit in `waitMs`. */
+  nodeMs: 800,
 };
 
 /** Resolves with the names of the nodes that do not respond, or are not ready. */
@@ -35,67 +36,65 @@ export function probesReachAll({ written }: Program, { requests }: Service): boo
   );
 }
 
-/** A test of the service, whose success counts for a while. */
-class Check {
-  readonly #test: () => Promise<boolean>;
-  /** The test in progress, which concurrent requests share. */
-  #running: Promise<void> | null = null;
-  #passedAt = Number.NEGATIVE_INFINITY;
-
-  constructor(test: () => Promise<boolean>) {
-    this.#test = test;
-  }
-
-  pass(): void {
-    this.#passedAt = systemClock.now();
-  }
-
-  async holds(): Promise<boolean> {
-    this.#running ??= this.#test().then((hasPassed) => {
-      if (hasPassed) this.pass();
-      systemClock.after(limits.pauseMs, () => {
-        this.#running = null;
-      });
+/**
+ * Returns a function that resolves with the result of a run of `test` that begins after the call. An
+ * earlier run may have passed before a failure. Runs never overlap, and callers share the next one.
+ */
+function inRounds<T>(test: () => Promise<T>): () => Promise<T> {
+  let idle = Promise.resolve();
+  let next: Promise<T> | null = null;
+  return () => {
+    if (next !== null) return next;
+    next = idle.then(() => {
+      next = null;
+      return test();
     });
-    const isValid = (): boolean => systemClock.now() - this.#passedAt < limits.validMs;
-    if (!isValid()) await waitAtMost(limits.waitMs, this.#running);
-    return isValid();
-  }
+    idle = next.then(() => pause(limits.pauseMs));
+    return next;
+  };
 }
 
 export class Readiness {
   readonly #client: Client;
-  readonly #probes: Check;
-  readonly #nodes: Check;
-  #absent: readonly string[] = [];
+  readonly #probe: () => Promise<boolean>;
+  readonly #findAbsent: FindAbsent | null;
+  /** When the latest call that got its reply was sent. */
+  #servedAt = Number.NEGATIVE_INFINITY;
 
   constructor(client: Client, findAbsent: FindAbsent | null) {
     this.#client = client;
-    this.#probes = new Check(() => client.probe());
-    this.#nodes = new Check(async () => {
-      this.#absent = (await findAbsent?.()) ?? [];
-      return this.#absent.length === 0;
-    });
+    this.#probe = inRounds(() => client.probe());
+    this.#findAbsent = findAbsent && inRounds(findAbsent);
   }
 
-  /** Notes that a call got its reply. That shows that it needs none of the absent nodes. */
-  handleReply(): void {
-    this.#nodes.pass();
+  /** Notes that a call got its reply. `sentAt` is a time of `systemClock`. */
+  handleReply(sentAt: number): void {
+    this.#servedAt = Math.max(this.#servedAt, sentAt);
   }
 
-  /** Returns null if the service is ready, and otherwise the reason. */
+  /** Returns null if the service has shown since this call that it is ready, and otherwise the reason. */
   async whyNot({ ignoresNodes }: { readonly ignoresNodes: boolean }): Promise<string | null> {
     const refusal = this.#client.whyNoRequest();
     if (refusal !== null) return `no request can succeed: ${refusal}`;
     const unconnected = this.#client.whyNotReady();
     if (unconnected !== null) return unconnected.message;
-    const checks = [this.#probes.holds(), ignoresNodes || this.#nodes.holds()];
-    const [answers, hasNodes] = await Promise.all(checks);
-    if (!answers) return 'the service does not answer a probe; it may have lost a quorum';
-    if (hasNodes) return null;
-    if (this.#absent.length === 0)
-      return 'no call has succeeded lately, and a node is slow to respond';
-    return `no call has succeeded lately, and these nodes are not ready: ${this.#absent.join(', ')}`;
+    const [answers, absence] = await Promise.all([
+      waitAtMost(limits.waitMs, this.#probe()),
+      ignoresNodes ? null : this.#whyAbsent(),
+    ]);
+    return answers ? absence : 'the service does not answer a probe; it may have lost a quorum';
+  }
+
+  async #whyAbsent(): Promise<string | null> {
+    if (this.#findAbsent === null) return null;
+    const askedAt = systemClock.now();
+    const absent = await waitAtMost(limits.waitMs, this.#findAbsent());
+    if (absent?.length === 0) return null;
+    // A call that succeeds meanwhile shows that it needs none of the absent nodes.
+    await pause(limits.pauseMs);
+    if (this.#servedAt > askedAt) return null;
+    if (absent === null) return 'no call has succeeded meanwhile, and a node is slow to respond';
+    return `no call has succeeded meanwhile, and these nodes are not ready: ${absent.join(', ')}`;
   }
 }
 
@@ -110,7 +109,7 @@ export async function absentAmong(peers: Peers): Promise<readonly string[]> {
 
 function isReadyAt(address: Address): Promise<boolean> {
   const target = address.kind === 'unix' ? { socketPath: address.path } : address;
-  const signal = AbortSignal.timeout(limits.validMs);
+  const signal = AbortSignal.timeout(limits.nodeMs);
   return new Promise((resolve) => {
     get({ ...target, path: '/readyz/links', agent: false, signal })
       .on('response', (page) => resolve(page.resume().statusCode === 200))
@@ -118,9 +117,10 @@ function isReadyAt(address: Address): Promise<boolean> {
   });
 }
 
-export function waitAtMost(ms: number, event: Promise<unknown>): Promise<void> {
+/** Resolves with the result of `event`, or with null after `ms`. */
+export function waitAtMost<T>(ms: number, event: Promise<T>): Promise<T | null> {
   return new Promise((resolve) => {
-    const cancel = systemClock.after(ms, resolve);
-    void event.then(cancel).then(resolve);
+    const cancel = systemClock.after(ms, () => resolve(null));
+    void event.then(resolve).then(cancel);
   });
 }

@@ -249,4 +249,6 @@ channel session_error(id: int, reason: string): server -> client`;
   expect(Math.max(...ids)).toBeLessThan(0);
   silent = '';
   while ((await send('/readyz')).status !== 200);
+  silent = 'server/1';
+  expect((await send('/readyz')).status).toBe(503);
 });

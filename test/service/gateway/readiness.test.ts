@@ -62,14 +62,21 @@ test('probes suffice only if every role is replicated, and answers a `once` requ
   expect(found).toEqual([true, false, false, false]);
 });
 
-test('a reply shows that an absent node is not needed', async () => {
+test('only a current reply shows that an absent node is not needed', async () => {
   const { send } = await setUp({ absent: ['spare'] });
   expect(await send('/readyz')).toMatchObject({
     status: 503,
     text: expect.stringContaining('spare'),
   });
-  expect((await send('/v1/get', '{"name": "a"}')).status).toBe(200);
-  expect((await send('/readyz')).status).toBe(200);
+  let isCalling = true;
+  const keepCalling = async (): Promise<void> => {
+    while (isCalling) expect((await send('/v1/get', '{"name": "a"}')).status).toBe(200);
+  };
+  const calls = keepCalling();
+  while ((await send('/readyz')).status !== 200);
+  isCalling = false;
+  await calls;
+  expect((await send('/readyz')).status).toBe(503);
 });
 
 const lateReply = (issues: string): string => `role client external
