@@ -10,12 +10,16 @@
  * A mark is written only after its tick is durable, so it is never ahead of an intact log. It is
  * written before any message that depends on the tick, so it survives the crash of a process. A
  * power failure can set it back to its last flush.
+ *
+ * The empty file `tick` repeats the node's own mark as its modification time, at 1 ms per tick. A tool
+ * that restores the contents of changed files leaves it ahead of the log.
  */
 import { viewOf } from '../wire/byte-writer.ts';
 import { crc32c } from './log/crc32c.ts';
 import type { Disk, DiskFile } from './log/disk.ts';
 
 export const MARKS_FILE = 'marks';
+const TICK_FILE = 'tick';
 /** This divides the size of a sector, so that a torn write damages no slot. */
 const slotBytes = 32;
 const checkedBytes = 16;
@@ -26,10 +30,20 @@ export interface Mark {
   readonly tick: number;
 }
 
+/**
+ * Checks whether a tool has replaced files of a folder whose log ends at `tick`. It has either restored
+ * their times or not, and both leave a trace. Throws system errors.
+ */
+export function wasRestored(disk: Disk, tick: number): boolean {
+  return disk.isBackdated(MARKS_FILE) || disk.modifiedMs(TICK_FILE) > tick;
+}
+
 export class Marks {
   readonly #bytes: Buffer;
   readonly #view: DataView;
   #file: DiskFile | null = null;
+  #tickFile: DiskFile | null = null;
+  #unwrittenTick: number | null = null;
   #isWritten = true;
   #isFlushed = true;
   #isFlushing = false;
@@ -60,12 +74,22 @@ export class Marks {
     this.#isWritten = false;
   }
 
-  /** Replaces the file atomically and durably, and keeps it open. Throws system errors. */
+  /** Like `set`, for the node that owns the folder. */
+  setOwn(node: number, mark: Mark): void {
+    this.set(node, mark);
+    this.#unwrittenTick = mark.tick;
+  }
+
+  /** Replaces each file atomically and durably, and keeps it open. Throws system errors. */
   create(disk: Disk): void {
     this.#file?.close();
     this.#file = disk.create(`${MARKS_FILE}.new`);
+    this.#tickFile?.close();
+    this.#tickFile = disk.create(`${TICK_FILE}.new`);
+    this.#unwrittenTick ??= 0;
     this.write();
     this.flush();
+    disk.rename(`${TICK_FILE}.new`, TICK_FILE);
     disk.rename(`${MARKS_FILE}.new`, MARKS_FILE);
     // After a slow flush, the renamed file would look backdated.
     this.#file.overwriteBlocking(this.#bytes);
@@ -75,6 +99,8 @@ export class Marks {
   write(): void {
     if (this.#isWritten) return;
     this.#file?.overwriteBlocking(this.#bytes);
+    if (this.#unwrittenTick !== null) this.#tickFile?.setModifiedMs(this.#unwrittenTick);
+    this.#unwrittenTick = null;
     this.#isWritten = true;
     this.#isFlushed = false;
   }

@@ -65,6 +65,8 @@ export interface NodeSettings {
   readonly folder: string;
   /** See `HostOptions.expectsData`. */
   readonly expectsData: boolean;
+  /** See `HostOptions.waitsForPeers`. */
+  readonly waitsForPeers?: boolean;
 }
 
 export interface NodeFailure {

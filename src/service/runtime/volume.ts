@@ -1,7 +1,7 @@
 /**
  * What a node keeps in its folder besides its log (ADR 31). `node.json` has the numbers that must
  * rise from one start to the next, and the volumes of its peers. `program.json` tells `migrate`
- * what the log means. `marks.ts` has another file.
+ * what the log means. `marks.ts` has two more files.
  */
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ import { fileNameOf } from '../wire/identity.ts';
 import { crc32c } from './log/crc32c.ts';
 import type { Disk } from './log/disk.ts';
 import { damagedFolderRemedy } from './log/recovery.ts';
-import { MARKS_FILE, type Mark, type Marks } from './marks.ts';
+import { MARKS_FILE, type Mark, type Marks, wasRestored } from './marks.ts';
 
 export const VOLUME_FILE = 'node.json';
 export const PROGRAM_FILE = 'program.json';
@@ -48,7 +48,7 @@ export interface VolumeRecord {
   readonly hasJoined: boolean;
   /** The `changedAt` of the file `origin`. Absent until the first start of a durable node. */
   readonly origin?: string;
-  /** True if the folder was copied, until every peer has found it up to date. */
+  /** True if the folder may be a copy, until every peer has found it up to date. */
   readonly isCopy?: boolean;
   /** Why this folder must never be used again, or null. */
   readonly retired: string | null;
@@ -109,9 +109,10 @@ export function withNextLife(record: VolumeRecord, nowMs: number, tick: number):
 
 /**
  * Notes whether the folder has been copied since its last start. An operator vouches for a copy by
- * deleting its file `origin`, which is then made again. Throws system errors.
+ * deleting its file `origin`, which is then made again. `tick` is the last tick that was recovered.
+ * Throws system errors.
  */
-export function withOrigin(disk: Disk, record: VolumeRecord): VolumeRecord {
+export function withOrigin(disk: Disk, record: VolumeRecord, tick: number): VolumeRecord {
   const existed = disk.list().includes(ORIGIN_FILE);
   if (!existed) {
     disk.create(ORIGIN_FILE).close();
@@ -119,7 +120,7 @@ export function withOrigin(disk: Disk, record: VolumeRecord): VolumeRecord {
   }
   const origin = disk.changedAt(ORIGIN_FILE);
   // A tool that restores only changed files leaves `origin` alone.
-  const hasChanged = (record.origin ?? origin) !== origin || disk.isBackdated(MARKS_FILE);
+  const hasChanged = (record.origin ?? origin) !== origin || wasRestored(disk, tick);
   return { ...record, origin, isCopy: existed && (hasChanged || record.isCopy === true) };
 }
 

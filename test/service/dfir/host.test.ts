@@ -177,7 +177,7 @@ describe('a single node', integration, () => {
   );
 
   test('both engines tell a folder from its copy', async () => {
-    const { cluster, folder } = await storeOn('both');
+    const { cluster, folder, call } = await storeOn('both');
     await cluster.start();
     let restarts = 0;
     const isCopyAfterRestart = async (): Promise<unknown> => {
@@ -191,6 +191,15 @@ describe('a single node', integration, () => {
       expect(await isCopyAfterRestart()).toBe(false);
       rmSync(join(folder, 'origin'));
       writeFileSync(join(folder, 'origin'), '');
+      expect(await isCopyAfterRestart()).toBe(true);
+      rmSync(join(folder, 'origin'));
+      expect(await isCopyAfterRestart()).toBe(false);
+      const paths = readdirSync(folder).map((file) => join(folder, file));
+      const old = new Map(paths.map((path) => [path, readFileSync(path)]));
+      await call('put', round, 'new');
+      process.kill(cluster.pidOf('server'), 'SIGSTOP');
+      for (const [path, bytes] of old)
+        if (!readFileSync(path).equals(bytes)) writeFileSync(path, bytes);
       expect(await isCopyAfterRestart()).toBe(true);
       rmSync(join(folder, 'origin'));
       expect(await isCopyAfterRestart()).toBe(false);

@@ -1,12 +1,16 @@
 /** A node that has lost durable ticks never evaluates again, in virtual time (ADR 53). */
 
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { shippedText } from '../../../bench/shipped.ts';
 import { at } from '../../../src/base/assert.ts';
 import { defaultRuntimeLimits } from '../../../src/service/runtime/limits.ts';
-import { Marks } from '../../../src/service/runtime/marks.ts';
+import { folderDisk } from '../../../src/service/runtime/log/disk.ts';
+import { Marks, wasRestored } from '../../../src/service/runtime/marks.ts';
 import { newVolume, readVolume, recordBytes } from '../../../src/service/runtime/volume.ts';
 import { soak } from '../../support/tiers.ts';
+import { freshFolder } from '../../tools/cli/support.ts';
 import { MemoryCluster } from './support/memory-cluster.ts';
 import { type MemoryDisk, memoryDisk } from './support/memory-disk.ts';
 import { programOf } from './support/values.ts';
@@ -95,7 +99,7 @@ function testsOf(protocol: string, victim: string, peers: readonly string[]): vo
     for (const name of others) if (name !== last) cluster.restart(name);
     for (let start = 0; start < 2; start++) {
       restartOn(cluster.process(victim).disk, 'once copied');
-      expect(status().waitsFor).toContain('copied folder');
+      expect(status().waitsFor).toContain('its folder is the latest');
       expect(status().counters.ticks).toBe(0);
     }
     restartOn(
@@ -109,6 +113,20 @@ function testsOf(protocol: string, victim: string, peers: readonly string[]): vo
     cluster.run(3000);
     expect(status().counters.ticks).toBeGreaterThan(0);
   });
+
+  test.each([true, false])(
+    'a node that waits for its peers never runs a snapshot (%s)',
+    (isOld) => {
+      const { cluster, old, others } = killed();
+      const ticks = () => cluster.process(victim).node.status().counters.ticks;
+      cluster.restart(victim, isOld ? old : undefined, { waitsForPeers: true });
+      cluster.run(8000);
+      expect(ticks()).toBe(0);
+      for (const name of others) cluster.restart(name, undefined, { waitsForPeers: true });
+      cluster.run(3000);
+      expect(ticks() === 0).toBe(isOld);
+    },
+  );
 
   test('intact folders raise no alarm, even if a power failure has set the marks back', () => {
     const { cluster, old, others } = killed();
@@ -146,4 +164,18 @@ test('no flipped bit of node.json goes unnoticed', () => {
     bytes.writeUInt8(bytes.readUInt8(bit >> 3) ^ (1 << (bit % 8)), bit >> 3);
     expect(read(bytes).kind, `bit ${bit}`).toBe('err');
   }
+});
+
+test.each([1, 1001, 2 ** 40 + 3])('files that were overwritten in place lack tick %d', (tick) => {
+  const disk = folderDisk(freshFolder());
+  const marks = new Marks(disk, 1);
+  marks.setOwn(0, { life: 1, tick: tick - 1 });
+  marks.create(disk);
+  const old = disk.read('marks');
+  expect(wasRestored(disk, tick - 1)).toBe(false);
+  marks.setOwn(0, { life: 1, tick });
+  marks.write();
+  expect(wasRestored(disk, tick)).toBe(false);
+  writeFileSync(join(disk.name, 'marks'), old);
+  expect(wasRestored(disk, tick - 1)).toBe(true);
 });

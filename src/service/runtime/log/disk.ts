@@ -8,6 +8,7 @@ import {
   fdatasyncSync,
   fstatSync,
   fsyncSync,
+  futimesSync,
   openSync,
   readdirSync,
   readSync,
@@ -29,6 +30,8 @@ export interface DiskFile {
   readonly appendBlocking: (bytes: Uint8Array) => void;
   /** Replaces the start of the file. */
   readonly overwriteBlocking: (bytes: Uint8Array) => void;
+  /** Sets the time of the last write, in milliseconds since 1970. */
+  readonly setModifiedMs: (ms: number) => void;
   readonly syncBlocking: () => void;
   readonly close: () => void;
 }
@@ -42,6 +45,8 @@ export interface Disk {
   readonly read: (file: string, from?: number, length?: number) => Buffer;
   /** Returns the time of the file's last change of status, which no copy can preserve. */
   readonly changedAt: (file: string) => string;
+  /** Returns the time of the file's last write, in whole milliseconds since 1970, or 0 without a file. */
+  readonly modifiedMs: (file: string) => number;
   /** Checks whether a tool has set the time of the file's last write back, as `rsync -a` does. */
   readonly isBackdated: (file: string) => boolean;
   /** Creates an empty file, replacing any file of that name. */
@@ -72,6 +77,8 @@ export function folderDisk(folder: string): Disk {
     list: () => readdirSync(folder),
     read: (file, from = 0, length = Infinity) => readRange(join(folder, file), from, length),
     changedAt: (file) => `${statSync(join(folder, file), { bigint: true }).ctimeNs}`,
+    modifiedMs: (file) =>
+      Math.round(statSync(join(folder, file), { throwIfNoEntry: false })?.mtimeMs ?? 0),
     isBackdated: (file) => {
       const status = statSync(join(folder, file), { throwIfNoEntry: false });
       return status !== undefined && status.ctimeMs - status.mtimeMs > renameMs;
@@ -122,6 +129,7 @@ function openedFile(handle: number): DiskFile {
         at += writeSync(handle, bytes, at, bytes.length - at, at);
       }
     },
+    setModifiedMs: (ms) => futimesSync(handle, ms / 1000, ms / 1000),
     syncBlocking: () => fdatasyncSync(handle),
     close: () => closeSync(handle),
   };

@@ -48,6 +48,8 @@ export interface HostOptions
   readonly disk: Disk;
   /** True if the node is known to have written durable state, so an empty folder means its loss. */
   readonly expectsData: boolean;
+  /** Treats the folder as a copy, because a snapshot of a volume leaves no trace (ADR 53). */
+  readonly waitsForPeers?: boolean;
   /** Returns the milliseconds since 1970. */
   readonly wallClockMs: () => number;
   readonly onFailed: (kind: HostFailure, message: string) => void;
@@ -60,7 +62,7 @@ const lostDiskRemedy =
   'move its latest folder here; a member without its state could break earlier promises (docs/operations.md)';
 
 const copyWarning =
-  'the folder was copied, so every peer must find it up to date (docs/operations.md#a-damaged-folder)';
+  'the folder may be a copy, so every peer must find it up to date (docs/operations.md#a-damaged-folder)';
 
 export class NodeHost {
   readonly #options: HostOptions;
@@ -210,9 +212,8 @@ function checkedVolume(options: HostOptions): Result<VolumeRecord, string> {
     );
   }
   if (record === null || record.plan !== plan) return ok(newVolume(identity.name, plan));
-  return record.retired === null
-    ? ok(record)
-    : err(`${disk.name}: ${record.retired}; ${lostDiskRemedy}`);
+  if (record.retired !== null) return err(`${disk.name}: ${record.retired}; ${lostDiskRemedy}`);
+  return ok(isDurable && options.waitsForPeers ? { ...record, isCopy: true } : record);
 }
 
 /** Recovers the log, and makes the numbers of the next life durable before anyone can see them. */
@@ -226,10 +227,14 @@ function beginLife(options: HostOptions, before: VolumeRecord, marks: Marks): Re
   if (tick > 0 && !disk.list().includes(VOLUME_FILE)) {
     return err(`${disk.name}/${VOLUME_FILE} is missing; ${damagedFolderRemedy}`);
   }
-  const located = log === null ? before : withOrigin(disk, before);
-  if (located.isCopy) options.logger.warn({ folder: disk.name }, copyWarning);
+  const located = log === null ? before : withOrigin(disk, before, tick);
+  if (located.isCopy) {
+    options.logger.warn({ folder: disk.name }, copyWarning);
+    // The new marks erase the evidence.
+    writeRecord(disk, located);
+  }
   const record = withNextLife(located, options.wallClockMs(), tick);
-  marks.set(identity.index, { life: record.life, tick });
+  marks.setOwn(identity.index, { life: record.life, tick });
   marks.create(disk);
   writeRecord(disk, record);
   return ok({ record, log });

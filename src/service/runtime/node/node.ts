@@ -325,7 +325,7 @@ export class Node {
     if (!this.#membership.isAssembled || this.#lease.isPaused) return 'the rest of its member';
     if (!this.#membership.hasJoined) {
       return volume.read().isCopy
-        ? 'all of its peers to check its copied folder'
+        ? 'all of its peers to check that its folder is the latest'
         : 'a majority of its peers to record its new folder';
     }
     if (this.#phase === 'waiting') return 'its links to open';
@@ -564,7 +564,7 @@ export class Node {
     this.#counters.flushes += 1;
     timings.flush(now - (this.#flushBegan ?? now));
     this.#flushBegan = tick === log?.appended ? null : now;
-    marks.set(identity.index, { life: volume.read().life, tick });
+    marks.setOwn(identity.index, { life: volume.read().life, tick });
     if (!this.#writeMarks(durability === 'each')) return;
     this.#release(tick);
     this.#announceSoon();

@@ -21,7 +21,7 @@ import {
   defaultRuntimeLimits,
   type RuntimeLimits,
 } from '../../../../src/service/runtime/limits.ts';
-import type { NodeHost } from '../../../../src/service/runtime/node/host.ts';
+import type { HostOptions, NodeHost } from '../../../../src/service/runtime/node/host.ts';
 import type { Address, Dial, Stream, StreamEvents } from '../../../../src/service/wire/stream.ts';
 import { openHost } from './hosts.ts';
 import { type MemoryDisk, memoryDisk } from './memory-disk.ts';
@@ -137,12 +137,16 @@ export class MemoryCluster {
   }
 
   /** Kills a node's process and starts another, by default with the same disk. */
-  restart(name: string, disk: MemoryDisk = this.process(name).disk): void {
+  restart(
+    name: string,
+    disk: MemoryDisk = this.process(name).disk,
+    options: Partial<HostOptions> = {},
+  ): void {
     const before = this.process(name);
     const index = this.processes.indexOf(before);
     before.kill();
     const make = (process: MemoryProcess): NodeHost =>
-      this.#nodeOf(at(this.topology.nodes, index), process);
+      this.#nodeOf(at(this.topology.nodes, index), process, options);
     this.processes[index] = new MemoryProcess(before.messageMs, disk, make);
     this.process(name).node.setPeers(this.#addresses);
   }
@@ -187,10 +191,15 @@ export class MemoryCluster {
     return code;
   }
 
-  #nodeOf(identity: TopologyNode, process: MemoryProcess): NodeHost {
+  #nodeOf(
+    identity: TopologyNode,
+    process: MemoryProcess,
+    options: Partial<HostOptions> = {},
+  ): NodeHost {
     const shared = this.#shared(identity.index);
     return openHost({
       ...shared,
+      ...options,
       identity,
       makeEvaluator: this.#makeEvaluator,
       code: this.#codeOf(identity.role),

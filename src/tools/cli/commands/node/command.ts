@@ -129,6 +129,7 @@ async function readNode(
     credentials: credentials.value,
     folder: flags.folder,
     expectsData: false,
+    waitsForPeers: flags.waitForPeers === true,
   };
   return ok({ settings, peers: peers.value });
 }

@@ -25,7 +25,8 @@ any order, on any machines. docs/operations.md shows a whole deployment.
       "the output of `credentials`, or this node's part of it (default: credentials, beside the peers file)",
     )
     .option('--listen <host:port>', 'the address to listen on (default: from the peers file)')
-    .option('--metrics <host:port>', 'where to serve metrics and health (default: likewise)');
+    .option('--metrics <host:port>', 'where to serve metrics and health (default: likewise)')
+    .option('--wait-for-peers', 'serve only after every peer has found the folder up to date');
   return addRuntimeOptions(command).addOption(setOption()).addOption(functionsOption());
 }
 
@@ -36,6 +37,7 @@ export interface NodeFlags extends RuntimeFlags {
   readonly credentials?: string;
   readonly listen?: string;
   readonly metrics?: string;
+  readonly waitForPeers?: boolean;
 }
 
 export function defineCredentials(program: Command): Command {

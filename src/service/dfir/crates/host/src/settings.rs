@@ -23,6 +23,8 @@ pub struct Settings {
     pub folder: String,
     /// True if the node is known to have written durable state, so an empty folder means its loss.
     pub expects_data: bool,
+    #[serde(default)]
+    pub waits_for_peers: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Deserialize)]

@@ -23,6 +23,7 @@ Runs one node of the compiled plan until SIGTERM. Nodes may start in any order, 
                           (default: credentials, beside the peers file)
   --listen <host:port>    the address to listen on (default: from the peers file)
   --metrics <host:port>   where to serve metrics and health (default: likewise)
+  --wait-for-peers        serve only after every peer has found the folder up to date
   --durability <kind>     when durable facts are synced to disk: none, group (default) or each
   --batching <kind>       messages per tick: tick (all that have arrived; default) or none (one)
   --on-fault <kind>       when a clause faults: skip what faulted (default), or stop the node
@@ -49,9 +50,10 @@ impl Flags {
             {
                 return Err(format!("unknown argument `{argument}`; see --help"));
             }
-            let value = match (flag, inline) {
-                ("--insecure", Some(_)) => return Err("--insecure takes no value".into()),
-                ("--insecure", None) => "",
+            let is_switch = ["--insecure", "--wait-for-peers"].contains(&flag);
+            let value = match (is_switch, inline) {
+                (true, Some(_)) => return Err(format!("{flag} takes no value")),
+                (true, None) => "",
                 _ => inline.or_else(|| rest.next()).ok_or(format!("{flag} needs a value"))?,
             };
             flags.insert(flag.into(), value.into());
@@ -131,6 +133,7 @@ pub fn read(
         credentials: None,
         folder: folder.clone(),
         expects_data: false,
+        waits_for_peers: flags.0.contains_key("--wait-for-peers"),
     };
     if !flags.0.contains_key("--insecure") {
         let folder = flags

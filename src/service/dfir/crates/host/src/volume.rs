@@ -22,7 +22,7 @@ const CHECKSUM_KEY: &str = ",\n  \"checksum\": ";
 const EARLIER_LIVES_MAX: usize = 100;
 
 pub const LOST_DISK_REMEDY: &str = "move its latest folder here; a member without its state could break earlier promises (docs/operations.md)";
-pub const COPY_WARNING: &str = "the folder was copied, so every peer must find it up to date (docs/operations.md#a-damaged-folder)";
+pub const COPY_WARNING: &str = "the folder may be a copy, so every peer must find it up to date (docs/operations.md#a-damaged-folder)";
 
 #[derive(Clone, Default, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -57,12 +57,13 @@ pub struct Tenant<'a> {
     pub plan: &'a str,
     pub is_durable: bool,
     pub expects_data: bool,
+    pub waits_for_peers: bool,
 }
 
 impl Volume {
     /// Reads the folder's record, or makes one, and checks that this node may use the folder.
     pub fn open(disk: &Disk, tenant: Tenant) -> Result<Volume, FolderError> {
-        let Tenant { node, plan, is_durable, expects_data } = tenant;
+        let Tenant { node, plan, is_durable, expects_data, waits_for_peers } = tenant;
         let refuse =
             |problem: String| Err(FolderError::Contents(format!("{}{problem}", disk.name)));
         let files = disk.list()?;
@@ -96,6 +97,7 @@ impl Volume {
             Some(Volume { retired: Some(reason), .. }) => {
                 refuse(format!(": {reason}; {LOST_DISK_REMEDY}"))
             }
+            Some(record) if is_durable && waits_for_peers => Ok(Volume { is_copy: true, ..record }),
             Some(record) => Ok(record),
             None => Ok(Volume {
                 schema: SCHEMA.into(),
@@ -120,8 +122,8 @@ impl Volume {
         Ok(())
     }
 
-    /// Notes whether the folder has been copied since its last start.
-    pub fn check_origin(&mut self, disk: &Disk) -> io::Result<()> {
+    /// Notes whether the folder has been copied since its last start. Its log ends at `tick`.
+    pub fn check_origin(&mut self, disk: &Disk, tick: u64) -> io::Result<()> {
         let existed = disk.path(ORIGIN_FILE).try_exists()?;
         if !existed {
             disk.create(ORIGIN_FILE, &[], false)?;
@@ -130,11 +132,8 @@ impl Volume {
         let status = disk.path(ORIGIN_FILE).metadata()?;
         let origin = (status.ctime() * 1_000_000_000 + status.ctime_nsec()).to_string();
         let has_changed = self.origin.as_ref().is_some_and(|known| *known != origin);
-        // A tool that restores only changed files leaves `origin` alone, but backdates the others.
-        let is_backdated = disk.path(marks::FILE).metadata().is_ok_and(|marks| {
-            (marks.ctime(), marks.ctime_nsec()) > (marks.mtime() + 1, marks.mtime_nsec())
-        });
-        self.is_copy = existed && (has_changed || is_backdated || self.is_copy);
+        // A tool that restores only changed files leaves `origin` alone.
+        self.is_copy = existed && (has_changed || marks::was_restored(disk, tick) || self.is_copy);
         self.origin = Some(origin);
         Ok(())
     }

@@ -284,7 +284,7 @@ impl Node {
         } else if !self.membership.is_assembled || self.is_paused() {
             "the rest of its member"
         } else if !self.has_joined() && self.env.volume.is_copy {
-            "all of its peers to check its copied folder"
+            "all of its peers to check that its folder is the latest"
         } else if !self.has_joined() {
             "a majority of its peers to record its new folder"
         } else if self.phase == Phase::Waiting {
