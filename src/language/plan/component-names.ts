@@ -25,10 +25,7 @@ export function nameComponents(base: Program, placement: Placement): readonly st
     if (home) return role;
     const heads = new Set(clauses.map(({ head }) => head.relation));
     const sent = [...heads].filter((name) => channelNamed(base, name) !== undefined);
-    const leads = placement.forwards.some(
-      ({ channel, counts }) => counts && heads.has(channel.name),
-    );
-    const job = leads && sent.length === 0 ? 'Sequencer' : jobOf(base, component);
+    const job = jobOf(base, placement, component);
     // A channel within the role may come from a rewrite, and would then tell the reader nothing.
     const [subject = ''] = [...sent, ...relayed, ...clauses.flatMap(readsOf)].filter((name) => {
       const { from, to } = channelNamed(base, name) ?? {};
@@ -42,13 +39,19 @@ export function nameComponents(base: Program, placement: Placement): readonly st
   return placement.components.toReversed().map(nameOf).toReversed();
 }
 
-function jobOf(base: Program, { role, clauses, relayed }: PlacedComponent): Job {
+function jobOf(
+  base: Program,
+  { forwards }: Placement,
+  { role, clauses, relayed }: PlacedComponent,
+): Job {
+  const derived = new Set(clauses.map(({ head }) => head.relation));
+  const leads = forwards.some(({ channel, counts }) => counts && derived.has(channel.name));
+  if (leads && !base.channels.some(({ name }) => derived.has(name))) return 'Sequencer';
   const { relations = [] } = roleNamed(base, role) ?? {};
   const isRequest = (name: string): boolean =>
     roleNamed(base, channelNamed(base, name)?.from ?? '')?.external === true;
   if (relayed.length > 0 || clauses.flatMap(readsOf).some(isRequest)) return 'Worker';
   if (clauses.some((clause) => countsSenders(clause, relations))) return 'Collector';
-  const derived = new Set(clauses.map(({ head }) => head.relation));
   if (relations.some(({ name, durable }) => durable && derived.has(name))) return 'Storage';
   const kinds = new Set(clauses.map(({ kind }) => kind));
   return kinds.has('send') && !kinds.has('next') ? 'Sender' : 'Worker';

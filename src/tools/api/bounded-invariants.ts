@@ -5,7 +5,6 @@
  */
 
 import { counted } from '../../base/counted.ts';
-import { isDenial } from '../../engine/sim/invariant-monitor.ts';
 import { defaultScope } from '../../engine/verify/model/scope.ts';
 import type { ExhaustiveReport } from '../../engine/verify/search/model-check.ts';
 import { defaultVerifyOptions } from '../../engine/verify/verify.ts';
@@ -65,13 +64,13 @@ export async function modelCheckInvariants(
     const result = outcome.kind === 'finished' ? outcome.result : null;
     const report = result?.exhaustive ?? null;
     if (report === null) break;
-    const verdicts = new Map(report.invariants.map(({ name, verdict }) => [name, verdict]));
-    const isViolated = [...verdicts.values()].includes('violated');
+    const isViolated = report.invariants.some(({ verdict }) => verdict === 'violated');
     const searched = runsOf(program, report);
     const claim = result?.counterexample?.claim;
     for (const each of remaining) {
-      const verdict = verdicts.get(each.name);
-      if (!isViolated) found.set(each, notViolated(searched, verdict === 'held' || isDenial(each)));
+      const { verdict, denial = false } =
+        report.invariants.find(({ name }) => name === each.name) ?? {};
+      if (!isViolated) found.set(each, notViolated(searched, verdict === 'held' || denial));
       else if (verdict === 'violated') found.set(each, violated(claim, searched));
     }
     remaining = remaining.filter((each) => !found.has(each));
