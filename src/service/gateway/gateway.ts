@@ -89,6 +89,8 @@ export async function startGateway(
   }
   // Node.js would itself answer an odd `Expect` or a missing `Host`, outside of all budgets.
   server.on('checkExpectation', handle);
+  // Headers beyond a limit would be hidden from us, but not from the parser. Their size is bounded.
+  server.maxHeadersCount = 0;
   admission.watch(server);
   const bound = await bind(server, listen);
   if (bound.kind === 'err') return err({ kind: 'listen', reason: bound.error });
@@ -140,6 +142,8 @@ class Routes {
   }
 
   handle(request: IncomingMessage, response: ServerResponse): void {
+    // Node.js drops the requests that arrive with an upgrade, so later responses would not match.
+    if (request.headers.upgrade !== undefined) response.setHeader('connection', 'close');
     const caller = callerOf(request.headers.authorization, this.#options.token);
     this.#admission.admit(response, caller !== null, () => this.#route(request, response, caller));
   }

@@ -118,6 +118,14 @@ test('nothing runs behind a pipelined request that may still take effect', async
   expect(nodes.received.map(({ channel }) => channel)).toEqual(['put']);
 });
 
+test.each([0, 2500])('a request for an upgrade after %d headers ends its connection', async (n) => {
+  const { open } = await setUp();
+  const headers = `${'a:b\r\n'.repeat(n)}Connection: Upgrade\r\nUpgrade: h2c`;
+  const peer = await open(get.replace('\r\n\r\n', `\r\n${headers}\r\n\r\n`) + get);
+  expect(await peer.read(/\r\n\r\n/)).toMatch(/connection: close/i);
+  expect(statusesIn(await peer.read())).toBe('200');
+});
+
 test('nothing runs behind a one-way request, unless its caller waives the order', async () => {
   const { nodes, open, send } = await setUp();
   const note = post('note', '{"text": "a"}');
