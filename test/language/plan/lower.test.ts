@@ -1,5 +1,6 @@
 /** The names and the invariants of a role that is split into components. */
 import { expect, test } from 'vitest';
+import { at } from '../../../src/base/assert.ts';
 import type { Clause } from '../../../src/language/ir/clause.ts';
 import { nameComponents } from '../../../src/language/plan/component-names.ts';
 import { lowerPlacement } from '../../../src/language/plan/lower.ts';
@@ -99,4 +100,11 @@ test('a component that sends nothing is set apart by the channel that it reads',
 
 test('a second component with the same job gets the name of its channel', () => {
   expect(namesOf('saved echo', 'saved copy')).toEqual(['hubEchoStorage', 'hubStorage']);
+});
+
+test('a component that only feeds the counted partitions of another is a sequencer', () => {
+  const channel = { ...at(program.channels, 0), name: 'seen' };
+  const forward = { channel, relays: null, counts: 'parts' };
+  const placement = { components: [component(false, [seen])], forwards: [forward], kept: [] };
+  expect(nameComponents(program, placement)).toEqual(['serverSequencer']);
 });
