@@ -69,6 +69,8 @@ export interface Deployment {
   readonly functions: string | null;
   /** True if the nodes run the binary of the DFIR engine. Gateways always run on Node.js. */
   readonly isCompiled: boolean;
+  /** See `HostOptions.waitsForPeers`. */
+  readonly waitsForPeers?: boolean;
 }
 
 /** Kubernetes appends 11 characters to the name of a StatefulSet, and allows 63 in all. */
@@ -86,7 +88,10 @@ export function dnsLabel(name: string, lengthMax: number = 20): string {
 export function describeDeployment(
   { plan }: PlanDocument,
   topology: Topology,
-  options: Pick<Deployment, 'name' | 'image' | 'functions' | 'gatewayIdentities' | 'isCompiled'>,
+  options: Pick<
+    Deployment,
+    'name' | 'image' | 'functions' | 'gatewayIdentities' | 'isCompiled' | 'waitsForPeers'
+  >,
 ): Deployment {
   const gateway = `${options.name}-gateway`;
   // Base roles and groups are named independently, and neither may take the gateway's name.
@@ -197,6 +202,7 @@ export function nodeArguments(deployment: Deployment, node: string): string[] {
       ? connectionArguments(ports.node)
       : argumentsOf('node', deployment, ports.node)),
     `--metrics=0.0.0.0:${ports.metrics}`,
+    ...(deployment.waitsForPeers ? ['--wait-for-peers'] : []),
     `--folder=${nodeFolder}`,
     `--name=${node}`,
   ];

@@ -35,6 +35,7 @@ export interface Mark {
  * their times or not, and both leave a trace. Throws system errors.
  */
 export function wasRestored(disk: Disk, tick: number): boolean {
+  if (!disk.list().includes(TICK_FILE)) return true;
   return disk.isBackdated(MARKS_FILE) || disk.modifiedMs(TICK_FILE) > tick;
 }
 

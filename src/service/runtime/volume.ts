@@ -22,6 +22,8 @@ export const VOLUME_FILE = 'node.json';
 export const PROGRAM_FILE = 'program.json';
 /** An empty file that never changes, so its `changedAt` tells the folder from its copies. */
 const ORIGIN_FILE = 'origin';
+/** An operator creates this file to vouch for a copy. It counts for one start. */
+const VOUCHED_FILE = 'vouched';
 const VOLUME_SCHEMA = 'compart/node@2';
 
 /** The contents of `node.json`. */
@@ -108,20 +110,20 @@ export function withNextLife(record: VolumeRecord, nowMs: number, tick: number):
 }
 
 /**
- * Notes whether the folder has been copied since its last start. An operator vouches for a copy by
- * deleting its file `origin`, which is then made again. `tick` is the last tick that was recovered.
- * Throws system errors.
+ * Notes whether the folder may have been copied since its last start. `tick` is the last tick that was
+ * recovered. Throws system errors.
  */
 export function withOrigin(disk: Disk, record: VolumeRecord, tick: number): VolumeRecord {
-  const existed = disk.list().includes(ORIGIN_FILE);
-  if (!existed) {
-    disk.create(ORIGIN_FILE).close();
-    disk.syncFolder();
-  }
+  const files = disk.list();
+  if (!files.includes(ORIGIN_FILE)) disk.create(ORIGIN_FILE).close();
+  disk.remove(VOUCHED_FILE);
+  disk.syncFolder();
   const origin = disk.changedAt(ORIGIN_FILE);
-  // A tool that restores only changed files leaves `origin` alone.
-  const hasChanged = (record.origin ?? origin) !== origin || wasRestored(disk, tick);
-  return { ...record, origin, isCopy: existed && (hasChanged || record.isCopy === true) };
+  // A folder from `migrate` has joined without a start, and nothing tells it from its copies.
+  const isNew = record.starts === 0 && !record.hasJoined;
+  const hasChanged = !isNew && (record.origin !== origin || wasRestored(disk, tick));
+  const isCopy = (hasChanged || record.isCopy === true) && !files.includes(VOUCHED_FILE);
+  return { ...record, origin, isCopy };
 }
 
 /**

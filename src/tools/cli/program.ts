@@ -275,6 +275,7 @@ function defineEmit(program: Command, context: Context, record: RecordStatus): v
     .option('--image <name>', "the image's name (default: the program's, with a hash as the tag)")
     .option('--engine <engine>', 'execution engine of the nodes: node (the default) or dfir')
     .addOption(functionsOption())
+    .option('--wait-for-peers', 'give the nodes this flag, if volumes may be rolled back')
     .optionsGroup('For kubernetes:')
     .option('--namespace <name>', 'the namespace (default: that of kubectl)')
     .option('--rate <rate>', 'commands per second to request CPU for (default: at most 2k)')

@@ -190,9 +190,8 @@ describe('a single node', integration, () => {
     for (let round = 0; round < 2; round++) {
       expect(await isCopyAfterRestart()).toBe(false);
       rmSync(join(folder, 'origin'));
-      writeFileSync(join(folder, 'origin'), '');
       expect(await isCopyAfterRestart()).toBe(true);
-      rmSync(join(folder, 'origin'));
+      writeFileSync(join(folder, 'vouched'), '');
       expect(await isCopyAfterRestart()).toBe(false);
       const paths = readdirSync(folder).map((file) => join(folder, file));
       const old = new Map(paths.map((path) => [path, readFileSync(path)]));
@@ -201,12 +200,12 @@ describe('a single node', integration, () => {
       for (const [path, bytes] of old)
         if (!readFileSync(path).equals(bytes)) writeFileSync(path, bytes);
       expect(await isCopyAfterRestart()).toBe(true);
-      rmSync(join(folder, 'origin'));
+      writeFileSync(join(folder, 'vouched'), '');
       expect(await isCopyAfterRestart()).toBe(false);
       process.kill(cluster.pidOf('server'), 'SIGSTOP');
       utimesSync(join(folder, 'marks'), 0, 0);
       expect(await isCopyAfterRestart()).toBe(true);
-      rmSync(join(folder, 'origin'));
+      writeFileSync(join(folder, 'vouched'), '');
       expect(await isCopyAfterRestart()).toBe(false);
     }
   });

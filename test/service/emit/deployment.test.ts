@@ -12,6 +12,7 @@ import {
   containersOf,
   describeDeployment,
   dnsLabel,
+  nodeArguments,
 } from '../../../src/service/emit/deployment.ts';
 import { kubernetesFiles } from '../../../src/service/emit/kubernetes.ts';
 import { parsePeers } from '../../../src/service/wire/peers.ts';
@@ -198,4 +199,10 @@ test('each group has its own sets of containers, which link only within it', () 
     ['x-voter-0', 'x-voter-0', 'x-leader-0'],
     ['x-voter-1', 'x-voter-1', 'x-leader-1'],
   ]);
+});
+
+test('nodes wait for all their peers only on request', () => {
+  const waiting = { ...deployment, waitsForPeers: true };
+  expect(nodeArguments(waiting, 'gateway')).toContain('--wait-for-peers');
+  expect(nodeArguments(deployment, 'gateway')).not.toContain('--wait-for-peers');
 });

@@ -8,7 +8,12 @@ import { at } from '../../../src/base/assert.ts';
 import { defaultRuntimeLimits } from '../../../src/service/runtime/limits.ts';
 import { folderDisk } from '../../../src/service/runtime/log/disk.ts';
 import { Marks, wasRestored } from '../../../src/service/runtime/marks.ts';
-import { newVolume, readVolume, recordBytes } from '../../../src/service/runtime/volume.ts';
+import {
+  newVolume,
+  readVolume,
+  recordBytes,
+  withOrigin,
+} from '../../../src/service/runtime/volume.ts';
 import { soak } from '../../support/tiers.ts';
 import { freshFolder } from '../../tools/cli/support.ts';
 import { MemoryCluster } from './support/memory-cluster.ts';
@@ -102,11 +107,16 @@ function testsOf(protocol: string, victim: string, peers: readonly string[]): vo
       expect(status().waitsFor).toContain('its folder is the latest');
       expect(status().counters.ticks).toBe(0);
     }
-    restartOn(
-      edited(cluster.process(victim).disk, 'origin', () => null),
-      'vouched for',
-    );
-    expect(status().counters.ticks).toBeGreaterThan(0);
+    for (const missing of ['origin', 'tick']) {
+      restartOn(
+        edited(cluster.process(victim).disk, missing, () => null),
+        'without empty files',
+      );
+      expect(status().counters.ticks).toBe(0);
+      cluster.process(victim).disk.create('vouched');
+      restartOn(cluster.process(victim).disk, 'without empty files');
+      expect(status().counters.ticks).toBeGreaterThan(0);
+    }
     restartOn(cluster.process(victim).disk, 'twice copied');
     expect(status().counters.ticks).toBe(0);
     cluster.restart(last);
@@ -178,4 +188,10 @@ test.each([1, 1001, 2 ** 40 + 3])('files that were overwritten in place lack tic
   expect(wasRestored(disk, tick)).toBe(false);
   writeFileSync(join(disk.name, 'marks'), old);
   expect(wasRestored(disk, tick - 1)).toBe(true);
+});
+
+test('a folder that has joined without a start, as after `migrate`, may be a copy', () => {
+  const record = newVolume('acceptor:0', 'plan');
+  expect(withOrigin(memoryDisk(), record, 0).isCopy).toBe(false);
+  expect(withOrigin(memoryDisk(), { ...record, hasJoined: true }, 0).isCopy).toBe(true);
 });

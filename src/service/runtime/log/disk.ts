@@ -45,7 +45,7 @@ export interface Disk {
   readonly read: (file: string, from?: number, length?: number) => Buffer;
   /** Returns the time of the file's last change of status, which no copy can preserve. */
   readonly changedAt: (file: string) => string;
-  /** Returns the time of the file's last write, in whole milliseconds since 1970, or 0 without a file. */
+  /** Returns the time of the file's last write, in whole milliseconds since 1970. */
   readonly modifiedMs: (file: string) => number;
   /** Checks whether a tool has set the time of the file's last write back, as `rsync -a` does. */
   readonly isBackdated: (file: string) => boolean;
@@ -77,8 +77,7 @@ export function folderDisk(folder: string): Disk {
     list: () => readdirSync(folder),
     read: (file, from = 0, length = Infinity) => readRange(join(folder, file), from, length),
     changedAt: (file) => `${statSync(join(folder, file), { bigint: true }).ctimeNs}`,
-    modifiedMs: (file) =>
-      Math.round(statSync(join(folder, file), { throwIfNoEntry: false })?.mtimeMs ?? 0),
+    modifiedMs: (file) => Math.round(statSync(join(folder, file)).mtimeMs),
     isBackdated: (file) => {
       const status = statSync(join(folder, file), { throwIfNoEntry: false });
       return status !== undefined && status.ctimeMs - status.mtimeMs > renameMs;

@@ -54,6 +54,7 @@ export interface DeploymentFlags {
   readonly image?: string;
   readonly engine?: string;
   readonly functions?: string;
+  readonly waitForPeers?: boolean;
   readonly namespace?: string;
   readonly rate?: string;
   readonly storage?: string;
@@ -63,8 +64,8 @@ export interface DeploymentFlags {
 export const deploymentFlags: Readonly<
   Record<DeploymentTarget, readonly (keyof DeploymentFlags)[]>
 > = {
-  kubernetes: ['image', 'engine', 'functions', 'namespace', 'rate', 'storage'],
-  compose: ['image', 'engine', 'functions'],
+  kubernetes: ['image', 'engine', 'functions', 'waitForPeers', 'namespace', 'rate', 'storage'],
+  compose: ['image', 'engine', 'functions', 'waitForPeers'],
 };
 
 /** Its presence shows that the files of a folder may be overwritten. */
@@ -113,6 +114,7 @@ export async function emitDeployment(
     image: flags.image ?? `${name}:${sha256(JSON.stringify(contents)).slice(0, 12)}`,
     functions: functionsFile,
     isCompiled,
+    waitsForPeers: flags.waitForPeers === true,
   });
   const user = `${process.getuid?.() ?? USER_ID}:${process.getgid?.() ?? USER_ID}`;
   const written = writeFolder(out, bundle, {

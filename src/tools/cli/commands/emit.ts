@@ -61,7 +61,8 @@ export async function emitCommand(
   // Kubernetes takes every flag that any target takes.
   const stray = deploymentFlags.kubernetes
     .filter((flag) => flags[flag] !== undefined && !accepts(flag))
-    .map((flag) => commandMessages.report('CF0041', undefined, { flag: `--${flag}`, target }));
+    .map((key) => `--${key.replace(/[A-Z]/g, '-$&').toLowerCase()}`)
+    .map((flag) => commandMessages.report('CF0041', undefined, { flag, target }));
   if (stray.length > 0) return reportFailure(terminal, inputError(...stray), false);
   if (target === 'dfir') return emitDfir(context, file, flags);
   if (target === 'client' || target === 'service') {

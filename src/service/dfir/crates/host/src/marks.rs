@@ -29,7 +29,7 @@ pub fn was_restored(disk: &Disk, tick: u64) -> bool {
     let modified = disk.path(TICK_FILE).metadata().and_then(|status| status.modified());
     // Node sets the time from a float, which may be slightly off.
     let limit = UNIX_EPOCH + Duration::from_millis(tick) + Duration::from_micros(500);
-    is_backdated || modified.is_ok_and(|time| time > limit)
+    is_backdated || !modified.is_ok_and(|time| time <= limit)
 }
 
 #[derive(Default)]

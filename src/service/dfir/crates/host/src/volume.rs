@@ -15,6 +15,7 @@ use std::os::unix::fs::MetadataExt;
 
 pub const FILE: &str = "node.json";
 const ORIGIN_FILE: &str = "origin";
+const VOUCHED_FILE: &str = "vouched";
 const SCHEMA: &str = "compart/node@2";
 /// Begins the last member of the file, which holds the checksum of all earlier bytes.
 const CHECKSUM_KEY: &str = ",\n  \"checksum\": ";
@@ -124,16 +125,19 @@ impl Volume {
 
     /// Notes whether the folder has been copied since its last start. Its log ends at `tick`.
     pub fn check_origin(&mut self, disk: &Disk, tick: u64) -> io::Result<()> {
-        let existed = disk.path(ORIGIN_FILE).try_exists()?;
-        if !existed {
+        if !disk.path(ORIGIN_FILE).try_exists()? {
             disk.create(ORIGIN_FILE, &[], false)?;
-            disk.sync()?;
         }
+        let is_vouched = disk.path(VOUCHED_FILE).try_exists()?;
+        disk.remove(VOUCHED_FILE)?;
+        disk.sync()?;
         let status = disk.path(ORIGIN_FILE).metadata()?;
         let origin = (status.ctime() * 1_000_000_000 + status.ctime_nsec()).to_string();
-        let has_changed = self.origin.as_ref().is_some_and(|known| *known != origin);
-        // A tool that restores only changed files leaves `origin` alone.
-        self.is_copy = existed && (has_changed || marks::was_restored(disk, tick) || self.is_copy);
+        // A folder from `migrate` has joined without a start, and nothing tells it from its copies.
+        let is_new = self.starts == 0 && !self.has_joined;
+        let has_changed =
+            !is_new && (self.origin.as_ref() != Some(&origin) || marks::was_restored(disk, tick));
+        self.is_copy = (has_changed || self.is_copy) && !is_vouched;
         self.origin = Some(origin);
         Ok(())
     }
