@@ -19,8 +19,8 @@ const limits = {
   nodeMs: 800,
 };
 
-/** Resolves with the names of the nodes that do not respond, or are not ready. */
-export type FindAbsent = () => Promise<readonly string[]>;
+/** Resolves with the names of the nodes that do not respond in `waitMs`, or are not ready. */
+export type FindAbsent = (waitMs: number) => Promise<readonly string[]>;
 
 /**
  * Checks whether the probes of a client reach every node that a command needs. They pass through the
@@ -57,14 +57,14 @@ function inRounds<T>(test: () => Promise<T>): () => Promise<T> {
 export class Readiness {
   readonly #client: Client;
   readonly #probe: () => Promise<boolean>;
-  readonly #findAbsent: FindAbsent | null;
+  readonly #findAbsent: (() => Promise<readonly string[]>) | null;
   /** When the latest call that got its reply was sent. */
   #servedAt = Number.NEGATIVE_INFINITY;
 
   constructor(client: Client, findAbsent: FindAbsent | null) {
     this.#client = client;
     this.#probe = inRounds(() => client.probe());
-    this.#findAbsent = findAbsent && inRounds(findAbsent);
+    this.#findAbsent = findAbsent && inRounds(() => findAbsent(limits.nodeMs));
   }
 
   /** Notes that a call got its reply. `sentAt` is a time of `systemClock`. */
@@ -99,17 +99,17 @@ export class Readiness {
 }
 
 /** Asks each node whether it is ready and has all its links. One that cannot be asked is absent. */
-export async function absentAmong(peers: Peers): Promise<readonly string[]> {
+export async function absentAmong(peers: Peers, waitMs: number): Promise<readonly string[]> {
   const absent = Array.from(peers, async ([name, { metrics }]) => {
     if (metrics === null) return [`${name} (the peers file lacks its "metrics")`];
-    return (await isReadyAt(metrics)) ? [] : [name];
+    return (await isReadyAt(metrics, waitMs)) ? [] : [name];
   });
   return (await Promise.all(absent)).flat();
 }
 
-function isReadyAt(address: Address): Promise<boolean> {
+function isReadyAt(address: Address, waitMs: number): Promise<boolean> {
   const target = address.kind === 'unix' ? { socketPath: address.path } : address;
-  const signal = AbortSignal.timeout(limits.nodeMs);
+  const signal = AbortSignal.timeout(waitMs);
   return new Promise((resolve) => {
     get({ ...target, path: '/readyz/links', agent: false, signal })
       .on('response', (page) => resolve(page.resume().statusCode === 200))

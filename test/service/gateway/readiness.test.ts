@@ -35,7 +35,7 @@ test('a node is absent if it is unready, silent or unreachable', async () => {
     ['dead', peerAt(await freePort())],
     ['unknown', { ...peerAt(1), metrics: null }],
   ]);
-  expect(await absentAmong(peers)).toEqual([
+  expect(await absentAmong(peers, 3000)).toEqual([
     'unready',
     'silent',
     'dead',
@@ -49,7 +49,7 @@ test.each([true, false])('a ready node tells whether it has all links (%s)', asy
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   const address = { kind: 'tcp', host: '127.0.0.1', port } as const;
-  const absent = await absentAmong(new Map([['node', { address, metrics: address }]]));
+  const absent = await absentAmong(new Map([['node', { address, metrics: address }]]), 3000);
   expect(absent).toEqual(connected ? [] : ['node']);
 });
 

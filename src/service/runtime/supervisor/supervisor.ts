@@ -160,18 +160,18 @@ export class Supervisor {
   }
 
   /** Returns the names of the nodes that are down, lack a link, or do not respond in time. */
-  async silentNodes(): Promise<readonly string[]> {
+  async silentNodes(waitMs: number): Promise<readonly string[]> {
     const silent = this.#records.map(async (record) => {
-      const responds = (await this.#metricsOf(record)).length > 0;
+      const responds = (await this.#metricsOf(record, waitMs)).length > 0;
       return responds && record.status?.connected ? [] : [record.identity.name];
     });
     return (await Promise.all(silent)).flat();
   }
 
-  async #metricsOf(record: NodeRecord): Promise<readonly MetricObject[]> {
+  async #metricsOf(record: NodeRecord, waitMs = metricsWaitMs): Promise<readonly MetricObject[]> {
     if (record.phase !== 'up') return [];
     return new Promise((resolve) => {
-      this.#schedule(metricsWaitMs, () => resolve([]));
+      this.#schedule(waitMs, () => resolve([]));
       const isRequested = record.onMetrics.length > 0;
       record.onMetrics.push(resolve);
       if (!isRequested) record.child?.send({ kind: 'metrics' });

@@ -119,7 +119,7 @@ async function readServing(
     listen,
     token: token.value,
     log,
-    findAbsent: isProbed ? null : () => absentAmong(nodes),
+    findAbsent: isProbed ? null : (waitMs) => absentAmong(nodes, waitMs),
     ...tls.value,
   });
 }

@@ -83,7 +83,7 @@ async function startHttp(
     listen: { kind: 'tcp', host: '127.0.0.1', port },
     token,
     log: newLogger('gateway', systemClock, join(folder, 'logs', 'gateway.log')),
-    findAbsent: isProbed ? null : () => supervisor.silentNodes(),
+    findAbsent: isProbed ? null : (waitMs) => supervisor.silentNodes(waitMs),
     moreMetrics: () => supervisor.metrics(),
   });
   if (gateway.kind === 'err') return gateway;
