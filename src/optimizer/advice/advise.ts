@@ -63,11 +63,11 @@ export async function advise(input: AdviceInput): Promise<Advice> {
     if (signal?.aborted === true) return none;
     diagnoses.push(roleDiagnosis(input, at(roles, index), leaf, diagnosisOf));
   }
+  // The clauses of a class are generated, so its author could not act on a blocked rewrite.
+  if (input.checked.types.methods.size > 0) return { blocked: [], diagnoses };
   const { notes, unblocked } = input.replicates
     ? await adviseReplication(input)
     : { notes: [], unblocked: null };
-  // The clauses of a class are generated, so its author could not act on a blocked rewrite.
-  if (input.checked.types.methods.size > 0) return { blocked: [], diagnoses };
   // A bound is only a fallback for a role without a remedy.
   const blocked = [
     ...(await blockedByClients(input, diagnosisOf)),

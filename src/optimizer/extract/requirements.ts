@@ -87,11 +87,10 @@ function relaxations(choices: Choices, limits: Limits): Assessment['relax'] {
   return [{ target, latency: lowestLatency(target) }].filter(isPossible);
 }
 
-/** Keeps the smallest change of each set of requirements. */
+/** Keeps the smallest change of each set of requirements. Within a set, the target counts first. */
 export function leastRelaxations(all: Assessment['relax']): Assessment['relax'] {
-  const ranked = sortedBy(
-    all,
-    ({ target = 0, latency = 0, machines = 0 }) => latency + machines - target,
+  const ranked = sortedBy(all, ({ target, latency, machines }) =>
+    target === undefined ? (latency ?? machines ?? 0) : -target,
   );
   const byNames = groupBy(ranked, (each) => Object.keys(each).join());
   return Array.from(byNames.values(), (same) => at(same, 0));

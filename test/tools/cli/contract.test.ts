@@ -64,16 +64,20 @@ test('verify reports on the service and on its log', soak, async () => {
   );
 });
 
-test('verify blames the log, and sim replays its counterexample', soak, async () => {
-  const { status, out } = await runProcess(['verify', 'bad.ir', ...briefly]);
-  expect(status, out).toBe(1);
-  expectOneScreen(out, /^\[violated\] The invariant agreement is violated: deliver/);
-  expect(out).toMatch(/At fault +the log solo; see agreement at std\/contract.ir:\d+/);
-  const [, replay = ''] = out.split(/Replay +optimize /);
-  const again = await run(...replay.split(/[\s\\]+/).filter((word) => word !== ''));
-  expect(again.status).toBe(1);
-  expect(again.out).toContain('agreement');
-});
+test.each([[[]], [['--target', '1']]])(
+  'verify %j blames the log, and sim replays its counterexample',
+  soak,
+  async (flags) => {
+    const { status, out } = await runProcess(['verify', 'bad.ir', ...flags, ...briefly]);
+    expect(status, out).toBe(1);
+    expectOneScreen(out, /^\[violated\] The invariant agreement is violated: deliver/);
+    expect(out).toMatch(/At fault +the log solo; see agreement at std\/contract.ir:\d+/);
+    const [, replay = ''] = out.split(/Replay +optimize /);
+    const again = await run(...replay.split(/[\s\\]+/).filter((word) => word !== ''));
+    expect(again.status).toBe(1);
+    expect(again.out).toContain('agreement');
+  },
+);
 
 test('--contract needs a log that the file declares', soak, async () => {
   const { status, err } = await run('sim', 'good.ir', '--contract', 'sol');

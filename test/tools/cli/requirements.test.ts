@@ -8,6 +8,7 @@ import { groupBy } from '../../../src/base/collections.ts';
 import type { PlanDocument } from '../../../src/language/plan/document.ts';
 import { survivalOf } from '../../../src/language/plan/survival.ts';
 import { loadProgram } from '../../../src/language/syntax/load.ts';
+import { leastRelaxations } from '../../../src/optimizer/extract/requirements.ts';
 import { served, unsupervised } from '../../service/client/deployment.ts';
 import { root } from '../../support/files.ts';
 import { shippedSource } from '../../support/protocols.ts';
@@ -158,6 +159,8 @@ test.each(['sim', 'verify --seeds 1 --commands 1', 'run --for 1'])(
     });
     const missed = await withFlags('--latency 1');
     expect(missed).toMatchObject({ status: 1, err: expect.stringContaining('relax to --latency') });
+    const err = expect.stringContaining('relax to --machines 4');
+    expect(await withFlags('--machines 1')).toMatchObject({ status: 1, err });
   },
 );
 
@@ -190,4 +193,10 @@ test.each([
   }
   await kill(units.slice(0, 2).flat());
   expect((await post('count', { key: 'a' }, { prefer: 'wait=3' })).status).toBeGreaterThan(500);
+});
+
+test('of the relaxations of two designs, the least of each kind remains', () => {
+  const least = [{ target: 9 }, { latency: 2 }, { machines: 3 }, { target: 8, latency: 50 }];
+  const more = [{ target: 5 }, { latency: 4 }, { machines: 6 }, { target: 7, latency: 1 }];
+  expect(new Set(leastRelaxations([...more, ...least]))).toEqual(new Set(least));
 });

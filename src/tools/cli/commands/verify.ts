@@ -211,13 +211,17 @@ async function readSubject(
   const set = readSettings(settings);
   if (set.kind === 'err') return err(inputError(...set.error));
   const { terminal } = context;
+  // `--send` names commands of the service, so it selects the service.
+  const logsOf = (text: Checked) =>
+    send === undefined ? text.declaredLogs.map((name) => logSubject(contractOf(text, name))) : [];
   const read = await readAsRequested(context, file, settings, 'to-verify');
   if (read.kind === 'err') return read;
   if (read.value.kind === 'plan') {
-    const { file: name, program, document } = read.value.plan;
+    const { file: name, program, document, texts } = read.value.plan;
     warnIfUncertified(terminal, document);
-    if (contract !== undefined) return contractSubject(read.value.plan.texts, contract);
-    return ok({ name, original: specificationOf(read.value.plan), plan: program });
+    if (contract !== undefined) return contractSubject(texts, contract);
+    const logs = logsOf(texts.original);
+    return ok({ name, original: specificationOf(read.value.plan), plan: program, logs });
   }
   if (read.value.isShipped) noteShipped(terminal, file);
   noteConsistency(terminal, read.value);
@@ -227,9 +231,7 @@ async function readSubject(
   if (contract !== undefined)
     return contractSubject({ running: checked, original: checked }, contract);
   if (checked.contractOf !== undefined) return ok(logSubject(checked));
-  // `--send` names commands of the service, so it selects the service.
-  const declared = send === undefined ? checked.declaredLogs : [];
-  const logs = declared.map((name) => logSubject(contractOf(checked, name)));
+  const logs = logsOf(checked);
   return ok({ name: file, original: checked.specification, plan: checked.program, logs });
 }
 

@@ -58,14 +58,17 @@ export async function obtainPlan(
   const finished = await runJob(context, read.value, job.value);
   if (finished.kind === 'err') return finished;
   if ((target ?? latency ?? zones) !== undefined && !finished.value.optimized.reached) {
-    const { document } = finished.value;
-    const help = relaxationText(document.requirements?.relax ?? []) || 'fewer requirements';
-    return err(unmet(failureText(document), `relax to ${help}`));
+    return err(noPlan(finished.value));
   }
   const plan = loadPlan(finished.value.document, file);
   if (plan.kind === 'err') return err(loadFailure(plan.error));
   const { interrupted } = finished.value;
   return ok({ plan: plan.value, finished: finished.value, interrupted });
+}
+
+function noPlan({ document }: JobResult): Failure {
+  const help = relaxationText(document.requirements?.relax ?? []) || 'fewer requirements';
+  return unmet(failureText(document), `relax to ${help}`);
 }
 
 /** Reads a plan or a program. A program is optimized only if a flag asks for one of its plans. */
@@ -84,8 +87,9 @@ export async function readAsRequested(
   }
   const obtained = await obtainPlan(context, file, planning);
   if (obtained.kind === 'err') return obtained;
-  const { plan, interrupted } = obtained.value;
+  const { plan, finished, interrupted } = obtained.value;
   if (interrupted !== null) return err({ ...inputError(), status: interrupted });
+  if (finished?.optimized.reached === false) return err(noPlan(finished));
   const { document } = plan;
   const size = counted(document.plan.machines, 'machine');
   terminal.err.write(
