@@ -76,3 +76,29 @@ test.each([
     expect(outputOf('clock:1') + outputOf('clock:2')).not.toContain('diverged');
   },
 );
+
+test('restarts in turn do not fence the replica that has kept its hidden state', soak, async () => {
+  writeFileSync(
+    'ids.ts',
+    `const next = ((n = 0) => () => ++n)();
+    export default class Ids { take(n: number) { return n === 1000 ? next() : 0; } }`,
+  );
+  const log = ['proposer:0', 'proposer:1', 'acceptor:0', 'acceptor:1', 'acceptor:2'];
+  const { post, outputOf, kill, restart } = await unsupervised(
+    ['ids.ts', '--log=paxos'],
+    ['ids:0', 'ids:1', 'ids:2', ...log],
+  );
+  let taken = 0;
+  const take = async () => {
+    taken += 1;
+    await sleep(300);
+    return post('take', input, patient);
+  };
+  while (taken < 10) await take();
+  for (const name of ['ids:0', 'ids:1']) {
+    await kill([name]).then(() => restart([name]));
+    while (!(outputOf(name) + outputOf('ids:2')).includes('has diverged')) await take();
+  }
+  expect(outputOf('ids:2')).not.toContain('diverged');
+  expect(await take()).toMatchObject({ result: taken });
+});
