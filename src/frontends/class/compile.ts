@@ -86,7 +86,8 @@ async function programOf(
     'a call names a method',
   );
   const problem = `a call with the arguments ${args} ${shared.symptom}`;
-  const help = 'keep all state in fields, and copy a constant with `structuredClone` to change it';
+  const help =
+    'keep all state in fields, and copy a constant with `structuredClone` to change it; a package that caches in its own objects cannot be used';
   return err([finding('CL0004', method.place, problem, help)]);
 }
 

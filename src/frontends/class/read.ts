@@ -172,8 +172,8 @@ class MemberReader {
     const builder = new SchemaBuilder(this.#typed, use);
     const schema = builder.of(type);
     if (builder.unsupported === null) return schema;
-    const problem = `\`${this.#typed.checker.typeToString(builder.unsupported)}\` cannot be ${verbs[use]}`;
-    const help = 'use scalars, records, arrays, Map, Set or Date (docs/classes.md, "Types")';
+    const problem = `\`${this.#typed.checker.typeToString(builder.unsupported.type)}\` cannot be ${verbs[use]}`;
+    const help = `${builder.unsupported.help} (docs/classes.md, "Types")`;
     this.findings.push(finding('CL0003', place, problem, help));
     return schema;
   }

@@ -3,7 +3,6 @@
 import { at } from '../../base/assert.ts';
 import { claimName } from '../../base/unused-name.ts';
 import { type Method, SENT_AT } from '../../language/ir/method.ts';
-import { sessionChannelNames } from '../../language/ir/sessions.ts';
 import { reservedWords } from '../../language/syntax/parse/keywords.ts';
 import { sleepsMs } from './guest/alarm.ts';
 import type { Call } from './guest/host.ts';
@@ -53,9 +52,9 @@ const requestColumns = `c: client, id: int, key: string, arguments: string, ${SE
 
 /** `host` is the bundled code, and the workload chooses among `calls`. */
 export function printRole(exported: ExportedClass, host: string, calls: readonly Call[]): string {
-  const taken = new Set([...reservedWords, ...Object.values(sessionChannelNames), 'client']);
+  const taken = new Set([...reservedWords, 'client']);
   const fresh = (hint: string): string =>
-    claimName(hint.replace(/\W/g, '_').replace(/^_/, 'x_'), taken);
+    claimName(hint.replace(/\W/g, '_').replace(/^(_|session_)/, 'x$1'), taken);
   const methods = exported.methods.map((each) => ({ ...each, channel: fresh(each.name) }));
   const role = fresh(exported.name.replace(/^./, (first) => first.toLowerCase()));
   const names = new Map<string, string>();

@@ -54,8 +54,8 @@ export type Use = 'field' | 'parameter' | 'result';
 
 /** Describes the type of one field, parameter or result. */
 export class SchemaBuilder {
-  /** The first part that cannot be serialized. */
-  unsupported: ts.Type | null = null;
+  /** The first part that cannot be serialized, and what to do about it. */
+  unsupported: { readonly type: ts.Type; readonly help: string } | null = null;
   readonly #typed: TypedFile;
   readonly #use: Use;
   readonly #open = new Set<ts.Type>();
@@ -79,7 +79,8 @@ export class SchemaBuilder {
     this.#known.set(type, schema);
     // The inner levels of such an argument are not converted.
     const mustBePlain = this.#use === 'parameter' && this.#recursive.has(type);
-    if (mustBePlain && /"format":"(?!undefined)/.test(JSON.stringify(schema))) this.#refuse(type);
+    if (mustBePlain && /"format":"(?!undefined)/.test(JSON.stringify(schema)))
+      this.#refuse(type, 'a recursive parameter cannot hold a Date, Map, Set or bigint');
     return schema;
   }
 
@@ -118,6 +119,11 @@ export class SchemaBuilder {
     switch (type.symbol.name.replace(/^Readonly/, '')) {
       case 'Array':
         return { type: 'array', items: part(0) };
+      case 'RegExpMatchArray':
+      case 'RegExpExecArray':
+        // A stored match would lose its `index` and `groups`.
+        if (this.#use !== 'result') return this.#refuse(type);
+        return { type: 'array', items: { type: 'string' } };
       case 'Set':
         return { type: 'array', format: 'set', items: part(0) };
       case 'Map': {
@@ -144,7 +150,8 @@ export class SchemaBuilder {
     const { checker } = this.#typed;
     const isCallable = type.getCallSignatures().length + type.getConstructSignatures().length > 0;
     const isInstance = ((type.getSymbol()?.flags ?? 0) & SymbolFlags.Class) !== 0;
-    if (isCallable || (isInstance && this.#use === 'parameter')) return this.#refuse(type);
+    if (isCallable) return this.#refuse(type, 'make the function a method, and pass only data');
+    if (isInstance && this.#use === 'parameter') return this.#refuse(type);
     const members = checker.getPropertiesOfType(type);
     // Its JSON is then that of a built-in base class, or whatever `toJSON` returns.
     const hasOwnForm = (each: ts.Symbol) => isStandard(this.#typed, each) || each.name === 'toJSON';
@@ -163,8 +170,8 @@ export class SchemaBuilder {
     return objectSchema(properties, index !== undefined && this.of(index.type));
   }
 
-  #refuse(type: ts.Type): JsonSchema {
-    this.unsupported ??= type;
+  #refuse(type: ts.Type, help = 'use scalars, records, arrays, Map, Set or Date'): JsonSchema {
+    this.unsupported ??= { type, help };
     return {};
   }
 }

@@ -263,3 +263,24 @@ test('the constructor sees the first caller', async () => {
   diary.caller = 'bob';
   expect(diary.call('isMine')).toBe(false);
 });
+
+test('null for an optional property is absence, unless its type has null', async () => {
+  const settings = new Instance(
+    await roleOf(`type Values = { limit: number; note: string | null };
+    export default class Settings {
+      values: Values = { limit: 5, note: 'a' };
+      update(changes: Partial<Values>) { return Object.assign(this.values, changes); }
+    }`),
+  );
+  const changes = { limit: null, note: null };
+  expect(settings.call('update', { changes })).toEqual({ limit: 5, note: null });
+});
+
+test('a method may return a match, and have the name of a session channel', async () => {
+  const text =
+    'export default class A { session_open(s: string) { return s.match(/#./g) ?? []; } }';
+  expect(new Instance(await roleOf(text)).call('session_open', { s: '#a #b' })).toEqual([
+    '#a',
+    '#b',
+  ]);
+});

@@ -74,7 +74,9 @@ function fromObject(schema: JsonSchema, data: Record<string, unknown>, place: st
         `${place} has no field ${JSON.stringify(name.slice(0, 40))}; it has ${known}`,
       );
     }
-    define(object, name, fromJson(field, data[name], `${place}.${name}`));
+    const value = fromJson(field, data[name], `${place}.${name}`);
+    // An explicit `undefined` would erase a stored value in `{ ...stored, ...changes }`.
+    if (value !== undefined) define(object, name, value);
   }
   for (const name of required) {
     if (!Object.hasOwn(data, name)) fromJson(properties[name] ?? {}, undefined, `${place}.${name}`);
