@@ -8,7 +8,7 @@ import { hasModifier } from '../lift/class/interpreter.ts';
 import { findNondeterminism } from './determinism.ts';
 import type { Signature } from './guest/host.ts';
 import { type Finding, finding } from './messages.ts';
-import { isOnPrototype, objectSchema, SchemaBuilder, type Use } from './schema.ts';
+import { isOnPrototype, objectSchema, SchemaBuilder, type Use, includesUndefined } from './schema.ts';
 import { isOfApi, isStandard, resolved, type TypedFile, usesApi } from './type-check.ts';
 
 export interface PublicMethod extends Signature {
@@ -163,7 +163,7 @@ class MemberReader {
       if (name === 'key') name = unusedName(name, taken);
       const type = this.#typed.checker.getTypeOfSymbol(symbol);
       const schema = this.#schemaOf(type, 'parameter', declaration);
-      return { name, schema, isOptional: isOptional(declaration) };
+      return { name, schema, isOptional: isOptional(declaration) || includesUndefined(type) };
     });
     return objectSchema(properties);
   }

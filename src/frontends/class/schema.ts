@@ -35,13 +35,14 @@ export function objectSchema(
   return {
     type: 'object',
     properties: Object.fromEntries(all.map(({ name, schema }) => [name, schema])),
-    required: all.filter((each) => !mayBeAbsent(each)).map(({ name }) => name),
+    required: all.filter(({ isOptional }) => !isOptional).map(({ name }) => name),
     additionalProperties: others,
   };
 }
 
-function mayBeAbsent({ isOptional, schema }: Property): boolean {
-  return isOptional || (schema.anyOf ?? [schema]).some(({ format }) => format === 'undefined');
+export function includesUndefined(type: ts.Type): boolean {
+  const cases = type.isUnion() ? type.types : [type];
+  return cases.some(({ flags }) => flags & (TypeFlags.VoidLike | TypeFlags.Never));
 }
 
 /** Checks whether the instances of a class get the member from its prototype. */
@@ -59,7 +60,7 @@ export class SchemaBuilder {
   readonly #typed: TypedFile;
   readonly #use: Use;
   readonly #open = new Set<ts.Type>();
-  readonly #recursive = new Set<ts.Type>();
+  readonly #anchors = new Map<ts.Type, number>();
   readonly #known = new Map<ts.Type, JsonSchema>();
 
   constructor(typed: TypedFile, use: Use) {
@@ -67,21 +68,24 @@ export class SchemaBuilder {
     this.#use = use;
   }
 
-  /** Where a type repeats itself, the schema allows any JSON. */
   of(type: ts.Type): JsonSchema {
-    if (this.#open.has(type) || this.#open.size > depthMax) {
-      this.#recursive.add(type);
-      return {};
-    }
+    const { checker } = this.#typed;
+    const isGeneric = type.flags & TypeFlags.Instantiable && !(type.flags & TypeFlags.StringLike);
+    if (isGeneric) return this.of(checker.getBaseConstraintOfType(type) ?? checker.getUnknownType());
+    if (this.#open.has(type)) return this.#referenceTo(type);
+    if (this.#open.size > depthMax) return {};
     this.#open.add(type);
     const schema = this.#known.get(type) ?? this.#describe(type);
     this.#open.delete(type);
     this.#known.set(type, schema);
-    // The inner levels of such an argument are not converted.
-    const mustBePlain = this.#use === 'parameter' && this.#recursive.has(type);
-    if (mustBePlain && /"format":"(?!undefined)/.test(JSON.stringify(schema)))
-      this.#refuse(type, 'a recursive parameter cannot hold a Date, Map, Set or bigint');
-    return schema;
+    const anchor = this.#anchors.get(type);
+    return anchor === undefined ? schema : { ...schema, 'x-anchor': anchor };
+  }
+
+  #referenceTo(type: ts.Type): JsonSchema {
+    const anchor = this.#anchors.get(type) ?? this.#anchors.size;
+    this.#anchors.set(type, anchor);
+    return { 'x-ref': anchor };
   }
 
   #describe(type: ts.Type): JsonSchema {
@@ -92,9 +96,6 @@ export class SchemaBuilder {
       return { const: checker.typeToString(type) === 'true' };
     const scalar = scalars.find(([flags]) => type.flags & flags);
     if (scalar !== undefined) return scalar[1];
-    if (type.flags & TypeFlags.Instantiable) {
-      return this.of(checker.getBaseConstraintOfType(type) ?? checker.getUnknownType());
-    }
     if (type.isUnion()) {
       const cases = type.types.map((each) => this.of(each));
       // JSON that fits several cases is taken as it is, so `null` stays `null`.
@@ -164,7 +165,7 @@ export class SchemaBuilder {
       .map((each) => ({
         name: each.name,
         schema: this.of(checker.getTypeOfSymbol(each)),
-        isOptional: (each.flags & SymbolFlags.Optional) !== 0,
+        isOptional: (each.flags & SymbolFlags.Optional) !== 0 || includesUndefined(checker.getTypeOfSymbol(each)),
       }));
     const [index] = checker.getIndexInfosOfType(type);
     return objectSchema(properties, index !== undefined && this.of(index.type));

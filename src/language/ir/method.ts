@@ -13,6 +13,12 @@ export type JsonSchema = {
   readonly properties?: Readonly<Record<string, JsonSchema>>;
   readonly required?: readonly string[];
   readonly additionalProperties?: JsonSchema | false;
+  /**
+   * Within one parameter, `x-ref` stands for the schema whose `x-anchor` is the same. The standard
+   * `$anchor` would have to be unique in a whole OpenAPI document.
+   */
+  readonly 'x-anchor'?: number;
+  readonly 'x-ref'?: number;
 };
 
 export interface Method {

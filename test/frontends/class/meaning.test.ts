@@ -2,7 +2,7 @@
 import { transformSync } from 'esbuild';
 import { describe, expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { Instance, roleOf } from './support.ts';
+import { Instance, roleOf, compiled } from './support.ts';
 
 const awkward = `
   const IDLE = { name: 'idle' };
@@ -257,6 +257,7 @@ test('a reply is settled once, by a call that does not throw', async () => {
 test('the constructor sees the first caller', async () => {
   const diary = new Instance(
     await roleOf(`import { caller } from 'compart/class';
+import { generatedCalls } from '../../../src/frontends/class/workload.ts';
     export default class Diary { owner = caller(); isMine() { return this.owner === caller(); } }`),
   );
   expect(diary.call('isMine')).toBe(true);
@@ -283,4 +284,38 @@ test('a method may return a match, and have the name of a session channel', asyn
     '#a',
     '#b',
   ]);
+});
+
+describe('a recursive parameter', async () => {
+  const text = `type Term = { of: Term; op: 'neg' } | { of: Term; op: 'id' } | { sum: Term[] } | bigint;
+    type Post = { at: Date; next: Post | undefined };
+    export default class {
+      value(t: Term): bigint {
+        if (typeof t === 'bigint') return t;
+        if ('sum' in t) return t.sum.reduce((n: bigint, each) => n + this.value(each), 0n);
+        return t.op === 'neg' ? -this.value(t.of) : this.value(t.of);
+      }
+      last(t: Term, post?: Post): number { return post?.next ? this.last(t, post.next) : post?.at.getTime() ?? 0; }
+    }`;
+  const instance = new Instance(await roleOf(text));
+  const nested = (levels: number): unknown => (levels === 0 ? '7' : { of: nested(levels - 1), op: 'id' });
+
+  test('is converted and checked at every level', () => {
+    const at = '1970-01-01T00:00:01Z';
+    expect(instance.call('last', { t: '1', post: { at, next: { at } } })).toBe(1000);
+    expect(instance.call('value', { t: { sum: ['1', nested(150)] } })).toBe('8');
+    expect(instance.call('value', { t: { sum: [{ sum: [true] }] } })).toEqual({
+      invalid: expect.stringContaining('value.t.sum[0].sum[0] is true'),
+    });
+    expect(instance.call('value', { t: nested(300) })).toHaveProperty('invalid');
+  });
+
+  test('gets valid arguments from the default workload', async () => {
+    const result = await compiled(text);
+    const calls = generatedCalls(result.kind === 'ok' ? result.value.exported.methods : []);
+    expect(calls.join()).toContain('"of":{"of"');
+    for (const [method, args] of calls) {
+      expect(instance.call(method, JSON.parse(args)), args).not.toBeTypeOf('object');
+    }
+  });
 });

@@ -24,7 +24,6 @@ test.each([
       'class B {}',
     ),
   ],
-  ['CL0003', ['t: T'], withMembers('m(t: T) {}', 'type T = { n: bigint; more: T[] };')],
   [
     'CL0004',
     ["'node:fs'", 'fetch'],

@@ -7,7 +7,7 @@ import type { CallOutcome, JsonSchema } from '../../../language/ir/method.ts';
 import { type Answer, beginCall, replaceGlobals, service, step, timeMaxMs } from './environment.ts';
 import { messageOf } from './errors.ts';
 import { Instances, parseStored, printStored, type Stored } from './instances.ts';
-import { fromJson, toJson } from './json.ts';
+import { fromJson, toJson, linked } from './json.ts';
 
 export interface Signature {
   readonly name: string;
@@ -63,7 +63,7 @@ export function host(
   beginCall(0, null, null);
   const { Class, workload, variables } = load(step, service);
   const instances = new Instances(Class, variables);
-  const byName = new Map(signatures.map((each) => [each.name, each]));
+  const byName = new Map(signatures.map((each) => [each.name, { ...each, parameters: linked(each.parameters) }]));
 
   const invoke: Invoke = (method, text, state, id, atMs, caller, client) => {
     const before = parseStored(state);

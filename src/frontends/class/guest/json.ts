@@ -3,18 +3,41 @@
 import type { JsonSchema } from '../../../language/ir/method.ts';
 import { define } from './constants.ts';
 
-/** Checks JSON data, and returns the value that it stands for. Throws `TypeError`. */
-export function fromJson(schema: JsonSchema, data: unknown, place: string): unknown {
-  if (!hasForm(schema, data)) {
-    const found = data === undefined ? 'missing' : JSON.stringify(data).slice(0, 40);
-    throw new TypeError(`${place} is ${found}, expected ${describe(schema)}`);
-  }
-  if (schema.anyOf !== undefined) return fromUnion(schema.anyOf, data, place);
-  if (schema.type === 'object') return fromObject(schema, data as Record<string, unknown>, place);
-  if (schema.type === 'array') return fromArray(schema, data as unknown[], place);
+/** Replicas would run out of stack at different depths. */
+const depthMax = 200;
+
+/** Returns the parameters with a cycle for each `x-ref`. */
+export function linked(parameters: JsonSchema): JsonSchema {
+  const entries = Object.entries(parameters.properties ?? {}).map(([name, schema]) => {
+    const anchors = new Map<unknown, JsonSchema>();
+    const references: JsonSchema[] = [];
+    const copy = JSON.parse(JSON.stringify(schema), (_, part) => {
+      if (typeof part['x-anchor'] === 'number') anchors.set(part['x-anchor'], part);
+      if (typeof part['x-ref'] === 'number') references.push(part);
+      return part;
+    });
+    for (const each of references) Object.assign(each, anchors.get(each['x-ref']));
+    return [name, copy];
+  });
+  return { ...parameters, properties: Object.fromEntries(entries) };
+}
+
+/** Checks JSON data against a `linked` schema, and returns the value that it stands for. Throws `TypeError`. */
+export function fromJson(schema: JsonSchema, data: unknown, place: string, depth = 0): unknown {
+  if (depth > depthMax) throw new TypeError(`an argument has more than ${depthMax} levels`);
+  requireForm(schema, data, place);
+  if (schema.anyOf !== undefined) return fromUnion(schema.anyOf, data, place, depth);
+  if (schema.type === 'object') return fromObject(schema, data as Record<string, unknown>, place, depth);
+  if (schema.type === 'array') return fromArray(schema, data as unknown[], place, depth);
   if (schema.format === 'bigint') return BigInt(data as string | number);
   if (schema.format === 'date-time') return new Date(data as string);
   return schema.format === 'undefined' ? undefined : data;
+}
+
+function requireForm(schema: JsonSchema, data: unknown, place: string): void {
+  if (hasForm(schema, data)) return;
+  const found = data === undefined ? 'missing' : JSON.stringify(data).slice(0, 40);
+  throw new TypeError(`${place} is ${found}, expected ${describe(schema)}`);
 }
 
 /** Without a zone, each replica would use its own. */
@@ -51,11 +74,11 @@ function describe(schema: JsonSchema): string {
   return type === 'array' || type === 'object' ? `an ${type}` : `a ${type}`;
 }
 
-function fromUnion(cases: readonly JsonSchema[], data: unknown, place: string): unknown {
+function fromUnion(cases: readonly JsonSchema[], data: unknown, place: string, depth: number): unknown {
   const problems = new Set<string>();
   for (const schema of cases.filter((each) => hasForm(each, data))) {
     try {
-      return fromJson(schema, data, place);
+      return fromJson(schema, data, place, depth);
     } catch (thrown) {
       problems.add((thrown as TypeError).message);
     }
@@ -63,10 +86,10 @@ function fromUnion(cases: readonly JsonSchema[], data: unknown, place: string): 
   throw new TypeError([...problems].join('; or '));
 }
 
-function fromObject(schema: JsonSchema, data: Record<string, unknown>, place: string): object {
+function fromObject(schema: JsonSchema, data: Record<string, unknown>, place: string, depth: number): object {
   const { properties = {}, required = [], additionalProperties } = schema;
-  const object = {};
-  for (const name of Object.keys(data)) {
+  // This level is checked first, or a recursive union would descend once for each of its cases.
+  const fields = Object.keys(data).map((name) => {
     const field = Object.hasOwn(properties, name) ? properties[name] : additionalProperties;
     if (!field) {
       const known = Object.keys(properties).join(', ') || 'none';
@@ -74,23 +97,28 @@ function fromObject(schema: JsonSchema, data: Record<string, unknown>, place: st
         `${place} has no field ${JSON.stringify(name.slice(0, 40))}; it has ${known}`,
       );
     }
-    const value = fromJson(field, data[name], `${place}.${name}`);
+    requireForm(field, data[name], `${place}.${name}`);
+    return { name, field };
+  });
+  for (const name of required) {
+    if (!Object.hasOwn(data, name)) requireForm(properties[name] ?? {}, undefined, `${place}.${name}`);
+  }
+  const object = {};
+  for (const { name, field } of fields) {
+    const value = fromJson(field, data[name], `${place}.${name}`, depth + 1);
     // An explicit `undefined` would erase a stored value in `{ ...stored, ...changes }`.
     if (value !== undefined) define(object, name, value);
-  }
-  for (const name of required) {
-    if (!Object.hasOwn(data, name)) fromJson(properties[name] ?? {}, undefined, `${place}.${name}`);
   }
   return object;
 }
 
-function fromArray(schema: JsonSchema, data: readonly unknown[], place: string): object {
+function fromArray(schema: JsonSchema, data: readonly unknown[], place: string, depth: number): object {
   const { prefixItems = [], minItems = 0, items, format } = schema;
   if (data.length < minItems) throw new TypeError(`${place} has fewer than ${minItems} items`);
   const values = data.map((each, at) => {
     const item = prefixItems[at] ?? items;
     if (!item) throw new TypeError(`${place} has more than ${prefixItems.length} items`);
-    return fromJson(item, each, `${place}[${at}]`);
+    return fromJson(item, each, `${place}[${at}]`, depth + 1);
   });
   if (format === 'map') return new Map(values as [unknown, unknown][]);
   return format === 'set' ? new Set(values) : values;

@@ -16,6 +16,8 @@ const schema: z.ZodType<JsonSchema> = z.lazy(() =>
     properties: z.record(z.string(), schema).exactOptional(),
     required: z.array(z.string()).exactOptional(),
     additionalProperties: schema.or(z.literal(false)).exactOptional(),
+    'x-anchor': z.int().exactOptional(),
+    'x-ref': z.int().exactOptional(),
   }),
 );
 
