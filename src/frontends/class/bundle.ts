@@ -1,7 +1,7 @@
 /** Bundles a class, its imports and the folder `guest` into one JavaScript expression. */
 
 import { basename, dirname, join } from 'node:path';
-import { type BuildOptions, build } from 'esbuild';
+import { type BuildOptions, build, transform } from 'esbuild';
 import ts from 'typescript';
 import { at, defined } from '../../base/assert.ts';
 import { claimName } from '../../base/unused-name.ts';
@@ -28,14 +28,16 @@ export async function bundleClass(
   const modules = await bundled({
     stdin: { contents, resolveDir: dirname(path) },
     absWorkingDir: dirname(path),
-    minifyWhitespace: true,
     alias: { 'compart/class': apiFile },
     keepNames: true,
   });
   const signatures = methods.map(
     ({ name, parameters, hasRest }): Signature => ({ name, parameters, hasRest }),
   );
-  const { code, variables } = instrumented(modules);
+  const file = ts.createSourceFile('bundle.js', modules, ts.ScriptTarget.Latest, true);
+  const { own, packages } = variablesOf(file);
+  const { code } = await transform(instrumented(file, own), { minifyWhitespace: true });
+  const variables = `own: { ${[...own]} }, packages: { ${packages} }`;
   const load = `($compartStep, $service, $exports) => { ${code}; return { ...$exports, variables: { ${variables} } }; }`;
   const body = `${guest} return $guest.host(${JSON.stringify(signatures)}, ${load});`;
   return `(() => { 'use strict'; const { ${frequentGlobals} } = globalThis; ${body} })()`;
@@ -57,14 +59,10 @@ async function bundled(options: BuildOptions): Promise<string> {
 
 /**
  * Counts a step in each function and loop. It also replaces each `#name` by a symbol, because no code
- * outside its class could store the field. Returns the code with its top-level variables.
+ * outside its class could store the field. It adds the symbols to `variables`.
  */
-function instrumented(text: string): {
-  readonly code: string;
-  readonly variables: readonly string[];
-} {
-  const file = ts.createSourceFile('bundle.js', text, ts.ScriptTarget.Latest, true);
-  const variables = new Set(file.statements.flatMap(namesDeclaredBy));
+function instrumented(file: ts.SourceFile, variables: Set<string>): string {
+  const { text } = file;
   const symbols = new Map<ts.Node, string>();
   const symbolOf = (name: ts.PrivateIdentifier): string => {
     const member = declarationOf(name);
@@ -90,7 +88,7 @@ function instrumented(text: string): {
   };
   const code = print(file);
   const declarations = Array.from(symbols.values(), (name) => `const ${name} = Symbol();`);
-  return { code: declarations.join('') + code, variables: [...variables] };
+  return declarations.join('') + code;
 }
 
 function withStep(node: ts.Node, code: string): string {
@@ -99,7 +97,8 @@ function withStep(node: ts.Node, code: string): string {
   if (ts.isIterationStatement(parent, false) && parent.statement === node)
     return `{$compartStep();${code}}`;
   if (!ts.isFunctionLike(parent) || !('body' in parent) || parent.body !== node) return code;
-  return ts.isBlock(node) ? code.replace('{', '{$compartStep();') : `($compartStep(),${code})`;
+  if (!ts.isBlock(node)) return `($compartStep(),${code})`;
+  return `{$compartStep();${code.slice(node.getLeadingTriviaWidth() + 1)}`;
 }
 
 /** A class and its subclass may each have their own field of one private name. */
@@ -110,6 +109,26 @@ function declarationOf(name: ts.PrivateIdentifier): ts.Node {
       : undefined;
   const owner = ts.findAncestor(name, (each) => memberOf(each) !== undefined);
   return defined(memberOf(owner), 'a class declares each private name');
+}
+
+/** Returns the top-level variables, as the members of an object literal. */
+function variablesOf(file: ts.SourceFile): { own: Set<string>; packages: string[] } {
+  const own = new Set<string>();
+  const packages: string[] = [];
+  let path = '';
+  for (const statement of file.statements) {
+    // The bundler puts the path of each module into a comment before its code.
+    path =
+      /^\/\/ (.+\.\w+)$/m.exec(file.text.slice(statement.pos, statement.getStart()))?.[1] ?? path;
+    for (const name of namesDeclaredBy(statement)) {
+      // A CommonJS module has no top-level variables, and its exports are getters of this one.
+      const [, loader = ''] = /^var \S+ = __toESM\((\w+)/.exec(statement.getText()) ?? [];
+      if (packages.includes(loader)) packages.push(`${name}: { ...${name} }`);
+      else if (path.includes('node_modules/')) packages.push(name);
+      else own.add(name);
+    }
+  }
+  return { own, packages };
 }
 
 /** The bundler has turned each class into a variable. */

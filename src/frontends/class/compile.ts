@@ -56,7 +56,7 @@ async function programOf(
   let host: Host;
   try {
     code = await bundleClass(path, exported);
-    host = runInNewContext(code, Object.create(null));
+    host = hostOf(code);
   } catch (thrown) {
     const help =
       'its modules must load without Node.js, and `new` must give an object that can be stored';
@@ -77,7 +77,7 @@ async function programOf(
       finding('CL0005', workload ?? place, `the workload fails: ${messageOf(thrown)}`, help),
     ]);
   }
-  const shared = findSharedState(host, new Set([...calls, ...generated]));
+  const shared = findSharedState(host, hostOf(code), [...calls, ...generated]);
   if (shared === null)
     return ok({ role: { name: roleName, text: printRole(exported, code, calls) }, exported, host });
   const [name, args] = shared.call;
@@ -86,9 +86,12 @@ async function programOf(
     'a call names a method',
   );
   const problem = `a call with the arguments ${args} ${shared.symptom}`;
-  const help =
-    'keep all state in fields, and copy a constant with `structuredClone` to change it; a package that caches in its own objects cannot be used';
+  const help = 'keep all state in fields, and copy a constant with `structuredClone` to change it';
   return err([finding('CL0004', method.place, problem, help)]);
+}
+
+function hostOf(code: string): Host {
+  return runInNewContext(code, Object.create(null));
 }
 
 /** An error from another context is no instance of our `Error`. */

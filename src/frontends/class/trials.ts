@@ -17,25 +17,33 @@ function withinTime<T>(trial: () => T | null): T | null {
   }
 }
 
-/** Makes each call twice, and returns the first that shows state outside the instance. */
+/**
+ * Returns the first call that shows state outside the instance. Each call is repeated at once, and
+ * then in reverse order on `other`, which stands for a replica with another past.
+ */
 export function findSharedState(
   host: Host,
-  calls: Iterable<Call>,
+  other: Host,
+  calls: readonly Call[],
 ): { call: Call; symptom: string } | null {
   return withinTime(() => {
+    const symptom = 'had different effects on two equal instances';
+    const made: { call: Call; differsOn(replica: Host): boolean }[] = [];
     let state = '';
-    for (const [id, call] of [...calls].entries()) {
-      const invoke = (): Effect => host.invoke(...call, state, id, id * 1000, 'ann', 0);
-      const effect = invoke();
-      if (JSON.stringify(effect) !== JSON.stringify(invoke())) {
-        return { call, symptom: 'had different effects on two equal instances' };
-      }
+    for (const [id, call] of calls.entries()) {
+      const input = [...call, state, id, id * 1000, 'ann', 0] as const;
+      const effect: Effect = host.invoke(...input);
+      const differsOn = (replica: Host) =>
+        JSON.stringify(effect) !== JSON.stringify(replica.invoke(...input));
+      if (differsOn(host)) return { call, symptom };
       const [after, outcome, value] = effect;
       if (outcome === 'threw' && value.endsWith(frozenHint))
         return { call, symptom: `threw: ${value}` };
+      made.push({ call, differsOn });
       state = after;
     }
-    return null;
+    const differing = made.findLast(({ differsOn }) => differsOn(other));
+    return differing === undefined ? null : { call: differing.call, symptom };
   });
 }
 

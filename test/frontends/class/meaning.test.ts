@@ -2,7 +2,8 @@
 import { transformSync } from 'esbuild';
 import { describe, expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { Instance, roleOf, compiled } from './support.ts';
+import { generatedCalls } from '../../../src/frontends/class/workload.ts';
+import { compiled, Instance, roleOf } from './support.ts';
 
 const awkward = `
   const IDLE = { name: 'idle' };
@@ -257,7 +258,6 @@ test('a reply is settled once, by a call that does not throw', async () => {
 test('the constructor sees the first caller', async () => {
   const diary = new Instance(
     await roleOf(`import { caller } from 'compart/class';
-import { generatedCalls } from '../../../src/frontends/class/workload.ts';
     export default class Diary { owner = caller(); isMine() { return this.owner === caller(); } }`),
   );
   expect(diary.call('isMine')).toBe(true);
@@ -298,7 +298,8 @@ describe('a recursive parameter', async () => {
       last(t: Term, post?: Post): number { return post?.next ? this.last(t, post.next) : post?.at.getTime() ?? 0; }
     }`;
   const instance = new Instance(await roleOf(text));
-  const nested = (levels: number): unknown => (levels === 0 ? '7' : { of: nested(levels - 1), op: 'id' });
+  const nested = (levels: number): unknown =>
+    levels === 0 ? '7' : { of: nested(levels - 1), op: 'id' };
 
   test('is converted and checked at every level', () => {
     const at = '1970-01-01T00:00:01Z';

@@ -1,7 +1,7 @@
 /** Compiles classes from text, and calls them without a service. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { at, defined } from '../../../src/base/assert.ts';
 import type { Source } from '../../../src/base/source.ts';
 import { embeddedFunction } from '../../../src/engine/exec/embedded-function.ts';
@@ -15,6 +15,7 @@ type Files = Readonly<Record<string, string>>;
 export async function compiled(text: string, others: Files = {}): ReturnType<typeof compileClass> {
   const folder = mkdtempSync(join(tmpdir(), 'compart-class-'));
   for (const [name, content] of Object.entries({ 'main.ts': text, ...others })) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), content);
   }
   const result = await compileClass({ name: 'main.ts', text }, join(folder, 'main.ts'));

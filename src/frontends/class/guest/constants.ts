@@ -1,6 +1,7 @@
 /**
  * The objects that the modules create when they are loaded, such as classes and tables. All keys
- * share them, so they are frozen. A stored object refers to them by name, which keeps their identity.
+ * share them, so they are frozen, except those of packages (ADR 63). A stored object refers to them
+ * by name, which keeps their identity.
  */
 
 export interface Constants {
@@ -8,14 +9,29 @@ export interface Constants {
   readonly names: ReadonlyMap<unknown, string>;
 }
 
-/** Freezes and names everything that the top-level variables reach. */
-export function freezeConstants(variables: Readonly<Record<string, unknown>>): Constants {
+/** The top-level variables of the modules, outside and inside `node_modules`. */
+export type Variables = Readonly<Record<'own' | 'packages', Readonly<Record<string, unknown>>>>;
+
+/** Names everything that the variables reach, and freezes what belongs to no package. */
+export function freezeConstants({ own, packages }: Variables): Constants {
   const builtIn = freezeBuiltIns();
+  const ofPackages = reachedFrom(packages, (value) => builtIn.has(value)).names;
+  const isForeign = (value: object): boolean => {
+    const isInstance = typeof value === 'object' && !isPrototype(value);
+    if (isInstance && ofPackages.has(Object.getPrototypeOf(value))) return true;
+    return builtIn.has(value) || ofPackages.has(value);
+  };
+  const all = reachedFrom({ ...own, ...packages }, (value) => builtIn.has(value));
+  for (const [name, value] of reachedFrom(own, isForeign).byName) freeze(name, Object(value));
+  return all;
+}
+
+function reachedFrom(variables: object, isExcluded: (value: object) => boolean): Constants {
   const byName = new Map<string, unknown>();
   const names = new Map<unknown, string>();
   const add = (path: string, value: unknown): void => {
     const hasIdentity = Object(value) === value || typeof value === 'symbol';
-    if (!hasIdentity || names.has(value) || builtIn.has(value)) return;
+    if (!hasIdentity || names.has(value) || isExcluded(Object(value))) return;
     const name = byName.has(path) ? `${path}#${names.size}` : path;
     byName.set(name, value);
     names.set(value, name);
@@ -23,18 +39,22 @@ export function freezeConstants(variables: Readonly<Record<string, unknown>>): C
   for (const [name, value] of Object.entries(variables)) add(name, value);
   // The loop also visits what it adds.
   for (const [name, value] of byName) {
-    if (typeof value === 'symbol') continue;
-    for (const [key, part] of partsOf(value as object)) add(`${name}.${String(key)}`, part);
-    freeze(name, value as object);
+    for (const [key, part] of partsOf(Object(value))) add(`${name}.${String(key)}`, part);
   }
   return { byName, names };
 }
+
+/** A package may add its own later. */
+const standardGlobals = Reflect.ownKeys(globalThis);
 
 /** An argument such as `"__proto__"` could otherwise make a method change them for all keys. */
 function freezeBuiltIns(): ReadonlySet<unknown> {
   const reached = new Set<object>([globalThis]);
   for (const value of reached) {
-    for (const [, part] of partsOf(value)) if (Object(part) === part) reached.add(part as object);
+    for (const [key, part] of partsOf(value)) {
+      const isAdded = value === globalThis && !standardGlobals.includes(key as string);
+      if (Object(part) === part && !isAdded) reached.add(part as object);
+    }
   }
   for (const value of reached) {
     const isOftenShadowed =

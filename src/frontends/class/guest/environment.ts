@@ -139,4 +139,10 @@ export function replaceGlobals(): void {
     structuredClone: (value: unknown) => Reflect.get(plain.restore(plain.save([value])), 0),
   });
   for (const name of removedGlobals) Reflect.deleteProperty(globalThis, name);
+  // Synchronous code in packages tests for `instanceof Promise`.
+  Object.assign(globalThis, { Promise: refusePromise });
+}
+
+function refusePromise(): never {
+  throw new TypeError('a class cannot use `Promise`');
 }

@@ -4,10 +4,11 @@
  */
 
 import type { CallOutcome, JsonSchema } from '../../../language/ir/method.ts';
+import type { Variables } from './constants.ts';
 import { type Answer, beginCall, replaceGlobals, service, step, timeMaxMs } from './environment.ts';
 import { messageOf } from './errors.ts';
 import { Instances, parseStored, printStored, type Stored } from './instances.ts';
-import { fromJson, toJson, linked } from './json.ts';
+import { fromJson, linked, toJson } from './json.ts';
 
 export interface Signature {
   readonly name: string;
@@ -19,8 +20,7 @@ export interface Signature {
 export interface Modules {
   readonly Class: new () => object;
   readonly workload?: (object: object) => void;
-  /** The top-level variables of all modules. */
-  readonly variables: Readonly<Record<string, unknown>>;
+  readonly variables: Variables;
 }
 
 /** The name of a method, and its arguments as a JSON object. */
@@ -63,7 +63,9 @@ export function host(
   beginCall(0, null, null);
   const { Class, workload, variables } = load(step, service);
   const instances = new Instances(Class, variables);
-  const byName = new Map(signatures.map((each) => [each.name, { ...each, parameters: linked(each.parameters) }]));
+  const byName = new Map(
+    signatures.map((each) => [each.name, { ...each, parameters: linked(each.parameters) }]),
+  );
 
   const invoke: Invoke = (method, text, state, id, atMs, caller, client) => {
     const before = parseStored(state);

@@ -1,7 +1,7 @@
 /** Runs the methods and alarms of stored instances. What throws changes nothing. */
 
 import { type Alarm, sleeping } from './alarm.ts';
-import { freezeConstants } from './constants.ts';
+import { freezeConstants, type Variables } from './constants.ts';
 import { type Answer, beginCall, type Origin, step } from './environment.ts';
 import { messageOf } from './errors.ts';
 import { toJson } from './json.ts';
@@ -50,8 +50,8 @@ export class Instances {
   /** The fields of a new instance, which need no storage. Null if they are not always the same. */
   readonly #initial: string | null;
 
-  /** Constructs one instance, and throws if that fails. `variables` are those of all modules. */
-  constructor(Class: new () => object, variables: Readonly<Record<string, unknown>>) {
+  /** Constructs one instance, and throws if that fails. */
+  constructor(Class: new () => object, variables: Variables) {
     const constants = freezeConstants(variables);
     this.#Class = Class;
     this.#codec = new StateCodec(constants);
