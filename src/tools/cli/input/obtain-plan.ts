@@ -66,7 +66,7 @@ export async function obtainPlan(
   return ok({ plan: plan.value, finished: finished.value, interrupted });
 }
 
-function noPlan({ document }: JobResult): Failure {
+export function noPlan({ document }: JobResult): Failure {
   const help = relaxationText(document.requirements?.relax ?? []) || 'fewer requirements';
   return unmet(failureText(document), `relax to ${help}`);
 }

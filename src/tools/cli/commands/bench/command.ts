@@ -15,7 +15,7 @@ import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { printError, reportFailure } from '../../failure.ts';
 import { obtainBinaries } from '../../input/dfir-engine.ts';
 import { writeAtomically } from '../../input/files.ts';
-import { obtainPlan } from '../../input/obtain-plan.ts';
+import { noPlan, obtainPlan } from '../../input/obtain-plan.ts';
 import { benchFolder, timestamp } from '../../input/saved-runs.ts';
 import { benchPlot } from '../../report/bench-plot.ts';
 import { benchReport } from '../../report/bench-report.ts';
@@ -58,10 +58,8 @@ export async function benchCommand(
   const tooEarly = 'interrupted before anything was measured';
   if (interrupted !== null) return fail(tooEarly, interrupted);
   warnIfUncertified(terminal, plan.document);
-  if (finished?.optimized.reached === false) {
-    const needed = plan.document.original.machines;
-    return fail(`no plan fits on ${flags.machines} machines; ${file} needs ${needed}`, EXIT.no);
-  }
+  if (finished?.optimized.reached === false)
+    return reportFailure(terminal, noPlan(finished), flags.json);
   if ((plan.original.workload?.commands.length ?? 0) === 0) {
     return fail(`${file} has no commands to send; add a \`workload\` block`, EXIT.input);
   }
