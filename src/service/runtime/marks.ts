@@ -32,7 +32,8 @@ export interface Mark {
 
 /**
  * Checks whether a tool has replaced files of a folder whose log ends at `tick`. It has either restored
- * their times or not, and both leave a trace. Throws system errors.
+ * their times or not, and both leave a trace, unless a restored time is under a second old.
+ * Throws system errors.
  */
 export function wasRestored(disk: Disk, tick: number): boolean {
   if (!disk.list().includes(TICK_FILE)) return true;
