@@ -1,6 +1,6 @@
 /** Runs the code of a function that is declared `extern javascript` (ADR 59). */
 
-import { runInNewContext } from 'node:vm';
+import { evaluateEmbedded } from '../../base/embedded-code.ts';
 import type { Value } from './value.ts';
 
 type Implementation = (...args: Value[]) => unknown;
@@ -12,8 +12,8 @@ let latest: { readonly code: string; readonly call: Implementation } | null = nu
 type Interceptor = (args: readonly Value[], direct: Implementation) => unknown;
 
 /**
- * Returns the function that the code evaluates to. The code sees only the built-in objects of
- * JavaScript. It is evaluated at the first call, which throws if that fails.
+ * Returns the function that the code evaluates to. It is evaluated at the first call,
+ * which throws if that fails.
  */
 export function embeddedFunction(code: string, intercept?: Interceptor): Implementation {
   if (intercept !== undefined) return rememberingLastCall(code, intercept);
@@ -24,7 +24,7 @@ export function embeddedFunction(code: string, intercept?: Interceptor): Impleme
 
 /** Returns what the function's property `abandon` gives for a call that does not end. Throws without one. */
 export function abandonedCall(code: string, args: readonly Value[]): unknown {
-  const { abandon } = runInNewContext(code, Object.create(null));
+  const { abandon } = evaluateEmbedded(code) as { abandon?: Implementation };
   if (abandon === undefined) throw new Error('it threw, or took too much time or memory');
   return abandon(...args);
 }
@@ -37,7 +37,7 @@ function rememberingLastCall(code: string, intercept: Interceptor): Implementati
     if (last?.args.length === args.length && last.args.every((arg, at) => arg === args[at])) {
       return last.result;
     }
-    evaluated ??= runInNewContext(code, Object.create(null)) as Implementation;
+    evaluated ??= evaluateEmbedded(code) as Implementation;
     last = { args, result: intercept(args, evaluated) };
     return last.result;
   };

@@ -10,7 +10,7 @@ import type { ExportedClass } from './read.ts';
 import { apiFile } from './type-check.ts';
 
 /** Reading a global variable of a `vm` context is slow, so these become local ones. */
-const frequentGlobals = 'Array, JSON, Map, Math, Number, Object, Reflect, Set, String';
+const frequentGlobals = 'Array, ArrayBuffer, JSON, Map, Math, Number, Object, Reflect, Set, String';
 
 /** Returns an expression of the type `Host`. Rejects if an import cannot be bundled. */
 export async function bundleClass(
@@ -29,16 +29,24 @@ export async function bundleClass(
     stdin: { contents, resolveDir: dirname(path) },
     absWorkingDir: dirname(path),
     alias: { 'compart/class': apiFile },
+    define: { 'process.env.NODE_ENV': '"production"' },
     keepNames: true,
   });
   const signatures = methods.map(
     ({ name, parameters, hasRest }): Signature => ({ name, parameters, hasRest }),
   );
   const file = ts.createSourceFile('bundle.js', modules, ts.ScriptTarget.Latest, true);
-  const { own, packages } = variablesOf(file);
-  const { code } = await transform(instrumented(file, own), { minifyWhitespace: true });
+  const ofPackages = statementsOfPackages(file);
+  const own = new Set(
+    file.statements.filter((each) => !ofPackages.has(each)).flatMap(namesDeclaredBy),
+  );
+  // A CommonJS module has no top-level variables, and its exports are getters.
+  const packages = [...ofPackages].flatMap((each) =>
+    namesDeclaredBy(each).map((name) => (loaderIn(each) ? `${name}: { ...${name} }` : name)),
+  );
+  const { code } = await transform(instrumented(file, ofPackages, own), { minifyWhitespace: true });
   const variables = `own: { ${[...own]} }, packages: { ${packages} }`;
-  const load = `($compartStep, $service, $exports) => { ${code}; return { ...$exports, variables: { ${variables} } }; }`;
+  const load = `($compartStep, $compartProbes, $service, $exports) => { ${code}; return { ...$exports, variables: { ${variables} } }; }`;
   const body = `${guest} return $guest.host(${JSON.stringify(signatures)}, ${load});`;
   return `(() => { 'use strict'; const { ${frequentGlobals} } = globalThis; ${body} })()`;
 }
@@ -58,10 +66,14 @@ async function bundled(options: BuildOptions): Promise<string> {
 }
 
 /**
- * Counts a step in each function and loop. It also replaces each `#name` by a symbol, because no code
+ * Inserts the calls of `step` and `probes`. It also replaces each `#name` by a symbol, because no code
  * outside its class could store the field. It adds the symbols to `variables`.
  */
-function instrumented(file: ts.SourceFile, variables: Set<string>): string {
+function instrumented(
+  file: ts.SourceFile,
+  ofPackages: ReadonlySet<ts.Node>,
+  variables: Set<string>,
+): string {
   const { text } = file;
   const symbols = new Map<ts.Node, string>();
   const symbolOf = (name: ts.PrivateIdentifier): string => {
@@ -76,7 +88,7 @@ function instrumented(file: ts.SourceFile, variables: Set<string>): string {
     }
     if (ts.isPropertyAccessExpression(node) && ts.isPrivateIdentifier(node.name)) {
       const dot = node.questionDotToken ? '?.' : '';
-      return withStep(node, `${print(node.expression)}${dot}${print(node.name)}`);
+      return withProbe(node, `${print(node.expression)}${dot}${print(node.name)}`);
     }
     let printed = '';
     let from = node.pos;
@@ -84,16 +96,25 @@ function instrumented(file: ts.SourceFile, variables: Set<string>): string {
       printed += text.slice(from, child.pos) + print(child);
       from = child.end;
     });
-    return withStep(node, printed + text.slice(from, node.end));
+    return withProbe(node, printed + text.slice(from, node.end));
   };
-  const code = print(file);
+  let code = '';
+  let isInPackage = false;
+  for (const statement of file.statements) {
+    if (ofPackages.has(statement) !== isInPackage) {
+      isInPackage = !isInPackage;
+      code += `$compartProbes.loading(${isInPackage});`;
+    }
+    code += print(statement);
+  }
   const declarations = Array.from(symbols.values(), (name) => `const ${name} = Symbol();`);
   return declarations.join('') + code;
 }
 
-function withStep(node: ts.Node, code: string): string {
-  if (ts.isSourceFile(node)) return code;
+function withProbe(node: ts.Node, code: string): string {
   const { parent } = node;
+  if (ts.isTryStatement(parent) && parent.tryBlock === node)
+    return `{try${code}catch(thrown){throw $compartProbes.caught(thrown)}}`;
   if (ts.isIterationStatement(parent, false) && parent.statement === node)
     return `{$compartStep();${code}}`;
   if (!ts.isFunctionLike(parent) || !('body' in parent) || parent.body !== node) return code;
@@ -111,24 +132,25 @@ function declarationOf(name: ts.PrivateIdentifier): ts.Node {
   return defined(memberOf(owner), 'a class declares each private name');
 }
 
-/** Returns the top-level variables, as the members of an object literal. */
-function variablesOf(file: ts.SourceFile): { own: Set<string>; packages: string[] } {
-  const own = new Set<string>();
-  const packages: string[] = [];
+/** Returns the top-level statements that load a module in `node_modules`. */
+function statementsOfPackages(file: ts.SourceFile): ReadonlySet<ts.Node> {
+  const statements = new Set<ts.Node>();
+  const declared = new Set<string | undefined>();
   let path = '';
   for (const statement of file.statements) {
     // The bundler puts the path of each module into a comment before its code.
-    path =
-      /^\/\/ (.+\.\w+)$/m.exec(file.text.slice(statement.pos, statement.getStart()))?.[1] ?? path;
-    for (const name of namesDeclaredBy(statement)) {
-      // A CommonJS module has no top-level variables, and its exports are getters of this one.
-      const [, loader = ''] = /^var \S+ = __toESM\((\w+)/.exec(statement.getText()) ?? [];
-      if (packages.includes(loader)) packages.push(`${name}: { ...${name} }`);
-      else if (path.includes('node_modules/')) packages.push(name);
-      else own.add(name);
-    }
+    const comments = file.text.slice(statement.pos, statement.getStart());
+    path = /^\/\/ (.+\.\w+)$/m.exec(comments)?.[1] ?? path;
+    if (!path.includes('node_modules/') && !declared.has(loaderIn(statement))) continue;
+    statements.add(statement);
+    for (const name of namesDeclaredBy(statement)) declared.add(name);
   }
-  return { own, packages };
+  return statements;
+}
+
+/** Returns the function by which a statement of the bundler loads a CommonJS module. */
+function loaderIn(statement: ts.Node): string | undefined {
+  return /^var \S+ = __toESM\((\w+)/.exec(statement.getText())?.[1];
 }
 
 /** The bundler has turned each class into a variable. */

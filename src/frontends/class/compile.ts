@@ -1,9 +1,9 @@
 /** Turns a TypeScript file whose default export is a class into a program (docs/classes.md). */
 
 import { dirname, join, relative, resolve } from 'node:path';
-import { runInNewContext } from 'node:vm';
 import { defined } from '../../base/assert.ts';
 import type { Diagnostic } from '../../base/diagnostic.ts';
+import { evaluateEmbedded } from '../../base/embedded-code.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
 import { bundleClass } from './bundle.ts';
@@ -11,7 +11,7 @@ import type { Call, Host } from './guest/host.ts';
 import { classMessages, type Finding, finding } from './messages.ts';
 import { type ExportedClass, readExportedClass } from './read.ts';
 import { printRole } from './role.ts';
-import { findSharedState } from './trials.ts';
+import { findDefect } from './trials.ts';
 import { typeCheck } from './type-check.ts';
 import { generatedCalls, suppliedCalls } from './workload.ts';
 
@@ -56,7 +56,7 @@ async function programOf(
   let host: Host;
   try {
     code = await bundleClass(path, exported);
-    host = hostOf(code);
+    host = evaluateEmbedded(code) as Host;
   } catch (thrown) {
     const help =
       'its modules must load without Node.js, and `new` must give an object that can be stored';
@@ -77,21 +77,16 @@ async function programOf(
       finding('CL0005', workload ?? place, `the workload fails: ${messageOf(thrown)}`, help),
     ]);
   }
-  const shared = findSharedState(host, hostOf(code), [...calls, ...generated]);
-  if (shared === null)
+  const defect = findDefect(host, evaluateEmbedded(code) as Host, [...calls, ...generated]);
+  if (defect === null)
     return ok({ role: { name: roleName, text: printRole(exported, code, calls) }, exported, host });
-  const [name, args] = shared.call;
+  const [name, args] = defect.call;
   const method = defined(
     methods.find((each) => each.name === name),
     'a call names a method',
   );
-  const problem = `a call with the arguments ${args} ${shared.symptom}`;
-  const help = 'keep all state in fields, and copy a constant with `structuredClone` to change it';
-  return err([finding('CL0004', method.place, problem, help)]);
-}
-
-function hostOf(code: string): Host {
-  return runInNewContext(code, Object.create(null));
+  const problem = `a call with the arguments ${args} ${defect.symptom}`;
+  return err([finding('CL0004', method.place, problem, defect.help)]);
 }
 
 /** An error from another context is no instance of our `Error`. */

@@ -63,6 +63,8 @@ function problemAt(
   // Code outside of functions runs once, when the module is loaded.
   const changed = changedBy(typed, node);
   if (changed === null || !isInFunction(node) || !isShared(typed, changed)) return null;
+  // Each call resets the position of a shared pattern.
+  if (changed.getText().endsWith('.lastIndex')) return null;
   return [
     `\`${changed.getText()}\` is outside the instance, so its changes are not replicated`,
     'keep it in a field of the instance',

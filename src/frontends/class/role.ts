@@ -17,7 +17,7 @@ const callClauses = `
   durable relation $instance(k: string, state: string) key (k)
   $before(k, state) :- $called(_, _, k, _, _, _, _), $instance(k, state)
   $before(k, "") :- $called(_, _, k, _, _, _, _), !$instance(k, _)
-  $ran(c, id, k, $invoke(m, args, state, id, t, who, ordinal(c))) :-
+  $ran(c, id, k, $invoke(m, args, state, id, t, who, ordinal(c), k)) :-
     $called(c, id, k, m, args, t, who), $before(k, state)
   $returned@c(id, outcome, value) :~ $ran(c, id, _, (_, outcome, value, _, _, _)), outcome != "waits"
   $effect(k, e) :- $ran(_, _, k, e)
@@ -33,7 +33,7 @@ const sleepClauses = (ms: number): string => `
 `;
 
 const alarmClauses = `${sleepsMs.map(sleepClauses).join('')}
-  $effect(k, $invoke("", "", state, 0, t, "", 0)) :- $woke(k, t), $instance(k, state)
+  $effect(k, $invoke("", "", state, 0, t, "", 0, k)) :- $woke(k, t), $instance(k, state)
 `;
 
 const replyClauses = `
@@ -99,7 +99,7 @@ workload {
 }
 
 function ${own('invoke')}(method: string, arguments: string, state: string, id: int, t: int, caller: string,
-  n: int): (string, string, string, int, int, list<(int, int, string, string)>)
+  n: int, k: string): (string, string, string, int, int, list<(int, int, string, string)>)
   extern cost ${callUs} javascript ${quoted(`${host}.invoke`)}
 `;
 }

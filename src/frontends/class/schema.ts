@@ -3,6 +3,7 @@
 import ts from 'typescript';
 import { at } from '../../base/assert.ts';
 import type { JsonSchema } from '../../language/ir/method.ts';
+import { typedArrays } from './guest/state.ts';
 import { isOfApi, isStandard, type TypedFile } from './type-check.ts';
 
 const { TypeFlags, SymbolFlags } = ts;
@@ -71,7 +72,8 @@ export class SchemaBuilder {
   of(type: ts.Type): JsonSchema {
     const { checker } = this.#typed;
     const isGeneric = type.flags & TypeFlags.Instantiable && !(type.flags & TypeFlags.StringLike);
-    if (isGeneric) return this.of(checker.getBaseConstraintOfType(type) ?? checker.getUnknownType());
+    if (isGeneric)
+      return this.of(checker.getBaseConstraintOfType(type) ?? checker.getUnknownType());
     if (this.#open.has(type)) return this.#referenceTo(type);
     if (this.#open.size > depthMax) return {};
     this.#open.add(type);
@@ -111,7 +113,8 @@ export class SchemaBuilder {
       return this.of(at(checker.getTypeArguments(type as ts.TypeReference), 0));
     }
     const isBuiltIn =
-      isStandard(this.#typed, type.symbol) && type.symbol.flags & SymbolFlags.Interface;
+      isStandard(this.#typed, type.symbol) &&
+      type.symbol.flags & (SymbolFlags.Interface | SymbolFlags.Class);
     return isBuiltIn ? this.#builtIn(type as ts.TypeReference) : this.#record(type);
   }
 
@@ -134,8 +137,10 @@ export class SchemaBuilder {
       }
       case 'Date':
         return { type: 'string', format: 'date-time' };
-      default:
-        return this.#refuse(type);
+      default: {
+        const isStorable = [RegExp, ...typedArrays].some(({ name }) => name === type.symbol.name);
+        return isStorable && this.#use === 'field' ? {} : this.#refuse(type);
+      }
     }
   }
 
@@ -165,9 +170,13 @@ export class SchemaBuilder {
       .map((each) => ({
         name: each.name,
         schema: this.of(checker.getTypeOfSymbol(each)),
-        isOptional: (each.flags & SymbolFlags.Optional) !== 0 || includesUndefined(checker.getTypeOfSymbol(each)),
+        isOptional:
+          (each.flags & SymbolFlags.Optional) !== 0 ||
+          includesUndefined(checker.getTypeOfSymbol(each)),
       }));
     const [index] = checker.getIndexInfosOfType(type);
+    // The type `{}` allows any properties.
+    if (members.length === 0 && index === undefined) return objectSchema([], {});
     return objectSchema(properties, index !== undefined && this.of(index.type));
   }
 

@@ -2,11 +2,14 @@
 
 import { createContext, runInContext } from 'node:vm';
 import { Prng } from '../../base/prng.ts';
-import { frozenHint } from './guest/errors.ts';
+import { frozenHint, missingHint } from './guest/errors.ts';
 import type { Call, Effect, Host } from './guest/host.ts';
 
-/** A trial ends without a finding after this time. A deployment gives up a call that never ends. */
-const trialMs = 1_500;
+/** A trial ends after this many steps and stored characters, so a busy machine gives the same verdict. */
+const workMax = 3_000_000;
+
+/** The steps of built-in functions are not counted. A deployment gives up a call that never ends. */
+const trialMs = 15_000;
 
 function withinTime<T>(trial: () => T | null): T | null {
   try {
@@ -17,33 +20,51 @@ function withinTime<T>(trial: () => T | null): T | null {
   }
 }
 
+interface Defect {
+  readonly call: Call;
+  readonly symptom: string;
+  readonly help: string;
+}
+
+const keepInFields =
+  'keep all state in fields, and copy a constant with `structuredClone` to change it';
+
+const helpByHint = new Map([
+  [frozenHint, keepInFields],
+  [missingHint, 'an imported module needs it; let the caller do this, and pass the result'],
+]);
+
 /**
- * Returns the first call that shows state outside the instance. Each call is repeated at once, and
- * then in reverse order on `other`, which stands for a replica with another past.
+ * Returns the first call that shows state outside the instance, or needs a missing global. Each call
+ * is repeated at once, and then in reverse order on `other`, which stands for a replica with another past.
  */
-export function findSharedState(
-  host: Host,
-  other: Host,
-  calls: readonly Call[],
-): { call: Call; symptom: string } | null {
+export function findDefect(host: Host, other: Host, calls: readonly Call[]): Defect | null {
   return withinTime(() => {
-    const symptom = 'had different effects on two equal instances';
+    const unequal = { symptom: 'had different effects on two equal instances', help: keepInFields };
     const made: { call: Call; differsOn(replica: Host): boolean }[] = [];
+    const work = new Map<string, number>();
     let state = '';
     for (const [id, call] of calls.entries()) {
+      const [method] = call;
+      const spent = work.get(method) ?? 0;
+      if (spent > workMax / work.size) continue;
       const input = [...call, state, id, id * 1000, 'ann', 0] as const;
       const effect: Effect = host.invoke(...input);
+      const [after, outcome, value] = effect;
+      work.set(method, spent + host.stepsTaken() + after.length);
       const differsOn = (replica: Host) =>
         JSON.stringify(effect) !== JSON.stringify(replica.invoke(...input));
-      if (differsOn(host)) return { call, symptom };
-      const [after, outcome, value] = effect;
-      if (outcome === 'threw' && value.endsWith(frozenHint))
-        return { call, symptom: `threw: ${value}` };
+      for (const [hint, help] of helpByHint) {
+        if (outcome === 'threw' && value.endsWith(hint))
+          return { call, symptom: `threw: ${value}`, help };
+      }
+      if (differsOn(host)) return { call, ...unequal };
       made.push({ call, differsOn });
-      state = after;
+      // A large instance would make all further calls slow.
+      state = after.length > workMax / calls.length ? state : after;
     }
     const differing = made.findLast(({ differsOn }) => differsOn(other));
-    return differing === undefined ? null : { call: differing.call, symptom };
+    return differing === undefined ? null : { call: differing.call, ...unequal };
   });
 }
 
@@ -53,8 +74,10 @@ const pairs = { tried: 2_000, perHistory: 200 };
 /** Returns a sentence about two updates whose order a caller can tell, or null if it finds none. */
 export function findConflict(host: Host, calls: readonly Call[]): string | null {
   const prng = Prng.fromSeed(0);
+  let work = 0;
   const run = (call: Call, before: string) => {
     const [state, outcome, value] = host.invoke(...call, before, 0, 1e12, 'ann', 0);
+    work += host.stepsTaken() + state.length;
     return { state, answer: `${outcome} ${value}` };
   };
   const conflictAfter = (start: string): string | null => {
@@ -72,7 +95,7 @@ export function findConflict(host: Host, calls: readonly Call[]): string | null 
   };
   return withinTime(() => {
     let state = '';
-    for (let tried = 1; tried <= pairs.tried; tried++) {
+    for (let tried = 1; tried <= pairs.tried && work < workMax; tried++) {
       const conflict = conflictAfter(state);
       if (conflict !== null) return conflict;
       if (tried % pairs.perHistory === 0) state = run(prng.pick(calls), state).state;

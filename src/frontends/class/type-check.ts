@@ -4,6 +4,7 @@ import { isBuiltin } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { defined } from '../../base/assert.ts';
+import { globalDeclarations } from './globals.ts';
 import type { Finding } from './messages.ts';
 
 /** The path is the same from the bundled chunks, because the build copies the folder. */
@@ -25,7 +26,6 @@ const options: ts.CompilerOptions = {
 };
 
 const globalsFile = '/compart-globals.d.ts';
-const globals = 'declare function structuredClone<T>(value: T): T;';
 
 export interface TypedFile {
   readonly program: ts.Program;
@@ -39,7 +39,7 @@ export function typeCheck(path: string, text: string): TypedFile {
   const host = ts.createCompilerHost(options, true);
   const given = new Map([
     [path, text],
-    [globalsFile, globals],
+    [globalsFile, globalDeclarations],
   ]);
   host.readFile = (name) => given.get(name) ?? ts.sys.readFile(name);
   const program = ts.createProgram([...given.keys()], options, host);
@@ -61,15 +61,18 @@ function findingOf(diagnostic: ts.Diagnostic, main: ts.SourceFile): Finding {
   return {
     ...place,
     code: 'CL0004',
-    problem: `\`${name}\` belongs to Node.js, and a class has only JavaScript's own library`,
+    problem: `\`${name}\` belongs to Node.js, and a class cannot use it`,
     help: 'let the caller do this, and pass the result as an argument',
   };
 }
 
-/** Checks whether JavaScript's own library declares the symbol. */
+/** Checks whether JavaScript's own library, or `globals.ts`, declares the symbol. */
 export function isStandard({ program }: TypedFile, symbol: ts.Symbol | undefined): boolean {
   const file = symbol?.declarations?.[0]?.getSourceFile();
-  return file !== undefined && program.isSourceFileDefaultLibrary(file);
+  return (
+    file !== undefined &&
+    (program.isSourceFileDefaultLibrary(file) || file.fileName === globalsFile)
+  );
 }
 
 /** Follows imports and exports to the symbol that they stand for. */

@@ -10,6 +10,7 @@
 import { spawnSync } from 'node:child_process';
 import { Worker } from 'node:worker_threads';
 import { sha256 } from '../../base/digest.ts';
+import { webGlobals } from '../../base/embedded-code.ts';
 import { abandonedCall, embeddedFunction } from '../../engine/exec/embedded-function.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import type { Value } from '../../engine/exec/value.ts';
@@ -57,7 +58,8 @@ const apartCode = `
   const workerData = new Int32Array(new SharedArrayBuffer(8)).fill(1, 0, 1);
   const { Worker } = require('node:worker_threads');
   new Worker(${JSON.stringify(watchdogCode(limits.apartMs))}, { eval: true, workerData }).unref();
-  process.stdout.write(require('node:vm').runInNewContext(call, Object.create(null)));`;
+  const globals = { __proto__: null, web: { ${Object.keys(webGlobals)} } };
+  process.stdout.write(require('node:vm').runInNewContext(call, globals));`;
 
 type Report = (fault: string) => void;
 

@@ -320,3 +320,44 @@ describe('a recursive parameter', async () => {
     }
   });
 });
+
+describe('built-in classes', async () => {
+  const role =
+    await roleOf(`const base = new URL('https://a.example/'), encoder = new TextEncoder();
+    export default class {
+      query: string[][] = [];
+      bytes = encoder.encode('abc');
+      views: Uint8Array[] = [];
+      letter = /./g;
+      open(link: string) {
+        try { this.query.push(...new URL(link, base).searchParams); } catch (e) { return e instanceof TypeError; }
+        return this.query;
+      }
+      next() { this.bytes[0]++; return btoa(new TextDecoder().decode(this.bytes) + this.letter.exec('xy')); }
+      view() { this.views.push(this.bytes.subarray(1)); }
+    }`);
+
+  test('of Node.js work, and stay unfrozen for the node', () => {
+    const instance = new Instance(role);
+    instance.call('open', { link: '?a=1' });
+    expect(instance.call('open', { link: '/' })).toEqual([['a', '1']]);
+    expect(instance.call('open', { link: 'http://' })).toBe(true);
+    expect([URL, URL.prototype, TextEncoder, Function.prototype].filter(Object.isFrozen)).toEqual(
+      [],
+    );
+  });
+
+  test('keep their bytes and positions, unless they share a buffer', () => {
+    const instance = new Instance(role);
+    expect([instance.call('next'), instance.call('next')]).toEqual(['bbcx', 'cbcy'].map(btoa));
+    expect(instance.call('view')).toEqual({ threw: expect.stringContaining('two views') });
+  });
+});
+
+test('random numbers differ by key and by time, because groups hand out the same request ids', async () => {
+  const role = await roleOf('export default class { dice() { return Math.random(); } }');
+  const draws = [{}, {}, { key: 'b' }, { nowMs: 1 }].map((changes: object) =>
+    Object.assign(new Instance(role), changes).call('dice'),
+  );
+  expect(draws.map((each) => draws.indexOf(each))).toEqual([0, 0, 2, 3]);
+});

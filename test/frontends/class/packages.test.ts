@@ -9,6 +9,7 @@ test('a class validates with zod, and its own constants stay frozen', async () =
     const rules = { user: z.object({ name: z.string().min(2, 'too short') }), uses: 0 };
     export default class {
       name(user: unknown) { return z.string().trim().parse(rules.user.parse(user).name); }
+      isLink(text: string) { return z.url().safeParse(text).success; }
       count(n: number) { const alias = rules; if (n === 1000) alias.uses++; }
     }`);
   const instance = new Instance(role);
@@ -16,6 +17,7 @@ test('a class validates with zod, and its own constants stay frozen', async () =
   expect(instance.call('name', { user: { name: 'a' } })).toEqual({
     threw: expect.stringContaining('too short'),
   });
+  expect(instance.call('isLink', { text: 'https://example.com' })).toBe(true);
   expect(instance.call('count', { n: 1000 })).toEqual({ threw: expect.stringContaining('frozen') });
 });
 
@@ -37,4 +39,34 @@ test.each([
   expect(await compiled(using('shared'), files)).toMatchObject({
     error: [{ code: 'CL0004', message: expect.stringContaining('different effects') }],
   });
+});
+
+const packageOf = (code: string) => ({
+  'node_modules/probe/index.js': code,
+  'node_modules/probe/index.d.ts': 'export function probe(): unknown;',
+});
+const probing = (condition: string) =>
+  `import { probe } from 'probe'; export default class { get(n: number) { return ${condition} && probe(); } }`;
+
+test.each(['export const probe', 'exports.probe'])(
+  'only a package may read the clock when it is loaded: %s',
+  async (name) => {
+    const files = packageOf(
+      `const seen = [Date.now(), process.env.NODE_ENV]; ${name} = () => seen;`,
+    );
+    const instance = new Instance(await roleOf(probing('true'), files));
+    expect(instance.call('get', { n: 1 })).toEqual([0, 'production']);
+    const own = `${probing('began')} const began = Date.now();`;
+    expect(await compiled(own, files)).toMatchObject({ error: [{ code: 'CL0005' }] });
+  },
+);
+
+test('a package cannot hide that it misses a global', async () => {
+  const files = packageOf(
+    'export function probe() { try { return Buffer.of(); } catch { return false; } }',
+  );
+  const message = expect.stringContaining('Buffer is not defined');
+  expect(await compiled(probing('true'), files)).toMatchObject({ error: [{ message }] });
+  const instance = new Instance(await roleOf(probing('n === 1000'), files));
+  expect(instance.call('get', { n: 1000 })).toEqual({ threw: message });
 });

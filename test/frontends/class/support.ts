@@ -32,6 +32,7 @@ export async function roleOf(text: string, others: Files = {}): Promise<Source> 
 /** One key of a compiled class. */
 export class Instance {
   state = '';
+  key = 'a';
   id = 0;
   caller = 'ann';
   /** The late replies so far, as `ID OUTCOME VALUE`. */
@@ -73,6 +74,7 @@ export class Instance {
       this.nowMs,
       this.caller,
       0,
+      this.key,
     ) as Effect;
     const [state, , , sleepMs, wakesAtMs, answers] = effect;
     for (const [, ...answer] of answers) this.answers.push(answer.join(' '));

@@ -4,6 +4,8 @@
  * by name, which keeps their identity.
  */
 
+import { isOfNode } from './web.ts';
+
 export interface Constants {
   readonly byName: ReadonlyMap<string, unknown>;
   readonly names: ReadonlyMap<unknown, string>;
@@ -31,7 +33,8 @@ function reachedFrom(variables: object, isExcluded: (value: object) => boolean):
   const names = new Map<unknown, string>();
   const add = (path: string, value: unknown): void => {
     const hasIdentity = Object(value) === value || typeof value === 'symbol';
-    if (!hasIdentity || names.has(value) || isExcluded(Object(value))) return;
+    if (!hasIdentity || names.has(value) || isOfNode(Object(value)) || isExcluded(Object(value)))
+      return;
     const name = byName.has(path) ? `${path}#${names.size}` : path;
     byName.set(name, value);
     names.set(value, name);

@@ -2,9 +2,10 @@
 
 import { type Alarm, sleeping } from './alarm.ts';
 import type { Service, Ticket } from './api.ts';
-import { messageOf } from './errors.ts';
+import { isMissingGlobal, messageOf } from './errors.ts';
 import { toJson } from './json.ts';
 import { requireShort, StateCodec } from './state.ts';
+import { addWebGlobals } from './web.ts';
 
 /** The most calls of functions and iterations of loops in one request. */
 const stepsMax = 5_000_000;
@@ -21,18 +22,24 @@ export interface Origin {
 /** The reply to a call that has waited. */
 export type Answer = readonly [...Ticket, outcome: 'returned' | 'threw', value: string];
 
+/** What the random numbers of a call follow from. */
+export type Seed = readonly (number | string)[];
+
 /** The inputs of a call from the log, and what it has done with them so far. */
 export interface CallContext {
-  readonly seed: number;
-  /** Null while the modules are loaded. */
-  readonly nowMs: number | null;
+  readonly seed: Seed;
+  /** Null while the user's modules are loaded. */
+  nowMs: number | null;
   readonly origin: Origin | undefined;
   readonly answers: Answer[];
   /** The `Reply` that the call has made. */
   reply: object | null;
   alarm: Alarm | null;
   steps: number;
-  draws: number;
+  /** The state of the random numbers. Null until one is drawn. */
+  random: bigint | null;
+  /** What a use of a missing global has thrown, if that was caught. */
+  swallowed: unknown;
   hasReadClock: boolean;
   hasReadCaller: boolean;
 }
@@ -40,7 +47,7 @@ export interface CallContext {
 let current: CallContext;
 
 export function beginCall(
-  seed: number,
+  seed: Seed,
   nowMs: number | null,
   alarm: Alarm | null,
   origin?: Origin,
@@ -53,7 +60,8 @@ export function beginCall(
     reply: null,
     alarm,
     steps: 0,
-    draws: 0,
+    random: null,
+    swallowed: null,
     hasReadClock: false,
     hasReadCaller: false,
   };
@@ -65,6 +73,24 @@ export function step(): void {
   current.steps += 1;
   if (current.steps > stepsMax) throw new RangeError(`the call took more than ${stepsMax} steps`);
 }
+
+/** Returns the steps of the latest call. */
+export function stepsTaken(): number {
+  return current.steps;
+}
+
+/** The compiler inserts calls of these too. */
+export const probes = {
+  /** Precedes the code of a module. Packages such as lodash read the clock when they are loaded. */
+  loading(isPackage: boolean): void {
+    current.nowMs = isPackage ? 0 : null;
+  },
+  /** Sees what a `catch` gets. A package would take a missing global for invalid input. */
+  caught(thrown: unknown): unknown {
+    if (isMissingGlobal(thrown)) current.swallowed = thrown;
+    return thrown;
+  },
+};
 
 export const service: Service = {
   setAlarm,
@@ -97,12 +123,20 @@ function setAlarm(atMs: number | null): void {
 
 /** SplitMix64 (Steele, Lea and Flood, OOPSLA 2014). */
 function random(): number {
-  current.draws += 1;
-  const { seed, draws } = current;
-  let bits = BigInt.asUintN(64, BigInt(seed) + BigInt(draws) * 0x9e3779b97f4a7c15n);
+  let bits = BigInt.asUintN(64, (current.random ?? hashOf(current.seed)) + 0x9e3779b97f4a7c15n);
+  current.random = bits;
   bits = BigInt.asUintN(64, (bits ^ (bits >> 30n)) * 0xbf58476d1ce4e5b9n);
   bits = BigInt.asUintN(64, (bits ^ (bits >> 27n)) * 0x94d049bb133111ebn);
   return Number((bits ^ (bits >> 31n)) >> 11n) / 2 ** 53;
+}
+
+/** FNV-1a, with 64 bits. */
+function hashOf(seed: Seed): bigint {
+  let hash = 0xcbf29ce484222325n;
+  for (const letter of seed.join()) {
+    hash = BigInt.asUintN(64, (hash ^ BigInt(letter.codePointAt(0) ?? 0)) * 0x100000001b3n);
+  }
+  return hash;
 }
 
 function now(): number {
@@ -123,6 +157,7 @@ export const removedGlobals: readonly string[] = [
 
 /** Changes the built-in objects of the context in which the class runs. */
 export function replaceGlobals(): void {
+  addWebGlobals();
   Object.assign(Math, { random });
   Object.assign(Date, { now });
   const LogDate = new Proxy(Date, {

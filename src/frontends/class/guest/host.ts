@@ -5,7 +5,16 @@
 
 import type { CallOutcome, JsonSchema } from '../../../language/ir/method.ts';
 import type { Variables } from './constants.ts';
-import { type Answer, beginCall, replaceGlobals, service, step, timeMaxMs } from './environment.ts';
+import {
+  type Answer,
+  beginCall,
+  probes,
+  replaceGlobals,
+  service,
+  step,
+  stepsTaken,
+  timeMaxMs,
+} from './environment.ts';
 import { messageOf } from './errors.ts';
 import { Instances, parseStored, printStored, type Stored } from './instances.ts';
 import { fromJson, linked, toJson } from './json.ts';
@@ -45,6 +54,7 @@ type Invoke = (
   atMs: number,
   caller: string,
   client: number,
+  key?: string,
 ) => Effect;
 
 export interface Host {
@@ -52,22 +62,24 @@ export interface Host {
   readonly invoke: Invoke & { readonly abandon: Invoke };
   /** Runs the exported `workload` once, and returns its calls without making them. */
   recordWorkload(seed: number): readonly Call[];
+  /** Returns the steps of the latest call. */
+  stepsTaken(): number;
 }
 
 /** Loads the modules, and constructs one instance. Throws what they throw. */
 export function host(
   signatures: readonly Signature[],
-  load: ($step: typeof step, $service: typeof service) => Modules,
+  load: ($step: typeof step, $probes: typeof probes, $service: typeof service) => Modules,
 ): Host {
   replaceGlobals();
-  beginCall(0, null, null);
-  const { Class, workload, variables } = load(step, service);
+  beginCall([], null, null);
+  const { Class, workload, variables } = load(step, probes, service);
   const instances = new Instances(Class, variables);
   const byName = new Map(
     signatures.map((each) => [each.name, { ...each, parameters: linked(each.parameters) }]),
   );
 
-  const invoke: Invoke = (method, text, state, id, atMs, caller, client) => {
+  const invoke: Invoke = (method, text, state, id, atMs, caller, client, key = '') => {
     const before = parseStored(state);
     const nowMs = Math.max(before.clockMs, Math.min(atMs, timeMaxMs));
     if (method === '') return effectOf(instances.wake(before, nowMs), 'returned', '');
@@ -79,7 +91,13 @@ export function host(
     try {
       args = argumentsOf(byName.get(method) as Signature, text);
       const origin = { caller, ticket: [client, id] as const };
-      const { after, result } = instances.call(stored, { method, args, seed: id, nowMs, origin });
+      const { after, result } = instances.call(stored, {
+        method,
+        args,
+        seed: [id, atMs, key],
+        nowMs,
+        origin,
+      });
       if (result !== null) return effectOf(after, 'returned', result);
       const own = after.answers?.find(([to, request]) => to === client && request === id);
       const [, , outcome = 'waits', value = ''] = own ?? [];
@@ -95,12 +113,12 @@ export function host(
       each.name,
       (...args: unknown[]) => void calls.push([each.name, textOf(each, args)]),
     ]);
-    beginCall(seed, 0, null);
+    beginCall([seed], 0, null);
     workload?.(Object.fromEntries(recorders));
     return calls;
   }
 
-  return { invoke: Object.assign(invoke, { abandon }), recordWorkload };
+  return { invoke: Object.assign(invoke, { abandon }), recordWorkload, stepsTaken };
 }
 
 const abandon: Invoke = (method, _, state) => {

@@ -2,7 +2,7 @@
 
 import { type Alarm, sleeping } from './alarm.ts';
 import { freezeConstants, type Variables } from './constants.ts';
-import { type Answer, beginCall, type Origin, step } from './environment.ts';
+import { type Answer, beginCall, type Origin, type Seed, step } from './environment.ts';
 import { messageOf } from './errors.ts';
 import { toJson } from './json.ts';
 import { requireShort, StateCodec } from './state.ts';
@@ -35,7 +35,7 @@ export function parseStored(text: string): Stored {
 interface Invocation {
   readonly method: string;
   readonly args: readonly unknown[];
-  readonly seed: number;
+  readonly seed: Seed;
   readonly nowMs: number;
   readonly origin?: Origin;
 }
@@ -56,9 +56,10 @@ export class Instances {
     this.#Class = Class;
     this.#codec = new StateCodec(constants);
     this.#patterns = [...constants.names.keys()].filter((each) => each instanceof RegExp);
-    const call = beginCall(0, 0, null);
+    const call = beginCall([], 0, null);
     const constructed = this.#codec.save(new Class());
-    this.#initial = call.draws > 0 || call.hasReadClock || call.hasReadCaller ? null : constructed;
+    this.#initial =
+      call.random !== null || call.hasReadClock || call.hasReadCaller ? null : constructed;
   }
 
   /** Returns what to store, and the result as JSON, or null for a `Reply`. Throws what the method throws. */
@@ -69,7 +70,13 @@ export class Instances {
     const call = beginCall(seed, nowMs, stored.alarm, origin);
     for (const pattern of this.#patterns) pattern.lastIndex = 0;
     const instance = stored.fields === '' ? new this.#Class() : this.#codec.restore(stored.fields);
-    const returned = Reflect.apply(Reflect.get(instance, method), instance, args);
+    let returned: unknown;
+    try {
+      returned = Reflect.apply(Reflect.get(instance, method), instance, args);
+    } catch (thrown) {
+      throw call.swallowed ?? thrown;
+    }
+    if (call.swallowed !== null) throw call.swallowed;
     const waits = call.reply !== null && returned === call.reply;
     // A method that returns `this` does so for chaining, and not to publish the fields.
     const result = toJson(waits || returned === instance ? null : returned);
@@ -98,7 +105,7 @@ export class Instances {
   #fire(stored: Stored, alarm: Alarm, nowMs: number): Stored {
     const cleared = { ...stored, clockMs: nowMs, alarm: null };
     try {
-      return this.call(cleared, { method: 'alarm', args: [], seed: alarm.seed, nowMs }).after;
+      return this.call(cleared, { method: 'alarm', args: [], seed: [alarm.seed], nowMs }).after;
     } catch (thrown) {
       return { ...cleared, failure: `the alarm threw: ${messageOf(thrown)}` };
     }

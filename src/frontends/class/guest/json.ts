@@ -27,7 +27,8 @@ export function fromJson(schema: JsonSchema, data: unknown, place: string, depth
   if (depth > depthMax) throw new TypeError(`an argument has more than ${depthMax} levels`);
   requireForm(schema, data, place);
   if (schema.anyOf !== undefined) return fromUnion(schema.anyOf, data, place, depth);
-  if (schema.type === 'object') return fromObject(schema, data as Record<string, unknown>, place, depth);
+  if (schema.type === 'object')
+    return fromObject(schema, data as Record<string, unknown>, place, depth);
   if (schema.type === 'array') return fromArray(schema, data as unknown[], place, depth);
   if (schema.format === 'bigint') return BigInt(data as string | number);
   if (schema.format === 'date-time') return new Date(data as string);
@@ -40,8 +41,8 @@ function requireForm(schema: JsonSchema, data: unknown, place: string): void {
   throw new TypeError(`${place} is ${found}, expected ${describe(schema)}`);
 }
 
-/** Without a zone, each replica would use its own. */
-const timeWithZone = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/;
+/** Without a zone, each replica would use its own. A day alone is in UTC. */
+const timeWithZone = /^\d{4}-\d\d-\d\d(T[\d:.]+(Z|[+-]\d\d:\d\d))?$/;
 
 /** Checks the data, but not its parts. */
 function hasForm(schema: JsonSchema, data: unknown): boolean {
@@ -74,7 +75,12 @@ function describe(schema: JsonSchema): string {
   return type === 'array' || type === 'object' ? `an ${type}` : `a ${type}`;
 }
 
-function fromUnion(cases: readonly JsonSchema[], data: unknown, place: string, depth: number): unknown {
+function fromUnion(
+  cases: readonly JsonSchema[],
+  data: unknown,
+  place: string,
+  depth: number,
+): unknown {
   const problems = new Set<string>();
   for (const schema of cases.filter((each) => hasForm(each, data))) {
     try {
@@ -86,7 +92,12 @@ function fromUnion(cases: readonly JsonSchema[], data: unknown, place: string, d
   throw new TypeError([...problems].join('; or '));
 }
 
-function fromObject(schema: JsonSchema, data: Record<string, unknown>, place: string, depth: number): object {
+function fromObject(
+  schema: JsonSchema,
+  data: Record<string, unknown>,
+  place: string,
+  depth: number,
+): object {
   const { properties = {}, required = [], additionalProperties } = schema;
   // This level is checked first, or a recursive union would descend once for each of its cases.
   const fields = Object.keys(data).map((name) => {
@@ -101,7 +112,8 @@ function fromObject(schema: JsonSchema, data: Record<string, unknown>, place: st
     return { name, field };
   });
   for (const name of required) {
-    if (!Object.hasOwn(data, name)) requireForm(properties[name] ?? {}, undefined, `${place}.${name}`);
+    if (!Object.hasOwn(data, name))
+      requireForm(properties[name] ?? {}, undefined, `${place}.${name}`);
   }
   const object = {};
   for (const { name, field } of fields) {
@@ -112,7 +124,12 @@ function fromObject(schema: JsonSchema, data: Record<string, unknown>, place: st
   return object;
 }
 
-function fromArray(schema: JsonSchema, data: readonly unknown[], place: string, depth: number): object {
+function fromArray(
+  schema: JsonSchema,
+  data: readonly unknown[],
+  place: string,
+  depth: number,
+): object {
   const { prefixItems = [], minItems = 0, items, format } = schema;
   if (data.length < minItems) throw new TypeError(`${place} has fewer than ${minItems} items`);
   const values = data.map((each, at) => {

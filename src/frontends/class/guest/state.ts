@@ -67,6 +67,29 @@ const date: Container<Date> = {
   read: (from, add) => add(Date.prototype.getTime.call(from)),
 };
 
+const pattern: Container<RegExp> = {
+  create: ([source, flags, lastIndex]) =>
+    Object.assign(new RegExp(`${source}`, `${flags}`), { lastIndex }),
+  read: ({ source, flags, lastIndex }, add) => [source, flags, lastIndex].forEach(add),
+};
+
+type TypedArrayClass = new (length: number) => ArrayBufferView & Iterable<unknown>;
+
+export const typedArrays: readonly TypedArrayClass[] = [
+  ...[Int8Array, Int16Array, Int32Array, BigInt64Array, Float32Array, Float64Array],
+  ...[Uint8Array, Uint16Array, Uint32Array, BigUint64Array, Uint8ClampedArray],
+];
+
+function typedArray(Class: TypedArrayClass): Container<InstanceType<TypedArrayClass>> {
+  return {
+    create: ({ length }) => new Class(length),
+    read(from, add) {
+      for (const item of from) add(item);
+    },
+    fill: (target, contents) => Class.prototype.set.call(target, contents),
+  };
+}
+
 /** A prototype, with its name in rows. A class without a container has only properties. */
 interface Kind {
   readonly name: string;
@@ -83,6 +106,12 @@ const builtInKinds: readonly Kind[] = [
   { name: '{Map}', prototype: Map.prototype, container: map },
   { name: '{Set}', prototype: Set.prototype, container: set },
   { name: '{Date}', prototype: Date.prototype, container: date },
+  { name: '{RegExp}', prototype: RegExp.prototype, container: pattern },
+  ...typedArrays.map((each) => ({
+    name: `{${each.name}}`,
+    prototype: each.prototype,
+    container: typedArray(each),
+  })),
 ].map((kind) => ({ ...kind, isBuiltIn: true }));
 
 export class StateCodec {
@@ -112,6 +141,7 @@ export class StateCodec {
       }
       rows.push([kind.name, properties, contents]);
     }
+    requireOwnBuffers(numbers.keys());
     const text = JSON.stringify(rows);
     requireShort('object', text.length);
     return text;
@@ -148,6 +178,10 @@ export class StateCodec {
     if (value === hole) return ['hole', ''];
     const name = this.#constants.names.get(value);
     if (name !== undefined) return ['constant', name];
+    if (typeof value === 'function')
+      throw new TypeError(
+        `a function cannot be stored; declare ${value.name || 'it'} at the top of a module`,
+      );
     if (typeof value !== 'object') throw new TypeError(`a ${typeof value} cannot be stored`);
     const number = numbers.get(value) ?? numbers.size;
     numbers.set(value, number);
@@ -171,6 +205,8 @@ export class StateCodec {
   #kindOf(prototype: object): Kind {
     const known = this.#kinds.get(prototype);
     if (known !== undefined) return known;
+    // `URLSearchParams` returns arrays of another context.
+    if (Array.isArray(prototype)) return this.#kindNamed('[]');
     const name = this.#constants.names.get(prototype);
     if (name === undefined) {
       throw new TypeError(`an instance of ${prototype.constructor?.name} cannot be stored`);
@@ -186,6 +222,12 @@ function keysOf(object: object, { container, isBuiltIn }: Kind): readonly Proper
   // The type of a built-in collection has no further properties.
   if (container !== null && isBuiltIn) return [];
   return [...Object.keys(object), ...Object.getOwnPropertySymbols(object)];
+}
+
+function requireOwnBuffers(objects: Iterable<object>): void {
+  const buffers = [...objects].filter(ArrayBuffer.isView).map(({ buffer }) => buffer);
+  if (buffers.length < 2 || new Set(buffers).size === buffers.length) return;
+  throw new TypeError('two views of one buffer cannot be stored; copy one with `slice`');
 }
 
 function dataOf(object: object, key: PropertyKey): unknown {

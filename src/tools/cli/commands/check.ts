@@ -69,7 +69,7 @@ export async function checkCommand(
       ...roles.flatMap(({ name, log }) => (log ? [`${name} replicated by ${log}`] : [])),
     ];
     const { out } = terminal;
-    const line = `${source.name}: ${sizes.join(', ')}: ${end}`;
+    const line = `${file.endsWith('.ts') ? file : source.name}: ${sizes.join(', ')}: ${end}`;
     out.write(`${wrap(line, out.columns, 2).join('\n')}\n`);
   }
   if (flags.json) {
