@@ -4,6 +4,7 @@
  */
 import { at, defined } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
+import type { Program } from '../../language/ir/program.ts';
 import { restartsAlone } from '../exec/restarts-alone.ts';
 import type { FaultDomain } from '../exec/topology.ts';
 import type { Deployment } from './deployment.ts';
@@ -193,17 +194,16 @@ export class FaultInjector {
   /** Each group has its own budget of crashes. Roles without groups share that of group 0. */
   #mayCrash({ group }: FaultDomain): boolean {
     const crashes = this.#crashed.filter((each) => each.group === group).length;
-    return crashes === 0 || crashes < this.#crashesMax();
+    return crashes === 0 || crashes < crashesTolerated(this.#deployment.program);
   }
+}
 
-  /** The number of permanent crashes allowed: the least `f` of the program and its logs, or else 1. */
-  #crashesMax(): number {
-    const { parameters, written } = this.#deployment.program;
-    // A log's parameter is qualified if the program uses its name.
-    const names = ['f', ...(written?.roles.flatMap(({ log }) => (log ? [`${log}_f`] : [])) ?? [])];
-    const limits = parameters.filter(({ name }) => names.includes(name));
-    return limits.length === 0 ? 1 : Math.min(...limits.map(({ value }) => value));
-  }
+/** Returns the least `f` of the program and its logs, or else 1. */
+export function crashesTolerated({ parameters, written }: Program): number {
+  // A log's parameter is qualified if the program uses its name.
+  const names = ['f', ...(written?.roles.flatMap(({ log }) => (log ? [`${log}_f`] : [])) ?? [])];
+  const limits = parameters.filter(({ name }) => names.includes(name));
+  return limits.length === 0 ? 1 : Math.min(...limits.map(({ value }) => value));
 }
 
 function nameOf({ name }: FaultDomain): string {

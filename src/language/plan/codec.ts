@@ -29,6 +29,7 @@ const role = z.object({
   by: z.string(),
   instances: z.int().positive(),
   of: z.int().positive(),
+  numbered: z.literal(true).exactOptional(),
   groups: z.int().min(2).exactOptional(),
   partitionKey: texts,
   clauses: texts,

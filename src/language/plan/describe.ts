@@ -30,6 +30,7 @@ export function describeRoles(program: Program): readonly RoleDescription[] {
       instances: partitionsOf(program, role.name),
       of: membersOf(program, role.name),
       ...(groupsOf(program, role.name) > 1 && { groups: groupsOf(program, role.name) }),
+      ...(role.size !== null && membersOf(program, role.name) === 1 && { numbered: true }),
       partitionKey: partitionKey(program, role.name),
       clauses: role.clauses.map((clause) => printClause(clause)),
     }));

@@ -279,6 +279,8 @@ export interface PlanRole {
   readonly instances: number;
   /** The number of members. Each group of the role has `instances * of` processes. */
   readonly of: number;
+  /** Present if the name of the only member ends with `:0`, because the role declares a size. */
+  readonly numbered?: true;
   /** The number of groups. Absent if it is 1. */
   readonly groups?: number;
   /** The expressions that route messages to a partition. Empty if the role is not partitioned. */

@@ -9,7 +9,10 @@ import { groupBy, sum } from '../../base/collections.ts';
 import { by, inOrder, sorted, sortedBy } from '../../base/order.ts';
 import type { PlacedMachine, PlanRole } from './document.ts';
 
-export type RoleSize = Pick<PlanRole, 'name' | 'origin' | 'instances' | 'of' | 'groups'>;
+export type RoleSize = Pick<
+  PlanRole,
+  'name' | 'origin' | 'instances' | 'of' | 'groups' | 'numbered'
+>;
 
 export interface Hardware {
   /** The most processes on one machine. */
@@ -177,10 +180,11 @@ function processName(process: PlacedProcess, roles: readonly RoleSize[]): string
   const {
     groups = 1,
     of = 1,
+    numbered = of > 1,
     instances = 1,
   } = roles.find(({ name }) => name === process.role) ?? {};
   const group = groups > 1 ? `.${process.group}` : '';
-  const member = of > 1 ? `:${process.member}` : '';
+  const member = numbered ? `:${process.member}` : '';
   const partition = instances > 1 ? `/${process.partition}` : '';
   return process.role + group + member + partition;
 }

@@ -11,6 +11,7 @@ import type { Context } from './context.ts';
 import { EXIT, type ExitStatus } from './exit-status.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics, sourceError } from './failure.ts';
 import type { ProgramText } from './input/files.ts';
+import { withSingleReplicas } from './input/program-text.ts';
 import type { Job } from './options/optimizer.ts';
 import { refutedRewriteTexts, warnIfUncertified } from './report/certificate.ts';
 import { violatedDependencyText } from './report/common.ts';
@@ -32,10 +33,12 @@ export async function runJob(
   job: Job,
 ): Promise<Result<JobResult, Failure>> {
   const first = await optimizeText(context, text, job);
-  if (first.kind === 'err' || text.fallback === undefined) return first;
-  const { optimized, document, interrupted } = first.value;
+  if (first.kind === 'err') return first;
+  const { optimized, document, original, interrupted } = first.value;
   if (optimized.reached || interrupted !== null) return first;
-  const second = await optimizeText(context, text.fallback, job);
+  const fallback = text.fallback ?? withSingleReplicas(text, original);
+  if (fallback === null) return first;
+  const second = await optimizeText(context, fallback, job);
   // A log needs more machines and zones, and may not get them.
   if (second.kind === 'err') return first;
   if (second.value.optimized.reached || second.value.interrupted !== null) return second;

@@ -200,3 +200,20 @@ test('of the relaxations of two designs, the least of each kind remains', () => 
   const more = [{ target: 5 }, { latency: 4 }, { machines: 6 }, { target: 7, latency: 1 }];
   expect(new Set(leastRelaxations([...more, ...least]))).toEqual(new Set(least));
 });
+
+test('a class without replicas is partitioned for a target, and keeps its data', soak, async () => {
+  const { status, plan, survives } = await planned('likes.ts --target 100k --cores 1');
+  expect([status, survives?.machines]).toEqual([0, 0]);
+  expect(plan.groups?.[0]?.count).toBeGreaterThan(1);
+  expect(await runProcess(['verify', 'plan.json'])).toMatchObject({ status: 0 });
+  const all = (plan.placement ?? []).flatMap(({ nodes }) => nodes);
+  const { post, kill, restart } = await unsupervised(['plan.json'], all);
+  for (const total of [1, 2]) {
+    for (const key of 'abcdefgh') {
+      await post('like', { key, key2: 'ann' });
+      expect((await post('count', { key })).result).toEqual({ total, fans: 1 });
+    }
+    await kill(all);
+    await restart(all);
+  }
+});

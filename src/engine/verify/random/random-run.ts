@@ -10,6 +10,7 @@ import type { BrokenDependencyText } from '../../../language/plan/document.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import { describeBrokenDependency } from '../../sim/dependency-monitor.ts';
 import type { EventualOutcome } from '../../sim/eventual-monitor.ts';
+import { crashesTolerated } from '../../sim/fault-injector.ts';
 import { type FaultName, harshFaultRates } from '../../sim/faults.ts';
 import {
   defaultSimulationLimits,
@@ -228,6 +229,9 @@ function checkSimulation(
     return { ...violated('linearizability', claim), linearizable: 'violated' };
   }
   if (result.unanswered.length === 0 && result.stop === 'done') return counted;
+  // The specification of a group never crashes, but a log with f = 0 promises only safety after a crash.
+  const hasNoSpare = subject.original.groups !== undefined && crashesTolerated(subject.plan) === 0;
+  if (hasNoSpare && result.figures.crashes > 0) return counted;
   const same = simulateRun(subject.original, run, subject.functions);
   if (same.unanswered.length > 0 || same.stop !== 'done') return counted;
   if (limits.care === 'thorough' && !originalAlwaysAnswers(subject, run)) return counted;

@@ -2,6 +2,8 @@
 
 import { err, map, ok, type Result } from '../../../base/result.ts';
 import type { Source } from '../../../base/source.ts';
+import type { Program } from '../../../language/ir/program.ts';
+import { machinesOf } from '../../../language/ir/size.ts';
 import { linkImports } from '../../../language/syntax/link.ts';
 import { withReplication } from '../../../language/syntax/services.ts';
 import { importsBeside } from '../../api/import-files.ts';
@@ -43,6 +45,22 @@ export async function withImports(
   const { consistency, set } = options.value;
   if (isClass || consistency === null) return ok(whole);
   return (await import('./consistency.ts')).withConsistency(whole, consistency, set);
+}
+
+/**
+ * Only the groups of a log can partition sessions. Returns the text with `--tolerate 0` if the
+ * program is one process with sessions and no log, and otherwise null.
+ */
+export function withSingleReplicas(
+  { source }: ProgramText,
+  { written }: Program,
+): ProgramText | null {
+  if (written === undefined || machinesOf(written) > 1 || written.roles.some(({ log }) => log))
+    return null;
+  const consistency =
+    'linearizable. One process misses a requirement, so this is a plan for `--tolerate 0`.';
+  const linked = link({ source: withReplication(source, { tolerate: 0 }), consistency }, '.');
+  return linked.kind === 'ok' ? linked.value : null;
 }
 
 function link(text: ProgramText, path: string): Result<ProgramText, Failure> {

@@ -62,7 +62,7 @@ export function readReplication(
     return ok(relative(dirname(programPath), text).replaceAll(sep, '/'));
   };
   return allParsed({
-    tolerate: optional(tolerate, (text) => readInteger('--tolerate', text, 1, toleratedMax)),
+    tolerate: optional(tolerate, (text) => readInteger('--tolerate', text, 0, toleratedMax)),
     log: optional(log, readLog),
     set: readSettings(set),
     consistency: optional(consistency, (text) =>

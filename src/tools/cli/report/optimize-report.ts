@@ -122,7 +122,9 @@ function headline(
     return `${file}: ${style.error(failureText(document))}; the original is shown below`;
   }
   const early = earlyStopText(search.stop);
-  if (cost.latencyMs !== undefined || cost.zones !== undefined) {
+  // The original is then not the program as written, so a gain over it says little.
+  const isReshaped = cost.target !== undefined && document.consistency !== undefined;
+  if (cost.latencyMs !== undefined || cost.zones !== undefined || isReshaped) {
     const size = counted(plan.machines, 'machine');
     if ((cost.zones?.count ?? 1) > 1 && document.survives?.zones === undefined) {
       return `${file}: a plan on ${size}, but ${style.strong('it is unknown whether the protocol survives the loss of a zone')}${early}`;
