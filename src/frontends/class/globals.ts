@@ -4,7 +4,7 @@ export const globalDeclarations = `
   declare function atob(base64: string): string;
   declare function btoa(bytes: string): string;
   declare class TextEncoder {
-    encode(text?: string): Uint8Array;
+    encode(text?: string): Uint8Array<ArrayBuffer>;
   }
   declare class TextDecoder {
     constructor(encoding?: string, options?: { fatal?: boolean; ignoreBOM?: boolean });

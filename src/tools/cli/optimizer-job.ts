@@ -1,5 +1,6 @@
 /** Runs the optimizer for a command, with progress on stderr, signal handling and a time limit. */
 
+import { sortedBy } from '../../base/order.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
@@ -32,19 +33,44 @@ export async function runJob(
   text: ProgramText,
   job: Job,
 ): Promise<Result<JobResult, Failure>> {
+  const logged = await optimizeWithFallback(context, text, job);
+  if (logged.kind === 'err' || logged.value.interrupted !== null || !text.unreplicated)
+    return logged;
+  const plain = await optimizeText(context, text.unreplicated, job);
+  if (plain.kind === 'err') return logged;
+  const best = better(plain.value, logged.value);
+  return ok({ ...best, interrupted: plain.value.interrupted });
+}
+
+/** Compares the plans of two forms of one program. If neither has one, it merges what to relax. */
+function better(first: JobResult, second: JobResult): JobResult {
+  const met = [first, second].filter(({ optimized }) => optimized.reached);
+  const [best] = sortedBy(met, ({ document: { cost, plan } }) => {
+    if (cost.objective === 'latency') return plan.predicted.latencyMs ?? Infinity;
+    const maximizes = cost.objective === 'throughput' && cost.target === undefined;
+    return maximizes ? -plan.predicted.throughput : plan.machines;
+  });
+  if (best !== undefined) return best;
+  const all = [first, second].flatMap(({ document }) => document.requirements?.relax ?? []);
+  const requirements = { binds: [], relax: leastRelaxations(all) };
+  return { ...first, document: { ...first.document, requirements } };
+}
+
+async function optimizeWithFallback(
+  context: Context,
+  text: ProgramText,
+  job: Job,
+): Promise<Result<JobResult, Failure>> {
   const first = await optimizeText(context, text, job);
   if (first.kind === 'err') return first;
-  const { optimized, document, original, interrupted } = first.value;
+  const { optimized, original, interrupted } = first.value;
   if (optimized.reached || interrupted !== null) return first;
   const fallback = text.fallback ?? withSingleReplicas(text, original);
   if (fallback === null) return first;
   const second = await optimizeText(context, fallback, job);
   // A log needs more machines and zones, and may not get them.
   if (second.kind === 'err') return first;
-  if (second.value.optimized.reached || second.value.interrupted !== null) return second;
-  const all = [document, second.value.document].flatMap((each) => each.requirements?.relax ?? []);
-  const requirements = { binds: [], relax: leastRelaxations(all) };
-  return ok({ ...first.value, document: { ...document, requirements } });
+  return second.value.interrupted === null ? ok(better(first.value, second.value)) : second;
 }
 
 async function optimizeText(

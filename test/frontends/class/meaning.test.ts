@@ -326,14 +326,15 @@ describe('built-in classes', async () => {
     await roleOf(`const base = new URL('https://a.example/'), encoder = new TextEncoder();
     export default class {
       query: string[][] = [];
-      bytes = encoder.encode('abc');
+      bytes: Uint8Array<ArrayBuffer> = encoder.encode('abc');
       views: Uint8Array[] = [];
       letter = /./g;
       open(link: string) {
-        try { this.query.push(...new URL(link, base).searchParams); } catch (e) { return e instanceof TypeError; }
+        try { this.query.push(...new URL(link, base).searchParams); } catch (e) { return e instanceof TypeError && Object(e).code; }
         return this.query;
       }
       next() { this.bytes[0]++; return btoa(new TextDecoder().decode(this.bytes) + this.letter.exec('xy')); }
+      host(link: string) { return new URL(link).host; }
       view() { this.views.push(this.bytes.subarray(1)); }
     }`);
 
@@ -341,7 +342,8 @@ describe('built-in classes', async () => {
     const instance = new Instance(role);
     instance.call('open', { link: '?a=1' });
     expect(instance.call('open', { link: '/' })).toEqual([['a', '1']]);
-    expect(instance.call('open', { link: 'http://' })).toBe(true);
+    expect(instance.call('open', { link: 'http://' })).toBe('ERR_INVALID_URL');
+    expect(instance.call('host', { link: 'x' })).toEqual({ threw: 'Invalid URL' });
     expect([URL, URL.prototype, TextEncoder, Function.prototype].filter(Object.isFrozen)).toEqual(
       [],
     );

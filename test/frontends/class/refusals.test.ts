@@ -44,6 +44,11 @@ test.each([
   ['CL0005', ['A'], withMembers('m() { return began; }', 'const began = Date.now();')],
   ['CL0005', ['A'], withMembers('constructor() { for (;;); }')],
   ['CL0005', ['workload'], withMembers('', 'export function workload() {}')],
+  [
+    'CL0005',
+    ['workload'],
+    withMembers('m(n: number) {}', 'export function workload(a: A) { a.m(a.get()); }'),
+  ],
 ])('%s at %j', async (code, places, text) => {
   const result = await compiled(text);
   const found = result.kind === 'ok' ? [] : result.error;

@@ -217,3 +217,12 @@ test('a class without replicas is partitioned for a target, and keeps its data',
     await restart(all);
   }
 });
+
+test(
+  '`--tolerate 0` adds no log to a program that meets its target without one',
+  soak,
+  async () => {
+    const { status, plan } = await planned('likes.ts --tolerate 0 --target 1k');
+    expect([status, plan.machines, plan.groups ?? []]).toEqual([0, 1, []]);
+  },
+);

@@ -5,7 +5,7 @@ import type { Service, Ticket } from './api.ts';
 import { isMissingGlobal, messageOf } from './errors.ts';
 import { toJson } from './json.ts';
 import { requireShort, StateCodec } from './state.ts';
-import { addWebGlobals } from './web.ts';
+import { addWebGlobals, asOwnError } from './web.ts';
 
 /** The most calls of functions and iterations of loops in one request. */
 const stepsMax = 5_000_000;
@@ -88,7 +88,7 @@ export const probes = {
   /** Sees what a `catch` gets. A package would take a missing global for invalid input. */
   caught(thrown: unknown): unknown {
     if (isMissingGlobal(thrown)) current.swallowed = thrown;
-    return thrown;
+    return asOwnError(thrown);
   },
 };
 

@@ -1,6 +1,7 @@
 /** Turns what a class has thrown into the message for its caller. */
 
 import { toJson } from './json.ts';
+import { asOwnError } from './web.ts';
 
 const messageLengthMax = 1_000;
 
@@ -14,8 +15,9 @@ export function isMissingGlobal(thrown: unknown): boolean {
   return thrown instanceof ReferenceError && /^[\w$]+ is not defined$/.test(thrown.message);
 }
 
-export function messageOf(thrown: unknown): string {
+export function messageOf(value: unknown): string {
   try {
+    const thrown = asOwnError(value);
     const what = thrown instanceof Error ? thrown.message : thrown;
     const message = typeof what === 'string' ? what : toJson(what);
     if (isMissingGlobal(thrown)) return message + missingHint;

@@ -60,7 +60,7 @@ type Invoke = (
 export interface Host {
   /** `abandon` gives the effect of a call that a node has given up, without running the class. */
   readonly invoke: Invoke & { readonly abandon: Invoke };
-  /** Runs the exported `workload` once, and returns its calls without making them. */
+  /** Runs the exported `workload` once, and returns its calls without making them. Throws if one is invalid. */
   recordWorkload(seed: number): readonly Call[];
   /** Returns the steps of the latest call. */
   stepsTaken(): number;
@@ -115,6 +115,7 @@ export function host(
     ]);
     beginCall([seed], 0, null);
     workload?.(Object.fromEntries(recorders));
+    for (const [method, text] of calls) argumentsOf(byName.get(method) as Signature, text);
     return calls;
   }
 

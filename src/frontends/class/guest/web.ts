@@ -3,13 +3,8 @@
  * and `Uint8Array` are other classes. `instanceof` would fail for what they throw and return.
  */
 
-type Web = Pick<
-  typeof globalThis,
-  'URL' | 'URLSearchParams' | 'TextEncoder' | 'TextDecoder' | 'atob' | 'btoa'
->;
-
 export function addWebGlobals(): void {
-  const web: Web = Reflect.get(globalThis, 'web');
+  const web: Pick<typeof globalThis, 'TextEncoder'> = Reflect.get(globalThis, 'web');
   Reflect.deleteProperty(globalThis, 'web');
   class TextEncoder extends web.TextEncoder {
     override encode(text?: string) {
@@ -17,21 +12,17 @@ export function addWebGlobals(): void {
     }
   }
   for (const [name, foreign] of Object.entries({ ...web, TextEncoder })) {
-    const own = new Proxy(foreign, {
-      apply: (...call) => withOwnErrors(() => Reflect.apply(...call)),
-      construct: (...call) => withOwnErrors(() => Reflect.construct(...call)),
-    });
     // Freezing follows no getter, so it does not reach the objects of the node.
-    Object.defineProperty(globalThis, name, { get: () => own });
+    Object.defineProperty(globalThis, name, { get: () => foreign });
   }
 }
 
-function withOwnErrors<Result>(call: () => Result): Result {
-  try {
-    return call();
-  } catch (thrown) {
-    throw thrown instanceof Error ? thrown : new TypeError(Object(thrown).message);
-  }
+/** Copies an error of the node's context into this one. Returns any other value as it is. */
+export function asOwnError(thrown: unknown): unknown {
+  if (!isOfNode(Object(thrown))) return thrown;
+  const { name, message, code } = Object(thrown);
+  const Class = [TypeError, RangeError].find((each) => each.name === name) ?? Error;
+  return Object.assign(new Class(message), { name, code });
 }
 
 /** Checks whether the object belongs to the context of the node. */

@@ -31,6 +31,8 @@ export interface ProgramText {
   readonly consistency?: string;
   /** Of a lifted class: the same class over a log, which can be partitioned. */
   readonly fallback?: ProgramText;
+  /** With `--tolerate 0`: the program as it is written, which tolerates no less. */
+  readonly unreplicated?: ProgramText;
 }
 
 export interface InputText extends ProgramText {

@@ -31,6 +31,17 @@ export async function withImports(
   text: InputText,
   replication: ReplicationFlags,
 ): Promise<Result<InputText, Failure>> {
+  const whole = await withOptions(text, replication);
+  const needsLog = Number(replication.tolerate) !== 0 || replication.log !== undefined;
+  if (whole.kind === 'err' || needsLog) return whole;
+  const plain = await withOptions(text, { ...replication, tolerate: undefined });
+  return map(plain, (unreplicated) => ({ ...whole.value, unreplicated }));
+}
+
+async function withOptions(
+  text: InputText,
+  replication: ReplicationFlags,
+): Promise<Result<InputText, Failure>> {
   const path = text.path ?? '.';
   const options = readReplication(replication, path);
   if (options.kind === 'err') return err(inputError(...options.error));
