@@ -6,7 +6,7 @@ import { int } from '../ir/expression.ts';
 import { SENT_AT } from '../ir/method.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, onceChannels, outboundChannels } from '../ir/schema.ts';
-import { sessionChannelNames } from '../ir/sessions.ts';
+import { idsAhead, sessionChannelNames } from '../ir/sessions.ts';
 import type { Expansion, Module } from './expansion.ts';
 import { addressedColumns, boxLattices, divertSends, unboxLattices } from './messages.ts';
 import { copyName, type Row } from './rows.ts';
@@ -49,9 +49,6 @@ export interface SessionOptions {
   /** True if the role runs in several groups, which share the request ids. */
   readonly isPartitioned?: boolean;
 }
-
-/** A group learns of the next 256 blocks of request ids in time unless it is down. */
-const idsAhead = 2 ** 28;
 
 /** Relations of the sessions that a replica treats specially. */
 export interface Sessions {

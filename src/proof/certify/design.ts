@@ -52,7 +52,7 @@ export async function certifyDesign(
     // Each group has its own sessions, so none hears of a client's requests to the others.
     if (onceChannels(original.written, parts.role).length > 0) {
       proof.assume(
-        `no client of \`${parts.role}\` relies on the order of a request that it abandons`,
+        `no client of \`${parts.role}\` makes up an id, or relies on the order of an abandoned request`,
       );
     }
     others.push(certifyKeys(original.written, parts.role, keys, solver, signal));

@@ -38,7 +38,7 @@ for (const log of ['paxos', 'raft', 'vr']) {
     const { status, problems, checks, assumptions } = await certify(original);
     expect({ status, problems }).toEqual({ status: 'certified', problems: [] });
     expect(checks.length).toBeGreaterThan(5);
-    expect(assumptions).toContainEqual(expect.stringContaining('a request that it abandons'));
+    expect(assumptions).toContainEqual(expect.stringContaining('an abandoned request'));
   });
 }
 

@@ -7,6 +7,7 @@
 import { defined } from '../../../base/assert.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { Channel, Program } from '../../../language/ir/program.ts';
+import { idsAhead, issuedIdMin } from '../../../language/ir/sessions.ts';
 import { memberCount } from '../../exec/topology.ts';
 import type { Fact } from '../../exec/value.ts';
 import { commandOn, drawKey } from '../../sim/workload.ts';
@@ -92,6 +93,8 @@ export interface ScriptRequest {
   readonly kind: ScriptKind;
   /** If true, the values may include `extremeInts`. */
   readonly allowsExtremes: boolean;
+  /** True if the plan assumes that no client takes an id before it is handed out (ADR 46). */
+  readonly avoidsIdsAhead?: boolean;
 }
 
 /** Draws a script. Its commands respect the declared dependencies of their channels. */
@@ -116,7 +119,9 @@ export function drawScript(
   const keys = prng.between(1, Math.min(keysMax, request.commands));
   const boundary = isDeclared || isRace ? 0 : prng.pick([0, 0.2, 0.5, 0.9]);
   const source = boundarySource(values, request.allowsExtremes && prng.chance(0.2), prng);
-  const firstId = prng.chance(boundary / 2) ? prng.pick(values.ints) : 0;
+  const drawnId = prng.chance(boundary / 2) ? prng.pick(values.ints) : 0;
+  const isAhead = drawnId + request.commands > issuedIdMin && drawnId < issuedIdMin + idsAhead;
+  const firstId = isAhead && request.avoidsIdsAhead ? issuedIdMin - request.commands : drawnId;
   const draw: CommandDraw = { program, prng, clients, keys, boundary, source };
   const commands = drawCommands(draw, request, channels, firstId);
   const policy = drawPolicy(kind, prng);
