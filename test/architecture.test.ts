@@ -52,8 +52,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
   ],
   'node:fs/promises': ['src/tools/cli/', 'src/proof/smt/z3-worker.mjs'],
   'node:vm': [
-    'src/engine/exec/embedded-function.ts',
-    'src/frontends/class/compile.ts',
+    'src/base/embedded-code.ts',
     'src/frontends/class/trials.ts',
     'src/frontends/lift/class/real.ts',
   ],
