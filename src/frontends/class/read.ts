@@ -8,7 +8,13 @@ import { hasModifier } from '../lift/class/interpreter.ts';
 import { findNondeterminism } from './determinism.ts';
 import type { Signature } from './guest/host.ts';
 import { type Finding, finding } from './messages.ts';
-import { isOnPrototype, objectSchema, SchemaBuilder, type Use, includesUndefined } from './schema.ts';
+import {
+  includesUndefined,
+  isOnPrototype,
+  objectSchema,
+  SchemaBuilder,
+  type Use,
+} from './schema.ts';
 import { isOfApi, isStandard, resolved, type TypedFile, usesApi } from './type-check.ts';
 
 export interface PublicMethod extends Signature {

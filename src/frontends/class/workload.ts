@@ -18,7 +18,12 @@ const repetitionsMax = 2;
 export function generatedCalls(methods: readonly Signature[]): readonly Call[] {
   const prng = Prng.fromSeed(0);
   const round = () =>
-    methods.map(({ name, parameters }): Call => [name, JSON.stringify(draw(linked(parameters), prng, repetitionsMax) ?? {})]);
+    methods.map(
+      ({ name, parameters }): Call => [
+        name,
+        JSON.stringify(draw(linked(parameters), prng, repetitionsMax) ?? {}),
+      ],
+    );
   return Array.from({ length: callsPerMethod }, round).flat();
 }
 
