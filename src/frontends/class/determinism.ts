@@ -64,7 +64,8 @@ function problemAt(
   const changed = changedBy(typed, node);
   if (changed === null || !isInFunction(node) || !isShared(typed, changed)) return null;
   // Each call resets the position of a shared pattern.
-  if (changed.getText().endsWith('.lastIndex')) return null;
+  const property = symbolOf(typed, changed);
+  if (property?.name === 'lastIndex' && isStandard(typed, property)) return null;
   return [
     `\`${changed.getText()}\` is outside the instance, so its changes are not replicated`,
     'keep it in a field of the instance',

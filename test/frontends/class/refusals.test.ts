@@ -39,6 +39,14 @@ test.each([
   ],
   ['CL0004', ['m'], withMembers('all = none; m() { this.all.push(1); }', 'const none = [0];')],
   ['CL0003', ['u'], withMembers('u?: URL;')],
+  [
+    'CL0004',
+    ['A.lastIndex++'],
+    withMembers(
+      'static lastIndex = 0; m() { word.lastIndex = 0; A.lastIndex++; }',
+      'const word = /a/g;',
+    ),
+  ],
   ['CL0002', ['A'], 'export default abstract class A { abstract get(): void }'],
   ['CL0004', ['m'], withMembers('m() { return next(); }', counter)],
   ['CL0005', ['A'], withMembers('m() { return began; }', 'const began = Date.now();')],
