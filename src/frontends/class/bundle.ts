@@ -15,7 +15,7 @@ const frequentGlobals = 'Array, ArrayBuffer, JSON, Map, Math, Number, Object, Re
 /** Returns an expression of the type `Host`. Rejects if an import cannot be bundled. */
 export async function bundleClass(
   path: string,
-  { methods, workload }: ExportedClass,
+  { methods, workload, fields, mappings }: ExportedClass,
 ): Promise<string> {
   const guest = await bundled({
     entryPoints: [join(dirname(apiFile), 'host.ts')],
@@ -23,7 +23,8 @@ export async function bundleClass(
     globalName: '$guest',
     minify: true,
   });
-  const exported = `{ Class: main.default, workload: ${workload && 'main.workload'} }`;
+  const functions = mappings.map((name) => `${name}: main.${name}`);
+  const exported = `{ Class: main.default, mappings: { ${functions} }, workload: ${workload && 'main.workload'} }`;
   const contents = `import * as main from ${JSON.stringify(`./${basename(path)}`)}; $exports = ${exported};`;
   const modules = await bundled({
     stdin: { contents, resolveDir: dirname(path) },
@@ -47,7 +48,7 @@ export async function bundleClass(
   const { code } = await transform(instrumented(file, ofPackages, own), { minifyWhitespace: true });
   const variables = `own: { ${[...own]} }, packages: { ${packages} }`;
   const load = `($compartStep, $compartProbes, $service, $exports) => { ${code}; return { ...$exports, variables: { ${variables} } }; }`;
-  const body = `${guest} return $guest.host(${JSON.stringify(signatures)}, ${load});`;
+  const body = `${guest} return $guest.host(${JSON.stringify(signatures)}, ${JSON.stringify(fields)}, ${load});`;
   return `(() => { 'use strict'; const { ${frequentGlobals} } = globalThis; ${body} })()`;
 }
 

@@ -3,7 +3,7 @@
 import ts from 'typescript';
 import { err, ok, type Result } from '../../base/result.ts';
 import { unusedName } from '../../base/unused-name.ts';
-import type { JsonSchema } from '../../language/ir/method.ts';
+import type { ClassVersion, JsonSchema } from '../../language/ir/method.ts';
 import { hasModifier } from '../lift/class/interpreter.ts';
 import { findNondeterminism } from './determinism.ts';
 import type { Signature } from './guest/host.ts';
@@ -27,7 +27,7 @@ export interface PublicMethod extends Signature {
   readonly place: ts.Node;
 }
 
-export interface ExportedClass {
+export interface ExportedClass extends Pick<ClassVersion, 'fields' | 'mappings'> {
   readonly name: string;
   readonly place: ts.Node;
   readonly methods: readonly PublicMethod[];
@@ -82,6 +82,8 @@ export function readExportedClass(typed: TypedFile): Result<ExportedClass, reado
     name,
     place,
     methods,
+    fields: Object.fromEntries(reader.fields),
+    mappings: mappingsOf(typed),
     hasAlarm,
     hasReplies: usesApi(typed, 'Reply'),
     workload: workload ? placeOf(workload) : null,
@@ -94,6 +96,12 @@ function exportNamed(typed: TypedFile, name: string): ts.Symbol | undefined {
   return symbol && resolved(typed, symbol);
 }
 
+function mappingsOf({ checker, file }: TypedFile): readonly string[] {
+  const module = checker.getSymbolAtLocation(file);
+  const names = (module ? checker.getExportsOfModule(module) : []).map(({ name }) => name);
+  return names.filter((name) => /^upgrade\w*$/.test(name));
+}
+
 function placeOf(declaration: ts.Declaration): ts.Node {
   return ts.getNameOfDeclaration(declaration) ?? declaration.getFirstToken() ?? declaration;
 }
@@ -102,6 +110,7 @@ const verbs = { field: 'stored', parameter: 'read from JSON', result: 'written a
 
 class MemberReader {
   readonly findings: Finding[] = [];
+  readonly fields = new Map<string, JsonSchema>();
   readonly #typed: TypedFile;
 
   constructor(typed: TypedFile) {
@@ -135,7 +144,7 @@ class MemberReader {
     const declaration =
       member.declarations?.findLast(ts.isMethodDeclaration) ?? member.valueDeclaration;
     const place = declaration ? placeOf(declaration) : fallback;
-    if (!isOnPrototype(member)) this.#schemaOf(type, 'field', place);
+    if (!isOnPrototype(member)) this.fields.set(member.name, this.#schemaOf(type, 'field', place));
     if (!declaration || !ts.isMethodDeclaration(declaration) || !isPublic(declaration)) return null;
     const [only, second] = type.getCallSignatures();
     const signature = only && !second ? only : checker.getSignatureFromDeclaration(declaration);

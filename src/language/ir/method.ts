@@ -41,3 +41,12 @@ export type CallOutcome = 'returned' | 'threw' | 'invalid';
 
 /** The column with the sender's clock. A repetition with the same idempotency key may change it. */
 export const SENT_AT = 'call_sent_at';
+
+/** What an upgrade needs of a class. It is the property `version` of the class's function. */
+export interface ClassVersion {
+  readonly fields: Readonly<Record<string, JsonSchema>>;
+  /** The exported functions whose names start with `upgrade`. */
+  readonly mappings: readonly string[];
+  /** Converts an instance that another version has stored. Throws if that fails. */
+  readonly upgrade: (key: string, state: string, mapping: string | null) => string;
+}

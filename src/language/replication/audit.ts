@@ -69,12 +69,13 @@ export interface Audited {
   readonly outputs: readonly string[];
 }
 
+/** Returns the relation that holds while the replica is fenced. */
 export function addAudit(
   expansion: Expansion,
   role: string,
   template: Module,
   { replica, chain, outputs }: Audited,
-): void {
+): string {
   const { size } = expansion.role(role);
   const shared = ['execute', 'next', 'serving', 'report'].map((name) => [name, replica(name)]);
   const audit = expansion.instantiate(template, {
@@ -90,4 +91,5 @@ export function addAudit(
       : clause;
   expansion.change(role, (old) => ({ clauses: old.clauses.map(guarded) }));
   expansion.faultTests.push({ role, relation: fenced, cause: divergenceCause, origin: role });
+  return fenced;
 }

@@ -101,6 +101,7 @@ export function addBatchedLog(
     ),
   }));
   return {
+    log: group,
     front: parts.batcher,
     frontMin: batchersMin,
     hostPorts: {

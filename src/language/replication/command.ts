@@ -7,6 +7,7 @@
  */
 
 import { at } from '../../base/assert.ts';
+import { OPERATOR } from '../ir/buckets.ts';
 import { binary, call, is } from '../ir/build.ts';
 import type { Literal } from '../ir/clause.ts';
 import { type Expression, int } from '../ir/expression.ts';
@@ -27,7 +28,31 @@ export interface CommandLayout {
   ) => { readonly test: Literal; readonly columns: readonly Expression[] };
 }
 
+/** The operator's commands are wide and rare. They share one field, so that the others stay short. */
 export function commandLayout(channels: readonly Channel[]): CommandLayout {
+  const rare = channels.filter(({ from }) => from === OPERATOR);
+  if (rare.length === 0) return flatLayout(channels);
+  const inner = flatLayout(rare);
+  const field = [{ name: 'command', type: inner.type }];
+  const outer = flatLayout(
+    channels.map((each) => (rare.includes(each) ? { ...each, columns: field } : each)),
+  );
+  return {
+    ...outer,
+    pack: (channel, columns) => {
+      const index = rare.indexOf(at(channels, channel));
+      return outer.pack(channel, index === -1 ? columns : [inner.pack(index, columns)]);
+    },
+    unpack: (channel, command) => {
+      const index = rare.indexOf(at(channels, channel));
+      const found = outer.unpack(channel, command);
+      if (index === -1) return found;
+      return { ...found, columns: inner.unpack(index, at(found.columns, 0)).columns };
+    },
+  };
+}
+
+function flatLayout(channels: readonly Channel[]): CommandLayout {
   const fields: Type[] = [];
   /** The field of each column, by channel. */
   const places = channels.map(({ columns }) => {

@@ -3,17 +3,19 @@
  *
  * The layers wrap a role from the inside out, and each sees the one before as an ordinary role:
  *
- *     role -> trial or undo log -> rejection -> loopback -> sessions -> delays -> replica and log
+ *     role -> trial or undo log -> rejection -> loopback -> sessions -> delays -> buckets -> replica and log
  */
 
 import { defined } from '../../base/assert.ts';
 import type { Span } from '../../base/source.ts';
+import type { MovableRole } from '../ir/buckets.ts';
 import { type Design, designOf } from '../ir/design.ts';
 import { withoutCapture } from '../ir/names.ts';
 import type { Program, Role } from '../ir/program.ts';
 import { onceChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
 import { lowerDefaults, splitSums } from './aggregates.ts';
+import { type Bucketing, Buckets, type bucketTemplates } from './buckets.ts';
 import type { ServiceParts } from './design.ts';
 import { Expansion, type Module } from './expansion.ts';
 import { type Fusion, possibleFusions, withFusion } from './fusion.ts';
@@ -23,6 +25,7 @@ import { addSessions } from './once.ts';
 import { asOneMember } from './one-member.ts';
 import type { Log } from './ports.ts';
 import { addReplica } from './replicate.ts';
+import { namesOf } from './rows.ts';
 import { simplify } from './simplify.ts';
 import { isCarried, settlesAtOnce, withoutDisk } from './state.ts';
 import { delaysAsInputs, timersAsDelays } from './timers.ts';
@@ -38,7 +41,8 @@ export type TemplateName =
   | 'replica'
   | 'audit'
   | 'batched'
-  | 'contract';
+  | 'contract'
+  | (typeof bucketTemplates)[number];
 
 /** The modules that a program uses. */
 export interface Library {
@@ -57,13 +61,21 @@ export interface Expanded {
   readonly fusions: readonly Fusion[];
   /** The program before the fusions. `services` names its roles. */
   readonly unfused: Program;
+  readonly movable: readonly MovableRole[];
+}
+
+export interface ExpandOptions {
+  readonly replicates: boolean;
+  readonly design?: Design;
+  /** By role. The result is then the program of one group, so the design must have no keys. */
+  readonly buckets?: ReadonlyMap<string, Bucketing>;
 }
 
 /** Expands a program that has passed `checkServices`. Without `replicates`, returns its specification. */
 export function expand(
   written: Program,
   library: Library,
-  { replicates, design = {} }: { replicates: boolean; design?: Design },
+  { replicates, design = {}, buckets }: ExpandOptions,
 ): Expanded {
   const expansion = startExpansion(written, library);
   const template = (name: TemplateName): Module => defined(library.templates.get(name), 'linked');
@@ -104,12 +116,18 @@ export function expand(
     const chosen = designOf(design, name);
     const isPartitioned = chosen?.keys != null;
     const options = { suffix: suffixOf(role), isDurable: true, waitsForDisk: false, isPartitioned };
+    const state = namesOf(expansion.role(name).relations.filter(({ durable }) => durable));
+    const bucketing = buckets?.get(name);
+    const isMovable = bucketing !== undefined;
     const sessions = withSessions.includes(role)
-      ? addSessions(expansion, name, template('sessions'), options)
+      ? addSessions(expansion, name, template('sessions'), { ...options, isMovable })
       : null;
     delaysAsInputs(expansion, name, template('delays'));
+    const movable =
+      bucketing &&
+      new Buckets(expansion, { ...bucketing, written: role, template, state, sessions });
     expansion.program = withoutAnnotation(expansion.program, name);
-    addReplica(expansion, name, {
+    const replica = addReplica(expansion, name, {
       log: defined(library.logs.get(role.log ?? ''), 'the checker has resolved the log'),
       template: template('replica'),
       audit: library.templates.get('audit') ?? null,
@@ -122,6 +140,7 @@ export function expand(
       sessions,
       rejects,
     });
+    if (movable !== undefined) expansion.movable.push(movable.inspect(replica));
   }
   // Lemmas describe the clauses as they were written.
   const roles = expansion.program.roles.map(
@@ -166,6 +185,7 @@ export function finishExpansion(expansion: Expansion, design: Design = {}): Expa
     declarations: spans,
     services,
     fusions,
+    movable: expansion.movable,
   };
 }
 

@@ -4,6 +4,7 @@ import { defined } from '../../base/assert.ts';
 import { unionByName } from '../../base/collections.ts';
 import type { Span } from '../../base/source.ts';
 import { claimName, unusedName } from '../../base/unused-name.ts';
+import type { MovableRole } from '../ir/buckets.ts';
 import { volatile } from '../ir/build.ts';
 import { type Clause, namesReadBy } from '../ir/clause.ts';
 import { changeRole } from '../ir/edit.ts';
@@ -71,6 +72,9 @@ export class Expansion {
   readonly carriers: Display['carriers'][number][] = [];
   /** The channels of expiries, with the relation whose columns each one starts with. */
   readonly expiries: Map<string, string> = new Map();
+  /** The relations of the delays that have expired, likewise. */
+  readonly spent: Map<string, string> = new Map();
+  readonly movable: MovableRole[] = [];
   readonly services: ServiceParts[] = [];
   /** The roles of each log other than its host. */
   readonly logRoles: Fusion[] = [];

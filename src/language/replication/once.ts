@@ -1,13 +1,14 @@
 /** Expands the `once` channels of a role with the template `std/sessions.ir`. */
 
 import { at, defined } from '../../base/assert.ts';
+import { sha256 } from '../../base/digest.ts';
 import { atomOf, type Clause, type Literal, presentAtoms } from '../ir/clause.ts';
 import { int } from '../ir/expression.ts';
 import { SENT_AT } from '../ir/method.ts';
 import type { Channel, Program } from '../ir/program.ts';
 import { channelNamed, onceChannels, outboundChannels } from '../ir/schema.ts';
-import { idsAhead, sessionChannelNames } from '../ir/sessions.ts';
-import type { Expansion, Module } from './expansion.ts';
+import { idempotentIdMin, idsAhead, sessionChannelNames } from '../ir/sessions.ts';
+import type { Expansion, Instance, Module } from './expansion.ts';
 import { addressedColumns, boxLattices, divertSends, unboxLattices } from './messages.ts';
 import { copyName, type Row } from './rows.ts';
 
@@ -48,6 +49,8 @@ export interface SessionOptions {
   readonly isDurable: boolean;
   /** True if the role runs in several groups, which share the request ids. */
   readonly isPartitioned?: boolean;
+  /** True if the sessions move between groups, and between versions of the program. */
+  readonly isMovable?: boolean;
 }
 
 /** Relations of the sessions that a replica treats specially. */
@@ -60,6 +63,8 @@ export interface Sessions {
   readonly stored: readonly string[];
   /** The channel on which the groups of a partitioned role hear of the request ids, or null. */
   readonly horizon: string | null;
+  readonly replies: readonly Row[];
+  readonly name: Instance;
 }
 
 /** Makes the role read each request at most once, and store its replies. */
@@ -67,7 +72,7 @@ export function addSessions(
   expansion: Expansion,
   role: string,
   template: Module,
-  { suffix, waitsForDisk, isDurable, isPartitioned = false }: SessionOptions,
+  { suffix, waitsForDisk, isDurable, isPartitioned = false, isMovable = false }: SessionOptions,
 ): Sessions {
   const requests = onceChannels(expansion.program, role);
   const client = at(requests, 0).from;
@@ -107,16 +112,18 @@ export function addSessions(
   }
   const before = new Set(expansion.role(role).relations);
   const sessionNames: readonly string[] = Object.values(sessionChannelNames);
+  const knownLate = isPartitioned ? idsAhead : 0;
   const instance = expansion.instantiate(template, {
     existing,
     hint: (name) => (sessionNames.includes(name) ? name + suffix : name),
     constants: {
       waitsForDisk: int(waitsForDisk ? 1 : 0),
       forgets: int(isDurable ? 0 : 1),
-      idsAhead: int(isPartitioned ? idsAhead : 0),
+      // Independent groups do not hear which ids are handed out.
+      idsAhead: int(isMovable ? idempotentIdMin : knownLate),
     },
     rows: {
-      Request: requests.map(rowOfRequest),
+      Request: requests.map(rowOfRequest).map((row) => (isMovable ? numberedByName(row) : row)),
       Reply: [...replies.values()],
     },
   });
@@ -137,7 +144,13 @@ export function addSessions(
   expansion.program = { ...expansion.program, channels };
   const stored = [...replies.values()].map((reply) => instance(copyName('stored', reply)));
   const [silent, table] = [instance('silent'), instance('session')];
-  return { silent, table, stored, horizon: isPartitioned ? horizon : null };
+  const names = { silent, table, stored, name: instance };
+  return { ...names, horizon: isPartitioned ? horizon : null, replies: [...replies.values()] };
+}
+
+/** The digest of a request must stay the same when a new version adds a channel. */
+function numberedByName(row: Row): Row {
+  return { ...row, table: Number.parseInt(sha256(row.name).slice(0, 7), 16) };
 }
 
 /** The key of the row is what a repetition with the same idempotency key must not change. */

@@ -104,6 +104,7 @@ export function addLog(
 
 /** A log of commands in a program, as the replica sees it. */
 export interface CommandLog {
+  readonly log: LogInstance;
   /** The role that receives the messages of which commands are made. */
   readonly front: string;
   /**
@@ -139,5 +140,5 @@ export function addDirectLog(
     const proposal = now(group.propose, [layout.pack(index, args)], [holds(name, args)]);
     expansion.addClauses(group.entry, [proposal], name);
   }
-  return { front: group.entry, frontMin: null, hostPorts: group.hostPorts, state: [] };
+  return { log: group, front: group.entry, frontMin: null, hostPorts: group.hostPorts, state: [] };
 }

@@ -48,8 +48,13 @@ export interface ReplicaOptions {
   readonly rejects: string | null;
 }
 
+export interface Replica {
+  /** The roles and relations that `std/inspection.ir` reads, by its names. */
+  readonly ports: Readonly<Record<string, string>>;
+}
+
 /** Replicates a role that has no timers or delays, and whose durable relations are its state. */
-export function addReplica(expansion: Expansion, role: string, options: ReplicaOptions): void {
+export function addReplica(expansion: Expansion, role: string, options: ReplicaOptions): Replica {
   const { log, template, batching, isQualified, sessions, rejects } = options;
   // The host can tell which command has faulted only if each one starts in a tick with input.
   const host = defined(roleNamed(log.program, log.host), 'a log has a host');
@@ -124,8 +129,8 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     const executes = holds(replica('execute'), [command, WILDCARD]);
     expansion.addClauses(role, [now(relation, columns, [executes, test])], channel.name);
   }
-  if (options.audit !== null && chain !== null)
-    addAudit(expansion, role, options.audit, { replica, chain, outputs });
+  const fenced =
+    options.audit && chain && addAudit(expansion, role, options.audit, { replica, chain, outputs });
   expansion.program = redirected(expansion.program, inputs, group);
   // Messages with a lattice column would merge into one command if they shared a tick.
   if (inputs.some(({ columns }) => hasLattice(columns))) {
@@ -133,6 +138,9 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
   }
   reportFaults(expansion, role);
   group.finish?.();
+  const own = { execute: replica('execute'), next: replica('next'), filled: replica('filled') };
+  const ofLog = { entry: group.log.entry, leader: group.log.name('leader') };
+  return { ports: { ...own, ...ofLog, ...(fenced && { fenced }) } };
 }
 
 /** Records the channels and relations that hold commands, so that reports print them as messages. */

@@ -8,7 +8,7 @@
  * column of the type `RowKey`, for a row type `Row`, likewise becomes the key columns.
  */
 
-import { at } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import { plain } from '../ir/build.ts';
 import {
   type Atom,
@@ -18,7 +18,14 @@ import {
   type Literal,
   namesReadBy,
 } from '../ir/clause.ts';
-import { type Expression, int, mapSubexpressions, variable, WILDCARD } from '../ir/expression.ts';
+import {
+  type Expression,
+  int,
+  mapSubexpressions,
+  substitute,
+  variable,
+  WILDCARD,
+} from '../ir/expression.ts';
 import { distinctNames, variablesOfClause } from '../ir/names.ts';
 import type { Program, Relation } from '../ir/program.ts';
 import type { Column } from '../ir/type.ts';
@@ -31,6 +38,10 @@ export interface Row {
   readonly columns: readonly Column[];
   /** The indices of the columns that `keyOf` returns. */
   readonly key: readonly number[];
+  /** What `bucketOf` returns, over the names of the columns. */
+  readonly bucket?: Expression;
+  /** The value of `table`, if it is not the position among the schemas. */
+  readonly table?: number;
 }
 
 /** The generic column of a declaration. */
@@ -69,7 +80,7 @@ export function withRows(template: Program, type: string, rows: readonly Row[]):
     ...template,
     opaqueTypes: template.opaqueTypes.filter((name) => !types.includes(name)),
     parameters: template.parameters.filter(({ name }) => name !== 'table'),
-    functions: template.functions.filter(({ name }) => !isKeyFunction(name)),
+    functions: template.functions.filter(({ name }) => !isKeyFunction(name) && name !== 'bucketOf'),
     channels: template.channels.flatMap(tables),
     roles: template.roles.map((role) => ({
       ...role,
@@ -126,7 +137,11 @@ function copyClause(
   const expression = (of: Expression): Expression => {
     if (placed.has(of)) return of;
     if (isRow(of)) return tupleOf(values);
-    if (of.kind === 'parameter' && of.name === 'table') return int(table);
+    if (of.kind === 'parameter' && of.name === 'table') return int(row.table ?? table);
+    if (of.kind === 'call' && of.function === 'bucketOf') {
+      const columns = new Map(row.columns.map(({ name }, index) => [name, at(values, index)]));
+      return substitute(defined(row.bucket, 'the schema has buckets'), columns);
+    }
     const isKey = of.kind === 'call' && isKeyFunction(of.function);
     return isKey ? tupleOf(keyIn(row, values)) : mapSubexpressions(of, expression);
   };

@@ -57,5 +57,6 @@ export function delaysAsInputs(expansion: Expansion, role: string, template: Mod
       rows: { Row: [row] },
     });
     expansion.expiries.set(name(copyName('expiry', row)), row.name);
+    expansion.spent.set(name(copyName('spent', row)), row.name);
   }
 }

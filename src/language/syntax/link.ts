@@ -61,8 +61,12 @@ export interface Linked {
   readonly errors: readonly Diagnostic[];
 }
 
-/** Links and parses the files that can be read. */
-export function parseWithImports(main: Source, read: ImportReader): Linked {
+/** Links and parses the files that can be read. `more` are templates that no declaration asks for. */
+export function parseWithImports(
+  main: Source,
+  read: ImportReader,
+  more: readonly TemplateName[] = [],
+): Linked {
   const linker = new Linker(main, read);
   const roots = filesOf(main).filter(({ path }) => path === MAIN || path === OPTIONS_FILE);
   const declarations = linker.withImports(roots.flatMap(({ path }) => linker.itemsOf(path)));
@@ -78,7 +82,8 @@ export function parseWithImports(main: Source, read: ImportReader): Linked {
     if (!logs.some(({ span }) => span === log.span)) logs.push(log);
   }
   const templates = new Map<TemplateName, readonly Item[]>();
-  for (const [name, span] of templatesFor(items)) {
+  const added = more.map((name) => [name, { start: 0, end: 0 }] as const);
+  for (const [name, span] of [...templatesFor(items), ...added]) {
     const path = `std/${name}.ir`;
     const failure = linker.link(path);
     if (failure === null)

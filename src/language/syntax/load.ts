@@ -13,6 +13,7 @@ import type { Program } from '../ir/program.ts';
 import { roleNamed, visibleIn } from '../ir/schema.ts';
 import type { SourceTypes } from '../ir/type.ts';
 import { validateProgram } from '../ir/validate.ts';
+import type { Bucketing } from '../replication/buckets.ts';
 import { contractProgram } from '../replication/contract.ts';
 import { type Expanded, expand, type Library } from '../replication/expand.ts';
 import type { Module } from '../replication/expansion.ts';
@@ -189,6 +190,19 @@ export function withDesign(checked: Checked, design: Design): Result<Designed, s
   validateProgram(program);
   const spans = spansAfter(expanded, writtenSpans);
   return ok({ ...checked, program, services, fusions, unfused, spans });
+}
+
+/** Expands the program of one group of a managed deployment. The library needs `bucketTemplates`. */
+export function withBuckets(
+  checked: Checked,
+  design: Design,
+  buckets: ReadonlyMap<string, Bucketing>,
+): Designed & Pick<Expanded, 'movable'> {
+  const { written, library, writtenSpans } = checked;
+  const expanded = expand(written, library, { replicates: true, design, buckets });
+  const program = { ...expanded.program, name: checked.program.name, written };
+  validateProgram(program);
+  return { ...checked, ...expanded, program, spans: spansAfter(expanded, writtenSpans) };
 }
 
 const builtinsOfBatching = ['pack', 'unpack', 'single', 'slice'];

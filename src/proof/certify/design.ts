@@ -78,7 +78,7 @@ function findDifference(designed: Designed, after: Program, unfused: Program): s
 }
 
 /** Certifies that partitions of the sequential role refine it, if its inputs are routed by the keys. */
-async function certifyKeys(
+export async function certifyKeys(
   written: Program,
   role: string,
   keys: Keys,

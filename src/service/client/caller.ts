@@ -11,13 +11,14 @@ import type { Prng } from '../../base/prng.ts';
 import type { Fact, Value } from '../../engine/exec/value.ts';
 import type { ClientRange } from '../wire/identity.ts';
 import type { Clock } from '../wire/stream.ts';
-import { NodeConnections, type NodeConnectionsOptions } from './connection.ts';
+import { type Connections, NodeConnections, type NodeConnectionsOptions } from './connection.ts';
 import type { Endpoint, Prepared } from './endpoint.ts';
 import { ClientError, type ClientErrorCode } from './errors.ts';
 import { RequestIds } from './request-ids.ts';
+import { Router, type RouterOptions } from './router.ts';
 import type { ServiceNode, Session } from './service.ts';
 
-interface CompiledSession extends Omit<Session, 'open'> {
+export interface CompiledSession extends Omit<Session, 'open'> {
   readonly open: Endpoint;
 }
 
@@ -25,7 +26,10 @@ export interface CallerOptions {
   readonly range: ClientRange;
   readonly nodes: readonly ServiceNode[];
   readonly connections: Omit<NodeConnectionsOptions, keyof ClientRange | 'onAnswer' | 'onChange'>;
+  /** Present for a managed deployment, whose router then takes the place of `connections`. */
+  readonly routing: Pick<RouterOptions, 'directory' | 'functions' | 'onService'> | undefined;
   readonly nextId: () => number;
+  /** An upgrade of a managed deployment may add to them. */
   readonly sessions: readonly CompiledSession[];
   /** The most calls, and the most bytes of them, that may wait for a client id. */
   readonly queueMax: number;
@@ -105,9 +109,9 @@ export class Caller {
   readonly #options: CallerOptions;
   readonly #clock: Clock;
   readonly #prng: Prng;
-  readonly #connections: NodeConnections;
+  readonly #connections: Connections;
   /** By the position of the session. */
-  readonly #requestIds: readonly RequestIds[];
+  readonly #requestIds = new Map<number, RequestIds>();
   /** The calls that have a client id, by that id. */
   readonly #open = new Map<number, Call>();
   readonly #waiting = new Set<Call>();
@@ -129,13 +133,14 @@ export class Caller {
     this.#options = options;
     this.#clock = options.connections.clock;
     this.#prng = options.connections.prng;
-    this.#requestIds = options.sessions.map(({ open }) => this.#requestIdsFrom(open));
-    this.#connections = new NodeConnections({
-      ...options.connections,
-      ...options.range,
+    const { connections, routing, range } = options;
+    const events: Pick<RouterOptions, 'onAnswer' | 'onChange'> = {
       onAnswer: (client, channel, fact) => this.#receive(client, channel, fact),
       onChange: (node, problem) => this.#connectionChanged(node, problem),
-    });
+    };
+    this.#connections = routing
+      ? new Router({ ...routing, range, ...events })
+      : new NodeConnections({ ...connections, ...range, ...events });
   }
 
   get inFlight(): number {
@@ -206,6 +211,14 @@ export class Caller {
     this.#waiting.clear();
   }
 
+  #requestIdsOf(session: number): RequestIds {
+    const known = this.#requestIds.get(session);
+    if (known !== undefined) return known;
+    const ids = this.#requestIdsFrom(at(this.#options.sessions, session).open);
+    this.#requestIds.set(session, ids);
+    return ids;
+  }
+
   /** Opening a session is no request of its client, so it borrows no client id. */
   #requestIdsFrom(open: Endpoint): RequestIds {
     return new RequestIds({
@@ -239,7 +252,7 @@ export class Caller {
     if (isProbe) call.id = -this.#options.nextId();
     else if (keyId !== null) call.id = keyId;
     else if (channel.session === undefined) call.id = this.#options.nextId();
-    else call.id = at(this.#requestIds, channel.session).take(this.#clock.now());
+    else call.id = this.#requestIdsOf(channel.session).take(this.#clock.now());
     if (call.id === null) {
       this.#failIfRefused(call);
       return;
@@ -349,7 +362,7 @@ export class Caller {
   }
 
   #opened(session: number, fact: Fact): void {
-    if (!at(this.#requestIds, session).receive(fact, this.#clock.now())) return;
+    if (!this.#requestIdsOf(session).receive(fact, this.#clock.now())) return;
     this.#silentSince = null;
     for (const call of [...this.#open.values()]) if (call.id === null) this.#number(call);
   }
@@ -364,7 +377,7 @@ export class Caller {
     } else if (reason === 'key-reused') {
       call.reject(new ClientError(reason, 'the idempotency key was used for another request'));
     } else {
-      at(this.#requestIds, session).expire(call.id);
+      this.#requestIdsOf(session).expire(call.id);
       const message = `the session of ${name} has expired; the request may have taken effect`;
       call.reject(new ClientError('expired', message));
     }
@@ -406,7 +419,7 @@ export class Caller {
   #connectionChanged(node: number, problem: string | null): void {
     const hasOpened = problem === null;
     if (hasOpened) this.#openedAt = this.#clock.now();
-    for (const ids of this.#requestIds) ids.hurry();
+    for (const ids of this.#requestIds.values()) ids.hurry();
     for (const call of [...this.#open.values()]) {
       const mayRetry = call.request.endpoint.channel.retryMs !== null;
       const maySendNow = call.id === null || (hasOpened && call.node === null);

@@ -7,10 +7,13 @@ import { idempotentIdMin } from '../../language/ir/sessions.ts';
 import type { ClientRange } from '../wire/identity.ts';
 import { defaultWireLimits } from '../wire/limits.ts';
 import type { Address, Clock, Dial } from '../wire/stream.ts';
-import { Caller } from './caller.ts';
+import { Caller, type CompiledSession } from './caller.ts';
+import type { Contact } from './catalog.ts';
+import { Directory } from './directory.ts';
 import { codecOf, Endpoint } from './endpoint.ts';
 import { ClientError, type ClientErrorCode } from './errors.ts';
 import { requestOfCall, resultOfReply } from './method-calls.ts';
+import { asOneNode } from './router.ts';
 import {
   type Operations,
   publicName,
@@ -29,6 +32,8 @@ export interface ClientSettings {
   readonly queueMax?: number;
   /** Who calls, unless a call names someone. By default, it is the certificate's `ROLE:FIRST-LAST`. */
   readonly caller?: string;
+  /** True if the client takes on the requests of each new version of a managed deployment. */
+  readonly followsUpgrades?: boolean;
   /** The `extern` functions that partition keys call. */
   readonly functions?: ExternalFunctions;
   /** Called for each reply that completes no call, which includes the copies of replies. */
@@ -42,6 +47,8 @@ export interface ClientEnvironment {
   /** The client ids to use, with at most one range for each external role. */
   readonly ranges: readonly ClientRange[];
   readonly addressOf: (node: string) => Address | null;
+  /** Present for a managed deployment. It reads the peers file. */
+  readonly readContacts?: (() => readonly Contact[]) | undefined;
   readonly dial: Dial;
   readonly clock: Clock;
   /** Returns the whole milliseconds since 1970, which a method of a class takes for the time. */
@@ -86,7 +93,9 @@ const timerMaxMs = 2 ** 31 - 1;
 
 /** Connects on construction, and keeps reconnecting until `close`. */
 export class Client<Typed extends Operations = Operations> {
-  readonly service: Service<Typed>;
+  #service: Service<Typed>;
+  readonly #directory: Directory | undefined;
+  readonly #sessions: CompiledSession[] = [];
   readonly #clock: Clock;
   readonly #wallMs: () => number;
   readonly #timeoutMs: number;
@@ -96,29 +105,17 @@ export class Client<Typed extends Operations = Operations> {
   readonly #watchers = new Set<() => void>();
   #isClosed = false;
 
-  constructor(service: Service<Typed>, environment: ClientEnvironment, settings: ClientSettings) {
-    const { ranges, addressOf, dial, clock, defer, nextId, token, seed } = environment;
+  constructor(given: Service<Typed>, environment: ClientEnvironment, settings: ClientSettings) {
+    const { ranges, addressOf, dial, clock, defer, nextId, token, seed, readContacts } =
+      environment;
     const { functions = {}, onMessage, onConnection } = settings;
-    this.service = service;
+    const service = readContacts ? (asOneNode(given) as Service<Typed>) : given;
+    this.#service = service;
     this.#clock = clock;
     this.#wallMs = environment.wallMs;
     this.#timeoutMs = settings.timeoutMs ?? defaults.timeoutMs;
     this.#callerName = settings.caller ?? 'anonymous';
-    const preferences = new Map<string, { member: number }>();
-    const endpointOf = (channel: RequestChannel): Endpoint => {
-      // Channels to the same nodes learn from each other's failovers.
-      const receivers = channel.receivers.join();
-      const preferred = preferences.get(receivers) ?? { member: 0 };
-      preferences.set(receivers, preferred);
-      return new Endpoint(service, channel, { functions, preferred });
-    };
-    for (const channel of service.requests) {
-      this.#endpoints.set(publicName(channel), endpointOf(channel));
-    }
-    const sessions = (service.sessions ?? []).map((each) => ({
-      ...each,
-      open: endpointOf(each.open),
-    }));
+    this.#compile(functions);
     const addresses = service.nodes.map(({ name }) => addressOf(name));
     const connections = {
       plan: service.plan,
@@ -132,18 +129,26 @@ export class Client<Typed extends Operations = Operations> {
       clock,
       defer,
     };
+    const directory = readContacts && new Directory(connections, readContacts);
+    this.#directory = directory;
+    const onService = (latest: Service): void => {
+      if (!settings.followsUpgrades) return;
+      this.#service = latest as Service<Typed>;
+      this.#compile(functions);
+    };
     for (const range of ranges) {
       const caller = new Caller({
         range,
         nodes: service.nodes,
         connections,
         nextId,
-        sessions,
+        routing: directory && { directory, functions, onService },
+        sessions: this.#sessions,
         queueMax: settings.queueMax ?? defaults.queueMax,
         queueBytesMax: defaults.queueBytesMax,
         onUnmatched: (channel, fact) => {
           if (onMessage === undefined) return;
-          const fields = service.replies.find(({ name }) => name === channel)?.columns ?? [];
+          const fields = this.service.replies.find(({ name }) => name === channel)?.columns ?? [];
           defer(() => onMessage(channel, dataOf({ kind: 'record', fields }, fact)));
         },
         onChange: (node, problem) => {
@@ -153,6 +158,15 @@ export class Client<Typed extends Operations = Operations> {
       });
       this.#callers.set(range.role, caller);
     }
+  }
+
+  get service(): Service<Typed> {
+    return this.#service;
+  }
+
+  /** Checks whether the administrator of a managed deployment has revoked this caller's token. */
+  isRevoked(caller: string): boolean {
+    return this.#directory?.listing?.catalog.revoked.callers.includes(caller) === true;
   }
 
   /**
@@ -199,6 +213,7 @@ export class Client<Typed extends Operations = Operations> {
   async probe(): Promise<boolean> {
     const { nodes, requests, sessions = [] } = this.service;
     const groups = Math.max(
+      new Set(this.#directory?.listing?.owners.slice(0, -1)).size,
       ...nodes.map(({ role }) => nodes.filter((n) => n.role === role && n.member === 0).length),
     );
     const length = groups === 1 ? 1 : groups * probesPerGroup;
@@ -254,6 +269,25 @@ export class Client<Typed extends Operations = Operations> {
     this.#isClosed = true;
     for (const caller of this.#callers.values()) caller.close();
     for (const watcher of this.#watchers) watcher();
+  }
+
+  #compile(functions: ExternalFunctions): void {
+    const { service } = this;
+    const preferences = new Map<string, { member: number }>();
+    const endpointOf = (channel: RequestChannel): Endpoint => {
+      // Channels to the same nodes learn from each other's failovers.
+      const receivers = channel.receivers.join();
+      const preferred = preferences.get(receivers) ?? { member: 0 };
+      preferences.set(receivers, preferred);
+      return new Endpoint(service, channel, { functions, preferred });
+    };
+    this.#endpoints.clear();
+    for (const channel of service.requests) {
+      this.#endpoints.set(publicName(channel), endpointOf(channel));
+    }
+    for (const [index, session] of (service.sessions ?? []).entries()) {
+      this.#sessions[index] = { ...session, open: endpointOf(session.open) };
+    }
   }
 
   #call(

@@ -1,6 +1,7 @@
 /** Creates clients that use the real network, clock and file system. */
 import { randomInt, randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { Prng } from '../../base/prng.ts';
 import {
   type ClientRange,
   type Credentials,
@@ -9,7 +10,9 @@ import {
 } from '../wire/identity.ts';
 import { type Peers, parsePeers } from '../wire/peers.ts';
 import { dialer, systemClock } from '../wire/sockets.ts';
+import { type Contact, DIRECTORY_SCHEMA, type DirectoryFile } from './catalog.ts';
 import { Client, type ClientSettings } from './client.ts';
+import { Directory } from './directory.ts';
 import { ClientError } from './errors.ts';
 import { type Operations, SERVICE_SCHEMA, type Service } from './service.ts';
 
@@ -57,7 +60,11 @@ export function createClient<Typed extends Operations>(
     throw new ClientError('configuration', message);
   }
   const { peers: givenPeers, credentials: given } = options;
-  const peers = typeof givenPeers === 'string' ? readPeers(givenPeers, service) : givenPeers;
+  const isFile = typeof givenPeers === 'string';
+  const readContacts =
+    isFile && contactsIn(givenPeers).length > 0 ? () => contactsIn(givenPeers) : undefined;
+  const peersIn = (file: string) => (readContacts ? null : readPeers(file, service));
+  const peers = isFile ? peersIn(givenPeers) : givenPeers;
   const place = typeof given === 'string' ? ` in ${given}` : '';
   const { dial, allowed } = configured(`the credentials${place}`, () => {
     if (given === undefined) throw new Error('none are given; null is for an insecure deployment');
@@ -66,7 +73,8 @@ export function createClient<Typed extends Operations>(
   });
   const environment = {
     ranges: rangesFor(service, allowed, options.ids),
-    addressOf: (node: string) => peers.get(node)?.address ?? null,
+    addressOf: (node: string) => peers?.get(node)?.address ?? null,
+    readContacts,
     dial,
     clock: systemClock,
     wallMs: Date.now,
@@ -90,6 +98,28 @@ export function idsFromClock(nowMs: () => number): () => number {
     last = Math.max(last + 1, nowMs() * 1000 + ((last + 1) % 1000));
     return last;
   };
+}
+
+/** Returns the groups of the directory. It returns none unless this is the peers file of a managed deployment. */
+export function contactsIn(file: string): readonly Contact[] {
+  try {
+    const { schema, groups }: DirectoryFile = JSON.parse(readFileSync(file, 'utf8'));
+    return schema === DIRECTORY_SCHEMA ? groups : [];
+  } catch {
+    return [];
+  }
+}
+
+/** Connects to the directory of a managed deployment. Throws if the credentials are malformed. */
+export function openDirectory(
+  readContacts: () => readonly Contact[],
+  credentials: Credentials | null,
+): Directory {
+  const random = { prng: Prng.fromSeed(randomInt(2 ** 32)), token: randomUUID() };
+  return new Directory(
+    { dial: dialer(credentials), clock: systemClock, defer: setImmediate, ...random },
+    readContacts,
+  );
 }
 
 function readPeers(file: string, { nodes }: Service): Peers {

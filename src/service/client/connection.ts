@@ -35,6 +35,14 @@ import { WireFault } from '../wire/wire-fault.ts';
 export interface ClientCodec extends MessageCodec {
   readonly name: string;
   readonly info: { readonly index: number; readonly toClients: boolean };
+  /** Differs between two versions of a program if the channel or its replies have other columns. */
+  readonly signature?: string;
+}
+
+/** What a caller needs: `NodeConnections` for a fixed deployment, or a `Router` for a managed one. */
+export interface Connections
+  extends Pick<NodeConnections, 'isReady' | 'isOpen' | 'problemOf' | 'reconnect' | 'close'> {
+  sendTo(node: number, codec: ClientCodec, fact: Fact): boolean;
 }
 
 /** A node to connect to. `index` is its position in `addresses`, and identifies it in callbacks. */

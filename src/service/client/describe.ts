@@ -1,7 +1,8 @@
 import { clientFacingNodes, type Topology, wireTopology } from '../../engine/exec/topology.ts';
+import type { MovableRole } from '../../language/ir/buckets.ts';
 import { type Atom, presentAtoms } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
-import { type Expression, subexpressions, variablesOf } from '../../language/ir/expression.ts';
+import { type Expression, int, subexpressions, variablesOf } from '../../language/ir/expression.ts';
 import { expressionsOf } from '../../language/ir/pattern.ts';
 import type { Channel, HistoryOperation, Program } from '../../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
@@ -29,9 +30,15 @@ import {
 
 /**
  * With the `source` types of the original program, records have field
- * names and variants have names. Without them, they are tuples and integers.
+ * names and variants have names. Without them, they are tuples and integers. `movable` are the
+ * roles of a group, whose buckets clients must compute.
  */
-export function describeService(program: Program, source?: SourceTypes): Service {
+export function describeService(
+  program: Program,
+  source?: SourceTypes,
+  movable: readonly MovableRole[] = [],
+): Service {
+  const buckets = new Map(movable.flatMap(({ inputs }) => Object.entries(inputs)));
   const topology = wireTopology(program, {});
   const isExternal = (role: string): boolean => roleNamed(program, role)?.external === true;
   const channelOf = (channel: Channel, role: string): ServiceChannel => ({
@@ -58,7 +65,10 @@ export function describeService(program: Program, source?: SourceTypes): Service
     const request = { ...describe(channel, outputs.filter(isOwn)), ...(method && { method }) };
     const session = sessions.findIndex(({ error }) => mayReject(program, request, error));
     if (session === -1) return request;
-    const isGroupedByClient = selectsGroupByClient(program, channel);
+    const bucketColumns = variablesOf(buckets.get(channel.name) ?? int(0));
+    const isGroupedByClient =
+      selectsGroupByClient(program, channel) ||
+      bucketColumns.includes(channel.columns[0]?.name ?? '');
     return { ...request, retryMs, session, ...(isGroupedByClient && { isGroupedByClient }) };
   });
   const describeSession = ({ open, opened, error }: SessionChannels): Session => ({
@@ -66,7 +76,8 @@ export function describeService(program: Program, source?: SourceTypes): Service
     opened: opened.name,
     error: error.name,
   });
-  const keys = inputs.flatMap(({ route }) => route);
+  const ofTables = movable.flatMap(({ tables }) => tables.flatMap(({ bucket }) => bucket ?? []));
+  const keys = [...inputs.flatMap(({ route }) => route), ...buckets.values(), ...ofTables];
   return {
     schema: SERVICE_SCHEMA,
     name: program.name.replace(/\.plan$/, ''),

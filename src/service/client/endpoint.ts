@@ -1,5 +1,6 @@
 /** A request channel, compiled from its description: validation, encoding, routing and matching. */
 import { at, defined } from '../../base/assert.ts';
+import { canonicalJson, sha256 } from '../../base/digest.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { oversizeText, requestBytesMax } from '../../engine/exec/message-limits.ts';
 import { partitionOf } from '../../engine/exec/route.ts';
@@ -116,7 +117,10 @@ export class Endpoint {
   }
 }
 
-export function codecOf(service: Service, channel: ServiceChannel): ClientCodec {
+export function codecOf(
+  service: Service,
+  channel: ServiceChannel & Partial<RequestChannel>,
+): ClientCodec {
   const counts = new Map<string, number>();
   const typeOf = (type: ValueType): Type => {
     switch (type.kind) {
@@ -152,7 +156,14 @@ export function codecOf(service: Service, channel: ServiceChannel): ClientCodec 
     members: (role: string) => counts.get(role) ?? 0,
   };
   const info = { index: channel.tag - CHANNEL_0, toClients: service.replies.includes(channel) };
-  return { name: channel.name, info, codec: factCodec(columns, scope) };
+  const replies = service.replies.filter(({ name }) =>
+    channel.until?.some((each) => each.channel === name),
+  );
+  const signature = sha256(canonicalJson([channel, ...replies].map((each) => each.columns))).slice(
+    0,
+    12,
+  );
+  return { name: channel.name, info, codec: factCodec(columns, scope), signature };
 }
 
 function valueAt(fact: Fact, path: Path): Value {

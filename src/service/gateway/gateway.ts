@@ -5,11 +5,12 @@
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
+import { memoized } from '../../base/memoized.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { requestBytesMax } from '../../engine/exec/message-limits.ts';
 import type { CallOptions, Client } from '../client/client.ts';
 import { ClientError } from '../client/errors.ts';
-import { publicName } from '../client/service.ts';
+import { publicName, type Service } from '../client/service.ts';
 import { quoted } from '../client/shape.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { bind, systemClock } from '../wire/sockets.ts';
@@ -115,15 +116,19 @@ interface Exchange {
   readonly began: number;
 }
 
+/** An upgrade of a managed deployment replaces the service. */
+const routesOf = memoized((service: Service) => ({
+  /** The channel of each path. */
+  channels: new Map(service.requests.map((each) => [pathOf(each), publicName(each)])),
+  methods: new Set(service.requests.flatMap(({ method }) => method?.name ?? [])),
+  openApi: `${JSON.stringify(openApiDocument(service), null, 2)}\n`,
+}));
+
 class Routes {
   readonly #options: GatewayOptions;
   readonly #metrics: GatewayMetrics;
-  /** The channel of each path. */
-  readonly #channels: ReadonlyMap<string, string>;
-  readonly #openApi: string;
   readonly #loggedAt = new Map<GatewayErrorCode, number>();
   readonly #admission: Admission;
-  readonly #methods: ReadonlySet<string>;
   readonly #readiness: Readiness;
   /** The scrape in progress, which concurrent requests share. */
   #scrape: Promise<string> | null = null;
@@ -135,16 +140,17 @@ class Routes {
     this.#admission = admission;
     this.#readiness = new Readiness(client, options.findAbsent);
     this.#metrics = new GatewayMetrics(() => client.statistics());
-    const { requests } = client.service;
-    this.#channels = new Map(requests.map((each) => [pathOf(each), publicName(each)]));
-    this.#methods = new Set(requests.flatMap(({ method }) => method?.name ?? []));
-    this.#openApi = `${JSON.stringify(openApiDocument(client.service), null, 2)}\n`;
+  }
+
+  get #routes(): ReturnType<typeof routesOf> {
+    return routesOf(this.#options.client.service);
   }
 
   handle(request: IncomingMessage, response: ServerResponse): void {
     // Node.js drops the requests that arrive with an upgrade, so later responses would not match.
     if (request.headers.upgrade !== undefined) response.setHeader('connection', 'close');
-    const caller = callerOf(request.headers.authorization, this.#options.token);
+    const named = callerOf(request.headers.authorization, this.#options.token);
+    const caller = named !== null && this.#options.client.isRevoked(named) ? null : named;
     this.#admission.admit(response, caller !== null, () => this.#route(request, response, caller));
   }
 
@@ -152,7 +158,8 @@ class Routes {
     const { url = '', method } = request;
     const mark = url.indexOf('?');
     const path = mark === -1 ? url : url.slice(0, mark);
-    const channel = this.#channels.get(path.replace(/%../g, (byte) => byte.toUpperCase())) ?? '';
+    const channel =
+      this.#routes.channels.get(path.replace(/%../g, (byte) => byte.toUpperCase())) ?? '';
     const exchange = { request, response, channel, began: systemClock.now() };
     const reject = (thrown: unknown): void => this.#reject(exchange, thrown);
     if (!path.startsWith('/v1/')) {
@@ -161,7 +168,7 @@ class Routes {
       response.setHeader('www-authenticate', 'Bearer');
       this.#fail(exchange, 'unauthorized', 'send the header "Authorization: Bearer TOKEN"');
     } else if (channel === '') {
-      const known = [...this.#channels.keys()].join(', ');
+      const known = [...this.#routes.channels.keys()].join(', ');
       this.#fail(exchange, 'unknown-channel', `there is no ${quoted(path)}; there are ${known}`);
     } else if (method !== 'POST') {
       response.setHeader('allow', 'POST');
@@ -199,7 +206,7 @@ class Routes {
 
   async #call(exchange: Exchange, body: Buffer, query: string, caller: string): Promise<void> {
     const options = { caller, ...callOptions(query), ...headerOptions(exchange.request) };
-    const input = parseBody(body, { allowsFractions: this.#methods.has(exchange.channel) });
+    const input = parseBody(body, { allowsFractions: this.#routes.methods.has(exchange.channel) });
     if (!this.#admission.beginCall(exchange.request)) return;
     const sentAt = systemClock.now();
     const output = await this.#options.client.call(exchange.channel, input, options);
@@ -219,7 +226,7 @@ class Routes {
       response.setHeader('allow', 'GET, HEAD');
       this.#fail(exchange, 'method-not-allowed', `${path} takes GET`);
     } else if (path === '/openapi.json') {
-      this.#write(response, 200, 'application/json', this.#openApi);
+      this.#write(response, 200, 'application/json', this.#routes.openApi);
     } else if (path === '/metrics') {
       this.#scrape ??= this.#metrics.text(this.#options.moreMetrics).finally(() => {
         this.#scrape = null;

@@ -7,13 +7,16 @@ import { randomInt } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { defined } from '../../base/assert.ts';
 import { Prng } from '../../base/prng.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { type Topology, wireTopology } from '../../engine/exec/topology.ts';
 import { roleModelOf } from '../../engine/verify/history/role-model.ts';
+import type { Contact } from '../client/catalog.ts';
 import { idsFromClock } from '../client/connect.ts';
-import { ClientConnection } from '../client/connection.ts';
+import { ClientConnection, type ClientOptions } from '../client/connection.ts';
+import { Directory } from '../client/directory.ts';
+import { pause } from '../client/group-link.ts';
+import { Router } from '../client/router.ts';
 import { importFunctions } from '../runtime/functions-file.ts';
 import { defaultRuntimeLimits } from '../runtime/limits.ts';
 import { makeFolder } from '../runtime/make-folder.ts';
@@ -40,11 +43,13 @@ const connectMs = 3000;
 /** The polling interval for retries and timeouts. */
 const pollMs = 5;
 
+type Connection = Pick<ClientConnection, 'send' | 'ready' | 'problemOf' | 'close'>;
+
 interface Running {
   readonly topology: Topology;
   readonly isDeployed: boolean;
   readonly generator: LoadGenerator;
-  readonly connection: ClientConnection;
+  readonly connection: Connection;
   readonly recorder: Recorder | CallRecorder | null;
   readonly functions: ExternalFunctions;
   isLoadEndless: boolean;
@@ -74,7 +79,8 @@ async function start(settings: StartLoad): Promise<void> {
   const count = Math.min(settings.clients, topology.members(role));
   const recorder = settings.records ? recorderFor(settings) : null;
   const prng = Prng.fromSeed(settings.seed);
-  const connection = new ClientConnection({
+  const { directory = [] } = settings;
+  const options: ClientOptions = {
     topology,
     plan: settings.plan,
     addresses: () => addresses,
@@ -88,14 +94,16 @@ async function start(settings: StartLoad): Promise<void> {
     clock: systemClock,
     prng: prng.split(),
     defer: settings.single ? null : setImmediate,
-  });
+  };
+  const connection =
+    directory.length > 0 ? routed(options, directory, functions) : new ClientConnection(options);
   // A deployment may remember the request ids of earlier runs, so new ones come from the clock.
   const nextId = idsFromClock(() => Math.floor(wallClockMs()));
   const generator = new LoadGenerator({
     program,
     members: topology.members,
     // The processes of one member form one fault domain.
-    memberOf: (node) => defined(topology.nodes[node], 'a node of the topology').domain,
+    memberOf: (node) => topology.nodes[node]?.domain ?? node,
     clients: count,
     retryPolicy,
     prng,
@@ -124,6 +132,31 @@ async function start(settings: StartLoad): Promise<void> {
     if (isDeployed) systemClock.after(connectMs, resolve);
   });
   sendToParent({ kind: 'ready' });
+}
+
+function routed(
+  options: ClientOptions,
+  contacts: readonly Contact[],
+  functions: ExternalFunctions,
+): Connection {
+  const { role, first, count, onAnswer } = options;
+  const prng = Prng.fromSeed(randomInt(2 ** 32));
+  const directory = new Directory({ ...options, prng }, () => contacts);
+  const router = new Router({
+    directory,
+    range: { role, first, count },
+    functions,
+    onAnswer,
+    onChange: () => undefined,
+  });
+  return {
+    send: (name, member, fact) => router.sendTo(member, { name }, fact),
+    ready: async () => {
+      while (!router.isReady) await pause(systemClock, pollMs);
+    },
+    problemOf: () => router.problemOf(),
+    close: () => router.close(),
+  };
 }
 
 /** A role is no model for a deployment with a past, because its state at the start is unknown. */

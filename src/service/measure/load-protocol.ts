@@ -5,6 +5,7 @@
 
 import type { Program } from '../../language/ir/program.ts';
 import type { Rejection } from '../../language/ir/sessions.ts';
+import type { Contact } from '../client/catalog.ts';
 import type { Credentials } from '../wire/identity.ts';
 import type { Address } from '../wire/stream.ts';
 
@@ -33,6 +34,8 @@ export interface StartLoad {
   /** The number of clients that this generator runs. */
   readonly clients: number;
   readonly addresses: readonly (Address | null)[];
+  /** The groups of the directory, if the deployment is managed. `plan` and `addresses` are then unused. */
+  readonly directory?: readonly Contact[];
   readonly seed: number;
   /** Identifies the generator to the nodes, which reject another generator for the same clients. */
   readonly token: string;

@@ -7,6 +7,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as x509 from '@peculiar/x509';
 import { memberCount, type Topology } from '../../engine/exec/topology.ts';
+import { OPERATOR } from '../../language/ir/buckets.ts';
 import {
   type ClientRange,
   type Credentials,
@@ -71,11 +72,11 @@ export class Authority {
     return new Authority(options, readFileSync(certificateFile, 'utf8'), key);
   }
 
-  /** Issues the credentials of a node, and writes them to `nodes/`. */
-  async issueNode(name: string): Promise<Credentials> {
+  /** Issues the credentials of a node, and writes them to `nodes/` if `isSaved`. */
+  async issueNode(name: string, isSaved = true): Promise<Credentials> {
     const usages = [x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth];
     const credentials = await this.#issue('node', [nodeIdentity(name)], usages);
-    return this.#write(join('nodes', fileNameOf(name)), credentials);
+    return isSaved ? this.#write(join('nodes', fileNameOf(name)), credentials) : credentials;
   }
 
   /** Issues credentials for these client ids, and writes them to `clients/` unless `name` is null. */
@@ -122,6 +123,9 @@ export class Authority {
   }
 }
 
+/** The ids of an administrator. Each connection draws one of them. */
+export const operatorIds: ClientRange = { role: OPERATOR, first: 0, count: 2 ** 30 };
+
 /** The fraction of each external role's ids that each default identity gets. */
 const defaultShares = [
   { name: 'client', from: 0, to: 1 / 2 },
@@ -134,7 +138,7 @@ const defaultShares = [
  * role that declares none. An identity is left out if a role has too few members to go round.
  */
 export function defaultClients(
-  { program }: Topology,
+  { program }: Pick<Topology, 'program'>,
   clients: number,
 ): ReadonlyMap<string, readonly ClientRange[]> {
   const roles = program.roles.filter(({ external }) => external);

@@ -14,7 +14,7 @@ import type { ClausePlaces } from '../../engine/exec/fault.ts';
 import { memberCount, wireTopology } from '../../engine/exec/topology.ts';
 import type { Program } from '../../language/ir/program.ts';
 import { roleNamed } from '../../language/ir/schema.ts';
-import type { Credentials } from '../wire/identity.ts';
+import { type Credentials, revocationReader } from '../wire/identity.ts';
 import { bind, dialer, listenAt, wallClockMs } from '../wire/sockets.ts';
 import { type Address, type Clock, printAddress } from '../wire/stream.ts';
 import { lockFolder } from './folder-lock.ts';
@@ -62,6 +62,8 @@ export interface NodeSettings {
   readonly metricsAddress: Address | null;
   /** Null accepts anyone, without encryption. */
   readonly credentials: Credentials | null;
+  /** The file that lists the revoked certificates, if there is one. */
+  readonly revokedFile?: string | undefined;
   readonly folder: string;
   /** See `HostOptions.expectsData`. */
   readonly expectsData: boolean;
@@ -156,9 +158,11 @@ export async function serveNode(
   };
   // The wait can be long, because a new connection displaces one that is stuck in its handshake.
   const listening = { credentials, handshakeMs: 30_000, handshakesMax: limits.connectionsMax };
+  const readRevoked =
+    settings.revokedFile === undefined ? undefined : revocationReader(settings.revokedFile);
   const listener = await listenAt(
     settings.address,
-    { ...listening, onUnauthenticated },
+    { ...listening, readRevoked, onUnauthenticated },
     host.accept,
   );
   if (listener.kind === 'err') return portFailure(settings.address, listener.error);

@@ -69,6 +69,19 @@ export function readCredentials(folder: string): Credentials {
   return { ca: read(ca), cert: read(cert), key: read(key) };
 }
 
+/** Returns a reader of a file with one serial number per line. While that is unreadable, the last list holds. */
+export function revocationReader(file: string): () => readonly string[] {
+  let serials: readonly string[] = [];
+  return () => {
+    try {
+      serials = readFileSync(file, 'utf8').split(/\s+/);
+    } catch {
+      // The file does not exist before the controller has first written it.
+    }
+    return serials;
+  };
+}
+
 /** Returns a node's name in a form that is valid in paths. */
 export function fileNameOf(node: string): string {
   return node.replaceAll(/[:/]/g, '-');

@@ -15,6 +15,9 @@ const lingerMs = 1000;
 /** Idle time after which TCP checks that the peer's host still knows the connection. */
 const keepAliveMs = 5000;
 
+/** How often the revoked certificates are read. */
+const revocationMs = 1000;
+
 /** Both ends are ours, so no older protocol is needed. AES-128 is the cheapest cipher of TLS 1.3. */
 const tlsSettings = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
 
@@ -64,6 +67,8 @@ export interface ListenOptions {
   readonly handshakesMax: number;
   /** Called with the reason whenever a TLS handshake fails. */
   readonly onUnauthenticated: (reason: string) => void;
+  /** Returns the serial numbers of the revoked certificates. Their open connections are closed too. */
+  readonly readRevoked?: (() => readonly string[]) | undefined;
 }
 
 /** Accepts anyone, without encryption. */
@@ -138,6 +143,15 @@ function secureServer(credentials: Credentials, options: ListenOptions, accept: 
     socket.destroy();
     options.onUnauthenticated(error.code ?? error.message);
   });
+  const serials = new Map<Socket, string>();
+  const { readRevoked } = options;
+  if (readRevoked !== undefined) {
+    const closeRevoked = (): void => {
+      const revoked = readRevoked();
+      for (const [socket, serial] of serials) if (revoked.includes(serial)) socket.destroy();
+    };
+    setInterval(closeRevoked, revocationMs).unref();
+  }
   server.on('secureConnection', (socket) => {
     pending.delete(keyOf(socket));
     // `rejectUnauthorized` would close the connection too, but it would hide the reason.
@@ -146,7 +160,15 @@ function secureServer(credentials: Credentials, options: ListenOptions, accept: 
       options.onUnauthenticated(String(socket.authorizationError));
       return;
     }
-    const identities = identitiesOf(socket.getPeerCertificate().subjectaltname);
+    const { subjectaltname, serialNumber } = socket.getPeerCertificate();
+    if (readRevoked?.().includes(serialNumber)) {
+      socket.destroy();
+      options.onUnauthenticated('CERT_REVOKED');
+      return;
+    }
+    serials.set(socket, serialNumber);
+    socket.once('close', () => serials.delete(socket));
+    const identities = identitiesOf(subjectaltname);
     streamOf(socket, (stream) => accept(stream, identities));
   });
   return server;

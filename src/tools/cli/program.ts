@@ -9,6 +9,13 @@ import { Command, type CommanderError, Option } from 'commander';
 import { VERSION } from '../../language/plan/document.ts';
 import { defineBench } from './commands/bench/options.ts';
 import { defineGateway, defineToken } from './commands/gateway/options.ts';
+import {
+  defineApply,
+  defineBackup,
+  defineRestore,
+  defineRevoke,
+  defineStatus,
+} from './commands/manage/options.ts';
 import { defineCredentials, defineNode } from './commands/node/options.ts';
 import { defineRun } from './commands/run/options.ts';
 import type { Context } from './context.ts';
@@ -41,6 +48,7 @@ const planningCommands = new Set([
   'explore',
   'trace',
   'run',
+  'apply',
   'bench',
   'prove',
   'verify',
@@ -111,8 +119,10 @@ export function commandProgram(
     const { benchCommand } = await import('./commands/bench/command.ts');
     await record(benchCommand(context, file, flags));
   });
-  defineMigrate(program, context, record);
   defineCalibrate(program, context, record);
+  program.commandsGroup('Operate:');
+  defineOperations(program, context, record);
+  defineMigrate(program, context, record);
   program.commandsGroup('Inspect and check:');
   defineProgramCommands(program, context, record);
   defineProve(program, context, record);
@@ -141,6 +151,29 @@ function widthOf(out: Stream): number {
 }
 
 type RecordStatus = (status: Promise<ExitStatus>) => Promise<void>;
+
+function defineOperations(program: Command, context: Context, record: RecordStatus): void {
+  defineStatus(program).action(async (flags) => {
+    const { statusCommand } = await import('./commands/manage/status.ts');
+    await record(statusCommand(context, flags));
+  });
+  defineApply(program).action(async (file, flags) => {
+    const { applyCommand } = await import('./commands/manage/apply.ts');
+    await record(applyCommand(context, file, flags));
+  });
+  defineBackup(program).action(async (flags) => {
+    const { backupCommand } = await import('./commands/manage/backup.ts');
+    await record(backupCommand(context, flags));
+  });
+  defineRestore(program).action(async (file, flags) => {
+    const { restoreCommand } = await import('./commands/manage/backup.ts');
+    await record(restoreCommand(context, file, flags));
+  });
+  defineRevoke(program).action(async (file, flags) => {
+    const { revokeCommand } = await import('./commands/manage/revoke.ts');
+    await record(revokeCommand(context, file, flags));
+  });
+}
 
 function defineOptimize(program: Command, context: Context, record: RecordStatus): void {
   program

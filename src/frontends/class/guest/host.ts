@@ -3,7 +3,7 @@
  * class, and runs in its context. It may therefore import only types from elsewhere.
  */
 
-import type { CallOutcome, JsonSchema } from '../../../language/ir/method.ts';
+import type { CallOutcome, ClassVersion, JsonSchema } from '../../../language/ir/method.ts';
 import type { Variables } from './constants.ts';
 import {
   type Answer,
@@ -16,7 +16,7 @@ import {
   timeMaxMs,
 } from './environment.ts';
 import { messageOf } from './errors.ts';
-import { Instances, parseStored, printStored, type Stored } from './instances.ts';
+import { Instances, type Mapping, parseStored, printStored, type Stored } from './instances.ts';
 import { fromJson, linked, toJson } from './json.ts';
 
 export interface Signature {
@@ -29,6 +29,7 @@ export interface Signature {
 export interface Modules {
   readonly Class: new () => object;
   readonly workload?: (object: object) => void;
+  readonly mappings: Readonly<Record<string, Mapping>>;
   readonly variables: Variables;
 }
 
@@ -59,7 +60,7 @@ type Invoke = (
 
 export interface Host {
   /** `abandon` gives the effect of a call that a node has given up, without running the class. */
-  readonly invoke: Invoke & { readonly abandon: Invoke };
+  readonly invoke: Invoke & { readonly abandon: Invoke; readonly version: ClassVersion };
   /** Runs the exported `workload` once, and returns its calls without making them. Throws if one is invalid. */
   recordWorkload(seed: number): readonly Call[];
   /** Returns the steps of the latest call. */
@@ -69,11 +70,12 @@ export interface Host {
 /** Loads the modules, and constructs one instance. Throws what they throw. */
 export function host(
   signatures: readonly Signature[],
+  fields: ClassVersion['fields'],
   load: ($step: typeof step, $probes: typeof probes, $service: typeof service) => Modules,
 ): Host {
   replaceGlobals();
   beginCall([], null, null);
-  const { Class, workload, variables } = load(step, probes, service);
+  const { Class, workload, variables, mappings } = load(step, probes, service);
   const instances = new Instances(Class, variables);
   const byName = new Map(
     signatures.map((each) => [each.name, { ...each, parameters: linked(each.parameters) }]),
@@ -119,7 +121,12 @@ export function host(
     return calls;
   }
 
-  return { invoke: Object.assign(invoke, { abandon }), recordWorkload, stepsTaken };
+  const upgrade: ClassVersion['upgrade'] = (key, state, name) =>
+    printStored(
+      instances.upgrade(key, parseStored(state), name === null ? undefined : mappings[name]),
+    );
+  const version = { fields, mappings: Object.keys(mappings), upgrade };
+  return { invoke: Object.assign(invoke, { abandon, version }), recordWorkload, stepsTaken };
 }
 
 const abandon: Invoke = (method, _, state) => {

@@ -1,7 +1,7 @@
 /** Runs the methods and alarms of stored instances. What throws changes nothing. */
 
 import { type Alarm, sleeping } from './alarm.ts';
-import { freezeConstants, type Variables } from './constants.ts';
+import { define, freezeConstants, type Variables } from './constants.ts';
 import { type Answer, beginCall, type Origin, type Seed, step } from './environment.ts';
 import { messageOf } from './errors.ts';
 import { toJson } from './json.ts';
@@ -39,6 +39,9 @@ interface Invocation {
   readonly nowMs: number;
   readonly origin?: Origin;
 }
+
+/** Gets the fields of an old instance, and changes the new one. */
+export type Mapping = (old: object, next: object) => void;
 
 /** The most firings of an alarm in one entry of the log. */
 const firingsMax = 100;
@@ -89,6 +92,25 @@ export class Instances {
     const answers = stored.answers?.concat(call.answers) ?? call.answers;
     const after = { fields, clockMs, alarm: call.alarm, failure: null, answers };
     return { after, result: waits ? null : result };
+  }
+
+  /** Adds the fields that an instance of another version lacks. With a mapping, it also loses the others. */
+  upgrade(key: string, stored: Stored, mapping: Mapping | undefined): Stored {
+    if (stored.fields === '') return stored;
+    beginCall([key], stored.clockMs, stored.alarm);
+    const instance = this.#codec.restoreOld(stored.fields, mapping !== undefined);
+    const fresh = new this.#Class();
+    const old = {};
+    for (const field of Reflect.ownKeys(instance)) {
+      define(old, this.#codec.sourceName(field), Reflect.get(instance, field));
+      if (mapping && !Object.hasOwn(fresh, field)) Reflect.deleteProperty(instance, field);
+    }
+    for (const field of Reflect.ownKeys(fresh)) {
+      if (!Object.hasOwn(instance, field)) define(instance, field, Reflect.get(fresh, field));
+    }
+    Object.setPrototypeOf(instance, this.#Class.prototype);
+    mapping?.(old, instance);
+    return { ...stored, fields: this.#codec.save(instance) };
   }
 
   /** Fires the alarm while it is due. It may set the next one to a time that has passed too. */

@@ -167,6 +167,35 @@ export class StateCodec {
     return objects[0] as object;
   }
 
+  /**
+   * Restores what another version has stored. If a class or constant is gone, this throws, unless
+   * `isLenient`. An instance of such a class is then a plain object, and a constant is its name.
+   */
+  restoreOld(text: string, isLenient: boolean): object {
+    const exists = (name: string): boolean => {
+      const isKnown = this.#kinds.has(name) || this.#constants.byName.has(name);
+      if (isKnown || isLenient) return isKnown;
+      throw new TypeError(`it refers to ${name}, which the new version lacks`);
+    };
+    const known = (cell: Cell): Cell =>
+      Array.isArray(cell) && cell[0] === 'constant' && !exists(cell[1])
+        ? this.sourceName(cell[1])
+        : cell;
+    const rows = (JSON.parse(text) as Row[]).map(
+      ([name, properties, contents]): Row => [
+        exists(name) ? name : '{}',
+        properties.map(known),
+        contents.map(known),
+      ],
+    );
+    return this.restore(JSON.stringify(rows));
+  }
+
+  /** Returns `#name` for the symbol that stands for a private field. */
+  sourceName(field: string | symbol): string {
+    return (this.#constants.names.get(field) ?? String(field)).replace(/^\$private_/, '#');
+  }
+
   #cellOf(value: unknown, numbers: Map<object, number>): Cell {
     if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value;
     if (typeof value === 'number') {

@@ -5,6 +5,7 @@ import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
 import type { TopologyNode } from '../../../engine/exec/topology.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import type { Address } from '../../wire/stream.ts';
+import type { Authority } from '../authority.ts';
 import { defaultRuntimeLimits, type RuntimeLimits } from '../limits.ts';
 import type { Durability } from '../log/durable-log.ts';
 import type { Batching } from '../node/dispatcher.ts';
@@ -32,6 +33,13 @@ export interface DeploymentOptions {
   readonly places: ClausePlaces;
   /** False turns off TLS, and with it all authentication. */
   readonly isSecure: boolean;
+  /**
+   * Present for a group of a managed deployment. It starts even if some disks are lost, because only a
+   * running group can be replaced.
+   */
+  readonly group?: { readonly authority: Authority | null; readonly revokedFile: string;
+/** True if other groups serve clients already. */
+readonly isAdded: boolean };
   /** Deadline for all processes to start and connect. */
   readonly startMs: number;
   /**
@@ -62,7 +70,7 @@ export interface DeploymentOptions {
 
 /** A change in the state of a process. The field names appear in `run --json`. */
 export interface DeploymentEvent {
-  readonly kind: 'exited' | 'restarting' | 'up' | 'failed' | 'fault';
+  readonly kind: 'exited' | 'restarting' | 'up' | 'failed' | 'fault' | 'controller' | 'autoscaler';
   readonly node: string;
   /** A phrase for the user, without a final full stop. */
   readonly text: string;

@@ -14,9 +14,11 @@ import { memberCount, type Topology, wireTopology } from '../../../engine/exec/t
 import type { Program } from '../../../language/ir/program.ts';
 import { roleNamed } from '../../../language/ir/schema.ts';
 import type { Credentials } from '../../wire/identity.ts';
+import type { PeerEntry } from '../../wire/peers.ts';
 import { planHash } from '../../wire/plan-hash.ts';
 import { dialer, systemClock, wallClockMs } from '../../wire/sockets.ts';
 import type { Address, Dial } from '../../wire/stream.ts';
+import type { Authority } from '../authority.ts';
 import type { FromNode, MetricObject, ProcessStatus } from '../control.ts';
 import type { NodeFailure } from '../serve-node.ts';
 import type { ThrottleSetting } from '../throttle.ts';
@@ -29,8 +31,23 @@ import { type NodeRecord, type NodeView, newNodeRecord, type StartProblem } from
 
 /** A process that takes longer to report its metrics is left out of a scrape. */
 const metricsWaitMs = 2_000;
-/** The credentials are issued again at each start, so they need only outlast one run. */
-const credentialDays = 3650;
+/** The credentials of a local deployment should outlast it. */
+export const credentialDays = 3650;
+
+/** What `run` needs of a deployment, whether it is fixed or managed. */
+export type Running = Pick<
+  Supervisor,
+  | 'nodes'
+  | 'failures'
+  | 'hasFailed'
+  | 'credentials'
+  | 'credentialsFolder'
+  | 'start'
+  | 'stop'
+  | 'killAll'
+  | 'metrics'
+  | 'silentNodes'
+>;
 
 /** Runs one deployment on this machine. */
 export class Supervisor {
@@ -80,6 +97,16 @@ export class Supervisor {
     return this.#records.map(({ address }) => address);
   }
 
+  /** By name. It has null for a node that has never listened. */
+  get peers(): Readonly<Record<string, PeerEntry | null>> {
+    return Object.fromEntries(
+      this.#records.map(({ identity, address, metricsAddress: metrics }) => [
+        identity.name,
+        address && { address, metrics },
+      ]),
+    );
+  }
+
   /** Credentials for all client ids. Null before the start, and if the deployment is insecure. */
   get credentials(): Credentials | null {
     return this.#credentials;
@@ -107,7 +134,9 @@ export class Supervisor {
    * resolves to the problem.
    */
   async start(): Promise<StartProblem | null> {
-    if (this.#options.isSecure) await this.#issueCredentials();
+    const { group, isSecure } = this.#options;
+    if (group !== undefined) return this.#startAsGroup(group.authority);
+    if (isSecure) await this.#issueCredentials();
     if (this.#problem === null) for (const record of this.#records) this.#spawn(record);
     const missing = (): readonly NodeRecord[] => this.#records.filter(({ wasReady }) => !wasReady);
     this.#schedule(this.#options.startMs, () => {
@@ -190,6 +219,21 @@ export class Supervisor {
     for (const { child } of this.#records) child?.kill();
   }
 
+  /** Restarts processes from the beginning, and waits only until each one listens or has failed. */
+  async #startAsGroup(authority: Authority | null): Promise<StartProblem | null> {
+    this.#phase = 'running';
+    for (const record of this.#records) {
+      record.credentials = (await authority?.issueNode(record.identity.name, false)) ?? null;
+      this.#spawn(record);
+    }
+    const isDecided = ({ address, failure, phase }: NodeRecord) =>
+      address !== null || failure !== null || phase === 'failed';
+    await this.#until(() => this.#phase === 'stopping' || this.#records.every(isDecided));
+    const blocked = this.#records.find(({ failure }) => failure?.kind === 'port')?.failure ?? null;
+    if (blocked !== null) await this.stop();
+    return blocked;
+  }
+
   #interrupt(): void {
     if (this.#phase === 'starting') this.#problem ??= { kind: 'spawn', message: 'interrupted' };
     this.#phase = 'stopping';
@@ -264,9 +308,11 @@ export class Supervisor {
       return;
     }
     record.child = child;
-    this.#sendStart(record, child, binary === null ? this.#sourceOf(identity.role) : undefined);
+    // Generating code here would hold up a gateway that serves the other groups.
+    const isGeneratedHere = binary === null && this.#options.group?.isAdded !== true;
+    this.#sendStart(record, child, isGeneratedHere ? this.#sourceOf(identity.role) : undefined);
     // During startup, `start` applies one deadline to all processes.
-    if (this.#phase === 'starting') return;
+    if (record.restarts === 0) return;
     this.#schedule(listenDeadlineMs(record.recentRestarts, this.#options.leaseMs), () => {
       if (record.phase === 'starting' && record.child === child) child.kill();
     });
@@ -294,6 +340,7 @@ export class Supervisor {
       address,
       metricsAddress: record.metricsAddress ?? loopback(0),
       credentials,
+      revokedFile: this.#options.group?.revokedFile,
       folder: this.#folder.dataFolder(identity),
       expectsData: record.hasData,
     };
@@ -372,7 +419,8 @@ export class Supervisor {
     if (message.cut !== null) this.#emit('up', record, `discarded a torn write: ${message.cut}`);
     if (this.#phase !== 'running') return;
     this.#publish();
-    this.#emit('up', record, `after ${counted(record.restarts, 'restart')}`);
+    if (record.restarts > 0)
+      this.#emit('up', record, `after ${counted(record.restarts, 'restart')}`);
   }
 
   /**

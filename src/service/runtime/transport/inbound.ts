@@ -16,6 +16,7 @@ import {
   type TopologyNode,
 } from '../../../engine/exec/topology.ts';
 import type { Fact } from '../../../engine/exec/value.ts';
+import { OPERATOR, READER } from '../../../language/ir/buckets.ts';
 import type { ByteReader } from '../../wire/byte-reader.ts';
 import { ByteWriter } from '../../wire/byte-writer.ts';
 import { FrameReader } from '../../wire/frame-reader.ts';
@@ -349,7 +350,9 @@ export class InboundConnections {
     }
     const { peer } = connection;
     const { isSwamped, counters, onMessage, onRequest } = this.#options;
-    if (peer.kind !== 'node') onRequest(name, fact, bytes);
+    // An operator limits its own traffic, and must get through to an overloaded group.
+    if (info.channel.from === OPERATOR) onMessage(name, fact);
+    else if (peer.kind !== 'node') onRequest(name, fact, bytes);
     else if (!info.sequenced && isSwamped?.(peer.sender.node)) counters.dropped += 1;
     else onMessage(name, fact);
     return info;
@@ -435,7 +438,10 @@ export class InboundConnections {
         (range) =>
           range.role === from.role && range.first <= from.first && end <= range.first + range.count,
       );
-    if (!isCovered) return { reason: 'forbidden', detail: `the certificate does not cover ${ids}` };
+    // Anybody with a certificate may read the directory.
+    const isReader = from.role === READER && from.count === 1;
+    if (!isCovered && !isReader)
+      return { reason: 'forbidden', detail: `the certificate does not cover ${ids}` };
     const refused = membership.checkClient();
     if (refused !== null) return refused;
     if (this.#ports.some((port) => port.overlaps(from) && port.sender.token !== from.token)) {
@@ -456,8 +462,10 @@ export class InboundConnections {
     this.#ports = [...this.#ports, port];
     connection.permissions = clientPermissions(topology, codecs, from, identity);
     connection.peer = { kind: 'client', port };
-    connection.frames.bytesMax = requestBytesMax;
-    connection.frames.joinedBytesMax = requestBytesMax;
+    // An operator carries stored facts, which can be larger than any request.
+    const isOperator = from.role === OPERATOR;
+    connection.frames.bytesMax = isOperator ? limits.frameBytesMax : requestBytesMax;
+    connection.frames.joinedBytesMax = isOperator ? messageBytesMax : requestBytesMax;
     this.#welcome(connection, 0);
     return null;
   }

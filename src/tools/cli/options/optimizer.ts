@@ -132,7 +132,7 @@ function readZones({ zones, zoneDelay }: JobFlags): Parsed<Zones | null> {
 }
 
 /** Loads a cost model by its shipped name or from a JSON file. */
-async function readModel(name: string): Promise<Result<CostModel, Failure>> {
+export async function readModel(name: string): Promise<Result<CostModel, Failure>> {
   // `throughput` is the former name of the published model.
   const wanted = name === 'throughput' ? 'published' : name;
   const shipped = costModels.find((model) => model.name === wanted);

@@ -33,7 +33,7 @@ export async function serve(
   const filesMax = Number(report.userLimits?.open_files.soft) || Number.POSITIVE_INFINITY;
   let client: Client;
   try {
-    client = createClient(service, { ...connect, onConnection });
+    client = createClient(service, { ...connect, onConnection, followsUpgrades: true });
   } catch (thrown) {
     if (!(thrown instanceof ClientError)) throw thrown;
     return err(cannotStart(thrown.message));

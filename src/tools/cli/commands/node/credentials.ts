@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { counted } from '../../../../base/counted.ts';
 import { ok } from '../../../../base/result.ts';
 import { memberCount, type Topology, wireTopology } from '../../../../engine/exec/topology.ts';
-import { Authority, defaultClients } from '../../../../service/runtime/authority.ts';
+import { Authority, defaultClients, operatorIds } from '../../../../service/runtime/authority.ts';
 import type { ClientRange } from '../../../../service/wire/identity.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
@@ -77,6 +77,7 @@ function readIdentities(
   const identities = new Map(defaultClients(topology, clients));
   if (texts.length > 0) identities.delete('client');
   const { program } = topology;
+  if (program.written?.roles.some(({ log }) => log)) identities.set('admin', [operatorIds]);
   const roles = program.roles.filter(({ external }) => external).map(({ name }) => name);
   const given = new Set<string>();
   for (const text of texts) {

@@ -9,10 +9,14 @@ import type { Diagnostic } from '../../../../base/diagnostic.ts';
 import type { Program } from '../../../../language/ir/program.ts';
 import { machinesOf } from '../../../../language/ir/size.ts';
 import type { HistoryVerdict } from '../../../../service/measure/load-protocol.ts';
-import type { DeploymentEvent } from '../../../../service/runtime/supervisor/deployment-options.ts';
-import { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
+import type {
+  DeploymentEvent,
+  DeploymentOptions,
+} from '../../../../service/runtime/supervisor/deployment-options.ts';
+import { type Running, Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
 import { findBorrowedIds } from '../../../api/borrowed-ids.ts';
 import { clausePlaces } from '../../../api/clause-places.ts';
+import { type Deployable, targetOf, whyFixed } from '../../../api/target.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { inputError, printError, reportFailure, showDiagnostics } from '../../failure.ts';
@@ -24,8 +28,10 @@ import { rejectedTexts } from '../../report/common.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { watchShutdown } from '../../terminal/shutdown.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { readAutoscaling } from '../manage/autoscale.ts';
 import { prepareHttp, type StartHttp } from './http.ts';
 import { type RunLoad, startLoad } from './load.ts';
+import { ManagedRun } from './managed.ts';
 import { type RunFlags, type RunOptions, readRunFlags } from './options.ts';
 import { RunView, repaint, runDocument, startedLines } from './view.ts';
 
@@ -42,7 +48,10 @@ export async function runCommand(
   if (options.kind === 'err') return reportFailure(terminal, options.error, flags.json);
   const { set, deployment } = options.value;
   const { functions } = deployment;
-  const read = await readDeployable(context, file, { set, functions });
+  // These two then configure the autoscaler, and not the first plan.
+  const later = flags.autoscale && { machines: undefined, model: undefined };
+  const planning = context.planning && { ...context.planning, ...later };
+  const read = await readDeployable({ ...context, planning }, file, { set, functions });
   if (read.kind === 'err') return reportFailure(terminal, read.error, flags.json);
   const { program } = read.value;
   const ports = checkPorts(program, deployment.portBase);
@@ -57,11 +66,26 @@ export async function runCommand(
   const binaryOf = await obtainBinaries(context, engine, [program], deployment.functionsFile);
   if (binaryOf.kind === 'err') return reportFailure(terminal, binaryOf.error, flags.json);
   const folder = options.value.folder ?? freshFolder(program.name);
+  const first = whyRunFixed(read.value, flags, folder) ?? (await targetOf(read.value, set));
+  const autoscaling = await readAutoscaling(flags, first);
+  if (autoscaling.kind === 'err') return reportFailure(terminal, autoscaling.error, flags.json);
+  if (typeof first === 'string' && existsSync(join(folder, 'groups'))) {
+    return failed(
+      terminal,
+      `${folder} holds a managed deployment. This one is fixed, because ${first}`,
+      flags.json,
+    );
+  }
+  if (typeof first === 'string' && !flags.fixed && original.written.roles.some(({ log }) => log)) {
+    terminal.err.write(
+      `note: \`optimize apply\` cannot change this deployment, because ${first}\n`,
+    );
+  }
   const isAlone = !existsSync(folder) && startHttp === null;
   const events: DeploymentEvent[] = [];
-  let supervisor: Supervisor;
+  let supervisor: Running;
   try {
-    supervisor = new Supervisor(program, {
+    const settings: DeploymentOptions = {
       ...deployment,
       folder,
       origin: read.value,
@@ -71,7 +95,16 @@ export async function runCommand(
         events.push(event);
         terminal.err.write(`${[event.node, event.kind].join(' ').trim()}: ${event.text}\n`);
       },
-    });
+    };
+    supervisor =
+      typeof first === 'string'
+        ? new Supervisor(program, settings)
+        : new ManagedRun(program, {
+            ...settings,
+            origin: null,
+            first,
+            autoscaling: autoscaling.value,
+          });
   } catch (thrown) {
     return failed(terminal, `${folder} can't be used: ${describeSystemError(thrown)}`, flags.json);
   }
@@ -85,6 +118,16 @@ export async function runCommand(
     startHttp,
     isAlone,
   });
+}
+
+/** A trial without a folder runs exactly the processes that the plan predicts. */
+function whyRunFixed(read: Deployable, flags: RunFlags, folder: string): string | null {
+  if (flags.fixed) return '--fixed says so';
+  if (flags.engine === 'dfir') return 'it runs on the DFIR engine';
+  if (existsSync(join(folder, 'data'))) return `${folder} holds a fixed deployment`;
+  return (
+    whyFixed(read) ?? (flags.folder === undefined && !flags.autoscale ? 'it has no --folder' : null)
+  );
 }
 
 /** Checks that there are enough consecutive ports above `--port`, one per process. */
@@ -102,7 +145,7 @@ function checkPorts(program: Program, portBase: number | null): Diagnostic | nul
 }
 
 interface Deployed {
-  readonly supervisor: Supervisor;
+  readonly supervisor: Running;
   readonly flags: RunFlags;
   readonly options: RunOptions;
   readonly folder: string;
@@ -133,7 +176,7 @@ async function deploy(terminal: Terminal, deployed: Deployed): Promise<ExitStatu
     const stream = flags.json ? terminal.err : terminal.out;
     for (const line of lines) stream.write(`${line}\n`);
     const { load: clients, deployment } = options;
-    const loadOptions = { ...deployment, clients, folder, isAlone };
+    const loadOptions = { ...deployment, program: deployed.program, clients, folder, isAlone };
     const load = clients === 0 ? null : await startLoad(supervisor, loadOptions);
     if (options.load > 0 && load === null) {
       terminal.err.write('warning: the program declares no workload, so there is no load\n');

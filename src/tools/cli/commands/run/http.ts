@@ -13,7 +13,7 @@ import { exampleOf, inputShape } from '../../../../service/client/shape.ts';
 import { pathOf } from '../../../../service/gateway/openapi.ts';
 import { probesReachAll } from '../../../../service/gateway/readiness.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
-import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
+import type { Running } from '../../../../service/runtime/supervisor/supervisor.ts';
 import { systemClock } from '../../../../service/wire/sockets.ts';
 import { printAddress } from '../../../../service/wire/stream.ts';
 import type { Failure } from '../../failure.ts';
@@ -36,7 +36,7 @@ export interface RunGateway {
 
 /** Serves a deployment that has started in `folder`. */
 export type StartHttp = (
-  supervisor: Supervisor,
+  supervisor: Running,
   folder: string,
 ) => Promise<Result<RunGateway, Failure>>;
 
@@ -64,7 +64,7 @@ export function prepareHttp(
 }
 
 async function startHttp(
-  supervisor: Supervisor,
+  supervisor: Running,
   folder: string,
   { service, port, token: given, functions, isProbed }: HttpSettings,
 ): Promise<Result<RunGateway, Failure>> {

@@ -5,9 +5,12 @@
 import { join } from 'node:path';
 import { retryMsOf } from '../../../../engine/sim/workload.ts';
 import { roleModelOf } from '../../../../engine/verify/history/role-model.ts';
+import type { Program } from '../../../../language/ir/program.ts';
+import { contactsIn } from '../../../../service/client/connect.ts';
 import { LoadChild } from '../../../../service/measure/load-child.ts';
 import type { HistoryVerdict } from '../../../../service/measure/load-protocol.ts';
-import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
+import type { Running } from '../../../../service/runtime/supervisor/supervisor.ts';
+import { planHash } from '../../../../service/wire/plan-hash.ts';
 import { systemClock } from '../../../../service/wire/sockets.ts';
 
 export interface RunLoad {
@@ -23,6 +26,7 @@ export interface RunLoad {
 }
 
 export interface RunLoadOptions {
+  readonly program: Program;
   readonly clients: number;
   readonly seed: number;
   readonly functionsFile: string | null;
@@ -43,22 +47,22 @@ const lingerMs = 2_000;
  * program has no workload.
  */
 export async function startLoad(
-  supervisor: Supervisor,
+  supervisor: Running,
   options: RunLoadOptions,
 ): Promise<RunLoad | null> {
-  const { clients, seed, functionsFile, batching } = options;
-  const { topology, plan } = supervisor;
-  const { program } = topology;
+  const { program, clients, seed, functionsFile, batching } = options;
+  const addresses = () => supervisor.nodes.map(({ address }) => address);
   if (program.workload === null || program.workload.commands.length === 0) return null;
   const found = options.isAlone && program.history === null ? roleModelOf(program) : null;
   const model = found?.kind === 'ok' ? found.value : null;
   const load = new LoadChild({
     program,
     functionsFile,
-    plan,
+    plan: planHash(program),
+    directory: contactsIn(join(options.folder, 'peers.json')),
     credentials: supervisor.credentials,
     clients,
-    addresses: supervisor.addresses,
+    addresses: addresses(),
     seed,
     token: `load ${seed}`,
     single: batching === 'none',
@@ -70,7 +74,7 @@ export async function startLoad(
   let isStarted = false;
   await new Promise<void>((resolve) => {
     refresh = setInterval(() => {
-      load.setAddresses(supervisor.addresses);
+      load.setAddresses(addresses());
       // Clients never connect to a node that faults in its first tick.
       if (supervisor.failures.length > 0) resolve();
     }, addressesMs);

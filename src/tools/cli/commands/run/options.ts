@@ -11,6 +11,7 @@ import { type Engine, engineOption, readEngine } from '../../options/engine.ts';
 import { addRuntimeOptions, type RuntimeFlags, readRuntimeFlags } from '../../options/runtime.ts';
 import { functionsOption, setOption } from '../../options/shared.ts';
 import { allParsed, optional, readInteger } from '../../options/values.ts';
+import { type AutoscaleFlags, addAutoscaleOptions } from '../manage/options.ts';
 
 /** Adds the command without its action, which `program.ts` loads on demand. */
 export function defineRun(program: Command): Command {
@@ -19,7 +20,8 @@ export function defineRun(program: Command): Command {
     .summary('run a plan or a program on real processes')
     .description(
       `Runs a plan or a program on this machine until Ctrl-C. Each machine of the deployment becomes
-one process, and the processes communicate over loopback.
+one process, and the processes communicate over loopback. With --folder, a replicated service is
+managed: apply, status, backup and restore work on it.
 
   optimize run paxos.ir --http 8080
   optimize run plan.json --load 64 --for 10
@@ -33,13 +35,14 @@ one process, and the processes communicate over loopback.
     .option('--for <seconds>', 'stop after this time')
     .option('--load <clients>', "generate the program's workload with this many clients")
     .option('--folder <folder>', 'where to keep logs and data (default: a new folder in .compart)');
-  return addRuntimeOptions(command)
+  return addRuntimeOptions(addAutoscaleOptions(command))
     .addOption(setOption())
     .addOption(functionsOption())
     .option('--json', 'print JSON statistics on exit', false);
 }
 
-export interface RunFlags extends RuntimeFlags {
+export interface RunFlags extends RuntimeFlags, Omit<AutoscaleFlags, 'functions'> {
+  readonly fixed?: boolean;
   readonly engine: string;
   readonly port?: string;
   readonly http?: string;

@@ -8,7 +8,7 @@ import { jsonText } from '../../../../base/json-document.ts';
 import { divergenceMessage } from '../../../../engine/exec/fault.ts';
 import type { DeploymentEvent } from '../../../../service/runtime/supervisor/deployment-options.ts';
 import type { NodeView } from '../../../../service/runtime/supervisor/state.ts';
-import type { Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
+import type { Running } from '../../../../service/runtime/supervisor/supervisor.ts';
 import { printAddress } from '../../../../service/wire/stream.ts';
 import { table } from '../../terminal/layout.ts';
 import type { Stream } from '../../terminal/terminal.ts';
@@ -24,13 +24,13 @@ interface Reading {
 
 /** Formats rates over the interval since the previous call. */
 export class RunView {
-  readonly #supervisor: Supervisor;
+  readonly #supervisor: Running;
   readonly #load: RunLoad | null;
   readonly #clock: () => number;
   readonly #startedAt: number;
   #last: Reading;
 
-  constructor(supervisor: Supervisor, load: RunLoad | null, clock: () => number) {
+  constructor(supervisor: Running, load: RunLoad | null, clock: () => number) {
     this.#supervisor = supervisor;
     this.#load = load;
     this.#clock = clock;
@@ -113,7 +113,7 @@ export class RunView {
 }
 
 /** Lists the processes after all of them have started. */
-export function startedLines(supervisor: Supervisor, folder: string): readonly string[] {
+export function startedLines(supervisor: Running, folder: string): readonly string[] {
   const { nodes } = supervisor;
   const rows = nodes.map((node) => identityCells(node));
   const processes = counted(nodes.length, 'process', 'processes');

@@ -1,0 +1,56 @@
+/** Buckets: the units in which the state of a replicated role moves between groups (ADR 64). */
+
+import type { Expression } from './expression.ts';
+import type { Column } from './type.ts';
+
+/** Keys hash to the buckets below this number. The bucket with this number is the directory. */
+export const bucketCount = 256;
+
+/** The external roles that administer a deployment, and that read its directory. */
+export const OPERATOR = 'compart_operator';
+export const READER = 'compart_reader';
+
+/** The buckets from `lo` to below `hi`. */
+export interface BucketRange {
+  readonly lo: number;
+  readonly hi: number;
+}
+
+/** A relation whose facts move. */
+export interface MovedTable {
+  /** It stays the same in other plans and versions of the program. */
+  readonly name: string;
+  /** `declared`: the user has written it. `generated`: it holds timers or messages in flight. */
+  readonly kind: 'declared' | 'generated' | 'sessions';
+  readonly columns: readonly Column[];
+  /** The indices of the columns that no two facts share. */
+  readonly key: readonly number[];
+  /** The bucket of a fact, over the names of the columns. Null for the tables of the sessions. */
+  readonly bucket: Expression | null;
+  /** The channels on which its rows enter and leave a group. */
+  readonly stage: string;
+  readonly row: string;
+}
+
+/** The requests of `std/handover.ir`, `std/transfer.ir` and `std/inspection.ir`. */
+export type OperatorRequest =
+  | 'order'
+  | 'capture'
+  | 'recount'
+  | 'askLeader'
+  | 'inspect'
+  | 'askPages'
+  | 'readPages';
+
+/** A replicated role in the program of one group. */
+export interface MovableRole extends BucketRange {
+  readonly name: string;
+  /** False if all its facts are in the bucket `lo`. Its range then moves as a whole. */
+  readonly isKeyed: boolean;
+  readonly tables: readonly MovedTable[];
+  /** The bucket of each input, over the names of its columns. */
+  readonly inputs: Readonly<Record<string, Expression>>;
+  /** The channels that tell a client to look for another group. */
+  readonly redirects: readonly string[];
+  readonly channels: Readonly<Record<OperatorRequest, string>>;
+}

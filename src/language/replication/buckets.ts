@@ -1,0 +1,307 @@
+/**
+ * Makes the state of a replicated role movable (ADR 64), with the templates `std/handover.ir`,
+ * `std/transfer.ir`, `std/moved-sessions.ir` and `std/inspection.ir`.
+ */
+
+import {
+  type BucketRange,
+  bucketCount,
+  type MovableRole,
+  type MovedTable,
+  OPERATOR,
+} from '../ir/buckets.ts';
+import { binary, call, holds, lacks, now, send, unreliable, variables } from '../ir/build.ts';
+import { type Clause, plainArguments } from '../ir/clause.ts';
+import { eventRelations, isEventClause } from '../ir/events.ts';
+import { type Expression, int, WILDCARD } from '../ir/expression.ts';
+import { type Keys, keyExpression } from '../ir/partition-key.ts';
+import type { Channel, Role } from '../ir/program.ts';
+import { inboundChannels, roleNamed } from '../ir/schema.ts';
+import { type Column, INT, STRING } from '../ir/type.ts';
+import { typeOf } from '../ir/typing.ts';
+import { separateAggregates } from './aggregates.ts';
+import type { Expansion, Instance, Module } from './expansion.ts';
+import type { Sessions } from './once.ts';
+import type { Replica } from './replicate.ts';
+import { copyName, keyIn, namesOf, type Row, tupleOf } from './rows.ts';
+import { relationOf, rowOf } from './state.ts';
+import { gateInputs } from './trial.ts';
+
+export const bucketTemplates = ['handover', 'transfer', 'moved-sessions', 'inspection'] as const;
+
+/** The buckets of a role. With keys, those are all buckets. */
+export interface Bucketing extends BucketRange {
+  readonly keys: Keys | null;
+}
+
+export interface BucketOptions extends Bucketing {
+  readonly written: Role;
+  readonly template: (name: (typeof bucketTemplates)[number]) => Module;
+  /** The relations of the role's state, without those of its sessions and delays. */
+  readonly state: readonly string[];
+  readonly sessions: Sessions | null;
+}
+
+interface Table extends Pick<MovedTable, 'name' | 'kind'> {
+  readonly row: Row;
+}
+
+interface Declared {
+  readonly name: string;
+  readonly columns: readonly Column[];
+}
+
+/** Returns the bindings of names that a template shares with an instance of another. */
+function shared(instance: Instance, ...names: readonly string[]): Record<string, string> {
+  return Object.fromEntries(names.map((name) => [name, instance(name)]));
+}
+
+/** Construction wraps the role, before it is replicated. `inspect` completes the work afterwards. */
+export class Buckets {
+  readonly #expansion: Expansion;
+  readonly #role: string;
+  readonly #options: BucketOptions;
+  readonly #inputs: readonly Channel[];
+  readonly #tables: readonly Table[];
+  readonly #handover: Instance;
+  readonly #transfer: Instance;
+  readonly #redirects = new Map<string, string>();
+  readonly #sampler: Readonly<Record<'sampling' | 'sampled', string>>;
+
+  constructor(expansion: Expansion, options: BucketOptions) {
+    const { written, template, sessions } = options;
+    this.#expansion = expansion;
+    this.#role = written.name;
+    this.#options = options;
+    this.#inputs = inboundChannels(expansion.program, written.name);
+    this.#handover = expansion.instantiate(template('handover'), {
+      existing: { server: written.name, operator: OPERATOR, bucket: this.#addBucketList() },
+    });
+    const key = { name: 'key', type: STRING };
+    this.#sampler = {
+      sampling: this.#addRelation('sampling', integers('place', 's')),
+      sampled: this.#addRelation('sampled', [...integers('b'), key]),
+    };
+    this.#addGate();
+    const own = this.#ownTables();
+    const ofSessions = sessions === null ? [] : this.#sessionTables(sessions);
+    this.#tables = [...own, ...ofSessions];
+    this.#transfer = this.#addTransfer(own.map(({ row }) => row));
+    if (sessions !== null) this.#moveSessions(sessions, ofSessions);
+  }
+
+  inspect(replica: Replica): MovableRole {
+    const { template, sessions, lo, hi, keys } = this.#options;
+    const transfer = this.#transfer;
+    const rows = this.#tables.map(({ row }) => row);
+    const inspection = this.#expansion.instantiate(template('inspection'), {
+      existing: {
+        server: this.#role,
+        operator: OPERATOR,
+        ...replica.ports,
+        ...this.#sampler,
+        ...(sessions && shared(sessions.name, 'ledger')),
+        ...shared(transfer, 'snapshot', 'covered', ...rows.map((row) => copyName('frozen', row))),
+      },
+      rows: { Row: rows },
+    });
+    const tables = this.#tables.map(({ name, kind, row }) => ({
+      name,
+      kind,
+      columns: row.columns,
+      key: row.key,
+      bucket: row.bucket ?? null,
+      stage: transfer(copyName('stage', row)),
+      row: inspection(copyName('pageRow', row)),
+    }));
+    return {
+      name: this.#role,
+      lo,
+      hi,
+      isKeyed: keys !== null,
+      tables,
+      inputs: Object.fromEntries(this.#inputs.map((each) => [each.name, this.#bucketOf(each)])),
+      redirects: [...this.#redirects.values()],
+      channels: {
+        order: this.#handover('order'),
+        capture: transfer('capture'),
+        recount: transfer('recount'),
+        askLeader: inspection('askLeader'),
+        inspect: inspection('inspect'),
+        askPages: inspection('askPages'),
+        readPages: inspection('readPages'),
+      },
+    };
+  }
+
+  #addRelation(hint: string, columns: readonly Column[]): string {
+    return this.#expansion.addRelation(this.#role, hint, columns);
+  }
+
+  #rowOf(relation: string): Row {
+    return rowOf(relationOf(this.#expansion.role(this.#role), relation));
+  }
+
+  #addBucketList(): string {
+    const { lo, hi } = this.#options;
+    const name = this.#expansion.claim('bucket');
+    const facts = Array.from({ length: hi - lo }, (_, index) => [int(lo + index)]);
+    const list = { name, columns: integers('b'), dependencies: [], facts };
+    this.#expansion.change(this.#role, ({ statics }) => ({ statics: [...statics, list] }));
+    return name;
+  }
+
+  /** Returns the key over the names of the columns, or undefined if no input can affect the facts. */
+  #keyOf({ name, columns }: Declared): readonly Expression[] | undefined {
+    const { expiries, spent, standIns } = this.#expansion;
+    const { keys } = this.#options;
+    if (keys === null) return [];
+    const timed = expiries.get(name) ?? spent.get(name) ?? name;
+    const terms = new Map(Object.entries(keys)).get(standIns.get(timed) ?? timed);
+    return terms?.map((term) => keyExpression(term, namesOf(columns)));
+  }
+
+  /** An integer takes Fibonacci hashing, which spreads consecutive keys and is cheaper than `hash`. */
+  #bucketOf(declared: Declared): Expression {
+    const terms = this.#keyOf(declared) ?? [];
+    if (terms.length === 0) return int(this.#options.lo);
+    const key = tupleOf(terms);
+    const types = new Map(declared.columns.map(({ name, type }) => [name, type]));
+    const scope = { program: this.#expansion.program, role: this.#options.written, types };
+    if (typeOf(key, scope)?.kind !== 'int') return binary(call('hash', key), '%', int(bucketCount));
+    const scrambled = binary(binary(key, '%', int(32_749)), '*', int(20_251));
+    return binary(binary(scrambled, '%', int(2 ** 15)), '/', int(2 ** 15 / bucketCount));
+  }
+
+  /** Hides the commands of other groups' buckets from the role, and redirects their clients. */
+  #addGate(): void {
+    const expansion = this.#expansion;
+    const foreign = this.#handover('foreign');
+    const { sampling, sampled } = this.#sampler;
+    gateInputs(expansion, this.#role, namesOf(this.#inputs), { faulty: foreign, error: '' });
+    for (const input of this.#inputs) {
+      const { name, columns, from } = input;
+      const args = variables(namesOf(columns));
+      const arrives = holds(name, args);
+      const bucket = this.#bucketOf(input);
+      const clauses = [now(this.#handover('routed'), [bucket], [arrives])];
+      const key = this.#keyOf(input) ?? [];
+      if (key.length > 0) {
+        const isDue = holds(sampling, [WILDCARD, WILDCARD]);
+        clauses.push(now(sampled, [bucket, call('str', tupleOf(key))], [isDue, arrives]));
+      }
+      const sender =
+        args[columns.findIndex(({ type }) => type.kind === 'id' && type.role === from)];
+      if (sender !== undefined && roleNamed(expansion.program, from)?.external) {
+        clauses.push(send(this.#redirectTo(from), sender, [bucket], [arrives, holds(foreign, [])]));
+      }
+      expansion.addClauses(this.#role, clauses, name);
+    }
+  }
+
+  #redirectTo(clients: string): string {
+    const known = this.#redirects.get(clients);
+    if (known !== undefined) return known;
+    const { program } = this.#expansion;
+    const name = this.#expansion.claim('moved');
+    const channel = unreliable(name, integers('bucket'), { from: this.#role, to: clients });
+    this.#expansion.program = { ...program, channels: [...program.channels, channel] };
+    this.#redirects.set(clients, name);
+    return name;
+  }
+
+  /** A delay that is running does not move. It starts again at the target, as after a restart. */
+  #ownTables(): readonly Table[] {
+    const { state, written } = this.#options;
+    const { spent, standIns } = this.#expansion;
+    const relations = namesOf(this.#expansion.role(this.#role).relations);
+    return relations
+      .filter((name) => state.includes(name) || spent.has(name))
+      .map((name) => this.#rowOf(name))
+      .filter((row) => this.#keyOf(row) !== undefined)
+      .map((row): Table => {
+        // Whether the carried facts have a relation of their own depends on the role's other clauses.
+        const name = standIns.has(row.name) ? row.name.replace(/^kept_/, '') : row.name;
+        const kind = namesOf(written.relations).includes(name) ? 'declared' : 'generated';
+        return { name, kind, row: { ...row, bucket: this.#bucketOf(row) } };
+      });
+  }
+
+  /** The names have a character that no relation can have. */
+  #sessionTables({ name, replies }: Sessions): readonly Table[] {
+    const home = this.#addRelation('home', integers('s', 'b'));
+    this.#expansion.change(this.#role, ({ relations }) => ({
+      relations: relations.map((each) => (each.name === home ? { ...each, durable: true } : each)),
+    }));
+    const stored = replies.map((reply) => copyName('stored', reply));
+    const relations = { ...shared(name, 'ledger', 'session', ...stored), home };
+    return Object.entries(relations).map(([table, relation]) => ({
+      name: `#${table}`,
+      kind: 'sessions',
+      row: this.#rowOf(relation),
+    }));
+  }
+
+  #addTransfer(own: readonly Row[]): Instance {
+    const events = ['copies', 'releases', 'discards', 'takesOver', 'moveEnds'];
+    const existing = shared(this.#handover, 'bucket', 'owns', 'receiving', ...events);
+    for (const row of own) {
+      existing[copyName('live', row)] = row.name;
+      const removes = this.#addRelation(`removes_${row.name}`, keyIn(row, row.columns));
+      existing[copyName('removes', row)] = removes;
+      this.#carryUnless(row, removes);
+      for (const port of ['leaving', 'arriving']) {
+        const relation = this.#addRelation(`${port}_${row.name}`, row.columns);
+        existing[copyName(port, row)] = relation;
+        existing[copyName(`${port}Fact`, row)] = relation;
+      }
+    }
+    return this.#expansion.instantiate(this.#options.template('transfer'), {
+      existing: { server: this.#role, operator: OPERATOR, ...existing },
+      rows: { Row: this.#tables.map(({ row }) => row), Fact: own },
+    });
+  }
+
+  #moveSessions({ name, replies }: Sessions, tables: readonly Table[]): void {
+    const mergesLedger = this.#addRelation('mergesLedger', []);
+    const mergesSession = this.#addRelation('mergesSession', integers('s'));
+    const existing: Record<string, string> = {
+      ...{ server: this.#role, mergesLedger, mergesSession },
+      ...shared(name, 'fresh', 'forgotten'),
+      ...shared(this.#handover, 'routed'),
+      ...shared(this.#transfer, 'exporting', 'exports'),
+    };
+    for (const { name: table, row } of tables) {
+      const port = table.slice(1);
+      existing[port] = row.name;
+      existing[`leaving_${port}`] = this.#transfer(copyName('leaving', row));
+      existing[`arriving_${port}`] = this.#transfer(copyName('arriving', row));
+      if (port === 'ledger') this.#carryUnless(row, mergesLedger);
+      else this.#carryUnless({ ...row, key: [0] }, mergesSession);
+    }
+    const binding = { existing, rows: { Reply: replies } };
+    this.#expansion.instantiate(this.#options.template('moved-sessions'), binding);
+  }
+
+  /** Ends the facts whose key is in `removes`. An order has a tick of its own, so no other event fires. */
+  #carryUnless(row: Row, removes: string): void {
+    const expansion = this.#expansion;
+    const events = eventRelations(expansion.program, expansion.role(this.#role));
+    const carries = (clause: Clause): boolean =>
+      clause.kind === 'next' && clause.head.relation === row.name && !isEventClause(clause, events);
+    for (const clause of expansion.role(this.#role).clauses.filter(carries)) {
+      separateAggregates(expansion, this.#role, clause);
+    }
+    const guarded = (clause: Clause): Clause => {
+      const guard = lacks(removes, keyIn(row, plainArguments(clause.head)));
+      return { ...clause, body: [...clause.body, guard], written: 'clause' };
+    };
+    expansion.change(this.#role, ({ clauses }) => ({
+      clauses: clauses.map((each) => (carries(each) ? guarded(each) : each)),
+    }));
+  }
+}
+
+function integers(...names: readonly string[]): readonly Column[] {
+  return names.map((name) => ({ name, type: INT }));
+}

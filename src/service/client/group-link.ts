@@ -1,0 +1,204 @@
+/** The connections of some clients to one group of a managed deployment. */
+
+import { at, defined } from '../../base/assert.ts';
+import type { Prng } from '../../base/prng.ts';
+import type { Fact } from '../../engine/exec/value.ts';
+import type { ClientRange } from '../wire/identity.ts';
+import { defaultWireLimits } from '../wire/limits.ts';
+import type { Clock, Dial } from '../wire/stream.ts';
+import { type Contact, groupName } from './catalog.ts';
+import { type ClientCodec, NodeConnections } from './connection.ts';
+import { codecOf } from './endpoint.ts';
+import { ClientError } from './errors.ts';
+
+/** The effects that connections need. */
+export interface Network {
+  readonly dial: Dial;
+  readonly clock: Clock;
+  /** No other process may have the same seed. */
+  readonly prng: Prng;
+  readonly defer: ((call: () => void) => void) | null;
+  readonly token: string;
+}
+
+export interface LinkEvents {
+  readonly onAnswer: (client: number, channel: string, fact: Fact, node: number) => void;
+  /** The group does not serve the bucket of a request that this client has sent. */
+  readonly onRedirect: (client: number) => void;
+  readonly onChange: (node: number, problem: string | null) => void;
+}
+
+export interface LinkChannel {
+  readonly codec: ClientCodec;
+  /** The node of each member that receives it. */
+  readonly nodes: readonly number[];
+  readonly toAny: boolean;
+}
+
+export class GroupLink {
+  readonly contact: Contact;
+  readonly channels: Map<string, LinkChannel> = new Map();
+  readonly connections: NodeConnections;
+  /** The member that has last taken over from a silent one. */
+  preferred = 0;
+  readonly #names: readonly string[];
+
+  constructor(network: Network, contact: Contact, range: ClientRange, events: LinkEvents) {
+    const { service, roles, facing } = contact.interface;
+    const names = facing[range.role] ?? [];
+    const requests = [...service.requests, ...(service.sessions ?? []).map(({ open }) => open)];
+    for (const each of requests.filter(({ role }) => role === range.role)) {
+      const nodes = each.receivers.map((parts) => names.indexOf(at(parts, 0)));
+      this.channels.set(each.name, { codec: codecOf(service, each), nodes, toAny: each.toAny });
+    }
+    const redirects = new Set(roles.flatMap((role) => role.redirects));
+    const addresses = names.map((name) => contact.peers[name]?.address ?? null);
+    this.contact = contact;
+    this.#names = names;
+    this.connections = new NodeConnections({
+      ...network,
+      ...range,
+      plan: contact.plan,
+      nodes: names.map((name, index) => ({ name, index })),
+      codecs: service.replies.map((channel) => codecOf(service, channel)),
+      addresses: () => addresses,
+      limits: { ...defaultWireLimits, redialMaxMs: 250 },
+      onAnswer: (client, channel, fact, node) =>
+        redirects.has(channel)
+          ? events.onRedirect(client)
+          : events.onAnswer(client, channel, fact, node),
+      onChange: events.onChange,
+    });
+  }
+
+  /** Sends to the first connected member from `first` on. Returns that member, or -1 if there is none. */
+  send({ codec, nodes }: LinkChannel, first: number, fact: Fact): number {
+    for (let skipped = 0; skipped < nodes.length; skipped++) {
+      const member = (first + skipped) % nodes.length;
+      if (this.connections.sendTo(nodes[member] as number, codec, fact)) return member;
+    }
+    return -1;
+  }
+
+  /** Returns null if each role has a connected member, or else why one has none. */
+  problem(): string | null {
+    const roleOf = (name: string): string => name.replace(/:.*/, '');
+    const open = this.#names.filter((_, node) => this.connections.isOpen(node)).map(roleOf);
+    const down = this.#names.findIndex((name) => !open.includes(roleOf(name)));
+    if (down === -1) return null;
+    return `${this.connections.problemOf(down)}, at ${groupName(this.contact.id)}/${this.#names[down]}`;
+  }
+}
+
+export interface Question {
+  readonly timeoutMs: number;
+  /** The only member to ask. It gets the request once. By default, the members get it in turn. */
+  readonly member?: number;
+  /** Gets each reply, and returns true for the last. By default, that is the first. */
+  readonly isComplete?: (channel: string, columns: Fact) => boolean;
+}
+
+interface Awaited {
+  /** The only node that has got the request, if it is not repeated. */
+  readonly node: () => number | null;
+  readonly receive: (channel: string, columns: Fact) => void;
+  readonly fail: (reason: string) => void;
+}
+
+const retryMs = 300;
+const connectingMs = 25;
+
+/**
+ * Asks a group questions, as an operator or as a reader of the directory. A request starts with the
+ * sender and an id, and its replies with that id. All such requests may be repeated.
+ */
+export class GroupClient {
+  readonly link: GroupLink;
+  readonly #clock: Clock;
+  readonly #self: number;
+  readonly #awaited = new Map<number, Awaited>();
+  #nextId: number;
+  #isClosed = false;
+
+  constructor(network: Network, contact: Contact, role: string) {
+    this.#clock = network.clock;
+    this.#self = network.prng.below(2 ** 30);
+    this.#nextId = network.prng.below(2 ** 40);
+    this.link = new GroupLink(
+      network,
+      contact,
+      { role, first: this.#self, count: 1 },
+      {
+        onAnswer: (_, channel, fact) =>
+          this.#awaited.get(fact[0] as number)?.receive(channel, fact.slice(1)),
+        onRedirect: () => this.#failAll('does not hold the directory'),
+        onChange: (node, problem) => {
+          for (const each of this.#awaited.values()) {
+            if (problem !== null && each.node() === node) each.fail('has lost the member that was asked');
+          }
+        },
+      },
+    );
+  }
+
+  channel(name: string): LinkChannel {
+    return defined(this.link.channels.get(name), `the group has the channel ${name}`);
+  }
+
+  /** Resolves with the columns of the reply after its id. Rejects with `ClientError`. */
+  ask(name: string, columns: Fact, { timeoutMs, member, isComplete }: Question): Promise<Fact> {
+    if (this.#isClosed) return Promise.reject(new ClientError('closed', 'the client is closed'));
+    const { link } = this;
+    const channel = this.channel(name);
+    const id = this.#nextId++;
+    const fact = [this.#self, id, ...columns];
+    let asked = link.preferred - 1;
+    let only: number | null = null;
+    let cancelRetry = (): void => undefined;
+    const attempt = (): void => {
+      if (member === undefined) asked = link.send(channel, asked + 1, fact);
+      else if (link.connections.sendTo(at(channel.nodes, member), channel.codec, fact)) {
+        only = at(channel.nodes, member);
+        return;
+      }
+      const isSent = member === undefined && asked !== -1;
+      cancelRetry = this.#clock.after(isSent ? retryMs : connectingMs, attempt);
+    };
+    return new Promise((resolve, reject) => {
+      const end = (): void => {
+        cancelRetry();
+        cancelTimeout();
+        this.#awaited.delete(id);
+      };
+      const fail = (reason: string): void => {
+        end();
+        reject(new ClientError('unavailable', `${groupName(link.contact.id)} ${reason}`));
+      };
+      const receive = (reply: string, values: Fact): void => {
+        if (isComplete?.(reply, values) === false) return;
+        if (member === undefined && asked !== -1) link.preferred = asked;
+        end();
+        resolve(values);
+      };
+      const cancelTimeout = this.#clock.after(timeoutMs, () =>
+        fail(`does not answer (${link.problem() ?? 'it may lack a quorum'})`),
+      );
+      this.#awaited.set(id, { receive, fail, node: () => only });
+      attempt();
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#failAll('is no longer connected');
+    this.link.connections.close();
+  }
+
+  #failAll(reason: string): void {
+    for (const { fail } of this.#awaited.values()) fail(reason);
+  }
+}
+
+export function pause(clock: Clock, ms: number): Promise<void> {
+  return new Promise((resolve) => void clock.after(ms, resolve));
+}

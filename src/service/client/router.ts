@@ -1,0 +1,246 @@
+/**
+ * Sends each request to the group that serves its bucket, and follows redirects (ADR 64).
+ *
+ * To its user, a managed deployment looks like a single node. A request keeps its client id and its
+ * request id when it goes to another group, whose copy of the session then recognizes a retry.
+ */
+
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
+import { compilePartitionKey } from '../../engine/exec/topology.ts';
+import type { Fact } from '../../engine/exec/value.ts';
+import { bucketCount, OPERATOR } from '../../language/ir/buckets.ts';
+import { int } from '../../language/ir/expression.ts';
+import type { ClientRange } from '../wire/identity.ts';
+import type { Contact, GroupInterface, Listing } from './catalog.ts';
+import type { ClientCodec, Connections } from './connection.ts';
+import { addressKey, type Directory } from './directory.ts';
+import { ClientError } from './errors.ts';
+import { GroupLink, type LinkEvents } from './group-link.ts';
+import { declarationsOf, type RequestChannel, type Service } from './service.ts';
+
+/** How often the directory is read: normally, and while a request has no group. */
+export const pollMs = 1000;
+const urgentPollMs = 20;
+
+export interface RouterOptions extends Omit<LinkEvents, 'onRedirect'> {
+  readonly directory: Directory;
+  readonly range: ClientRange;
+  readonly functions: ExternalFunctions;
+  /** Called with the service of the newest group that has buckets, whenever that changes. */
+  readonly onService?: (service: Service) => void;
+}
+
+/** The latest request of a client. */
+interface Sent {
+  readonly codec: Pick<ClientCodec, 'name' | 'signature'>;
+  readonly fact: Fact;
+  link: GroupLink | null;
+  member: number;
+  isRetried: boolean;
+  isAnswered: boolean;
+}
+
+export class Router implements Connections {
+  readonly #options: RouterOptions;
+  /** By `addressKey`, and by bucket. */
+  readonly #links = new Map<string, GroupLink>();
+  #owners: readonly (GroupLink | undefined)[] = [];
+  #revision = -1;
+  #newest: GroupInterface | null = null;
+  /** The place of the client id, and the bucket, for each request channel. */
+  readonly #routes = new Map<string, { client: number; bucketOf: (fact: Fact) => Fact | null }>();
+  readonly #sent = new Map<number, Sent>();
+  /** The clients whose request was redirected. */
+  readonly #redirected = new Set<number>();
+  #problem: string | null = 'the directory has not answered yet';
+  /** Null while the directory is being read. */
+  #cancelPoll: (() => void) | null = null;
+  #isClosed = false;
+
+  constructor(options: RouterOptions) {
+    this.#options = options;
+    void this.#poll();
+  }
+
+  get isReady(): boolean {
+    return this.#problem === null;
+  }
+
+  isOpen(): boolean {
+    return this.isReady;
+  }
+
+  problemOf(): string | null {
+    return this.#problem && (this.#options.directory.problem() ?? this.#problem);
+  }
+
+  /** A call with the same `fact` as the client's previous one is a retry, and goes to the next member. */
+  sendTo(_: number, codec: Sent['codec'], fact: Fact): boolean {
+    const client = fact[this.#routes.get(codec.name)?.client ?? -1] as number | undefined;
+    const earlier = client === undefined ? undefined : this.#sent.get(client);
+    if (earlier?.fact === fact) return this.#send(earlier);
+    const sent = { codec, fact, link: null, member: 0, isRetried: false, isAnswered: false };
+    if (!this.#send(sent)) return false;
+    if (client !== undefined) this.#sent.set(client, sent);
+    return true;
+  }
+
+  reconnect(): void {
+    for (const { connections } of this.#links.values()) connections.reconnect();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelPoll?.();
+    this.#options.directory.close();
+    for (const { connections } of this.#links.values()) connections.close();
+  }
+
+  #send(sent: Sent): boolean {
+    const { codec, fact } = sent;
+    const route = this.#routes.get(codec.name);
+    const link = this.#owners[route?.bucketOf(fact)?.[0] as number];
+    const channel = link?.channels.get(codec.name);
+    if (link === undefined || channel === undefined) return false;
+    // During an upgrade, the group may run a version in which the request has other columns.
+    if (codec.signature !== undefined && codec.signature !== channel.codec.signature) return false;
+    sent.isRetried = sent.link === link;
+    // Without a client id, no retry would be recognized and go elsewhere.
+    const isSpread = channel.toAny || route?.client === -1;
+    const first = isSpread
+      ? this.#options.directory.network.prng.below(channel.nodes.length)
+      : link.preferred;
+    sent.member = link.send(channel, sent.isRetried ? sent.member + 1 : first, fact);
+    sent.link = link;
+    return sent.member !== -1;
+  }
+
+  async #poll(): Promise<void> {
+    const { directory } = this.#options;
+    this.#cancelPoll = null;
+    try {
+      const listing = await directory.read();
+      if (listing.revision !== this.#revision) await this.#follow(listing);
+    } catch (thrown) {
+      // The cached owners stay in use while the directory is down.
+      if (!(thrown instanceof ClientError)) throw thrown;
+    }
+    const isUrgent = this.#redirected.size > 0 || this.#newest === null;
+    if (!this.#isClosed) this.#pollIn(isUrgent ? urgentPollMs : pollMs);
+  }
+
+  #pollIn(ms: number): void {
+    this.#cancelPoll?.();
+    this.#cancelPoll = this.#options.directory.network.clock.after(ms, () => void this.#poll());
+  }
+
+  /** Connects to new groups before they have buckets, so that a move does not wait for a handshake. */
+  async #follow({ catalog, owners, revision }: Listing): Promise<void> {
+    const groups = catalog.groups.filter(({ isDirectory }) => !isDirectory);
+    const contacts = await this.#options.directory.contactsOf(groups);
+    if (this.#isClosed) return;
+    const links = new Map(contacts.map((each) => [each.id, this.#linkTo(each)]));
+    for (const [key, link] of this.#links) {
+      if (links.get(link.contact.id) === link) continue;
+      link.connections.close();
+      this.#links.delete(key);
+    }
+    this.#revision = revision;
+    this.#owners = owners.slice(0, bucketCount).map((id) => links.get(id));
+    const newest = contacts.findLast(({ id }) => owners.includes(id))?.interface;
+    if (newest !== undefined && newest !== this.#newest) this.#routeBy(newest);
+    for (const client of this.#redirected) {
+      const sent = this.#sent.get(client);
+      if (sent !== undefined) this.#send(Object.assign(sent, { link: null }));
+    }
+    this.#redirected.clear();
+    this.#updateProblem();
+  }
+
+  #routeBy(newest: GroupInterface): void {
+    const { service, roles } = newest;
+    const buckets = new Map(roles.flatMap(({ inputs }) => Object.entries(inputs)));
+    // Opening a session is not the latest request of the client whose id it uses.
+    const opens = (service.sessions ?? []).map(({ open }) => ({ ...open, client: null }));
+    for (const { name, columns, client } of [...service.requests, ...opens]) {
+      const route = [buckets.get(name) ?? int(0)];
+      const bucketOf = compilePartitionKey(
+        declarationsOf(service),
+        { columns, route },
+        this.#options.functions,
+      );
+      this.#routes.set(name, {
+        client: client?.length === 1 ? (client[0] as number) : -1,
+        bucketOf,
+      });
+    }
+    this.#newest = newest;
+    this.#options.onService?.(asOneNode(service));
+  }
+
+  #linkTo(contact: Contact): GroupLink {
+    const { directory, range, onAnswer } = this.#options;
+    const known = this.#links.get(addressKey(contact));
+    if (known !== undefined) return known;
+    const link: GroupLink = new GroupLink(directory.network, contact, range, {
+      onAnswer: (client, channel, fact, node) => {
+        const sent = this.#sent.get(client);
+        if (sent?.link === link) {
+          sent.isAnswered = true;
+          if (sent.isRetried && sent.member !== -1) link.preferred = sent.member;
+        }
+        onAnswer(client, channel, fact, node);
+      },
+      onRedirect: (client) => this.#handleRedirect(client, link),
+      onChange: (node, problem) => this.#handleChange(link, node, problem),
+    });
+    this.#links.set(addressKey(contact), link);
+    return link;
+  }
+
+  /** The request is sent again at the next revision, unless its new group is known already. */
+  #handleRedirect(client: number, from: GroupLink): void {
+    const sent = this.#sent.get(client);
+    if (sent?.link !== from) return;
+    const bucket = this.#routes.get(sent.codec.name)?.bucketOf(sent.fact)?.[0] as number;
+    if (this.#owners[bucket] !== from && this.#send(sent)) return;
+    if (this.#redirected.size === 0 && this.#cancelPoll !== null) this.#pollIn(0);
+    this.#redirected.add(client);
+  }
+
+  #handleChange(link: GroupLink, node: number, problem: string | null): void {
+    for (const sent of problem === null ? [] : this.#sent.values()) {
+      const receiver = link.channels.get(sent.codec.name)?.nodes[sent.member];
+      if (sent.link === link && receiver === node && !sent.isAnswered) this.#send(sent);
+    }
+    this.#updateProblem();
+  }
+
+  #updateProblem(): void {
+    const problems = Array.from(new Set(this.#owners), (link) =>
+      link === undefined ? 'the deployment is still starting' : link.problem(),
+    );
+    const problem = problems.find((each) => each !== null) ?? null;
+    if (problem === this.#problem) return;
+    this.#problem = problem;
+    this.#options.onChange(0, problem);
+  }
+}
+
+/** Returns the service as the user of a `Router` sees it. */
+export function asOneNode(service: Service): Service {
+  const name = 'the deployment';
+  const routed = (request: RequestChannel): RequestChannel => ({
+    ...request,
+    receivers: [[name]],
+    key: [],
+  });
+  const sessions = service.sessions?.map((each) => ({ ...each, open: routed(each.open) }));
+  return {
+    ...service,
+    nodes: [{ name, role: name, member: 0 }],
+    requests: service.requests.filter(({ role }) => role !== OPERATOR).map(routed),
+    replies: service.replies.filter(({ role }) => role !== OPERATOR),
+    ...(sessions && { sessions }),
+  };
+}

@@ -1,0 +1,179 @@
+/** Access to a managed deployment with the operator's credentials. */
+
+import { gzipSync } from 'node:zlib';
+import { defined } from '../../base/assert.ts';
+import { canonicalJson, sha256 } from '../../base/digest.ts';
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
+import type { Fact } from '../../engine/exec/value.ts';
+import { bucketCount, OPERATOR } from '../../language/ir/buckets.ts';
+import {
+  type Catalog,
+  type Contact,
+  type FileName,
+  type Group,
+  groupName,
+  type Listing,
+} from '../client/catalog.ts';
+import { addressKey, type Directory } from '../client/directory.ts';
+import { ClientError } from '../client/errors.ts';
+import { GroupClient, pause } from '../client/group-link.ts';
+import { GroupOperator } from './group-operator.ts';
+import { interfaceOf, type Release, roleAt } from './release.ts';
+
+/** In characters of base64. */
+const pieceLength = 1 << 17;
+
+/** Its promises reject with `ClientError`. */
+export class Admin {
+  readonly directory: Directory;
+  /** The `extern` functions that keys call. */
+  readonly functions: ExternalFunctions;
+  readonly #clients = new Map<number, GroupClient>();
+  #isClosed = false;
+
+  constructor(directory: Directory, functions: ExternalFunctions = {}) {
+    this.directory = directory;
+    this.functions = functions;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Reads the directory, and disconnects from the groups that are gone. */
+  async read(): Promise<Listing> {
+    const listing = await this.directory.read();
+    for (const [id, client] of this.#clients) {
+      if (listing.catalog.groups.some((each) => each.id === id)) continue;
+      client.close();
+      this.#clients.delete(id);
+    }
+    return listing;
+  }
+
+  /** Sends a change to the directory. False means that the change may or may not have been made. */
+  async change(
+    channel: 'begin' | 'commit' | 'finish' | 'update',
+    ...columns: Fact
+  ): Promise<boolean> {
+    const [isDone] = await this.directory.ask(OPERATOR, channel, columns);
+    return isDone === true;
+  }
+
+  /**
+   * Changes the catalog atomically. `edit` runs again after a conflict, perhaps on its own result, so
+   * it must be idempotent. `owners` replace those of the first buckets, without a move.
+   */
+  async edit(
+    edit: (listing: Listing) => Catalog | Promise<Catalog>,
+    owners: readonly number[] = [],
+  ): Promise<Listing> {
+    for (;;) {
+      const listing = await this.read();
+      const text = JSON.stringify(await edit(listing));
+      if (canonicalJson(JSON.parse(text)) === canonicalJson(listing.catalog)) return listing;
+      if (await this.change('update', listing.revision, text, owners)) return this.read();
+    }
+  }
+
+  async write(content: unknown, isPublic = false): Promise<FileName> {
+    const { text, name } = packed(content);
+    for (let piece = 0; piece < name.pieces; piece++) {
+      const part = text.slice(piece * pieceLength, (piece + 1) * pieceLength);
+      await this.directory.ask(OPERATOR, 'write', [name.sha256, piece, part, isPublic]);
+    }
+    return name;
+  }
+
+  async writeRelease(release: Release): Promise<Pick<Group, 'release' | 'interface'>> {
+    return {
+      release: await this.write(release),
+      interface: await this.write(interfaceOf(release), true),
+    };
+  }
+
+  releaseOf(group: Group): Promise<Release> {
+    return this.directory.file(group.release, OPERATOR);
+  }
+
+  /** Returns the release that the deployment runs, or is changing to. */
+  activeRelease({ catalog }: Listing): Promise<Release> {
+    return this.releaseOf(defined(activeGroups(catalog)[0], 'a deployment has an active group'));
+  }
+
+  /** Returns the operator of the role that has the bucket, by default of the first role. */
+  async operatorOf(
+    group: Group,
+    bucket: number = group.isDirectory ? bucketCount : 0,
+  ): Promise<GroupOperator> {
+    const [contact] = await this.directory.contactsOf([group]);
+    if (contact !== undefined) return this.operatorAt(contact, bucket);
+    throw new ClientError('unavailable', `${groupName(group.id)} has not been started`);
+  }
+
+  operatorAt(contact: Contact, bucket: number): GroupOperator {
+    if (this.#isClosed) throw new ClientError('closed', 'the client is closed');
+    let client = this.#clients.get(contact.id);
+    if (client === undefined || addressKey(client.link.contact) !== addressKey(contact)) {
+      client?.close();
+      client = new GroupClient(this.directory.network, contact, OPERATOR);
+      this.#clients.set(contact.id, client);
+    }
+    return new GroupOperator(client, roleAt(contact.interface, bucket));
+  }
+
+  /** Milliseconds on a monotonic clock. */
+  now(): number {
+    return this.directory.network.clock.now();
+  }
+
+  pause(ms: number): Promise<void> {
+    return pause(this.directory.network.clock, ms);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.directory.close();
+    for (const client of this.#clients.values()) client.close();
+  }
+}
+
+/** Returns a JSON value as the directory stores it. */
+export function packed(content: unknown): { readonly text: string; readonly name: FileName } {
+  const text = gzipSync(JSON.stringify(content)).toString('base64');
+  return { text, name: { sha256: sha256(text), pieces: Math.ceil(text.length / pieceLength) } };
+}
+
+/** Returns the names that `writeRelease` would. */
+export function filesOf(release: Release): Pick<Group, 'release' | 'interface'> {
+  return { release: packed(release).name, interface: packed(interfaceOf(release)).name };
+}
+
+export function groupIn({ groups }: Catalog, id: number): Group {
+  return defined(
+    groups.find((each) => each.id === id),
+    'the catalog has every group with buckets',
+  );
+}
+
+/** Leaves out the directory. */
+export function activeGroups({ groups }: Catalog): readonly Group[] {
+  return groups.filter(({ state, isDirectory }) => state === 'active' && !isDirectory);
+}
+
+/** Returns the groups that serve data, or may be about to. */
+export function servingGroups({ catalog, owners, move }: Listing): readonly Group[] {
+  return catalog.groups.filter(
+    ({ id, isDirectory }) => !isDirectory && (owners.includes(id) || id === move?.target),
+  );
+}
+
+/** Returns the number of buckets that are not where they should be. */
+export function pendingBuckets({ catalog, owners }: Listing): number {
+  return owners.filter((id, bucket) => id !== catalog.wanted[bucket]).length;
+}
+
+export function isSettled(listing: Listing): boolean {
+  const isRetiring = listing.catalog.groups.some(({ state }) => state === 'retiring');
+  return pendingBuckets(listing) === 0 && listing.move === null && !isRetiring;
+}

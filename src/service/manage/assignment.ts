@@ -1,0 +1,87 @@
+/** Decides which groups a deployment should have, and which buckets each should serve. */
+
+import { at, defined } from '../../base/assert.ts';
+import { sum } from '../../base/collections.ts';
+import { bucketCount } from '../../language/ir/buckets.ts';
+import type { Catalog, Group } from '../client/catalog.ts';
+
+type Files = Pick<Group, 'release' | 'interface'>;
+
+export interface Staffing {
+  /** The number of groups that serve data. */
+  readonly groups: number;
+  readonly data: Files;
+  readonly directory: Files;
+  /** The active groups that may stay. */
+  readonly kept: readonly number[];
+}
+
+/** Retires the groups that do not stay, and adds the missing ones. */
+export function withTarget(catalog: Catalog, staffing: Staffing): Catalog {
+  let { nextGroup } = catalog;
+  const staffed = (isDirectory: boolean, length: number, files: Files): readonly Group[] => {
+    const kept = catalog.groups.filter(
+      (each) => each.isDirectory === isDirectory && staffing.kept.includes(each.id),
+    );
+    return Array.from(
+      { length },
+      (_, index) => kept[index] ?? { id: nextGroup++, isDirectory, state: 'active', ...files },
+    );
+  };
+  const directory = at(staffed(true, 1, staffing.directory), 0);
+  const data = staffed(false, staffing.groups, staffing.data);
+  const retiring = catalog.groups
+    .filter((each) => each !== directory && !data.includes(each))
+    .map((each): Group => ({ ...each, state: 'retiring' }));
+  const ids = data.map(({ id }) => id);
+  const wanted = [...spread(catalog.wanted.slice(0, bucketCount), ids), directory.id];
+  const groups = [...retiring, directory, ...data].sort((a, b) => a.id - b.id);
+  return { ...catalog, groups, nextGroup, wanted, problem: undefined };
+}
+
+/** Gives the groups equal shares, and moves as few buckets as possible. The same groups keep theirs. */
+export function spread(owners: readonly number[], groups: readonly number[]): readonly number[] {
+  if (new Set(owners).size === groups.length && groups.every((id) => owners.includes(id)))
+    return owners;
+  const room = new Map(
+    groups.map((id, index) => [id, Math.ceil((owners.length - index) / groups.length)]),
+  );
+  const takes = (id: number): boolean => {
+    const left = room.get(id) ?? 0;
+    room.set(id, left - 1);
+    return left > 0;
+  };
+  const stays = owners.map(takes);
+  return owners.map((id, bucket) =>
+    stays[bucket] ? id : defined(groups.find(takes), 'the shares add up'),
+  );
+}
+
+/**
+ * Moves buckets from the busiest group to the idlest, for as long as that narrows the gap. `loads` is
+ * by bucket. A bucket that outweighs a group's fair share ends up with no other busy one.
+ */
+export function balanced(owners: readonly number[], loads: readonly number[]): readonly number[] {
+  const result = [...owners];
+  for (;;) {
+    const totals = [...groupLoads(result, loads)].sort(([, a], [, b]) => b - a);
+    const [[busiest, most], [idlest, least]] = [at(totals, 0), at(totals, totals.length - 1)];
+    const gapAfter = (bucket: number): number => Math.abs(most - least - 2 * at(loads, bucket));
+    const candidates = [...result.keys()].filter((bucket) => result[bucket] === busiest);
+    const best = at(
+      candidates.sort((a, b) => gapAfter(a) - gapAfter(b)),
+      0,
+    );
+    // A small gap may be an error of sampling.
+    if (most < 1.05 * least || gapAfter(best) >= 0.9999 * (most - least)) return result;
+    result[best] = idlest;
+  }
+}
+
+export function groupLoads(
+  owners: readonly number[],
+  loads: readonly number[],
+): ReadonlyMap<number, number> {
+  const totalOf = (id: number): number => sum(loads.filter((_, bucket) => owners[bucket] === id));
+  return new Map(Array.from(new Set(owners), (id) => [id, totalOf(id)]));
+}

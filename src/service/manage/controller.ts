@@ -1,0 +1,219 @@
+/**
+ * The controller makes a deployment match its catalog: it starts groups, moves buckets, and stops the
+ * groups that have retired. It has no state of its own, and a second one would only slow it down.
+ */
+
+import { at } from '../../base/assert.ts';
+import { counted } from '../../base/counted.ts';
+import { bucketCount, OPERATOR } from '../../language/ir/buckets.ts';
+import {
+  type Catalog,
+  type Contact,
+  type Group,
+  type GroupAddress,
+  groupName,
+  type Listing,
+  type Move,
+  NOBODY,
+} from '../client/catalog.ts';
+import { type Admin, groupIn } from './admin.ts';
+import { withTarget } from './assignment.ts';
+import { adoptInitialState, conclude, recoverDirectory, transfer } from './move.ts';
+import { Refusal, type Release, roleAt, type Target } from './release.ts';
+import { conversionOf } from './upgrade.ts';
+
+/** What runs processes: the supervisors of `run`, or Kubernetes. All operations are idempotent. */
+export interface Platform {
+  /** Starts the groups of the directory that exist, or the first one, and publishes the peers file. */
+  readonly open: (directory: Release) => Promise<readonly Contact[]>;
+  /** Resolves once the addresses are known. The processes need not be ready. */
+  readonly start: (id: number, release: Release) => Promise<GroupAddress>;
+  /** Stops the selected groups, and deletes their data. */
+  readonly remove: (isGone: (id: number) => boolean) => Promise<void>;
+  /** Tells new clients where the directory is, and all nodes which certificates are revoked. */
+  readonly publish: (directory: readonly Contact[], revoked: readonly string[]) => Promise<void>;
+}
+
+/** The group that holds the directory at the first start. */
+export const FIRST_GROUP = 1;
+
+const idleMs = 400;
+/** A move has about this many rows. Larger ones pause for longer, and smaller ones scan more often. */
+const moveRows = 20_000;
+const moveBucketsMax = 32;
+/** A retired group runs for this long after the last move, until clients have read the directory. */
+const lingerMs = 1500;
+
+export class Controller {
+  /** True once the directory has had the addresses of all groups. */
+  hasStartedGroups = false;
+  readonly #admin: Admin;
+  readonly #platform: Platform;
+  readonly #report: (text: string) => void;
+  #directories: readonly Contact[] = [];
+  #movedAt = 0;
+  /** The rows per bucket in the previous move, or null if the deployment has been idle since. */
+  #density: number | null = null;
+
+  constructor(admin: Admin, platform: Platform, report: (text: string) => void) {
+    this.#admin = admin;
+    this.#platform = platform;
+    this.#report = report;
+  }
+
+  /** Runs until the admin is closed. `first` counts only for a deployment that does not exist yet. */
+  async run(first: Target): Promise<void> {
+    const admin = this.#admin;
+    let isOpen = false;
+    while (!admin.isClosed) {
+      try {
+        if (!isOpen) await this.#open(first);
+        isOpen = true;
+        if (await this.#step()) continue;
+      } catch (thrown) {
+        if (!admin.isClosed) await this.#handleFailure(thrown as Error);
+      }
+      await admin.pause(idleMs);
+    }
+  }
+
+  async #open(first: Target): Promise<void> {
+    const admin = this.#admin;
+    this.#directories = await this.#platform.open(first.directory);
+    const [only, second] = this.#directories;
+    if (second !== undefined) await recoverDirectory(admin, this.#directories);
+    if (only?.id !== FIRST_GROUP || second !== undefined) return;
+    const range = { lo: bucketCount, hi: bucketCount + 1 };
+    await adoptInitialState(admin.operatorAt(only, bucketCount), { epoch: 1, ...range });
+    const revision = await admin.directory.lookup();
+    if (typeof revision !== 'number') return;
+    const owners = [...Array<number>(bucketCount).fill(NOBODY), FIRST_GROUP];
+    const revoked = { certificates: [], callers: [] };
+    const catalog = withTarget(
+      { groups: [], nextGroup: FIRST_GROUP, wanted: owners, capacity: first.capacity, revoked },
+      {
+        groups: first.groups,
+        data: await admin.writeRelease(first.release),
+        directory: await admin.writeRelease(first.directory),
+        kept: [],
+      },
+    );
+    await admin.change('update', revision, JSON.stringify(catalog), owners);
+  }
+
+  /** Resolves with whether there may be more to do. */
+  async #step(): Promise<boolean> {
+    const listing = await this.#startAndStop();
+    this.hasStartedGroups = true;
+    const { catalog, move } = listing;
+    if (move !== null) {
+      await conclude(this.#admin, catalog, move);
+      return true;
+    }
+    if (catalog.problem?.isPermanent) return false;
+    const next = await this.#nextMove(listing);
+    if (next === null) this.#density = null;
+    else await this.#move(catalog, next);
+    if (catalog.problem !== undefined) await this.#setProblem(undefined);
+    return next !== null;
+  }
+
+  async #startAndStop(): Promise<Listing> {
+    const admin = this.#admin;
+    const listing = await admin.edit(async ({ catalog, owners, move }) => {
+      const mayStop = admin.now() - this.#movedAt > lingerMs;
+      const busy = [...owners, move?.source, move?.target];
+      const isNeeded = ({ id, state }: Group) =>
+        state !== 'retiring' || busy.includes(id) || !mayStop;
+      const started = catalog.groups.filter(isNeeded).map(async (group) => {
+        return {
+          ...group,
+          address: await this.#platform.start(group.id, await admin.releaseOf(group)),
+        };
+      });
+      return { ...catalog, groups: await Promise.all(started) };
+    });
+    const { groups, nextGroup, revoked } = listing.catalog;
+    this.#directories = await admin.directory.contactsOf(groups.filter((each) => each.isDirectory));
+    await this.#platform.publish(this.#directories, revoked.certificates);
+    await this.#platform.remove((id) => id < nextGroup && groups.every((each) => each.id !== id));
+    return listing;
+  }
+
+  /** The directory moves first, because every other move needs it. */
+  async #nextMove({ catalog, owners, revision: epoch }: Listing): Promise<Move | null> {
+    const rehashing = catalog.groups.filter(
+      ({ id, upgrade }) => upgrade?.rehashes && owners.includes(id),
+    );
+    const [gatherer, other] = rehashing;
+    // Facts can change their bucket only while one group has all of them.
+    const wanted = catalog.wanted.map((id, bucket) =>
+      gatherer && other && bucket < bucketCount ? gatherer.id : id,
+    );
+    const lo = [bucketCount, ...owners.keys()].find((bucket) => owners[bucket] !== wanted[bucket]);
+    if (lo === undefined) return null;
+    const [source, target] = [at(owners, lo), at(wanted, lo)];
+    const role = roleAt(await this.#admin.releaseOf(groupIn(catalog, target)), lo);
+    if (!role.isKeyed || (gatherer && !other)) return { epoch, lo, hi: role.hi, source, target };
+    const fitting = this.#density === null ? 2 : Math.min(moveRows / this.#density, moveBucketsMax);
+    const end = source === NOBODY ? role.hi : Math.min(lo + fitting, role.hi);
+    let hi = lo + 1;
+    while (hi + 1 <= end && owners[hi] === source && wanted[hi] === target) hi += 1;
+    return { epoch, lo, hi, source, target };
+  }
+
+  async #move(catalog: Catalog, move: Move): Promise<void> {
+    const admin = this.#admin;
+    const { epoch, lo, hi, source, target } = move;
+    const parties = [source, target]
+      .filter((id) => id !== NOBODY)
+      .map((id) => groupIn(catalog, id));
+    // Only both groups together can end a move, so none begins with a group that is down.
+    for (const group of parties) await (await admin.operatorOf(group, lo)).latestMove();
+    const conversion = await this.#conversion(at(parties, 0), groupIn(catalog, target), lo);
+    if (!(await admin.change('begin', epoch, lo, hi, source, target))) return;
+    const startedAt = admin.now();
+    try {
+      const rows = await transfer(admin, catalog, move, conversion);
+      if (source === NOBODY) return;
+      this.#density = lo === bucketCount ? null : rows / (hi - lo);
+      const took = `${counted(rows, 'row')} in ${Math.round(admin.now() - startedAt)} ms`;
+      this.#report(`moved ${moveText(move)}: ${took}`);
+    } finally {
+      await conclude(admin, catalog, move);
+      this.#movedAt = admin.now();
+    }
+  }
+
+  async #conversion(source: Group, target: Group, bucket: number) {
+    const admin = this.#admin;
+    const { mapping = null, rehashes = false } =
+      target.state === 'active' ? (source.upgrade ?? {}) : {};
+    const [from, to] = [await admin.releaseOf(source), await admin.releaseOf(target)];
+    const tablesOf = (release: Release): string =>
+      `${roleAt(release, bucket).tables.map(({ name }) => name)}`;
+    if (from.version === to.version && tablesOf(from) === tablesOf(to) && !rehashes) return null;
+    const text = mapping && (await admin.directory.file<string>(mapping, OPERATOR));
+    return conversionOf({ from, to, bucket, mapping: text, rehashes, functions: admin.functions });
+  }
+
+  async #handleFailure(error: Error): Promise<void> {
+    this.#report(error.message);
+    try {
+      if (this.#directories.length > 1) await recoverDirectory(this.#admin, this.#directories);
+      await this.#setProblem({ text: error.message, isPermanent: error instanceof Refusal });
+    } catch {
+      // The next step fails too, and reports why.
+    }
+  }
+
+  async #setProblem(problem: Catalog['problem']): Promise<void> {
+    await this.#admin.edit(({ catalog }) => ({ ...catalog, problem }));
+  }
+}
+
+/** Returns a text such as `buckets 0-15 from g2 to g3`. */
+export function moveText({ lo, hi, source, target }: Move): string {
+  const range = hi === lo + 1 ? `bucket ${lo}` : `buckets ${lo}-${hi - 1}`;
+  return `${lo === bucketCount ? 'the directory' : range} from ${groupName(source)} to ${groupName(target)}`;
+}

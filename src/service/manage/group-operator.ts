@@ -1,0 +1,209 @@
+/** The operator's side of `std/handover.ir`, `std/transfer.ir` and `std/inspection.ir`. */
+
+import { at, defined } from '../../base/assert.ts';
+import { groupBy, sum } from '../../base/collections.ts';
+import type { Fact } from '../../engine/exec/value.ts';
+import type { MovableRole } from '../../language/ir/buckets.ts';
+import { groupName, type Move } from '../client/catalog.ts';
+import { ClientError } from '../client/errors.ts';
+import type { GroupClient } from '../client/group-link.ts';
+
+/** The variants of `Phase`, in their order. */
+const phases = ['cancelled', 'copying', 'released', 'dropped', 'receiving', 'adopted'] as const;
+export type Phase = (typeof phases)[number];
+
+/** A fact, with the name of its table. */
+export type Row = readonly [table: string, fact: Fact];
+
+export interface Snapshot {
+  readonly rows: readonly Row[];
+  readonly buckets: readonly number[];
+}
+
+export interface Inspection {
+  /** The number of commands that the replica has executed. */
+  readonly position?: number;
+  /** The size of its last checkpoint. */
+  readonly facts?: number;
+  /** The request ids below this are handed out. */
+  readonly issued?: number;
+  readonly fenced?: 1;
+  readonly samples: readonly (readonly [position: number, bucket: number, key: string])[];
+}
+
+/** An order can take as long as a scan of the state, or as an election. */
+const logged = { timeoutMs: 20_000 };
+const readMs = 8000;
+const inspectionMs = 1500;
+
+/** Commands of clients wait behind a page, so pages are small. */
+const pageRowsMax = 1000;
+const pageCharactersMax = 1 << 19;
+const firstRowsMax = 200;
+const attemptsMax = 5;
+
+/** Operates on one replicated role of one group. Its promises reject with `ClientError`. */
+export class GroupOperator {
+  readonly role: MovableRole;
+  readonly #client: GroupClient;
+  #nextPage = 0;
+
+  constructor(client: GroupClient, role: MovableRole) {
+    this.#client = client;
+    this.role = role;
+  }
+
+  /** Resolves with the group's latest move afterwards. An adoption leaves the tables `kept` alone. */
+  async order(
+    phase: Phase,
+    { epoch, lo, hi }: Omit<Move, 'source' | 'target'>,
+    kept: readonly string[] = [],
+    timeoutMs: number = logged.timeoutMs,
+  ): Promise<{ readonly epoch: number; readonly phase: Phase }> {
+    const numbers = kept.map((name) => this.role.tables.findIndex((each) => each.name === name));
+    const columns = [phases.indexOf(phase), epoch, lo, hi, numbers];
+    const [latest, reached] = await this.#client.ask(this.role.channels.order, columns, {
+      timeoutMs,
+    });
+    return { epoch: latest as number, phase: at(phases, reached as number) };
+  }
+
+  /** Like `order`, and rejects unless the group has obeyed. */
+  async enter(...[phase, move, kept]: Parameters<GroupOperator['order']>): Promise<void> {
+    const reached = await this.order(phase, move, kept);
+    if (reached.epoch === move.epoch && reached.phase === phase) return;
+    throw this.#failure(`has left the move ${move.epoch}, which another controller has ended`);
+  }
+
+  /** Resolves once the log has ordered an entry that changes nothing. */
+  latestMove(timeoutMs?: number): ReturnType<GroupOperator['order']> {
+    return this.order('cancelled', { epoch: 0, lo: 0, hi: 0 }, [], timeoutMs);
+  }
+
+  /** Reads all buckets of the group at one point of its log. A concurrent call can make this one fail. */
+  async capture(): Promise<Snapshot> {
+    const request = (n: number, hasData: boolean) =>
+      this.#client.ask(this.role.channels.capture, [n, hasData], logged);
+    const [latest] = await request(0, false);
+    // Even numbers take a snapshot, and odd ones free it.
+    const number = 2 * Math.floor((latest as number) / 2) + 2;
+    await request(number, true);
+    const snapshot = await this.read(-number);
+    await request(number + 1, false);
+    return snapshot;
+  }
+
+  /** Reads a snapshot from the first replica that has it. */
+  async read(snapshot: number): Promise<Snapshot> {
+    const { askPages, readPages } = this.role.channels;
+    const offers = this.#members(askPages).map(async (member) => {
+      const [pages, buckets] = await this.#client.ask(askPages, [snapshot], {
+        timeoutMs: readMs,
+        member,
+      });
+      return {
+        member,
+        pages: pages as readonly (readonly number[])[],
+        buckets: buckets as number[],
+      };
+    });
+    const { member, pages, buckets } = await Promise.any(offers).catch(() => {
+      throw this.#failure('has lost its snapshot');
+    });
+    const tables = new Map(this.role.tables.map(({ row, name }) => [row, name]));
+    const rows: Row[] = [];
+    const unread = [...groupBy(pages, (entry) => at(entry, 0))];
+    // The first rows show how many of them fit into one reply.
+    let rowsMax = firstRowsMax;
+    while (unread.length > 0) {
+      const some: number[] = [];
+      let missing = 0;
+      while (missing < rowsMax && unread.length > 0) {
+        const [page, entries] = defined(unread.pop(), 'a page is left');
+        some.push(page);
+        missing += sum(entries.map((entry) => at(entry, 2)));
+      }
+      const isComplete = (channel: string, fact: Fact): boolean => {
+        rows.push([defined(tables.get(channel), 'a row has a table'), fact]);
+        return --missing === 0;
+      };
+      await this.#client.ask(readPages, [snapshot, some], { timeoutMs: readMs, member, isComplete });
+      const latest = rows.slice(-firstRowsMax);
+      rowsMax = Math.min(4 * pageRowsMax, (4 * pageCharactersMax * latest.length) / JSON.stringify(latest).length);
+    }
+    return { rows, buckets };
+  }
+
+  /** Resolves once the log of a receiving group has all these distinct rows. */
+  async stage(epoch: number, rows: readonly Row[], isRemoval = false): Promise<void> {
+    let page: Row[] = [];
+    let characters = 0;
+    for (const row of rows) {
+      page.push(row);
+      characters += JSON.stringify(row).length;
+      if (page.length < pageRowsMax && characters < pageCharactersMax) continue;
+      await this.#stagePage(epoch, page, isRemoval);
+      page = [];
+      characters = 0;
+    }
+    if (page.length > 0) await this.#stagePage(epoch, page, isRemoval);
+  }
+
+  /** By replica. It has null for one that does not answer. */
+  async inspect(): Promise<readonly (Inspection | null)[]> {
+    const replies = await this.#askEach(this.role.channels.inspect);
+    return replies.map(
+      (reply) => reply && { ...Object.fromEntries(reply[0] as Fact[]), samples: reply[1] },
+    );
+  }
+
+  /** Returns the node that most members take for the leader, or null if they know none. */
+  async leader(): Promise<string | null> {
+    const { askLeader } = this.role.channels;
+    const hints = (await this.#askEach(askLeader)).map((reply) => (reply?.[0] ?? -1) as number);
+    const camps = [
+      ...groupBy(
+        hints.filter((hint) => hint !== -1),
+        (hint) => hint,
+      ).values(),
+    ];
+    const [member = -1] = camps.sort((a, b) => b.length - a.length)[0] ?? [];
+    const { requests } = this.#client.link.contact.interface.service;
+    return requests.find(({ name }) => name === askLeader)?.receivers[member]?.[0] ?? null;
+  }
+
+  async #stagePage(epoch: number, rows: readonly Row[], isRemoval: boolean): Promise<void> {
+    const client = this.#client;
+    const page = this.#nextPage++;
+    const channels = new Map(
+      this.role.tables.map(({ name, stage }) => [name, client.channel(stage)]),
+    );
+    const isStaged = async (): Promise<boolean> => {
+      const [count] = await client.ask(this.role.channels.recount, [epoch, page], logged);
+      return count === rows.length;
+    };
+    for (let attempt = 0; attempt < attemptsMax; attempt++) {
+      for (const [table, fact] of rows) {
+        const channel = defined(channels.get(table), 'the target has the table');
+        client.link.send(channel, client.link.preferred, [epoch, page, isRemoval, ...fact]);
+      }
+      // The first count may overtake some rows.
+      if ((await isStaged()) || (await isStaged())) return;
+    }
+    throw this.#failure(`does not take the rows of the move ${epoch}`);
+  }
+
+  #askEach(channel: string): Promise<readonly (Fact | null)[]> {
+    const ask = (member: number) =>
+      this.#client.ask(channel, [], { timeoutMs: inspectionMs, member }).catch(() => null);
+    return Promise.all(this.#members(channel).map(ask));
+  }
+
+  #members(channel: string): readonly number[] {
+    return [...this.#client.channel(channel).nodes.keys()];
+  }
+
+  #failure(what: string): ClientError {
+    return new ClientError('unavailable', `${groupName(this.#client.link.contact.id)} ${what}`);
+  }
+}

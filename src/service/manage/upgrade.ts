@@ -1,0 +1,258 @@
+/** Converts the rows of one version of a program to those of another (docs/operations.md#upgrading). */
+
+import { defined } from '../../base/assert.ts';
+import { canonicalJson } from '../../base/digest.ts';
+import { evaluateEmbedded } from '../../base/embedded-code.ts';
+import { memoized } from '../../base/memoized.ts';
+import type { ExternalFunctions } from '../../engine/exec/functions.ts';
+import { compilePartitionKey } from '../../engine/exec/topology.ts';
+import type { Fact } from '../../engine/exec/value.ts';
+import type { BucketRange, MovedTable } from '../../language/ir/buckets.ts';
+import type { ClassVersion } from '../../language/ir/method.ts';
+import { declarationsOf } from '../client/service.ts';
+import { dataOf, factOf } from '../client/shape.ts';
+import type { Row } from './group-operator.ts';
+import { fieldsOf, programOf, Refusal, type Release, roleAt } from './release.ts';
+import { factConversion, widens } from './schema-change.ts';
+
+export interface ConversionOptions {
+  readonly from: Release;
+  readonly to: Release;
+  /** Any bucket of the role. */
+  readonly bucket: number;
+  /** The text of a module with a function for each relation. For a class, the name of an export. */
+  readonly mapping: string | null;
+  readonly rehashes: boolean;
+  readonly functions: ExternalFunctions;
+}
+
+export interface Conversion {
+  /** One sentence for each change of the state. */
+  readonly changes: readonly string[];
+  /** Returns the added tables that none of these converted rows is for. They keep their initial facts. */
+  readonly kept: (rows: readonly Row[]) => readonly string[];
+  /** Returns distinct rows. Throws `Refusal` if one is invalid, repeats a key, or leaves the range. */
+  readonly convert: (rows: readonly Row[], range: BucketRange) => readonly Row[];
+  /** Checks whether the row, or something that it becomes, belongs to another bucket afterwards. */
+  readonly changesBucket: (row: Row) => boolean;
+}
+
+type Convert = (fact: Fact) => readonly Row[];
+type Mapping = Readonly<Record<string, (row: unknown) => unknown>>;
+
+const seeGuide = '(docs/operations.md#upgrading)';
+
+/** Throws `Refusal` unless the releases have the same roles and share a request. */
+export function requireSameProgram(from: Release, to: Release): void {
+  const rolesOf = ({ roles, facing }: Release): string =>
+    `${roles.map(({ name }) => name)} ${Object.keys(facing).sort()}`;
+  const requestsOf = ({ roles, service }: Release): readonly string[] =>
+    service.requests
+      .map(({ name }) => name)
+      .filter((name) => roles.some(({ inputs }) => name in inputs));
+  const old = requestsOf(from);
+  const isRelated = old.length === 0 || requestsOf(to).some((name) => old.includes(name));
+  if (rolesOf(from) === rolesOf(to) && isRelated) return;
+  throw new Refusal(
+    `${to.source.name} is another program than ${from.source.name}. A new version keeps the names of its replicated and external roles, and at least one request`,
+  );
+}
+
+/** Rejects with `Refusal` if a change of the state has no mapping. */
+export async function conversionOf(options: ConversionOptions): Promise<Conversion> {
+  const { from, to, bucket, rehashes, functions } = options;
+  const [before, after] = [roleAt(from, bucket).tables, roleAt(to, bucket).tables];
+  const isClass = classOf(from) !== null && classOf(to) !== null;
+  const mapping = isClass ? {} : await importMapping(options);
+  const changes: string[] = [];
+  const converters = new Map<string, Convert>();
+  for (const table of before) {
+    const isInstance = isClass && table.kind === 'declared' && table.columns[1]?.name === 'state';
+    converters.set(
+      table.name,
+      isInstance
+        ? instanceConverter(options, table, changes)
+        : tableConverter(options, table, mapping, changes),
+    );
+  }
+  // The session of an idempotency key that has no home travels with every bucket.
+  if (rehashes) converters.set('#home', () => []);
+  const added = after.filter(({ name }) => !converters.has(name));
+  for (const { name, kind } of added)
+    if (kind === 'declared' && !isClass) changes.push(`${name} is added`);
+
+  const images = new WeakMap<Row, readonly Row[]>();
+  const imageOf = (row: Row): readonly Row[] => {
+    try {
+      const image = images.get(row) ?? defined(converters.get(row[0]), 'a known table')(row[1]);
+      images.set(row, image);
+      return image;
+    } catch (thrown) {
+      throw new Refusal(
+        `${rowText(row)} cannot be converted: ${Object(thrown).message ?? thrown} ${seeGuide}`,
+      );
+    }
+  };
+  const [oldBucket, newBucket] = [
+    bucketsOfRows(from, bucket, functions),
+    bucketsOfRows(to, bucket, functions),
+  ];
+  return {
+    changes,
+    kept: (rows) =>
+      added.map(({ name }) => name).filter((name) => rows.every(([table]) => table !== name)),
+    changesBucket: (row) => imageOf(row).some((each) => newBucket(each) !== oldBucket(row)),
+    convert: (rows, { lo, hi }) => {
+      const converted = distinct(rows.flatMap(imageOf), after);
+      const stray = converted.find(
+        (row) => (newBucket(row) ?? lo) < lo || (newBucket(row) ?? lo) >= hi,
+      );
+      if (stray === undefined) return converted;
+      throw new Refusal(
+        `the mapping gives ${rowText(stray)} another key, which it did not do when it was checked`,
+      );
+    },
+  };
+}
+
+/** Returns the function that gives the bucket of a row, or null for a row of the sessions. */
+export function bucketsOfRows(
+  release: Release,
+  bucket: number,
+  functions: ExternalFunctions,
+): (row: Row) => number | null {
+  const declarations = declarationsOf(release.service);
+  const compiled = new Map(
+    roleAt(release, bucket).tables.map(({ name, columns, bucket: of }) => [
+      name,
+      of && compilePartitionKey(declarations, { columns, route: [of] }, functions),
+    ]),
+  );
+  return ([table, fact]) => (compiled.get(table)?.(fact)?.[0] ?? null) as number | null;
+}
+
+function tableConverter(
+  options: ConversionOptions,
+  table: MovedTable,
+  mapping: Mapping,
+  changes: string[],
+): Convert {
+  const { from, to, bucket } = options;
+  const { name, kind } = table;
+  const fields = fieldsOf(from, table);
+  const tableNamed = (wanted: unknown) =>
+    roleAt(to, bucket).tables.find((each) => each.name === wanted);
+  const map = Object.hasOwn(mapping, name) ? mapping[name] : undefined;
+  if (map !== undefined) {
+    changes.push(`${name} goes through the mapping`);
+    const rowOf = (result: unknown): Row => {
+      if (Object(result) !== result)
+        throw new Error(`the mapping returns ${result}; return a row, or [] for none`);
+      const { $relation = name, ...columns } = result as Record<string, unknown>;
+      const next = tableNamed($relation);
+      if (next?.kind !== 'declared')
+        throw new Error(`the new version stores no relation ${$relation}`);
+      return [
+        next.name,
+        factOf({ kind: 'record', fields: fieldsOf(to, next) }, columns, next.name),
+      ];
+    };
+    return (fact) => [map(dataOf({ kind: 'record', fields }, fact))].flat().map(rowOf);
+  }
+  const next = tableNamed(name);
+  const convert = next && factConversion(fields, fieldsOf(to, next));
+  if (
+    convert &&
+    kind === 'declared' &&
+    canonicalJson(fields) !== canonicalJson(fieldsOf(to, next))
+  ) {
+    changes.push(`${name} carries over by name; what is added starts at zero or empty`);
+  }
+  if (convert) return (fact) => [[name, convert(fact)]];
+  // A retry whose reply is dropped gets no answer, but it is not executed again.
+  if (kind !== 'declared' || (classOf(to) !== null && options.mapping !== null)) return () => [];
+  const what = next === undefined ? 'is removed' : 'has other columns or types';
+  throw new Refusal(
+    `the relation ${name} ${what}. Say what becomes of its facts with --mapping ${seeGuide}`,
+  );
+}
+
+function instanceConverter(
+  { from, to, mapping }: ConversionOptions,
+  { name }: MovedTable,
+  changes: string[],
+): Convert {
+  const [old, next] = [defined(classOf(from), 'a class'), defined(classOf(to), 'a class')];
+  if (mapping !== null && !next.mappings.includes(mapping)) {
+    throw new Refusal(
+      `for a class, --mapping names a function that its file exports, and whose name starts with \`upgrade\` ${seeGuide}`,
+    );
+  }
+  for (const [field, schema] of mapping === null ? Object.entries(old.fields) : []) {
+    const kept = next.fields[field];
+    if (kept !== undefined && widens(schema, kept)) continue;
+    const what = kept === undefined ? 'is removed' : 'has another type';
+    throw new Refusal(
+      `the field ${field} ${what}. Export a function \`upgrade(old, next)\`, and give --mapping upgrade ${seeGuide}`,
+    );
+  }
+  const added = Object.keys(next.fields).filter((field) => !Object.hasOwn(old.fields, field));
+  changes.push(...added.map((field) => `the field ${field} is added`));
+  if (mapping !== null) changes.push(`each instance goes through ${mapping}()`);
+  return ([key, state]) => [
+    [name, [key as string, next.upgrade(key as string, state as string, mapping)]],
+  ];
+}
+
+/** Returns null unless the release was made from a class. */
+export const classOf: (release: Release) => ClassVersion | null = memoized((release: Release) => {
+  if (release.service.requests.every(({ method }) => method === undefined)) return null;
+  const [code] = programOf(release, 0).functions.flatMap((each) => each.code ?? []);
+  return (code && Object(evaluateEmbedded(code)).version) || null;
+});
+
+async function importMapping({ from, mapping }: ConversionOptions): Promise<Mapping> {
+  if (mapping === null) return {};
+  const loaded: Mapping = await import(`data:text/javascript,${encodeURIComponent(mapping)}`).catch(
+    ({ message }) => {
+      throw new Refusal(
+        `the mapping must be a JavaScript module that imports no files: ${message.replace(/ from "?data:.*/s, '')}`,
+      );
+    },
+  );
+  const known = from.roles
+    .flatMap(({ tables }) => tables.filter(({ kind }) => kind === 'declared'))
+    .map(({ name }) => name);
+  const unknown = Object.keys(loaded).find(
+    (name) => !known.includes(name) || typeof loaded[name] !== 'function',
+  );
+  if (unknown === undefined) return loaded;
+  throw new Refusal(
+    `the mapping exports ${unknown}. It may export a function for each of: ${known.join(', ')}`,
+  );
+}
+
+/** The sessions of several groups may repeat a key. The target merges those. */
+function distinct(rows: readonly Row[], tables: readonly MovedTable[]): readonly Row[] {
+  const keys = new Map(
+    tables.filter(({ kind }) => kind !== 'sessions').map(({ name, key }) => [name, key]),
+  );
+  const found = new Map<string, Row>();
+  for (const row of rows) {
+    const [table, fact] = row;
+    const key = JSON.stringify([table, keys.get(table)?.map((column) => fact[column]) ?? fact]);
+    const earlier = found.get(key);
+    if (earlier !== undefined && JSON.stringify(earlier) !== JSON.stringify(row)) {
+      throw new Refusal(
+        `the new version cannot hold both ${rowText(earlier)} and ${rowText(row)}, because they have the same key`,
+      );
+    }
+    found.set(key, row);
+  }
+  return [...found.values()];
+}
+
+/** Clients can read the controller's problems, so only the first column is shown. */
+function rowText([table, [first, ...others]]: Row): string {
+  return `${table}(${JSON.stringify(first)?.slice(0, 60) ?? ''}${others.length > 0 ? ', ..' : ''})`;
+}

@@ -1,0 +1,208 @@
+/** Compiles a plan or a program for a managed deployment (ADR 64). */
+
+import { at, defined, invariant } from '../../base/assert.ts';
+import { sha256 } from '../../base/digest.ts';
+import type { Source } from '../../base/source.ts';
+import { wireTopology } from '../../engine/exec/topology.ts';
+import { bucketCount, type MovableRole } from '../../language/ir/buckets.ts';
+import { parameterValues, withParameters } from '../../language/ir/constant.ts';
+import { type Design, designOf } from '../../language/ir/design.ts';
+import type { Keys } from '../../language/ir/partition-key.ts';
+import { printProgram } from '../../language/ir/print/program.ts';
+import type { Program, Role } from '../../language/ir/program.ts';
+import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
+import { machinesOf } from '../../language/ir/size.ts';
+import { hasLattice, type SourceTypes } from '../../language/ir/type.ts';
+import type { PlanDocument } from '../../language/plan/document.ts';
+import { bucketTemplates } from '../../language/replication/buckets.ts';
+import { parseWithImports } from '../../language/syntax/link.ts';
+import { checkLinked, withBuckets } from '../../language/syntax/load.ts';
+import { findDifferentPart } from '../../language/syntax/round-trip.ts';
+import { describeService } from '../../service/client/describe.ts';
+import type { Release, Target } from '../../service/manage/release.ts';
+import { clausePlaces } from './clause-places.ts';
+import { importsBeside } from './import-files.ts';
+import type { Texts } from './load.ts';
+import { shippedFolders } from './shipped-folder.ts';
+
+/** A loaded program, or a plan with its document. */
+export interface Deployable {
+  readonly texts: Texts;
+  readonly document?: PlanDocument;
+}
+
+/** The rules whose plans can be managed, as `--rules` takes them. */
+export const managedRules = 'batch/commands,partition/groups,read/markers';
+
+const readShipped = importsBeside(`${shippedFolders[0]}/.ir`);
+
+/** Returns why the plan can only run as a fixed deployment, or null if it can be managed. */
+export function whyFixed({ texts, document }: Deployable): string | null {
+  const { running, original, base = original } = texts;
+  const roles = original.written.roles.filter(({ external }) => !external);
+  if (roles.every(({ log }) => log === undefined)) {
+    return 'it has no replicated role; --tolerate F replicates one';
+  }
+  const hasState = ({ log, clauses }: Role) =>
+    log === undefined && clauses.some(({ kind }) => kind === 'next');
+  const stateful = roles.find(hasState);
+  if (stateful !== undefined) return `\`${stateful.name}\` has state and no log`;
+  if (roles.length > 1 && Object.values(document?.design ?? {}).some(({ keys }) => keys !== null)) {
+    return 'it partitions one of several roles; use --no-partition';
+  }
+  if (findDifferentPart(base.program, running.program) !== null) {
+    return `it splits the clauses of roles; optimize with --rules ${managedRules}`;
+  }
+  return null;
+}
+
+/** Compiles what `whyFixed` accepts. `set` has the parameters of a program that is no plan. */
+export async function targetOf(
+  { texts, document }: Deployable,
+  set: Readonly<Record<string, number>>,
+): Promise<Target> {
+  const { original, running } = texts;
+  const design = document?.design ?? {};
+  const [only, second] = original.written.roles.filter(({ external }) => !external);
+  const role = defined(only, 'the program has a role').name;
+  // A single group has buckets too, so that it can grow. Only that search needs the solver.
+  const findKeys = async () => (await import('./bucket-keys.ts')).findBucketKeys(original, role);
+  const keys = second === undefined ? (designOf(design, role)?.keys ?? (await findKeys())) : null;
+  const groups = document?.plan.groups?.[0]?.count ?? 1;
+  const release = compileGroup(original.source, {
+    name: original.program.name,
+    parameters: document?.program.parameters ?? set,
+    design: Object.fromEntries(
+      Object.entries(design).map(([name, each]) => [name, { ...each, keys: null }]),
+    ),
+    keys,
+    batchersOf: (parameter) =>
+      Math.ceil((parameterValues(running.program).get(parameter) ?? 0) / groups),
+  });
+  const capacity = document?.plan.predicted.throughput ?? 0;
+  return { release, groups, capacity, directory: compileDirectory(release.tolerates) };
+}
+
+export function withGroups(target: Target, groups: number): Target {
+  return { ...target, groups, capacity: (target.capacity * groups) / target.groups };
+}
+
+export function processesOf({ release, groups, directory }: Target): number {
+  return groups * release.processes + directory.processes;
+}
+
+function compileDirectory(f: number): Release {
+  const text = readShipped('std/directory.ir');
+  invariant(text.kind === 'ok', 'the directory is shipped');
+  const options = {
+    name: 'directory',
+    // The directory is nearly idle, so its timers would be most of its work.
+ parameters: { f, beatMs: 150, reportMs: 400 },
+    design: {},
+    keys: null,
+    batchersOf: () => 0,
+  };
+  return compileGroup(
+    { name: 'directory.ir', text: text.value },
+    { ...options, isDirectory: true },
+  );
+}
+
+interface GroupOptions extends Omit<Release['source'], 'text'> {
+  readonly design: Design;
+  readonly keys: Keys | null;
+  /** Returns one group's share of the plan's batchers, given the name of their parameter. */
+  readonly batchersOf: (parameter: string) => number;
+  readonly isDirectory?: true;
+}
+
+function compileGroup(source: Source, options: GroupOptions): Release {
+  const { name, parameters, design, keys, batchersOf, isDirectory } = options;
+  const { loaded, typed } = checkLinked(
+    parseWithImports(source, readShipped, bucketTemplates),
+    parameters,
+  );
+  invariant(loaded.kind === 'ok', 'a program that has loaded loads with the templates too');
+  const { written, library } = loaded.value;
+  const replicated = written.roles.filter(({ log }) => log !== undefined);
+  const boundary = (index: number): number =>
+    isDirectory ? bucketCount + index : Math.floor((index * bucketCount) / replicated.length);
+  const buckets = new Map(
+    replicated.map((role, index) => [
+      role.name,
+      { keys, lo: boundary(index), hi: boundary(index + 1) },
+    ]),
+  );
+  const expanded = withBuckets(loaded.value, design, buckets);
+  const counts = expanded.services.flatMap(({ batchers, batchersMin }) =>
+    batchers === null ? [] : [[batchers, Math.max(batchersMin, batchersOf(batchers))]],
+  );
+  const program = { ...withParameters(expanded.program, Object.fromEntries(counts)), name };
+  const roles = expanded.movable;
+  const types = withRowTypes(loaded.value.types, typed, program, roles);
+  const identity = library.templates.get('inspection')?.parameterNames.get('groupIdentity');
+  return {
+    service: describeService(program, types, roles),
+    roles,
+    facing: facingNodes(program),
+    text: printProgram({ ...program, invariants: [], history: null }),
+    identityParameter: defined(identity, 'the template declares it'),
+    places: clausePlaces({ running: expanded, original: expanded }),
+    processes: machinesOf(program),
+    log: `${expanded.services.length > 0 ? 'batched ' : ''}${at(replicated, 0).log}`,
+    tolerates: Math.min(...(program.display?.tolerated ?? []).map(([, f]) => f)),
+    keys,
+    version: versionOf(written, typed, types),
+    source: { name, parameters, text: source.text },
+  };
+}
+
+/** Gives the rows the records and enums of their relations, or of their reply channels. */
+function withRowTypes(
+  types: SourceTypes,
+  typed: Program,
+  program: Program,
+  roles: readonly MovableRole[],
+): SourceTypes {
+  const channels = new Map(types.channels);
+  for (const role of roles) {
+    for (const { name, row, columns } of role.tables) {
+      const id = at(defined(channelNamed(program, row), 'a table has a channel').columns, 0);
+      const relation = roleNamed(typed, role.name)?.relations.find((each) => each.name === name);
+      const reply = types.channels.get(name.replace('#stored/', ''));
+      const stored = reply && !hasLattice(reply) ? [at(columns, 0), ...reply] : columns;
+      channels.set(row, [id, ...(relation?.columns ?? stored)]);
+    }
+  }
+  return { ...types, channels };
+}
+
+function facingNodes(program: Program): Release['facing'] {
+  const { nodes } = wireTopology(program, {});
+  const entries = program.roles
+    .filter(({ external }) => external)
+    .map(({ name }) => {
+      const partners = program.channels.flatMap(({ from, to }) =>
+        [from, to].includes(name) ? [from, to] : [],
+      );
+      return [name, nodes.filter(({ role }) => partners.includes(role)).map((node) => node.name)];
+    });
+  return Object.fromEntries(entries);
+}
+
+/** Logs, checks and the workload are no part of a version. */
+function versionOf(written: Program, typed: Program, { records, enums }: SourceTypes): string {
+  const roles = written.roles.map(({ log: _, sequential: __, ...role }) => role);
+  const text = printProgram({
+    ...written,
+    roles,
+    invariants: [],
+    lemmas: [],
+    history: null,
+    workload: null,
+  });
+  const relations = typed.roles.flatMap((role) => role.relations).map(({ columns }) => columns);
+  return sha256(
+    JSON.stringify([text, [...parameterValues(written)], relations, [...records], [...enums]]),
+  ).slice(0, 8);
+}

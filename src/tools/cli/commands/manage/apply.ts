@@ -1,0 +1,161 @@
+/** `optimize apply PLAN`: takes a running deployment to another plan. */
+
+import { counted } from '../../../../base/counted.ts';
+import { bucketCount } from '../../../../language/ir/buckets.ts';
+import { type Group, groupName } from '../../../../service/client/catalog.ts';
+import {
+  type Admin,
+  activeGroups,
+  isSettled,
+  pendingBuckets,
+} from '../../../../service/manage/admin.ts';
+import { type Change, planChange, submitChange } from '../../../../service/manage/change.ts';
+import { moveText } from '../../../../service/manage/controller.ts';
+import { Refusal, type Target } from '../../../../service/manage/release.ts';
+import { targetOf, whyFixed, withGroups } from '../../../api/target.ts';
+import type { Context } from '../../context.ts';
+import { EXIT, type ExitStatus } from '../../exit-status.ts';
+import { inputError, reportFailure } from '../../failure.ts';
+import { readDeployable } from '../../input/read-program.ts';
+import { readSettings, allParsed, optional, readInteger } from '../../options/values.ts';
+import { table } from '../../terminal/layout.ts';
+import type { Stream, Terminal } from '../../terminal/terminal.ts';
+import { printVerdict, readMapping, withAdmin } from './access.ts';
+import type { AccessFlags } from './options.ts';
+
+interface ApplyFlags extends AccessFlags {
+  readonly dryRun?: boolean;
+  readonly replace: readonly string[];
+  readonly groups?: string;
+  readonly mapping?: string;
+  readonly set: readonly string[];
+}
+
+const progressMs = 500;
+/** The command gives up waiting after this long without progress. The controller keeps trying. */
+const stalledMs = 300_000;
+
+export function applyCommand(
+  context: Context,
+  file: string,
+  flags: ApplyFlags,
+): Promise<ExitStatus> {
+  const { terminal } = context;
+  return withAdmin(terminal, flags, async (admin) => {
+    const parsed = allParsed({
+      set: readSettings(flags.set),
+      groups: optional(flags.groups, (text) => readInteger('--groups', text, 1, bucketCount)),
+    });
+    if (parsed.kind === 'err') return reportFailure(terminal, inputError(...parsed.error), false);
+    const { set, groups } = parsed.value;
+    const read = await readDeployable(context, file, {
+      set,
+      functions: admin.functions,
+    });
+    if (read.kind === 'err') return reportFailure(terminal, read.error, false);
+    const obstacle = whyFixed(read.value);
+    if (obstacle !== null) throw new Refusal(`${file} cannot be applied, because ${obstacle}`);
+    const planned = await targetOf(read.value, set);
+    const target = withGroups(planned, groups ?? planned.groups);
+    if (target.groups > 1 && target.release.keys === null) {
+      throw new Refusal(`${file} cannot be partitioned; \`optimize trace --declined\` says why`);
+    }
+    const mapping = readMapping(flags.mapping, target.release);
+    const change = await planChange(admin, { target, mapping, replace: flags.replace });
+    if (isSettled({ ...change.before, catalog: change.after })) {
+      printVerdict(terminal.out, ['ok', 'good', `Nothing to change: ${summaryOf(target)}.`]);
+      return EXIT.yes;
+    }
+    printChange(terminal.out, change);
+    if (flags.dryRun) return EXIT.yes;
+    return (await submitChange(admin, change))
+      ? follow(terminal, admin, change)
+      : overtaken(terminal);
+  });
+}
+
+function summaryOf({ release, groups }: Target): string {
+  return `${release.source.name} runs in ${counted(groups, 'group')} on ${release.log}`;
+}
+
+function printChange(out: Stream, { before, after, found, target, notes }: Change): void {
+  const bucketsOf = (owners: readonly number[], { id }: Group) =>
+    owners.filter((each) => each === id).length;
+  const rows = after.groups.map((group) => {
+    const running = found.find(({ id }) => id === group.id);
+    const { log, tolerates, processes, version } =
+      running ?? (group.isDirectory ? target.directory : target.release);
+    const [had, gets] = [bucketsOf(before.owners, group), bucketsOf(after.wanted, group)];
+    const down = running?.measured.down ?? [];
+    return [
+      `${markOf(had, gets)} ${groupName(group.id)}`,
+      ...[log, `${tolerates}`, `${processes}`, group.isDirectory ? '' : version],
+      group.isDirectory ? 'the directory' : `${had} -> ${gets}`,
+      down.length === 0 || had === 0 ? '' : `has lost ${down.join(', ')}`,
+    ];
+  });
+  const count = (mark: string): number => rows.filter(([name]) => name?.startsWith(mark)).length;
+  const moving = pendingBuckets({
+    ...before,
+    owners: before.owners.slice(0, bucketCount),
+    catalog: after,
+  });
+  const sentence = `${counted(count('+'), 'group')} to start, ${count('-')} to stop, ${moving} of ${bucketCount} buckets to move.`;
+  const head = ['  group', 'log', 'f', 'processes', 'version', 'buckets', ''];
+  printVerdict(out, ['plan', 'undecided', sentence], { State: notes }, table([head, ...rows]));
+}
+
+function markOf(had: number, gets: number): string {
+  if (gets === 0) return '-';
+  if (had === 0) return '+';
+  return had === gets ? '=' : '~';
+}
+
+async function follow(
+  terminal: Terminal,
+  admin: Admin,
+  { after, target }: Change,
+): Promise<ExitStatus> {
+  const startedAt = admin.now();
+  const elapsed = (): string => `${((admin.now() - startedAt) / 1000).toFixed(1)} s`;
+  const intended = `${activeGroups(after).map(({ id }) => id)}`;
+  let [shown, left, advancedAt] = ['', -1, startedAt];
+  for (; admin.now() - advancedAt < stalledMs; await admin.pause(progressMs)) {
+    const listing = await admin.read();
+    const { catalog, move } = listing;
+    if (`${activeGroups(catalog).map(({ id }) => id)}` !== intended) return overtaken(terminal);
+    if (isSettled(listing)) {
+      printVerdict(terminal.out, ['ok', 'good', `Applied in ${elapsed()}: ${summaryOf(target)}.`]);
+      return EXIT.yes;
+    }
+    if (catalog.problem?.isPermanent) {
+      const next = 'every bucket is still served; correct the cause and apply again';
+      printVerdict(terminal.out, ['stopped', 'bad', `${catalog.problem.text}.`], { Next: [next] });
+      return EXIT.no;
+    }
+    if (pendingBuckets(listing) !== left) advancedAt = admin.now();
+    left = pendingBuckets(listing);
+    const doing =
+      catalog.problem?.text ??
+      (move && `moving ${moveText(move)}`) ??
+      (left === 0 ? 'stopping the old groups' : 'waiting for the groups');
+    const line = `${counted(left, 'bucket')} left; ${doing}`;
+    if (line !== shown) terminal.err.write(`${elapsed().padStart(9)}  ${line}\n`);
+    shown = line;
+  }
+  printVerdict(terminal.out, [
+    'stalled',
+    'bad',
+    'No bucket has moved for minutes. The controller keeps trying; see its log.',
+  ]);
+  return EXIT.environment;
+}
+
+function overtaken({ out }: Terminal): ExitStatus {
+  printVerdict(out, [
+    'stopped',
+    'bad',
+    'Somebody else has applied another plan, which counts instead.',
+  ]);
+  return EXIT.no;
+}

@@ -1,0 +1,108 @@
+/** Reads the flags of autoscaling, and runs the optimizer for it in a child process. */
+
+import { execFile } from 'node:child_process';
+import { defaultLimits } from '../../../../base/limits.ts';
+import { err, ok, type Result } from '../../../../base/result.ts';
+import type { PlanDocument } from '../../../../language/plan/document.ts';
+import type { AutoscaleOptions } from '../../../../service/manage/autoscale.ts';
+import type { Release, Target } from '../../../../service/manage/release.ts';
+import { loadPlan } from '../../../api/load.ts';
+import { cliEntry } from '../../../api/shipped-folder.ts';
+import { managedRules, processesOf, targetOf, withGroups } from '../../../api/target.ts';
+import { type Failure, inputError } from '../../failure.ts';
+import { commandMessages } from '../../messages.ts';
+import { readModel } from '../../options/optimizer.ts';
+import { allParsed, readInteger } from '../../options/values.ts';
+import type { AutoscaleFlags } from './options.ts';
+
+export interface Autoscaling extends Omit<AutoscaleOptions, 'report'> {
+  /** Stops the optimizer. */
+  readonly abort: () => void;
+}
+
+/** Resolves with null without `--autoscale`. `first` is the first plan, or the reason why it is fixed. */
+export async function readAutoscaling(
+  flags: AutoscaleFlags,
+  first: Target | string,
+): Promise<Result<Autoscaling | null, Failure>> {
+  const refuse = (what: string, problem: string) =>
+    err(inputError(commandMessages.report('CF0090', undefined, { what, problem, help: [] })));
+  if (!flags.autoscale)
+    return flags.utilization === undefined
+      ? ok(null)
+      : refuse('--utilization', 'it needs --autoscale');
+  if (typeof first === 'string')
+    return refuse('--autoscale', `the deployment is fixed, because ${first}`);
+  if (flags.machines === undefined)
+    return refuse('--autoscale', 'it needs a limit, such as --machines 30');
+  const parsed = allParsed({
+    machines: readInteger(
+      '--machines',
+      flags.machines,
+      processesOf(first),
+      defaultLimits.machinesMax,
+    ),
+    percent: readInteger('--utilization', flags.utilization ?? '60', 1, 100),
+  });
+  if (parsed.kind === 'err') return err(inputError(...parsed.error));
+  const model = await readModel(flags.model ?? 'node');
+  if (model.kind === 'err') return model;
+  const stop = new AbortController();
+  const optimize = async (release: Release, throughput: number): Promise<Target> => {
+    const room = parsed.value.machines - (2 * release.tolerates + 1);
+    const limits = [`--target=${Math.ceil(throughput)}`, `--machines=${room}`];
+    const target = await runOptimizer(
+      release,
+      [...limits, ...optimizerFlags(release, flags)],
+      stop.signal,
+    );
+    // The groups of a plan share their batchers, and those of a deployment do not.
+    const groups = Math.min(
+      target.groups,
+      Math.max(1, Math.floor(room / target.release.processes)),
+    );
+    return withGroups(target, groups);
+  };
+  return ok({ utilization: parsed.value.percent / 100, optimize, abort: () => stop.abort() });
+}
+
+function optimizerFlags(
+  { source, keys }: Release,
+  { model, functions, partition }: AutoscaleFlags,
+): readonly string[] {
+  return [
+    `--rules=${managedRules}`,
+    ...Object.entries(source.parameters).map(([name, value]) => `--set=${name}=${value}`),
+    ...(keys === null || partition === false ? ['--no-partition'] : []),
+    ...(model === undefined ? [] : [`--model=${model}`]),
+    ...(functions === undefined ? [] : [`--functions=${functions}`]),
+  ];
+}
+
+/** If no plan reaches the target, the optimizer prints the fastest one. */
+async function runOptimizer(
+  { source }: Release,
+  flags: readonly string[],
+  signal: AbortSignal,
+): Promise<Target> {
+  const argv = [cliEntry, '-', '--json', '--no-save', ...flags];
+  const document = await new Promise<PlanDocument>((resolve, reject) => {
+    const child = execFile(
+      process.execPath,
+      argv,
+      { maxBuffer: 1 << 28, signal, killSignal: 'SIGKILL' },
+      (_, out, errors) => {
+        if (out.includes('"compart/plan@') && out.endsWith('}\n')) resolve(JSON.parse(out));
+        else reject(new Error(`the optimizer has failed: ${errors.slice(-500)}`));
+      },
+    );
+    child.stdin?.on('error', () => undefined).end(source.text);
+  });
+  const plan = loadPlan(
+    { ...document, program: { ...document.program, name: source.name } },
+    source.name,
+  );
+  if (plan.kind === 'err')
+    throw new Error(`the new plan does not load: ${plan.error.diagnostics[0]?.message}`);
+  return targetOf(plan.value, {});
+}

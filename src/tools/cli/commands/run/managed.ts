@@ -1,0 +1,168 @@
+/** A managed deployment under `run`: the controller, and a supervisor for each group. */
+
+import { join } from 'node:path';
+import { memberCount } from '../../../../engine/exec/topology.ts';
+import type { Program } from '../../../../language/ir/program.ts';
+import { groupName, NOBODY } from '../../../../service/client/catalog.ts';
+import { openDirectory } from '../../../../service/client/connect.ts';
+import { Admin, activeGroups } from '../../../../service/manage/admin.ts';
+import { Autoscaler } from '../../../../service/manage/autoscale.ts';
+import { Controller } from '../../../../service/manage/controller.ts';
+import { LocalPlatform } from '../../../../service/manage/local-platform.ts';
+import type { Target } from '../../../../service/manage/release.ts';
+import { requireSameProgram } from '../../../../service/manage/upgrade.ts';
+import { Authority, defaultClients, operatorIds } from '../../../../service/runtime/authority.ts';
+import { lockFolder } from '../../../../service/runtime/folder-lock.ts';
+import type { DeploymentOptions } from '../../../../service/runtime/supervisor/deployment-options.ts';
+import type { StartProblem } from '../../../../service/runtime/supervisor/state.ts';
+import {
+  credentialDays,
+  type Running,
+  type Supervisor,
+} from '../../../../service/runtime/supervisor/supervisor.ts';
+import type { Credentials } from '../../../../service/wire/identity.ts';
+import { exists } from '../../input/files.ts';
+import type { Autoscaling } from '../manage/autoscale.ts';
+
+export interface ManagedOptions extends DeploymentOptions {
+  /** Counts only if the folder is new. */
+  readonly first: Target;
+  readonly autoscaling: Autoscaling | null;
+}
+
+export class ManagedRun implements Running {
+  readonly credentialsFolder: string;
+  credentials: Credentials | null = null;
+  /** A restoration can replace even groups that have lost everything. */
+  readonly hasFailed = false;
+  readonly #program: Program;
+  readonly #options: ManagedOptions;
+  readonly #platform: LocalPlatform;
+  readonly #unlock: () => void;
+  #admin: Admin | null = null;
+  #isStopping = false;
+
+  /** Throws if the folder is not writable or is in use. */
+  constructor(program: Program, options: ManagedOptions) {
+    this.#program = program;
+    this.#options = options;
+    this.credentialsFolder = join(options.folder, 'credentials');
+    this.#platform = new LocalPlatform(options);
+    this.#unlock = lockFolder(options.folder);
+  }
+
+  get nodes(): Supervisor['nodes'] {
+    return this.#groups().flatMap(([group, { nodes }]) =>
+      nodes.map((node) => ({
+        ...node,
+        identity: { ...node.identity, name: `${group}/${node.identity.name}` },
+      })),
+    );
+  }
+
+  get failures(): Supervisor['failures'] {
+    return this.#groups().flatMap(([, { failures }]) => failures);
+  }
+
+  async start(): Promise<StartProblem | null> {
+    try {
+      await this.#start();
+      return null;
+    } catch (thrown) {
+      await this.stop();
+      return { kind: 'spawn', message: (thrown as Error).message };
+    }
+  }
+
+  async stop(): Promise<readonly string[]> {
+    this.#isStopping = true;
+    this.#admin?.close();
+    this.#options.autoscaling?.abort();
+    const killed = await this.#platform.stop();
+    this.#unlock();
+    return killed;
+  }
+
+  killAll(): void {
+    for (const [, supervisor] of this.#groups()) supervisor.killAll();
+  }
+
+  /** Each series has the labels `group` and `node`. */
+  async metrics(): ReturnType<Supervisor['metrics']> {
+    const labelled = this.#groups().map(async ([group, supervisor]) =>
+      (await supervisor.metrics()).map((metric) => ({
+        ...metric,
+        values: metric.values.map((each) => ({ ...each, labels: { ...each.labels, group } })),
+      })),
+    );
+    return (await Promise.all(labelled)).flat();
+  }
+
+  async silentNodes(waitMs: number): Promise<readonly string[]> {
+    return (await Promise.all(this.#groups().map(([, each]) => each.silentNodes(waitMs)))).flat();
+  }
+
+  #groups(): readonly (readonly [string, Supervisor])[] {
+    return Array.from(this.#platform.supervisors, ([id, supervisor]) => [
+      groupName(id),
+      supervisor,
+    ]);
+  }
+
+  async #start(): Promise<void> {
+    const { first, autoscaling, isSecure, functions, onEvent, folder, startMs } = this.#options;
+    if (isSecure) await this.#issueCredentials();
+    await this.#platform.open(first.directory);
+    if (this.#isStopping) return;
+    const admin = new Admin(
+      openDirectory(() => this.#platform.directories, this.credentials),
+      functions,
+    );
+    this.#admin = admin;
+    const reportAs = (kind: 'controller' | 'autoscaler') => (text: string) =>
+      onEvent({ kind, node: '', text });
+    const controller = new Controller(admin, this.#platform, reportAs('controller'));
+    void controller.run(first);
+    const deadline = admin.now() + 2 * startMs;
+    while (!controller.hasStartedGroups || admin.directory.listing?.owners.includes(NOBODY)) {
+      if (this.#isStopping) return;
+      if (admin.now() > deadline)
+        throw new Error(`timed out; see the logs in ${join(folder, 'groups')}`);
+      await admin.pause(50);
+    }
+    const listing = await admin.read();
+    const running = await admin.activeRelease(listing);
+    requireSameProgram(running, first.release);
+    if (
+      running.text !== first.release.text ||
+      activeGroups(listing.catalog).length !== first.groups
+    ) {
+      reportAs('controller')(
+        `${folder} resumes with its own plan, which differs from this one. \`optimize apply\` changes it`,
+      );
+    }
+    if (autoscaling)
+      void new Autoscaler(admin, { ...autoscaling, report: reportAs('autoscaler') }).run();
+  }
+
+  /** Keeps the certificates that exist. A second one in the same place could not be found and revoked. */
+  async #issueCredentials(): Promise<void> {
+    const [program, folder] = [this.#program, this.credentialsFolder];
+    const { clients } = this.#options;
+    const authority = await Authority.open({ folder, nowMs: Date.now(), days: credentialDays });
+    for (const [name, ids] of [
+      ...defaultClients({ program }, clients),
+      ['admin', [operatorIds]] as const,
+    ]) {
+      if (!exists(join(folder, 'clients', name, 'tls.crt'))) await authority.issueClient(name, ids);
+    }
+    const externals = program.roles.filter(({ external }) => external);
+    const all = externals.map(({ name: role }) => ({
+      role,
+      first: 0,
+      count: memberCount(program, role, clients),
+    }));
+    this.credentials = await authority.issueClient(null, [...all, operatorIds]);
+    this.#platform.authority = authority;
+  }
+}
