@@ -169,8 +169,9 @@ export class Buckets {
     const types = new Map(declared.columns.map(({ name, type }) => [name, type]));
     const scope = { program: this.#expansion.program, role: this.#options.written, types };
     if (typeOf(key, scope)?.kind !== 'int') return binary(call('hash', key), '%', int(bucketCount));
-    const scrambled = binary(binary(key, '%', int(32_749)), '*', int(20_251));
-    return binary(binary(scrambled, '%', int(2 ** 15)), '/', int(2 ** 15 / bucketCount));
+    // The prime breaks up strides, and the factor is the golden section of the buckets.
+    const scrambled = binary(binary(key, '%', int(4093)), '*', int(159));
+    return binary(scrambled, '%', int(bucketCount));
   }
 
   /** Hides the commands of other groups' buckets from the role, and redirects their clients. */

@@ -8,6 +8,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { claimName } from '../../base/unused-name.ts';
+import { OPERATOR } from '../ir/buckets.ts';
 import { binary, call, holds, is, lacks, now, send, unreliable } from '../ir/build.ts';
 import type { Clause } from '../ir/clause.ts';
 import type { ServiceDesign } from '../ir/design.ts';
@@ -77,7 +78,8 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
     const relation = expansion.addStandIn(role, 'run', channel.name, channel.columns);
     expansion.readInstead(role, channel.name, relation);
     events.add(relation);
-    expansion.aliases.add(relation);
+    // The fast path ends at the relation of an order, so that must remain.
+    if (channel.from !== OPERATOR) expansion.aliases.add(relation);
     return { channel, relation };
   });
 

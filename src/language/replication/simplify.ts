@@ -52,7 +52,7 @@ function isSelection({ head, body: [first, ...tests] }: Clause): boolean {
 /** Replaces an atom by the body of its definition, if its arguments are distinct variables or `_`. */
 function unfold(reader: Clause, definition: Clause): Clause {
   const [read] = presentAtoms(reader, definition.head.relation);
-  if (read === undefined || defaultAtoms(reader).length > 0) return reader;
+  if (read === undefined) return reader;
   const own = variablesOfClause(definition);
   const apart = distinctNames(own, variablesOfClause(reader)).map(variable);
   const copy = substituted(definition, new Map(own.map((name, index) => [name, at(apart, index)])));

@@ -134,7 +134,8 @@ export class GroupClient {
         onRedirect: () => this.#failAll('does not hold the directory'),
         onChange: (node, problem) => {
           for (const each of this.#awaited.values()) {
-            if (problem !== null && each.node() === node) each.fail('has lost the member that was asked');
+            if (problem !== null && each.node() === node)
+              each.fail('has lost the member that was asked');
           }
         },
       },

@@ -15,9 +15,9 @@ import {
   type Topology,
   type TopologyNode,
 } from '../../engine/exec/topology.ts';
-import type { PlacedMachine, PlanDocument } from '../../language/plan/document.ts';
+import type { PlacedMachine } from '../../language/plan/document.ts';
 import { fileNameOf } from '../wire/identity.ts';
-import { printPeers } from '../wire/peers.ts';
+import { type Peers, printPeers } from '../wire/peers.ts';
 
 /** The texts of files, by path from the output folder. */
 export type Files = Readonly<Record<string, string>>;
@@ -25,7 +25,16 @@ export type Files = Readonly<Record<string, string>>;
 export const ports = { node: 7000, metrics: 9000, gateway: 8080 } as const;
 
 /** Paths inside a container. */
-export const paths = { volume: '/data', credentials: '/credentials', token: '/token' } as const;
+export const paths = {
+  volume: '/data',
+  credentials: '/credentials',
+  token: '/token',
+  /** In a managed deployment: the files of the group, and those of all groups. */
+  group: '/group',
+  shared: '/shared',
+  authority: '/authority',
+  account: '/var/run/secrets/kubernetes.io/serviceaccount',
+} as const;
 
 /** A node makes its folder private, which it may not do to the root of a volume. */
 const nodeFolder = `${paths.volume}/node`;
@@ -71,6 +80,15 @@ export interface Deployment {
   readonly isCompiled: boolean;
   /** See `HostOptions.waitsForPeers`. */
   readonly waitsForPeers?: boolean;
+  /** The name of the managed deployment, if this is one of its groups or has its gateways. */
+  readonly partOf?: string;
+}
+
+/** What the containers depend on in a plan document. */
+interface Predicted {
+  readonly roles: readonly { readonly name: string; readonly utilization?: number }[];
+  readonly predicted: { readonly throughput: number };
+  readonly placement?: readonly PlacedMachine[];
 }
 
 /** Kubernetes appends 11 characters to the name of a StatefulSet, and allows 63 in all. */
@@ -86,11 +104,11 @@ export function dnsLabel(name: string, lengthMax: number = 20): string {
 }
 
 export function describeDeployment(
-  { plan }: PlanDocument,
+  { plan }: { readonly plan: Predicted },
   topology: Topology,
   options: Pick<
     Deployment,
-    'name' | 'image' | 'functions' | 'gatewayIdentities' | 'isCompiled' | 'waitsForPeers'
+    'name' | 'image' | 'functions' | 'gatewayIdentities' | 'isCompiled' | 'waitsForPeers' | 'partOf'
   >,
 ): Deployment {
   const gateway = `${options.name}-gateway`;
@@ -177,15 +195,26 @@ export const credentialsOf = {
 /** The folder of the Cargo project in the output, and the name of its binary. */
 export const enginePaths = { project: 'engine', binary: 'compart-node' } as const;
 
-function connectionArguments(port: number): readonly string[] {
-  return ['--peers=peers.json', `--credentials=${paths.credentials}`, `--listen=0.0.0.0:${port}`];
+function connectionArguments(port: number, peers = 'peers.json'): readonly string[] {
+  return [`--peers=${peers}`, `--credentials=${paths.credentials}`, `--listen=0.0.0.0:${port}`];
 }
 
-function argumentsOf(command: string, { functions }: Deployment, port: number): readonly string[] {
+function argumentsOf(
+  command: 'node' | 'gateway',
+  { functions, partOf }: Deployment,
+  port: number,
+): readonly string[] {
+  const managed = {
+    node: [
+      `${paths.group}/program.group`,
+      ...connectionArguments(port, `${paths.group}/peers.json`),
+      `--revoked=${paths.shared}/revoked`,
+    ],
+    gateway: ['plan.json', ...connectionArguments(port, `${paths.shared}/peers.json`)],
+  };
   return [
     command,
-    'plan.json',
-    ...connectionArguments(port),
+    ...(partOf === undefined ? ['plan.json', ...connectionArguments(port)] : managed[command]),
     ...(functions === null ? [] : [`--functions=${functions}`]),
   ];
 }
@@ -215,11 +244,15 @@ export function gatewayArguments(deployment: Deployment): string[] {
 
 /** Prints the peers file, given the host name of each container. */
 export function peersFile(deployment: Deployment, hostOf: (each: Container) => string): string {
+  return printPeers(peersOf(deployment, hostOf));
+}
+
+export function peersOf(deployment: Deployment, hostOf: (each: Container) => string): Peers {
   const entries = containersOf(deployment).map((each) => {
     const on = (port: number) => ({ kind: 'tcp', host: hostOf(each), port }) as const;
     return [each.node, { address: on(ports.node), metrics: on(ports.metrics) }] as const;
   });
-  return printPeers(new Map(entries));
+  return new Map(entries);
 }
 
 /**

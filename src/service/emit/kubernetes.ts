@@ -49,7 +49,30 @@ type Settings = Deployment & KubernetesOptions;
 /** A StatefulSet's name, and the name of its base role or of the gateways. */
 type Names = Pick<Group, 'name' | 'base' | 'machine'>;
 
-const labels = {
+/** What the controller needs to describe a group. `capacity` is in commands per second. */
+export type ManagedSettings = KubernetesOptions &
+  Pick<Deployment, 'name' | 'image' | 'functions' | 'waitsForPeers'> & {
+    readonly capacity: number;
+  };
+
+export interface KubernetesObject {
+  readonly kind?: string;
+  readonly metadata?: ObjectMeta;
+}
+
+/** The API group and resource of each kind that a group consists of, in the order of their deletion. */
+export const managedResources: Readonly<Record<string, readonly [string, string]>> = {
+  StatefulSet: ['apps', 'statefulsets'],
+  Service: ['', 'services'],
+  PodDisruptionBudget: ['policy', 'poddisruptionbudgets'],
+  NetworkPolicy: ['networking.k8s.io', 'networkpolicies'],
+  Secret: ['', 'secrets'],
+  PersistentVolumeClaim: ['', 'persistentvolumeclaims'],
+  ConfigMap: ['', 'configmaps'],
+};
+
+export const labels = {
+  partOf: 'app.kubernetes.io/part-of',
   deployment: 'app.kubernetes.io/name',
   base: 'compart/role',
   group: 'compart/group',
@@ -69,12 +92,8 @@ const gatewaySecondsPerCommand = 100e-6;
 export function kubernetesFiles(deployment: Deployment, options: KubernetesOptions): Files {
   const settings = { ...deployment, ...options };
   const { groups, gateway, namespace } = settings;
-  const bases = [...new Set(groups.map(({ base }) => base))];
   const manifests: Files = {
-    'manifests/nodes.yaml': printYaml(
-      ...bases.flatMap((base) => [headlessService(settings, base), budget(settings, base)]),
-      ...groups.map((group) => nodeSet(settings, group)),
-    ),
+    'manifests/nodes.yaml': printYaml(...nodeObjects(settings)),
     ...(gateway === null ? {} : { 'manifests/gateway.yaml': printGateway(settings, gateway) }),
     'manifests/network-policies.yaml': printYaml(
       ...groups.map((group) => nodePolicy(settings, group)),
@@ -102,6 +121,99 @@ inside() { kube exec --stdin "$1" -- "\${@:2}"; }`,
   };
 }
 
+/** A managed deployment starts with its controller and its gateways. The controller adds the groups. */
+export function managedFiles(deployment: Deployment, options: KubernetesOptions): Files {
+  const settings = { ...deployment, ...options, groups: [], partOf: deployment.name };
+  const { gateway } = settings;
+  const name = `${settings.name}-controller`;
+  const manifests: Files = {
+    'manifests/controller.yaml': printController(settings, name),
+    ...(gateway !== null && {
+      'manifests/gateway.yaml': printGateway(settings, gateway),
+      'manifests/network-policies.yaml': printYaml(gatewayPolicy(settings, gateway)),
+    }),
+  };
+  const secrets = [
+    { name: `${name}-authority`, files: ['credentials/ca.crt', 'credentials/ca.key'] },
+    {
+      name,
+      files: Object.values(credentialFiles).map(
+        (file) => `${credentialsOf.client('admin')}/${file}`,
+      ),
+    },
+  ];
+  const namespace = settings.namespace === null ? '' : `--namespace ${settings.namespace} `;
+  return {
+    ...manifests,
+    'kustomization.yaml': printYaml(kustomization(settings, Object.keys(manifests), secrets)),
+    'admin.sh': `#!/bin/sh
+# Runs status, apply, backup, restore or revoke in the controller's pod. Pass a file as - on stdin.
+exec kubectl ${namespace}exec --stdin ${name}-0 -- node /app/compart/src/tools/cli/main.js "$@" \\
+  --peers ${paths.shared}/peers.json --credentials ${paths.credentials}
+`,
+  };
+}
+
+/** Returns the objects of one group of a managed deployment, except its Secrets and its ConfigMap. */
+export function groupObjects(settings: Settings): readonly KubernetesObject[] {
+  return [...settings.groups.map((group) => nodePolicy(settings, group)), ...nodeObjects(settings)];
+}
+
+/** The ConfigMap with the peers file and the revoked certificates of a managed deployment. */
+export function sharedMapName(deployment: string): string {
+  return `${deployment}-shared`;
+}
+
+function nodeObjects(settings: Settings): readonly KubernetesObject[] {
+  const bases = [...new Set(settings.groups.map(({ base }) => base))];
+  return [
+    ...bases.flatMap((base) => [headlessService(settings, base), budget(settings, base)]),
+    ...settings.groups.map((group) => nodeSet(settings, group)),
+  ];
+}
+
+/** The controller listens on no port. It may change the objects of its own namespace only. */
+function printController(settings: Settings, name: string): string {
+  const secret = (secretName: string) => ({ secret: { secretName, defaultMode: 0o440 } });
+  const volumes = [
+    { name: 'credentials', ...secret(name) },
+    { name: 'authority', ...secret(`${name}-authority`) },
+    { name: 'shared', emptyDir: {} },
+  ] as const;
+  const pod = {
+    serviceAccountName: name,
+    automountServiceAccountToken: true,
+    volumes: [...volumes],
+  };
+  const set = statefulSet(settings, { name, base: name }, 1, pod, {
+    name: 'controller',
+    args: ['controller'],
+    // Commands in this pod need the peers file.
+    startupProbe: { exec: { command: ['ls', `${paths.shared}/peers.json`] }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 300 },
+    env: [{ name: 'NODE_EXTRA_CA_CERTS', value: `${paths.account}/ca.crt` }],
+    volumeMounts: volumes.map((each) => ({ name: each.name, mountPath: paths[each.name] })),
+    ...requests(0, 0),
+  });
+  const verbs = ['get', 'list', 'create', 'patch', 'deletecollection'];
+  const rules = Object.values(managedResources).map(([group, resource]) => ({
+    apiGroups: [group],
+    resources: [resource],
+    verbs,
+  }));
+  const apiGroup = 'rbac.authorization.k8s.io';
+  const common = { apiVersion: `${apiGroup}/v1`, metadata: metadata(settings, name) };
+  const binding = {
+    roleRef: { apiGroup, kind: 'Role', name },
+    subjects: [{ kind: 'ServiceAccount', name }],
+  };
+  return printYaml(
+    { ...common, apiVersion: 'v1', kind: 'ServiceAccount' },
+    { ...common, kind: 'Role', rules },
+    { ...common, kind: 'RoleBinding', ...binding },
+    set,
+  );
+}
+
 /** Returns the CPU request of a process, in thousandths of a core. */
 function millicores(secondsPerCommand: number, rate: number): number {
   return idleMillicores + Math.round(secondsPerCommand * rate * 1000);
@@ -111,7 +223,11 @@ function millicores(secondsPerCommand: number, rate: number): number {
  * Kustomize reads the secrets when the folder is applied, so that no manifest holds one. It names
  * them after their contents, so that new credentials roll the pods.
  */
-function kustomization(settings: Settings, resources: string[]): object {
+function kustomization(
+  settings: Settings,
+  resources: string[],
+  secrets: readonly object[] = [],
+): object {
   const { groups, gateway, gatewayIdentities, namespace } = settings;
   const secret = (name: string, folders: readonly string[], ...more: readonly string[]) => ({
     name,
@@ -129,6 +245,7 @@ function kustomization(settings: Settings, resources: string[]): object {
     ...(namespace === null ? {} : { namespace }),
     resources,
     secretGenerator: [
+      ...secrets,
       ...groups.map(({ name, nodes }) => secret(name, nodes.map(credentialsOf.node))),
       ...(gateway === null ? [] : [secret(gateway, clients, `token=${credentialsOf.token}`)]),
     ],
@@ -196,6 +313,11 @@ function statefulSet(
 ): StatefulSet {
   const matchLabels = { ...ofBase(settings, base), [labels.group]: name };
   const onMachine = machine === undefined ? null : { [machineLabel(settings)]: `${machine}` };
+  const { partOf } = settings;
+  // The gateways and the controller are clients of all groups.
+  const membership = partOf && {
+    [partOf === settings.name ? labels.client : labels.partOf]: partOf,
+  };
   const secured: Container = {
     ...container,
     image: settings.image,
@@ -217,7 +339,7 @@ function statefulSet(
       podManagementPolicy: 'Parallel',
       selector: { matchLabels },
       template: {
-        metadata: { labels: { ...matchLabels, ...onMachine } },
+        metadata: { labels: { ...matchLabels, ...onMachine, ...membership } },
         spec: {
           automountServiceAccountToken: false,
           enableServiceLinks: false,
@@ -280,11 +402,20 @@ function requests(secondsPerCommand: number, rate: number): Pick<Container, 'res
 }
 
 /** The parts of a pod that runs `optimize`, and that sees only its own files of the secret. */
-function serving(secretName: string, port: string, readyPath = '/readyz') {
+function serving(
+  { name, partOf }: Settings,
+  secretName: string,
+  port: string,
+  readyPath = '/readyz',
+) {
+  const maps: { name: 'shared' | 'group'; configMap: { name: string } }[] = [];
+  if (partOf !== undefined)
+    maps.push({ name: 'shared', configMap: { name: sharedMapName(partOf) } });
+  if (partOf !== undefined && partOf !== name) maps.push({ name: 'group', configMap: { name } });
   const get = (path: string) => ({ httpGet: { path, port }, timeoutSeconds: 3 });
   const pod = {
     terminationGracePeriodSeconds: 15,
-    volumes: [{ name: 'credentials', secret: { secretName, defaultMode: 0o440 } }],
+    volumes: [{ name: 'credentials', secret: { secretName, defaultMode: 0o440 } }, ...maps],
   } satisfies Partial<PodSpec>;
   const container = {
     env: [
@@ -293,12 +424,15 @@ function serving(secretName: string, port: string, readyPath = '/readyz') {
         valueFrom: { fieldRef: { fieldPath: `metadata.labels['${labels.member}']` } },
       },
     ],
-    volumeMounts: Object.values(credentialFiles).map((file) => ({
-      name: 'credentials',
-      mountPath: `${paths.credentials}/${file}`,
-      subPathExpr: `$(MEMBER).${file}`,
-      readOnly: true,
-    })),
+    volumeMounts: [
+      ...Object.values(credentialFiles).map((file) => ({
+        name: 'credentials',
+        mountPath: `${paths.credentials}/${file}`,
+        subPathExpr: `$(MEMBER).${file}`,
+        readOnly: true,
+      })),
+      ...maps.map((each) => ({ name: each.name, mountPath: paths[each.name] })),
+    ],
     // Recovery from a long log may take minutes.
     startupProbe: { ...get('/healthz'), periodSeconds: 1, failureThreshold: 600 },
     livenessProbe: { ...get('/healthz'), periodSeconds: 10, failureThreshold: 6 },
@@ -328,7 +462,7 @@ function withVolumes(
 }
 
 function nodeSet(settings: Settings, group: Group): StatefulSet {
-  const { pod, container } = serving(group.name, 'metrics');
+  const { pod, container } = serving(settings, group.name, 'metrics');
   const command = nodeEntryPoint(settings);
   const set = withVolumes(settings, group, pod, {
     name: 'node',
@@ -356,7 +490,7 @@ function maintenanceSet(settings: Settings, group: Group): StatefulSet {
 function printGateway(settings: Settings, name: string): string {
   const replicas = settings.gatewayIdentities.length;
   // An unready pod gets no call, and only a call can show that an absent node is not needed.
-  const { pod, container } = serving(name, 'http', '/readyz?exclude=nodes');
+  const { pod, container } = serving(settings, name, 'http', '/readyz?exclude=nodes');
   const token = { name: 'credentials', mountPath: paths.token, subPath: 'token', readOnly: true };
   const set = statefulSet(settings, { name, base: name }, replicas, pod, {
     name: 'gateway',
@@ -409,7 +543,8 @@ function nodePolicy(settings: Settings, { name, linked, isClientFacing }: Group)
   if (isClientFacing && gateway !== null) dialers.push(gateway);
   const selectors: LabelSelector[] = [];
   if (dialers.length > 0) selectors.push(ofGroups(settings, dialers));
-  if (isClientFacing) selectors.push({ matchLabels: { [labels.client]: settings.name } });
+  if (isClientFacing)
+    selectors.push({ matchLabels: { [labels.client]: settings.partOf ?? settings.name } });
   const from = selectors.map((podSelector) => ({ podSelector }));
   const metrics = { from: [{ namespaceSelector: {} }], ports: [{ port: ports.metrics }] };
   // A rule without sources would allow everyone.
@@ -425,5 +560,11 @@ function gatewayPolicy(settings: Settings, name: string): NetworkPolicy {
     settings.groups.map((each) => each.name),
   );
   const readiness = { to: [{ podSelector }], ports: [{ port: ports.metrics }] };
-  return policy(settings, name, [{ ports: [{ port: ports.gateway }] }], linked, [readiness]);
+  const allGroups = {
+    to: [{ podSelector: { matchLabels: { [labels.partOf]: settings.name } } }],
+    ports: [{ port: ports.node }],
+  };
+  return policy(settings, name, [{ ports: [{ port: ports.gateway }] }], linked, [
+    settings.partOf ? allGroups : readiness,
+  ]);
 }

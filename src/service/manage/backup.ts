@@ -54,15 +54,17 @@ export async function takeBackup(admin: Admin): Promise<Backup> {
         throw new Refusal('an upgrade is in progress. Finish it with `optimize apply` first');
       }
       try {
-        const snapshot = await (await admin.operatorOf(group, lo)).capture();
-        const taken = new Set<number | null>(
-          snapshot.buckets.filter((bucket) => missing.delete(bucket)),
-        );
-        if (taken.size === 0) throw new ClientError('unavailable', 'a move does not end');
-        // The sessions have no bucket.
-        taken.add(null);
-        parts.push(snapshot.rows.filter((row) => taken.has(bucketOf(row))));
-        deadline = admin.now() + patienceMs;
+        for await (const snapshot of (await admin.operatorOf(group, lo)).capture()) {
+          const taken = new Set<number | null>(
+            snapshot.buckets.filter((bucket) => missing.delete(bucket)),
+          );
+          if (taken.size === 0) continue;
+          // The sessions have no bucket.
+          taken.add(null);
+          parts.push(snapshot.rows.filter((row) => taken.has(bucketOf(row))));
+          deadline = admin.now() + patienceMs;
+        }
+        if (admin.now() > deadline) throw new ClientError('unavailable', 'a move does not end');
       } catch (thrown) {
         if (!(thrown instanceof ClientError) || admin.now() > deadline) throw thrown;
         await admin.pause(200);

@@ -8,11 +8,12 @@ import { variablesOf } from '../../language/ir/expression.ts';
 import { type Catalog, type Group, groupName, type Listing } from '../client/catalog.ts';
 import { type Admin, filesOf, packed, servingGroups } from './admin.ts';
 import { withTarget } from './assignment.ts';
+import type { Row } from './group-operator.ts';
 import { Refusal, type Release, type Target } from './release.ts';
 import { type GroupStatus, readStatus } from './status.ts';
-import { conversionOf, requireSameProgram } from './upgrade.ts';
+import { bucketsOfRows, conversionOf, requireSameProgram } from './upgrade.ts';
 
-/** A replica holds each fact twice, and three times during a backup, in a heap of at most 4 GiB. */
+/** A replica holds each fact twice, in a heap of at most 4 GiB. */
 const factsPerGroupMax = 5_000_000;
 
 /** A process that is down for this long counts as gone. The supervisor restarts one sooner. */
@@ -165,10 +166,16 @@ async function checkUpgrade(
       functions: admin.functions,
     });
     const owners = outdated.filter(({ group }) => listing.owners.includes(group.id));
-    const snapshots = await Promise.all(
-      owners.map(async ({ group }) => (await admin.operatorOf(group, role.lo)).capture()),
-    );
-    const rows = snapshots.flatMap((each) => each.rows);
+    const parts: (readonly Row[])[] = [];
+    const seen = new Set<number | null>();
+    const bucketOf = bucketsOfRows(from, role.lo, admin.functions);
+    for (const { group } of owners) {
+      for await (const snapshot of (await admin.operatorOf(group, role.lo)).capture()) {
+        parts.push(snapshot.rows.filter((row) => !seen.has(bucketOf(row))));
+        for (const bucket of snapshot.buckets) seen.add(bucket);
+      }
+    }
+    const rows = parts.flat();
     conversion.convert(rows, role);
     rehashes ||= rows.some(conversion.changesBucket);
     for (const change of conversion.changes) notes.add(change);

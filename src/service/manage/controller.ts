@@ -8,9 +8,7 @@ import { counted } from '../../base/counted.ts';
 import { bucketCount, OPERATOR } from '../../language/ir/buckets.ts';
 import {
   type Catalog,
-  type Contact,
   type Group,
-  type GroupAddress,
   groupName,
   type Listing,
   type Move,
@@ -19,23 +17,9 @@ import {
 import { type Admin, groupIn } from './admin.ts';
 import { withTarget } from './assignment.ts';
 import { adoptInitialState, conclude, recoverDirectory, transfer } from './move.ts';
+import { FIRST_GROUP, type Platform } from './platform.ts';
 import { Refusal, type Release, roleAt, type Target } from './release.ts';
 import { conversionOf } from './upgrade.ts';
-
-/** What runs processes: the supervisors of `run`, or Kubernetes. All operations are idempotent. */
-export interface Platform {
-  /** Starts the groups of the directory that exist, or the first one, and publishes the peers file. */
-  readonly open: (directory: Release) => Promise<readonly Contact[]>;
-  /** Resolves once the addresses are known. The processes need not be ready. */
-  readonly start: (id: number, release: Release) => Promise<GroupAddress>;
-  /** Stops the selected groups, and deletes their data. */
-  readonly remove: (isGone: (id: number) => boolean) => Promise<void>;
-  /** Tells new clients where the directory is, and all nodes which certificates are revoked. */
-  readonly publish: (directory: readonly Contact[], revoked: readonly string[]) => Promise<void>;
-}
-
-/** The group that holds the directory at the first start. */
-export const FIRST_GROUP = 1;
 
 const idleMs = 400;
 /** A move has about this many rows. Larger ones pause for longer, and smaller ones scan more often. */
@@ -50,7 +34,6 @@ export class Controller {
   readonly #admin: Admin;
   readonly #platform: Platform;
   readonly #report: (text: string) => void;
-  #directories: readonly Contact[] = [];
   #movedAt = 0;
   /** The rows per bucket in the previous move, or null if the deployment has been idle since. */
   #density: number | null = null;
@@ -79,9 +62,9 @@ export class Controller {
 
   async #open(first: Target): Promise<void> {
     const admin = this.#admin;
-    this.#directories = await this.#platform.open(first.directory);
-    const [only, second] = this.#directories;
-    if (second !== undefined) await recoverDirectory(admin, this.#directories);
+    await this.#platform.open(first.directory);
+    const [only, second] = this.#platform.directories;
+    if (second !== undefined) await recoverDirectory(admin, this.#platform.directories);
     if (only?.id !== FIRST_GROUP || second !== undefined) return;
     const range = { lo: bucketCount, hi: bucketCount + 1 };
     await adoptInitialState(admin.operatorAt(only, bucketCount), { epoch: 1, ...range });
@@ -134,8 +117,9 @@ export class Controller {
       return { ...catalog, groups: await Promise.all(started) };
     });
     const { groups, nextGroup, revoked } = listing.catalog;
-    this.#directories = await admin.directory.contactsOf(groups.filter((each) => each.isDirectory));
-    await this.#platform.publish(this.#directories, revoked.certificates);
+    const directories = await admin.directory.contactsOf(groups.filter((each) => each.isDirectory));
+    await this.#platform.publishDirectories(directories);
+    await this.#platform.publishRevoked(revoked.certificates);
     await this.#platform.remove((id) => id < nextGroup && groups.every((each) => each.id !== id));
     return listing;
   }
@@ -200,7 +184,8 @@ export class Controller {
   async #handleFailure(error: Error): Promise<void> {
     this.#report(error.message);
     try {
-      if (this.#directories.length > 1) await recoverDirectory(this.#admin, this.#directories);
+      if (this.#platform.directories.length > 1)
+        await recoverDirectory(this.#admin, this.#platform.directories);
       await this.#setProblem({ text: error.message, isPermanent: error instanceof Refusal });
     } catch {
       // The next step fails too, and reports why.

@@ -39,6 +39,7 @@ const inspectionMs = 1500;
 /** Commands of clients wait behind a page, so pages are small. */
 const pageRowsMax = 1000;
 const pageCharactersMax = 1 << 19;
+const snapshotRows = 30_000;
 const firstRowsMax = 200;
 const attemptsMax = 5;
 
@@ -80,17 +81,22 @@ export class GroupOperator {
     return this.order('cancelled', { epoch: 0, lo: 0, hi: 0 }, [], timeoutMs);
   }
 
-  /** Reads all buckets of the group at one point of its log. A concurrent call can make this one fail. */
-  async capture(): Promise<Snapshot> {
-    const request = (n: number, hasData: boolean) =>
-      this.#client.ask(this.role.channels.capture, [n, hasData], logged);
-    const [latest] = await request(0, false);
-    // Even numbers take a snapshot, and odd ones free it.
-    const number = 2 * Math.floor((latest as number) / 2) + 2;
-    await request(number, true);
-    const snapshot = await this.read(-number);
-    await request(number + 1, false);
-    return snapshot;
+  /**
+   * Reads all buckets that the group serves. A snapshot pauses the group, so a large state is read in
+   * several. A concurrent call can make this one fail, or return other buckets.
+   */
+  async *capture(): AsyncIterable<Snapshot> {
+    const { lo, hi, isKeyed, channels } = this.role;
+    const request = async (...columns: Fact) =>
+      (await this.#client.ask(channels.capture, columns, logged))[0] as number;
+    const facts = Math.max(1, ...(await this.inspect()).map((each) => each?.facts ?? 0));
+    const width = Math.ceil((hi - lo) / (isKeyed ? Math.ceil(facts / snapshotRows) : 1));
+    let latest = await request(0, 0, 0);
+    for (let first = lo; first < hi; first += width) {
+      latest = await request(latest + 1, first, first + width);
+      yield await this.read(-latest);
+    }
+    await request(latest + 1, 0, 0);
   }
 
   /** Reads a snapshot from the first replica that has it. */
@@ -127,9 +133,16 @@ export class GroupOperator {
         rows.push([defined(tables.get(channel), 'a row has a table'), fact]);
         return --missing === 0;
       };
-      await this.#client.ask(readPages, [snapshot, some], { timeoutMs: readMs, member, isComplete });
+      await this.#client.ask(readPages, [snapshot, some], {
+        timeoutMs: readMs,
+        member,
+        isComplete,
+      });
       const latest = rows.slice(-firstRowsMax);
-      rowsMax = Math.min(4 * pageRowsMax, (4 * pageCharactersMax * latest.length) / JSON.stringify(latest).length);
+      rowsMax = Math.min(
+        4 * pageRowsMax,
+        (4 * pageCharactersMax * latest.length) / JSON.stringify(latest).length,
+      );
     }
     return { rows, buckets };
   }

@@ -1,16 +1,16 @@
 /** A release: the compiled program of one group, with all that a controller must know about it. */
 
 import { defined, invariant } from '../../base/assert.ts';
+import { memoized } from '../../base/memoized.ts';
 import type { ClausePlaces } from '../../engine/exec/fault.ts';
 import type { MovableRole, MovedTable } from '../../language/ir/buckets.ts';
+import { withParameters } from '../../language/ir/constant.ts';
 import type { Keys } from '../../language/ir/partition-key.ts';
 import type { Program } from '../../language/ir/program.ts';
 import type { PlanDocument } from '../../language/plan/document.ts';
 import { loadProgram } from '../../language/syntax/load.ts';
 import type { GroupInterface } from '../client/catalog.ts';
 import type { Field } from '../client/service.ts';
-import { memoized } from '../../base/memoized.ts';
-import { withParameters } from '../../language/ir/constant.ts';
 
 export interface Release extends GroupInterface {
   /** The flat program, and the name of its parameter that tells groups apart. */

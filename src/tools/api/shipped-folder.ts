@@ -5,6 +5,7 @@
  * in `dist/src/shared/chunks`, so that the relative path is valid in both layouts.
  */
 
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -29,3 +30,19 @@ export const imageBundleFolders: readonly string[] = ['../../../image', '../../.
 
 /** The compiled command line. */
 export const cliEntry: string = fileURLToPath(new URL('../../tools/cli/main.js', import.meta.url));
+
+/** Returns the files that the bundle of an image needs to optimize: their place in it, and their source. */
+export function compilerAssets(): readonly (readonly [path: string, from: string])[] {
+  const { resolve } = createRequire(import.meta.url);
+  const solver = ['package.json', 'LICENSE.txt', 'build/z3-built.js', 'build/z3-built.wasm'];
+  return [
+    ['protocols', shippedFolder],
+    [
+      'src/proof/smt/z3-worker.mjs',
+      fileURLToPath(new URL('../../proof/smt/z3-worker.mjs', import.meta.url)),
+    ],
+    ...solver.map(
+      (file) => [`node_modules/z3-solver/${file}`, resolve(`z3-solver/${file}`)] as const,
+    ),
+  ];
+}

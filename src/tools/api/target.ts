@@ -97,7 +97,7 @@ function compileDirectory(f: number): Release {
   const options = {
     name: 'directory',
     // The directory is nearly idle, so its timers would be most of its work.
- parameters: { f, beatMs: 150, reportMs: 400 },
+    parameters: { f, beatMs: 150, reportMs: 400 },
     design: {},
     keys: null,
     batchersOf: () => 0,

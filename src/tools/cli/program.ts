@@ -10,6 +10,7 @@ import { VERSION } from '../../language/plan/document.ts';
 import { defineBench } from './commands/bench/options.ts';
 import { defineGateway, defineToken } from './commands/gateway/options.ts';
 import {
+  addAutoscaleOptions,
   defineApply,
   defineBackup,
   defineRestore,
@@ -153,6 +154,10 @@ function widthOf(out: Stream): number {
 type RecordStatus = (status: Promise<ExitStatus>) => Promise<void>;
 
 function defineOperations(program: Command, context: Context, record: RecordStatus): void {
+  program.command('controller', { hidden: true }).action(async () => {
+    const { controllerCommand } = await import('./commands/manage/controller.ts');
+    await record(controllerCommand(context));
+  });
   defineStatus(program).action(async (flags) => {
     const { statusCommand } = await import('./commands/manage/status.ts');
     await record(statusCommand(context, flags));
@@ -285,7 +290,7 @@ the proof of one.
 }
 
 function defineEmit(program: Command, context: Context, record: RecordStatus): void {
-  program
+  const command = program
     .command('emit')
     .summary('write a plan as a program, a diagram or a deployment')
     .description(
@@ -313,10 +318,11 @@ function defineEmit(program: Command, context: Context, record: RecordStatus): v
     .option('--namespace <name>', 'the namespace (default: that of kubectl)')
     .option('--rate <rate>', 'commands per second to request CPU for (default: at most 2k)')
     .option('--storage <size>', "the size of each node's volume (default: 1Gi)")
-    .action(async (file, flags) => {
-      const { emitCommand } = await import('./commands/emit.ts');
-      await record(emitCommand(context, file, flags));
-    });
+    .option('--machines <n>', 'the most nodes that --autoscale may keep');
+  addAutoscaleOptions(command).action(async (file, flags) => {
+    const { emitCommand } = await import('./commands/emit.ts');
+    await record(emitCommand(context, file, flags));
+  });
 }
 
 function defineMigrate(program: Command, context: Context, record: RecordStatus): void {

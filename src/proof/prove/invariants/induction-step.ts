@@ -4,6 +4,7 @@
  */
 import { defined } from '../../../base/assert.ts';
 import { sha256 } from '../../../base/digest.ts';
+import { inboundChannels } from '../../../language/ir/schema.ts';
 import {
   and,
   atMost,
@@ -183,6 +184,7 @@ export class InductionStep {
         this.now.definition(encodedRelation(each)),
       ),
       ...this.#names().flatMap((each) => this.#currentHistory(each)),
+      ...this.#oneInput(this.now, 'now'),
     ];
   }
 
@@ -199,7 +201,24 @@ export class InductionStep {
         ];
       }),
       ...this.#names().flatMap((each) => this.#previousHistory(each)),
+      ...this.#oneInput(this.before, 'before'),
     ];
+  }
+
+  /** States that a tick of a sequential role has at most one message. Constants stand for that one. */
+  #oneInput(tick: Tick, when: string): readonly NamedFormula[] {
+    const { program, role } = this.role.scope;
+    if (role.sequential !== true) return [];
+    const laws = inboundChannels(program, role.name).map((channel, index) => {
+      const args = columnVariables(encodedRelation({ ...channel, durable: false }));
+      const values = [integer(index), ...args];
+      const isTheInput = values.map((value, at) => {
+        const part = at === 0 ? 'channel' : `${channel.name} ${at}`;
+        return equal(value, uninterpreted(`input ${when} ${part}`, [], value.sort));
+      });
+      return forall(args, implies(tick.holds(channel.name, args), and(isTheInput)));
+    });
+    return numbered(`one input ${when}`, laws);
   }
 
   #names(): readonly Relation[] {
@@ -262,12 +281,23 @@ export class InductionStep {
     const args = columnVariables(relation);
     const at = (until: Horizon): Formula => historyFact(until, { relation, args });
     const producer = this.#producerOf(relation.name);
+    const isOnlyHolder = producer?.isHeld === true && this.#isOnlyHolder(relation.name);
     return this.#historyAxioms(relation, 'now', [
+      ...(isOnlyHolder ? [implies(at('by now'), producer.isExclusive(args))] : []),
       implies(at('once'), at('by now')),
       this.#records(relation, this.now, 'by now'),
       implies(at('by now'), or([at('once'), producer?.happens(this.now, args) ?? falsity])),
       this.#arrives(relation, this.now, 'once'),
     ]);
+  }
+
+  /** Checks that the role is one sequential process, and that no other role has a relation of this name. */
+  #isOnlyHolder(name: string): boolean {
+    const { program, role } = this.role.scope;
+    const holders = program.roles.filter(({ relations }) =>
+      relations.some((each) => each.name === name),
+    );
+    return role.size === null && role.sequential === true && holders.length === 1;
   }
 
   #previousHistory(relation: Relation): readonly NamedFormula[] {

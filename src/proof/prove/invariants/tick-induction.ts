@@ -91,6 +91,7 @@ export async function proveByTicks(
 /** Builds the obligations of each proof strategy. */
 class Induction {
   readonly candidates: readonly Candidate[];
+  readonly lemmas: readonly Invariant[];
   readonly #program: Program;
   readonly #history: History;
   readonly #steps: readonly InductionStep[];
@@ -116,6 +117,7 @@ class Induction {
     const mentioned = statements.flatMap(({ statement }) => historyNames(statement));
     const kept = roles.flatMap((role) => role.carriedNames(history));
     this.#program = program;
+    this.lemmas = program.lemmas;
     this.#history = history;
     this.#origins = new Origins(history, [...mentioned, ...kept]);
     this.#steps = roles.map((role) => {
@@ -401,17 +403,25 @@ class Search {
 
   /**
    * Tries a strategy first without the assumptions that count other sets, which slow the solver
-   * down.
+   * down. The last attempt for a lemma leaves out the later lemmas, which can lead E-matching astray.
    */
   async #tryStrategy(
-    { statement }: Candidate,
+    { statement, invariant }: Candidate,
     assumed: readonly Candidate[],
     strategy: (assumed: readonly Candidate[]) => Attempt,
   ): Promise<readonly ObligationResult[] | null> {
     const relevant = assumed.filter((each) => countsSame(each.statement, statement));
-    const answer = await this.#check(strategy(relevant));
-    if (answer !== null || relevant.length === assumed.length) return answer;
-    return this.#check(strategy(assumed));
+    const { lemmas } = this.#induction;
+    const upToOwn = lemmas.slice(0, lemmas.indexOf(invariant) + 1);
+    const earlier = relevant.filter((each) => upToOwn.includes(each.invariant));
+    const attempts = [relevant];
+    if (relevant.length < assumed.length) attempts.push([...assumed]);
+    if (earlier.length > 0 && earlier.length < relevant.length) attempts.push(earlier);
+    for (const some of attempts) {
+      const answer = await this.#check(strategy(some));
+      if (answer !== null) return answer;
+    }
+    return null;
   }
 
   async #check(strategy: Attempt): Promise<readonly ObligationResult[] | null> {

@@ -37,9 +37,12 @@ export interface DeploymentOptions {
    * Present for a group of a managed deployment. It starts even if some disks are lost, because only a
    * running group can be replaced.
    */
-  readonly group?: { readonly authority: Authority | null; readonly revokedFile: string;
-/** True if other groups serve clients already. */
-readonly isAdded: boolean };
+  readonly group?: {
+    readonly authority: Authority | null;
+    readonly revokedFile: string;
+    /** True if other groups serve clients already. */
+    readonly isAdded: boolean;
+  };
   /** Deadline for all processes to start and connect. */
   readonly startMs: number;
   /**

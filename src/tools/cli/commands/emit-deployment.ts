@@ -22,13 +22,19 @@ import {
   machineLabel,
   USER_ID,
 } from '../../../service/emit/deployment.ts';
-import { kubernetesFiles } from '../../../service/emit/kubernetes.ts';
+import {
+  type KubernetesOptions,
+  kubernetesFiles,
+  managedFiles,
+} from '../../../service/emit/kubernetes.ts';
+import type { Target } from '../../../service/manage/release.ts';
 import { defaultClients } from '../../../service/runtime/authority.ts';
 import { makeFolder } from '../../../service/runtime/make-folder.ts';
 import { collectorFlags } from '../../../service/runtime/supervisor/child.ts';
 import { missingFunctions } from '../../api/external-functions.ts';
 import type { LoadedPlan } from '../../api/load.ts';
-import { imageBundleFolders } from '../../api/shipped-folder.ts';
+import { compilerAssets, imageBundleFolders } from '../../api/shipped-folder.ts';
+import { processesOf, targetOf, whyFixed } from '../../api/target.ts';
 import { EXIT } from '../exit-status.ts';
 import { type Failure, inputError } from '../failure.ts';
 import { readExterns } from '../input/dfir-engine.ts';
@@ -46,10 +52,14 @@ import {
 import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
 import type { Stream } from '../terminal/terminal.ts';
 import { describePlan } from './emit-dfir.ts';
+import { readAutoscaling } from './manage/autoscale.ts';
+import type { ControllerFile } from './manage/controller.ts';
+import type { AutoscaleFlags } from './manage/options.ts';
 
 export type DeploymentTarget = 'kubernetes' | 'compose';
 
-export interface DeploymentFlags {
+export interface DeploymentFlags extends AutoscaleFlags {
+  readonly fixed?: boolean;
   readonly out?: string;
   readonly image?: string;
   readonly engine?: string;
@@ -64,12 +74,26 @@ export interface DeploymentFlags {
 export const deploymentFlags: Readonly<
   Record<DeploymentTarget, readonly (keyof DeploymentFlags)[]>
 > = {
-  kubernetes: ['image', 'engine', 'functions', 'waitForPeers', 'namespace', 'rate', 'storage'],
+  kubernetes: [
+    'image',
+    'engine',
+    'functions',
+    'waitForPeers',
+    'namespace',
+    'rate',
+    'storage',
+    'fixed',
+    'autoscale',
+    'machines',
+    'utilization',
+    'model',
+  ],
   compose: ['image', 'engine', 'functions', 'waitForPeers'],
 };
 
 /** Its presence shows that the files of a folder may be overwritten. */
 const PLAN_FILE = 'app/plan.json';
+const CONTROLLER_FILE = 'app/controller.json';
 
 /** Writes the folder, and returns the report. */
 export async function emitDeployment(
@@ -95,7 +119,20 @@ export async function emitDeployment(
   }
   const functionsFile =
     flags.functions === undefined ? null : `functions${extname(flags.functions)}`;
+  const first = whyEmittedFixed(target, plan, flags) ?? (await targetOf(plan, {}));
+  const autoscaling = await readAutoscaling(flags, first);
+  if (autoscaling.kind === 'err') return autoscaling;
+  const { autoscale, machines, utilization, model } = flags;
+  const modelFile = model !== undefined && exists(model) ? model : null;
+  const scaling = {
+    autoscale,
+    machines,
+    utilization,
+    model: modelFile ? 'model.json' : model,
+    functions: functionsFile ?? undefined,
+  };
   const app: Files = {
+    ...(modelFile && { 'app/model.json': readFileSync(modelFile, 'utf8') }),
     [PLAN_FILE]: writePlan(document),
     ...engine.value,
     ...(flags.functions === undefined
@@ -104,7 +141,12 @@ export async function emitDeployment(
   };
   const name = dnsLabel(document.program.name);
   // The names of the bundle's chunks contain their hashes, so a new image gets a new tag.
-  const contents = [target, app, readdirSync(bundle, { recursive: true }).sort()];
+  const contents = [
+    target,
+    app,
+    typeof first === 'string' || [scaling, sizes, flags.waitForPeers],
+    readdirSync(bundle, { recursive: true }).sort(),
+  ];
   const topology = wireTopology(program, functions);
   // `optimize credentials` issues fewer than two of these if the program declares very few clients.
   const identities = [...defaultClients(topology, topology.clients).keys()];
@@ -117,14 +159,51 @@ export async function emitDeployment(
     waitsForPeers: flags.waitForPeers === true,
   });
   const user = `${process.getuid?.() ?? USER_ID}:${process.getgid?.() ?? USER_ID}`;
+  const fixedFiles = () =>
+    target === 'compose' ? composeFiles(deployment, user) : kubernetesFiles(deployment, sizes);
   const written = writeFolder(out, bundle, {
     ...app,
     ...imageFiles(collectorFlags, isCompiled ? rustVersionMin : null),
-    ...(target === 'compose' ? composeFiles(deployment, user) : kubernetesFiles(deployment, sizes)),
+    ...(typeof first === 'string'
+      ? fixedFiles()
+      : controlledFiles(deployment, sizes, { first, autoscale: scaling })),
   });
   if (written.kind === 'err') return written;
   const sizedFor = target === 'compose' ? null : sizes.rate;
-  return ok(report(deployment, { out, plan: plan.file, sizedFor }, reportStream(stream)));
+  return ok(report(deployment, { out, plan: plan.file, sizedFor, first }, reportStream(stream)));
+}
+
+function whyEmittedFixed(
+  target: DeploymentTarget,
+  plan: LoadedPlan,
+  flags: DeploymentFlags,
+): string | null {
+  if (flags.fixed) return '--fixed says so';
+  if (target === 'compose') return 'Compose has no controller';
+  if (flags.engine === 'dfir') return 'it runs on the DFIR engine';
+  return (
+    whyFixed(plan) ?? (plan.document.plan.placement ? 'it places its processes on machines' : null)
+  );
+}
+
+function controlledFiles(
+  deployment: Deployment,
+  sizes: KubernetesOptions,
+  rest: Omit<ControllerFile, 'settings'>,
+): Files {
+  const { name, image, functions, waitsForPeers = false } = deployment;
+  const settings = {
+    ...sizes,
+    name,
+    image,
+    functions,
+    waitsForPeers,
+    capacity: rest.first.capacity,
+  };
+  return {
+    ...managedFiles(deployment, sizes),
+    [CONTROLLER_FILE]: JSON.stringify({ ...rest, settings }),
+  };
 }
 
 /** Returns the Cargo project that the image builds. */
@@ -194,6 +273,10 @@ function writeFolder(out: string, bundle: string, files: Files): Result<void, Fa
     }
     rmSync(join(app, 'compart'), { recursive: true, force: true });
     cpSync(bundle, join(app, 'compart'), { recursive: true });
+    // The controller's pod also compiles and optimizes.
+    for (const [path, from] of CONTROLLER_FILE in files ? compilerAssets() : []) {
+      cpSync(from, join(app, 'compart', path), { recursive: true });
+    }
     // The image keeps these modes, and its user does not own the files.
     for (const path of ['.', ...readdirSync(app, { recursive: true, encoding: 'utf8' })]) {
       chmodSync(join(app, path), isDirectory(join(app, path)) ? 0o755 : 0o644);
@@ -209,6 +292,8 @@ interface Summary {
   readonly plan: string;
   /** The commands per second that the CPU requests are sized for. Null for Compose. */
   readonly sizedFor: number | null;
+  /** The first plan of a managed deployment, or why the deployment is fixed. */
+  readonly first: Target | string;
 }
 
 function labelSteps(deployment: Deployment): readonly string[] {
@@ -222,10 +307,17 @@ function labelSteps(deployment: Deployment): readonly string[] {
   });
 }
 
-function report(deployment: Deployment, { out, plan, sizedFor }: Summary, stream: Stream): string {
+function report(
+  deployment: Deployment,
+  { out, plan, sizedFor, first }: Summary,
+  stream: Stream,
+): string {
   const { topology, gateway, image } = deployment;
   const { columns } = stream;
-  const nodes = counted(topology.nodes.length, 'node');
+  const nodes =
+    typeof first === 'string'
+      ? counted(topology.nodes.length, 'node')
+      : `a controller, ${counted(processesOf(first), 'node')}`;
   const verdict = `${out} deploys ${nodes} and ${counted(deployment.gatewayIdentities.length, 'gateway')}`;
   const essential = rolesWithoutSpare(topology.program);
   const next = [
@@ -242,6 +334,12 @@ function report(deployment: Deployment, { out, plan, sizedFor }: Summary, stream
   if (sizedFor !== null) {
     const text = `predicted CPU time at ${rateText(sizedFor)}; see --rate`;
     lines.push(...field('Requests', [text], columns));
+  }
+  if (typeof first !== 'string') next.push(`${join(out, 'admin.sh')} status`);
+  else if (topology.program.written?.roles.some(({ log }) => log)) {
+    lines.push(
+      ...field('Fixed', [`\`optimize apply\` cannot change it, because ${first}`], columns),
+    );
   }
   if (essential.length > 0) {
     const text = `${nameList(essential, 5)}: commands may wait while any member restarts`;

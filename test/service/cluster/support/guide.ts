@@ -23,14 +23,25 @@ export function follow(sandbox: Sandbox, name: string): Promise<string> {
 }
 
 /** Starts a sandbox with a Docker engine. Its folder is a copy of the project, with `plan.json`. */
-export async function startWithPlan(): Promise<Sandbox> {
+export function startWithPlan(): Promise<Sandbox> {
+  return startSandbox((sandbox) => follow(sandbox, 'plan'));
+}
+
+/** Likewise, with the runbook's `store.ir` in place of a plan. */
+export function startWithStore(): Promise<Sandbox> {
+  const store = codeBlocks('docs/operations.md').find(({ info }) => info[1] === 'store.ir');
+  const build = substitutes['npm ci && npm run build'];
+  return startSandbox((sandbox) => sandbox.run(`${build}\ncat >store.ir <<'END'\n${store?.text}END`));
+}
+
+async function startSandbox(prepare: (sandbox: Sandbox) => Promise<unknown>): Promise<Sandbox> {
   const sandbox = await Sandbox.start();
   try {
     // Other tests rebuild `dist` at any time, so this one has its own.
     const sources = 'src rules cost-models protocols scripts package.json tsconfig.json LICENSE';
     await sandbox.run(`tar -cC ${root} ${sources} | tar -x
       bash ${scriptsFolder}/docker.sh node:20-bookworm-slim`);
-    await follow(sandbox, 'plan');
+    await prepare(sandbox);
     return sandbox;
   } catch (thrown) {
     await sandbox.stop();

@@ -17,7 +17,7 @@ import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { inputError, reportFailure } from '../../failure.ts';
 import { readDeployable } from '../../input/read-program.ts';
-import { readSettings, allParsed, optional, readInteger } from '../../options/values.ts';
+import { allParsed, optional, readInteger, readSettings } from '../../options/values.ts';
 import { table } from '../../terminal/layout.ts';
 import type { Stream, Terminal } from '../../terminal/terminal.ts';
 import { printVerdict, readMapping, withAdmin } from './access.ts';

@@ -41,9 +41,9 @@ export function backupCommand(
     const moment =
       backup.snapshots === 1
         ? 'one point in time'
-        : `${backup.snapshots} points in time, one for each group`;
+        : `${backup.snapshots} points in time, one for each range of buckets`;
     printVerdict(out === '-' ? terminal.err : terminal.out, ['ok', 'good', sentence], {
-      State: [`${moment}, all during this command`],
+      State: [`${moment}, during this command`],
     });
     return EXIT.yes;
   });

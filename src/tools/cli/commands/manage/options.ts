@@ -12,9 +12,9 @@ export interface AccessFlags {
 }
 
 export interface AutoscaleFlags {
-  readonly autoscale?: boolean;
+  readonly autoscale?: boolean | undefined;
   readonly machines?: string | undefined;
-  readonly utilization?: string;
+  readonly utilization?: string | undefined;
   readonly model?: string | undefined;
   readonly partition?: boolean;
   readonly functions?: string | undefined;
@@ -64,7 +64,7 @@ export function defineBackup(program: Command): Command {
     .summary('save the data of a running deployment')
     .description(
       `Writes a backup with checksums while the service runs. It has every write that was answered
-before the command began. Each group is saved at one point of its log, and groups one after the other.
+before the command began. All facts of a key are from one moment. Other keys may be from another.
 
   optimize backup --folder data --out monday.backup`,
     )

@@ -1,12 +1,15 @@
 /** `optimize node PLAN`: runs one process of a deployment, with no supervisor (ADR 31). */
 
 import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { setFlagsFromString } from 'node:v8';
 import { defined } from '../../../../base/assert.ts';
-import { err, ok, type Result } from '../../../../base/result.ts';
+import { err, map, ok, type Result } from '../../../../base/result.ts';
 import { wireTopology } from '../../../../engine/exec/topology.ts';
+import { decodeRecord } from '../../../../service/manage/platform.ts';
+import { programOf } from '../../../../service/manage/release.ts';
 import { newLogger } from '../../../../service/runtime/logger.ts';
 import {
   type NodeFailure,
@@ -14,7 +17,7 @@ import {
   serveNode,
   v8Flags,
 } from '../../../../service/runtime/serve-node.ts';
-import { programRecord } from '../../../../service/runtime/volume.ts';
+import { type Lineage, programRecord } from '../../../../service/runtime/volume.ts';
 import {
   type Credentials,
   fileNameOf,
@@ -27,11 +30,12 @@ import { planHash } from '../../../../service/wire/plan-hash.ts';
 import { systemClock } from '../../../../service/wire/sockets.ts';
 import type { Address } from '../../../../service/wire/stream.ts';
 import { clausePlaces } from '../../../api/clause-places.ts';
+import { attempt } from '../../../api/import-files.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { type Failure, inputError, reportFailure } from '../../failure.ts';
 import { exists, readText } from '../../input/files.ts';
-import { readDeployable } from '../../input/read-program.ts';
+import { type RunnableOptions, readDeployable } from '../../input/read-program.ts';
 import { commandMessages } from '../../messages.ts';
 import { readRuntimeFlags } from '../../options/runtime.ts';
 import { allParsed, badValue, oneOf, optional, type Parsed } from '../../options/values.ts';
@@ -92,7 +96,7 @@ async function readNode(
 ): Promise<Result<{ settings: NodeSettings; peers: Peers }, Failure>> {
   const runtime = await readRuntimeFlags(flags);
   if (runtime.kind === 'err') return err(inputError(...runtime.error));
-  const lineage = await readDeployable(context, file, runtime.value);
+  const lineage = await readProgram(context, file, runtime.value);
   if (lineage.kind === 'err') return lineage;
   const { program } = lineage.value;
   const names = wireTopology(program, runtime.value.functions).nodes.map(({ name }) => name);
@@ -121,7 +125,8 @@ async function readNode(
     ...runtime.value,
     program,
     texts: programRecord(lineage.value),
-    places: clausePlaces(lineage.value.texts),
+    places: lineage.value.places,
+    revokedFile: flags.revoked,
     plan: planHash(program),
     name,
     address: listen ?? own.address,
@@ -132,6 +137,25 @@ async function readNode(
     waitsForPeers: flags.waitForPeers === true,
   };
   return ok({ settings, peers: peers.value });
+}
+
+/** A controller gives its nodes the record of their group. */
+async function readProgram(
+  context: Context,
+  file: string,
+  options: RunnableOptions,
+): Promise<Result<Lineage & Pick<NodeSettings, 'places'>, Failure>> {
+  const record = file.endsWith('.group')
+    ? attempt(() => decodeRecord(readFileSync(file)))
+    : undefined;
+  if (record === undefined) {
+    return map(await readDeployable(context, file, options), (read) => ({
+      ...read,
+      places: clausePlaces(read.texts),
+    }));
+  }
+  const program = programOf(record.release, record.identity);
+  return ok({ program, original: program, steps: [], places: record.release.places });
 }
 
 /** Reads a node's credentials, and checks what every peer would otherwise reject without a reason. */

@@ -26,6 +26,7 @@ any order, on any machines. docs/operations.md shows a whole deployment.
     )
     .option('--listen <host:port>', 'the address to listen on (default: from the peers file)')
     .option('--metrics <host:port>', 'where to serve metrics and health (default: likewise)')
+    .option('--revoked <file>', 'refuse the certificates whose serial numbers this file lists')
     .option('--wait-for-peers', 'serve only after every peer has found the folder up to date');
   return addRuntimeOptions(command).addOption(setOption()).addOption(functionsOption());
 }
@@ -37,6 +38,7 @@ export interface NodeFlags extends RuntimeFlags {
   readonly credentials?: string;
   readonly listen?: string;
   readonly metrics?: string;
+  readonly revoked?: string;
   readonly waitForPeers?: boolean;
 }
 

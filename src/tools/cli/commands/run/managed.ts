@@ -130,6 +130,7 @@ export class ManagedRun implements Running {
         throw new Error(`timed out; see the logs in ${join(folder, 'groups')}`);
       await admin.pause(50);
     }
+    this.#platform.isServing = true;
     const listing = await admin.read();
     const running = await admin.activeRelease(listing);
     requireSameProgram(running, first.release);

@@ -1,0 +1,91 @@
+/** What runs the processes of a managed deployment: the supervisors of `run`, or Kubernetes. */
+
+import { randomInt } from 'node:crypto';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { bucketCount } from '../../language/ir/buckets.ts';
+import { type Contact, DIRECTORY_SCHEMA, type GroupAddress } from '../client/catalog.ts';
+import { interfaceOf, type Release } from './release.ts';
+
+/** The group that holds the directory at the first start. */
+export const FIRST_GROUP = 1;
+
+/** What a platform stores about a group, so that it can start without the directory. */
+export interface GroupRecord {
+  /** See `programOf`. */
+  readonly identity: number;
+  readonly release: Release;
+}
+
+export function encodeRecord(record: GroupRecord): Buffer {
+  return gzipSync(JSON.stringify(record));
+}
+
+export function decodeRecord(bytes: Buffer): GroupRecord {
+  return JSON.parse(gunzipSync(bytes).toString());
+}
+
+/** All operations are idempotent. */
+export abstract class Platform {
+  /** The groups of the directory, as last published. */
+  directories: readonly Contact[] = [];
+  #records = new Map<number, GroupRecord>();
+  readonly #published = new Map<string, string>();
+
+  /** Starts the groups of the directory that exist, or else the first one with this release. */
+  async open(first: Release): Promise<void> {
+    this.#records = new Map(await this.readRecords());
+    const all = Array.from(this.#records, ([id, { release }]) => ({ id, release }));
+    const known = all.filter(({ release }) => release.roles[0]?.lo === bucketCount);
+    if (all.length === 0) known.push({ id: FIRST_GROUP, release: first });
+    if (known.length === 0)
+      throw new Error('the directory is lost. Restore a backup into a new deployment');
+    const started = known.map(async ({ id, release }) => ({
+      id,
+      ...(await this.start(id, release)),
+      interface: interfaceOf(release),
+    }));
+    await this.publishDirectories(await Promise.all(started));
+  }
+
+  /** Resolves once the addresses are known. The processes need not be ready. */
+  async start(id: number, release: Release): Promise<GroupAddress> {
+    const record =
+      this.#records.get(id) ??
+      (await this.createRecord(id, { identity: randomInt(2 ** 47), release }));
+    this.#records.set(id, record);
+    return this.run(id, record);
+  }
+
+  /** Stops the selected groups, and deletes their data. */
+  async remove(isGone: (id: number) => boolean): Promise<void> {
+    const removed = [...this.#records.keys()].filter(isGone).map(async (id) => {
+      await this.destroy(id);
+      this.#records.delete(id);
+    });
+    await Promise.all(removed);
+  }
+
+  publishDirectories(groups: readonly Contact[]): Promise<void> {
+    this.directories = groups;
+    return this.#publish('peers.json', JSON.stringify({ schema: DIRECTORY_SCHEMA, groups }));
+  }
+
+  publishRevoked(serials: readonly string[]): Promise<void> {
+    return this.#publish('revoked', serials.join('\n'));
+  }
+
+  protected abstract readRecords(): Promise<readonly (readonly [number, GroupRecord])[]>;
+  /** Resolves with the record that counts, which another controller may have created first. */
+  protected abstract createRecord(id: number, record: GroupRecord): Promise<GroupRecord>;
+  /** Is called at every step of the controller. */
+  protected abstract run(id: number, record: GroupRecord): Promise<GroupAddress>;
+  /** Deletes the record last, so that an interrupted removal is repeated. */
+  protected abstract destroy(id: number): Promise<void>;
+  /** Replaces a file that clients or nodes read. */
+  protected abstract writeShared(name: 'peers.json' | 'revoked', text: string): Promise<void>;
+
+  async #publish(name: 'peers.json' | 'revoked', text: string): Promise<void> {
+    if (this.#published.get(name) !== text) await this.writeShared(name, text);
+    this.#published.set(name, text);
+  }
+}
