@@ -6,20 +6,25 @@ import { expect, test } from 'vitest';
 import { freePort } from '../service/client/deployment.ts';
 import { outputOf } from '../service/cluster/support/sandbox.ts';
 import { compiledPath } from '../support/compiled.ts';
-import { codeBlocks, missingLines } from '../support/markdown.ts';
+import { codeBlocks } from '../support/markdown.ts';
 import { integration } from '../support/tiers.ts';
 import { freshFolder } from '../tools/cli/support.ts';
 
 test('the runbook works as written', { ...integration, timeout: 900_000 }, async () => {
   freshFolder();
   const textOf = (name: string): string =>
-    codeBlocks('docs/operations.md').flatMap(({ info, text }) => (info[1] === name ? [text] : [])).join('');
+    codeBlocks('docs/operations.md')
+      .flatMap(({ info, text }) => (info[1] === name ? [text] : []))
+      .join('');
   writeFileSync('store.ir', textOf('store.ir'));
   const commands = textOf('runbook')
     .replaceAll('npx optimize', `${process.execPath} ${compiledPath('src/tools/cli/main.ts')}`)
     .replaceAll('8080', `${await freePort()}`);
   const script = `trap 'kill $(jobs -p); wait; grep -v messages run.log >&2' EXIT\n${commands}`;
-  const output = await outputOf(spawn('timeout', ['850', 'bash', '-eo', 'pipefail', '-c', script]), 'the runbook');
+  const output = await outputOf(
+    spawn('timeout', ['850', 'bash', '-eo', 'pipefail', '-c', script]),
+    'the runbook',
+  );
   const expected = [
     '[healthy] store serves',
     'runs in 2 groups on batched raft',
@@ -31,5 +36,8 @@ test('the runbook works as written', { ...integration, timeout: 900_000 }, async
     '"v":"HELLO"',
     'the old one is refused',
   ];
-  expect(expected.filter((text) => !output.includes(text)), output).toEqual([]);
+  expect(
+    expected.filter((text) => !output.includes(text)),
+    output,
+  ).toEqual([]);
 });

@@ -189,7 +189,12 @@ function printController(settings: Settings, name: string): string {
     name: 'controller',
     args: ['controller'],
     // Commands in this pod need the peers file.
-    startupProbe: { exec: { command: ['ls', `${paths.shared}/peers.json`] }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 300 },
+    startupProbe: {
+      exec: { command: ['ls', `${paths.shared}/peers.json`] },
+      periodSeconds: 2,
+      timeoutSeconds: 5,
+      failureThreshold: 300,
+    },
     env: [{ name: 'NODE_EXTRA_CA_CERTS', value: `${paths.account}/ca.crt` }],
     volumeMounts: volumes.map((each) => ({ name: each.name, mountPath: paths[each.name] })),
     ...requests(0, 0),

@@ -151,7 +151,9 @@ export class KubernetesPlatform extends Platform {
         body: body ? JSON.stringify(body) : null,
         signal: AbortSignal.timeout(requestMs),
       },
-    );
+    ).catch((thrown) => {
+      throw new Error(`cannot reach the Kubernetes API: ${(thrown.cause ?? thrown).message}`);
+    });
     const reply = (await response.json()) as T & { message?: string; reason?: string };
     if (response.ok || reply.reason === 'AlreadyExists') return reply;
     throw new Error(`Kubernetes refuses a ${kind}: ${reply.message}`);

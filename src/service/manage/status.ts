@@ -170,7 +170,8 @@ async function measureRole(admin: Admin, operator: GroupOperator, windowMs: numb
 
 async function silentNodes({ address }: Group): Promise<readonly string[]> {
   const silent = Object.entries(address?.peers ?? {}).map(async ([name, peer]) => {
-    if (!peer?.metrics) return [name];
+    if (peer === null) return [name];
+    if (peer.metrics === null) return [];
     const url = `http://${printAddress(peer.metrics)}/healthz`;
     const response = await fetch(url, {
       method: 'HEAD',

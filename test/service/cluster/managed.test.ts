@@ -8,7 +8,10 @@ import { type Sandbox, scriptsFolder } from './support/sandbox.ts';
 
 const url = 'http://store-gateway.store.svc.cluster.local:8080';
 
-test('a store on Kubernetes grows, replaces its directory and is restored', { ...integration, timeout: 1_500_000 }, async () => {
+test('a store on Kubernetes grows, replaces its directory and is restored', {
+  ...integration,
+  timeout: 1_500_000,
+}, async () => {
   const sandbox = await startWithStore();
   onTestFinished(() => sandbox.stop());
   await operate(sandbox).catch(async (thrown) => {
@@ -21,19 +24,29 @@ test('a store on Kubernetes grows, replaces its directory and is restored', { ..
 async function operate(sandbox: Sandbox): Promise<void> {
   await sandbox.run(`bash ${scriptsFolder}/kubernetes.sh`);
   expect(await follow(sandbox, 'managed')).toContain('[healthy]');
-  const clients = new Clients(sandbox, url, 'cluster/credentials/token', { count: 4, pauseMs: 500 });
+  const clients = new Clients(sandbox, url, 'cluster/credentials/token', {
+    count: 4,
+    pauseMs: 500,
+  });
   await clients.progress(30);
   expect(await follow(sandbox, 'managed-resize')).toContain('runs in 2 groups');
-  await sandbox.run('kubectl -n store delete pod store-controller-0; kubectl -n store rollout status statefulset/store-controller');
+  await sandbox.run(
+    'kubectl -n store delete pod store-controller-0; kubectl -n store rollout status statefulset/store-controller',
+  );
   expect(await follow(sandbox, 'managed-repair')).toContain('[ok] Applied');
   await clients.progress(30);
   expect(await clients.finish()).toMatchObject(intact);
 
-  const read = () => sandbox.run(`curl -fsS ${url}/v1/get -d '{"k": 1016}' --oauth2-bearer $(cat cluster/credentials/token)`);
+  const read = () =>
+    sandbox.run(
+      `curl -fsS ${url}/v1/get -d '{"k": 1016}' --oauth2-bearer $(cat cluster/credentials/token)`,
+    );
   const before = await read();
   expect(before).toContain('"found":true');
   expect(await follow(sandbox, 'managed-backup')).toContain('[ok] Restored');
   expect(await read()).toBe(before);
   // The objects and volumes of the retired groups go away.
-  await sandbox.run(`while kubectl -n store get statefulsets,pvc,secrets,services,configmaps -o name | grep 'store-g[123]'; do sleep 1; done`);
+  await sandbox.run(
+    `while kubectl -n store get statefulsets,pvc,secrets,services,configmaps -o name | grep 'store-g[123]'; do sleep 1; done`,
+  );
 }

@@ -31,7 +31,9 @@ export function startWithPlan(): Promise<Sandbox> {
 export function startWithStore(): Promise<Sandbox> {
   const store = codeBlocks('docs/operations.md').find(({ info }) => info[1] === 'store.ir');
   const build = substitutes['npm ci && npm run build'];
-  return startSandbox((sandbox) => sandbox.run(`${build}\ncat >store.ir <<'END'\n${store?.text}END`));
+  return startSandbox((sandbox) =>
+    sandbox.run(`${build}\ncat >store.ir <<'END'\n${store?.text}END`),
+  );
 }
 
 async function startSandbox(prepare: (sandbox: Sandbox) => Promise<unknown>): Promise<Sandbox> {

@@ -39,6 +39,7 @@ until kubectl get --raw /readyz >/dev/null 2>&1; do sleep 1; done
 # Without the node lifecycle controller, a slow machine evicts no pod, and a test can add nodes that
 # have no kubelet. The API server must then not add the taint that this controller would remove.
 start kube-controller-manager --kubeconfig "$config" --leader-elect=false --secure-port 0 \
+  --root-ca-file certificates/apiserver.crt \
   --controllers '*,-node-lifecycle-controller' --kube-api-qps 200 --kube-api-burst 400
 start kube-scheduler --kubeconfig "$config" --leader-elect=false --secure-port 0
 start kube-proxy --kubeconfig "$config" --conntrack-max-per-core 0 --oom-score-adj 0

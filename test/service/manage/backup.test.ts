@@ -1,0 +1,72 @@
+/** Takes and restores backups, in virtual time. */
+
+import { Readable } from 'node:stream';
+import { expect, test } from 'vitest';
+import {
+  backupLines,
+  factsIn,
+  parseBackup,
+  planRestoration,
+  restore,
+  takeBackup,
+} from '../../../src/service/manage/backup.ts';
+import { requireRoom } from '../../../src/service/manage/change.ts';
+import { withGroups } from '../../../src/tools/api/target.ts';
+import { MemoryDeployment } from './support/memory-deployment.ts';
+import { compiled, counters, repeat } from './support/programs.ts';
+
+const parse = (lines: readonly string[]) =>
+  parseBackup(Readable.from(lines.map((line) => line.trimEnd())), 'b');
+
+test('a backup during moves is whole, and replaces groups that have lost their quorum', async () => {
+  const one = await compiled(counters);
+  const deployment = new MemoryDeployment(one);
+  const { admin } = deployment;
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    const takeAll = async () => {
+      const tickets = Array.from({ length: 300 }, (_, k) => client.call('take', { k }));
+      return new Set((await Promise.all(tickets)).map((each) => Object(each).n));
+    };
+    await takeAll();
+    const sizes = new Set<number>();
+    const backups = repeat(2, async () => {
+      const own = deployment.newAdmin();
+      sizes.add(factsIn(await takeBackup(own.admin)));
+      own.kill();
+    });
+    await deployment.apply(withGroups(one, 3));
+    await backups.stop();
+    expect(sizes).toEqual(new Set([300]));
+
+    const lines = [...backupLines(await takeBackup(admin))];
+    await expect(parse(lines.slice(0, -1))).rejects.toThrow('incomplete');
+    await expect(parse(lines.toSpliced(2, 1))).rejects.toThrow('b:3 is damaged');
+    await expect(parse(lines.map((line) => line.replace('[17,1]', '[17,2]')))).rejects.toThrow(
+      'damaged',
+    );
+    await expect(parse(['{}'])).rejects.toThrow('no backup');
+    const backup = await parse(lines);
+    await deployment.apply(withGroups(one, 2));
+    expect(await takeAll()).toEqual(new Set([2]));
+
+    const interrupted = deployment.newAdmin();
+    void restore(interrupted.admin, await planRestoration(admin, backup, null));
+    await admin.pause(300);
+    interrupted.kill();
+    expect(await takeAll()).toEqual(new Set([3]));
+
+    for (const node of deployment.nodes.filter(({ group }) => group === 2)) deployment.kill(node);
+    await expect(deployment.apply(one)).rejects.toThrow('g2 has no quorum');
+    await restore(admin, await planRestoration(admin, backup, null));
+    expect(await takeAll()).toEqual(new Set([2]));
+    await admin.pause(6000);
+    expect(await takeAll()).toEqual(new Set([3]));
+    expect(deployment.nodes.filter(({ running }) => running)).toHaveLength(3);
+  });
+});
+
+test('too few groups for the data are refused', () => {
+  expect(() => requireRoom(12_000_000, 2)).toThrow('at least 3 groups');
+  expect(() => requireRoom(12_000_000, 3)).not.toThrow();
+});

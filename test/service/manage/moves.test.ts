@@ -1,0 +1,207 @@
+/** Moves buckets under load and faults, in virtual time. */
+
+import { expect, test } from 'vitest';
+import { activeGroups } from '../../../src/service/manage/admin.ts';
+import { planChange, submitChange } from '../../../src/service/manage/change.ts';
+import { readStatus } from '../../../src/service/manage/status.ts';
+import { withGroups } from '../../../src/tools/api/target.ts';
+import { soak, soakUnless } from '../../support/tiers.ts';
+import { MemoryDeployment } from './support/memory-deployment.ts';
+import { compiled, counters, repeat, TicketChecker } from './support/programs.ts';
+
+const batched = { counters: { isBatched: true, keys: null } };
+
+/** Runs `change` while clients take tickets, and checks those. */
+async function underLoad(deployment: MemoryDeployment, change: () => Promise<void>): Promise<void> {
+  const checker = new TicketChecker();
+  const client = await deployment.client();
+  const load = repeat(4, async () => {
+    await checker.take(client, deployment.prng.below(40));
+    await deployment.admin.pause(30);
+  });
+  await change();
+  await load.stop();
+  for (let k = 0; k < 40; k++) await checker.take(client, k);
+  expect(checker.problems()).toEqual([]);
+  expect(checker.answered).toBeGreaterThan(100);
+}
+
+test('a service grows and shrinks, and an idempotency key follows its bucket', async () => {
+  const one = await compiled(counters);
+  const deployment = new MemoryDeployment(one);
+  await deployment.play(async () => {
+    const client = await deployment.client(16);
+    const keys = [100, 101, 102, 103, 104];
+    const takeOnce = () =>
+      Promise.all(keys.map((k) => client.call('take', { k }, { idempotencyKey: `key ${k}` })));
+    await takeOnce();
+    await underLoad(deployment, async () => {
+      await deployment.apply(withGroups(one, 3));
+      const { groups, verdict } = await readStatus(deployment.admin, 1000);
+      expect([verdict, ...groups.map(({ buckets }) => buckets.length)]).toEqual([
+        'healthy',
+        0,
+        86,
+        85,
+        85,
+      ]);
+      expect(await takeOnce()).toEqual(keys.map(() => ({ n: 1 })));
+      await deployment.apply(one);
+    });
+    expect(await takeOnce()).toEqual(keys.map(() => ({ n: 1 })));
+    expect(deployment.nodes.filter(({ running }) => running).map(({ group }) => group)).toEqual([
+      1, 2,
+    ]);
+  });
+});
+
+for (const seed of [1, 2, 3, 4, 5, 6]) {
+  test(
+    `two controllers that die at random lose nothing (seed ${seed})`,
+    soakUnless(seed === 1),
+    async () => {
+      const one = await compiled(counters);
+      const deployment = new MemoryDeployment(one, seed);
+      const { admin, prng } = deployment;
+      await deployment.play(async (killFirst) => {
+        killFirst();
+        await underLoad(deployment, async () => {
+          const controllers = repeat(2, async () => {
+            const kill = deployment.startController();
+            await admin.pause(prng.below(600));
+            kill();
+            await admin.pause(prng.below(600));
+          });
+          await deployment.apply(withGroups(one, 2), { replace: ['g1'] });
+          await deployment.apply(one, { replace: ['g3'] });
+          await controllers.stop();
+        });
+      });
+    },
+  );
+}
+
+for (const seed of [1, 2]) {
+  test(`the log and f change while nodes restart (seed ${seed})`, soak, async () => {
+    const [raft, paxos, vr] = [
+      await compiled(counters),
+      await compiled(counters, 'paxos tolerating 1', batched),
+      await compiled(counters, 'vr tolerating 1'),
+    ];
+    const deployment = new MemoryDeployment(paxos, seed);
+    const { admin, prng } = deployment;
+    await deployment.play(() =>
+      underLoad(deployment, async () => {
+        const faults = repeat(1, async () => {
+          await admin.pause(prng.below(1500));
+          const node = prng.pick(deployment.nodes.filter(({ running }) => running));
+          deployment.kill(node);
+          node.start();
+        });
+        for (const target of [withGroups(paxos, 2), vr, withGroups(raft, 2), paxos])
+          await deployment.apply(target);
+        await faults.stop();
+      }),
+    );
+  });
+}
+
+test('of two changes at once, equal ones both succeed, and different ones do not mix', async () => {
+  const one = await compiled(counters);
+  const deployment = new MemoryDeployment(one);
+  const together = async (...counts: number[]): Promise<readonly boolean[]> => {
+    const planned = counts.map(async (groups) => {
+      const { admin } = deployment.newAdmin();
+      const change = await planChange(admin, {
+        target: withGroups(one, groups),
+        mapping: null,
+        replace: [],
+      });
+      return () => submitChange(admin, change);
+    });
+    const outcomes = await Promise.all((await Promise.all(planned)).map((submit) => submit()));
+    await deployment.settled();
+    return outcomes;
+  };
+  await deployment.play(async () => {
+    expect(await together(2, 2)).toEqual([true, true]);
+    const [shrinks, grows] = await together(1, 3);
+    expect(shrinks).toBe(!grows);
+    expect(activeGroups((await deployment.admin.read()).catalog)).toHaveLength(grows ? 3 : 1);
+  });
+});
+
+const reminders = `role client external
+role server sequential {
+  relation pending(k: int, c: client, id: int)
+  relation tags(k: int, all: set<int>)
+  relation rings(k: int, n: int) key (k)
+  pending(k, c, id) :+ remind(c, id, k)
+  persist pending
+  rung(k, c, id) :- after 20000 since pending(k, c, id)
+  rings(k, 0) :+ remind(_, _, k), !rings(k, _)
+  rings(k, n + 1) :+ rings(k, n), rung(k, _, _)
+  rings(k, n) :+ rings(k, n), !rung(k, _, _)
+  reminded@c(id) :~ rung(_, c, id)
+  tags(k, {t}) :- tag(_, _, k, t)
+  persist tags
+  tagged@c(id, size(all), n) :~ tag(c, id, k, _), tags(k, all), rings(k, n)
+}
+channel remind(c: client, id: int, k: int): client -> server once
+channel tag(c: client, id: int, k: int, t: int): client -> server once
+channel reminded(id: int): server -> client
+channel tagged(id: int, tags: int, rings: int): server -> client`;
+
+test('delays, waiting requests and lattices move', soak, async () => {
+  const target = await compiled(reminders);
+  const deployment = new MemoryDeployment(target);
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    const reminded = client.call('remind', { k: 7 });
+    await deployment.admin.pause(500);
+    let t = 0;
+    const tagging = repeat(1, () => client.call('tag', { k: 7, t: t++ }));
+    await deployment.apply(target, { replace: ['g2'] });
+    await tagging.stop();
+    await reminded;
+    await deployment.apply(target, { replace: ['g3'] });
+    await deployment.admin.pause(25_000);
+    expect(await client.call('tag', { k: 7, t })).toEqual({ tags: t + 1, rings: 1 });
+  });
+});
+
+const pipeline = `role client external
+role front sequential {
+  relation asked(c: client, id: int)
+  timer again every 200
+  asked(c, id) :- ask(c, id)
+  persist asked(c, id) until known(c, id, _)
+  note@b(c, id) :~ again(), asked(c, id), back(b)
+  told@c(id, n) :~ known(c, id, n), asked(c, id)
+}
+role back sequential {
+  relation seen(c: client, id: int)
+  seen(c, id) :- note(c, id)
+  persist seen
+  all(count<c, id>) :- seen(c, id)
+  known@r(c, id, n) :~ note(c, id), all(n), front(r)
+}
+channel ask(c: client, id: int): client -> front once
+channel note(c: client, id: int): front -> back
+channel known(c: client, id: int, n: int): back -> front
+channel told(id: int, n: int): front -> client`;
+
+test('a program with two replicated roles moves one after the other', soak, async () => {
+  const target = await compiled(pipeline);
+  const deployment = new MemoryDeployment(target);
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    let asked = 0;
+    const ask = async () => expect(await client.call('ask', {})).toEqual({ n: ++asked });
+    await ask();
+    const load = repeat(1, ask);
+    await deployment.apply(target, { replace: ['g2'] });
+    await load.stop();
+    await ask();
+  });
+});

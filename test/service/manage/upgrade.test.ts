@@ -1,0 +1,152 @@
+/** Upgrades running programs and classes, in virtual time. */
+
+import { expect, test } from 'vitest';
+import { planChange, submitChange } from '../../../src/service/manage/change.ts';
+import { factConversion, widens } from '../../../src/service/manage/schema-change.ts';
+import { withGroups } from '../../../src/tools/api/target.ts';
+import { soak } from '../../support/tiers.ts';
+import { MemoryDeployment } from './support/memory-deployment.ts';
+import { compiled, compiledClass, counters, repeat, TicketChecker } from './support/programs.ts';
+
+const renamed = counters.replaceAll('total', 'tally');
+const rename = "export const total = (row) => ({ $relation: 'tally', ...row });";
+
+test('a changed relation needs a mapping, which is tried before anything moves', async () => {
+  const [old, next] = [await compiled(counters), await compiled(renamed)];
+  const deployment = new MemoryDeployment(old);
+  await deployment.play(async () => {
+    const [client, checker] = [await deployment.client(), new TicketChecker()];
+    for (const k of [1, 2, 2]) await checker.take(client, k);
+    const { revision } = await deployment.admin.read();
+    const refusals = [
+      [null, 'total is removed'],
+      ['export const totl = () => [];', 'exports totl'],
+      ['export const total = () => {};', 'returns undefined'],
+      [rename.replace('...row', '...row, n: "1"'), 'tally.n'],
+      [rename.replace('...row', '...row, k: 0'), 'cannot hold both'],
+    ] as const;
+    for (const [mapping, text] of refusals)
+      await expect(deployment.apply(next, { mapping })).rejects.toThrow(text);
+    const other = {
+      ...next.release,
+      roles: next.release.roles.map((role) => ({ ...role, name: 'other' })),
+    };
+    await expect(deployment.apply({ ...next, release: other })).rejects.toThrow('another program');
+    expect((await deployment.admin.read()).revision).toBe(revision);
+
+    // A write after the check makes the mapping fail. The buckets stay in service.
+    const fragile = rename.replace('=> (', '=> row.k === 3 ? null : (');
+    const change = await planChange(deployment.admin, {
+      target: next,
+      mapping: fragile,
+      replace: [],
+    });
+    await checker.take(client, 3);
+    await submitChange(deployment.admin, change);
+    const load = repeat(2, () => checker.take(client, deployment.prng.below(10)));
+    await expect(deployment.settled()).rejects.toThrow('total(3, ..) cannot be converted');
+    await checker.take(client, 3);
+    await deployment.apply(next, { mapping: rename });
+    await load.stop();
+    expect(checker.problems()).toEqual([]);
+  });
+});
+
+test(
+  'a version with a global relation gathers all buckets, and going back spreads them',
+  soak,
+  async () => {
+    const global = `${counters.replace(
+      '  ticket@',
+      `  relation calls(n: int) key ()
+  init calls(100)
+  calls(n + 1) :+ take(_, _, _), calls(n)
+  calls(n) :+ calls(n), !take(_, _, _)
+  amount@c(id, n) :~ howMany(c, id), calls(n)
+  ticket@`,
+    )}
+channel howMany(c: client, id: int): client -> counters once
+channel amount(id: int, n: int): counters -> client`;
+    const [old, next] = [withGroups(await compiled(counters), 2), await compiled(global)];
+    const deployment = new MemoryDeployment(old);
+    await deployment.play(async () => {
+      const client = await deployment.client();
+      const takeAll = (name: string) =>
+        Promise.all(
+          [1, 2, 3, 4].map((k) => client.call('take', { k }, { idempotencyKey: `${name}${k}` })),
+        );
+      const first = await takeAll('a');
+      expect(await deployment.apply(next)).toEqual([
+        'calls is added',
+        expect.stringContaining('gather'),
+      ]);
+      expect(await takeAll('a')).toEqual(first);
+      expect(await takeAll('b')).toEqual(Array(4).fill({ n: 2 }));
+      expect(await client.call('howMany', {})).toEqual({ n: 104 });
+      await deployment.apply(old, { mapping: 'export const calls = () => [];' });
+      expect(await takeAll('b')).toEqual(Array(4).fill({ n: 2 }));
+      expect(await takeAll('c')).toEqual(Array(4).fill({ n: 3 }));
+    });
+  },
+);
+
+test('a class gains fields and methods, and changes one through its mapping', soak, async () => {
+  const first =
+    'export default class Account { #cents = 0; add(n: number) { return (this.#cents += n); } }';
+  const second = first.replace(
+    'add(',
+    'notes = ["new"]; note(text: string) { return this.notes.push(text); } add(',
+  );
+  const third = `export default class Account { euros = 0; notes: string[] = [];
+    add(n: number) { return [(this.euros += n), this.notes.length]; } }
+    export function upgrade(old: { '#cents': number }, next: Account) { next.euros = old['#cents'] / 100; }`;
+  const [v1, v2, v3] = [
+    await compiledClass(first),
+    await compiledClass(second),
+    await compiledClass(third),
+  ];
+  const deployment = new MemoryDeployment(v1);
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    await client.call('add', { key: 'ann', n: 250 });
+    expect(await deployment.apply(withGroups(v2, 2))).toEqual(['the field notes is added']);
+    // The instance outgrows the limit of a request.
+    for (const result of [2, 3])
+      expect(await client.call('note', { key: 'ann', text: 'x'.repeat(600_000) })).toEqual({
+        result,
+      });
+    await expect(deployment.apply(v3)).rejects.toThrow('the field #cents is removed');
+    await deployment.apply(v3, { mapping: 'upgrade' });
+    expect(await client.call('add', { key: 'ann', n: 1 })).toEqual({ result: [3.5, 3] });
+  });
+});
+
+test('columns and variants are matched by name', () => {
+  const k = { name: 'k', type: { kind: 'int' } } as const;
+  const state = (...variants: string[]) =>
+    ({ name: 'state', type: { kind: 'enum', name: 'State', variants } }) as const;
+  const note = { name: 'note', type: { kind: 'string' } } as const;
+  const old = [k, state('Open', 'Shut')];
+  expect(factConversion(old, [state('New', 'Open', 'Shut'), note, k])?.([7, 1])).toEqual([
+    2,
+    '',
+    7,
+  ]);
+  expect(factConversion(old, [k, state('Open')])).toBeNull();
+  expect(factConversion(old, [k])).toBeNull();
+  expect(factConversion([k], [{ ...note, name: 'k' }])).toBeNull();
+});
+
+test('a field of a class may get a wider type, but no new required part', () => {
+  const number = { type: 'number' } as const;
+  const object = (required: string[]) =>
+    ({ type: 'object', properties: { a: number, b: number }, required }) as const;
+  const old = { type: 'object', properties: { a: number }, required: ['a'] } as const;
+  expect(widens(number, { anyOf: [number, { type: 'null' }] })).toBe(true);
+  expect(widens(old, object(['a']))).toBe(true);
+  expect(widens(old, object(['a', 'b']))).toBe(false);
+  expect(widens(object(['a']), old)).toBe(false);
+  expect(
+    widens({ type: 'array', items: number }, { type: 'array', format: 'set', items: number }),
+  ).toBe(false);
+});
