@@ -40,6 +40,8 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/tools/explorer/html.ts',
     'src/tools/lsp/workspace.ts',
     'src/service/measure/load-process.ts',
+    'src/service/manage/kubernetes-platform.ts',
+    'src/service/manage/local-platform.ts',
     'src/service/migrate/source.ts',
     'src/service/migrate/target.ts',
     'src/service/runtime/supervisor/child.ts',

@@ -66,7 +66,7 @@ function toZero({ kind }: ValueType): (() => Value) | null {
 
 /** Checks that every value of a field of a class also has the new type. It is false where it cannot tell. */
 export function widens(from: JsonSchema, to: JsonSchema): boolean {
-  if (canonicalJson(from) === canonicalJson(to) || Object.keys(to).length === 0) return true;
+  if (JSON.stringify(from) === JSON.stringify(to) || Object.keys(to).length === 0) return true;
   if (from.anyOf) return from.anyOf.every((each) => widens(each, to));
   if (to.anyOf) return to.anyOf.some((each) => widens(from, each));
   if (from.format !== to.format) return false;

@@ -31,7 +31,7 @@ export function migrate(request: MigrationRequest): Result<Migration, Refusal> {
     ({ groups }) => groups !== undefined,
   );
   if (grouped !== undefined) {
-    const remedy = 'keep the old plan, or start the new one on an empty folder';
+    const remedy = '`optimize apply` changes such plans, in a managed deployment';
     return refuse('input', `\`${grouped.name}\` has groups, whose data cannot be moved; ${remedy}`);
   }
   // Another program may have other external functions, without which its logs cannot be read.

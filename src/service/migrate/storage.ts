@@ -67,7 +67,7 @@ export function storageOf(lineage: Lineage): Result<Storage, string> {
       return err(`this version cannot read step ${at + 1} (${witness.error}); ${advice}`);
     }
     if (witness.value.argument.kind === 'design') {
-      const remedy = 'keep the old plan, or start the new one on an empty folder';
+      const remedy = '`optimize apply` changes such plans, in a managed deployment';
       return err(`step ${at + 1} batches a log, whose data cannot be moved; ${remedy}`);
     }
     tracked = [...tracked.map((each) => follow(each, witness.value)), ...added(witness.value)];

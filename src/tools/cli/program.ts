@@ -328,7 +328,7 @@ function defineEmit(program: Command, context: Context, record: RecordStatus): v
 function defineMigrate(program: Command, context: Context, record: RecordStatus): void {
   program
     .command('migrate')
-    .summary('carry the data of a stopped deployment to another plan')
+    .summary('carry the data of a stopped, fixed deployment to another plan')
     .description(
       `Carries the durable state of a stopped deployment to another plan of the same program, or to
 the program itself. It never changes the source. If it is interrupted, run it again.

@@ -68,9 +68,9 @@ for (const seed of [1, 2, 3, 4, 5, 6]) {
         await underLoad(deployment, async () => {
           const controllers = repeat(2, async () => {
             const kill = deployment.startController();
-            await admin.pause(prng.below(600));
+            await admin.pause(prng.below(1000));
             kill();
-            await admin.pause(prng.below(600));
+            await admin.pause(prng.below(1000));
           });
           await deployment.apply(withGroups(one, 2), { replace: ['g1'] });
           await deployment.apply(one, { replace: ['g3'] });

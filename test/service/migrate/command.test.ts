@@ -173,6 +173,7 @@ test.each<[string, () => unknown, number, RegExp]>([
     2,
     /`spare` has groups/,
   ],
+  ['a managed deployment', () => fs.mkdirSync('old/groups'), 2, /use `optimize apply`/],
   ['other parameters', () => replace('p.ir', 'n = 2', 'n = 3'), 2, /give the target --set n=2/],
   ['a target with data', () => fs.mkdirSync('new/x', { recursive: true }), 2, /new is not empty/],
   ['a target that is a file', () => fs.writeFileSync('new', ''), 2, /new is a file/],

@@ -1,5 +1,6 @@
 /** `optimize migrate --from DIR --to DIR PLAN`: carries durable state to another plan. */
 
+import { join } from 'node:path';
 import { sum } from '../../../base/collections.ts';
 import { counted, grouped } from '../../../base/counted.ts';
 import { jsonText } from '../../../base/json-document.ts';
@@ -11,6 +12,7 @@ import { defaultRuntimeLimits } from '../../../service/runtime/limits.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, printError, reportFailure } from '../failure.ts';
+import { exists } from '../input/files.ts';
 import { readDeployable } from '../input/read-program.ts';
 import { replicationWords } from '../options/replication.ts';
 import { readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
@@ -42,6 +44,10 @@ export async function migrateCommand(
     printError(terminal, message, json);
     return EXIT[kind];
   };
+  if (exists(join(from, 'groups'))) {
+    const message = `${from} is a managed deployment. Start it, and use \`optimize apply\``;
+    return refused({ kind: 'input', message });
+  }
   const clients = readInteger('--clients', flags.clients, 1, 10_000_000);
   if (clients.kind === 'err') return fail(inputError(...clients.error));
   const functions = await readFunctionsFlag(flags.functions);

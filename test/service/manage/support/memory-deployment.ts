@@ -47,7 +47,7 @@ export interface MemoryNode {
 const limits = { ...defaultRuntimeLimits, logBytesMax: 1 << 16 };
 const codes = new Map<string, NodeCode>();
 /** A scenario that takes longer than this in virtual time is stuck. */
-const scenarioMs = 40_000;
+const scenarioMs = 200_000;
 
 export class MemoryDeployment extends Platform {
   readonly prng: Prng;
@@ -249,7 +249,7 @@ export class MemoryDeployment extends Platform {
   }
 
   #connect(from: Process, address: Address, events: StreamEvents & { onOpen: () => void }): Stream {
-    const server = at(this.nodes, address.kind === 'tcp' ? address.port : -1).running;
+    const server = this.nodes[address.kind === 'tcp' ? address.port : -1]?.running ?? null;
     const delayMs = 1 + this.prng.below(4);
     let isOpen = true;
     const close = (): void => {

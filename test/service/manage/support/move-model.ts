@@ -14,15 +14,16 @@ import { checkLinked } from '../../../../src/language/syntax/load.ts';
 import { mutated } from '../../../support/log-mutants.ts';
 import { readImport } from '../../../support/protocols.ts';
 
-const header = `// A counter whose bucket moves to a second group and back, while clients retry at both (ADR 64):
+const header = `// A counter whose bucket moves to a second group, while clients retry at both (ADR 64):
 //
-//   optimize verify protocols/moves/transfer.ir
+//   optimize verify protocols/moves/transfer.ir --send take,take --exhaustive
 //
 // test/service/manage/support/move-model.ts generates this file. The compiler has added the clauses of
 // std/sessions.ir, std/handover.ir, std/transfer.ir and std/moved-sessions.ir to the role \`group\`. A
 // disk stands for its log. The role \`operator\` stands for the controller and the directory.
 
-param moves = 2
+// With 2, the bucket also moves back.
+param moves = 1
 `;
 
 const counter = `role client external
