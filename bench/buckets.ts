@@ -14,7 +14,7 @@ import { changeRole } from '../src/language/ir/edit.ts';
 import { int } from '../src/language/ir/expression.ts';
 import { programOf } from '../src/service/manage/release.ts';
 import { loadPlan } from '../src/tools/api/load.ts';
-import { targetOf } from '../src/tools/api/target.ts';
+import { managed } from '../test/service/manage/support/programs.ts';
 import { compareSides } from './side-by-side.ts';
 
 const { values, positionals } = parseArgs({
@@ -33,7 +33,7 @@ const fixed = withParameters(
   program,
   Object.fromEntries(program.roles.flatMap(({ groups }) => (groups ? [[groups, 1]] : []))),
 );
-const { release } = await targetOf(plan.value, {});
+const { release } = await managed(plan.value);
 const owned = Array.from({ length: bucketCount }, (_, bucket) => ({
   relation: 'owns',
   args: [int(bucket)],

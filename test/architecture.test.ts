@@ -110,6 +110,7 @@ const banned: readonly { readonly use: string; readonly allowed: readonly string
     use: 'process.exit',
     allowed: [
       'bench/catch-up.ts',
+      'bench/operations.ts',
       'src/tools/cli/',
       'src/tools/api/verify-worker.ts',
       'src/service/runtime/node-process.ts',

@@ -20,7 +20,7 @@ import { inboundChannels, roleNamed } from '../ir/schema.ts';
 import { type Column, INT, STRING } from '../ir/type.ts';
 import { typeOf } from '../ir/typing.ts';
 import { separateAggregates } from './aggregates.ts';
-import type { Expansion, Instance, Module } from './expansion.ts';
+import type { Binding, Expansion, Instance, Module } from './expansion.ts';
 import type { Sessions } from './once.ts';
 import type { Replica } from './replicate.ts';
 import { copyName, keyIn, namesOf, type Row, tupleOf } from './rows.ts';
@@ -40,6 +40,8 @@ export interface BucketOptions extends Bucketing {
   /** The relations of the role's state, without those of its sessions and delays. */
   readonly state: readonly string[];
   readonly sessions: Sessions | null;
+  /** The names that the log will declare. It must keep those that it has in a plan (split-log.ts). */
+  readonly reserved?: readonly string[];
 }
 
 interface Table extends Pick<MovedTable, 'name' | 'kind'> {
@@ -69,12 +71,12 @@ export class Buckets {
   readonly #sampler: Readonly<Record<'sampling' | 'sampled', string>>;
 
   constructor(expansion: Expansion, options: BucketOptions) {
-    const { written, template, sessions } = options;
+    const { written, sessions } = options;
     this.#expansion = expansion;
     this.#role = written.name;
     this.#options = options;
     this.#inputs = inboundChannels(expansion.program, written.name);
-    this.#handover = expansion.instantiate(template('handover'), {
+    this.#handover = this.#instantiate('handover', {
       existing: { server: written.name, operator: OPERATOR, bucket: this.#addBucketList() },
     });
     const key = { name: 'key', type: STRING };
@@ -91,10 +93,10 @@ export class Buckets {
   }
 
   inspect(replica: Replica): MovableRole {
-    const { template, sessions, lo, hi, keys } = this.#options;
+    const { sessions, lo, hi, keys } = this.#options;
     const transfer = this.#transfer;
     const rows = this.#tables.map(({ row }) => row);
-    const inspection = this.#expansion.instantiate(template('inspection'), {
+    const inspection = this.#instantiate('inspection', {
       existing: {
         server: this.#role,
         operator: OPERATOR,
@@ -132,6 +134,12 @@ export class Buckets {
         readPages: inspection('readPages'),
       },
     };
+  }
+
+  #instantiate(name: (typeof bucketTemplates)[number], binding: Binding): Instance {
+    const { template, reserved = [] } = this.#options;
+    const hint = (each: string): string => (reserved.includes(each) ? `bucket_${each}` : each);
+    return this.#expansion.instantiate(template(name), { ...binding, hint });
   }
 
   #addRelation(hint: string, columns: readonly Column[]): string {
@@ -257,7 +265,7 @@ export class Buckets {
         existing[copyName(`${port}Fact`, row)] = relation;
       }
     }
-    return this.#expansion.instantiate(this.#options.template('transfer'), {
+    return this.#instantiate('transfer', {
       existing: { server: this.#role, operator: OPERATOR, ...existing },
       rows: { Row: this.#tables.map(({ row }) => row), Fact: own },
     });
@@ -281,7 +289,7 @@ export class Buckets {
       else this.#carryUnless({ ...row, key: [0] }, mergesSession);
     }
     const binding = { existing, rows: { Reply: replies } };
-    this.#expansion.instantiate(this.#options.template('moved-sessions'), binding);
+    this.#instantiate('moved-sessions', binding);
   }
 
   /** Ends the facts whose key is in `removes`. An order has a tick of its own, so no other event fires. */

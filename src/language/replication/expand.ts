@@ -17,7 +17,7 @@ import { sessionChannelNames } from '../ir/sessions.ts';
 import { lowerDefaults, splitSums } from './aggregates.ts';
 import { type Bucketing, Buckets, type bucketTemplates } from './buckets.ts';
 import type { ServiceParts } from './design.ts';
-import { Expansion, type Module } from './expansion.ts';
+import { declaredNames, Expansion, type Module } from './expansion.ts';
 import { type Fusion, possibleFusions, withFusion } from './fusion.ts';
 import { addRejection, addSpecificationGate, canFaultInHost } from './limits.ts';
 import { addLoopback } from './loopback.ts';
@@ -123,12 +123,14 @@ export function expand(
       ? addSessions(expansion, name, template('sessions'), { ...options, isMovable })
       : null;
     delaysAsInputs(expansion, name, template('delays'));
+    const log = defined(library.logs.get(role.log ?? ''), 'the checker has resolved the log');
+    const reserved = declaredNames(log.program);
     const movable =
       bucketing &&
-      new Buckets(expansion, { ...bucketing, written: role, template, state, sessions });
+      new Buckets(expansion, { ...bucketing, written: role, template, state, sessions, reserved });
     expansion.program = withoutAnnotation(expansion.program, name);
     const replica = addReplica(expansion, name, {
-      log: defined(library.logs.get(role.log ?? ''), 'the checker has resolved the log'),
+      log,
       template: template('replica'),
       audit: library.templates.get('audit') ?? null,
       batching:

@@ -105,7 +105,9 @@ export class Autoscaler {
   async #step(status: Status): Promise<void> {
     const { commandsPerSecond, hotKeys } = status.measured;
     // The rows of a move would count as load.
-    if (status.pendingBuckets > 0 || status.verdict === 'unavailable') {
+    const isChanging =
+      status.pendingBuckets > 0 || status.groups.some(({ state }) => state !== 'active');
+    if (isChanging || status.verdict === 'unavailable') {
       this.#demands = [];
       this.#unbalancedWindows = 0;
       return;

@@ -70,7 +70,7 @@ export function commandProgram(
   });
   program
     .description('Rewrites a distributed protocol into a faster or cheaper deployment.')
-    .usage('[options] <program>\n       optimize <command> [options]')
+    .usage('[options] <program>\n       optimize <command> [options] | --version | --help')
     .version(VERSION, '--version', 'print the version')
     .helpOption('-h, --help', 'print help')
     .addOption(new Option('--debug', 'show the stack trace of an internal error').hideHelp())
@@ -85,7 +85,7 @@ export function commandProgram(
     .exitOverride()
     .addHelpText(
       'after',
-      '\nExample: optimize paxos.ir --cost throughput\nOptions of the default command: optimize help optimize',
+      '\nExample: optimize paxos.ir --cost throughput (more: optimize help optimize)',
     )
     .configureHelp(helpLayout);
   const record = async (status: Promise<ExitStatus>): Promise<void> => {
@@ -143,7 +143,8 @@ export function commandProgram(
       command.configureHelp({ ...helpLayout, commandUsage: () => `optimize ${command.usage()}` });
     }
   }
-  return program;
+  // The usage line names the two general options, which keeps the list of commands on one screen.
+  return program.configureHelp({ ...helpLayout, visibleOptions: () => [] });
 }
 
 /** Limits help to 100 columns, because longer lines are hard to read. */

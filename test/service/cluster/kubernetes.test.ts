@@ -112,7 +112,7 @@ describe('the operations guide on Kubernetes', integration, () => {
     }));
     await sandbox.run(`kubectl cordon sandbox; kubectl create namespace zones
       kubectl create -f - <<<'${nodes.map((node) => JSON.stringify(node)).join('\n')}'
-      npx optimize emit plan.json --target kubernetes --out zones
+      npx optimize emit plan.json --target kubernetes --fixed --out zones
       kubectl -n zones apply -f zones/manifests/nodes.yaml
       until [ $(kubectl -n zones get pods -o name --field-selector spec.nodeName!= | wc -l) = 18 ]
       do sleep 1; done`);

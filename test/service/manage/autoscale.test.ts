@@ -5,7 +5,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import { activeGroups } from '../../../src/service/manage/admin.ts';
 import { balanced, spread } from '../../../src/service/manage/assignment.ts';
 import { Autoscaler, paysOff, wantedCapacity } from '../../../src/service/manage/autoscale.ts';
-import { withGroups } from '../../../src/tools/api/target.ts';
+import { withGroups } from '../../../src/tools/cli/input/target.ts';
 import { soak } from '../../support/tiers.ts';
 import { MemoryDeployment } from './support/memory-deployment.ts';
 import { compiled, counters, repeat } from './support/programs.ts';

@@ -11,7 +11,7 @@ import {
   takeBackup,
 } from '../../../src/service/manage/backup.ts';
 import { requireRoom } from '../../../src/service/manage/change.ts';
-import { withGroups } from '../../../src/tools/api/target.ts';
+import { withGroups } from '../../../src/tools/cli/input/target.ts';
 import { MemoryDeployment } from './support/memory-deployment.ts';
 import { compiled, counters, repeat } from './support/programs.ts';
 

@@ -1,13 +1,17 @@
 /** Moves buckets under load and faults, in virtual time. */
 
 import { expect, test } from 'vitest';
+import { optimize } from '../../../src/index.ts';
 import { activeGroups } from '../../../src/service/manage/admin.ts';
 import { planChange, submitChange } from '../../../src/service/manage/change.ts';
 import { readStatus } from '../../../src/service/manage/status.ts';
-import { withGroups } from '../../../src/tools/api/target.ts';
+import { loadPlan } from '../../../src/tools/api/load.ts';
+import { withGroups } from '../../../src/tools/cli/input/target.ts';
+import { checkedOf, readImport } from '../../support/protocols.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
+import { compartmentalized } from '../migrate/support.ts';
 import { MemoryDeployment } from './support/memory-deployment.ts';
-import { compiled, counters, repeat, TicketChecker } from './support/programs.ts';
+import { compiled, counters, managed, repeat, TicketChecker } from './support/programs.ts';
 
 const batched = { counters: { isBatched: true, keys: null } };
 
@@ -129,6 +133,26 @@ test('of two changes at once, equal ones both succeed, and different ones do not
     expect(shrinks).toBe(!grows);
     expect(activeGroups((await deployment.admin.read()).catalog)).toHaveLength(grows ? 3 : 1);
   });
+});
+
+test('a service changes to a compartmentalized Paxos and back', soak, async () => {
+  const { source } = checkedOf(
+    { name: 'test.ir', text: `${counters}\nreplicate all tolerating 1` },
+    { readImport },
+  );
+  const optimized = await optimize(source, { ...compartmentalized, serviceRules: [] });
+  const plan = optimized.kind === 'ok' ? loadPlan(optimized.value.document, 'plan') : optimized;
+  if (plan.kind === 'err') throw new Error('there is no plan');
+  const [plain, split] = [await compiled(counters), await managed(plan.value)];
+  expect(split.release.processes).toBe(plan.value.document.plan.machines);
+  expect(split.release.processes).toBeGreaterThan(8);
+  const deployment = new MemoryDeployment(plain);
+  await deployment.play(() =>
+    underLoad(deployment, async () => {
+      await deployment.apply(split);
+      await deployment.apply(plain);
+    }),
+  );
 });
 
 const reminders = `role client external

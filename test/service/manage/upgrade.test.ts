@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { planChange, submitChange } from '../../../src/service/manage/change.ts';
 import { factConversion, widens } from '../../../src/service/manage/schema-change.ts';
-import { withGroups } from '../../../src/tools/api/target.ts';
+import { withGroups } from '../../../src/tools/cli/input/target.ts';
 import { soak } from '../../support/tiers.ts';
 import { MemoryDeployment } from './support/memory-deployment.ts';
 import { compiled, compiledClass, counters, repeat, TicketChecker } from './support/programs.ts';

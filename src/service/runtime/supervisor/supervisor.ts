@@ -231,6 +231,7 @@ export class Supervisor {
     await this.#until(() => this.#phase === 'stopping' || this.#records.every(isDecided));
     const blocked = this.#records.find(({ failure }) => failure?.kind === 'port')?.failure ?? null;
     if (blocked !== null) await this.stop();
+    else if (this.#phase === 'running') this.#killHungProcesses();
     return blocked;
   }
 

@@ -34,11 +34,11 @@ import { collectorFlags } from '../../../service/runtime/supervisor/child.ts';
 import { missingFunctions } from '../../api/external-functions.ts';
 import type { LoadedPlan } from '../../api/load.ts';
 import { compilerAssets, imageBundleFolders } from '../../api/shipped-folder.ts';
-import { processesOf, targetOf, whyFixed } from '../../api/target.ts';
 import { EXIT } from '../exit-status.ts';
 import { type Failure, inputError } from '../failure.ts';
 import { readExterns } from '../input/dfir-engine.ts';
 import { checkWritableFolder, exists, isDirectory, writeFailure } from '../input/files.ts';
+import { processesOf, targetOf } from '../input/target.ts';
 import { commandMessages } from '../messages.ts';
 import { readEngine } from '../options/engine.ts';
 import {
@@ -181,9 +181,7 @@ function whyEmittedFixed(
   if (flags.fixed) return '--fixed says so';
   if (target === 'compose') return 'Compose has no controller';
   if (flags.engine === 'dfir') return 'it runs on the DFIR engine';
-  return (
-    whyFixed(plan) ?? (plan.document.plan.placement ? 'it places its processes on machines' : null)
-  );
+  return plan.document.plan.placement ? 'it places its processes on machines' : null;
 }
 
 function controlledFiles(

@@ -7,7 +7,7 @@ import { compileClass } from '../../../../src/frontends/class/compile.ts';
 import type { Design } from '../../../../src/language/ir/design.ts';
 import type { Client } from '../../../../src/service/client/client.ts';
 import type { Target } from '../../../../src/service/manage/release.ts';
-import { type Deployable, targetOf } from '../../../../src/tools/api/target.ts';
+import { type Deployable, targetOf } from '../../../../src/tools/cli/input/target.ts';
 import { checkedOf, readImport } from '../../../support/protocols.ts';
 
 /** Each key has a counter. Its tickets show any command that is lost or executed twice. */
@@ -28,6 +28,12 @@ workload {
   clients 64
 }`;
 
+export async function managed(plan: Deployable): Promise<Target> {
+  const target = await targetOf(plan, {});
+  if (typeof target === 'string') throw new Error(target);
+  return target;
+}
+
 const targets = new Map<string, Promise<Target>>();
 
 /** Compiles a program for one group. With `design`, it does so as for a plan with that design. */
@@ -44,7 +50,7 @@ export function compiled(
       program: { parameters: {} },
       plan: { predicted: { throughput: 0 } },
     };
-    return targetOf({ texts: { running: checked, original: checked }, document } as Deployable, {});
+    return managed({ texts: { running: checked, original: checked }, document } as Deployable);
   };
   const key = JSON.stringify([text, replication, design]);
   const target = targets.get(key) ?? compile();

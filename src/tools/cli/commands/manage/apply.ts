@@ -12,11 +12,11 @@ import {
 import { type Change, planChange, submitChange } from '../../../../service/manage/change.ts';
 import { moveText } from '../../../../service/manage/controller.ts';
 import { Refusal, type Target } from '../../../../service/manage/release.ts';
-import { targetOf, whyFixed, withGroups } from '../../../api/target.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { inputError, reportFailure } from '../../failure.ts';
 import { readDeployable } from '../../input/read-program.ts';
+import { targetOf, withGroups } from '../../input/target.ts';
 import { allParsed, optional, readInteger, readSettings } from '../../options/values.ts';
 import { table } from '../../terminal/layout.ts';
 import type { Stream, Terminal } from '../../terminal/terminal.ts';
@@ -53,9 +53,9 @@ export function applyCommand(
       functions: admin.functions,
     });
     if (read.kind === 'err') return reportFailure(terminal, read.error, false);
-    const obstacle = whyFixed(read.value);
-    if (obstacle !== null) throw new Refusal(`${file} cannot be applied, because ${obstacle}`);
     const planned = await targetOf(read.value, set);
+    if (typeof planned === 'string')
+      throw new Refusal(`${file} cannot be applied, because ${planned}`);
     const target = withGroups(planned, groups ?? planned.groups);
     if (target.groups > 1 && target.release.keys === null) {
       throw new Refusal(`${file} cannot be partitioned; \`optimize trace --declined\` says why`);

@@ -8,8 +8,8 @@ import type { AutoscaleOptions } from '../../../../service/manage/autoscale.ts';
 import type { Release, Target } from '../../../../service/manage/release.ts';
 import { loadPlan } from '../../../api/load.ts';
 import { cliEntry } from '../../../api/shipped-folder.ts';
-import { managedRules, processesOf, targetOf, withGroups } from '../../../api/target.ts';
 import { type Failure, inputError } from '../../failure.ts';
+import { managedRules, processesOf, targetOf, withGroups } from '../../input/target.ts';
 import { commandMessages } from '../../messages.ts';
 import { readModel } from '../../options/optimizer.ts';
 import { allParsed, readInteger } from '../../options/values.ts';
@@ -104,5 +104,8 @@ async function runOptimizer(
   );
   if (plan.kind === 'err')
     throw new Error(`the new plan does not load: ${plan.error.diagnostics[0]?.message}`);
-  return targetOf(plan.value, {});
+  const target = await targetOf(plan.value, {});
+  if (typeof target === 'string')
+    throw new Error(`the new plan cannot be applied, because ${target}`);
+  return target;
 }

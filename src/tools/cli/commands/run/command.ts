@@ -16,13 +16,13 @@ import type {
 import { type Running, Supervisor } from '../../../../service/runtime/supervisor/supervisor.ts';
 import { findBorrowedIds } from '../../../api/borrowed-ids.ts';
 import { clausePlaces } from '../../../api/clause-places.ts';
-import { type Deployable, targetOf, whyFixed } from '../../../api/target.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { inputError, printError, reportFailure, showDiagnostics } from '../../failure.ts';
 import { obtainBinaries } from '../../input/dfir-engine.ts';
 import { readDeployable } from '../../input/read-program.ts';
 import { timestamp } from '../../input/saved-runs.ts';
+import { targetOf } from '../../input/target.ts';
 import { commandMessages } from '../../messages.ts';
 import { rejectedTexts } from '../../report/common.ts';
 import { describeSystemError } from '../../system-error.ts';
@@ -66,7 +66,7 @@ export async function runCommand(
   const binaryOf = await obtainBinaries(context, engine, [program], deployment.functionsFile);
   if (binaryOf.kind === 'err') return reportFailure(terminal, binaryOf.error, flags.json);
   const folder = options.value.folder ?? freshFolder(program.name);
-  const first = whyRunFixed(read.value, flags, folder) ?? (await targetOf(read.value, set));
+  const first = whyRunFixed(flags, folder) ?? (await targetOf(read.value, set));
   const autoscaling = await readAutoscaling(flags, first);
   if (autoscaling.kind === 'err') return reportFailure(terminal, autoscaling.error, flags.json);
   if (typeof first === 'string' && existsSync(join(folder, 'groups'))) {
@@ -121,13 +121,11 @@ export async function runCommand(
 }
 
 /** A trial without a folder runs exactly the processes that the plan predicts. */
-function whyRunFixed(read: Deployable, flags: RunFlags, folder: string): string | null {
+function whyRunFixed(flags: RunFlags, folder: string): string | null {
   if (flags.fixed) return '--fixed says so';
   if (flags.engine === 'dfir') return 'it runs on the DFIR engine';
   if (existsSync(join(folder, 'data'))) return `${folder} holds a fixed deployment`;
-  return (
-    whyFixed(read) ?? (flags.folder === undefined && !flags.autoscale ? 'it has no --folder' : null)
-  );
+  return flags.folder === undefined && !flags.autoscale ? 'it has no --folder' : null;
 }
 
 /** Checks that there are enough consecutive ports above `--port`, one per process. */

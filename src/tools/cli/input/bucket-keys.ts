@@ -1,12 +1,12 @@
 /** Finds the keys by which the facts of a replicated role are put into buckets. */
 
-import { serviceRules } from '../../../rules/index.ts';
-import type { Keys } from '../../language/ir/partition-key.ts';
-import { type Checked, withDesign } from '../../language/syntax/load.ts';
-import { searchLimits } from '../../optimizer/rewrite/saturate.ts';
-import { saturateServices } from '../../optimizer/rewrite/services.ts';
-import { certifyKeys } from '../../proof/certify/design.ts';
-import { withSolver } from './with-solver.ts';
+import { serviceRules } from '../../../../rules/index.ts';
+import type { Keys } from '../../../language/ir/partition-key.ts';
+import { type Checked, withDesign } from '../../../language/syntax/load.ts';
+import { searchLimits } from '../../../optimizer/rewrite/saturate.ts';
+import { saturateServices } from '../../../optimizer/rewrite/services.ts';
+import { certifyKeys } from '../../../proof/certify/design.ts';
+import { withSolver } from '../../api/with-solver.ts';
 
 /** Resolves with the first keys that Z3 certifies, or with null if the role cannot be partitioned. */
 export function findBucketKeys(checked: Checked, role: string): Promise<Keys | null> {

@@ -1,29 +1,31 @@
 /** Compiles a plan or a program for a managed deployment (ADR 64). */
 
-import { at, defined, invariant } from '../../base/assert.ts';
-import { sha256 } from '../../base/digest.ts';
-import type { Source } from '../../base/source.ts';
-import { wireTopology } from '../../engine/exec/topology.ts';
-import { bucketCount, type MovableRole } from '../../language/ir/buckets.ts';
-import { parameterValues, withParameters } from '../../language/ir/constant.ts';
-import { type Design, designOf } from '../../language/ir/design.ts';
-import type { Keys } from '../../language/ir/partition-key.ts';
-import { printProgram } from '../../language/ir/print/program.ts';
-import type { Program, Role } from '../../language/ir/program.ts';
-import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
-import { machinesOf } from '../../language/ir/size.ts';
-import { hasLattice, type SourceTypes } from '../../language/ir/type.ts';
-import type { PlanDocument } from '../../language/plan/document.ts';
-import { bucketTemplates } from '../../language/replication/buckets.ts';
-import { parseWithImports } from '../../language/syntax/link.ts';
-import { checkLinked, withBuckets } from '../../language/syntax/load.ts';
-import { findDifferentPart } from '../../language/syntax/round-trip.ts';
-import { describeService } from '../../service/client/describe.ts';
-import type { Release, Target } from '../../service/manage/release.ts';
-import { clausePlaces } from './clause-places.ts';
-import { importsBeside } from './import-files.ts';
-import type { Texts } from './load.ts';
-import { shippedFolders } from './shipped-folder.ts';
+import { at, defined, invariant } from '../../../base/assert.ts';
+import { sha256 } from '../../../base/digest.ts';
+import { ok } from '../../../base/result.ts';
+import type { Source } from '../../../base/source.ts';
+import { wireTopology } from '../../../engine/exec/topology.ts';
+import { bucketCount, type MovableRole } from '../../../language/ir/buckets.ts';
+import { parameterValues, withParameters } from '../../../language/ir/constant.ts';
+import { type Design, designOf } from '../../../language/ir/design.ts';
+import type { Keys } from '../../../language/ir/partition-key.ts';
+import { printProgram } from '../../../language/ir/print/program.ts';
+import type { Program, Role } from '../../../language/ir/program.ts';
+import { channelNamed, roleNamed } from '../../../language/ir/schema.ts';
+import { machinesOf } from '../../../language/ir/size.ts';
+import { hasLattice, type SourceTypes } from '../../../language/ir/type.ts';
+import type { PlanDocument } from '../../../language/plan/document.ts';
+import { bucketTemplates } from '../../../language/replication/buckets.ts';
+import { type Versions, withSplitLog } from '../../../language/replication/split-log.ts';
+import { parseWithImports } from '../../../language/syntax/link.ts';
+import { checkLinked, loadProgram, withBuckets } from '../../../language/syntax/load.ts';
+import { findDifferentPart } from '../../../language/syntax/round-trip.ts';
+import { describeService } from '../../../service/client/describe.ts';
+import type { Release, Target } from '../../../service/manage/release.ts';
+import { clausePlaces } from '../../api/clause-places.ts';
+import { importsBeside } from '../../api/import-files.ts';
+import type { Texts } from '../../api/load.ts';
+import { shippedFolders } from '../../api/shipped-folder.ts';
 
 /** A loaded program, or a plan with its document. */
 export interface Deployable {
@@ -31,15 +33,16 @@ export interface Deployable {
   readonly document?: PlanDocument;
 }
 
-/** The rules whose plans can be managed, as `--rules` takes them. */
+/** The rules whose plans can always be managed, as `--rules` takes them. */
 export const managedRules = 'batch/commands,partition/groups,read/markers';
+
+const builtinsOfBuckets = ['contains', 'hash', 'single', 'size', 'slice', 'str'];
 
 const readShipped = importsBeside(`${shippedFolders[0]}/.ir`);
 
-/** Returns why the plan can only run as a fixed deployment, or null if it can be managed. */
-export function whyFixed({ texts, document }: Deployable): string | null {
-  const { running, original, base = original } = texts;
-  const roles = original.written.roles.filter(({ external }) => !external);
+/** Returns why the roles of the plan cannot be put into independent groups, or null if they can. */
+function whyInseparable({ texts, document }: Deployable): string | null {
+  const roles = texts.original.written.roles.filter(({ external }) => !external);
   if (roles.every(({ log }) => log === undefined)) {
     return 'it has no replicated role; --tolerate F replicates one';
   }
@@ -47,21 +50,30 @@ export function whyFixed({ texts, document }: Deployable): string | null {
     log === undefined && clauses.some(({ kind }) => kind === 'next');
   const stateful = roles.find(hasState);
   if (stateful !== undefined) return `\`${stateful.name}\` has state and no log`;
+  const hidden = texts.original.written.functions.find(({ name }) =>
+    builtinsOfBuckets.includes(name),
+  );
+  if (hidden !== undefined)
+    return `the function \`${hidden.name}\` hides a built-in one that moves need`;
   if (roles.length > 1 && Object.values(document?.design ?? {}).some(({ keys }) => keys !== null)) {
     return 'it partitions one of several roles; use --no-partition';
-  }
-  if (findDifferentPart(base.program, running.program) !== null) {
-    return `it splits the clauses of roles; optimize with --rules ${managedRules}`;
   }
   return null;
 }
 
-/** Compiles what `whyFixed` accepts. `set` has the parameters of a program that is no plan. */
+/**
+ * Resolves with the reason if the plan can only run as a fixed deployment. `set` has the parameters of a
+ * program that is no plan.
+ */
 export async function targetOf(
-  { texts, document }: Deployable,
+  deployable: Deployable,
   set: Readonly<Record<string, number>>,
-): Promise<Target> {
-  const { original, running } = texts;
+): Promise<Target | string> {
+  const obstacle = whyInseparable(deployable);
+  if (obstacle !== null) return obstacle;
+  const { texts, document } = deployable;
+  const { original, running, base = original } = texts;
+  const isSplit = findDifferentPart(base.program, running.program) !== null;
   const design = document?.design ?? {};
   const [only, second] = original.written.roles.filter(({ external }) => !external);
   const role = defined(only, 'the program has a role').name;
@@ -76,9 +88,11 @@ export async function targetOf(
       Object.entries(design).map(([name, each]) => [name, { ...each, keys: null }]),
     ),
     keys,
+    ...(isSplit && { split: { base: base.program, plan: running.program } }),
     batchersOf: (parameter) =>
       Math.ceil((parameterValues(running.program).get(parameter) ?? 0) / groups),
   });
+  if (typeof release === 'string') return `${release}; optimize with --rules ${managedRules}`;
   const capacity = document?.plan.predicted.throughput ?? 0;
   return { release, groups, capacity, directory: compileDirectory(release.tolerates) };
 }
@@ -102,10 +116,12 @@ function compileDirectory(f: number): Release {
     keys: null,
     batchersOf: () => 0,
   };
-  return compileGroup(
+  const release = compileGroup(
     { name: 'directory.ir', text: text.value },
     { ...options, isDirectory: true },
   );
+  invariant(typeof release !== 'string', 'the directory is no plan');
+  return release;
 }
 
 interface GroupOptions extends Omit<Release['source'], 'text'> {
@@ -114,9 +130,11 @@ interface GroupOptions extends Omit<Release['source'], 'text'> {
   /** Returns one group's share of the plan's batchers, given the name of their parameter. */
   readonly batchersOf: (parameter: string) => number;
   readonly isDirectory?: true;
+  /** Present if the plan has rewritten the expansion of its design. */
+  readonly split?: Omit<Versions, 'group'>;
 }
 
-function compileGroup(source: Source, options: GroupOptions): Release {
+function compileGroup(source: Source, options: GroupOptions): Release | string {
   const { name, parameters, design, keys, batchersOf, isDirectory } = options;
   const { loaded, typed } = checkLinked(
     parseWithImports(source, readShipped, bucketTemplates),
@@ -137,7 +155,21 @@ function compileGroup(source: Source, options: GroupOptions): Release {
   const counts = expanded.services.flatMap(({ batchers, batchersMin }) =>
     batchers === null ? [] : [[batchers, Math.max(batchersMin, batchersOf(batchers))]],
   );
-  const program = { ...withParameters(expanded.program, Object.fromEntries(counts)), name };
+  const group = {
+    ...withParameters(expanded.program, Object.fromEntries(counts)),
+    name,
+    invariants: [],
+    history: null,
+  };
+  const merged = options.split
+    ? withSplitLog({ ...options.split, group }, [...buckets.keys()])
+    : ok(group);
+  if (merged.kind === 'err') return merged.error;
+  const program = merged.value;
+  const text = printProgram(program);
+  const reloaded = options.split && loadProgram({ name, text });
+  if (reloaded?.kind === 'err')
+    return `its rewrites do not fit a group (${reloaded.error.find(({ severity }) => severity === 'error')?.message})`;
   const roles = expanded.movable;
   const types = withRowTypes(loaded.value.types, typed, program, roles);
   const identity = library.templates.get('inspection')?.parameterNames.get('groupIdentity');
@@ -145,7 +177,7 @@ function compileGroup(source: Source, options: GroupOptions): Release {
     service: describeService(program, types, roles),
     roles,
     facing: facingNodes(program),
-    text: printProgram({ ...program, invariants: [], history: null }),
+    text,
     identityParameter: defined(identity, 'the template declares it'),
     places: clausePlaces({ running: expanded, original: expanded }),
     processes: machinesOf(program),
