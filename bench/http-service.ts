@@ -82,7 +82,7 @@ export class Lab {
   async startPaxos(name: string, file: string): Promise<PaxosStore> {
     const folder = join(this.folder, name);
     const peersFile = join(folder, 'peers.json');
-    this.start(name, process.execPath, [cli, 'run', file, '--folder', folder]);
+    this.start(name, process.execPath, [cli, 'run', file, '--fixed', '--folder', folder]);
     const peers = await eventually(`${name} starts`, async () => {
       const names = this.nodesOf(name).map((node) => node.name);
       const parsed = parsePeers(readFileSync(peersFile, 'utf8'), names);

@@ -138,7 +138,7 @@ test('the emitted module has exact types', soak, async () => {
 
 test('Paxos loses no put when its proposers are killed and its client restarts', soak, async () => {
   freshFolder();
-  await start(['run', 'paxos.ir', '--folder', 'd'], /acceptor:2 /);
+  await start(['run', 'paxos.ir', '--fixed', '--folder', 'd'], /acceptor:2 /);
   const service = await emitted('paxos.ir');
   const options = { ...files, timeoutMs: 120_000, ids: { first: 0, last: 15 } };
   for (const victim of ['proposer:0', 'proposer:1']) {
