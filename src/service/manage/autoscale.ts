@@ -134,10 +134,7 @@ export class Autoscaler {
     const release = await admin.activeRelease(listing);
     const intent = intentOf(listing.catalog);
     const latest = this.#latest;
-    if (
-      latest?.intent !== intent ||
-      Math.abs(throughput - latest.throughput) > 0.1 * (capacity || throughput)
-    ) {
+    if (latest?.intent !== intent || !answersToo(latest.throughput, latest.target, throughput)) {
       this.#latest = {
         throughput,
         intent,
@@ -190,6 +187,12 @@ export class Autoscaler {
     );
     this.#unbalancedWindows = 0;
   }
+}
+
+/** Checks whether the plan for the throughput `asked` would also be chosen for `wanted`, or nearly. */
+function answersToo(asked: number, { capacity }: Target, wanted: number): boolean {
+  const isAtLimit = capacity < Math.min(asked, wanted);
+  return isAtLimit || Math.abs(wanted - asked) <= 0.1 * capacity;
 }
 
 function servingIn({ groups }: Status): Status['groups'] {

@@ -50,11 +50,16 @@ export async function readAutoscaling(
   const stop = new AbortController();
   const optimize = async (release: Release, throughput: number): Promise<Target> => {
     const room = parsed.value.machines - (2 * release.tolerates + 1);
-    const limits = [`--target=${Math.ceil(throughput)}`, `--machines=${room}`];
-    const target = await runOptimizer(
+    const common = [`--machines=${room}`, ...optimizerFlags(release, flags)];
+    const smallest = await runOptimizer(
       release,
-      [...limits, ...optimizerFlags(release, flags)],
+      [...common, `--target=${Math.ceil(throughput)}`],
       stop.signal,
+    );
+    const isReached = smallest.plan.predicted.throughput >= throughput;
+    const target = await compile(
+      isReached ? smallest : await runOptimizer(release, common, stop.signal),
+      release,
     );
     // The groups of a plan share their batchers, and those of a deployment do not.
     const groups = Math.min(
@@ -79,14 +84,14 @@ function optimizerFlags(
   ];
 }
 
-/** If no plan reaches the target, the optimizer prints the fastest one. */
-async function runOptimizer(
+/** If no plan reaches a target, the optimizer prints the original. */
+function runOptimizer(
   { source }: Release,
   flags: readonly string[],
   signal: AbortSignal,
-): Promise<Target> {
+): Promise<PlanDocument> {
   const argv = [cliEntry, '-', '--json', '--no-save', ...flags];
-  const document = await new Promise<PlanDocument>((resolve, reject) => {
+  return new Promise<PlanDocument>((resolve, reject) => {
     const child = execFile(
       process.execPath,
       argv,
@@ -98,6 +103,9 @@ async function runOptimizer(
     );
     child.stdin?.on('error', () => undefined).end(source.text);
   });
+}
+
+async function compile(document: PlanDocument, { source }: Release): Promise<Target> {
   const plan = loadPlan(
     { ...document, program: { ...document.program, name: source.name } },
     source.name,
