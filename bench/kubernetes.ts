@@ -9,7 +9,7 @@
 
 import { parseArgs } from 'node:util';
 import { counted, grouped } from '../src/base/counted.ts';
-import { follow, PaxosOnKubernetes, startWithPlan } from '../test/service/cluster/support/guide.ts';
+import { PaxosOnKubernetes, startWithPlan } from '../test/service/cluster/support/guide.ts';
 import { headerLines, tableLine } from './markdown-table.ts';
 
 const { values } = parseArgs({
@@ -35,7 +35,6 @@ const faults: Readonly<Record<string, () => Promise<unknown>>> = {
     await paxos.kubectl('rollout restart statefulsets');
     await paxos.kubectl('rollout status statefulsets');
   },
-  'migration to another plan': () => follow(sandbox, 'migrate'),
 };
 
 try {

@@ -48,6 +48,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
     'src/service/runtime/supervisor/deployment-folder.ts',
     'src/service/runtime/log/disk.ts',
     'src/service/runtime/make-folder.ts',
+    'src/service/runtime/replace-file.ts',
     'src/service/runtime/folder-lock.ts',
     'src/service/runtime/authority.ts',
     'src/service/wire/identity.ts',

@@ -29,9 +29,9 @@ export class CounterService {
 
   /** Optimizes a program for one batched group, and writes the plan `NAME.json`. */
   async plan(name: string, log: string, program: string = counters): Promise<void> {
-    writeFileSync(join(this.folder, `${name}.ir`), program);
+    writeFileSync(join(this.folder, `on-${name}.ir`), program);
     await this.command(
-      `${name}.ir --tolerate 1 --log ${log} --rules batch/commands --out ${name}.json`,
+      `on-${name}.ir --tolerate 1 --log ${log} --rules batch/commands --out ${name}.json`,
     );
   }
 

@@ -36,15 +36,16 @@ export interface MovedTable {
 export type OperatorRequest =
   | 'order'
   | 'capture'
-  | 'recount'
   | 'askLeader'
   | 'inspect'
   | 'askPages'
   | 'readPages';
 
-/** A replicated role in the program of one group. */
+/** A replicated role in the program of one group, or one member of another role with state. */
 export interface MovableRole extends BucketRange {
   readonly name: string;
+  /** Absent if the role is replicated. */
+  readonly member?: number;
   /** False if all its facts are in the bucket `lo`. Its range then moves as a whole. */
   readonly isKeyed: boolean;
   readonly tables: readonly MovedTable[];

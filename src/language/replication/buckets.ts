@@ -29,7 +29,7 @@ import { gateInputs } from './trial.ts';
 
 export const bucketTemplates = ['handover', 'transfer', 'moved-sessions', 'inspection'] as const;
 
-/** The buckets of a role. With keys, those are all buckets. */
+/** The buckets of a role. With keys, those are all buckets. A role without a log has one for each member. */
 export interface Bucketing extends BucketRange {
   readonly keys: Keys | null;
 }
@@ -42,6 +42,7 @@ export interface BucketOptions extends Bucketing {
   readonly sessions: Sessions | null;
   /** The names that the log will declare. It must keep those that it has in a plan (split-log.ts). */
   readonly reserved?: readonly string[];
+  readonly isByMember?: true;
 }
 
 interface Table extends Pick<MovedTable, 'name' | 'kind'> {
@@ -76,6 +77,7 @@ export class Buckets {
     this.#role = written.name;
     this.#options = options;
     this.#inputs = inboundChannels(expansion.program, written.name);
+    const ownClauses = expansion.role(written.name).clauses;
     this.#handover = this.#instantiate('handover', {
       existing: { server: written.name, operator: OPERATOR, bucket: this.#addBucketList() },
     });
@@ -84,12 +86,18 @@ export class Buckets {
       sampling: this.#addRelation('sampling', integers('place', 's')),
       sampled: this.#addRelation('sampled', [...integers('b'), key]),
     };
+    if (options.keys === null) this.#sendOnlyAsOwner(ownClauses);
     this.#addGate();
     const own = this.#ownTables();
     const ofSessions = sessions === null ? [] : this.#sessionTables(sessions);
     this.#tables = [...own, ...ofSessions];
     this.#transfer = this.#addTransfer(own.map(({ row }) => row));
     if (sessions !== null) this.#moveSessions(sessions, ofSessions);
+  }
+
+  /** The channels whose messages promise that a change will last. */
+  get acknowledgements(): readonly string[] {
+    return [this.#handover('reached'), this.#transfer('pageTaken')];
   }
 
   inspect(replica: Replica): MovableRole {
@@ -127,7 +135,6 @@ export class Buckets {
       channels: {
         order: this.#handover('order'),
         capture: transfer('capture'),
-        recount: transfer('recount'),
         askLeader: inspection('askLeader'),
         inspect: inspection('inspect'),
         askPages: inspection('askPages'),
@@ -172,7 +179,9 @@ export class Buckets {
   /** An integer takes Fibonacci hashing, which spreads consecutive keys and is cheaper than `hash`. */
   #bucketOf(declared: Declared): Expression {
     const terms = this.#keyOf(declared) ?? [];
-    if (terms.length === 0) return int(this.#options.lo);
+    const { lo, isByMember } = this.#options;
+    if (isByMember) return binary(int(lo), '+', call('ordinal', { kind: 'me' }));
+    if (terms.length === 0) return int(lo);
     const key = tupleOf(terms);
     const types = new Map(declared.columns.map(({ name, type }) => [name, type]));
     const scope = { program: this.#expansion.program, role: this.#options.written, types };
@@ -180,6 +189,18 @@ export class Buckets {
     // The prime breaks up strides, and the factor is the golden section of the buckets.
     const scrambled = binary(binary(key, '%', int(4093)), '*', int(159));
     return binary(scrambled, '%', int(bucketCount));
+  }
+
+  /** The gate stops the messages that need an event. The others could react to a dropped or initial state. */
+  #sendOnlyAsOwner(own: readonly Clause[]): void {
+    const expansion = this.#expansion;
+    const events = eventRelations(expansion.program, expansion.role(this.#role));
+    const isOwner = holds(this.#handover('owns'), [WILDCARD]);
+    const guarded = (clause: Clause): Clause =>
+      own.includes(clause) && clause.kind === 'send' && !isEventClause(clause, events)
+        ? { ...clause, body: [...clause.body, isOwner] }
+        : clause;
+    expansion.change(this.#role, ({ clauses }) => ({ clauses: clauses.map(guarded) }));
   }
 
   /** Hides the commands of other groups' buckets from the role, and redirects their clients. */

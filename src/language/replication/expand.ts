@@ -15,7 +15,7 @@ import type { Program, Role } from '../ir/program.ts';
 import { onceChannels } from '../ir/schema.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
 import { lowerDefaults, splitSums } from './aggregates.ts';
-import { type Bucketing, Buckets, type bucketTemplates } from './buckets.ts';
+import { type Bucketing, type BucketOptions, Buckets, type bucketTemplates } from './buckets.ts';
 import type { ServiceParts } from './design.ts';
 import { declaredNames, Expansion, type Module } from './expansion.ts';
 import { type Fusion, possibleFusions, withFusion } from './fusion.ts';
@@ -31,6 +31,7 @@ import { isCarried, settlesAtOnce, withoutDisk } from './state.ts';
 import { delaysAsInputs, timersAsDelays } from './timers.ts';
 import { addTrial } from './trial.ts';
 import { addUndo, canFaultLate } from './undo.ts';
+import { addMemberBuckets } from './unreplicated.ts';
 
 /** The files in `protocols/std` that the expansion instantiates. */
 export type TemplateName =
@@ -87,12 +88,24 @@ export function expand(
   for (const role of written.roles.filter(({ log }) => !replicates && log !== undefined)) {
     addSpecificationGate(expansion, role, errorOf(role));
   }
-  for (const role of withSessions.filter((each) => !replicated.includes(each))) {
+  const members: BucketOptions[] = [];
+  for (const role of written.roles.filter((each) => !replicated.includes(each))) {
+    const bucketing = buckets?.get(role.name);
     const waitsForDisk = role.relations.some(({ durable }) => durable);
     // The specification of a replicated role must hand out the same ids as its replicas.
     const isDurable = waitsForDisk || role.log !== undefined;
-    const options = { suffix: suffixOf(role), isDurable, waitsForDisk };
-    addSessions(expansion, role.name, template('sessions'), options);
+    const options = {
+      suffix: suffixOf(role),
+      isDurable,
+      waitsForDisk,
+      isMovable: bucketing !== undefined,
+    };
+    const sessions = withSessions.includes(role)
+      ? addSessions(expansion, role.name, template('sessions'), options)
+      : null;
+    if (bucketing === undefined) continue;
+    const state = namesOf(role.relations).filter((name) => isCarried(role, name));
+    members.push({ ...bucketing, written: role, template, state, sessions });
   }
   for (const { name } of replicated) lowerDefaults(expansion, name);
   for (const { name } of replicated) expansion.program = asOneMember(expansion.program, name);
@@ -144,6 +157,8 @@ export function expand(
     });
     if (movable !== undefined) expansion.movable.push(movable.inspect(replica));
   }
+  // These come last, so that the logs have the same names as in a plan.
+  for (const options of members) addMemberBuckets(expansion, options, template('delays'));
   // Lemmas describe the clauses as they were written.
   const roles = expansion.program.roles.map(
     ({ log, ...role }): Role => (log === undefined ? role : { ...role, sequential: true }),

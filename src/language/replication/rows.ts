@@ -5,7 +5,8 @@
  * mentions one. In a copy, the schema's columns take the place of that column, so that the engine
  * sees ordinary flat relations. A variable of the row type becomes one variable per column. In an
  * expression it stands for the tuple of these, and `keyOf(x)` for the tuple of the key columns. A
- * column of the type `RowKey`, for a row type `Row`, likewise becomes the key columns.
+ * column of the type `RowKey`, for a row type `Row`, likewise becomes the key columns. A column of
+ * the type `list<Row>` stays one column, of tuples. A head takes such a tuple apart again.
  */
 
 import { at, defined } from '../../base/assert.ts';
@@ -28,7 +29,7 @@ import {
 } from '../ir/expression.ts';
 import { distinctNames, variablesOfClause } from '../ir/names.ts';
 import type { Program, Relation } from '../ir/program.ts';
-import type { Column } from '../ir/type.ts';
+import { type Column, INT, type Type } from '../ir/type.ts';
 import { mapClause } from './rewrite.ts';
 
 /** One schema for a row type. */
@@ -47,7 +48,7 @@ export interface Row {
 /** The generic column of a declaration. */
 interface Place {
   readonly index: number;
-  readonly isKey: boolean;
+  readonly holds: 'row' | 'key' | 'list';
 }
 
 /** Returns the name of a generic declaration's copy. No program can declare this name. */
@@ -62,8 +63,10 @@ export function withRows(template: Program, type: string, rows: readonly Row[]):
   const places = new Map<string, Place>();
   for (const { name, columns } of declarations) {
     for (const [index, { type: each }] of columns.entries()) {
-      if (each.kind !== 'opaque' || !types.includes(each.name)) continue;
-      places.set(name, { index, isKey: each.name !== type });
+      const item = each.kind === 'list' ? each.item : each;
+      if (item.kind !== 'opaque' || !types.includes(item.name)) continue;
+      if (item !== each) places.set(name, { index, holds: 'list' });
+      else places.set(name, { index, holds: item.name === type ? 'row' : 'key' });
     }
   }
   const tables = <T extends Table>(declared: T): readonly T[] => {
@@ -95,12 +98,26 @@ const isKeyFunction = (name: string): boolean => name.startsWith('keyOf');
 
 type Table = Pick<Relation, 'name' | 'columns'>;
 
-/** Generic declarations have no dependencies. */
-function copyTable<T extends Table>(generic: T, { index: place, isKey }: Place, row: Row): T {
+/** Only a declaration with a list may have dependencies, because the others get new columns. */
+function copyTable<T extends Table>(generic: T, { index: place, holds }: Place, row: Row): T {
+  if (holds === 'list') {
+    const items = row.columns.map(({ type }) => type);
+    const item: Type = items.length >= 2 ? { kind: 'tuple', items } : (items[0] ?? INT);
+    const list: Column = { ...at(generic.columns, place), type: { kind: 'list', item } };
+    return {
+      ...generic,
+      name: copyName(generic.name, row),
+      columns: generic.columns.with(place, list),
+    };
+  }
   const others = generic.columns.map(({ name }) => name).toSpliced(place, 1);
   const names = distinctNames(namesOf(row.columns), others);
   const spliced = row.columns.map((column, index) => ({ ...column, name: at(names, index) }));
-  const columns = generic.columns.toSpliced(place, 1, ...(isKey ? keyIn(row, spliced) : spliced));
+  const columns = generic.columns.toSpliced(
+    place,
+    1,
+    ...(holds === 'key' ? keyIn(row, spliced) : spliced),
+  );
   return { ...generic, name: copyName(generic.name, row), columns };
 }
 
@@ -110,9 +127,11 @@ function copyClause(
   row: Row,
   table: number,
 ): Clause {
+  const placeIn = (name: string) =>
+    places.get(name)?.holds === 'list' ? undefined : places.get(name);
   // A generic clause of a template has at most one variable of the row type or its key type.
   const rowArguments = atomsOf(clause).map(
-    ({ relation, args }) => args[places.get(relation)?.index ?? -1],
+    ({ relation, args }) => args[placeIn(relation)?.index ?? -1],
   );
   const rowVariable = rowArguments.find((arg) => arg?.kind === 'variable')?.name;
   const isRow = (of: Expression): boolean => of.kind === 'variable' && of.name === rowVariable;
@@ -121,9 +140,9 @@ function copyClause(
   const spread = (of: Expression): readonly Expression[] => (isRow(of) ? values : [of]);
 
   const atom = (generic: Atom): Atom => {
-    const place = places.get(generic.relation);
+    const place = placeIn(generic.relation);
     if (place === undefined) return generic;
-    const columns = place.isKey ? keyIn(row, values) : values;
+    const columns = place.holds === 'key' ? keyIn(row, values) : values;
     const isIgnored = at(generic.args, place.index).kind === 'wildcard';
     const spliced = isIgnored ? columns.map(() => WILDCARD) : columns;
     return { ...generic, args: generic.args.toSpliced(place.index, 1, ...spliced) };
@@ -145,10 +164,12 @@ function copyClause(
     const isKey = of.kind === 'call' && isKeyFunction(of.function);
     return isKey ? tupleOf(keyIn(row, values)) : mapSubexpressions(of, expression);
   };
-  const headPlace = places.get(clause.head.relation);
-  const args = headPlace?.isKey
-    ? clause.head.args.toSpliced(headPlace.index, 1, ...keyIn(row, values).map(plain))
-    : clause.head.args.flatMap(argument);
+  const headPlace = placeIn(clause.head.relation);
+  const args = clause.head.args.flatMap((arg, index) => {
+    if (index !== headPlace?.index || arg.kind !== 'plain') return argument(arg);
+    if (headPlace.holds === 'key') return keyIn(row, values).map(plain);
+    return (isRow(arg.value) ? values : itemsOf(arg.value, values.length)).map(plain);
+  });
   const head = { ...clause.head, args };
   const relation = (name: string): string => (places.has(name) ? copyName(name, row) : name);
   return mapClause({ ...clause, head, body: clause.body.map(literal) }, { expression, relation });
@@ -162,6 +183,13 @@ export function keyIn<T>({ key }: Row, items: readonly T[]): readonly T[] {
 /** Builds a tuple. The language has no tuples of fewer than two items, so those are plain values. */
 export function tupleOf(items: readonly Expression[]): Expression {
   return items.length >= 2 ? { kind: 'tuple', items } : (items[0] ?? int(0));
+}
+
+/** The inverse of `tupleOf`. */
+function itemsOf(of: Expression, length: number): readonly Expression[] {
+  return length === 1
+    ? [of]
+    : Array.from({ length }, (_, index) => ({ kind: 'component', of, index }));
 }
 
 export function namesOf(declarations: readonly { readonly name: string }[]): string[] {

@@ -21,7 +21,7 @@ export interface Versions {
   readonly group: Program;
 }
 
-/** Returns the reason if the plan rewrites more than a log. `hosts` are the replicated roles. */
+/** Returns the reason if the plan rewrites more than a log. `hosts` are the roles with buckets. */
 export function withSplitLog(
   versions: Versions,
   hosts: readonly string[],
@@ -30,7 +30,8 @@ export function withSplitLog(
   const retyped = retyping(base, group);
   const rewritten = plan.roles.filter((role) => isRewritten(role, roleNamed(base, role.name)));
   const host = rewritten.find(({ name, of }) => hosts.includes(of ?? name));
-  if (host !== undefined) return err(`it rewrites the replicas of \`${host.of ?? host.name}\``);
+  if (host !== undefined)
+    return err(`it rewrites \`${host.of ?? host.name}\`, whose state must move`);
   const roles: Role[] = [];
   for (const { groups: _, ...role } of rewritten) {
     const merged = mergedRole({ ...role, relations: role.relations.map(retyped) }, versions);

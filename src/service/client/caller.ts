@@ -287,7 +287,7 @@ export class Caller {
     for (let skipped = 0; skipped < choicesOf(call); skipped++) {
       const member = (call.member + skipped) % receivers.length;
       const node = endpoint.nodeOf(member, call.partition);
-      if (!this.#connections.sendTo(node, endpoint.codec, fact)) continue;
+      if (!this.#connections.sendTo(node, endpoint.codec, fact, call.request.member)) continue;
       if (call.attempts > 0) this.retries += 1;
       call.attempts += 1;
       call.member = member;

@@ -35,8 +35,6 @@ export interface GroupAddress {
 
 /** How the state of a retiring group becomes that of the active ones. */
 export interface Upgrade {
-  /** The user's mapping (`manage/upgrade.ts`), if there is one. */
-  readonly mapping: FileName | null;
   /** True if facts change their bucket. All buckets must then move at once. */
   readonly rehashes: boolean;
 }
@@ -53,6 +51,9 @@ export interface Group {
   readonly upgrade?: Upgrade;
 }
 
+/** What one replica may use, in bytes. */
+export type Room = Readonly<Record<'memory' | 'disk', number>>;
+
 export interface Catalog {
   readonly groups: readonly Group[];
   readonly nextGroup: number;
@@ -60,6 +61,9 @@ export interface Catalog {
   readonly wanted: readonly number[];
   /** The predicted throughput of the plan in commands per second, or 0 if there is no prediction. */
   readonly capacity: number;
+  /** The user's mapping for the groups with an `upgrade`, if there is one. */
+  readonly mapping?: FileName | undefined;
+  readonly room: Room;
   /** The serial numbers of revoked certificates, and the names of revoked callers of the gateways. */
   readonly revoked: Readonly<Record<'certificates' | 'callers', readonly string[]>>;
   /** Why the controller makes no progress. A `permanent` problem needs another `apply`. */

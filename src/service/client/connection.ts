@@ -42,7 +42,8 @@ export interface ClientCodec extends MessageCodec {
 /** What a caller needs: `NodeConnections` for a fixed deployment, or a `Router` for a managed one. */
 export interface Connections
   extends Pick<NodeConnections, 'isReady' | 'isOpen' | 'problemOf' | 'reconnect' | 'close'> {
-  sendTo(node: number, codec: ClientCodec, fact: Fact): boolean;
+  /** A router chooses the member itself, unless the call has named the `only` one. */
+  sendTo(node: number, codec: ClientCodec, fact: Fact, only?: number | null): boolean;
 }
 
 /** A node to connect to. `index` is its position in `addresses`, and identifies it in callbacks. */

@@ -93,7 +93,7 @@ export class GroupLink {
 export interface Question {
   readonly timeoutMs: number;
   /** The only member to ask. It gets the request once. By default, the members get it in turn. */
-  readonly member?: number;
+  readonly member?: number | undefined;
   /** Gets each reply, and returns true for the last. By default, that is the first. */
   readonly isComplete?: (channel: string, columns: Fact) => boolean;
 }
@@ -105,6 +105,7 @@ interface Awaited {
   readonly fail: (reason: string) => void;
 }
 
+/** A request is repeated after this time, and later after half the time that it has waited. */
 const retryMs = 300;
 const connectingMs = 25;
 
@@ -153,6 +154,7 @@ export class GroupClient {
     const channel = this.channel(name);
     const id = this.#nextId++;
     const fact = [this.#self, id, ...columns];
+    const began = this.#clock.now();
     let asked = link.preferred - 1;
     let only: number | null = null;
     let cancelRetry = (): void => undefined;
@@ -163,7 +165,8 @@ export class GroupClient {
         return;
       }
       const isSent = member === undefined && asked !== -1;
-      cancelRetry = this.#clock.after(isSent ? retryMs : connectingMs, attempt);
+      const backoffMs = Math.max(retryMs, (this.#clock.now() - began) / 2);
+      cancelRetry = this.#clock.after(isSent ? backoffMs : connectingMs, attempt);
     };
     return new Promise((resolve, reject) => {
       const end = (): void => {

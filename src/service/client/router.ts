@@ -34,6 +34,7 @@ export interface RouterOptions extends Omit<LinkEvents, 'onRedirect'> {
 interface Sent {
   readonly codec: Pick<ClientCodec, 'name' | 'signature'>;
   readonly fact: Fact;
+  readonly only: number | null;
   link: GroupLink | null;
   member: number;
   isRetried: boolean;
@@ -75,11 +76,11 @@ export class Router implements Connections {
   }
 
   /** A call with the same `fact` as the client's previous one is a retry, and goes to the next member. */
-  sendTo(_: number, codec: Sent['codec'], fact: Fact): boolean {
+  sendTo(_: number, codec: Sent['codec'], fact: Fact, only: number | null = null): boolean {
     const client = fact[this.#routes.get(codec.name)?.client ?? -1] as number | undefined;
     const earlier = client === undefined ? undefined : this.#sent.get(client);
     if (earlier?.fact === fact) return this.#send(earlier);
-    const sent = { codec, fact, link: null, member: 0, isRetried: false, isAnswered: false };
+    const sent = { codec, fact, only, link: null, member: 0, isRetried: false, isAnswered: false };
     if (!this.#send(sent)) return false;
     if (client !== undefined) this.#sent.set(client, sent);
     return true;
@@ -105,13 +106,17 @@ export class Router implements Connections {
     // During an upgrade, the group may run a version in which the request has other columns.
     if (codec.signature !== undefined && codec.signature !== channel.codec.signature) return false;
     sent.isRetried = sent.link === link;
+    sent.link = link;
+    if (sent.only !== null) {
+      sent.member = sent.only;
+      return link.connections.sendTo(channel.nodes[sent.only] ?? -1, channel.codec, fact);
+    }
     // Without a client id, no retry would be recognized and go elsewhere.
     const isSpread = channel.toAny || route?.client === -1;
     const first = isSpread
       ? this.#options.directory.network.prng.below(channel.nodes.length)
       : link.preferred;
     sent.member = link.send(channel, sent.isRetried ? sent.member + 1 : first, fact);
-    sent.link = link;
     return sent.member !== -1;
   }
 
@@ -232,7 +237,7 @@ export function asOneNode(service: Service): Service {
   const name = 'the deployment';
   const routed = (request: RequestChannel): RequestChannel => ({
     ...request,
-    receivers: [[name]],
+    receivers: request.receivers.map(() => [name]),
     key: [],
   });
   const sessions = service.sessions?.map((each) => ({ ...each, open: routed(each.open) }));

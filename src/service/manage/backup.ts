@@ -11,13 +11,14 @@ import { groupBy, sum } from '../../base/collections.ts';
 import { sha256 } from '../../base/digest.ts';
 import { bucketCount, type MovableRole } from '../../language/ir/buckets.ts';
 import type { Group, Listing } from '../client/catalog.ts';
-import { ClientError } from '../client/errors.ts';
 import { pollMs } from '../client/router.ts';
 import { type Admin, activeGroups, groupIn } from './admin.ts';
 import { spread } from './assignment.ts';
-import { hasSameBuckets, intentOf, requireRoom } from './change.ts';
+import { hasSameBuckets, intentOf } from './change.ts';
 import type { Row } from './group-operator.ts';
 import { Refusal, type Release } from './release.ts';
+import { requireRoom } from './room.ts';
+import { readBuckets } from './snapshots.ts';
 import { bucketsOfRows, conversionOf, requireSameProgram } from './upgrade.ts';
 
 const BACKUP_SCHEMA = 'compart/backup@1';
@@ -32,7 +33,8 @@ export interface Backup {
 }
 
 const rowsPerLine = 100;
-const patienceMs = 60_000;
+/** The time that new groups get to start. */
+const startMs = 300_000;
 /** If no replica tells which request ids are handed out, a restoration skips this many. */
 const idsSkipped = 2 ** 44;
 
@@ -41,35 +43,13 @@ export async function takeBackup(admin: Admin): Promise<Backup> {
   const release = await admin.activeRelease(await admin.read());
   const rows: (readonly Row[])[] = [];
   let snapshots = 0;
-  for (const { lo, hi } of release.roles) {
-    const bucketOf = bucketsOfRows(release, lo, admin.functions);
-    const missing = new Set(Array.from({ length: hi - lo }, (_, index) => lo + index));
-    const parts: (readonly Row[])[] = [];
-    let deadline = admin.now() + patienceMs;
-    while (missing.size > 0) {
-      const { catalog, owners } = await admin.read();
-      const group = groupIn(catalog, at(owners, Math.min(...missing)));
-      const running = await admin.releaseOf(group);
-      if (running.version !== release.version || !hasSameBuckets(running, release)) {
-        throw new Refusal('an upgrade is in progress. Finish it with `optimize apply` first');
-      }
-      try {
-        for await (const snapshot of (await admin.operatorOf(group, lo)).capture()) {
-          const taken = new Set<number | null>(
-            snapshot.buckets.filter((bucket) => missing.delete(bucket)),
-          );
-          if (taken.size === 0) continue;
-          // The sessions have no bucket.
-          taken.add(null);
-          parts.push(snapshot.rows.filter((row) => taken.has(bucketOf(row))));
-          deadline = admin.now() + patienceMs;
-        }
-        if (admin.now() > deadline) throw new ClientError('unavailable', 'a move does not end');
-      } catch (thrown) {
-        if (!(thrown instanceof ClientError) || admin.now() > deadline) throw thrown;
-        await admin.pause(200);
-      }
-    }
+  const requireRelease = async (group: Group): Promise<true> => {
+    const running = await admin.releaseOf(group);
+    if (running.version === release.version && hasSameBuckets(running, release)) return true;
+    throw new Refusal('an upgrade is in progress. Finish it with `optimize apply` first');
+  };
+  for (const role of release.roles) {
+    const parts = await readBuckets(admin, release, role, requireRelease);
     snapshots += parts.length;
     rows.push(parts.flat());
   }
@@ -162,13 +142,20 @@ export async function planRestoration(
   });
   const roles = await Promise.all(converted);
   const rows = roles.map((each) => each.rows);
-  requireRoom(sum(rows.map(({ length }) => length)), activeGroups(before.catalog).length);
+  for (const some of rows) {
+    const characters = sum(some.map(([, fact]) => JSON.stringify(fact).length));
+    requireRoom(
+      { facts: some.length, characters },
+      activeGroups(before.catalog).length,
+      before.catalog.room,
+    );
+  }
   return {
     before,
     release: to,
     rows,
     kept: roles.map(({ kept }) => kept),
-    notes: roles.flatMap(({ notes }) => notes),
+    notes: [...new Set(roles.flatMap(({ notes }) => notes))],
   };
 }
 
@@ -250,7 +237,7 @@ async function load(
       ? { lo: owners.indexOf(group.id), hi: owners.lastIndexOf(group.id) + 1 }
       : role;
     const move = { epoch: 1, ...range };
-    await operator.latestMove(5 * patienceMs);
+    await operator.latestMove(startMs);
     await operator.enter('receiving', move);
     await operator.stage(move.epoch, [...(byGroup.get(group.id) ?? []), ...sessions, ...ledgers]);
     await operator.enter('adopted', move, at(kept, index));

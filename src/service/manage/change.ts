@@ -2,19 +2,16 @@
 
 import { at } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
-import { counted } from '../../base/counted.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import { variablesOf } from '../../language/ir/expression.ts';
 import { type Catalog, type Group, groupName, type Listing } from '../client/catalog.ts';
-import { type Admin, filesOf, packed, servingGroups } from './admin.ts';
+import { type Admin, activeGroups, filesOf, packed, servingGroups } from './admin.ts';
 import { withTarget } from './assignment.ts';
-import type { Row } from './group-operator.ts';
 import { Refusal, type Release, type Target } from './release.ts';
+import { requireRoom, type StateSize } from './room.ts';
+import { readBuckets } from './snapshots.ts';
 import { type GroupStatus, readStatus } from './status.ts';
-import { bucketsOfRows, conversionOf, requireSameProgram } from './upgrade.ts';
-
-/** A replica holds each fact twice, in a heap of at most 4 GiB. */
-const factsPerGroupMax = 5_000_000;
+import { conversionOf, requireSameProgram } from './upgrade.ts';
 
 /** A process that is down for this long counts as gone. The supervisor restarts one sooner. */
 const goneMs = 6000;
@@ -55,7 +52,15 @@ export async function planChange(admin: Admin, request: ChangeRequest): Promise<
     );
   }
   const serving = found.filter(({ buckets }) => buckets.length > 0);
-  requireRoom(sum(serving.map(({ measured }) => measured.facts)), target.groups);
+  const total = (of: keyof StateSize): number => sum(serving.map(({ measured }) => measured[of]));
+  // An estimate must not stand in the way of a repair.
+  if (target.groups < activeGroups(catalog).length) {
+    requireRoom(
+      { facts: total('facts'), characters: total('characters') },
+      target.groups,
+      catalog.room,
+    );
+  }
 
   const kept: number[] = [];
   for (const group of catalog.groups.filter(({ state }) => state === 'active')) {
@@ -71,15 +76,19 @@ export async function planChange(admin: Admin, request: ChangeRequest): Promise<
   const files = { data: filesOf(target.release), directory: filesOf(target.directory) };
   const staffed = withTarget(catalog, { groups: target.groups, ...files, kept });
   const { outdated, notes, rehashes } = await checkUpgrade(admin, before, request);
-  const upgrade = { mapping: mapping === null ? null : packed(mapping).name, rehashes };
   const groups = staffed.groups.map(
     ({ upgrade: _, ...group }): Group =>
-      outdated.includes(group.id) ? { ...group, upgrade } : group,
+      outdated.includes(group.id) ? { ...group, upgrade: { rehashes } } : group,
   );
   return {
     ...request,
     before,
-    after: { ...staffed, groups, capacity: target.capacity },
+    after: {
+      ...staffed,
+      groups,
+      capacity: target.capacity,
+      mapping: mapping === null ? undefined : packed(mapping).name,
+    },
     found,
     notes,
   };
@@ -107,18 +116,9 @@ export async function submitChange(
 }
 
 /** Returns the part of a catalog that the controller never changes. */
-export function intentOf({ groups, nextGroup, wanted }: Catalog): string {
+export function intentOf({ groups, nextGroup, wanted, mapping }: Catalog): string {
   const active = groups.filter(({ state }) => state === 'active').map(({ release }) => release);
-  return canonicalJson([active, nextGroup, wanted]);
-}
-
-/** Throws `Refusal` if the groups cannot hold that many facts. */
-export function requireRoom(facts: number, groups: number): void {
-  const needed = Math.ceil(facts / factsPerGroupMax);
-  if (needed <= groups) return;
-  throw new Refusal(
-    `${counted(groups, 'group')} cannot hold ${counted(facts, 'fact')}. Use a plan with at least ${counted(needed, 'group')}`,
-  );
+  return canonicalJson([active, nextGroup, wanted, mapping ?? null]);
 }
 
 /** Looks twice, so that a member that is only restarting does not get its group replaced. */
@@ -165,17 +165,8 @@ async function checkUpgrade(
       rehashes,
       functions: admin.functions,
     });
-    const owners = outdated.filter(({ group }) => listing.owners.includes(group.id));
-    const parts: (readonly Row[])[] = [];
-    const seen = new Set<number | null>();
-    const bucketOf = bucketsOfRows(from, role.lo, admin.functions);
-    for (const { group } of owners) {
-      for await (const snapshot of (await admin.operatorOf(group, role.lo)).capture()) {
-        parts.push(snapshot.rows.filter((row) => !seen.has(bucketOf(row))));
-        for (const bucket of snapshot.buckets) seen.add(bucket);
-      }
-    }
-    const rows = parts.flat();
+    const isOutdated = ({ id }: Group): boolean => outdated.some(({ group }) => group.id === id);
+    const rows = (await readBuckets(admin, from, role, isOutdated)).flat();
     conversion.convert(rows, role);
     rehashes ||= rows.some(conversion.changesBucket);
     for (const change of conversion.changes) notes.add(change);

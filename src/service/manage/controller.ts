@@ -1,6 +1,6 @@
 /**
  * The controller makes a deployment match its catalog: it starts groups, moves buckets, and stops the
- * groups that have retired. It has no state of its own, and a second one would only slow it down.
+ * groups that have retired. It has no state of its own. Two at once lose no data, but cancel each other's moves.
  */
 
 import { at } from '../../base/assert.ts';
@@ -73,7 +73,14 @@ export class Controller {
     const owners = [...Array<number>(bucketCount).fill(NOBODY), FIRST_GROUP];
     const revoked = { certificates: [], callers: [] };
     const catalog = withTarget(
-      { groups: [], nextGroup: FIRST_GROUP, wanted: owners, capacity: first.capacity, revoked },
+      {
+        groups: [],
+        nextGroup: FIRST_GROUP,
+        wanted: owners,
+        capacity: first.capacity,
+        room: this.#platform.room(),
+        revoked,
+      },
       {
         groups: first.groups,
         data: await admin.writeRelease(first.release),
@@ -82,6 +89,8 @@ export class Controller {
       },
     );
     await admin.change('update', revision, JSON.stringify(catalog), owners);
+    // This rejects unless some controller's catalog has arrived.
+    await admin.read();
   }
 
   /** Resolves with whether there may be more to do. */
@@ -108,13 +117,12 @@ export class Controller {
       const busy = [...owners, move?.source, move?.target];
       const isNeeded = ({ id, state }: Group) =>
         state !== 'retiring' || busy.includes(id) || !mayStop;
-      const started = catalog.groups.filter(isNeeded).map(async (group) => {
-        return {
-          ...group,
-          address: await this.#platform.start(group.id, await admin.releaseOf(group)),
-        };
-      });
-      return { ...catalog, groups: await Promise.all(started) };
+      const groups: Group[] = [];
+      for (const group of catalog.groups.filter(isNeeded)) {
+        const address = await this.#platform.start(group.id, await admin.releaseOf(group));
+        groups.push({ ...group, address });
+      }
+      return { ...catalog, room: this.#platform.room(), groups };
     });
     const { groups, nextGroup, revoked } = listing.catalog;
     const directories = await admin.directory.contactsOf(groups.filter((each) => each.isDirectory));
@@ -154,7 +162,7 @@ export class Controller {
       .map((id) => groupIn(catalog, id));
     // Only both groups together can end a move, so none begins with a group that is down.
     for (const group of parties) await (await admin.operatorOf(group, lo)).latestMove();
-    const conversion = await this.#conversion(at(parties, 0), groupIn(catalog, target), lo);
+    const conversion = source === NOBODY ? null : await this.#conversion(catalog, move);
     if (!(await admin.change('begin', epoch, lo, hi, source, target))) return;
     const startedAt = admin.now();
     try {
@@ -169,10 +177,16 @@ export class Controller {
     }
   }
 
-  async #conversion(source: Group, target: Group, bucket: number) {
+  async #conversion(catalog: Catalog, move: Move) {
     const admin = this.#admin;
-    const { mapping = null, rehashes = false } =
-      target.state === 'active' ? (source.upgrade ?? {}) : {};
+    const [source, target, bucket] = [
+      groupIn(catalog, move.source),
+      groupIn(catalog, move.target),
+      move.lo,
+    ];
+    const upgrade = target.state === 'active' ? source.upgrade : undefined;
+    const mapping = (upgrade && catalog.mapping) ?? null;
+    const rehashes = upgrade?.rehashes === true;
     const [from, to] = [await admin.releaseOf(source), await admin.releaseOf(target)];
     const tablesOf = (release: Release): string =>
       `${roleAt(release, bucket).tables.map(({ name }) => name)}`;

@@ -2,7 +2,7 @@
 
 import { at, defined } from '../../base/assert.ts';
 import { groupBy, sum } from '../../base/collections.ts';
-import type { Fact } from '../../engine/exec/value.ts';
+import type { Fact, Value } from '../../engine/exec/value.ts';
 import type { MovableRole } from '../../language/ir/buckets.ts';
 import { groupName, type Move } from '../client/catalog.ts';
 import { ClientError } from '../client/errors.ts';
@@ -25,6 +25,8 @@ export interface Inspection {
   readonly position?: number;
   /** The size of its last checkpoint. */
   readonly facts?: number;
+  /** The printed size of those facts, estimated from a sample. */
+  readonly characters?: number;
   /** The request ids below this are handed out. */
   readonly issued?: number;
   readonly fenced?: 1;
@@ -32,18 +34,17 @@ export interface Inspection {
 }
 
 /** An order can take as long as a scan of the state, or as an election. */
-const logged = { timeoutMs: 20_000 };
+const orderMs = 20_000;
 const readMs = 8000;
 const inspectionMs = 1500;
 
-/** Commands of clients wait behind a page, so pages are small. */
+/** Commands of clients wait behind a page, so pages are small. `std/transfer.ir` relies on the first limit. */
 const pageRowsMax = 1000;
 const pageCharactersMax = 1 << 19;
 const snapshotRows = 30_000;
 const firstRowsMax = 200;
-const attemptsMax = 5;
 
-/** Operates on one replicated role of one group. Its promises reject with `ClientError`. */
+/** Operates on one role of one group. Its promises reject with `ClientError`. */
 export class GroupOperator {
   readonly role: MovableRole;
   readonly #client: GroupClient;
@@ -59,13 +60,11 @@ export class GroupOperator {
     phase: Phase,
     { epoch, lo, hi }: Omit<Move, 'source' | 'target'>,
     kept: readonly string[] = [],
-    timeoutMs: number = logged.timeoutMs,
+    timeoutMs?: number,
   ): Promise<{ readonly epoch: number; readonly phase: Phase }> {
     const numbers = kept.map((name) => this.role.tables.findIndex((each) => each.name === name));
     const columns = [phases.indexOf(phase), epoch, lo, hi, numbers];
-    const [latest, reached] = await this.#client.ask(this.role.channels.order, columns, {
-      timeoutMs,
-    });
+    const [latest, reached] = await this.#command(this.role.channels.order, columns, timeoutMs);
     return { epoch: latest as number, phase: at(phases, reached as number) };
   }
 
@@ -88,7 +87,7 @@ export class GroupOperator {
   async *capture(): AsyncIterable<Snapshot> {
     const { lo, hi, isKeyed, channels } = this.role;
     const request = async (...columns: Fact) =>
-      (await this.#client.ask(channels.capture, columns, logged))[0] as number;
+      (await this.#command(channels.capture, columns))[0] as number;
     const facts = Math.max(1, ...(await this.inspect()).map((each) => each?.facts ?? 0));
     const width = Math.ceil((hi - lo) / (isKeyed ? Math.ceil(facts / snapshotRows) : 1));
     let latest = await request(0, 0, 0);
@@ -149,17 +148,16 @@ export class GroupOperator {
 
   /** Resolves once the log of a receiving group has all these distinct rows. */
   async stage(epoch: number, rows: readonly Row[], isRemoval = false): Promise<void> {
-    let page: Row[] = [];
-    let characters = 0;
-    for (const row of rows) {
-      page.push(row);
-      characters += JSON.stringify(row).length;
-      if (page.length < pageRowsMax && characters < pageCharactersMax) continue;
-      await this.#stagePage(epoch, page, isRemoval);
-      page = [];
-      characters = 0;
-    }
-    if (page.length > 0) await this.#stagePage(epoch, page, isRemoval);
+    const byTable = groupBy(rows, ([table]) => table);
+    const staged = Array.from(byTable, async ([name, some]) => {
+      const table = this.role.tables.find((each) => each.name === name);
+      for (const page of pagesOf(some)) {
+        const columns = [epoch, this.#nextPage++, isRemoval, page];
+        const [isTaken] = await this.#command(defined(table, 'the target has it').stage, columns);
+        if (!isTaken) throw this.#failure(`does not take the rows of the move ${epoch}`);
+      }
+    });
+    await Promise.all(staged);
   }
 
   /** By replica. It has null for one that does not answer. */
@@ -185,25 +183,9 @@ export class GroupOperator {
     return requests.find(({ name }) => name === askLeader)?.receivers[member]?.[0] ?? null;
   }
 
-  async #stagePage(epoch: number, rows: readonly Row[], isRemoval: boolean): Promise<void> {
-    const client = this.#client;
-    const page = this.#nextPage++;
-    const channels = new Map(
-      this.role.tables.map(({ name, stage }) => [name, client.channel(stage)]),
-    );
-    const isStaged = async (): Promise<boolean> => {
-      const [count] = await client.ask(this.role.channels.recount, [epoch, page], logged);
-      return count === rows.length;
-    };
-    for (let attempt = 0; attempt < attemptsMax; attempt++) {
-      for (const [table, fact] of rows) {
-        const channel = defined(channels.get(table), 'the target has the table');
-        client.link.send(channel, client.link.preferred, [epoch, page, isRemoval, ...fact]);
-      }
-      // The first count may overtake some rows.
-      if ((await isStaged()) || (await isStaged())) return;
-    }
-    throw this.#failure(`does not take the rows of the move ${epoch}`);
+  /** Passes through the log, if the role has one. */
+  #command(channel: string, columns: Fact, timeoutMs = orderMs): Promise<Fact> {
+    return this.#client.ask(channel, columns, { timeoutMs, member: this.role.member });
   }
 
   #askEach(channel: string): Promise<readonly (Fact | null)[]> {
@@ -213,10 +195,26 @@ export class GroupOperator {
   }
 
   #members(channel: string): readonly number[] {
-    return [...this.#client.channel(channel).nodes.keys()];
+    const { member } = this.role;
+    return member === undefined ? [...this.#client.channel(channel).nodes.keys()] : [member];
   }
 
   #failure(what: string): ClientError {
     return new ClientError('unavailable', `${groupName(this.#client.link.contact.id)} ${what}`);
   }
+}
+
+/** A page lists each fact as a tuple. The language has none of fewer than two items. */
+function* pagesOf(rows: readonly Row[]): Iterable<readonly Value[]> {
+  let page: Value[] = [];
+  let characters = 0;
+  for (const [, fact] of rows) {
+    page.push(fact.length >= 2 ? fact : (fact[0] ?? 0));
+    characters += JSON.stringify(fact).length;
+    if (page.length < pageRowsMax && characters < pageCharactersMax) continue;
+    yield page;
+    page = [];
+    characters = 0;
+  }
+  if (page.length > 0) yield page;
 }

@@ -18,10 +18,10 @@ import {
   sharedMapName,
 } from '../emit/kubernetes.ts';
 import type { Authority } from '../runtime/authority.ts';
+import { replaceFile } from '../runtime/replace-file.ts';
 import { credentialFiles } from '../wire/identity.ts';
 import { printPeers } from '../wire/peers.ts';
 import { planHash } from '../wire/plan-hash.ts';
-import { replaceFile } from './local-platform.ts';
 import { decodeRecord, encodeRecord, type GroupRecord, Platform } from './platform.ts';
 import { programOf } from './release.ts';
 
@@ -41,6 +41,11 @@ export class KubernetesPlatform extends Platform {
     this.#settings = settings;
     this.#authority = authority;
     this.#server = server;
+  }
+
+  protected diskBytes(): number {
+    const [, count, prefix = '', binary] = /^(\d+)(.)(i?)$/.exec(this.#settings.storage) ?? [];
+    return Number(count) * (binary ? 1024 : 1000) ** (2 + 'MGT'.indexOf(prefix));
   }
 
   protected async readRecords(): Promise<readonly (readonly [number, GroupRecord])[]> {

@@ -5,11 +5,13 @@
  * `credentials/`. `peers.json` tells clients where the directory is.
  */
 
-import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { RoleSource } from '../../engine/exec/codegen/compile-kernel.ts';
 import { type GroupAddress, groupName } from '../client/catalog.ts';
 import type { Authority } from '../runtime/authority.ts';
 import { makeFolder } from '../runtime/make-folder.ts';
+import { replaceFile } from '../runtime/replace-file.ts';
 import type { DeploymentOptions } from '../runtime/supervisor/deployment-options.ts';
 import { Supervisor } from '../runtime/supervisor/supervisor.ts';
 import { decodeRecord, encodeRecord, type GroupRecord, Platform } from './platform.ts';
@@ -23,6 +25,8 @@ export class LocalPlatform extends Platform {
   /** True once clients are served. */
   isServing = false;
   readonly #options: DeploymentOptions;
+  /** The text of each running group's release, and the code that was generated from it. */
+  readonly #generated = new Map<number, { text: string; sources: Map<string, RoleSource> }>();
   #portsUsed = 0;
   #isStopping = false;
 
@@ -36,6 +40,11 @@ export class LocalPlatform extends Platform {
   async stop(): Promise<readonly string[]> {
     this.#isStopping = true;
     return (await Promise.all(Array.from(this.supervisors.values(), (each) => each.stop()))).flat();
+  }
+
+  protected diskBytes(): number {
+    const { blocks, bsize } = statfsSync(this.#options.folder);
+    return blocks * bsize;
   }
 
   protected async readRecords(): Promise<readonly (readonly [number, GroupRecord])[]> {
@@ -57,6 +66,7 @@ export class LocalPlatform extends Platform {
   protected async destroy(id: number): Promise<void> {
     await this.supervisors.get(id)?.stop();
     this.supervisors.delete(id);
+    this.#generated.delete(id);
     rmSync(this.#folderOf(id), { recursive: true, force: true });
     rmSync(`${this.#folderOf(id)}.group`, { force: true });
   }
@@ -68,6 +78,10 @@ export class LocalPlatform extends Platform {
   async #launch(id: number, { release, identity }: GroupRecord): Promise<Supervisor> {
     if (this.#isStopping) throw new Error('the deployment is stopping');
     const { portBase, onEvent, seed, folder } = this.#options;
+    const { text } = release;
+    const sources =
+      [...this.#generated.values()].find((each) => each.text === text)?.sources ?? new Map();
+    this.#generated.set(id, { text, sources });
     const supervisor = new Supervisor(programOf(release, identity), {
       ...this.#options,
       folder: this.#folderOf(id),
@@ -78,6 +92,7 @@ export class LocalPlatform extends Platform {
         authority: this.authority,
         revokedFile: join(folder, 'revoked'),
         isAdded: this.isServing,
+        sources,
       },
       onEvent: (event) => onEvent({ ...event, node: `${groupName(id)}/${event.node}` }),
     });
@@ -92,9 +107,4 @@ export class LocalPlatform extends Platform {
   #folderOf(id: number): string {
     return join(this.#options.folder, 'groups', groupName(id));
   }
-}
-
-export function replaceFile(file: string, content: string | Buffer): void {
-  writeFileSync(`${file}.tmp`, content, { mode: 0o600, flush: true });
-  renameSync(`${file}.tmp`, file);
 }

@@ -1,9 +1,10 @@
 /** What runs the processes of a managed deployment: the supervisors of `run`, or Kubernetes. */
 
 import { randomInt } from 'node:crypto';
+import { getHeapStatistics } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { bucketCount } from '../../language/ir/buckets.ts';
-import { type Contact, DIRECTORY_SCHEMA, type GroupAddress } from '../client/catalog.ts';
+import { type Contact, DIRECTORY_SCHEMA, type GroupAddress, type Room } from '../client/catalog.ts';
 import { interfaceOf, type Release } from './release.ts';
 
 /** The group that holds the directory at the first start. */
@@ -74,6 +75,13 @@ export abstract class Platform {
     return this.#publish('revoked', serials.join('\n'));
   }
 
+  /** The nodes get the same heap as this process. */
+  room(): Room {
+    return { memory: getHeapStatistics().heap_size_limit, disk: this.diskBytes() };
+  }
+
+  /** Returns the size of the disk or volume of a node. */
+  protected abstract diskBytes(): number;
   protected abstract readRecords(): Promise<readonly (readonly [number, GroupRecord])[]>;
   /** Resolves with the record that counts, which another controller may have created first. */
   protected abstract createRecord(id: number, record: GroupRecord): Promise<GroupRecord>;

@@ -25,6 +25,8 @@ export interface GroupStatus extends Pick<Group, 'id' | 'isDirectory' | 'state'>
     readonly commandsPerSecond: number;
     /** At the last checkpoint, with those of the sessions. */
     readonly facts: number;
+    /** Their estimated printed size. */
+    readonly characters: number;
   };
 }
 
@@ -130,6 +132,7 @@ async function measureGroup(admin: Admin, { owners }: Listing, group: Group, win
       lag: Math.max(0, ...parts.map(({ lag }) => lag)),
       commandsPerSecond: sum(parts.map(({ rate }) => rate)),
       facts: sum(parts.map(({ facts }) => facts)),
+      characters: sum(parts.map(({ characters }) => characters)),
     },
   };
   return {
@@ -161,6 +164,7 @@ async function measureRole(admin: Admin, operator: GroupOperator, windowMs: numb
     rate,
     lag: last - Math.min(last, ...positions(after)),
     facts: fastest?.facts ?? 0,
+    characters: fastest?.characters ?? 0,
     fenced: after.flatMap((each, member) =>
       each?.fenced ? [`${operator.role.name}:${member}`] : [],
     ),

@@ -54,7 +54,7 @@ export function requireSameProgram(from: Release, to: Release): void {
   const isRelated = old.length === 0 || requestsOf(to).some((name) => old.includes(name));
   if (rolesOf(from) === rolesOf(to) && isRelated) return;
   throw new Refusal(
-    `${to.source.name} is another program than ${from.source.name}. A new version keeps the names of its replicated and external roles, and at least one request`,
+    `${to.source.name} is another program than ${from.source.name}. A new version keeps its external roles, its roles with state and their sizes, and at least one request`,
   );
 }
 
@@ -228,7 +228,7 @@ async function importMapping({ from, mapping }: ConversionOptions): Promise<Mapp
   );
   if (unknown === undefined) return loaded;
   throw new Refusal(
-    `the mapping exports ${unknown}. It may export a function for each of: ${known.join(', ')}`,
+    `the mapping exports ${unknown}. It may export a function for each of: ${[...new Set(known)].join(', ')}`,
   );
 }
 

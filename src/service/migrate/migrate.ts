@@ -1,4 +1,7 @@
-/** Carries the data of a stopped deployment to a new folder, for another plan (ADR 33). */
+/**
+ * Carries the data of a stopped deployment to a new folder, for another plan (ADR 33).
+ * It is only for programs without a log. The others move their buckets (ADR 65).
+ */
 
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Lineage } from '../runtime/volume.ts';
@@ -22,6 +25,11 @@ export interface Migration extends Omit<Migrated, 'images'> {
 /** Migrates, or says why not. The source is only read. Throws system errors. */
 export function migrate(request: MigrationRequest): Result<Migration, Refusal> {
   const { from, to, target, functions } = request;
+  const replicated = target.original.written?.roles.find(({ log }) => log !== undefined);
+  if (replicated !== undefined) {
+    const remedy = 'use `optimize apply` while it runs (docs/operations.md)';
+    return refuse('input', `\`${replicated.name}\` is replicated; ${remedy}`);
+  }
   const opened = openSource(from);
   if (opened.kind === 'err') return opened;
   const source = opened.value;

@@ -66,10 +66,6 @@ export function storageOf(lineage: Lineage): Result<Storage, string> {
       const advice = 'migrate with the version of compart that made the plan';
       return err(`this version cannot read step ${at + 1} (${witness.error}); ${advice}`);
     }
-    if (witness.value.argument.kind === 'design') {
-      const remedy = '`optimize apply` changes such plans, in a managed deployment';
-      return err(`step ${at + 1} batches a log, whose data cannot be moved; ${remedy}`);
-    }
     tracked = [...tracked.map((each) => follow(each, witness.value)), ...added(witness.value)];
   }
   const stores: Storage['stores'][number][] = [];

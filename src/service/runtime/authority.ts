@@ -2,8 +2,9 @@
  * The certificate authority of one deployment (ADR 34). It issues a certificate for each node and
  * each group of clients. All keys are ECDSA P-256.
  */
+
 import { createPrivateKey, KeyObject, webcrypto } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as x509 from '@peculiar/x509';
 import { memberCount, type Topology } from '../../engine/exec/topology.ts';
@@ -17,6 +18,7 @@ import {
   nodeIdentity,
 } from '../wire/identity.ts';
 import { makeFolder } from './make-folder.ts';
+import { replaceFile } from './replace-file.ts';
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const AUTHORITY_KEY = 'ca.key';
@@ -64,8 +66,8 @@ export class Authority {
         ],
       });
       makeFolder(folder, 0o700);
-      writePrivately(keyFile, pemOf(keys.privateKey));
-      writePrivately(certificateFile, `${certificate.toString('pem')}\n`);
+      replaceFile(keyFile, pemOf(keys.privateKey));
+      replaceFile(certificateFile, `${certificate.toString('pem')}\n`);
     }
     const der = createPrivateKey(readFileSync(keyFile)).export({ type: 'pkcs8', format: 'der' });
     const key = await webcrypto.subtle.importKey('pkcs8', der, algorithm, false, ['sign']);
@@ -117,7 +119,7 @@ export class Authority {
     const folder = join(this.#options.folder, path);
     makeFolder(folder, 0o700);
     for (const part of ['ca', 'key', 'cert'] as const) {
-      writePrivately(join(folder, credentialFiles[part]), credentials[part]);
+      replaceFile(join(folder, credentialFiles[part]), credentials[part]);
     }
     return credentials;
   }
@@ -166,9 +168,4 @@ function pemOf(key: webcrypto.CryptoKey): string {
 /** A certificate is valid from the day before, in case another machine's clock is behind. */
 function validity(nowMs: number, days: number): { notBefore: Date; notAfter: Date } {
   return { notBefore: new Date(nowMs - dayMs), notAfter: new Date(nowMs + days * dayMs) };
-}
-
-function writePrivately(file: string, text: string): void {
-  writeFileSync(`${file}.tmp`, text, { mode: 0o600 });
-  renameSync(`${file}.tmp`, file);
 }

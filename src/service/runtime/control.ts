@@ -1,5 +1,7 @@
 /** The control messages that the supervisor and a node process exchange over IPC. */
+
 import type { MetricObjectWithValues, MetricValue } from 'prom-client';
+import type { RoleSource } from '../../engine/exec/codegen/compile-kernel.ts';
 import type { Address } from '../wire/stream.ts';
 import type { NodeFailure, NodeSettings } from './serve-node.ts';
 import type { NodeStatus } from './status.ts';
@@ -48,6 +50,8 @@ export type FromNode =
       /** Describes the torn write that recovery discarded, or null. */
       readonly cut: string | null;
     }
+  /** The code that the process has generated, because it was started without any. */
+  | { readonly kind: 'source'; readonly source: RoleSource }
   | { readonly kind: 'status'; readonly status: ProcessStatus }
   | { readonly kind: 'metrics'; readonly metrics: readonly MetricObject[] }
   | { readonly kind: 'failed'; readonly failure: NodeFailure };

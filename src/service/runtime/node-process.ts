@@ -5,7 +5,12 @@
 
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
+import { defined } from '../../base/assert.ts';
+import type { RoleSource } from '../../engine/exec/codegen/compile-kernel.ts';
+import { roleSource } from '../../engine/exec/compile.ts';
 import type { EvaluatorFactory } from '../../engine/exec/evaluator.ts';
+import { wireTopology } from '../../engine/exec/topology.ts';
+import { roleNamed } from '../../language/ir/schema.ts';
 import { systemClock, wallClockMs } from '../wire/sockets.ts';
 import type { FromNode, StartNode, ToNode } from './control.ts';
 import { type Logger, newLogger } from './logger.ts';
@@ -54,14 +59,18 @@ function fail(failure: NodeFailure): void {
 
 async function start({ settings, statusMs }: StartNode): Promise<void> {
   logger = newLogger(settings.name, systemClock);
-  const served = await serveNode(settings, {
-    clock: throttle.clock,
-    logger,
-    defer: (call) => setImmediate(runThrottled, call),
-    makeEvaluator,
-    onChange: report,
-    onFailed: fail,
-  });
+  const source = settings.source ?? generateSource(settings);
+  const served = await serveNode(
+    { ...settings, source },
+    {
+      clock: throttle.clock,
+      logger,
+      defer: (call) => setImmediate(runThrottled, call),
+      makeEvaluator,
+      onChange: report,
+      onFailed: fail,
+    },
+  );
   if (served.kind === 'err') {
     fail(served.error);
     return;
@@ -71,6 +80,15 @@ async function start({ settings, statusMs }: StartNode): Promise<void> {
   report();
   sendToSupervisor({ kind: 'listening', address, metricsAddress, cut: host.truncated });
   setInterval(report, statusMs).unref();
+}
+
+/** The supervisor passes the result on to the other members. */
+function generateSource({ program, name, limits }: StartNode['settings']): RoleSource {
+  const node = wireTopology(program, {}).nodes.find((each) => each.name === name);
+  const role = defined(roleNamed(program, node?.role ?? ''), 'the plan has this node');
+  const source = roleSource(program, role, limits.exec);
+  sendToSupervisor({ kind: 'source', source });
+  return source;
 }
 
 function report(): void {

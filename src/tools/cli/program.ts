@@ -329,13 +329,14 @@ function defineEmit(program: Command, context: Context, record: RecordStatus): v
 function defineMigrate(program: Command, context: Context, record: RecordStatus): void {
   program
     .command('migrate')
-    .summary('carry the data of a stopped, fixed deployment to another plan')
+    .summary('carry the data of a stopped program without a log to another plan')
     .description(
       `Carries the durable state of a stopped deployment to another plan of the same program, or to
 the program itself. It never changes the source. If it is interrupted, run it again.
+A program with a replicated role changes its plan with \`apply\` instead.
 
   optimize migrate --from old --to new plan.json
-  optimize migrate --from volumes --to back paxos.ir`,
+  optimize migrate --from volumes --to back kvs.ir`,
     )
     .argument('<plan>', 'the target: a plan, its program, or latest')
     .requiredOption('--from <folder>', 'a folder that contains the folders of all nodes')

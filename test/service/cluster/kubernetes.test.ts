@@ -92,9 +92,9 @@ describe('the operations guide on Kubernetes', integration, () => {
     await clients.progress(100);
   });
 
-  test('has lost no command after a migration to another plan', async () => {
+  test('has lost no command after its volumes were copied out and in', async () => {
     await clients.progress(100);
-    await follow(sandbox, 'migrate');
+    await follow(sandbox, 'volumes');
     await clients.progress(100);
     expect(await clients.finish()).toMatchObject(intact);
   });

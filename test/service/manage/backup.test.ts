@@ -10,8 +10,9 @@ import {
   restore,
   takeBackup,
 } from '../../../src/service/manage/backup.ts';
-import { requireRoom } from '../../../src/service/manage/change.ts';
+import type { Row } from '../../../src/service/manage/group-operator.ts';
 import { withGroups } from '../../../src/tools/cli/input/target.ts';
+import { soak } from '../../support/tiers.ts';
 import { MemoryDeployment } from './support/memory-deployment.ts';
 import { compiled, counters, repeat } from './support/programs.ts';
 
@@ -66,7 +67,19 @@ test('a backup during moves is whole, and replaces groups that have lost their q
   });
 });
 
-test('too few groups for the data are refused', () => {
-  expect(() => requireRoom(12_000_000, 2)).toThrow('at least 3 groups');
-  expect(() => requireRoom(12_000_000, 3)).not.toThrow();
+test('a change or a restoration is refused if the disks are too small for it', soak, async () => {
+  const one = await compiled(counters);
+  const deployment = new MemoryDeployment(withGroups(one, 2));
+  deployment.disk = 400_000;
+  const { admin } = deployment;
+  // A fact has about 10 characters, and a disk needs three copies.
+  const restorationOf = (length: number) => {
+    const rows = Array.from({ length }, (_, k): Row => ['total', [10_000 + k, 10]]);
+    return planRestoration(admin, { release: one.release, rows: [rows], snapshots: 1 }, null);
+  };
+  await deployment.play(async () => {
+    await expect(restorationOf(30_000)).rejects.toThrow(/of disk.*at least 3 groups/);
+    await restore(admin, await restorationOf(20_000));
+    await expect(deployment.apply(one)).rejects.toThrow(/1 group cannot hold .* of disk/);
+  });
 });

@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { programOf } from '../../../src/service/manage/release.ts';
-import { targetOf } from '../../../src/tools/cli/input/target.ts';
 import { filesUnder, root } from '../../support/files.ts';
 import { checkedOf, readImport } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
+import { managed } from './support/programs.ts';
 
 test.each(filesUnder('test/cases/replication', ['.ir']))(
   '%s loads as a group',
@@ -17,8 +17,7 @@ test.each(filesUnder('test/cases/replication', ['.ir']))(
       { name, text: readFileSync(join(root, name), 'utf8') },
       { readImport },
     );
-    const target = await targetOf({ texts: { running: checked, original: checked } }, {});
-    if (typeof target === 'string') expect(target).toContain('has state and no log');
-    else expect(() => programOf(target.release, 0)).not.toThrow();
+    const target = await managed({ texts: { running: checked, original: checked } });
+    expect(() => programOf(target.release, 0)).not.toThrow();
   },
 );

@@ -1,12 +1,16 @@
 /** Moves buckets under load and faults, in virtual time. */
 
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { optimize } from '../../../src/index.ts';
 import { activeGroups } from '../../../src/service/manage/admin.ts';
+import { planRestoration, restore, takeBackup } from '../../../src/service/manage/backup.ts';
 import { planChange, submitChange } from '../../../src/service/manage/change.ts';
 import { readStatus } from '../../../src/service/manage/status.ts';
 import { loadPlan } from '../../../src/tools/api/load.ts';
 import { withGroups } from '../../../src/tools/cli/input/target.ts';
+import { root } from '../../support/files.ts';
 import { checkedOf, readImport } from '../../support/protocols.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
 import { compartmentalized } from '../migrate/support.ts';
@@ -229,3 +233,96 @@ test('a program with two replicated roles moves one after the other', soak, asyn
     await ask();
   });
 });
+
+const voters = `role client external
+role chair sequential {
+  relation asked(c: client, id: int)
+  timer again every 100
+  asked(c, id) :- ask(c, id)
+  persist asked(c, id) until agreed(c, id, _)
+  note@v(c, id) :~ again(), asked(c, id), voter(v)
+  heard(v, c, id, n) :- known(v, c, id, n)
+  persist heard
+  votes(c, id, n, count<v>) :- heard(v, c, id, n)
+  agreed(c, id, n) :- votes(c, id, n, 2), asked(c, id)
+  told@c(id, n) :~ agreed(c, id, n)
+}
+role voter[2] {
+  durable relation seen(c: client, id: int)
+  seen(c, id) :- note(c, id)
+  persist seen
+  all(count<c, id>) :- stable seen(c, id)
+  known@r(me, c, id, n) :~ note(c, id), stable seen(c, id), all(n), chair(r)
+  peeked@c(id, ordinal(me), n) :~ peek(c, id), all(n)
+}
+channel ask(c: client, id: int): client -> chair once
+channel note(c: client, id: int): chair -> voter
+channel known(v: voter, c: client, id: int, n: int): voter -> chair
+channel told(id: int, n: int): chair -> client
+channel peek(c: client, id: int): client -> voter
+channel peeked(id: int, member: int, n: int): voter -> client`;
+
+for (const seed of [1, 2, 3]) {
+  test(
+    `members without a log move along while they restart (seed ${seed})`,
+    soakUnless(seed === 1),
+    async () => {
+      const target = await compiled(voters);
+      const deployment = new MemoryDeployment(target, seed);
+      const { admin, prng } = deployment;
+      await deployment.play(async () => {
+        const client = await deployment.client();
+        let asked = 0;
+        const ask = async () => expect(await client.call('ask', {})).toEqual({ n: ++asked });
+        await ask();
+        const backup = await takeBackup(admin);
+        const load = repeat(1, ask);
+        const faults = repeat(1, async () => {
+          await admin.pause(prng.below(300));
+          if ((await admin.read()).move === null) return;
+          const node = prng.pick(
+            deployment.nodes.filter(({ running, name }) => running && name.startsWith('voter')),
+          );
+          deployment.kill(node);
+          node.start();
+        });
+        for (const old of ['g2', 'g3']) await deployment.apply(target, { replace: [old] });
+        await Promise.all([faults.stop(), load.stop()]);
+        await ask();
+        expect(await client.call('peek', {}, { member: 1 })).toEqual({ member: 1, n: asked });
+        await restore(admin, await planRestoration(admin, backup, null));
+        expect(await client.call('ask', {})).toEqual({ n: 2 });
+      });
+    },
+  );
+}
+
+test('a role without a log cannot move if it relies on its channels', async () => {
+  const reliable = voters.replace('client -> voter', 'client -> voter reliable');
+  await expect(compiled(reliable)).rejects.toThrow('the flags of `peek` forbid');
+});
+
+test(
+  'two-phase commit changes the log of its coordinator between transactions and within them',
+  soak,
+  async () => {
+    const text = readFileSync(join(root, 'protocols/2pc-replicated.ir'), 'utf8');
+    const [raft, paxos] = [await compiled(text), await compiled(text, 'paxos tolerating 1')];
+    const deployment = new MemoryDeployment(raft);
+    await deployment.play(async () => {
+      const client = await deployment.client();
+      const outcomes: unknown[] = [];
+      const load = repeat(4, async () =>
+        outcomes.push(await client.call('req', { x: '', amount: 1 })),
+      );
+      await deployment.apply(paxos);
+      await load.stop();
+      expect(outcomes.at(-1)).toEqual({ ok: true });
+      const [, ...participants] = (await takeBackup(deployment.admin)).rows.map((rows) =>
+        rows.toSorted(),
+      );
+      expect(participants[0]?.map(([table]) => table)).toEqual(Array(4).fill('applied'));
+      expect(participants).toEqual(Array(3).fill(participants[0]));
+    });
+  },
+);

@@ -1,8 +1,10 @@
 /** `optimize migrate` on folders: its refusals, and its behaviour when it is killed. */
+
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { shippedText } from '../../../bench/shipped.ts';
 import { wireTopology } from '../../../src/engine/exec/topology.ts';
 import { migrate } from '../../../src/service/migrate/migrate.ts';
 import { openSource, readImages } from '../../../src/service/migrate/source.ts';
@@ -173,7 +175,12 @@ test.each<[string, () => unknown, number, RegExp]>([
     2,
     /`spare` has groups/,
   ],
-  ['a managed deployment', () => fs.mkdirSync('old/groups'), 2, /use `optimize apply`/],
+  [
+    'a replicated role',
+    () => fs.writeFileSync('p.ir', shippedText('raft')),
+    2,
+    /use `optimize apply`/,
+  ],
   ['other parameters', () => replace('p.ir', 'n = 2', 'n = 3'), 2, /give the target --set n=2/],
   ['a target with data', () => fs.mkdirSync('new/x', { recursive: true }), 2, /new is not empty/],
   ['a target that is a file', () => fs.writeFileSync('new', ''), 2, /new is a file/],
@@ -188,15 +195,6 @@ test.each<[string, () => unknown, number, RegExp]>([
     expect.stringMatching(message),
   ]);
   expect(contents('.')).toEqual(before);
-});
-
-test('it refuses a plan with a batched log', () => {
-  const argument = { kind: 'design', design: { server: { isBatched: true, keys: null } } } as const;
-  const witness = { subject: null, roles: {}, argument };
-  const target = { ...lineage, steps: [{ rule: 'batch/commands', summary: '', witness }] };
-  const result = migrate({ ...migrationOptions, from: 'old', to: 'new', target });
-  expect(JSON.stringify(result)).toContain('step 1 batches a log');
-  expect(fs.existsSync('new')).toBe(false);
 });
 
 describe('at each file operation', () => {

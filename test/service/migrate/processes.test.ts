@@ -1,16 +1,15 @@
-/** Migrations of Paxos on real processes. */
+/** Migrations of the flat Paxos on real processes. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { shippedText } from '../../../bench/shipped.ts';
+import { baselineText } from '../../../bench/shipped.ts';
 import { migrate } from '../../../src/service/migrate/migrate.ts';
 import type { Lineage } from '../../../src/service/runtime/volume.ts';
 import { compiledPath } from '../../support/compiled.ts';
 import { integration, soak } from '../../support/tiers.ts';
 import { type Engines, runningOn } from '../dfir/support/binaries.ts';
 import { TestCluster } from '../runtime/support/cluster.ts';
-import { valueInReply } from '../runtime/support/paxos.ts';
 import {
   asWritten,
   compartmentalized,
@@ -31,7 +30,7 @@ test('the same holds with both engines in each deployment', integration, () =>
 );
 
 async function migrateAround(engines: Engines): Promise<void> {
-  const plan = await optimized(shippedText('paxos'), compartmentalized);
+  const plan = await optimized(baselineText(), compartmentalized);
   const original = asWritten(plan.original);
   const root = mkdtempSync(join(tmpdir(), 'compart-migrate-'));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
@@ -52,8 +51,8 @@ async function migrateAround(engines: Engines): Promise<void> {
     const call = async (client: number, channel: string, ...args: (number | string)[]) => {
       const id = ++lastId;
       const request = { channel, fact: [client, id, ...args], members: 2 };
-      const reply = channel === 'put' ? 'done' : 'value';
-      return valueInReply(reply, await cluster.request(request, { channel: reply, client, id }));
+      const [, value] = await cluster.request(request, { channel: 'answer', client, id });
+      return value;
     };
     const earlier = [...written];
     await Promise.all(

@@ -21,7 +21,8 @@ import { asWritten, canonical, carry, optimized, plansBy, Run, withPartitions } 
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
 
-const isDurable = ({ roles }: Program): boolean =>
+const isMigrated = ({ roles, written }: Program): boolean =>
+  !written?.roles.some(({ log }) => log) &&
   roles.some(({ relations }) => relations.some(({ durable }) => durable));
 
 const commands = 40;
@@ -59,7 +60,7 @@ function tour(plan: Lineage, seed: number): void {
   if (hasModel) expect(check, `seed ${seed}`).toMatchObject({ kind: 'linearizable' });
 }
 
-const durableNames = shippedServiceNames().filter((name) => isDurable(shipped(name)));
+const durableNames = shippedServiceNames().filter((name) => isMigrated(shipped(name)));
 const seeds = [1, 11, 21, 31, 41, 51];
 
 test.each(durableNames)('%s keeps its state through its plans', soak, async (name) => {

@@ -1,5 +1,6 @@
 /** Options for running a program as processes on this machine. */
 
+import type { RoleSource } from '../../../engine/exec/codegen/compile-kernel.ts';
 import type { ClausePlaces } from '../../../engine/exec/fault.ts';
 import type { ExternalFunctions } from '../../../engine/exec/functions.ts';
 import type { TopologyNode } from '../../../engine/exec/topology.ts';
@@ -42,6 +43,8 @@ export interface DeploymentOptions {
     readonly revokedFile: string;
     /** True if other groups serve clients already. */
     readonly isAdded: boolean;
+    /** The generated code by role, which all groups of one release share. */
+    readonly sources: Map<string, RoleSource>;
   };
   /** Deadline for all processes to start and connect. */
   readonly startMs: number;

@@ -60,7 +60,7 @@ export class Supervisor {
   readonly #texts: ProgramRecord;
   readonly #records: readonly NodeRecord[];
   /** The generated code, by role. */
-  readonly #sources = new Map<string, RoleSource>();
+  readonly #sources: Map<string, RoleSource>;
   #credentials: Credentials | null = null;
   #dial = dialer(null);
   /** A throttled process takes this many times as long to report. */
@@ -73,6 +73,7 @@ export class Supervisor {
   /** Throws if the deployment folder is not writable or is in use. */
   constructor(program: Program, options: DeploymentOptions) {
     this.#options = options;
+    this.#sources = options.group?.sources ?? new Map();
     this.topology = wireTopology(program, options.functions);
     this.plan = planHash(program);
     this.credentialsFolder = join(options.folder, 'credentials');
@@ -222,13 +223,15 @@ export class Supervisor {
   /** Restarts processes from the beginning, and waits only until each one listens or has failed. */
   async #startAsGroup(authority: Authority | null): Promise<StartProblem | null> {
     this.#phase = 'running';
+    const isDecided = ({ address, failure, phase }: NodeRecord) =>
+      this.#phase === 'stopping' || address !== null || failure !== null || phase === 'failed';
     for (const record of this.#records) {
       record.credentials = (await authority?.issueNode(record.identity.name, false)) ?? null;
       this.#spawn(record);
+      // All processes at once would starve the groups that serve on this machine.
+      if (this.#options.group?.isAdded) await this.#until(() => isDecided(record));
     }
-    const isDecided = ({ address, failure, phase }: NodeRecord) =>
-      address !== null || failure !== null || phase === 'failed';
-    await this.#until(() => this.#phase === 'stopping' || this.#records.every(isDecided));
+    await this.#until(() => this.#records.every(isDecided));
     const blocked = this.#records.find(({ failure }) => failure?.kind === 'port')?.failure ?? null;
     if (blocked !== null) await this.stop();
     else if (this.#phase === 'running') this.#killHungProcesses();
@@ -311,20 +314,23 @@ export class Supervisor {
     record.child = child;
     // Generating code here would hold up a gateway that serves the other groups.
     const isGeneratedHere = binary === null && this.#options.group?.isAdded !== true;
-    this.#sendStart(record, child, isGeneratedHere ? this.#sourceOf(identity.role) : undefined);
-    // During startup, `start` applies one deadline to all processes.
-    if (record.restarts === 0) return;
-    this.#schedule(listenDeadlineMs(record.recentRestarts, this.#options.leaseMs), () => {
+    if (isGeneratedHere) this.#generateSource(identity.role);
+    this.#sendStart(record, child, binary === null ? this.#sources.get(identity.role) : undefined);
+    // A fixed deployment has one deadline for the first start of all processes.
+    if (record.restarts === 0 && this.#options.group === undefined) return;
+    const { startMs, leaseMs } = this.#options;
+    const deadlineMs =
+      record.restarts === 0 ? startMs : listenDeadlineMs(record.recentRestarts, leaseMs);
+    this.#schedule(deadlineMs, () => {
       if (record.phase === 'starting' && record.child === child) child.kill();
     });
   }
 
-  #sourceOf(name: string): RoleSource {
+  #generateSource(name: string): void {
+    if (this.#sources.has(name)) return;
     const { program } = this.topology;
     const role = defined(roleNamed(program, name), 'the plan has this role');
-    const source = this.#sources.get(name) ?? roleSource(program, role, this.#options.limits.exec);
-    this.#sources.set(name, source);
-    return source;
+    this.#sources.set(name, roleSource(program, role, this.#options.limits.exec));
   }
 
   #sendStart(record: NodeRecord, child: NodeChild, source: RoleSource | undefined): void {
@@ -360,6 +366,9 @@ export class Supervisor {
     switch (message.kind) {
       case 'listening':
         this.#handleListening(record, message);
+        break;
+      case 'source':
+        this.#sources.set(record.identity.role, message.source);
         break;
       case 'status':
         this.#handleStatus(record, message.status);

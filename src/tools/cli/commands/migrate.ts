@@ -1,6 +1,5 @@
 /** `optimize migrate --from DIR --to DIR PLAN`: carries durable state to another plan. */
 
-import { join } from 'node:path';
 import { sum } from '../../../base/collections.ts';
 import { counted, grouped } from '../../../base/counted.ts';
 import { jsonText } from '../../../base/json-document.ts';
@@ -12,9 +11,7 @@ import { defaultRuntimeLimits } from '../../../service/runtime/limits.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, printError, reportFailure } from '../failure.ts';
-import { exists } from '../input/files.ts';
 import { readDeployable } from '../input/read-program.ts';
-import { replicationWords } from '../options/replication.ts';
 import { readFunctionsFlag, readInteger, readSettings } from '../options/values.ts';
 import { field, nameList, reportStream, textOf, verdictLines } from '../report/common.ts';
 import { describeSystemError } from '../system-error.ts';
@@ -44,10 +41,6 @@ export async function migrateCommand(
     printError(terminal, message, json);
     return EXIT[kind];
   };
-  if (exists(join(from, 'groups'))) {
-    const message = `${from} is a managed deployment. Start it, and use \`optimize apply\``;
-    return refused({ kind: 'input', message });
-  }
   const clients = readInteger('--clients', flags.clients, 1, 10_000_000);
   if (clients.kind === 'err') return fail(inputError(...clients.error));
   const functions = await readFunctionsFlag(flags.functions);
@@ -79,8 +72,7 @@ export async function migrateCommand(
   }
   if (result.kind === 'err') return refused(result.error);
   const document = { schema: MIGRATION_SCHEMA, from, to, ...result.value };
-  const input = [file, ...replicationWords(context.replication)].join(' ');
-  terminal.out.write(json ? jsonText(document) : report(result.value, input, flags, terminal.out));
+  terminal.out.write(json ? jsonText(document) : report(result.value, file, flags, terminal.out));
   return EXIT.yes;
 }
 

@@ -1,22 +1,25 @@
 /** Compiles a plan or a program for a managed deployment (ADR 64). */
 
 import { at, defined, invariant } from '../../../base/assert.ts';
+import { sum } from '../../../base/collections.ts';
 import { sha256 } from '../../../base/digest.ts';
 import { ok } from '../../../base/result.ts';
 import type { Source } from '../../../base/source.ts';
 import { wireTopology } from '../../../engine/exec/topology.ts';
-import { bucketCount, type MovableRole } from '../../../language/ir/buckets.ts';
+import { type BucketRange, bucketCount, type MovableRole } from '../../../language/ir/buckets.ts';
 import { parameterValues, withParameters } from '../../../language/ir/constant.ts';
 import { type Design, designOf } from '../../../language/ir/design.ts';
 import type { Keys } from '../../../language/ir/partition-key.ts';
 import { printProgram } from '../../../language/ir/print/program.ts';
-import type { Program, Role } from '../../../language/ir/program.ts';
+import type { Program } from '../../../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../../../language/ir/schema.ts';
-import { machinesOf } from '../../../language/ir/size.ts';
+import { machinesOf, membersOf } from '../../../language/ir/size.ts';
 import { hasLattice, type SourceTypes } from '../../../language/ir/type.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
 import { bucketTemplates } from '../../../language/replication/buckets.ts';
+import { namesOf } from '../../../language/replication/rows.ts';
 import { type Versions, withSplitLog } from '../../../language/replication/split-log.ts';
+import { unreplicatedWithState, whyImmovable } from '../../../language/replication/unreplicated.ts';
 import { parseWithImports } from '../../../language/syntax/link.ts';
 import { checkLinked, loadProgram, withBuckets } from '../../../language/syntax/load.ts';
 import { findDifferentPart } from '../../../language/syntax/round-trip.ts';
@@ -36,23 +39,24 @@ export interface Deployable {
 /** The rules whose plans can always be managed, as `--rules` takes them. */
 export const managedRules = 'batch/commands,partition/groups,read/markers';
 
-const builtinsOfBuckets = ['contains', 'hash', 'single', 'size', 'slice', 'str'];
+const builtinsOfBuckets = ['contains', 'hash', 'ordinal', 'single', 'size', 'slice', 'str'];
 
 const readShipped = importsBeside(`${shippedFolders[0]}/.ir`);
 
 /** Returns why the roles of the plan cannot be put into independent groups, or null if they can. */
 function whyInseparable({ texts, document }: Deployable): string | null {
-  const roles = texts.original.written.roles.filter(({ external }) => !external);
+  const { written } = texts.original;
+  const roles = written.roles.filter(({ external }) => !external);
   if (roles.every(({ log }) => log === undefined)) {
     return 'it has no replicated role; --tolerate F replicates one';
   }
-  const hasState = ({ log, clauses }: Role) =>
-    log === undefined && clauses.some(({ kind }) => kind === 'next');
-  const stateful = roles.find(hasState);
-  if (stateful !== undefined) return `\`${stateful.name}\` has state and no log`;
-  const hidden = texts.original.written.functions.find(({ name }) =>
-    builtinsOfBuckets.includes(name),
-  );
+  const unreplicated = unreplicatedWithState(written);
+  const [obstacle] = unreplicated.flatMap((role) => whyImmovable(written, role) ?? []);
+  if (obstacle !== undefined) return obstacle;
+  if (bucketRanges(written).some(({ lo, hi }) => lo >= hi)) {
+    return `it has more than ${bucketCount} members with state`;
+  }
+  const hidden = written.functions.find(({ name }) => builtinsOfBuckets.includes(name));
   if (hidden !== undefined)
     return `the function \`${hidden.name}\` hides a built-in one that moves need`;
   if (roles.length > 1 && Object.values(document?.design ?? {}).some(({ keys }) => keys !== null)) {
@@ -124,6 +128,22 @@ function compileDirectory(f: number): Release {
   return release;
 }
 
+/** Each member without a log gets one bucket, and the replicated roles share the others. */
+function bucketRanges(written: Program): readonly (BucketRange & { readonly name: string })[] {
+  // A new version may declare its roles in another order.
+  const replicated = namesOf(written.roles.filter(({ log }) => log !== undefined)).toSorted();
+  const others = namesOf(unreplicatedWithState(written)).toSorted();
+  const shared = bucketCount - sum(others.map((name) => membersOf(written, name)));
+  let hi = 0;
+  return [...replicated, ...others].map((name, index) => {
+    const lo = hi;
+    hi = others.includes(name)
+      ? lo + membersOf(written, name)
+      : Math.floor(((index + 1) * shared) / replicated.length);
+    return { name, lo, hi };
+  });
+}
+
 interface GroupOptions extends Omit<Release['source'], 'text'> {
   readonly design: Design;
   readonly keys: Keys | null;
@@ -143,14 +163,10 @@ function compileGroup(source: Source, options: GroupOptions): Release | string {
   invariant(loaded.kind === 'ok', 'a program that has loaded loads with the templates too');
   const { written, library } = loaded.value;
   const replicated = written.roles.filter(({ log }) => log !== undefined);
-  const boundary = (index: number): number =>
-    isDirectory ? bucketCount + index : Math.floor((index * bucketCount) / replicated.length);
-  const buckets = new Map(
-    replicated.map((role, index) => [
-      role.name,
-      { keys, lo: boundary(index), hi: boundary(index + 1) },
-    ]),
-  );
+  const ranges = isDirectory
+    ? [{ name, lo: bucketCount, hi: bucketCount + 1 }]
+    : bucketRanges(written);
+  const buckets = new Map(ranges.map(({ name: role, lo, hi }) => [role, { keys, lo, hi }]));
   const expanded = withBuckets(loaded.value, design, buckets);
   const counts = expanded.services.flatMap(({ batchers, batchersMin }) =>
     batchers === null ? [] : [[batchers, Math.max(batchersMin, batchersOf(batchers))]],
@@ -170,7 +186,7 @@ function compileGroup(source: Source, options: GroupOptions): Release | string {
   const reloaded = options.split && loadProgram({ name, text });
   if (reloaded?.kind === 'err')
     return `its rewrites do not fit a group (${reloaded.error.find(({ severity }) => severity === 'error')?.message})`;
-  const roles = expanded.movable;
+  const roles = expanded.movable.toSorted((a, b) => a.lo - b.lo);
   const types = withRowTypes(loaded.value.types, typed, program, roles);
   const identity = library.templates.get('inspection')?.parameterNames.get('groupIdentity');
   return {

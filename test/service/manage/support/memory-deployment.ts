@@ -56,6 +56,8 @@ export class MemoryDeployment extends Platform {
   readonly nodes: MemoryNode[] = [];
   /** What the controllers have reported. */
   readonly reports: string[] = [];
+  /** The bytes that a disk claims to have. */
+  disk: number = 2 ** 30;
   readonly #first: Target;
   readonly #stored = new Map<number, GroupRecord>();
   readonly #addresses = new Map<number, GroupAddress>();
@@ -144,6 +146,10 @@ export class MemoryDeployment extends Platform {
   kill(node: MemoryNode): void {
     node.running?.process.kill();
     node.running = null;
+  }
+
+  protected diskBytes(): number {
+    return this.disk;
   }
 
   protected async readRecords(): Promise<readonly (readonly [number, GroupRecord])[]> {

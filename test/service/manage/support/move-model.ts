@@ -69,17 +69,17 @@ const groupClauses = `
   rows@o(n, collect<m, x> default [] over readable(o, n)) :~ readable(o, n), copy(m, x), m >= n
   readable(o, n) :- read(o, n), snapshot(n)
 
-  // A page is one message here, which keeps the number of states small.
-  carried(e, n, m % 3 == 2, x) :- page(_, e, n, all), (m, x) in all
-  ${forEachTable((name, columns, row) => `stage_${name}(e, n, isRemoval, ${columns}) :- carried(e, n, isRemoval, (${row}))`)}
-  recount(o, n, e, n) :+ page(o, e, n, _)
+  // The pages of all tables are one message here, which keeps the number of states small.
+  carried(o, n, e, m, x) :- page(o, e, n, all), (m, x) in all
+  ${forEachTable((name, columns, row) => `stage_${name}(o, n, e, m, m % 3 == 2, collect<${columns}>) :- carried(o, n, e, m, (${row}))`)}
+  pageArrives(o, n, e) :- page(o, e, n, _)
+  pageTaken@o(n, isTaken) :~ hasTaken(o, n, isTaken)
 `;
 
 const operator = `role operator sequential {
   durable relation epoch(e: int) key ()
-  // The move that this process has begun, and the snapshot whose rows it is staging.
+  // The move that this process has begun.
   relation mine(e: int)
-  relation staging(n: int, rows: int)
 
   init epoch(0)
   source(g, e) :- epoch(e), 0 < e, e <= moves, group(g), ordinal(g) == from, holder(from)
@@ -95,9 +95,7 @@ const operator = `role operator sequential {
   order@t(me, 1, Adopted, e, 0, 1, []) :~ isStaged(3 * e + 1), mine(e), target(t, e)
 
   page@t(me, e, n, all) :~ rows(n, all), mine(e), n / 3 == e, target(t, e)
-  staging(n, size(all)) :+ rows(n, all), mine(e), n / 3 == e
-  staging(n, k) :+ staging(n, k), !ends(_)
-  isStaged(n) :- recounted(n, k), staging(n, k)
+  isStaged(n) :- pageTaken(n, true)
 
   // A move that an earlier process has begun is concluded. Id 1 is the target's.
   order@t(me, 1, Cancelled, e, 0, 1, []) :~ target(t, e), !mine(e)
@@ -161,8 +159,9 @@ export function moveModel(): string {
     if (!name.startsWith('capture')) expansion.added.delete(name);
   const printed = printProgram(mapClauses(finishExpansion(expansion).program, dropUnusedVariables))
     .replaceAll(OPERATOR, 'operator')
-    .replace(/^channel (stage_\w+|recount)\([^>]*> group\n/gm, '')
+    .replace(/^channel stage_\w+\([^-]*-> group\n/gm, '')
     .replace(/^role operator.*(\n\})?/m, operator)
+    .replace(/pageTaken@o\((id, \w+)\) :~/g, 'hasTaken(o, $1) :+')
     .replaceAll('reached@o(id, e, p) :~', 'hasReached(o, id, e, p) :+');
   const { text } = mutated({ name: '', text: printed }, [
     [

@@ -2,7 +2,7 @@
 
 import { counted } from '../../../../base/counted.ts';
 import { bucketCount } from '../../../../language/ir/buckets.ts';
-import { type Group, groupName } from '../../../../service/client/catalog.ts';
+import { type Catalog, type Group, groupName } from '../../../../service/client/catalog.ts';
 import {
   type Admin,
   activeGroups,
@@ -118,12 +118,13 @@ async function follow(
 ): Promise<ExitStatus> {
   const startedAt = admin.now();
   const elapsed = (): string => `${((admin.now() - startedAt) / 1000).toFixed(1)} s`;
-  const intended = `${activeGroups(after).map(({ id }) => id)}`;
+  const planOf = (catalog: Catalog): string =>
+    `${activeGroups(catalog).map(({ id }) => id)} ${catalog.mapping?.sha256}`;
   let [shown, left, advancedAt] = ['', -1, startedAt];
   for (; admin.now() - advancedAt < stalledMs; await admin.pause(progressMs)) {
     const listing = await admin.read();
     const { catalog, move } = listing;
-    if (`${activeGroups(catalog).map(({ id }) => id)}` !== intended) return overtaken(terminal);
+    if (planOf(catalog) !== planOf(after)) return overtaken(terminal);
     if (isSettled(listing)) {
       printVerdict(terminal.out, ['ok', 'good', `Applied in ${elapsed()}: ${summaryOf(target)}.`]);
       return EXIT.yes;

@@ -44,6 +44,12 @@ export function backupCommand(
         : `${backup.snapshots} points in time, one for each range of buckets`;
     printVerdict(out === '-' ? terminal.err : terminal.out, ['ok', 'good', sentence], {
       State: [`${moment}, during this command`],
+      Warning:
+        backup.release.roles.length > 1
+          ? [
+              'the roles were read one after the other, so their states fit together only if the service was idle',
+            ]
+          : [],
     });
     return EXIT.yes;
   });

@@ -1,0 +1,53 @@
+/** Reads the state of a deployment while it serves, for a backup or for the trial of an upgrade. */
+
+import { at } from '../../base/assert.ts';
+import type { BucketRange } from '../../language/ir/buckets.ts';
+import type { Group } from '../client/catalog.ts';
+import { ClientError } from '../client/errors.ts';
+import { type Admin, groupIn } from './admin.ts';
+import type { Row } from './group-operator.ts';
+import type { Release } from './release.ts';
+import { bucketsOfRows } from './upgrade.ts';
+
+const patienceMs = 60_000;
+const retryMs = 200;
+
+/**
+ * Resolves with the rows of each snapshot. Each bucket of a role is in exactly one, even if it moves
+ * meanwhile, unless its group is not selected. The selected groups must have the tables of `release`.
+ */
+export async function readBuckets(
+  admin: Admin,
+  release: Release,
+  { lo, hi }: BucketRange,
+  isSelected: (group: Group) => boolean | Promise<boolean>,
+): Promise<readonly (readonly Row[])[]> {
+  const bucketOf = bucketsOfRows(release, lo, admin.functions);
+  const missing = new Set(Array.from({ length: hi - lo }, (_, index) => lo + index));
+  const snapshots: (readonly Row[])[] = [];
+  let deadline = admin.now() + patienceMs;
+  const readGroup = async (group: Group): Promise<void> => {
+    for await (const { buckets, rows } of (await admin.operatorOf(group, lo)).capture()) {
+      const taken = new Set<number | null>(buckets.filter((bucket) => missing.delete(bucket)));
+      if (taken.size === 0) continue;
+      // The sessions have no bucket.
+      taken.add(null);
+      snapshots.push(rows.filter((row) => taken.has(bucketOf(row))));
+      deadline = admin.now() + patienceMs;
+    }
+  };
+  while (missing.size > 0) {
+    if (admin.now() > deadline) throw new ClientError('unavailable', 'a move does not end');
+    const { catalog, owners } = await admin.read();
+    const group = groupIn(catalog, at(owners, Math.min(...missing)));
+    if (!(await isSelected(group))) {
+      for (const bucket of missing) if (owners[bucket] === group.id) missing.delete(bucket);
+      continue;
+    }
+    await readGroup(group).catch(async (thrown) => {
+      await admin.pause(retryMs);
+      if (!(thrown instanceof ClientError) || admin.now() > deadline) throw thrown;
+    });
+  }
+  return snapshots;
+}
