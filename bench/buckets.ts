@@ -5,7 +5,9 @@
  *
  *     npx tsx bench/buckets.ts PLAN [--rounds 12] [--seconds 3] [--warmup 25]
  */
+
 import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
 import { at } from '../src/base/assert.ts';
 import { bucketCount } from '../src/language/ir/buckets.ts';
@@ -15,6 +17,7 @@ import { int } from '../src/language/ir/expression.ts';
 import { programOf } from '../src/service/manage/release.ts';
 import { loadPlan } from '../src/tools/api/load.ts';
 import { managed } from '../test/service/manage/support/programs.ts';
+import { startRecording } from './results/operations.ts';
 import { compareSides } from './side-by-side.ts';
 
 const { values, positionals } = parseArgs({
@@ -45,8 +48,9 @@ const group = changeRole(programOf(release, 0), at(release.roles, 0).name, (role
 const { ratio, sides } = await compareSides(fixed, { fixed: {}, managed: {} }, values, {
   managed: { ...fixed, ...group },
 });
+const record = startRecording(`buckets.ts ${basename(file)}`);
 const interval = ratio.interval?.map((each) => each.toFixed(2)).join(' to ') ?? 'none';
-console.log(
+record(
   `A managed group has ${ratio.capacity.toFixed(2)} of the capacity (95 % interval: ${interval}).`,
 );
-console.log(`Bottlenecks: ${sides.original.bottleneck} and ${sides.optimized.bottleneck}`);
+record(`Bottlenecks: ${sides.original.bottleneck} and ${sides.optimized.bottleneck}`);

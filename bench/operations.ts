@@ -6,6 +6,7 @@
  *     npx tsx bench/operations.ts grow        from 1 to 3 groups [--keys 1000000]
  *     npx tsx bench/operations.ts autoscale   a load that triples and falls back
  */
+
 import { once } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,6 +20,7 @@ import { type Admin, activeGroups, isSettled } from '../src/service/manage/admin
 import { counters, repeat, TicketChecker } from '../test/service/manage/support/programs.ts';
 import { CounterService } from './manage/service.ts';
 import { Timeline } from './manage/timeline.ts';
+import { startRecording } from './results/operations.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -29,6 +31,7 @@ const { values, positionals } = parseArgs({
     seed: { type: 'string', default: '0' },
   },
 });
+const record = startRecording(`operations.ts ${process.argv.slice(2).join(' ')}`);
 const prng = Prng.fromSeed(Number(values.seed));
 const service = new CounterService();
 const checker = new TicketChecker();
@@ -70,10 +73,10 @@ async function story(): Promise<void> {
     'Paxos to Raft': () => apply('raft.json --groups 2'),
     upgrade: () => apply('next.json --groups 2'),
   };
-  await timeline.phase('', () => sleep(20_000));
+  record(await timeline.phase('', () => sleep(20_000)));
   for (const [label, step] of Object.entries(steps)) {
-    await timeline.phase(label, step);
-    await timeline.phase('', () => sleep(12_000));
+    record(await timeline.phase(label, step));
+    record(await timeline.phase('', () => sleep(12_000)));
   }
   await load.stop();
   await takeEach(client, 10_000);
@@ -88,13 +91,15 @@ async function grow(): Promise<void> {
   await takeEach(client, keys);
   const timeline = new Timeline();
   const load = repeat(512, () => timeline.time(checker.take(client, prng.below(keys))));
-  await timeline.phase('before', () => sleep(25_000));
+  record(await timeline.phase('before', () => sleep(25_000)));
   const applied = apply('raft.json --groups 3');
-  await timeline.phase('starting the groups', () =>
-    until(async () => (await admin.read()).move !== null),
+  record(
+    await timeline.phase('starting the groups', () =>
+      until(async () => (await admin.read()).move !== null),
+    ),
   );
-  await timeline.phase('moving', () => applied);
-  await timeline.phase('after', () => sleep(15_000));
+  record(await timeline.phase('moving', () => applied));
+  record(await timeline.phase('after', () => sleep(15_000)));
   await load.stop();
   await takeEach(client, keys);
 }
@@ -118,12 +123,12 @@ async function autoscale(): Promise<void> {
   ] as const) {
     rate = factor * base;
     await sleep(1000 * seconds);
-    console.log(
+    record(
       `after ${seconds} s at ${Math.round(rate)} commands/s: ${activeGroups((await admin.read()).catalog).length} groups`,
     );
   }
   await load.stop();
-  console.log(service.log.match(/^autoscaler.*/gm)?.join('\n'));
+  for (const line of service.log.match(/^autoscaler.*/gm) ?? []) record(line);
 }
 
 async function campaign(): Promise<void> {
@@ -175,6 +180,11 @@ async function campaign(): Promise<void> {
       `${checker.answered} commands, ${service.moves} moves, kills: ${JSON.stringify(kills)}`,
     );
   }
+  record(
+    `kills: ${Object.entries(kills)
+      .map(([victim, count]) => `${victim} ${count}`)
+      .join(', ')}`,
+  );
   await Promise.all([killer.stop(), load.stop()]);
   await takeEach(client, 10_000);
 }
@@ -199,9 +209,9 @@ try {
   await service.stop();
 }
 const problems = checker.problems();
-console.log(
+record(
   `${checker.answered} commands, ${service.moves} moves, ${problems.length} violations (seed ${values.seed})`,
-  ...problems.slice(0, 5),
 );
+for (const problem of problems.slice(0, 5)) record(problem);
 if (problems.length === 0) rmSync(service.folder, { recursive: true });
 process.exit(problems.length === 0 ? 0 : 1);

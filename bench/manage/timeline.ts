@@ -21,16 +21,14 @@ export class Timeline {
     this.#seconds[second]?.push(performance.now() - began);
   }
 
-  /** Runs one phase, and prints its throughput and its longest call. */
-  async phase(label: string, job: () => Promise<unknown>): Promise<void> {
+  /** Runs one phase, and describes its throughput and its longest call. */
+  async phase(label: string, job: () => Promise<unknown>): Promise<string> {
     const { second } = this;
     this.#events.push({ second, label });
     await job();
     const calls = this.#seconds.slice(second, this.second).flat();
     const [seconds, longest] = [this.second - second, calls.reduce((a, b) => Math.max(a, b), 0)];
-    console.log(
-      `${label || 'steady'}: ${seconds} s, ${Math.round(calls.length / seconds)} commands/s, longest ${Math.round(longest)} ms`,
-    );
+    return `${label || 'steady'}: ${seconds} s, ${Math.round(calls.length / seconds)} commands/s, longest ${Math.round(longest)} ms`;
   }
 
   svg(): string {

@@ -25,6 +25,7 @@ import {
   measuredReplicas,
   outputOf,
 } from './measured.ts';
+import { operationsRuns } from './operations.ts';
 import { paxosSummary, paxosTable, repeatedTable } from './series.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -230,6 +231,7 @@ export const sections: readonly Section[] = [
     class: stamped(() => measuredReference('class')),
     instances: stamped(() => outputOf('bench/classes.ts')),
     peers: measuredPeers,
+    operations: async () => operationsRuns(),
     storage: stamped(damageTable),
   }).map(([name, compute]) => ({ name, document: 'docs/results.md', compute })),
 ];

@@ -11,7 +11,7 @@ import { filesUnder, root } from '../support/files.ts';
 import { soakUnless } from '../support/tiers.ts';
 
 // test/optimizer/experts/experts.test.ts checks the table `experts`.
-const quick = ['summary', 'paxos', 'repeated', 'published'];
+const quick = ['summary', 'paxos', 'repeated', 'published', 'operations'];
 const slow = ['plans', 'others'];
 
 for (const section of sections) {

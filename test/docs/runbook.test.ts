@@ -10,21 +10,32 @@ import { codeBlocks } from '../support/markdown.ts';
 import { integration } from '../support/tiers.ts';
 import { freshFolder } from '../tools/cli/support.ts';
 
-test('the runbook works as written', { ...integration, timeout: 900_000 }, async () => {
+const options = { ...integration, timeout: 900_000 };
+
+/** Runs all blocks of this name, and resolves with their output. */
+async function follow(blocks: string): Promise<string> {
   freshFolder();
   const textOf = (name: string): string =>
     codeBlocks('docs/operations.md')
       .flatMap(({ info, text }) => (info[1] === name ? [text] : []))
       .join('');
   writeFileSync('store.ir', textOf('store.ir'));
-  const commands = textOf('runbook')
+  const commands = textOf(blocks)
     .replaceAll('npx optimize', `${process.execPath} ${compiledPath('src/tools/cli/main.ts')}`)
     .replaceAll('8080', `${await freePort()}`);
   const script = `trap 'kill $(jobs -p); wait; grep -v messages run.log >&2' EXIT\n${commands}`;
-  const output = await outputOf(
+  return outputOf(
     spawn('timeout', ['850', 'bash', '-eo', 'pipefail', '-c', script]),
     'the runbook',
   );
+}
+
+test('an idle service with --autoscale shrinks', options, async () => {
+  expect(await follow('autoscale')).toMatch(/the plan is now 1 group.*\[healthy\]/s);
+});
+
+test('the runbook works as written', options, async () => {
+  const output = await follow('runbook');
   const expected = [
     '[healthy] store serves',
     'runs in 2 groups on batched raft',

@@ -152,3 +152,21 @@ test.each([
     channel put(k: int): client -> server  invariant x ${invariant}`;
   expect(await provedIn(programOf({ name: 'false.ir', text }), ['x'])).toEqual([]);
 });
+
+const oneInput = 'invariant x now: put(a), put(b) => a == b';
+const oneHolder = 'lemma x now: n(_), ever n@p(_) => p == me';
+
+test.each([
+  ['server sequential', oneInput, true],
+  ['server', oneInput, false],
+  ['server sequential', 'invariant x: put(a), put(b) => a == b', false],
+  ['server sequential', oneHolder, true],
+  ['server[2] sequential', oneHolder, false],
+  ['server of other sequential', oneHolder, false],
+])('for `role %s`, whether `%s` is proved is %s', async (role, claim, isTrue) => {
+  const text = `role client external  role other[2] {}
+    role ${role} { n(k) :- put(k) }
+    channel put(k: int): client -> server
+    ${claim}`;
+  expect(await provedIn(programOf({ name: 'one.ir', text }), ['x'])).toEqual(isTrue ? ['x'] : []);
+});

@@ -8,7 +8,7 @@ import { type Sandbox, scriptsFolder } from './support/sandbox.ts';
 
 const url = 'http://store-gateway.store.svc.cluster.local:8080';
 
-test('a store on Kubernetes grows, replaces its directory and is restored', {
+test('a store on Kubernetes grows, replaces its directory, is restored and shrinks by itself', {
   ...integration,
   timeout: 1_500_000,
 }, async () => {
@@ -45,8 +45,13 @@ async function operate(sandbox: Sandbox): Promise<void> {
   expect(before).toContain('"found":true');
   expect(await follow(sandbox, 'managed-backup')).toContain('[ok] Restored');
   expect(await read()).toBe(before);
+  await follow(sandbox, 'managed-autoscale');
+  await sandbox.run(
+    `until kubectl -n store logs store-controller-0 | grep 'the plan is now 1 group'; do sleep 3; done`,
+  );
   // The objects and volumes of the retired groups go away.
   await sandbox.run(
-    `while kubectl -n store get statefulsets,pvc,secrets,services,configmaps -o name | grep 'store-g[123]'; do sleep 1; done`,
+    `while kubectl -n store get statefulsets,pvc,secrets,services,configmaps -o name | grep 'store-g[1236]'; do sleep 1; done`,
   );
+  expect(await read()).toBe(before);
 }
