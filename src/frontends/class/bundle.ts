@@ -108,7 +108,13 @@ function instrumented(
     }
     code += print(statement);
   }
-  const declarations = Array.from(symbols.values(), (name) => `const ${name} = Symbol();`);
+  const nameOf = (node: ts.Node): string =>
+    ts.getNameOfDeclaration(node as ts.Declaration)?.getText() ?? '';
+  const declarations = Array.from(
+    symbols,
+    ([member, name]) =>
+      `const ${name} = Symbol(${JSON.stringify(nameOf(member.parent) + nameOf(member))});`,
+  );
   return declarations.join('') + code;
 }
 

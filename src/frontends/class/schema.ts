@@ -93,7 +93,11 @@ export class SchemaBuilder {
   #describe(type: ts.Type): JsonSchema {
     const { checker } = this.#typed;
     if (type.isStringLiteral()) return { const: type.value };
-    if (type.isNumberLiteral() && Number.isFinite(type.value)) return { const: type.value };
+    if (type.isNumberLiteral() && Number.isFinite(type.value)) {
+      // An upgrade must notice if the number of a variant has got another meaning.
+      const isVariant = this.#use === 'field' && (type.flags & TypeFlags.EnumLiteral) !== 0;
+      return { const: type.value, ...(isVariant && { title: type.symbol.name }) };
+    }
     if (type.flags & TypeFlags.BooleanLiteral)
       return { const: checker.typeToString(type) === 'true' };
     const scalar = scalars.find(([flags]) => type.flags & flags);

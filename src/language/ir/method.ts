@@ -5,6 +5,8 @@ export type JsonSchema = {
   readonly type?: 'null' | 'boolean' | 'number' | 'string' | 'array' | 'object';
   /** The JavaScript value that the JSON stands for. */
   readonly format?: 'undefined' | 'bigint' | 'date-time' | 'set' | 'map';
+  /** In the type of a field: the name of a numbered variant of an enum. */
+  readonly title?: string;
   readonly const?: boolean | number | string;
   readonly anyOf?: readonly JsonSchema[];
   readonly prefixItems?: readonly JsonSchema[];
@@ -47,6 +49,13 @@ export interface ClassVersion {
   readonly fields: Readonly<Record<string, JsonSchema>>;
   /** The exported functions whose names start with `upgrade`. */
   readonly mappings: readonly string[];
+  /** Returns the contents of a constant, to which stored instances refer by its name. */
+  readonly describe: (constant: string) => string;
   /** Converts an instance that another version has stored. Throws if that fails. */
-  readonly upgrade: (key: string, state: string, mapping: string | null) => string;
+  readonly upgrade: (
+    key: string,
+    state: string,
+    mapping: string | null,
+    old: ClassVersion,
+  ) => string;
 }

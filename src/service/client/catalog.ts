@@ -35,6 +35,8 @@ export interface GroupAddress {
 
 /** How the state of a retiring group becomes that of the active ones. */
 export interface Upgrade {
+  /** True if it goes through the catalog's mapping. */
+  readonly isMapped: boolean;
   /** True if facts change their bucket. All buckets must then move at once. */
   readonly rehashes: boolean;
 }
@@ -48,7 +50,7 @@ export interface Group {
   readonly release: FileName;
   readonly interface: FileName;
   readonly address?: GroupAddress;
-  readonly upgrade?: Upgrade;
+  readonly upgrade?: Upgrade | undefined;
 }
 
 /** What one replica may use, in bytes. */

@@ -14,12 +14,13 @@ import type { Group, Listing } from '../client/catalog.ts';
 import { pollMs } from '../client/router.ts';
 import { type Admin, activeGroups, groupIn } from './admin.ts';
 import { spread } from './assignment.ts';
-import { hasSameBuckets, intentOf } from './change.ts';
+import { intentOf } from './change.ts';
 import type { Row } from './group-operator.ts';
 import { Refusal, type Release } from './release.ts';
-import { requireRoom } from './room.ts';
+import { requireRoom, sizeOfRows } from './room.ts';
 import { readBuckets } from './snapshots.ts';
 import { bucketsOfRows, conversionOf, requireSameProgram } from './upgrade.ts';
+import { hasSameBuckets } from './upgrade-trial.ts';
 
 const BACKUP_SCHEMA = 'compart/backup@1';
 
@@ -68,7 +69,10 @@ export function factsIn({ release, rows }: Pick<Backup, 'release' | 'rows'>): nu
 export function* backupLines({ rows, ...header }: Backup): Iterable<string> {
   let checksum = '';
   const line = (value: unknown): string => {
-    const text = JSON.stringify(value);
+    // Later versions of Node.js end a line at these two characters.
+    const text = JSON.stringify(value)
+      .replaceAll('\u2028', '\\u2028')
+      .replaceAll('\u2029', '\\u2029');
     checksum = sha256(checksum + text);
     return `${checksum} ${text}\n`;
   };
@@ -143,12 +147,7 @@ export async function planRestoration(
   const roles = await Promise.all(converted);
   const rows = roles.map((each) => each.rows);
   for (const some of rows) {
-    const characters = sum(some.map(([, fact]) => JSON.stringify(fact).length));
-    requireRoom(
-      { facts: some.length, characters },
-      activeGroups(before.catalog).length,
-      before.catalog.room,
-    );
+    requireRoom(sizeOfRows(some), activeGroups(before.catalog).length, before.catalog.room);
   }
   return {
     before,

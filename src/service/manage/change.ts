@@ -1,17 +1,15 @@
 /** Works out what it takes to bring a deployment to a plan, checks that, and hands it to the controller. */
 
-import { at } from '../../base/assert.ts';
 import { sum } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/digest.ts';
-import { variablesOf } from '../../language/ir/expression.ts';
-import { type Catalog, type Group, groupName, type Listing } from '../client/catalog.ts';
-import { type Admin, activeGroups, filesOf, packed, servingGroups } from './admin.ts';
+import { type Catalog, groupName, type Listing } from '../client/catalog.ts';
+import { type Admin, activeGroups, filesOf, packed } from './admin.ts';
 import { withTarget } from './assignment.ts';
-import { Refusal, type Release, type Target } from './release.ts';
+import { Refusal, type Target } from './release.ts';
 import { requireRoom, type StateSize } from './room.ts';
-import { readBuckets } from './snapshots.ts';
 import { type GroupStatus, readStatus } from './status.ts';
-import { conversionOf, requireSameProgram } from './upgrade.ts';
+import { requireSameProgram } from './upgrade.ts';
+import { tryUpgrade } from './upgrade-trial.ts';
 
 /** A process that is down for this long counts as gone. The supervisor restarts one sooner. */
 const goneMs = 6000;
@@ -68,18 +66,15 @@ export async function planChange(admin: Admin, request: ChangeRequest): Promise<
     const running = await admin.releaseOf(group);
     // A group without buckets may still be starting.
     const isDamaged =
-      before.owners.includes(group.id) &&
+      [...before.owners, before.move?.target].includes(group.id) &&
       found.some(({ id, measured }) => id === group.id && measured.down.length > 0);
     const isSame = running.text === wanted.text && running.version === wanted.version;
     if (isSame && !isDamaged && !replace.includes(groupName(group.id))) kept.push(group.id);
   }
   const files = { data: filesOf(target.release), directory: filesOf(target.directory) };
   const staffed = withTarget(catalog, { groups: target.groups, ...files, kept });
-  const { outdated, notes, rehashes } = await checkUpgrade(admin, before, request);
-  const groups = staffed.groups.map(
-    ({ upgrade: _, ...group }): Group =>
-      outdated.includes(group.id) ? { ...group, upgrade: { rehashes } } : group,
-  );
+  const { upgrades, notes } = await tryUpgrade(admin, before, target, mapping);
+  const groups = staffed.groups.map((group) => ({ ...group, upgrade: upgrades.get(group.id) }));
   return {
     ...request,
     before,
@@ -131,79 +126,4 @@ async function examine(admin: Admin): Promise<readonly GroupStatus[]> {
     const down = group.measured.down.filter((name) => earlier.includes(name));
     return { ...group, measured: { ...group.measured, down } };
   });
-}
-
-/** Converts a snapshot of all outdated groups on trial, so that bad data is found before anything moves. */
-async function checkUpgrade(
-  admin: Admin,
-  listing: Listing,
-  { target: { release: to }, mapping }: ChangeRequest,
-) {
-  // An active group can get buckets until the change is submitted.
-  const holders = listing.catalog.groups.filter(
-    (each) =>
-      servingGroups(listing).includes(each) || (each.state === 'active' && !each.isDirectory),
-  );
-  const all = await Promise.all(
-    holders.map(async (group) => ({ group, from: await admin.releaseOf(group) })),
-  );
-  const outdated = all.filter(
-    ({ from }) => from.version !== to.version || !hasSameBuckets(from, to),
-  );
-  const notes = new Set<string>();
-  let rehashes = outdated.some(({ from }) => !hasSameBuckets(from, to));
-  for (const role of outdated.length > 0 ? to.roles : []) {
-    const { from } = at(outdated, 0);
-    if (outdated.some((each) => each.from.version !== from.version)) {
-      throw new Refusal('two other versions are running. Apply one of them first');
-    }
-    const conversion = await conversionOf({
-      from,
-      to,
-      bucket: role.lo,
-      mapping,
-      rehashes,
-      functions: admin.functions,
-    });
-    const isOutdated = ({ id }: Group): boolean => outdated.some(({ group }) => group.id === id);
-    const rows = (await readBuckets(admin, from, role, isOutdated)).flat();
-    conversion.convert(rows, role);
-    rehashes ||= rows.some(conversion.changesBucket);
-    for (const change of conversion.changes) notes.add(change);
-  }
-  const isMixed = all.some(
-    (each) => !outdated.includes(each) && listing.owners.includes(each.group.id),
-  );
-  if (rehashes && isMixed)
-    throw new Refusal('facts would change their bucket, but some buckets have moved already');
-  if (rehashes)
-    notes.add('facts change their bucket, so all buckets gather in one group and pause together');
-  return { outdated: outdated.map(({ group }) => group.id), notes: [...notes], rehashes };
-}
-
-/** Checks that the requests and relations of both releases compute their buckets alike. */
-export function hasSameBuckets(from: Release, to: Release): boolean {
-  const rulesOf = ({ roles, service }: Release): ReadonlyMap<string, string> => {
-    const tables = roles
-      .flatMap((role) => role.tables)
-      .map(({ name, bucket, columns }) => {
-        const used = columns.filter(
-          (column) => bucket !== null && variablesOf(bucket).includes(column.name),
-        );
-        return [name, canonicalJson([bucket, used])] as const;
-      });
-    const inputs = roles.flatMap((role) => Object.entries(role.inputs));
-    const functions = (service.declarations?.functions ?? []).map(
-      (each) => [each.name, each] as const,
-    );
-    return new Map([
-      ...tables,
-      ...[...inputs, ...functions].map(([name, rule]) => [name, JSON.stringify(rule)] as const),
-    ]);
-  };
-  const next = rulesOf(to);
-  const isKeyedAlike = (from.keys === null) === (to.keys === null);
-  return (
-    isKeyedAlike && [...rulesOf(from)].every(([name, rule]) => (next.get(name) ?? rule) === rule)
-  );
 }

@@ -99,7 +99,8 @@ export class Controller {
     this.hasStartedGroups = true;
     const { catalog, move } = listing;
     if (move !== null) {
-      await conclude(this.#admin, catalog, move);
+      if (!(await this.#abandonLostParty(listing, move)))
+        await conclude(this.#admin, catalog, move);
       return true;
     }
     if (catalog.problem?.isPermanent) return false;
@@ -108,6 +109,29 @@ export class Controller {
     else await this.#move(catalog, next);
     if (catalog.problem !== undefined) await this.#setProblem(undefined);
     return next !== null;
+  }
+
+  /**
+   * Ends a move without a group that has lost its quorum, if that group is retired and has no bucket. No
+   * client was sent to such a target, and such a source has handed over everything.
+   */
+  async #abandonLostParty({ catalog, owners }: Listing, move: Move): Promise<boolean> {
+    const admin = this.#admin;
+    const { source, target, lo, epoch } = move;
+    const idle = catalog.groups.find(
+      ({ id, state }) =>
+        [source, target].includes(id) && state === 'retiring' && !owners.includes(id),
+    );
+    if (idle === undefined || source === NOBODY) return false;
+    if (await (await admin.operatorOf(idle, lo)).hasQuorum()) return false;
+    if ((await admin.read()).owners.includes(idle.id)) return false;
+    // It must never come back and complete the move.
+    await this.#platform.remove((id) => id === idle.id);
+    if (idle.id === target)
+      await (await admin.operatorOf(groupIn(catalog, source), lo)).order('cancelled', move);
+    await admin.change('finish', epoch);
+    this.#report(`gave up ${groupName(idle.id)}, which has no quorum and no buckets`);
+    return true;
   }
 
   async #startAndStop(): Promise<Listing> {
@@ -185,7 +209,7 @@ export class Controller {
       move.lo,
     ];
     const upgrade = target.state === 'active' ? source.upgrade : undefined;
-    const mapping = (upgrade && catalog.mapping) ?? null;
+    const mapping = (upgrade?.isMapped && catalog.mapping) || null;
     const rehashes = upgrade?.rehashes === true;
     const [from, to] = [await admin.releaseOf(source), await admin.releaseOf(target)];
     const tablesOf = (release: Release): string =>

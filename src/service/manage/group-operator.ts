@@ -80,6 +80,13 @@ export class GroupOperator {
     return this.order('cancelled', { epoch: 0, lo: 0, hi: 0 }, [], timeoutMs);
   }
 
+  hasQuorum(timeoutMs?: number): Promise<boolean> {
+    return this.latestMove(timeoutMs).then(
+      () => true,
+      () => false,
+    );
+  }
+
   /**
    * Reads all buckets that the group serves. A snapshot pauses the group, so a large state is read in
    * several. A concurrent call can make this one fail, or return other buckets.

@@ -90,6 +90,7 @@ export class KubernetesPlatform extends Platform {
   }
 
   protected async destroy(id: number): Promise<void> {
+    this.#addresses.delete(id);
     const selector = `?labelSelector=${labels.deployment}=${this.#metadata(id).name}`;
     for (const kind of Object.keys(managedResources)) await this.#request('DELETE', kind, selector);
   }

@@ -1,7 +1,9 @@
 /** Estimates whether some groups can hold a state. */
 
+import { sum } from '../../base/collections.ts';
 import { counted } from '../../base/counted.ts';
 import type { Room } from '../client/catalog.ts';
+import type { Row } from './group-operator.ts';
 import { Refusal } from './release.ts';
 
 /** `characters` is the printed size of all facts. */
@@ -11,6 +13,13 @@ export type StateSize = Readonly<Record<'facts' | 'characters', number>>;
 const bytesPerFact = 600;
 /** A disk holds two snapshots and a log while the newer snapshot is written. */
 const copiesOnDisk = 3;
+
+export function sizeOfRows(rows: readonly Row[]): StateSize {
+  return {
+    facts: rows.length,
+    characters: sum(rows.map(([, fact]) => JSON.stringify(fact).length)),
+  };
+}
 
 /** Throws `Refusal` unless an equal share of the state fits into each group. */
 export function requireRoom({ facts, characters }: StateSize, groups: number, room: Room): void {

@@ -108,7 +108,8 @@ export async function readStatus(admin: Admin, windowMs: number): Promise<Status
 function verdictOf(listing: Listing, groups: readonly GroupStatus[]): Status['verdict'] {
   const serving = groups.filter(({ id }) => listing.owners.includes(id));
   if (serving.some(({ measured }) => !measured.hasQuorum)) return 'unavailable';
-  if (listing.catalog.problem || serving.some(({ measured }) => measured.down.length > 0))
+  const needed = [...serving, ...groups.filter(({ id }) => id === listing.move?.target)];
+  if (listing.catalog.problem || needed.some(({ measured }) => measured.down.length > 0))
     return 'degraded';
   return isSettled(listing) ? 'healthy' : 'changing';
 }
@@ -142,11 +143,7 @@ async function measureGroup(admin: Admin, { owners }: Listing, group: Group, win
 }
 
 async function measureRole(admin: Admin, operator: GroupOperator, windowMs: number) {
-  const ordered = operator.latestMove(healthMs).then(
-    () => true,
-    () => false,
-  );
-  const [leader, hasQuorum] = await Promise.all([operator.leader(), ordered]);
+  const [leader, hasQuorum] = await Promise.all([operator.leader(), operator.hasQuorum(healthMs)]);
   const startedAt = admin.now();
   const [before] = await Promise.all([operator.inspect(), admin.pause(windowMs)]);
   const seconds = (admin.now() - startedAt) / 1000;

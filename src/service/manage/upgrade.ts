@@ -200,7 +200,7 @@ function instanceConverter(
   changes.push(...added.map((field) => `the field ${field} is added`));
   if (mapping !== null) changes.push(`each instance goes through ${mapping}()`);
   return ([key, state]) => [
-    [name, [key as string, next.upgrade(key as string, state as string, mapping)]],
+    [name, [key as string, next.upgrade(key as string, state as string, mapping, old)]],
   ];
 }
 

@@ -83,3 +83,13 @@ test('a change or a restoration is refused if the disks are too small for it', s
     await expect(deployment.apply(one)).rejects.toThrow(/1 group cannot hold .* of disk/);
   });
 });
+
+test('no value can end a line of a backup', async () => {
+  const { release } = await compiled(counters);
+  const backup = { release, rows: [[['total', ['\n\r\u2028\u2029']] as Row]], snapshots: 1 };
+  const lines = [...backupLines(backup)]
+    .join('')
+    .trimEnd()
+    .split(/[\n\r\u2028\u2029]/);
+  expect((await parseBackup(Readable.from(lines), 'file')).rows).toEqual(backup.rows);
+});

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { optimize } from '../../../src/index.ts';
-import { activeGroups } from '../../../src/service/manage/admin.ts';
+import { activeGroups, groupIn } from '../../../src/service/manage/admin.ts';
 import { planRestoration, restore, takeBackup } from '../../../src/service/manage/backup.ts';
 import { planChange, submitChange } from '../../../src/service/manage/change.ts';
 import { readStatus } from '../../../src/service/manage/status.ts';
@@ -113,6 +113,25 @@ for (const seed of [1, 2]) {
     );
   });
 }
+
+test('a new group that is lost after the source has released is given up', soak, async () => {
+  const one = await compiled(counters);
+  const deployment = new MemoryDeployment(one);
+  const { admin } = deployment;
+  await deployment.play(() =>
+    underLoad(deployment, async () => {
+      const source = await admin.operatorOf(groupIn((await admin.read()).catalog, 2));
+      await submitChange(
+        admin,
+        await planChange(admin, { target: withGroups(one, 2), mapping: null, replace: [] }),
+      );
+      while ((await source.latestMove()).phase !== 'released') await admin.pause(1);
+      for (const node of deployment.nodes.filter(({ group }) => group === 3)) deployment.kill(node);
+      await deployment.apply(withGroups(one, 2), { replace: ['g3'] });
+    }),
+  );
+  expect(deployment.reports).toContainEqual(expect.stringContaining('gave up g3'));
+});
 
 test('of two changes at once, equal ones both succeed, and different ones do not mix', async () => {
   const one = await compiled(counters);

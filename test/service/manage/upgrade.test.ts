@@ -121,6 +121,67 @@ test('a class gains fields and methods, and changes one through its mapping', so
   });
 });
 
+test(
+  'a class upgrade that has stopped halfway is finished with a better mapping',
+  soak,
+  async () => {
+    const first =
+      'export default class Account { cents = 0; add(n: number) { return (this.cents += n); } }';
+    const withMapping = (guard: string) => `${first.replaceAll('cents', 'euros')}
+    export function upgrade(old: { cents: number }, next: Account) { ${guard} next.euros = old.cents / 100; }`;
+    const fragile = await compiledClass(withMapping('if (old.cents < 0) throw new Error("debt");'));
+    const robust = await compiledClass(withMapping(''));
+    const deployment = new MemoryDeployment(await compiledClass(first));
+    await deployment.play(async () => {
+      const client = await deployment.client();
+      const addToAll = (n: number) =>
+        Promise.all([...'abcdefghijklmnop'].map((key) => client.call('add', { key, n })));
+      await addToAll(100);
+      const change = await planChange(deployment.admin, {
+        target: fragile,
+        mapping: 'upgrade',
+        replace: [],
+      });
+      await client.call('add', { key: 'late', n: -1 });
+      await submitChange(deployment.admin, change);
+      await expect(deployment.settled()).rejects.toThrow('debt');
+      expect((await deployment.admin.read()).owners).toContain(3);
+      await deployment.apply(robust, { mapping: 'upgrade' });
+      expect(await addToAll(1)).toEqual(Array(16).fill({ result: 2 }));
+    });
+  },
+);
+
+test('an instance keeps its meaning when constants and private fields shift', soak, async () => {
+  const first = `const plans = [{ name: 'free' }, { name: 'pro' }];
+    enum State { Open, Closed }
+    export default class Account {
+      plan = plans[0]; state: State = State.Open; items: number[] = []; #n = 0;
+      use() { this.plan = plans[1]; this.items.push(++this.#n); }
+    }`;
+  const second = `class Other { #n = 7; get() { return this.#n; } }\n${first}`
+    .replace("{ name: 'pro'", "{ name: 'basic' }, $&")
+    .replace(
+      'use()',
+      `view = { items: this.items };
+      show() { return [this.plan?.name, this.#n, this.view.items, new Other().get()]; } use()`,
+    );
+  const [shifted, renumbered, changed] = [
+    await compiledClass(second),
+    await compiledClass(first.replace('Open,', 'Open, Frozen,')),
+    await compiledClass(first.replace('pro', 'gold')),
+  ];
+  const deployment = new MemoryDeployment(await compiledClass(first));
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    await client.call('use', { key: 'ann' });
+    await expect(deployment.apply(renumbered)).rejects.toThrow('state has another type');
+    await expect(deployment.apply(changed)).rejects.toThrow('it refers to plans.1');
+    await deployment.apply(shifted);
+    expect(await client.call('show', { key: 'ann' })).toEqual({ result: ['pro', 1, [1], 7] });
+  });
+});
+
 test('columns and variants are matched by name', () => {
   const k = { name: 'k', type: { kind: 'int' } } as const;
   const state = (...variants: string[]) =>

@@ -4,7 +4,7 @@
  */
 
 import type { CallOutcome, ClassVersion, JsonSchema } from '../../../language/ir/method.ts';
-import type { Variables } from './constants.ts';
+import { describeConstant, type Variables } from './constants.ts';
 import {
   type Answer,
   beginCall,
@@ -121,11 +121,17 @@ export function host(
     return calls;
   }
 
-  const upgrade: ClassVersion['upgrade'] = (key, state, name) =>
+  const upgrade: ClassVersion['upgrade'] = (key, state, name, old) =>
     printStored(
-      instances.upgrade(key, parseStored(state), name === null ? undefined : mappings[name]),
+      instances.upgrade(
+        key,
+        parseStored(state),
+        name === null ? undefined : mappings[name],
+        old.describe,
+      ),
     );
-  const version = { fields, mappings: Object.keys(mappings), upgrade };
+  const describe = (name: string): string => describeConstant(instances.constants, name);
+  const version = { fields, mappings: Object.keys(mappings), describe, upgrade };
   return { invoke: Object.assign(invoke, { abandon, version }), recordWorkload, stepsTaken };
 }
 

@@ -1,7 +1,7 @@
 /** Runs the methods and alarms of stored instances. What throws changes nothing. */
 
 import { type Alarm, sleeping } from './alarm.ts';
-import { define, freezeConstants, type Variables } from './constants.ts';
+import { type Constants, define, freezeConstants, type Variables } from './constants.ts';
 import { type Answer, beginCall, type Origin, type Seed, step } from './environment.ts';
 import { messageOf } from './errors.ts';
 import { toJson } from './json.ts';
@@ -47,6 +47,7 @@ export type Mapping = (old: object, next: object) => void;
 const firingsMax = 100;
 
 export class Instances {
+  readonly constants: Constants;
   readonly #Class: new () => object;
   readonly #codec: StateCodec;
   readonly #patterns: readonly RegExp[];
@@ -56,6 +57,7 @@ export class Instances {
   /** Constructs one instance, and throws if that fails. */
   constructor(Class: new () => object, variables: Variables) {
     const constants = freezeConstants(variables);
+    this.constants = constants;
     this.#Class = Class;
     this.#codec = new StateCodec(constants);
     this.#patterns = [...constants.names.keys()].filter((each) => each instanceof RegExp);
@@ -95,19 +97,22 @@ export class Instances {
   }
 
   /** Adds the fields that an instance of another version lacks. With a mapping, it also loses the others. */
-  upgrade(key: string, stored: Stored, mapping: Mapping | undefined): Stored {
+  upgrade(
+    key: string,
+    stored: Stored,
+    mapping: Mapping | undefined,
+    describeOld: (name: string) => string,
+  ): Stored {
     if (stored.fields === '') return stored;
     beginCall([key], stored.clockMs, stored.alarm);
-    const instance = this.#codec.restoreOld(stored.fields, mapping !== undefined);
+    const instance = this.#codec.restoreOld(stored.fields, describeOld, mapping !== undefined);
     const fresh = new this.#Class();
     const old = {};
     for (const field of Reflect.ownKeys(instance)) {
       define(old, this.#codec.sourceName(field), Reflect.get(instance, field));
       if (mapping && !Object.hasOwn(fresh, field)) Reflect.deleteProperty(instance, field);
     }
-    for (const field of Reflect.ownKeys(fresh)) {
-      if (!Object.hasOwn(instance, field)) define(instance, field, Reflect.get(fresh, field));
-    }
+    addFields(instance, fresh, this.constants);
     Object.setPrototypeOf(instance, this.#Class.prototype);
     mapping?.(old, instance);
     return { ...stored, fields: this.#codec.save(instance) };
@@ -138,5 +143,25 @@ export class Instances {
     const { alarm } = stored;
     const isEarly = alarm !== null && nowMs < alarm.atMs;
     return isEarly ? { ...stored, alarm: sleeping(alarm, nowMs) } : this.fireIfDue(stored, nowMs);
+  }
+}
+
+/** Copies the missing fields. Where they refer to `fresh` or its other fields, they get those of `instance`. */
+function addFields(instance: object, fresh: object, { names }: Constants): void {
+  const kept = Reflect.ownKeys(fresh).filter((field) => Object.hasOwn(instance, field));
+  const replacements = new Map<unknown, unknown>(
+    kept.map((field) => [Reflect.get(fresh, field), Reflect.get(instance, field)]),
+  ).set(fresh, instance);
+  const reached = new Set([fresh]);
+  for (const holder of reached) {
+    for (const key of Reflect.ownKeys(holder)) {
+      const value = Reflect.get(holder, key);
+      if (Object(value) !== value || names.has(value)) continue;
+      if (replacements.has(value)) Reflect.set(holder, key, replacements.get(value));
+      else reached.add(value);
+    }
+  }
+  for (const field of Reflect.ownKeys(fresh)) {
+    if (!kept.includes(field)) define(instance, field, Reflect.get(fresh, field));
   }
 }

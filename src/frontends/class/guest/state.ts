@@ -5,7 +5,7 @@
  * recurses, because replicas would run out of stack at different depths.
  */
 
-import { type Constants, define } from './constants.ts';
+import { type Constants, define, successorOf } from './constants.ts';
 
 /** The most UTF-16 code units in the text of an instance or of a result. */
 const textLengthMax = 4 * 2 ** 20;
@@ -171,19 +171,21 @@ export class StateCodec {
    * Restores what another version has stored. If a class or constant is gone, this throws, unless
    * `isLenient`. An instance of such a class is then a plain object, and a constant is its name.
    */
-  restoreOld(text: string, isLenient: boolean): object {
-    const exists = (name: string): boolean => {
-      const isKnown = this.#kinds.has(name) || this.#constants.byName.has(name);
-      if (isKnown || isLenient) return isKnown;
-      throw new TypeError(`it refers to ${name}, which the new version lacks`);
+  restoreOld(text: string, describeOld: (name: string) => string, isLenient: boolean): object {
+    const renamed = (name: string): string | undefined => {
+      if (this.#kinds.get(name)?.isBuiltIn) return name;
+      const next = successorOf(this.#constants, name, describeOld);
+      if (next !== undefined || isLenient) return next;
+      throw new TypeError(`it refers to ${name}, which the new version lacks or has changed`);
     };
-    const known = (cell: Cell): Cell =>
-      Array.isArray(cell) && cell[0] === 'constant' && !exists(cell[1])
-        ? this.sourceName(cell[1])
-        : cell;
+    const known = (cell: Cell): Cell => {
+      if (!Array.isArray(cell) || cell[0] !== 'constant') return cell;
+      const name = renamed(cell[1]);
+      return name === undefined ? this.sourceName(cell[1]) : ['constant', name];
+    };
     const rows = (JSON.parse(text) as Row[]).map(
       ([name, properties, contents]): Row => [
-        exists(name) ? name : '{}',
+        renamed(name) ?? '{}',
         properties.map(known),
         contents.map(known),
       ],
@@ -193,7 +195,11 @@ export class StateCodec {
 
   /** Returns `#name` for the symbol that stands for a private field. */
   sourceName(field: string | symbol): string {
-    return (this.#constants.names.get(field) ?? String(field)).replace(/^\$private_/, '#');
+    const name = this.#constants.names.get(field) ?? String(field);
+    if (!name.startsWith('$private_')) return name;
+    return typeof field === 'symbol'
+      ? `${field.description?.replace(/^[^#]*/, '')}`
+      : name.replace('$private_', '#');
   }
 
   #cellOf(value: unknown, numbers: Map<object, number>): Cell {

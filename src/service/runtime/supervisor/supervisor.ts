@@ -418,6 +418,8 @@ export class Supervisor {
     record.address = message.address;
     record.metricsAddress = message.metricsAddress;
     record.phase = 'up';
+    // A group may adopt buckets before the first status has reported a flush.
+    if (this.#options.group !== undefined) this.#markHasData(record);
     record.upSince = systemClock.now();
     const { addresses } = this;
     // At the first start, one announcement to each process is enough.

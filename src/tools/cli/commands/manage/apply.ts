@@ -63,7 +63,9 @@ export function applyCommand(
     const mapping = readMapping(flags.mapping, target.release);
     const change = await planChange(admin, { target, mapping, replace: flags.replace });
     if (isSettled({ ...change.before, catalog: change.after })) {
-      printVerdict(terminal.out, ['ok', 'good', `Nothing to change: ${summaryOf(target)}.`]);
+      printVerdict(terminal.out, ['ok', 'good', `Nothing to change: ${summaryOf(target)}.`], {
+        State: change.notes,
+      });
       return EXIT.yes;
     }
     printChange(terminal.out, change);
