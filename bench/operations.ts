@@ -116,15 +116,16 @@ async function autoscale(): Promise<void> {
   const load = repeat(clients, () =>
     Promise.all([checker.take(client, prng.below(10_000)), sleep((1000 * clients) / rate)]),
   );
-  for (const [factor, seconds] of [
-    [1, 20],
-    [3, 90],
-    [1, 100],
-  ] as const) {
+  const groups = async () => activeGroups((await admin.read()).catalog).length;
+  const hasSettled = async () => isSettled(await admin.read());
+  await sleep(20_000);
+  for (const factor of [3, 1]) {
     rate = factor * base;
-    await sleep(1000 * seconds);
+    const [before, timeline] = [await groups(), new Timeline()];
+    while (timeline.second < 240 && !((await groups()) !== before && (await hasSettled())))
+      await sleep(1000);
     record(
-      `after ${seconds} s at ${Math.round(rate)} commands/s: ${activeGroups((await admin.read()).catalog).length} groups`,
+      `at ${Math.round(rate)} commands/s: from ${before} to ${await groups()} groups in ${timeline.second} s`,
     );
   }
   await load.stop();

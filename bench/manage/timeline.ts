@@ -66,7 +66,6 @@ export class Timeline {
       frameAnchor: 'top',
       textAnchor: 'start',
       dy: -14,
-      fontSize: 12,
     });
     return [
       '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 900 480"><rect width="900" height="480" fill="white"/>',
