@@ -159,6 +159,8 @@ export function moveModel(): string {
     if (!name.startsWith('capture')) expansion.added.delete(name);
   const printed = printProgram(mapClauses(finishExpansion(expansion).program, dropUnusedVariables))
     .replaceAll(OPERATOR, 'operator')
+    // Only a role without keys falls silent with its bucket, and the model stands for the others too.
+    .replaceAll(', owns(_)', '')
     .replace(/^channel stage_\w+\([^-]*-> group\n/gm, '')
     .replace(/^role operator.*(\n\})?/m, operator)
     .replace(/pageTaken@o\((id, \w+)\) :~/g, 'hasTaken(o, $1) :+')
