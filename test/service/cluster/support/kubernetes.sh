@@ -74,7 +74,8 @@ END
 start kubelet --config kubelet.yaml --kubeconfig "$config" --node-ip $host
 
 # These stand in for a provisioner. Unlike hostPath volumes, local ones get the pod's fsGroup.
-for index in $(seq 60); do
+# None is reclaimed, so there must be one for each claim that a test file ever makes.
+for index in $(seq 120); do
   mkdir -p "$volumes/$index"
   cat <<END
 ---
