@@ -5,18 +5,16 @@ import { canonicalJson } from '../../base/digest.ts';
 import { type Catalog, groupName, type Listing } from '../client/catalog.ts';
 import { type Admin, activeGroups, filesOf, packed } from './admin.ts';
 import { withTarget } from './assignment.ts';
-import { Refusal, type Target } from './release.ts';
+import { Refusal } from './release.ts';
 import { requireRoom, type StateSize } from './room.ts';
 import { type GroupStatus, readStatus } from './status.ts';
 import { requireSameProgram } from './upgrade.ts';
-import { tryUpgrade } from './upgrade-trial.ts';
+import { tryUpgrade, type UpgradeRequest } from './upgrade-trial.ts';
 
 /** A process that is down for this long counts as gone. The supervisor restarts one sooner. */
 const goneMs = 6000;
 
-export interface ChangeRequest {
-  readonly target: Target;
-  readonly mapping: string | null;
+export interface ChangeRequest extends UpgradeRequest {
   /** The names of groups to replace although all their members respond. */
   readonly replace: readonly string[];
 }
@@ -73,7 +71,15 @@ export async function planChange(admin: Admin, request: ChangeRequest): Promise<
   }
   const files = { data: filesOf(target.release), directory: filesOf(target.directory) };
   const staffed = withTarget(catalog, { groups: target.groups, ...files, kept });
-  const { upgrades, notes } = await tryUpgrade(admin, before, target, mapping);
+  const isStalled = found.some(
+    ({ id, measured }) => id === before.move?.target && !measured.hasQuorum,
+  );
+  const { upgrades, notes } = await tryUpgrade(
+    admin,
+    before,
+    request,
+    isStalled ? before.move : null,
+  );
   const groups = staffed.groups.map((group) => ({ ...group, upgrade: upgrades.get(group.id) }));
   return {
     ...request,

@@ -14,13 +14,13 @@ const retryMs = 200;
 
 /**
  * Resolves with the rows of each snapshot. Each bucket of a role is in exactly one, even if it moves
- * meanwhile, unless its group is not selected. The selected groups must have the tables of `release`.
+ * meanwhile, or in none if it is not selected. The selected groups must have the tables of `release`.
  */
 export async function readBuckets(
   admin: Admin,
   release: Release,
   { lo, hi }: BucketRange,
-  isSelected: (group: Group) => boolean | Promise<boolean>,
+  isSelected: (group: Group, bucket: number) => boolean | Promise<boolean>,
 ): Promise<readonly (readonly Row[])[]> {
   const bucketOf = bucketsOfRows(release, lo, admin.functions);
   const missing = new Set(Array.from({ length: hi - lo }, (_, index) => lo + index));
@@ -37,14 +37,15 @@ export async function readBuckets(
     }
   };
   while (missing.size > 0) {
-    if (admin.now() > deadline) throw new ClientError('unavailable', 'a move does not end');
+    if (admin.now() > deadline)
+      throw new ClientError('unavailable', 'a move does not end; `optimize status` shows it');
     const { catalog, owners } = await admin.read();
-    const group = groupIn(catalog, at(owners, Math.min(...missing)));
-    if (!(await isSelected(group))) {
-      for (const bucket of missing) if (owners[bucket] === group.id) missing.delete(bucket);
-      continue;
+    const ownerOf = (bucket: number): Group => groupIn(catalog, at(owners, bucket));
+    for (const bucket of missing) {
+      if (!(await isSelected(ownerOf(bucket), bucket))) missing.delete(bucket);
     }
-    await readGroup(group).catch(async (thrown) => {
+    if (missing.size === 0) break;
+    await readGroup(ownerOf(Math.min(...missing))).catch(async (thrown) => {
       await admin.pause(retryMs);
       if (!(thrown instanceof ClientError) || admin.now() > deadline) throw thrown;
     });

@@ -109,8 +109,8 @@ function verdictOf(listing: Listing, groups: readonly GroupStatus[]): Status['ve
   const serving = groups.filter(({ id }) => listing.owners.includes(id));
   if (serving.some(({ measured }) => !measured.hasQuorum)) return 'unavailable';
   const needed = [...serving, ...groups.filter(({ id }) => id === listing.move?.target)];
-  if (listing.catalog.problem || needed.some(({ measured }) => measured.down.length > 0))
-    return 'degraded';
+  const isHurt = ({ measured }: GroupStatus) => measured.down.length > 0 || !measured.hasQuorum;
+  if (listing.catalog.problem || needed.some(isHurt)) return 'degraded';
   return isSettled(listing) ? 'healthy' : 'changing';
 }
 

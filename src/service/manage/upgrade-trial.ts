@@ -3,18 +3,26 @@
 import { at } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/digest.ts';
+import type { BucketRange } from '../../language/ir/buckets.ts';
 import { variablesOf } from '../../language/ir/expression.ts';
-import type { Listing, Upgrade } from '../client/catalog.ts';
-import { type Admin, activeGroups, servingGroups } from './admin.ts';
+import { type Group, groupName, type Listing, type Upgrade } from '../client/catalog.ts';
+import { type Admin, activeGroups, groupIn, servingGroups } from './admin.ts';
 import { Refusal, type Release, type Target } from './release.ts';
 import { requireRoom, type StateSize, sizeOfRows } from './room.ts';
 import { readBuckets } from './snapshots.ts';
-import { conversionOf } from './upgrade.ts';
+import { type ConversionOptions, conversionOf } from './upgrade.ts';
 
 /** The groups that run one other version than the wanted one. */
 interface Outdated {
   readonly from: Release;
   readonly groups: readonly number[];
+}
+
+export interface UpgradeRequest {
+  readonly target: Target;
+  readonly mapping: string | null;
+  /** The version that the mapping converts. It is needed only if several others run. */
+  readonly mappingFrom?: string | undefined;
 }
 
 export interface Trial {
@@ -24,15 +32,20 @@ export interface Trial {
   readonly notes: readonly string[];
 }
 
-/** Changes nothing. Rejects with `Refusal`. An unfinished upgrade may have left several versions. */
+/**
+ * Changes nothing. Rejects with `Refusal`. An unfinished upgrade may have left several versions. The
+ * buckets of a `stalled` move cannot be read, so they are checked only when they move again.
+ */
 export async function tryUpgrade(
   admin: Admin,
   listing: Listing,
-  { release: to, groups }: Target,
-  mapping: string | null,
+  request: UpgradeRequest,
+  stalled: BucketRange | null,
 ): Promise<Trial> {
+  const { mapping, target } = request;
+  const { release: to, groups } = target;
   const versions = await outdatedVersions(admin, listing, to);
-  const mapped = mapping === null ? undefined : await versionToMap(admin, versions, to);
+  const mapped = await versionToMap(admin, listing, versions, request);
   const upgrades = new Map<number, Upgrade>();
   const notes: string[] = [];
   for (const version of versions) {
@@ -40,8 +53,8 @@ export async function tryUpgrade(
     const { changes, rehashes, sizes } = await convertAll(
       admin,
       version,
-      to,
-      isMapped ? mapping : null,
+      { to, mapping: isMapped ? mapping : null },
+      stalled,
     );
     if (
       rehashes &&
@@ -61,11 +74,12 @@ export async function tryUpgrade(
     for (const id of version.groups) upgrades.set(id, { isMapped, rehashes });
   }
   if (mapping !== null && mapped === undefined)
-    notes.push('the mapping is not used, because this version runs already');
+    notes.push('the mapping is not used, because nothing is left for it to convert');
+  if (stalled !== null && versions.length > 0)
+    notes.push('the buckets of the stalled move are checked only when they move');
   return { upgrades, notes };
 }
 
-/** The oldest version comes first. */
 async function outdatedVersions(
   admin: Admin,
   listing: Listing,
@@ -85,28 +99,45 @@ async function outdatedVersions(
   }));
 }
 
-/** A mapping is written for one version: the oldest that cannot do without, or else the oldest. */
+/** A mapping is written for one version. It may fit another and corrupt it, so this never guesses. */
 async function versionToMap(
-  { functions }: Admin,
+  admin: Admin,
+  listing: Listing,
   versions: readonly Outdated[],
-  to: Release,
+  { target, mapping, mappingFrom }: UpgradeRequest,
 ): Promise<Outdated | undefined> {
-  for (const version of versions) {
-    const plain = { from: version.from, to, mapping: null, rehashes: false, functions };
-    const outcomes = await Promise.allSettled(
-      to.roles.map(({ lo }) => conversionOf({ ...plain, bucket: lo })),
+  const { catalog } = listing;
+  const unfinished = versions.find(({ groups }) =>
+    groups.some((id) => groupIn(catalog, id).upgrade?.isMapped),
+  );
+  if (mapping === null && unfinished !== undefined) {
+    throw new Refusal(
+      `a mapping has not yet converted all of version ${unfinished.from.version}. Give --mapping again`,
     );
-    if (outcomes.some(({ status }) => status === 'rejected')) return version;
   }
-  return versions[0];
+  if (mapping === null || versions.length === 0) return undefined;
+  const named = versions.find(({ from }) => from.version === mappingFrom);
+  if (named !== undefined) return named;
+  const { version: active } = await admin.activeRelease(listing);
+  const isResumed = catalog.mapping !== undefined && active === target.release.version;
+  if (isResumed) return unfinished;
+  if (versions.length === 1 && mappingFrom === undefined) return versions[0];
+  const choices = versions.map(
+    ({ from, groups }) => `${from.version} (${groups.map(groupName).join(', ')})`,
+  );
+  throw new Refusal(
+    `--mapping-from must name the version that the mapping converts: ${choices.join(' or ')}`,
+  );
 }
 
 async function convertAll(
   admin: Admin,
   { from, groups }: Outdated,
-  to: Release,
-  mapping: string | null,
+  { to, mapping }: Pick<ConversionOptions, 'to' | 'mapping'>,
+  stalled: BucketRange | null,
 ) {
+  const isSelected = ({ id }: Group, bucket: number): boolean =>
+    groups.includes(id) && (stalled === null || bucket < stalled.lo || bucket >= stalled.hi);
   const { functions } = admin;
   const changes = new Set<string>();
   const sizes: StateSize[] = [];
@@ -120,7 +151,7 @@ async function convertAll(
       rehashes,
       functions,
     });
-    const rows = (await readBuckets(admin, from, role, ({ id }) => groups.includes(id))).flat();
+    const rows = (await readBuckets(admin, from, role, isSelected)).flat();
     sizes.push(sizeOfRows(conversion.convert(rows, role)));
     rehashes ||= rows.some(conversion.changesBucket);
     for (const change of conversion.changes) changes.add(change);

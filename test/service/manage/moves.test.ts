@@ -114,24 +114,31 @@ for (const seed of [1, 2]) {
   });
 }
 
-test('a new group that is lost after the source has released is given up', soak, async () => {
-  const one = await compiled(counters);
-  const deployment = new MemoryDeployment(one);
-  const { admin } = deployment;
-  await deployment.play(() =>
-    underLoad(deployment, async () => {
-      const source = await admin.operatorOf(groupIn((await admin.read()).catalog, 2));
-      await submitChange(
-        admin,
-        await planChange(admin, { target: withGroups(one, 2), mapping: null, replace: [] }),
-      );
-      while ((await source.latestMove()).phase !== 'released') await admin.pause(1);
-      for (const node of deployment.nodes.filter(({ group }) => group === 3)) deployment.kill(node);
-      await deployment.apply(withGroups(one, 2), { replace: ['g3'] });
-    }),
-  );
-  expect(deployment.reports).toContainEqual(expect.stringContaining('gave up g3'));
-});
+test.for([
+  ['a resize', counters],
+  ['an upgrade', `param edition = 2\n${counters}`],
+] as const)(
+  '%s gives up a new group that is lost after the source has released',
+  soak,
+  async ([, text]) => {
+    const target = withGroups(await compiled(text), 2);
+    const one = await compiled(counters);
+    const deployment = new MemoryDeployment(one);
+    const { admin } = deployment;
+    await deployment.play(() =>
+      underLoad(deployment, async () => {
+        const source = await admin.operatorOf(groupIn((await admin.read()).catalog, 2));
+        await submitChange(admin, await planChange(admin, { target, mapping: null, replace: [] }));
+        while ((await source.latestMove()).phase !== 'released') await admin.pause(1);
+        for (const node of deployment.nodes.filter(({ group }) => group === 3))
+          deployment.kill(node);
+        expect((await readStatus(admin, 0)).verdict).toBe('degraded');
+        await deployment.apply(target, { replace: ['g3'] });
+      }),
+    );
+    expect(deployment.reports).toContainEqual(expect.stringContaining('gave up g3'));
+  },
+);
 
 test('of two changes at once, equal ones both succeed, and different ones do not mix', async () => {
   const one = await compiled(counters);

@@ -1,8 +1,10 @@
 /** Upgrades running programs and classes, in virtual time. */
 
 import { expect, test } from 'vitest';
+import { addFields } from '../../../src/frontends/class/guest/versions.ts';
 import { planChange, submitChange } from '../../../src/service/manage/change.ts';
 import { factConversion, widens } from '../../../src/service/manage/schema-change.ts';
+import type { UpgradeRequest } from '../../../src/service/manage/upgrade-trial.ts';
 import { withGroups } from '../../../src/tools/cli/input/target.ts';
 import { soak } from '../../support/tiers.ts';
 import { MemoryDeployment } from './support/memory-deployment.ts';
@@ -131,7 +133,8 @@ test(
     export function upgrade(old: { cents: number }, next: Account) { ${guard} next.euros = old.cents / 100; }`;
     const fragile = await compiledClass(withMapping('if (old.cents < 0) throw new Error("debt");'));
     const robust = await compiledClass(withMapping(''));
-    const deployment = new MemoryDeployment(await compiledClass(first));
+    const old = await compiledClass(first);
+    const deployment = new MemoryDeployment(old);
     await deployment.play(async () => {
       const client = await deployment.client();
       const addToAll = (n: number) =>
@@ -146,7 +149,13 @@ test(
       await submitChange(deployment.admin, change);
       await expect(deployment.settled()).rejects.toThrow('debt');
       expect((await deployment.admin.read()).owners).toContain(3);
-      await deployment.apply(robust, { mapping: 'upgrade' });
+      await expect(deployment.apply(robust)).rejects.toThrow('Give --mapping again');
+      for (const mappingFrom of [undefined, 'typo']) {
+        await expect(deployment.apply(robust, { mapping: 'upgrade', mappingFrom })).rejects.toThrow(
+          '--mapping-from must name',
+        );
+      }
+      await deployment.apply(robust, { mapping: 'upgrade', mappingFrom: old.release.version });
       expect(await addToAll(1)).toEqual(Array(16).fill({ result: 2 }));
     });
   },
@@ -179,6 +188,98 @@ test('an instance keeps its meaning when constants and private fields shift', so
     await expect(deployment.apply(changed)).rejects.toThrow('it refers to plans.1');
     await deployment.apply(shifted);
     expect(await client.call('show', { key: 'ann' })).toEqual({ result: ['pro', 1, [1], 7] });
+  });
+});
+
+test('a mapping must replace the constants and classes that are gone', soak, async () => {
+  const first = `const plans = [{ name: 'free' }, { name: 'pro' }];
+    class Card { n = 1; twice() { return 2 * this.n; } }
+    export default class Account {
+      plan = plans[0]; card = new Card();
+      use() { this.plan = plans[1]; this.card.n = 4; }
+      show() { return [this.plan?.name, this.card.twice()]; }
+    }`;
+  const next = await compiledClass(`${first.replace('pro', 'gold').replaceAll('Card', 'Pass')}
+    type Old = { plan: { $constant?: string }; card: { n: number } };
+    export function upgradePlan(old: Old, next: Account) { if (old.plan.$constant === 'plans.1') next.plan = plans[1]; }
+    export function upgradeCard(old: Old, next: Account) { next.card = Object.assign(new Pass(), old.card); }
+    export function upgrade(old: Old, next: Account) { upgradePlan(old, next); upgradeCard(old, next); }`);
+  const deployment = new MemoryDeployment(await compiledClass(first));
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    await client.call('use', { key: 'ann' });
+    await expect(deployment.apply(next, { mapping: 'upgradeCard' })).rejects.toThrow(
+      'refers to plans.1',
+    );
+    await expect(deployment.apply(next, { mapping: 'upgradePlan' })).rejects.toThrow(
+      'refers to Card',
+    );
+    await deployment.apply(next, { mapping: 'upgrade' });
+    expect(await client.call('show', { key: 'ann' })).toEqual({ result: ['gold', 8] });
+  });
+});
+
+test('an added field refers to the stored parts of the instance, wherever they are', () => {
+  const create = (n: number) => ({ book: { pages: [n] }, shelves: new Map([['top', { n }]]) });
+  const withIndex = (base: ReturnType<typeof create>) => ({
+    ...base,
+    index: new Map([[base.book, new Set([base.book.pages, base.shelves.get('top')])]]),
+  });
+  const instance = create(7) as ReturnType<typeof withIndex>;
+  addFields(instance, withIndex(create(0)), { names: new Map(), byName: new Map() });
+  const [pages, shelf] = instance.index.get(instance.book) ?? [];
+  expect(pages).toBe(instance.book.pages);
+  expect(shelf).toBe(instance.shelves.get('top'));
+  expect(instance).toEqual(withIndex(create(7)));
+});
+
+test('an apply that is run again converts no fact twice', soak, async () => {
+  const version = (n: number) => compiled(`param edition = ${n}\n${counters}`);
+  const [v1, v2, v3] = [await version(1), await version(2), await version(3)];
+  const mapping = 'export const total = ({ k, n }) => ({ k, n: 100 * n });';
+  const deployment = new MemoryDeployment(v1);
+  const { admin } = deployment;
+  await deployment.play(async (killFirst) => {
+    killFirst();
+    const applyUntil = async (
+      request: UpgradeRequest,
+      holds: (owners: readonly number[]) => boolean,
+    ) => {
+      await submitChange(admin, await planChange(admin, { ...request, replace: [] }));
+      const kill = deployment.startController();
+      while (!holds((await admin.read()).owners)) await admin.pause(1);
+      kill();
+    };
+    const client = await deployment.client();
+    const takeAll = () =>
+      Promise.all(Array.from({ length: 16 }, (_, k) => client.call('take', { k })));
+    await takeAll();
+    await applyUntil({ target: v2, mapping }, (owners) => owners[100] === 3);
+    // The way back is for the second version. Its buckets move first, and then only the first one is left.
+    const back = {
+      target: v3,
+      mapping: mapping.replace('100 * n', 'n / 100'),
+      mappingFrom: v2.release.version,
+    };
+    await applyUntil(back, (owners) => !owners.includes(3));
+    const again = await planChange(admin, { target: v3, mapping: back.mapping, replace: [] });
+    expect(again.before.owners).toContain(2);
+    expect(again.notes).toEqual([expect.stringContaining('the mapping is not used')]);
+    deployment.startController();
+    await deployment.apply(v3, back);
+    expect(await takeAll()).toEqual(Array(16).fill({ n: 2 }));
+  });
+});
+
+test('an upgrade is refused if its groups cannot hold the converted state', soak, async () => {
+  const deployment = new MemoryDeployment(await compiled(counters));
+  const next = await compiled(renamed);
+  deployment.disk = 10_000;
+  await deployment.play(async () => {
+    await (await deployment.client()).call('take', { k: 1 });
+    const mapping =
+      "export const total = () => Array.from({ length: 1000 }, (_, k) => ({ $relation: 'tally', k, n: 1 }));";
+    await expect(deployment.apply(next, { mapping })).rejects.toThrow('1 group cannot hold');
   });
 });
 

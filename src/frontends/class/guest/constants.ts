@@ -47,45 +47,6 @@ function reachedFrom(variables: object, isExcluded: (value: object) => boolean):
   return { byName, names };
 }
 
-/** Returns a text by which another version of the class can recognize the constant. */
-export function describeConstant({ byName }: Constants, name: string): string {
-  const seen = new Set<unknown>();
-  const describe = (value: unknown): unknown => {
-    if (Object(value) !== value || typeof value === 'function' || value instanceof RegExp)
-      return String(value);
-    if (value instanceof Date) return value.getTime();
-    if (seen.has(value)) return null;
-    seen.add(value);
-    const parts = Array.from(partsOf(Object(value)), ([key, part]) => [
-      String(key),
-      describe(part),
-    ]);
-    return [Object(value).constructor?.name, parts];
-  };
-  return JSON.stringify(describe(byName.get(name)));
-}
-
-/**
- * Finds the constant that had this name in another version. The numbers in the names of items and of
- * private fields are positions, which may have shifted, so those are matched by their contents.
- */
-export function successorOf(
-  constants: Constants,
-  name: string,
-  describeOld: (name: string) => string,
-): string | undefined {
-  const isPrivate = name.startsWith('$private_');
-  const stemOf = (each: string): string => each.replace(isPrivate ? /\d+$/ : /[.#]\d+/g, '');
-  const same = constants.byName.has(name) ? [name] : [];
-  if (!isPrivate && stemOf(name) === name) return same[0];
-  const contents = describeOld(name);
-  const matches = (each: string): boolean => describeConstant(constants, each) === contents;
-  if (same.some(matches)) return name;
-  const similar = [...constants.byName.keys()].filter((each) => stemOf(each) === stemOf(name));
-  // A private field keeps its place if only its class has been renamed.
-  return isPrivate && similar.length === 1 && same.length === 1 ? name : similar.find(matches);
-}
-
 /** A package may add its own later. */
 const standardGlobals = Reflect.ownKeys(globalThis);
 
@@ -121,7 +82,7 @@ function allowShadowing(prototype: object): void {
   }
 }
 
-function* partsOf(value: object): Iterable<readonly [PropertyKey, unknown]> {
+export function* partsOf(value: object): Iterable<readonly [PropertyKey, unknown]> {
   for (const key of Reflect.ownKeys(value)) {
     yield [key, Object.getOwnPropertyDescriptor(value, key)?.value];
   }

@@ -4,7 +4,7 @@
  */
 
 import type { CallOutcome, ClassVersion, JsonSchema } from '../../../language/ir/method.ts';
-import { describeConstant, type Variables } from './constants.ts';
+import type { Variables } from './constants.ts';
 import {
   type Answer,
   beginCall,
@@ -18,6 +18,7 @@ import {
 import { messageOf } from './errors.ts';
 import { Instances, type Mapping, parseStored, printStored, type Stored } from './instances.ts';
 import { fromJson, linked, toJson } from './json.ts';
+import { describeConstant } from './versions.ts';
 
 export interface Signature {
   readonly name: string;

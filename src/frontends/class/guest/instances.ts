@@ -6,6 +6,7 @@ import { type Answer, beginCall, type Origin, type Seed, step } from './environm
 import { messageOf } from './errors.ts';
 import { toJson } from './json.ts';
 import { requireShort, StateCodec } from './state.ts';
+import { addFields } from './versions.ts';
 
 /** All that a service knows about one key. */
 export interface Stored {
@@ -143,25 +144,5 @@ export class Instances {
     const { alarm } = stored;
     const isEarly = alarm !== null && nowMs < alarm.atMs;
     return isEarly ? { ...stored, alarm: sleeping(alarm, nowMs) } : this.fireIfDue(stored, nowMs);
-  }
-}
-
-/** Copies the missing fields. Where they refer to `fresh` or its other fields, they get those of `instance`. */
-function addFields(instance: object, fresh: object, { names }: Constants): void {
-  const kept = Reflect.ownKeys(fresh).filter((field) => Object.hasOwn(instance, field));
-  const replacements = new Map<unknown, unknown>(
-    kept.map((field) => [Reflect.get(fresh, field), Reflect.get(instance, field)]),
-  ).set(fresh, instance);
-  const reached = new Set([fresh]);
-  for (const holder of reached) {
-    for (const key of Reflect.ownKeys(holder)) {
-      const value = Reflect.get(holder, key);
-      if (Object(value) !== value || names.has(value)) continue;
-      if (replacements.has(value)) Reflect.set(holder, key, replacements.get(value));
-      else reached.add(value);
-    }
-  }
-  for (const field of Reflect.ownKeys(fresh)) {
-    if (!kept.includes(field)) define(instance, field, Reflect.get(fresh, field));
   }
 }

@@ -5,7 +5,8 @@
  * recurses, because replicas would run out of stack at different depths.
  */
 
-import { type Constants, define, successorOf } from './constants.ts';
+import { type Constants, define } from './constants.ts';
+import { successorOf } from './versions.ts';
 
 /** The most UTF-16 code units in the text of an instance or of a result. */
 const textLengthMax = 4 * 2 ** 20;
@@ -18,6 +19,8 @@ type Tag = 'undefined' | 'hole' | 'number' | 'bigint' | 'constant';
 type Row = readonly [prototype: string, properties: readonly Cell[], contents: readonly Cell[]];
 
 const hole = Symbol('hole');
+/** The prototype of a stand-in has this key, with the name of the class or constant that is gone. */
+const gone = Symbol('gone');
 
 /** A built-in class. `create` gets the contents as cells, because other objects do not exist yet. */
 interface Container<T = object> {
@@ -169,28 +172,46 @@ export class StateCodec {
 
   /**
    * Restores what another version has stored. If a class or constant is gone, this throws, unless
-   * `isLenient`. An instance of such a class is then a plain object, and a constant is its name.
+   * `isLenient`. A mapping then gets stand-ins, which it must replace because they cannot be saved. That of
+   * an instance has its fields, and that of a constant has its name as `$constant`.
    */
   restoreOld(text: string, describeOld: (name: string) => string, isLenient: boolean): object {
+    const old: readonly Row[] = JSON.parse(text);
+    const standIns: Row[] = [];
     const renamed = (name: string): string | undefined => {
       if (this.#kinds.get(name)?.isBuiltIn) return name;
       const next = successorOf(this.#constants, name, describeOld);
       if (next !== undefined || isLenient) return next;
-      throw new TypeError(`it refers to ${name}, which the new version lacks or has changed`);
+      throw goneError(name);
     };
-    const known = (cell: Cell): Cell => {
+    const converted = (cell: Cell, isKey: boolean): Cell => {
       if (!Array.isArray(cell) || cell[0] !== 'constant') return cell;
       const name = renamed(cell[1]);
-      return name === undefined ? this.sourceName(cell[1]) : ['constant', name];
+      if (name !== undefined) return ['constant', name];
+      if (isKey) return this.sourceName(cell[1]);
+      standIns.push([this.#addStandInKind(cell[1]), ['$constant', cell[1]], []]);
+      return [old.length + standIns.length - 1];
     };
-    const rows = (JSON.parse(text) as Row[]).map(
+    const rows = old.map(
       ([name, properties, contents]): Row => [
-        renamed(name) ?? '{}',
-        properties.map(known),
-        contents.map(known),
+        renamed(name) ?? this.#addStandInKind(name),
+        properties.map((cell, at) => converted(cell, at % 2 === 0)),
+        contents.map((cell) => converted(cell, false)),
       ],
     );
-    return this.restore(JSON.stringify(rows));
+    return this.restore(JSON.stringify([...rows, ...standIns]));
+  }
+
+  /** Returns the name of a kind that can be restored, but not saved. */
+  #addStandInKind(oldName: string): string {
+    const name = `{gone ${oldName}}`;
+    this.#kinds.set(name, {
+      name,
+      prototype: { [gone]: oldName },
+      container: null,
+      isBuiltIn: false,
+    });
+    return name;
   }
 
   /** Returns `#name` for the symbol that stands for a private field. */
@@ -242,6 +263,7 @@ export class StateCodec {
     if (known !== undefined) return known;
     // `URLSearchParams` returns arrays of another context.
     if (Array.isArray(prototype)) return this.#kindNamed('[]');
+    if (gone in prototype) throw goneError(`${prototype[gone]}`);
     const name = this.#constants.names.get(prototype);
     if (name === undefined) {
       throw new TypeError(`an instance of ${prototype.constructor?.name} cannot be stored`);
@@ -251,6 +273,10 @@ export class StateCodec {
     this.#kinds.set(name, kind).set(prototype, kind);
     return kind;
   }
+}
+
+function goneError(name: string): TypeError {
+  return new TypeError(`it refers to ${name}, which the new version lacks or has changed`);
 }
 
 function keysOf(object: object, { container, isBuiltIn }: Kind): readonly PropertyKey[] {

@@ -4,7 +4,7 @@
  * `peers.json` is the peers file for clients. Everything is private to the user.
  */
 
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { jsonText, valueAt } from '../../../base/json-document.ts';
 import type { Topology, TopologyNode } from '../../../engine/exec/topology.ts';
@@ -13,6 +13,7 @@ import { printPeers } from '../../wire/peers.ts';
 import type { Address } from '../../wire/stream.ts';
 import { lockFolder } from '../folder-lock.ts';
 import { makeFolder } from '../make-folder.ts';
+import { replaceFile } from '../replace-file.ts';
 import { dataFolderOf } from '../volume.ts';
 
 const DOCUMENT = 'deployment.json';
@@ -87,8 +88,7 @@ export class DeploymentFolder {
   #replace(name: string, text: string): string | null {
     const file = join(this.#folder, name);
     try {
-      writeFileSync(`${file}.tmp`, text, { mode: 0o600 });
-      renameSync(`${file}.tmp`, file);
+      replaceFile(file, text);
       return null;
     } catch (thrown) {
       return `cannot write ${file}: ${thrown instanceof Error ? thrown.message : String(thrown)}`;

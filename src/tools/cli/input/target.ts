@@ -58,7 +58,7 @@ function whyInseparable({ texts, document }: Deployable): string | null {
   }
   const hidden = written.functions.find(({ name }) => builtinsOfBuckets.includes(name));
   if (hidden !== undefined)
-    return `the function \`${hidden.name}\` hides a built-in one that moves need`;
+    return `the function \`${hidden.name}\` hides a built-in one that moves need; rename it`;
   if (roles.length > 1 && Object.values(document?.design ?? {}).some(({ keys }) => keys !== null)) {
     return 'it partitions one of several roles; use --no-partition';
   }

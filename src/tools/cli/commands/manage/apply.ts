@@ -28,6 +28,7 @@ interface ApplyFlags extends AccessFlags {
   readonly replace: readonly string[];
   readonly groups?: string;
   readonly mapping?: string;
+  readonly mappingFrom?: string;
   readonly set: readonly string[];
 }
 
@@ -61,7 +62,10 @@ export function applyCommand(
       throw new Refusal(`${file} cannot be partitioned; \`optimize trace --declined\` says why`);
     }
     const mapping = readMapping(flags.mapping, target.release);
-    const change = await planChange(admin, { target, mapping, replace: flags.replace });
+    const { mappingFrom, replace } = flags;
+    if (mapping === null && mappingFrom !== undefined)
+      throw new Refusal('--mapping-from needs --mapping');
+    const change = await planChange(admin, { target, mapping, mappingFrom, replace });
     if (isSettled({ ...change.before, catalog: change.after })) {
       printVerdict(terminal.out, ['ok', 'good', `Nothing to change: ${summaryOf(target)}.`], {
         State: change.notes,

@@ -43,6 +43,7 @@ that has lost a member. The deployment does the work, so this command may be int
       [],
     )
     .option('--mapping <file>', mappingHelp)
+    .option('--mapping-from <version>', 'the version that the mapping converts, if several run')
     .addOption(setOption())
     .addOption(functionsOption());
 }

@@ -1,0 +1,92 @@
+/** Relates the constants and fields of one version of a class to those of another. */
+
+import { type Constants, define, partsOf } from './constants.ts';
+
+/** Returns a text by which another version of the class can recognize the constant. */
+export function describeConstant({ byName }: Constants, name: string): string {
+  const seen = new Set<unknown>();
+  const describe = (value: unknown): unknown => {
+    if (Object(value) !== value || typeof value === 'function' || value instanceof RegExp)
+      return String(value);
+    if (value instanceof Date) return value.getTime();
+    if (seen.has(value)) return null;
+    seen.add(value);
+    const parts = Array.from(partsOf(Object(value)), ([key, part]) => [
+      String(key),
+      describe(part),
+    ]);
+    return [Object(value).constructor?.name, parts];
+  };
+  return JSON.stringify(describe(byName.get(name)));
+}
+
+/**
+ * Finds the constant that had this name in another version. The numbers in the names of items and of
+ * private fields are positions, which may have shifted, so those are matched by their contents.
+ */
+export function successorOf(
+  constants: Constants,
+  name: string,
+  describeOld: (name: string) => string,
+): string | undefined {
+  const isPrivate = name.startsWith('$private_');
+  const stemOf = (each: string): string => each.replace(isPrivate ? /\d+$/ : /[.#]\d+/g, '');
+  const exists = constants.byName.has(name);
+  const isPositional = isPrivate || stemOf(name) !== name;
+  if (!isPositional) return exists ? name : undefined;
+
+  const contents = describeOld(name);
+  const matches = (each: string): boolean => describeConstant(constants, each) === contents;
+  if (exists && matches(name)) return name;
+  const candidates = [...constants.byName.keys()].filter((each) => stemOf(each) === stemOf(name));
+  // A private field keeps its place if only its class has been renamed.
+  if (isPrivate && exists && candidates.length === 1) return name;
+  return candidates.find(matches);
+}
+
+/** Copies the missing fields. Where they refer to other parts of `fresh`, they get those of `instance`. */
+export function addFields(instance: object, fresh: object, { names }: Constants): void {
+  const isPart = (value: unknown): value is object => Object(value) === value && !names.has(value);
+  // A part corresponds to what the instance has at the same path. Both loops also visit what they add.
+  const counterparts = new Map<object, unknown>([[fresh, instance]]);
+  for (const [holder, counterpart] of counterparts) {
+    const stored = entriesOf(Object(counterpart));
+    for (const [key, part] of entriesOf(holder)) {
+      if (isPart(part) && stored.has(key) && !counterparts.has(part))
+        counterparts.set(part, stored.get(key));
+    }
+  }
+  const added = new Set([fresh]);
+  for (const holder of added) {
+    replaceParts(holder, (part) => {
+      if (!isPart(part)) return part;
+      if (counterparts.has(part)) return counterparts.get(part);
+      added.add(part);
+      return part;
+    });
+  }
+  for (const field of Reflect.ownKeys(fresh)) {
+    if (!Object.hasOwn(instance, field)) define(instance, field, Reflect.get(fresh, field));
+  }
+}
+
+function entriesOf(holder: object): ReadonlyMap<unknown, unknown> {
+  const properties = Reflect.ownKeys(holder).map((key) => [key, Reflect.get(holder, key)] as const);
+  return new Map([...(holder instanceof Map ? holder : []), ...properties]);
+}
+
+/** A subclass may override methods, so this calls the built-in ones. */
+function replaceParts(holder: object, replace: (part: unknown) => unknown): void {
+  for (const key of Reflect.ownKeys(holder))
+    Reflect.set(holder, key, replace(Reflect.get(holder, key)));
+  if (holder instanceof Map) {
+    const entries = [...Map.prototype.entries.call(holder)];
+    Map.prototype.clear.call(holder);
+    for (const [key, value] of entries)
+      Map.prototype.set.call(holder, replace(key), replace(value));
+  } else if (holder instanceof Set) {
+    const items = [...Set.prototype.values.call(holder)];
+    Set.prototype.clear.call(holder);
+    for (const item of items) Set.prototype.add.call(holder, replace(item));
+  }
+}
