@@ -62,6 +62,9 @@ export interface Group {
   readonly machine?: number;
 }
 
+/** The members of a role must be spread evenly over at least this many machines and zones. */
+export type Spread = Readonly<Record<'machines' | 'zones', number>>;
+
 export interface Deployment {
   /** A DNS label that all other names start with. */
   readonly name: string;
@@ -82,6 +85,8 @@ export interface Deployment {
   readonly waitsForPeers?: boolean;
   /** The name of the managed deployment, if this is one of its groups or has its gateways. */
   readonly partOf?: string;
+  /** Takes the place of `placement` in a group of a managed deployment. */
+  readonly spread?: Spread | undefined;
 }
 
 /** What the containers depend on in a plan document. */
@@ -106,10 +111,7 @@ export function dnsLabel(name: string, lengthMax: number = 20): string {
 export function describeDeployment(
   { plan }: { readonly plan: Predicted },
   topology: Topology,
-  options: Pick<
-    Deployment,
-    'name' | 'image' | 'functions' | 'gatewayIdentities' | 'isCompiled' | 'waitsForPeers' | 'partOf'
-  >,
+  options: Omit<Deployment, 'topology' | 'groups' | 'placement' | 'gateway'>,
 ): Deployment {
   const gateway = `${options.name}-gateway`;
   // Base roles and groups are named independently, and neither may take the gateway's name.

@@ -31,6 +31,7 @@ import {
   peersFile,
   ports,
   printYaml,
+  type Spread,
   USER_ID,
   volumesScript,
 } from './deployment.ts';
@@ -370,6 +371,8 @@ function statefulSet(
  * one zone. These are preferences, so that a small cluster still runs the plan.
  */
 function placement(settings: Settings, { name, base }: Names): Partial<PodSpec> {
+  if (settings.spread !== undefined)
+    return requiredPlacement(settings, { name, base }, settings.spread);
   const labelSelector = { matchLabels: ofBase(settings, base) };
   const apart = (topologyKey: string): WeightedPodAffinityTerm => ({
     weight: 100,
@@ -398,6 +401,40 @@ function placement(settings: Settings, { name, base }: Names): Partial<PodSpec> 
       },
     },
   };
+}
+
+/**
+ * Spreads the first pod of each member, and puts its other pods beside that one. Constraints on all pods
+ * could leave no host for the last member, because the scheduler never revises a choice (ADR 66).
+ */
+function requiredPlacement(
+  settings: Settings,
+  { name, base }: Names,
+  spread: Spread,
+): Partial<PodSpec> {
+  const first = defined(
+    settings.groups.find((each) => each.base === base),
+    'a base role has nodes',
+  );
+  const labelSelector = ofGroups(settings, [first.name]);
+  if (name !== first.name) {
+    const beside = { topologyKey: HOST, labelSelector, matchLabelKeys: [labels.member] };
+    return {
+      affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [beside] } },
+    };
+  }
+  const domains = Object.entries({ [HOST]: spread.machines, [ZONE]: spread.zones });
+  const topologySpreadConstraints = domains
+    .filter(([, count]) => count > 1)
+    .map(([topologyKey, count]) => ({
+      topologyKey,
+      labelSelector,
+      maxSkew: 1,
+      minDomains: count,
+      nodeTaintsPolicy: 'Honor',
+      whenUnsatisfiable: 'DoNotSchedule',
+    }));
+  return { topologySpreadConstraints };
 }
 
 /** There is no CPU limit, because a throttled process makes its whole member pause (ADR 23). */

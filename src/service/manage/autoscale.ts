@@ -12,7 +12,7 @@ import { bucketCount } from '../../language/ir/buckets.ts';
 import type { Admin } from './admin.ts';
 import { balanced, groupLoads } from './assignment.ts';
 import { intentOf, planChange, submitChange } from './change.ts';
-import type { Release, Target } from './release.ts';
+import { type Release, type Target, withSpread } from './release.ts';
 import { readStatus, type Status } from './status.ts';
 
 export interface AutoscaleOptions {
@@ -143,7 +143,7 @@ export class Autoscaler {
       // The load may have changed meanwhile, so the next window decides.
       return false;
     }
-    const { target } = latest;
+    const target = withSpread(latest.target, release.spread);
     const groups = servingIn(status).length;
     const staying =
       target.release.text === release.text

@@ -66,7 +66,11 @@ export async function planChange(admin: Admin, request: ChangeRequest): Promise<
     const isDamaged =
       [...before.owners, before.move?.target].includes(group.id) &&
       found.some(({ id, measured }) => id === group.id && measured.down.length > 0);
-    const isSame = running.text === wanted.text && running.version === wanted.version;
+    // More machines are no reason to replace a group, because its members are apart already.
+    const isSame =
+      running.text === wanted.text &&
+      running.version === wanted.version &&
+      running.spread?.zones === wanted.spread?.zones;
     if (isSame && !isDamaged && !replace.includes(groupName(group.id))) kept.push(group.id);
   }
   const files = { data: filesOf(target.release), directory: filesOf(target.directory) };

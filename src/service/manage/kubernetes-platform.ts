@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import { wireTopology } from '../../engine/exec/topology.ts';
 import { type GroupAddress, groupName } from '../client/catalog.ts';
-import { describeDeployment, paths, peersOf } from '../emit/deployment.ts';
+import { type Deployment, describeDeployment, paths, peersOf } from '../emit/deployment.ts';
 import {
   groupObjects,
   type KubernetesObject,
@@ -108,22 +108,8 @@ export class KubernetesPlatform extends Platform {
     await this.#apply(map, name);
   }
 
-  #describe(id: number, { release, identity }: GroupRecord) {
-    const { name: partOf, capacity } = this.#settings;
-    const topology = wireTopology(programOf(release, identity), {});
-    // No node is predicted to take longer than the bottleneck.
-    const roles = topology.program.roles.map(({ name }) => ({ name, utilization: 1 }));
-    const options = {
-      name: this.#metadata(id).name,
-      partOf,
-      gatewayIdentities: [],
-      isCompiled: false,
-    };
-    const deployment = describeDeployment(
-      { plan: { roles, predicted: { throughput: capacity } } },
-      topology,
-      { ...this.#settings, ...options },
-    );
+  #describe(id: number, record: GroupRecord) {
+    const deployment = describeGroup(this.#settings, this.#metadata(id).name, record);
     const peers = peersOf(
       deployment,
       ({ name, group }) => `${name}.${group.base}.${this.#namespace}.svc`,
@@ -164,6 +150,26 @@ export class KubernetesPlatform extends Platform {
     if (response.ok || reply.reason === 'AlreadyExists') return reply;
     throw new Error(`Kubernetes refuses a ${kind}: ${reply.message}`);
   }
+}
+
+/** Returns the containers of the group with this name. */
+export function describeGroup(
+  settings: ManagedSettings,
+  name: string,
+  { release, identity }: GroupRecord,
+): Deployment {
+  const topology = wireTopology(programOf(release, identity), {});
+  // No node is predicted to take longer than the bottleneck.
+  const roles = topology.program.roles.map((role) => ({ name: role.name, utilization: 1 }));
+  const plan = { roles, predicted: { throughput: settings.capacity } };
+  return describeDeployment({ plan }, topology, {
+    ...settings,
+    name,
+    partOf: settings.name,
+    spread: release.spread,
+    gatewayIdentities: [],
+    isCompiled: false,
+  });
 }
 
 function recordIn({ binaryData }: ConfigMap): GroupRecord {

@@ -11,6 +11,7 @@ import type { PlanDocument } from '../../language/plan/document.ts';
 import { loadProgram } from '../../language/syntax/load.ts';
 import type { GroupInterface } from '../client/catalog.ts';
 import type { Field } from '../client/service.ts';
+import type { Spread } from '../emit/deployment.ts';
 
 export interface Release extends GroupInterface {
   /** The flat program, and the name of its parameter that tells groups apart. */
@@ -21,6 +22,8 @@ export interface Release extends GroupInterface {
   /** A text such as `batched paxos`. */
   readonly log: string;
   readonly tolerates: number;
+  /** Present if the plan has a placement. Only Kubernetes can follow it. */
+  readonly spread?: Spread | undefined;
   /** The keys from which the buckets are computed, or null if there are none. */
   readonly keys: Keys | null;
   /** The hash of the program as it was written, without its logs. All its plans share it. */
@@ -36,6 +39,14 @@ export interface Target {
   /** The predicted throughput of the plan in commands per second, or 0 if there is no prediction. */
   readonly capacity: number;
   readonly directory: Release;
+}
+
+export function withSpread(target: Target, spread: Spread | undefined): Target {
+  return {
+    ...target,
+    release: { ...target.release, spread },
+    directory: { ...target.directory, spread },
+  };
 }
 
 /** The request cannot be carried out, however often it is tried. Its message says what to do. */

@@ -11,6 +11,8 @@ export interface GroupStatus extends Pick<Group, 'id' | 'isDirectory' | 'state'>
   readonly name: string;
   readonly log: string;
   readonly tolerates: number;
+  /** The zones that its members must be spread over, or null if its plan has no placement. */
+  readonly zones: number | null;
   readonly version: string;
   readonly processes: number;
   readonly buckets: readonly number[];
@@ -116,7 +118,7 @@ function verdictOf(listing: Listing, groups: readonly GroupStatus[]): Status['ve
 
 async function measureGroup(admin: Admin, { owners }: Listing, group: Group, windowMs: number) {
   const { id, isDirectory, state, address } = group;
-  const { log, tolerates, version, processes, roles } = await admin.releaseOf(group);
+  const { log, tolerates, version, processes, roles, spread } = await admin.releaseOf(group);
   const measure = async ({ lo }: { lo: number }) =>
     measureRole(admin, await admin.operatorOf(group, lo), windowMs);
   const [silent, ...parts] = await Promise.all([
@@ -125,6 +127,7 @@ async function measureGroup(admin: Admin, { owners }: Listing, group: Group, win
   ]);
   const status: GroupStatus = {
     ...{ name: groupName(id), id, isDirectory, state, log, tolerates, version, processes },
+    zones: spread?.zones ?? null,
     buckets: [...owners.keys()].filter((bucket) => owners[bucket] === id && !isDirectory),
     measured: {
       leader: parts[0]?.leader ?? null,

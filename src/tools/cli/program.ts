@@ -319,6 +319,7 @@ function defineEmit(program: Command, context: Context, record: RecordStatus): v
     .option('--namespace <name>', 'the namespace (default: that of kubectl)')
     .option('--rate <rate>', 'commands per second to request CPU for (default: at most 2k)')
     .option('--storage <size>', "the size of each node's volume (default: 1Gi)")
+    .option('--managed', 'allow `apply` even with --zones or --cores; Kubernetes picks the hosts')
     .option('--machines <n>', 'the most nodes that --autoscale may keep');
   addAutoscaleOptions(command).action(async (file, flags) => {
     const { emitCommand } = await import('./commands/emit.ts');

@@ -1,9 +1,17 @@
 /** Runs the commands of docs/operations.md on a real Kubernetes cluster. */
 
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { groupBy } from '../../../src/base/collections.ts';
 import type { PlanDocument } from '../../../src/language/plan/document.ts';
+import { printYaml } from '../../../src/service/emit/deployment.ts';
+import { groupObjects } from '../../../src/service/emit/kubernetes.ts';
+import { describeGroup } from '../../../src/service/manage/kubernetes-platform.ts';
+import { withSpread } from '../../../src/service/manage/release.ts';
+import { loadPlan } from '../../../src/tools/api/load.ts';
 import { integration } from '../../support/tiers.ts';
+import { managed } from '../manage/support/programs.ts';
 import { type Clients, intact, lightLoad } from './support/clients.ts';
 import { follow, PaxosOnKubernetes, startWithPlan } from './support/guide.ts';
 import type { Sandbox } from './support/sandbox.ts';
@@ -150,5 +158,50 @@ describe('the operations guide on Kubernetes', integration, () => {
       kubectl -n placed get pods -o jsonpath=${columns}`);
     expect(expected.length).toBeGreaterThan(8);
     expect(scheduled.trim().split('\n').sort()).toEqual(expected.sort());
+  });
+
+  test('hands that placement to a controller with --managed', async () => {
+    const emit = 'npx optimize emit placed.json --target kubernetes --managed --out spread';
+    await expect(sandbox.run(`${emit} --fixed`)).rejects.toThrow('the deployment is fixed');
+    expect(await sandbox.run(emit)).not.toContain('kubectl label');
+    const { first } = JSON.parse(await sandbox.run('cat spread/app/controller.json'));
+    const spread = { machines: 3, zones: 1 };
+    expect(first).toMatchObject({ release: { spread }, directory: { spread } });
+  });
+
+  test('never puts two members of a managed group into one zone', async () => {
+    const plan = loadPlan(JSON.parse(await sandbox.run('cat plan.json')), 'plan.json');
+    if (plan.kind === 'err') throw new Error('the plan does not load');
+    const { release, capacity } = withSpread(await managed(plan.value), { machines: 3, zones: 3 });
+    const settings = {
+      name: 'it',
+      image: 'it',
+      functions: null,
+      namespace: 'spread',
+      rate: 1,
+      storage: '1Gi',
+      capacity,
+    };
+    const group = describeGroup(settings, 'it-g2', { release, identity: 0 });
+    writeFileSync(
+      join(sandbox.folder, 'group.yaml'),
+      printYaml(...groupObjects({ ...settings, ...group })),
+    );
+    const columns = `'{range .items[*]}{.metadata.labels.compart/role} {.metadata.name} {.spec.nodeName}{"\\n"}{end}'`;
+    const list = `kubectl -n spread get pods --field-selector spec.nodeName!= -o jsonpath=${columns}`;
+    // With two zones, the third member of a role must wait although hosts are free.
+    const listed = await sandbox.run(`kubectl cordon c1 c2 >&2
+      kubectl create namespace spread >&2; kubectl apply -f group.yaml >&2
+      until [[ $(kubectl -n spread get events) = *"match pod topology spread"* ]]; do sleep 1; done
+      kubectl uncordon c1 c2 >&2
+      until [ $(${list} | wc -l) = ${release.processes} ]; do sleep 1; done
+      ${list}`);
+    const pods = listed
+      .trim()
+      .split('\n')
+      .map((line) => line.split(' '));
+    const members = new Set(pods.map(([role, pod, host]) => `${role} ${pod?.at(-1)} ${host}`));
+    const zones = new Set(pods.map(([role, , host]) => `${role} ${host?.[0]}`));
+    expect([pods.length, members.size, zones.size]).toEqual([18, 8, 8]);
   });
 });

@@ -5,6 +5,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import { activeGroups } from '../../../src/service/manage/admin.ts';
 import { balanced, spread } from '../../../src/service/manage/assignment.ts';
 import { Autoscaler, paysOff, wantedCapacity } from '../../../src/service/manage/autoscale.ts';
+import { withSpread } from '../../../src/service/manage/release.ts';
 import { withGroups } from '../../../src/tools/cli/input/target.ts';
 import { soak } from '../../support/tiers.ts';
 import { MemoryDeployment } from './support/memory-deployment.ts';
@@ -63,7 +64,8 @@ test('a hot bucket gets a group to itself, and an even load moves nothing', () =
 test('a deployment grows, isolates a hot key, and shrinks', soak, async () => {
   const design = { counters: { isBatched: true, keys: null } };
   const one = { ...(await compiled(counters, undefined, design)), capacity: 600 };
-  const deployment = new MemoryDeployment(one);
+  const placement = { machines: 3, zones: 3 };
+  const deployment = new MemoryDeployment(withSpread(one, placement));
   const { admin, prng, reports } = deployment;
   const until = async (holds: () => boolean | Promise<boolean>): Promise<void> => {
     while (!(await holds())) await admin.pause(1000);
@@ -86,6 +88,7 @@ test('a deployment grows, isolates a hot key, and shrinks', soak, async () => {
     await until(() => reports.some((text) => text.includes('takes the busiest group')));
     await load.stop();
     await until(async () => (await groups()) === 1);
+    expect((await admin.activeRelease(await admin.read())).spread).toEqual(placement);
   });
   expect(reports.filter((text) => text.includes('the plan is now'))).toHaveLength(2);
   expect(reports).toContainEqual(expect.stringContaining('the key "5" is hot'));

@@ -7,6 +7,7 @@ import { optimize } from '../../../src/index.ts';
 import { activeGroups, groupIn } from '../../../src/service/manage/admin.ts';
 import { planRestoration, restore, takeBackup } from '../../../src/service/manage/backup.ts';
 import { planChange, submitChange } from '../../../src/service/manage/change.ts';
+import { withSpread } from '../../../src/service/manage/release.ts';
 import { readStatus } from '../../../src/service/manage/status.ts';
 import { loadPlan } from '../../../src/tools/api/load.ts';
 import { withGroups } from '../../../src/tools/cli/input/target.ts';
@@ -181,6 +182,28 @@ test('a service changes to a compartmentalized Paxos and back', soak, async () =
     underLoad(deployment, async () => {
       await deployment.apply(split);
       await deployment.apply(plain);
+    }),
+  );
+});
+
+test('a service changes to fused processes, and to a plan with zones', soak, async () => {
+  const design = {
+    counters: { ...batched.counters, isFused: true, embedsBatchers: true },
+  } as const;
+  const fused = await compiled(counters, 'paxos tolerating 1', design);
+  expect(fused.release.processes).toBe(5);
+  const deployment = new MemoryDeployment(await compiled(counters));
+  await deployment.play(() =>
+    underLoad(deployment, async () => {
+      await deployment.apply(fused);
+      // Only the first of these replaces the groups.
+      for (const machines of [3, 6])
+        await deployment.apply(withSpread(fused, { machines, zones: 3 }));
+      const { groups } = await readStatus(deployment.admin, 0);
+      expect(groups.map(({ name, zones }) => `${name} in ${zones}`)).toEqual([
+        'g5 in 3',
+        'g6 in 3',
+      ]);
     }),
   );
 });

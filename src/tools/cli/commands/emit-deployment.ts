@@ -60,6 +60,7 @@ export type DeploymentTarget = 'kubernetes' | 'compose';
 
 export interface DeploymentFlags extends AutoscaleFlags {
   readonly fixed?: boolean;
+  readonly managed?: boolean;
   readonly out?: string;
   readonly image?: string;
   readonly engine?: string;
@@ -83,6 +84,7 @@ export const deploymentFlags: Readonly<
     'rate',
     'storage',
     'fixed',
+    'managed',
     'autoscale',
     'machines',
     'utilization',
@@ -120,6 +122,14 @@ export async function emitDeployment(
   const functionsFile =
     flags.functions === undefined ? null : `functions${extname(flags.functions)}`;
   const first = whyEmittedFixed(target, plan, flags) ?? (await targetOf(plan, {}));
+  if (flags.managed && typeof first === 'string') {
+    const problem = `the deployment is fixed, because ${first}`;
+    return err(
+      inputError(
+        commandMessages.report('CF0090', undefined, { what: '--managed', problem, help: [] }),
+      ),
+    );
+  }
   const autoscaling = await readAutoscaling(flags, first);
   if (autoscaling.kind === 'err') return autoscaling;
   const { autoscale, machines, utilization, model } = flags;
@@ -181,7 +191,8 @@ function whyEmittedFixed(
   if (flags.fixed) return '--fixed says so';
   if (target === 'compose') return 'Compose has no controller';
   if (flags.engine === 'dfir') return 'it runs on the DFIR engine';
-  return plan.document.plan.placement ? 'it places its processes on machines' : null;
+  if (plan.document.plan.placement === undefined || flags.managed || flags.autoscale) return null;
+  return 'its pods select numbered machines; with --managed, Kubernetes spreads them instead';
 }
 
 function controlledFiles(
@@ -322,7 +333,7 @@ function report(
     `optimize credentials ${plan} --out ${join(out, 'credentials')}`,
     ...(gateway === null ? [] : [`openssl rand -hex 32 > ${join(out, 'credentials/token')}`]),
     `docker build --tag ${image} ${out}`,
-    ...(sizedFor === null ? [] : labelSteps(deployment)),
+    ...(sizedFor !== null && typeof first === 'string' ? labelSteps(deployment) : []),
     ...(sizedFor === null
       ? [`docker compose --project-directory ${out} up --wait`]
       : [`push or load the image into the cluster, then kubectl apply -k ${out}`]),

@@ -24,7 +24,7 @@ import { parseWithImports } from '../../../language/syntax/link.ts';
 import { checkLinked, loadProgram, withBuckets } from '../../../language/syntax/load.ts';
 import { findDifferentPart } from '../../../language/syntax/round-trip.ts';
 import { describeService } from '../../../service/client/describe.ts';
-import type { Release, Target } from '../../../service/manage/release.ts';
+import { type Release, type Target, withSpread } from '../../../service/manage/release.ts';
 import { clausePlaces } from '../../api/clause-places.ts';
 import { importsBeside } from '../../api/import-files.ts';
 import type { Texts } from '../../api/load.ts';
@@ -98,7 +98,10 @@ export async function targetOf(
   });
   if (typeof release === 'string') return `${release}; optimize with --rules ${managedRules}`;
   const capacity = document?.plan.predicted.throughput ?? 0;
-  return { release, groups, capacity, directory: compileDirectory(release.tolerates) };
+  const directory = compileDirectory(release.tolerates);
+  const zones = document?.plan.placement?.map(({ zone }) => zone);
+  const spread = zones && { machines: zones.length, zones: new Set(zones).size };
+  return withSpread({ release, groups, capacity, directory }, spread);
 }
 
 export function withGroups(target: Target, groups: number): Target {

@@ -108,7 +108,20 @@ function printChange(out: Stream, { before, after, found, target, notes }: Chang
   });
   const sentence = `${counted(count('+'), 'group')} to start, ${count('-')} to stop, ${moving} of ${bucketCount} buckets to move.`;
   const head = ['  group', 'log', 'f', 'processes', 'version', 'buckets', ''];
-  printVerdict(out, ['plan', 'undecided', sentence], { State: notes }, table([head, ...rows]));
+  const zones = target.release.spread?.zones ?? null;
+  const other = found.find((group) => group.zones !== zones);
+  const placement = other ? [`from ${placementText(other.zones)} to ${placementText(zones)}`] : [];
+  printVerdict(
+    out,
+    ['plan', 'undecided', sentence],
+    { State: notes, Placement: placement },
+    table([head, ...rows]),
+  );
+}
+
+function placementText(zones: number | null): string {
+  if (zones === null) return 'none';
+  return zones === 1 ? 'separate machines' : `${zones} zones`;
 }
 
 function markOf(had: number, gets: number): string {
