@@ -18,7 +18,7 @@ import { expectOneScreen, freshFolder, run } from '../tools/cli/support.ts';
 const folder = 'test/protocols/transcripts';
 
 const protocols = filesUnder('protocols', ['.ir'])
-  .filter((path) => !/^protocols\/(lemmas|std|tutorial)\//.test(path))
+  .filter((path) => !/^protocols\/(lemmas|moves|std|tutorial)\//.test(path))
   .map((path) => basename(path, '.ir'))
   .filter((name) => !logOnlyNames.includes(name));
 
