@@ -205,7 +205,7 @@ const wire: readonly Mutant[] = [
   {
     name: "a client's certificate is not checked",
     file: 'src/service/runtime/transport/inbound.ts',
-    edits: edit('if (!isCovered) return', 'if (isCovered === null) return'),
+    edits: edit('if (!isCovered &&', 'if (isCovered === null &&'),
     test: 'is forbidden',
     testFile: unit('hostile-peers'),
   },
