@@ -77,7 +77,13 @@ export class PaxosOnKubernetes {
 
   /** Deletes pods, and waits until their successors and all other pods are ready. */
   async deletePods(...pods: readonly string[]): Promise<void> {
-    await this.kubectl(`delete pods ${pods.join(' ')}`);
+    const uids = "--output jsonpath='{..metadata.uid}'";
+    const old = (await this.kubectl(`get pods ${pods.join(' ')} ${uids}`)).split(' ');
+    // `kubectl delete` can wait forever if a successor takes the name at once.
+    await this.kubectl(`delete pods ${pods.join(' ')} --wait=false`);
+    await this.#sandbox.run(
+      `while [[ $(kubectl --namespace paxos get pods ${uids}) =~ ${old.join('|')} ]]; do sleep 1; done`,
+    );
     for (const pod of pods) await this.recovery(pod);
   }
 
