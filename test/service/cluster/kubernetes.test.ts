@@ -192,7 +192,7 @@ describe('the operations guide on Kubernetes', integration, () => {
     // With two zones, the third member of a role must wait although hosts are free.
     const listed = await sandbox.run(`kubectl cordon c1 c2 >&2
       kubectl create namespace spread >&2; kubectl apply -f group.yaml >&2
-      until [[ $(kubectl -n spread get events) = *"match pod topology spread"* ]]; do sleep 1; done
+      until [[ $(kubectl -n spread get pods -o jsonpath='{..message}') = *"match pod topology spread"* ]]; do sleep 1; done
       kubectl uncordon c1 c2 >&2
       until [ $(${list} | wc -l) = ${release.processes} ]; do sleep 1; done
       ${list}`);
