@@ -124,15 +124,11 @@ export function host(
 
   const upgrade: ClassVersion['upgrade'] = (key, state, name, old) =>
     printStored(
-      instances.upgrade(
-        key,
-        parseStored(state),
-        name === null ? undefined : mappings[name],
-        old.describe,
-      ),
+      instances.upgrade(key, parseStored(state), name === null ? undefined : mappings[name], old),
     );
   const describe = (name: string): string => describeConstant(instances.constants, name);
-  const version = { fields, mappings: Object.keys(mappings), describe, upgrade };
+  const baseOf = (name: string): string => instances.baseOf(name);
+  const version = { fields, mappings: Object.keys(mappings), describe, baseOf, upgrade };
   return { invoke: Object.assign(invoke, { abandon, version }), recordWorkload, stepsTaken };
 }
 

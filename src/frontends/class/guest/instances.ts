@@ -1,5 +1,6 @@
 /** Runs the methods and alarms of stored instances. What throws changes nothing. */
 
+import type { ClassVersion } from '../../../language/ir/method.ts';
 import { type Alarm, sleeping } from './alarm.ts';
 import { type Constants, define, freezeConstants, type Variables } from './constants.ts';
 import { type Answer, beginCall, type Origin, type Seed, step } from './environment.ts';
@@ -97,16 +98,20 @@ export class Instances {
     return { after, result: waits ? null : result };
   }
 
+  baseOf(prototype: string): string {
+    return this.#codec.baseOf(prototype);
+  }
+
   /** Adds the fields that an instance of another version lacks. With a mapping, it also loses the others. */
   upgrade(
     key: string,
     stored: Stored,
     mapping: Mapping | undefined,
-    describeOld: (name: string) => string,
+    version: ClassVersion,
   ): Stored {
     if (stored.fields === '') return stored;
     beginCall([key], stored.clockMs, stored.alarm);
-    const instance = this.#codec.restoreOld(stored.fields, describeOld, mapping !== undefined);
+    const instance = this.#codec.restoreOld(stored.fields, version, mapping !== undefined);
     const fresh = new this.#Class();
     const old = {};
     for (const field of Reflect.ownKeys(instance)) {

@@ -5,6 +5,7 @@
  * recurses, because replicas would run out of stack at different depths.
  */
 
+import type { ClassVersion } from '../../../language/ir/method.ts';
 import { type Constants, define } from './constants.ts';
 import { successorOf } from './versions.ts';
 
@@ -173,28 +174,35 @@ export class StateCodec {
   /**
    * Restores what another version has stored. If a class or constant is gone, this throws, unless
    * `isLenient`. A mapping then gets stand-ins, which it must replace because they cannot be saved. That of
-   * an instance has its fields, and that of a constant has its name as `$constant`.
+   * an instance has its fields and items, and that of a constant has its name as `$constant`.
    */
-  restoreOld(text: string, describeOld: (name: string) => string, isLenient: boolean): object {
+  restoreOld(text: string, version: ClassVersion, isLenient: boolean): object {
     const old: readonly Row[] = JSON.parse(text);
     const standIns: Row[] = [];
-    const renamed = (name: string): string | undefined => {
+    const successor = (name: string) => successorOf(this.#constants, name, version.describe);
+    const requireLenient = (name: string): void => {
+      if (!isLenient) throw goneError(name);
+    };
+    const convertedKind = (name: string): string => {
       if (this.#kinds.get(name)?.isBuiltIn) return name;
-      const next = successorOf(this.#constants, name, describeOld);
-      if (next !== undefined || isLenient) return next;
-      throw goneError(name);
+      const [next, base] = [successor(name), version.baseOf(name)];
+      // A class with another base would lose or misread the stored items.
+      if (next !== undefined && this.baseOf(next) === base) return next;
+      requireLenient(name);
+      return this.#addStandInKind(name, base);
     };
     const converted = (cell: Cell, isKey: boolean): Cell => {
       if (!Array.isArray(cell) || cell[0] !== 'constant') return cell;
-      const name = renamed(cell[1]);
+      const name = successor(cell[1]);
       if (name !== undefined) return ['constant', name];
+      requireLenient(cell[1]);
       if (isKey) return this.sourceName(cell[1]);
-      standIns.push([this.#addStandInKind(cell[1]), ['$constant', cell[1]], []]);
+      standIns.push([this.#addStandInKind(cell[1], '{}'), ['$constant', cell[1]], []]);
       return [old.length + standIns.length - 1];
     };
     const rows = old.map(
       ([name, properties, contents]): Row => [
-        renamed(name) ?? this.#addStandInKind(name),
+        convertedKind(name),
         properties.map((cell, at) => converted(cell, at % 2 === 0)),
         contents.map((cell) => converted(cell, false)),
       ],
@@ -202,15 +210,18 @@ export class StateCodec {
     return this.restore(JSON.stringify([...rows, ...standIns]));
   }
 
+  /** Returns the name of the built-in kind that stores the contents of this one. */
+  baseOf(name: string): string {
+    const { container } = this.#kindNamed(name);
+    return (builtInKinds.find((kind) => kind.container === container) as Kind).name;
+  }
+
   /** Returns the name of a kind that can be restored, but not saved. */
-  #addStandInKind(oldName: string): string {
+  #addStandInKind(oldName: string, baseName: string): string {
     const name = `{gone ${oldName}}`;
-    this.#kinds.set(name, {
-      name,
-      prototype: { [gone]: oldName },
-      container: null,
-      isBuiltIn: false,
-    });
+    const base = this.#kindNamed(baseName);
+    const prototype = Object.create(base.prototype, { [gone]: { value: oldName } });
+    this.#kinds.set(name, { name, prototype, container: base.container, isBuiltIn: false });
     return name;
   }
 
