@@ -65,6 +65,8 @@ export interface Catalog {
   readonly capacity: number;
   /** The user's mapping for the groups with an `upgrade`, if there is one. */
   readonly mapping?: FileName | undefined;
+  /** The version that the latest mapping converts, or has converted. */
+  readonly mappedVersion?: string | undefined;
   readonly room: Room;
   /** The serial numbers of revoked certificates, and the names of revoked callers of the gateways. */
   readonly revoked: Readonly<Record<'certificates' | 'callers', readonly string[]>>;

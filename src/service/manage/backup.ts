@@ -9,6 +9,7 @@
 import { at } from '../../base/assert.ts';
 import { groupBy, sum } from '../../base/collections.ts';
 import { sha256 } from '../../base/digest.ts';
+import { memoized } from '../../base/memoized.ts';
 import { bucketCount, type MovableRole } from '../../language/ir/buckets.ts';
 import type { Group, Listing } from '../client/catalog.ts';
 import { pollMs } from '../client/router.ts';
@@ -44,11 +45,11 @@ export async function takeBackup(admin: Admin): Promise<Backup> {
   const release = await admin.activeRelease(await admin.read());
   const rows: (readonly Row[])[] = [];
   let snapshots = 0;
-  const requireRelease = async (group: Group): Promise<true> => {
+  const requireRelease = memoized(async (group: Group): Promise<true> => {
     const running = await admin.releaseOf(group);
     if (running.version === release.version && hasSameBuckets(running, release)) return true;
     throw new Refusal('an upgrade is in progress. Finish it with `optimize apply` first');
-  };
+  });
   for (const role of release.roles) {
     const parts = await readBuckets(admin, release, role, requireRelease);
     snapshots += parts.length;

@@ -78,7 +78,7 @@ export async function planChange(admin: Admin, request: ChangeRequest): Promise<
   const isStalled = found.some(
     ({ id, measured }) => id === before.move?.target && !measured.hasQuorum,
   );
-  const { upgrades, notes } = await tryUpgrade(
+  const { upgrades, mappedVersion, notes } = await tryUpgrade(
     admin,
     before,
     request,
@@ -93,6 +93,7 @@ export async function planChange(admin: Admin, request: ChangeRequest): Promise<
       groups,
       capacity: target.capacity,
       mapping: mapping === null ? undefined : packed(mapping).name,
+      mappedVersion,
     },
     found,
     notes,

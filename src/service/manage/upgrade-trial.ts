@@ -28,6 +28,7 @@ export interface UpgradeRequest {
 export interface Trial {
   /** By the number of each outdated group. */
   readonly upgrades: ReadonlyMap<number, Upgrade>;
+  readonly mappedVersion: string | undefined;
   /** What happens to the state, in sentences. */
   readonly notes: readonly string[];
 }
@@ -77,7 +78,7 @@ export async function tryUpgrade(
     notes.push('the mapping is not used, because nothing is left for it to convert');
   if (stalled !== null && versions.length > 0)
     notes.push('the buckets of the stalled move are checked only when they move');
-  return { upgrades, notes };
+  return { upgrades, mappedVersion: mapped?.from.version ?? listing.catalog.mappedVersion, notes };
 }
 
 async function outdatedVersions(
@@ -118,9 +119,14 @@ async function versionToMap(
   if (mapping === null || versions.length === 0) return undefined;
   const named = versions.find(({ from }) => from.version === mappingFrom);
   if (named !== undefined) return named;
+
+  // A repeated command keeps its first choice, even if that version has left and another remains.
   const { version: active } = await admin.activeRelease(listing);
-  const isResumed = catalog.mapping !== undefined && active === target.release.version;
+  const isSameChoice = mappingFrom === undefined || mappingFrom === catalog.mappedVersion;
+  const isResumed =
+    catalog.mapping !== undefined && active === target.release.version && isSameChoice;
   if (isResumed) return unfinished;
+
   if (versions.length === 1 && mappingFrom === undefined) return versions[0];
   const choices = versions.map(
     ({ from, groups }) => `${from.version} (${groups.map(groupName).join(', ')})`,

@@ -219,6 +219,29 @@ test('a mapping must replace the constants and classes that are gone', soak, asy
   });
 });
 
+test('the items of a collection whose class has changed go to the mapping', soak, async () => {
+  const withBag = (base: string, rest: string) => `class Bag extends ${base} {}
+    export default class Account {
+      bag: unknown = null;
+      show() { return JSON.stringify([...(this.bag as Bag)]); }
+      ${rest}`;
+  const first = withBag('Map<string, number>', "use() { this.bag = new Bag([['pens', 2]]); } }");
+  const next = await compiledClass(
+    withBag(
+      'Set<string>',
+      '} export function upgrade(old: { bag: Map<string, number> }, next: Account) { next.bag = new Bag(old.bag.keys()); }',
+    ),
+  );
+  const deployment = new MemoryDeployment(await compiledClass(first));
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    await client.call('use', { key: 'ann' });
+    await expect(deployment.apply(next)).rejects.toThrow('refers to Bag');
+    await deployment.apply(next, { mapping: 'upgrade' });
+    expect(await client.call('show', { key: 'ann' })).toEqual({ result: '["pens"]' });
+  });
+});
+
 test('an added field refers to the stored parts of the instance, wherever they are', () => {
   const create = (n: number) => ({ book: { pages: [n] }, shelves: new Map([['top', { n }]]) });
   const withIndex = (base: ReturnType<typeof create>) => ({
@@ -265,6 +288,9 @@ test('an apply that is run again converts no fact twice', soak, async () => {
     const again = await planChange(admin, { target: v3, mapping: back.mapping, replace: [] });
     expect(again.before.owners).toContain(2);
     expect(again.notes).toEqual([expect.stringContaining('the mapping is not used')]);
+    await expect(deployment.apply(v3, { ...back, mappingFrom: 'typo' })).rejects.toThrow(
+      '--mapping-from must name',
+    );
     deployment.startController();
     await deployment.apply(v3, back);
     expect(await takeAll()).toEqual(Array(16).fill({ n: 2 }));
