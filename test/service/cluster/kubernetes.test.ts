@@ -163,7 +163,9 @@ describe('the operations guide on Kubernetes', integration, () => {
   test('hands that placement to a controller with --managed', async () => {
     const emit = 'npx optimize emit placed.json --target kubernetes --managed --out spread';
     await expect(sandbox.run(`${emit} --fixed`)).rejects.toThrow('the deployment is fixed');
-    expect(await sandbox.run(emit)).not.toContain('kubectl label');
+    const report = await sandbox.run(emit);
+    expect(report).toContain('planned for 3 hosts in 1 zone');
+    expect(report).not.toContain('kubectl label');
     const { first } = JSON.parse(await sandbox.run('cat spread/app/controller.json'));
     const spread = { machines: 3, zones: 1 };
     expect(first).toMatchObject({ release: { spread }, directory: { spread } });

@@ -30,9 +30,8 @@ async function operate(sandbox: Sandbox): Promise<void> {
   });
   await clients.progress(30);
   expect(await follow(sandbox, 'managed-resize')).toContain('runs in 2 groups');
-  await sandbox.run(
-    'kubectl -n store delete pod store-controller-0; kubectl -n store rollout status statefulset/store-controller',
-  );
+  await sandbox.run(`kubectl -n store rollout restart statefulset/store-controller
+    kubectl -n store rollout status statefulset/store-controller`);
   expect(await follow(sandbox, 'managed-repair')).toContain('[ok] Applied');
   await clients.progress(30);
   expect(await clients.finish()).toMatchObject(intact);

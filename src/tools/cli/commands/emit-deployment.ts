@@ -350,6 +350,11 @@ function report(
       ...field('Fixed', [`\`optimize apply\` cannot change it, because ${first}`], columns),
     );
   }
+  const spread = typeof first === 'string' ? undefined : first.release.spread;
+  if (spread !== undefined) {
+    const text = `planned for ${counted(spread.machines, 'host')} in ${counted(spread.zones, 'zone')}; with fewer, pods may stay pending`;
+    lines.push(...field('Placement', [text], columns));
+  }
   if (essential.length > 0) {
     const text = `${nameList(essential, 5)}: commands may wait while any member restarts`;
     lines.push(...field('No spare', [text], columns));
