@@ -25,6 +25,9 @@ const idleMs = 400;
 /** A move has about this many rows. Larger ones pause for longer, and smaller ones scan more often. */
 const moveRows = 20_000;
 const moveBucketsMax = 32;
+/** After a large move, the groups get this multiple of its time to drop the rows and to catch up. */
+const restFactor = 2;
+const restMsMax = 10_000;
 /** A retired group runs for this long after the last move, until clients have read the directory. */
 const lingerMs = 1500;
 
@@ -35,6 +38,7 @@ export class Controller {
   readonly #platform: Platform;
   readonly #report: (text: string) => void;
   #movedAt = 0;
+  #restsUntil = 0;
   /** The rows per bucket in the previous move, or null if the deployment has been idle since. */
   #density: number | null = null;
 
@@ -103,7 +107,7 @@ export class Controller {
         await conclude(this.#admin, catalog, move);
       return true;
     }
-    if (catalog.problem?.isPermanent) return false;
+    if (catalog.problem?.isPermanent || this.#admin.now() < this.#restsUntil) return false;
     const next = await this.#nextMove(listing);
     if (next === null) this.#density = null;
     else await this.#move(catalog, next);
@@ -193,8 +197,10 @@ export class Controller {
       const rows = await transfer(admin, catalog, move, conversion);
       if (source === NOBODY) return;
       this.#density = lo === bucketCount ? null : rows / (hi - lo);
-      const took = `${counted(rows, 'row')} in ${Math.round(admin.now() - startedAt)} ms`;
-      this.#report(`moved ${moveText(move)}: ${took}`);
+      const tookMs = Math.round(admin.now() - startedAt);
+      this.#restsUntil =
+        admin.now() + (rows > moveRows / 4 ? Math.min(restFactor * tookMs, restMsMax) : 0);
+      this.#report(`moved ${moveText(move)}: ${counted(rows, 'row')} in ${tookMs} ms`);
     } finally {
       await conclude(admin, catalog, move);
       this.#movedAt = admin.now();
