@@ -27,6 +27,7 @@ const moveRows = 20_000;
 const moveBucketsMax = 32;
 /** After a large move, the groups get this multiple of its time to drop the rows and to catch up. */
 const restFactor = 2;
+const restRowsMin = moveRows / 4;
 const restMsMax = 10_000;
 /** A retired group runs for this long after the last move, until clients have read the directory. */
 const lingerMs = 1500;
@@ -198,8 +199,10 @@ export class Controller {
       if (source === NOBODY) return;
       this.#density = lo === bucketCount ? null : rows / (hi - lo);
       const tookMs = Math.round(admin.now() - startedAt);
-      this.#restsUntil =
-        admin.now() + (rows > moveRows / 4 ? Math.min(restFactor * tookMs, restMsMax) : 0);
+      // Roles without keys move without a rest, because they cannot reach each other in between.
+      const { isKeyed } = roleAt(await admin.releaseOf(groupIn(catalog, target)), lo);
+      if (isKeyed && rows > restRowsMin)
+        this.#restsUntil = admin.now() + Math.min(restFactor * tookMs, restMsMax);
       this.#report(`moved ${moveText(move)}: ${counted(rows, 'row')} in ${tookMs} ms`);
     } finally {
       await conclude(admin, catalog, move);

@@ -375,3 +375,25 @@ test(
     });
   },
 );
+
+test('the controller rests after a large move', soak, async () => {
+  const target = await compiled(counters);
+  const deployment = new MemoryDeployment(target);
+  const { admin, reports } = deployment;
+  // All these keys are in the first bucket.
+  const rows = Array.from({ length: 6000 }, (_, index) => ['total', [4093 * index, 1]] as const);
+  await deployment.play(async () => {
+    await restore(
+      admin,
+      await planRestoration(admin, { ...(await takeBackup(admin)), rows: [rows] }, null),
+    );
+    const applied = deployment.apply(target, { replace: ['g3'] });
+    const firstMove = () =>
+      /moved buckets 0-1 .*: 6,0\d\d rows in (\d+) ms/.exec(reports.join('\n'));
+    while (firstMove() === null) await admin.pause(1);
+    const endedAt = admin.now();
+    while (((await admin.read()).move?.lo ?? 0) === 0) await admin.pause(1);
+    expect(admin.now() - endedAt).toBeGreaterThan(2 * Number(firstMove()?.[1]));
+    await applied;
+  });
+});
