@@ -124,7 +124,10 @@ export function host(
 
   const upgrade: ClassVersion['upgrade'] = (key, state, name, old) =>
     printStored(
-      instances.upgrade(key, parseStored(state), name === null ? undefined : mappings[name], old),
+      instances.upgrade(key, parseStored(state), name === null ? undefined : mappings[name], {
+        version: old,
+        fields,
+      }),
     );
   const describe = (name: string): string => describeConstant(instances.constants, name);
   const baseOf = (name: string): string => instances.baseOf(name);

@@ -5,6 +5,7 @@ import { type Alarm, sleeping } from './alarm.ts';
 import { type Constants, define, freezeConstants, type Variables } from './constants.ts';
 import { type Answer, beginCall, type Origin, type Seed, step } from './environment.ts';
 import { messageOf } from './errors.ts';
+import { hasType } from './field-type.ts';
 import { toJson } from './json.ts';
 import { requireShort, StateCodec } from './state.ts';
 import { addFields } from './versions.ts';
@@ -107,7 +108,7 @@ export class Instances {
     key: string,
     stored: Stored,
     mapping: Mapping | undefined,
-    version: ClassVersion,
+    { version, fields }: { readonly version: ClassVersion } & Pick<ClassVersion, 'fields'>,
   ): Stored {
     if (stored.fields === '') return stored;
     beginCall([key], stored.clockMs, stored.alarm);
@@ -120,8 +121,18 @@ export class Instances {
     }
     addFields(instance, fresh, this.constants);
     Object.setPrototypeOf(instance, this.#Class.prototype);
+    const before = { ...instance };
     mapping?.(old, instance);
-    return { ...stored, fields: this.#codec.save(instance) };
+    const saved = this.#codec.save(instance);
+    for (const field of mapping ? Reflect.ownKeys(instance) : []) {
+      const [name, value] = [this.#codec.sourceName(field), Reflect.get(instance, field)];
+      const type = fields[name] ?? {};
+      // A cast may have put anything into a field. That is no fault of a mapping that leaves it alone.
+      const isRetyped = JSON.stringify(version.fields[name] ?? type) !== JSON.stringify(type);
+      if ((isRetyped || value !== Reflect.get(before, field)) && !hasType(type, value))
+        throw new TypeError(`after the mapping, the field ${name} does not have its declared type`);
+    }
+    return { ...stored, fields: saved };
   }
 
   /** Fires the alarm while it is due. It may set the next one to a time that has passed too. */
