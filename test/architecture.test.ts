@@ -56,7 +56,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
   'node:fs/promises': ['src/tools/cli/', 'src/proof/smt/z3-worker.mjs'],
   'node:vm': [
     'src/base/embedded-code.ts',
-    'src/frontends/class/trials.ts',
+    'src/base/within-time.ts',
     'src/frontends/lift/class/real.ts',
   ],
   'node:tls': ['src/service/wire/sockets.ts', 'src/tools/cli/'],

@@ -1,7 +1,7 @@
 /** Runs a class at compile time, to find what its text does not show. */
 
-import { createContext, runInContext } from 'node:vm';
 import { Prng } from '../../base/prng.ts';
+import { withinTime } from '../../base/within-time.ts';
 import { frozenHint, missingHint } from './guest/errors.ts';
 import type { Call, Effect, Host } from './guest/host.ts';
 
@@ -10,15 +10,6 @@ const workMax = 3_000_000;
 
 /** The steps of built-in functions are not counted. A deployment gives up a call that never ends. */
 const trialMs = 15_000;
-
-function withinTime<T>(trial: () => T | null): T | null {
-  try {
-    return runInContext('trial()', createContext({ trial }), { timeout: trialMs });
-  } catch (thrown) {
-    if (Object(thrown).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return null;
-    throw thrown;
-  }
-}
 
 interface Defect {
   readonly call: Call;
@@ -39,7 +30,7 @@ const helpByHint = new Map([
  * is repeated at once, and then in reverse order on `other`, which stands for a replica with another past.
  */
 export function findDefect(host: Host, other: Host, calls: readonly Call[]): Defect | null {
-  return withinTime(() => {
+  return withinTime(trialMs, () => {
     const unequal = { symptom: 'had different effects on two equal instances', help: keepInFields };
     const made: { call: Call; differsOn(replica: Host): boolean }[] = [];
     const work = new Map<string, number>();
@@ -93,7 +84,7 @@ export function findConflict(host: Host, calls: readonly Call[]): string | null 
     if (run(probe, lateA.state).answer === run(probe, lateB.state).answer) return null;
     return `${pair} do not commute: ${example}, ${probe[0]} can tell which came first.`;
   };
-  return withinTime(() => {
+  return withinTime(trialMs, () => {
     let state = '';
     for (let tried = 1; tried <= pairs.tried && work < workMax; tried++) {
       const conflict = conflictAfter(state);

@@ -142,8 +142,7 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
   group.finish?.();
   const own = { execute: replica('execute'), next: replica('next'), filled: replica('filled') };
   const ofLog = { entry: group.log.entry, leader: group.log.name('leader') };
-  const saved = rows.map((row) => copyName('saved', row)).map((name) => [name, replica(name)]);
-  return { ports: { ...own, ...Object.fromEntries(saved), ...ofLog, ...(fenced && { fenced }) } };
+  return { ports: { ...own, ...ofLog, ...(fenced && { fenced }) } };
 }
 
 /** Records the channels and relations that hold commands, so that reports print them as messages. */

@@ -11,14 +11,14 @@ import { groupBy, sum } from '../../base/collections.ts';
 import { sha256 } from '../../base/digest.ts';
 import { memoized } from '../../base/memoized.ts';
 import { bucketCount, type MovableRole } from '../../language/ir/buckets.ts';
-import type { Group, Listing } from '../client/catalog.ts';
+import { type Group, type Listing, NOBODY } from '../client/catalog.ts';
 import { pollMs } from '../client/router.ts';
 import { type Admin, activeGroups, groupIn } from './admin.ts';
 import { spread } from './assignment.ts';
 import { intentOf } from './change.ts';
 import type { Row } from './group-operator.ts';
 import { Refusal, type Release } from './release.ts';
-import { requireRoom, sizeOfRows } from './room.ts';
+import { footprintsOf, requireRoom } from './room.ts';
 import { readBuckets } from './snapshots.ts';
 import { bucketsOfRows, conversionOf, requireSameProgram } from './upgrade.ts';
 import { hasSameBuckets } from './upgrade-trial.ts';
@@ -42,7 +42,10 @@ const idsSkipped = 2 ** 44;
 
 /** Each bucket is in the backup once, even if it moves meanwhile. */
 export async function takeBackup(admin: Admin): Promise<Backup> {
-  const release = await admin.activeRelease(await admin.read());
+  const listing = await admin.read();
+  if (listing.owners.includes(NOBODY))
+    throw new Refusal('the deployment is still starting; `optimize status` shows its progress');
+  const release = await admin.activeRelease(listing);
   const rows: (readonly Row[])[] = [];
   let snapshots = 0;
   const requireRelease = memoized(async (group: Group): Promise<true> => {
@@ -51,7 +54,8 @@ export async function takeBackup(admin: Admin): Promise<Backup> {
     throw new Refusal('an upgrade is in progress. Finish it with `optimize apply` first');
   });
   for (const role of release.roles) {
-    const parts = await readBuckets(admin, release, role, requireRelease);
+    const parts: (readonly Row[])[] = [];
+    for await (const part of readBuckets(admin, release, role, requireRelease)) parts.push(part);
     snapshots += parts.length;
     rows.push(parts.flat());
   }
@@ -133,6 +137,7 @@ export async function planRestoration(
   const [from, to] = [backup.release, await admin.activeRelease(before)];
   requireSameProgram(from, to);
   const rehashes = mapping !== null || !hasSameBuckets(from, to);
+  const owners = evenOwners(activeGroups(before.catalog));
   const converted = to.roles.map(async (role, index) => {
     const conversion = await conversionOf({
       from,
@@ -140,16 +145,18 @@ export async function planRestoration(
       bucket: role.lo,
       mapping,
       rehashes,
-      functions: admin.functions,
+      admin,
     });
     const rows = conversion.convert(at(backup.rows, index), role);
+    requireRoom(
+      footprintsOf(rows, bucketsOfRows(to, role.lo, admin.functions)),
+      owners,
+      before.catalog.room,
+    );
     return { rows, kept: conversion.kept(rows), notes: conversion.changes };
   });
   const roles = await Promise.all(converted);
   const rows = roles.map((each) => each.rows);
-  for (const some of rows) {
-    requireRoom(sizeOfRows(some), activeGroups(before.catalog).length, before.catalog.room);
-  }
   return {
     before,
     release: to,
@@ -191,7 +198,7 @@ export async function restore(admin: Admin, restoration: Restoration): Promise<v
   };
   while (ownIn(await admin.read()).some(({ address }) => address === undefined))
     await admin.pause(200);
-  const owners = spread(Array<number>(bucketCount).fill(0), ids);
+  const owners = evenOwners(added);
   for (const [index, role] of restoration.release.roles.entries()) {
     await load(admin, restoration, { role, index, owners, groups: ownIn(await admin.read()) });
   }
@@ -213,6 +220,14 @@ export async function restore(admin: Admin, restoration: Restoration): Promise<v
   const isOld = ({ id, isDirectory }: Group): boolean => !isDirectory && id < old.nextGroup;
   do await admin.pause(2 * pollMs);
   while ((await admin.read()).catalog.groups.some(isOld));
+}
+
+/** Gives each group one range of buckets. */
+function evenOwners(groups: readonly Group[]): readonly number[] {
+  return spread(
+    Array<number>(bucketCount).fill(0),
+    groups.map(({ id }) => id),
+  );
 }
 
 interface Loading {

@@ -1,12 +1,11 @@
 /** Works out what it takes to bring a deployment to a plan, checks that, and hands it to the controller. */
 
-import { sum } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/digest.ts';
+import { bucketCount } from '../../language/ir/buckets.ts';
 import { type Catalog, groupName, type Listing } from '../client/catalog.ts';
-import { type Admin, activeGroups, filesOf, packed } from './admin.ts';
+import { type Admin, filesOf, packed } from './admin.ts';
 import { withTarget } from './assignment.ts';
 import { Refusal } from './release.ts';
-import { requireRoom, type StateSize } from './room.ts';
 import { type GroupStatus, readStatus } from './status.ts';
 import { requireSameProgram } from './upgrade.ts';
 import { tryUpgrade, type UpgradeRequest } from './upgrade-trial.ts';
@@ -47,16 +46,6 @@ export async function planChange(admin: Admin, request: ChangeRequest): Promise<
       `${stuck.name} has no quorum, so its buckets cannot move. Bring its members back, or restore a backup`,
     );
   }
-  const serving = found.filter(({ buckets }) => buckets.length > 0);
-  const total = (of: keyof StateSize): number => sum(serving.map(({ measured }) => measured[of]));
-  // An estimate must not stand in the way of a repair.
-  if (target.groups < activeGroups(catalog).length) {
-    requireRoom(
-      { facts: total('facts'), characters: total('characters') },
-      target.groups,
-      catalog.room,
-    );
-  }
 
   const kept: number[] = [];
   for (const group of catalog.groups.filter(({ state }) => state === 'active')) {
@@ -81,7 +70,7 @@ export async function planChange(admin: Admin, request: ChangeRequest): Promise<
   const { upgrades, mappedVersion, notes } = await tryUpgrade(
     admin,
     before,
-    request,
+    { ...request, owners: staffed.wanted.slice(0, bucketCount) },
     isStalled ? before.move : null,
   );
   const groups = staffed.groups.map((group) => ({ ...group, upgrade: upgrades.get(group.id) }));

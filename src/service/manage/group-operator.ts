@@ -25,8 +25,6 @@ export interface Inspection {
   readonly position?: number;
   /** The size of its last checkpoint. */
   readonly facts?: number;
-  /** The printed size of those facts, estimated from a sample. */
-  readonly characters?: number;
   /** The request ids below this are handed out. */
   readonly issued?: number;
   readonly fenced?: 1;

@@ -1,37 +1,63 @@
 /** Estimates whether some groups can hold a state. */
 
-import { sum } from '../../base/collections.ts';
+import { groupBy, sum } from '../../base/collections.ts';
 import { counted } from '../../base/counted.ts';
 import type { Room } from '../client/catalog.ts';
 import type { Row } from './group-operator.ts';
 import { Refusal } from './release.ts';
 
-/** `characters` is the printed size of all facts. */
-export type StateSize = Readonly<Record<'facts' | 'characters', number>>;
+/** What some facts of one bucket need, in bytes. The sessions have no bucket. */
+export interface Footprint extends Room {
+  readonly bucket: number | null;
+}
 
 /** The heap that a replica needs for a small fact, with its checkpoint and its indexes. */
 const bytesPerFact = 600;
-/** A disk holds two snapshots and a log while the newer snapshot is written. */
-const copiesOnDisk = 3;
+/** An arriving value is in the state, in the log and in a message. A disk has two snapshots and a log. */
+const copies = 3;
+/** The young generation and the generated code take this much of the heap limit. */
+const reservedHeap = 128 * 2 ** 20;
 
-export function sizeOfRows(rows: readonly Row[]): StateSize {
-  return {
-    facts: rows.length,
-    characters: sum(rows.map(([, fact]) => JSON.stringify(fact).length)),
-  };
+const remedies: Readonly<Record<keyof Room, string>> = {
+  memory: 'a larger heap (NODE_OPTIONS=--max-old-space-size=MIB)',
+  disk: 'larger disks',
+};
+
+export function footprintsOf(
+  rows: readonly Row[],
+  bucketOf: (row: Row) => number | null,
+): readonly Footprint[] {
+  return Array.from(groupBy(rows, bucketOf), ([bucket, some]) => {
+    let [memory, disk] = [0, 0];
+    for (const [, fact] of some) {
+      const text = JSON.stringify(fact);
+      // One character beyond Latin-1 makes V8 use two bytes for every character of a string.
+      const width = /[\u0100-\uffff]/.test(text) ? 2 : 1;
+      memory += bytesPerFact + copies * width * text.length;
+      disk += copies * Buffer.byteLength(text);
+    }
+    return { bucket, memory, disk };
+  });
 }
 
-/** Throws `Refusal` unless an equal share of the state fits into each group. */
-export function requireRoom({ facts, characters }: StateSize, groups: number, room: Room): void {
-  const needed: Room = {
-    memory: facts * bytesPerFact + characters,
-    disk: copiesOnDisk * characters,
-  };
-  const groupsFor = (resource: keyof Room): number => Math.ceil(needed[resource] / room[resource]);
-  const scarce = groupsFor('memory') >= groupsFor('disk') ? 'memory' : 'disk';
-  if (groupsFor(scarce) <= groups) return;
+/** Throws `Refusal` unless each group has room for its part of one role. `owners` is by bucket. */
+export function requireRoom(
+  footprints: readonly Footprint[],
+  owners: readonly number[],
+  room: Room,
+): void {
+  const groups = [...new Set(owners)];
+  const byGroup = groupBy(footprints, ({ bucket }) => (bucket === null ? null : owners[bucket]));
+  const free: Room = { ...room, memory: Math.max(0, room.memory - reservedHeap) };
   const mebibytes = (bytes: number): string => `${Math.ceil(bytes / 2 ** 20)} MiB`;
-  throw new Refusal(
-    `${counted(groups, 'group')} cannot hold ${counted(facts, 'fact')}. They need about ${mebibytes(needed[scarce])} of ${scarce}, and a replica has ${mebibytes(room[scarce])}. Use at least ${counted(groupsFor(scarce), 'group')}`,
-  );
+  for (const resource of ['memory', 'disk'] as const) {
+    const needOf = (group: number | null): number =>
+      sum((byGroup.get(group) ?? []).map((each) => each[resource]));
+    // Every snapshot repeats the sessions of clients, so a share of those rows is enough.
+    const needed = Math.max(...groups.map(needOf)) + needOf(null) / groups.length;
+    if (needed <= free[resource]) continue;
+    throw new Refusal(
+      `${counted(groups.length, 'group')} cannot hold the data. A replica would need about ${mebibytes(needed)} of ${resource} for it, and has ${mebibytes(free[resource])}. Use more groups, or ${remedies[resource]}`,
+    );
+  }
 }

@@ -2,7 +2,7 @@
 
 import { at } from '../../base/assert.ts';
 import type { BucketRange } from '../../language/ir/buckets.ts';
-import type { Group } from '../client/catalog.ts';
+import { type Group, NOBODY } from '../client/catalog.ts';
 import { ClientError } from '../client/errors.ts';
 import { type Admin, groupIn } from './admin.ts';
 import type { Row } from './group-operator.ts';
@@ -13,42 +13,44 @@ const patienceMs = 60_000;
 const retryMs = 200;
 
 /**
- * Resolves with the rows of each snapshot. Each bucket of a role is in exactly one, even if it moves
- * meanwhile, or in none if it is not selected. The selected groups must have the tables of `release`.
+ * Yields the rows of each snapshot. Each bucket of a role is in exactly one, even if it moves
+ * meanwhile, or in none if it is not selected or has had no owner yet. The selected groups must have
+ * the tables of `release`.
  */
-export async function readBuckets(
+export async function* readBuckets(
   admin: Admin,
   release: Release,
   { lo, hi }: BucketRange,
   isSelected: (group: Group, bucket: number) => boolean | Promise<boolean>,
-): Promise<readonly (readonly Row[])[]> {
+): AsyncIterable<readonly Row[]> {
   const bucketOf = bucketsOfRows(release, lo, admin.functions);
   const missing = new Set(Array.from({ length: hi - lo }, (_, index) => lo + index));
-  const snapshots: (readonly Row[])[] = [];
   let deadline = admin.now() + patienceMs;
-  const readGroup = async (group: Group): Promise<void> => {
+  async function* readGroup(group: Group): AsyncIterable<readonly Row[]> {
     for await (const { buckets, rows } of (await admin.operatorOf(group, lo)).capture()) {
       const taken = new Set<number | null>(buckets.filter((bucket) => missing.delete(bucket)));
       if (taken.size === 0) continue;
       // The sessions have no bucket.
       taken.add(null);
-      snapshots.push(rows.filter((row) => taken.has(bucketOf(row))));
+      yield rows.filter((row) => taken.has(bucketOf(row)));
       deadline = admin.now() + patienceMs;
     }
-  };
+  }
   while (missing.size > 0) {
     if (admin.now() > deadline)
       throw new ClientError('unavailable', 'a move does not end; `optimize status` shows it');
     const { catalog, owners } = await admin.read();
     const ownerOf = (bucket: number): Group => groupIn(catalog, at(owners, bucket));
     for (const bucket of missing) {
-      if (!(await isSelected(ownerOf(bucket), bucket))) missing.delete(bucket);
+      if (owners[bucket] === NOBODY || !(await isSelected(ownerOf(bucket), bucket)))
+        missing.delete(bucket);
     }
     if (missing.size === 0) break;
-    await readGroup(ownerOf(Math.min(...missing))).catch(async (thrown) => {
+    try {
+      yield* readGroup(ownerOf(Math.min(...missing)));
+    } catch (thrown) {
       await admin.pause(retryMs);
       if (!(thrown instanceof ClientError) || admin.now() > deadline) throw thrown;
-    });
+    }
   }
-  return snapshots;
 }

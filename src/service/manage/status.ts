@@ -27,8 +27,6 @@ export interface GroupStatus extends Pick<Group, 'id' | 'isDirectory' | 'state'>
     readonly commandsPerSecond: number;
     /** At the last checkpoint, with those of the sessions. */
     readonly facts: number;
-    /** Their estimated printed size. */
-    readonly characters: number;
   };
 }
 
@@ -113,7 +111,8 @@ function verdictOf(listing: Listing, groups: readonly GroupStatus[]): Status['ve
   const needed = [...serving, ...groups.filter(({ id }) => id === listing.move?.target)];
   const isHurt = ({ measured }: GroupStatus) => measured.down.length > 0 || !measured.hasQuorum;
   if (listing.catalog.problem || needed.some(isHurt)) return 'degraded';
-  return isSettled(listing) ? 'healthy' : 'changing';
+  const isRestoring = groups.some(({ state }) => state === 'restoring');
+  return isSettled(listing) && !isRestoring ? 'healthy' : 'changing';
 }
 
 async function measureGroup(admin: Admin, { owners }: Listing, group: Group, windowMs: number) {
@@ -136,7 +135,6 @@ async function measureGroup(admin: Admin, { owners }: Listing, group: Group, win
       lag: Math.max(0, ...parts.map(({ lag }) => lag)),
       commandsPerSecond: sum(parts.map(({ rate }) => rate)),
       facts: sum(parts.map(({ facts }) => facts)),
-      characters: sum(parts.map(({ characters }) => characters)),
     },
   };
   return {
@@ -164,7 +162,6 @@ async function measureRole(admin: Admin, operator: GroupOperator, windowMs: numb
     rate,
     lag: last - Math.min(last, ...positions(after)),
     facts: fastest?.facts ?? 0,
-    characters: fastest?.characters ?? 0,
     fenced: after.flatMap((each, member) =>
       each?.fenced ? [`${operator.role.name}:${member}`] : [],
     ),

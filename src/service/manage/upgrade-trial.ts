@@ -1,4 +1,4 @@
-/** Converts the present state on trial, so that bad data is found before anything moves. */
+/** Converts and weighs the present state on trial, so that bad data is found before anything moves. */
 
 import { at } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';
@@ -7,16 +7,20 @@ import type { BucketRange } from '../../language/ir/buckets.ts';
 import { variablesOf } from '../../language/ir/expression.ts';
 import { type Group, groupName, type Listing, type Upgrade } from '../client/catalog.ts';
 import { type Admin, activeGroups, groupIn, servingGroups } from './admin.ts';
+import type { Row } from './group-operator.ts';
 import { Refusal, type Release, type Target } from './release.ts';
-import { requireRoom, type StateSize, sizeOfRows } from './room.ts';
+import { type Footprint, footprintsOf, requireRoom } from './room.ts';
 import { readBuckets } from './snapshots.ts';
-import { type ConversionOptions, conversionOf } from './upgrade.ts';
+import { bucketsOfRows, type ConversionOptions, conversionOf } from './upgrade.ts';
 
 /** The groups that run one other version than the wanted one. */
 interface Outdated {
   readonly from: Release;
   readonly groups: readonly number[];
 }
+
+type RoleFootprints = readonly (readonly Footprint[])[];
+type Selection = (group: Group, bucket: number) => boolean;
 
 export interface UpgradeRequest {
   readonly target: Target;
@@ -36,11 +40,12 @@ export interface Trial {
 /**
  * Changes nothing. Rejects with `Refusal`. An unfinished upgrade may have left several versions. The
  * buckets of a `stalled` move cannot be read, so they are checked only when they move again.
+ * `owners` has the future group of each bucket.
  */
 export async function tryUpgrade(
   admin: Admin,
   listing: Listing,
-  request: UpgradeRequest,
+  request: UpgradeRequest & { readonly owners: readonly number[] },
   stalled: BucketRange | null,
 ): Promise<Trial> {
   const { mapping, target } = request;
@@ -49,9 +54,10 @@ export async function tryUpgrade(
   const mapped = await versionToMap(admin, listing, versions, request);
   const upgrades = new Map<number, Upgrade>();
   const notes: string[] = [];
+  const weighed: RoleFootprints[] = [];
   for (const version of versions) {
     const isMapped = version === mapped;
-    const { changes, rehashes, sizes } = await convertAll(
+    const { changes, rehashes, footprints } = await convertAll(
       admin,
       version,
       { to, mapping: isMapped ? mapping : null },
@@ -69,10 +75,23 @@ export async function tryUpgrade(
       changes.add(
         'facts change their bucket, so all buckets gather in one group and pause together',
       );
-    for (const size of sizes) requireRoom(size, rehashes ? 1 : groups, listing.catalog.room);
+    weighed.push(footprints);
     const prefix = versions.length > 1 ? `from version ${version.from.version}: ` : '';
     notes.push(...Array.from(changes, (change) => prefix + change));
     for (const id of version.groups) upgrades.set(id, { isMapped, rehashes });
+  }
+  // An estimate must not stand in the way of a repair or of growth.
+  if (versions.length > 0 || groups < activeGroups(listing.catalog).length) {
+    const current = listing.catalog.groups.map(({ id }) => id).filter((id) => !upgrades.has(id));
+    weighed.push(await weighAll(admin, to, selection(current, stalled)));
+    const gathers = [...upgrades.values()].some(({ rehashes }) => rehashes);
+    const owners = request.owners.map((id) => (gathers ? at(request.owners, 0) : id));
+    for (const role of to.roles.keys())
+      requireRoom(
+        weighed.flatMap((each) => at(each, role)),
+        owners,
+        listing.catalog.room,
+      );
   }
   if (mapping !== null && mapped === undefined)
     notes.push('the mapping is not used, because nothing is left for it to convert');
@@ -136,17 +155,35 @@ async function versionToMap(
   );
 }
 
+function selection(groups: readonly number[], stalled: BucketRange | null): Selection {
+  return ({ id }, bucket) =>
+    groups.includes(id) && (stalled === null || bucket < stalled.lo || bucket >= stalled.hi);
+}
+
+/** A sample would miss a few large values, so this reads all facts. It keeps one snapshot at a time. */
+async function weighAll(
+  admin: Admin,
+  release: Release,
+  isSelected: Selection,
+): Promise<RoleFootprints> {
+  const weighed = release.roles.map(async (role) => {
+    const bucketOf = bucketsOfRows(release, role.lo, admin.functions);
+    const footprints: Footprint[] = [];
+    for await (const rows of readBuckets(admin, release, role, isSelected))
+      footprints.push(...footprintsOf(rows, bucketOf));
+    return footprints;
+  });
+  return Promise.all(weighed);
+}
+
 async function convertAll(
   admin: Admin,
   { from, groups }: Outdated,
   { to, mapping }: Pick<ConversionOptions, 'to' | 'mapping'>,
   stalled: BucketRange | null,
 ) {
-  const isSelected = ({ id }: Group, bucket: number): boolean =>
-    groups.includes(id) && (stalled === null || bucket < stalled.lo || bucket >= stalled.hi);
-  const { functions } = admin;
   const changes = new Set<string>();
-  const sizes: StateSize[] = [];
+  const footprints: (readonly Footprint[])[] = [];
   let rehashes = !hasSameBuckets(from, to);
   for (const role of to.roles) {
     const conversion = await conversionOf({
@@ -155,14 +192,19 @@ async function convertAll(
       bucket: role.lo,
       mapping,
       rehashes,
-      functions,
+      admin,
     });
-    const rows = (await readBuckets(admin, from, role, isSelected)).flat();
-    sizes.push(sizeOfRows(conversion.convert(rows, role)));
+    const parts: (readonly Row[])[] = [];
+    for await (const part of readBuckets(admin, from, role, selection(groups, stalled)))
+      parts.push(part);
+    const rows = parts.flat();
+    footprints.push(
+      footprintsOf(conversion.convert(rows, role), bucketsOfRows(to, role.lo, admin.functions)),
+    );
     rehashes ||= rows.some(conversion.changesBucket);
     for (const change of conversion.changes) changes.add(change);
   }
-  return { changes, rehashes, sizes };
+  return { changes, rehashes, footprints };
 }
 
 /** Checks that the requests and relations of both releases compute their buckets alike. */

@@ -1,9 +1,10 @@
 /** Converts the rows of one version of a program to those of another (docs/operations.md#upgrading). */
 
-import { defined } from '../../base/assert.ts';
+import { at, defined } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/digest.ts';
 import { evaluateEmbedded } from '../../base/embedded-code.ts';
 import { memoized } from '../../base/memoized.ts';
+import { withinTime } from '../../base/within-time.ts';
 import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { compilePartitionKey } from '../../engine/exec/topology.ts';
 import type { Fact } from '../../engine/exec/value.ts';
@@ -11,6 +12,7 @@ import type { BucketRange, MovedTable } from '../../language/ir/buckets.ts';
 import type { ClassVersion } from '../../language/ir/method.ts';
 import { declarationsOf } from '../client/service.ts';
 import { dataOf, factOf } from '../client/shape.ts';
+import type { Admin } from './admin.ts';
 import type { Row } from './group-operator.ts';
 import { fieldsOf, programOf, Refusal, type Release, roleAt } from './release.ts';
 import { factConversion, widens } from './schema-change.ts';
@@ -23,7 +25,7 @@ export interface ConversionOptions {
   /** The text of a module with a function for each relation. For a class, the name of an export. */
   readonly mapping: string | null;
   readonly rehashes: boolean;
-  readonly functions: ExternalFunctions;
+  readonly admin: Pick<Admin, 'functions' | 'now'>;
 }
 
 export interface Conversion {
@@ -41,6 +43,8 @@ type Convert = (fact: Fact) => readonly Row[];
 type Mapping = Readonly<Record<string, (row: unknown) => unknown>>;
 
 const seeGuide = '(docs/operations.md#upgrading)';
+/** A mapping blocks the controller, and the gateway of `run`. It gets about this long for one row. */
+const rowMsMax = 5000;
 
 /** Throws `Refusal` unless the releases have the same roles and share a request. */
 export function requireSameProgram(from: Release, to: Release): void {
@@ -60,7 +64,7 @@ export function requireSameProgram(from: Release, to: Release): void {
 
 /** Rejects with `Refusal` if a change of the state has no mapping. */
 export async function conversionOf(options: ConversionOptions): Promise<Conversion> {
-  const { from, to, bucket, rehashes, functions } = options;
+  const { from, to, bucket, rehashes, admin } = options;
   const [before, after] = [roleAt(from, bucket).tables, roleAt(to, bucket).tables];
   const isClass = classOf(from) !== null && classOf(to) !== null;
   const mapping = isClass ? {} : await importMapping(options);
@@ -94,8 +98,8 @@ export async function conversionOf(options: ConversionOptions): Promise<Conversi
     }
   };
   const [oldBucket, newBucket] = [
-    bucketsOfRows(from, bucket, functions),
-    bucketsOfRows(to, bucket, functions),
+    bucketsOfRows(from, bucket, admin.functions),
+    bucketsOfRows(to, bucket, admin.functions),
   ];
   return {
     changes,
@@ -103,7 +107,7 @@ export async function conversionOf(options: ConversionOptions): Promise<Conversi
       added.map(({ name }) => name).filter((name) => rows.every(([table]) => table !== name)),
     changesBucket: (row) => imageOf(row).some((each) => newBucket(each) !== oldBucket(row)),
     convert: (rows, { lo, hi }) => {
-      const converted = distinct(rows.flatMap(imageOf), after);
+      const converted = distinct(imagesInTime(rows, imageOf, admin), after);
       const stray = converted.find(
         (row) => (newBucket(row) ?? lo) < lo || (newBucket(row) ?? lo) >= hi,
       );
@@ -113,6 +117,28 @@ export async function conversionOf(options: ConversionOptions): Promise<Conversi
       );
     },
   };
+}
+
+function imagesInTime(
+  rows: readonly Row[],
+  imageOf: (row: Row) => readonly Row[],
+  clock: Pick<Admin, 'now'>,
+): readonly Row[] {
+  const images: (readonly Row[])[] = [];
+  // A deadline is expensive, so the rows that begin early in it share one.
+  const convertSome = (): void => {
+    const until = clock.now() + rowMsMax / 20;
+    while (images.length < rows.length && clock.now() < until)
+      images.push(imageOf(at(rows, images.length)));
+  };
+  while (images.length < rows.length) {
+    const stuck = withinTime(rowMsMax, convertSome) === null && rows[images.length];
+    if (stuck)
+      throw new Refusal(
+        `${rowText(stuck)} cannot be converted: the mapping takes more than ${rowMsMax / 1000} s ${seeGuide}`,
+      );
+  }
+  return images.flat();
 }
 
 /** Returns the function that gives the bucket of a row, or null for a row of the sessions. */

@@ -1,7 +1,9 @@
 /** Takes and restores backups, in virtual time. */
 
 import { Readable } from 'node:stream';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { NOBODY } from '../../../src/service/client/catalog.ts';
+import { activeGroups } from '../../../src/service/manage/admin.ts';
 import {
   backupLines,
   factsIn,
@@ -10,7 +12,10 @@ import {
   restore,
   takeBackup,
 } from '../../../src/service/manage/backup.ts';
+import { planChange } from '../../../src/service/manage/change.ts';
 import type { Row } from '../../../src/service/manage/group-operator.ts';
+import { footprintsOf, requireRoom } from '../../../src/service/manage/room.ts';
+import { readStatus } from '../../../src/service/manage/status.ts';
 import { withGroups } from '../../../src/tools/cli/input/target.ts';
 import { soak } from '../../support/tiers.ts';
 import { MemoryDeployment } from './support/memory-deployment.ts';
@@ -55,6 +60,7 @@ test('a backup during moves is whole, and replaces groups that have lost their q
     void restore(interrupted.admin, await planRestoration(admin, backup, null));
     await admin.pause(300);
     interrupted.kill();
+    expect((await readStatus(admin, 0)).verdict).toBe('changing');
     expect(await takeAll()).toEqual(new Set([3]));
 
     for (const node of deployment.nodes.filter(({ group }) => group === 2)) deployment.kill(node);
@@ -78,7 +84,7 @@ test('a change or a restoration is refused if the disks are too small for it', s
     return planRestoration(admin, { release: one.release, rows: [rows], snapshots: 1 }, null);
   };
   await deployment.play(async () => {
-    await expect(restorationOf(30_000)).rejects.toThrow(/of disk.*at least 3 groups/);
+    await expect(restorationOf(30_000)).rejects.toThrow(/2 groups cannot hold .* of disk/);
     await restore(admin, await restorationOf(20_000));
     await expect(deployment.apply(one)).rejects.toThrow(/1 group cannot hold .* of disk/);
   });
@@ -93,3 +99,38 @@ test('no value can end a line of a backup', async () => {
     .split(/[\n\r\u2028\u2029]/);
   expect((await parseBackup(Readable.from(lines), 'file')).rows).toEqual(backup.rows);
 });
+
+test('the fullest group decides whether data fits, and wide characters count twice', () => {
+  const room = { memory: 132 * 2 ** 20, disk: 2 ** 30 };
+  const place = (first: string, buckets: readonly number[]) => () => {
+    const rows = buckets.map((bucket): Row => ['cell', [bucket, first + 'x'.repeat(2 ** 20)]]);
+    requireRoom(
+      footprintsOf(rows, ([, [bucket]]) => Number(bucket)),
+      [2, 2, 3, 3],
+      room,
+    );
+  };
+  expect(place('é', [0, 2])).not.toThrow();
+  expect(place('é', [0, 1])).toThrow('7 MiB of memory for it, and has 4 MiB');
+  expect(place('€', [0, 2])).toThrow('of memory');
+});
+
+test(
+  'a deployment that has not handed out all buckets can shrink, but has no backup',
+  soak,
+  async () => {
+    const target = await compiled(counters);
+    const deployment = new MemoryDeployment(withGroups(target, 2));
+    const { admin } = deployment;
+    await deployment.play(async () => {
+      const listing = await admin.read();
+      vi.spyOn(admin, 'read').mockResolvedValue({
+        ...listing,
+        owners: listing.owners.with(255, NOBODY),
+      });
+      await expect(takeBackup(admin)).rejects.toThrow('still starting');
+      const { after } = await planChange(admin, { target, mapping: null, replace: [] });
+      expect(activeGroups(after)).toHaveLength(1);
+    });
+  },
+);

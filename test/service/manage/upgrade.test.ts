@@ -338,3 +338,42 @@ test('a field of a class may get a wider type, but no new required part', () => 
     widens({ type: 'array', items: number }, { type: 'array', format: 'set', items: number }),
   ).toBe(false);
 });
+
+test('a mapping that does not return is stopped', soak, async () => {
+  const deployment = new MemoryDeployment(await compiled(counters));
+  const next = await compiled(renamed);
+  await deployment.play(async () => {
+    await (await deployment.client()).call('take', { k: 1 });
+    const mapping = 'export const total = () => { for (;;); };';
+    await expect(deployment.apply(next, { mapping })).rejects.toThrow(
+      /total\(1, ..\) .* takes more than/,
+    );
+  });
+});
+
+test('the mapping of a class must leave values of the declared types', soak, async () => {
+  const first = `import { Reply } from 'compart/class';
+    class Item { #id = 1; at = new Date(0); big = 1n; pair: [number, string?] = [1]; reply = new Reply<string>(); }
+    export default class Cart {
+      #n = 0; unset!: number; items = new Map<string, Item[]>();
+      add() { this.items.set('a', [new Item()]); return ++this.#n; }
+      reset(n: number) { this.#n = n; }
+    }`;
+  const next = await compiledClass(`${first.replace('#id = 1;', '$& tags = new Set<string>();')}
+    export function upgradeNothing() {}
+    export function upgrade(_: unknown, next: Cart) { for (const item of next.items.get('a') ?? []) item.tags = new Set(['old']); }
+    export function upgradeTypo(old: { m: number }, next: Cart) { upgrade(old, next); next.reset(old.m); }`);
+  const deployment = new MemoryDeployment(await compiledClass(first));
+  await deployment.play(async () => {
+    const client = await deployment.client();
+    await client.call('add', { key: 'ann' });
+    await expect(deployment.apply(next, { mapping: 'upgradeNothing' })).rejects.toThrow(
+      'field items does not have',
+    );
+    await expect(deployment.apply(next, { mapping: 'upgradeTypo' })).rejects.toThrow(
+      'field #n does not have',
+    );
+    await deployment.apply(next, { mapping: 'upgrade' });
+    expect(await client.call('add', { key: 'ann' })).toEqual({ result: 2 });
+  });
+});

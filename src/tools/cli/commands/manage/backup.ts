@@ -18,7 +18,7 @@ import { Refusal } from '../../../../service/manage/release.ts';
 import type { Context } from '../../context.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { reportFailure } from '../../failure.ts';
-import { checkWritable, writeFailure } from '../../input/files.ts';
+import { checkWritable, exists, writeFailure } from '../../input/files.ts';
 import { describeSystemError } from '../../system-error.ts';
 import { printVerdict, readMapping, withAdmin } from './access.ts';
 import type { AccessFlags } from './options.ts';
@@ -78,6 +78,8 @@ export function restoreCommand(
   flags: RestoreFlags,
 ): Promise<ExitStatus> {
   return withAdmin(terminal, flags, async (admin) => {
+    if (file !== '-' && !exists(file))
+      throw new Refusal(`there is no file ${file}. \`optimize backup\` writes one`);
     const input = file === '-' ? process.stdin : createReadStream(file);
     const backup = await parseBackup(createInterface({ input }), file).catch((thrown) => {
       throw thrown instanceof Refusal
