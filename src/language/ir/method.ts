@@ -51,8 +51,8 @@ export interface ClassVersion {
   readonly mappings: readonly string[];
   /** Returns the contents of a constant, to which stored instances refer by its name. */
   readonly describe: (constant: string) => string;
-  /** Names the built-in class that a stored prototype extends. */
-  readonly baseOf: (prototype: string) => string;
+  /** Names the built-in class that a stored prototype extends. Releases of earlier compilers lack it. */
+  readonly baseOf?: (prototype: string) => string;
   /** Converts an instance that another version has stored. Throws if that fails. */
   readonly upgrade: (
     key: string,

@@ -2,8 +2,10 @@
 
 import { expect, test } from 'vitest';
 import { addFields } from '../../../src/frontends/class/guest/versions.ts';
+import { planRestoration, restore, takeBackup } from '../../../src/service/manage/backup.ts';
 import { planChange, submitChange } from '../../../src/service/manage/change.ts';
 import { factConversion, widens } from '../../../src/service/manage/schema-change.ts';
+import { classOf } from '../../../src/service/manage/upgrade.ts';
 import type { UpgradeRequest } from '../../../src/service/manage/upgrade-trial.ts';
 import { withGroups } from '../../../src/tools/cli/input/target.ts';
 import { soak } from '../../support/tiers.ts';
@@ -377,3 +379,23 @@ test('the mapping of a class must leave values of the declared types', soak, asy
     expect(await client.call('add', { key: 'ann' })).toEqual({ result: 2 });
   });
 });
+
+test(
+  'a backup is restored although its class has no `baseOf`, as from an earlier compiler',
+  soak,
+  async () => {
+    const deployment = new MemoryDeployment(
+      await compiledClass(`class Bag extends Set<number> {}
+    export default class Cart { bag = new Bag(); add(n: number) { return this.bag.add(n).size; } }`),
+    );
+    const { admin } = deployment;
+    await deployment.play(async () => {
+      const client = await deployment.client();
+      await client.call('add', { key: 'ann', n: 1 });
+      const backup = structuredClone(await takeBackup(admin));
+      delete Object(classOf(backup.release)).baseOf;
+      await restore(admin, await planRestoration(admin, backup, null));
+      expect(await client.call('add', { key: 'ann', n: 2 })).toEqual({ result: 2 });
+    });
+  },
+);

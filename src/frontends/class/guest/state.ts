@@ -185,9 +185,9 @@ export class StateCodec {
     };
     const convertedKind = (name: string): string => {
       if (this.#kinds.get(name)?.isBuiltIn) return name;
-      const [next, base] = [successor(name), version.baseOf(name)];
+      const [next, base] = [successor(name), version.baseOf?.(name)];
       // A class with another base would lose or misread the stored items.
-      if (next !== undefined && this.baseOf(next) === base) return next;
+      if (next !== undefined && (base === undefined || this.baseOf(next) === base)) return next;
       requireLenient(name);
       return this.#addStandInKind(name, base);
     };
@@ -197,7 +197,7 @@ export class StateCodec {
       if (name !== undefined) return ['constant', name];
       requireLenient(cell[1]);
       if (isKey) return this.sourceName(cell[1]);
-      standIns.push([this.#addStandInKind(cell[1], '{}'), ['$constant', cell[1]], []]);
+      standIns.push([this.#addStandInKind(cell[1]), ['$constant', cell[1]], []]);
       return [old.length + standIns.length - 1];
     };
     const rows = old.map(
@@ -217,7 +217,7 @@ export class StateCodec {
   }
 
   /** Returns the name of a kind that can be restored, but not saved. */
-  #addStandInKind(oldName: string, baseName: string): string {
+  #addStandInKind(oldName: string, baseName = '{}'): string {
     const name = `{gone ${oldName}}`;
     const base = this.#kindNamed(baseName);
     const prototype = Object.create(base.prototype, { [gone]: { value: oldName } });
