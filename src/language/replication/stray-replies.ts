@@ -1,69 +1,96 @@
 /**
  * Only the group that has the session of a `once` request stores its reply. If another group sent the
  * reply and it were lost, no retry would ever be answered.
+ *
+ * Facts never leave their group. So a reply is safe if its receiver and its id are both copied from one
+ * request. This file follows those values backwards through the clauses, as a greatest fixpoint.
  */
 
+import { at } from '../../base/assert.ts';
 import { repeatUntilStable } from '../../base/collections.ts';
-import { type Atom, atomOf, type Clause, defaultAtoms, isMinOrMax } from '../ir/clause.ts';
-import { type Expression, variablesOf } from '../ir/expression.ts';
 import type { Keys } from '../ir/partition-key.ts';
-import { boundBy } from '../ir/pattern.ts';
-import type { Program, Role } from '../ir/program.ts';
-import { inboundChannels, onceChannels, roleNamed } from '../ir/schema.ts';
+import type { Channel, Program, Role } from '../ir/program.ts';
+import { inboundChannels, onceChannels } from '../ir/schema.ts';
+import { type Fields, RECEIVER, sourcesOf } from './copied-fields.ts';
 import { repliesTo } from './once.ts';
 
-/** The position of the request id in a request. */
-const idColumn = 1;
+/** The language puts the client and the request id of a `once` request into these columns. */
+const sessionColumns = [0, 1];
 
-/**
- * Returns why the keys may part a reply from its session, or null. An id that the role has kept since its
- * request stays in the group. One from any other message is *foreign*, unless it routes both.
- */
+/** Returns why the keys may part a reply from its session, or null. */
 export function whyRepliesStray(written: Program, role: Role, keys: Keys): string | null {
   const requests = onceChannels(written, role.name);
-  const isKeyOf = (channel: string, column: number) => `${keys[channel]}` === `${column}`;
-  const isRoutedById = requests.every(({ name }) => isKeyOf(name, idColumn));
-  const foreign = new Set<string>();
-  for (const { name, from, columns } of inboundChannels(written, role.name)) {
-    if (from === role.name) continue;
-    for (const [column, { name: columnName }] of columns.entries()) {
-      const isOwnId =
-        roleNamed(written, from)?.external && (column === idColumn || columnName === 'id');
-      if (!isOwnId && !(isRoutedById && isKeyOf(name, column))) foreign.add(`${name} ${column}`);
-    }
-  }
-  repeatUntilStable(foreign, () => {
-    for (const clause of role.clauses) {
-      for (const column of foreignColumns(clause, foreign)) {
-        foreign.add(`${clause.head.relation} ${column}`);
-      }
-    }
-  });
+  const inputs = inboundChannels(written, role.name);
+  const routing = routingColumns(requests, keys);
+  // If the client or the id alone selects the group, the key of any input leads to the session.
+  const routed = inputs.map(({ name }) => ({
+    relation: name,
+    paths: (keys[name] ?? []).map((term) => (typeof term === 'number' ? `${term}.` : '')),
+  }));
+  const named = inputs.flatMap((input) => requestFields(written, input) ?? []);
   const stray = requests
     .flatMap((request) => repliesTo(written, request))
-    .find(({ channel, id }) => foreign.has(`${channel.name} ${id}`));
+    .find(({ channel: { name: relation }, id }) => {
+      const paths = [RECEIVER, `${id}.`];
+      if (comesOnlyFrom(role, { relation, paths }, named)) return false;
+      if (routing === null) return true;
+      const selecting = routing.map((column) => at(paths, column));
+      return !comesOnlyFrom(role, { relation, paths: selecting }, routed);
+    });
   if (stray === undefined) return null;
-  return `\`${stray.channel.name}\` may leave from another group than the one with its session. Keep the request in a relation until it is answered, and join the reply with that`;
+  return `\`${stray.channel.name}\` may leave from another group than the one with its session. Keep the client and the id of the request in one relation until it is answered, and join the reply with both`;
 }
 
-/** Returns the columns of the head whose values no atom of the clause vouches for. */
-function foreignColumns(clause: Clause, foreign: ReadonlySet<string>): readonly number[] {
-  const { head, body } = clause;
-  const positive = body.flatMap((each) => (each.kind === 'negated' ? [] : (atomOf(each) ?? [])));
-  const ownIn = (atoms: readonly Atom[]): readonly string[] =>
-    atoms.flatMap(({ relation, args }) =>
-      args.filter((_, column) => !foreign.has(`${relation} ${column}`)).flatMap(boundBy),
+/** Returns the key of all requests, if they share one that consists of `sessionColumns`. */
+function routingColumns(requests: readonly Channel[], keys: Keys): readonly number[] | null {
+  const isShared = (columns: readonly number[]): boolean =>
+    requests.every(({ name }) => `${keys[name]}` === `${columns}`);
+  return [[0], [1], [0, 1], [1, 0]].find(isShared) ?? null;
+}
+
+/**
+ * Returns where an input has its sender and an id of its own, or null. An input that is not `once` has
+ * them only if the workload always fills them in. Such an id names no other request.
+ */
+function requestFields({ workload }: Program, { name, flags }: Channel): Fields | null {
+  if (flags.once) return { relation: name, paths: sessionColumns.map((column) => `${column}.`) };
+  const issued = (workload?.commands ?? []).filter(({ send }) => send.relation === name);
+  const [first, ...others] = issued.map(({ send: { args } }) => {
+    const values = args.map((arg) => (arg.kind === 'variable' ? arg.name : arg.kind));
+    // Of two columns with the same value, a caller may choose one.
+    return ['me', 'id'].flatMap((value) =>
+      [...values.keys()].filter((column) => values[column] === value).map((column) => `${column}.`),
     );
-  // The groups of a default come from its `over`, whatever the body has.
-  const overs = defaultAtoms(clause);
-  const own = new Set(ownIn(overs.length > 0 ? overs : positive));
-  const isOwn = (value: Expression): boolean => variablesOf(value).every((name) => own.has(name));
-  repeatUntilStable(own, () => {
-    for (const each of body) if (each.kind === 'bind' && isOwn(each.value)) own.add(each.variable);
   });
-  const areOwn = head.args.flatMap((arg) => {
-    if (arg.kind === 'plain') return [isOwn(arg.value)];
-    return isMinOrMax(arg) ? arg.of.map(isOwn) : [arg.of.every(isOwn)];
+  if (first?.length !== 2 || others.some((paths) => `${paths}` !== `${first}`)) return null;
+  return { relation: name, paths: first };
+}
+
+/** Checks whether every derivation copies the fields together from one of the `origins`. */
+function comesOnlyFrom(role: Role, goal: Fields, origins: readonly Fields[]): boolean {
+  const nameOf = ({ relation, paths }: Fields): string => `${relation} ${paths}`;
+  const accepted = new Set(origins.map(nameOf));
+  const claims = new Map([[nameOf(goal), goal]]);
+  const refuted = new Set<string>();
+  const mayHold = (source: Fields): boolean => {
+    if (accepted.has(nameOf(source))) return true;
+    if (!isOnlyDerived(role, source)) return false;
+    claims.set(nameOf(source), source);
+    return !refuted.has(nameOf(source));
+  };
+  repeatUntilStable(refuted, () => {
+    // The map grows while it is read.
+    for (const [name, { relation, paths }] of claims) {
+      const clauses = role.clauses.filter(({ head }) => head.relation === relation);
+      if (!clauses.every((clause) => sourcesOf(clause, paths).some(mayHold))) refuted.add(name);
+    }
   });
-  return [...areOwn.keys()].filter((column) => !areOwn[column]);
+  return !refuted.has(nameOf(goal));
+}
+
+/** Every group has the initial facts, and a lattice merges the values of several derivations. */
+function isOnlyDerived({ relations, initial }: Role, { relation, paths }: Fields): boolean {
+  const columns = relations.find(({ name }) => name === relation)?.columns;
+  if (columns === undefined || initial.some((fact) => fact.relation === relation)) return false;
+  return paths.every((path) => at(columns, Number.parseInt(path, 10)).type.kind !== 'lattice');
 }

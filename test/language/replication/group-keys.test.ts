@@ -41,3 +41,67 @@ test('a `now` invariant is kept only if its facts share a group', () => {
     );
   expect(isKept).toEqual([true, false]);
 });
+
+/** A role that answers `ask` by the given clauses. */
+const desk = (clauses: string, issue = ''): string => `role client external
+role bank sequential replicated by paxos {
+  waits(k, c, id) :- ask(c, id, k, _)
+  persist waits
+  ${clauses}
+}
+channel ask(c: client, id: int, k: int, n: int): client -> bank once
+channel poke(c: client, id: int, k: int): client -> bank
+channel done(id: int): bank -> client
+workload {
+  issue ask(me, id, key, 0) to bank until done(id)
+  ${issue}
+}`;
+
+const byKey = { ask: [2], poke: [2], waits: [0] };
+const strays = { error: expect.stringContaining('`done` may leave from another group') };
+const echo = 'done@c(id) :~ poke(c, id, _)';
+const answer = 'done@c(id) :~ first(k, c, id), poke(_, _, k)';
+
+test.each([
+  ['a column that is only named like an id', echo],
+  ['another column of the request', 'done@c(n) :~ ask(c, _, _, n)'],
+  ['a computed id', 'done@c(id - 1) :~ ask(c, id, _, _)'],
+  ['a computed binding', 'done@c(n) :~ ask(c, id, _, _), n = id / 2'],
+  ['a constant', 'done@c(7) :~ ask(c, _, _, _)'],
+  ['another client', 'done@c(id) :~ poke(c, _, k), waits(k, _, id)'],
+  ['two requests', 'done@c(id) :~ ask(c, _, k, _), waits(k, _, id)'],
+  ['a negation', 'done@c(id) :~ poke(c, id, k), !waits(k, c, id)'],
+  ['a disjunction', 'done@c(n) :~ ask(c, id, k, n), n == id || k == 0'],
+  ['a count', `first(k, c, count<id>) :- waits(k, c, id)  ${answer}`],
+  ['two aggregates', `first(k, min<c>, min<id>) :- waits(k, c, id)  ${answer}`],
+  [
+    'one bad derivation in a cycle',
+    `first(k, c, id) :- waits(k, c, id)  waits(k, c, id + 1) :+ first(k, c, id), poke(_, _, k)  ${answer}`,
+  ],
+  ['the wrong component', 'kept(c, (id, n)) :- ask(c, id, _, n)  done@c(p.1) :~ kept(c, p)'],
+])('a reply may stray if it takes its request from %s', (_, clauses) => {
+  expect(partitioned(desk(clauses), byKey)).toMatchObject(strays);
+});
+
+test.each([
+  ['a stored fact', 'done@c(id) :~ poke(_, _, k), waits(k, c, id)'],
+  ['a join', 'done@c(id) :~ poke(c, id, k), waits(k, c, id)'],
+  ['comparisons', 'done@w(n) :~ poke(w, n, k), waits(k, c, id), w == c && id == n'],
+  ['one aggregate', `first(k, min<c, id>) :- waits(k, c, id)  ${answer}`],
+  ['a tuple', 'kept((n, (c, id))) :- ask(c, id, _, n)  done@c(p.1) :~ kept((_, p)), c = p.0'],
+])('a reply stays if it takes its request from %s', (_, clauses) => {
+  expect(partitioned(desk(clauses), byKey).kind).toBe('ok');
+});
+
+test('a request without a session shares the reply channel only under an id of its own', () => {
+  const own = 'issue poke(me, id, key) to bank until done(id)';
+  const chosen = 'issue poke(me, key, id) to bank until done(id)';
+  expect(partitioned(desk(echo, own), byKey).kind).toBe('ok');
+  expect(partitioned(desk(echo, chosen), byKey)).toMatchObject(strays);
+  expect(partitioned(desk(echo, `${own}  ${chosen}`), byKey)).toMatchObject(strays);
+});
+
+test('groups by client have all sessions of the client that an input is routed by', () => {
+  expect(partitioned(desk(echo), { ask: [0], poke: [0], waits: [1] }).kind).toBe('ok');
+  expect(partitioned(desk(echo), { ask: [1], poke: [2], waits: [2] })).toMatchObject(strays);
+});
