@@ -36,6 +36,9 @@ export function recordedSeries(): readonly Series[] {
 
 const ratiosOf = ({ runs }: Series): number[] => runs.map(({ ratio }) => ratio);
 
+/** One run of `optimize bench` at commit 4764d9be, on `paxos.ir` with `bytes(256)` in its workload. */
+const largeValues = { predicted: 3.3, ratio: 1.05, interval: [0.63, 1.74] };
+
 /** The latest series of the default plan of Paxos, for the README. */
 export function paxosSummary(): string {
   const found = recordedSeries().findLast(({ command }) => command === 'paxos.ir');
@@ -44,9 +47,13 @@ export function paxosSummary(): string {
   const range = `${times(Math.min(...ratios))} to ${times(Math.max(...ratios))}`;
   const [before, after] = defined(series.machines, 'new series have their processes');
   return [
-    `The optimized Paxos measured **${times(median(ratios))}** the original's capacity, on ${after} processes instead of ${before}.`,
+    `With 16-byte values, the optimized Paxos measured **${times(median(ratios))}** the original's capacity, on ${after} processes instead of ${before}.`,
     `That is the median of ${series.runs.length} consecutive runs, which range from ${range}.`,
     `The optimizer predicted ${times(defined(series.predicted, 'and their prediction'))}.`,
+    '',
+    '**That gain holds only for small values, near saturation and without HTTP.** With `bytes(256)` in the',
+    `workload, the optimizer promises ${times(largeValues.predicted)} for a plan that measured **${times(largeValues.ratio)}**`,
+    `(one run, 95 % interval ${largeValues.interval.join(' to ')}). Run \`bench\` on your own workload.`,
   ].join('\n');
 }
 
