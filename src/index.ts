@@ -21,7 +21,7 @@ import {
 import type { Program } from './language/ir/program.ts';
 import type { PlanUse } from './language/plan/check-document.ts';
 import type { PlanDocument } from './language/plan/document.ts';
-import { type ImportReader, inLinkedText, linkImports } from './language/syntax/link.ts';
+import { type ImportReader, inLinkedText } from './language/syntax/link.ts';
 import { type Checked, type LoadOptions, loadProgram } from './language/syntax/load.ts';
 import {
   type Optimized,
@@ -39,6 +39,7 @@ import { type LoadedPlan, loadPlan, specificationOf } from './tools/api/load.ts'
 import { type CheckedStep, planProofs } from './tools/api/plan-proofs.ts';
 import { type CheckedObligation, type Proofs, scriptFiles } from './tools/api/proofs.ts';
 import { type SimulateOptions, type Simulation, simulateAndCheck } from './tools/api/simulate.ts';
+import { linkProgram, templateErrors } from './tools/api/templates.ts';
 
 export { renderDiagnostics } from './base/diagnostic-text.ts';
 export { printProgram } from './language/ir/print/program.ts';
@@ -88,7 +89,9 @@ type Diagnostics = readonly Diagnostic[];
  * @returns The program with its warnings and source spans, or all its errors.
  */
 export function load(source: Source, options: LoadOptions = {}): Result<Checked, Diagnostics> {
-  return loadProgram(source, { readImport: importsBeside(source.name), ...options });
+  const loaded = loadProgram(source, { readImport: importsBeside(source.name), ...options });
+  const errors = loaded.kind === 'ok' ? templateErrors(loaded.value.source) : [];
+  return errors.length === 0 ? loaded : err(errors);
 }
 
 export type OptimizeOptions = Partial<Omit<OptimizeRequest, 'source'>> &
@@ -111,7 +114,7 @@ export async function optimize(
   source: Source,
   { readImport = importsBeside(source.name), ...options }: OptimizeOptions = {},
 ): Promise<Result<Optimized, Diagnostics>> {
-  const linked = linkImports(source, readImport);
+  const linked = linkProgram(source, readImport);
   if (linked.kind === 'err') return linked;
   const result = await runOptimizer({
     objective: 'throughput',
@@ -173,6 +176,8 @@ export interface ProofReport {
   readonly mismatches?: readonly string[];
   /** For a plan: the declared facts that it relies on, and that are not proved. */
   readonly assumptions?: readonly string[];
+  /** For a plan: what is proved about each of its logs. */
+  readonly logs?: PlanDocument['logs'];
   /** The list that `prove --json` prints. */
   readonly obligations: readonly CheckedObligation[];
   /** An SMT-LIB script per solver query, by file name, as `prove --smt2` writes them. */

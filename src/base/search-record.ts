@@ -25,7 +25,15 @@ export interface BlockingFlag {
   readonly flag: 'ordered' | 'bag' | 'lossy' | 'duplicating';
 }
 
-export type StopReason = 'saturated' | 'iterations' | 'nodes' | 'matches' | 'time' | 'interrupted';
+/** `skipped`: a design was chosen, but no rule was tried on its roles. */
+export type StopReason =
+  | 'saturated'
+  | 'skipped'
+  | 'iterations'
+  | 'nodes'
+  | 'matches'
+  | 'time'
+  | 'interrupted';
 
 /** Statistics of one equality saturation and extraction. */
 export interface SearchReport {

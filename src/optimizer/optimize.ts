@@ -39,11 +39,13 @@ import type {
   Zones,
 } from '../language/plan/document.ts';
 import { survivalOf } from '../language/plan/survival.ts';
+import { logCondition } from '../language/plan/wording.ts';
 import { type Checked, loadProgram } from '../language/syntax/load.ts';
 import { printChecked } from '../language/syntax/round-trip.ts';
 import { certifyLink, type Link, linksOf, withCertificate } from '../proof/certify/chain.ts';
 import type { StepCertificate } from '../proof/certify/proof.ts';
 import { certifyStep } from '../proof/certify/step.ts';
+import { logStatuses, trustedParts } from '../proof/certify/trusted.ts';
 import { createSolver, type Solver } from '../proof/smt/solver.ts';
 import { advise } from './advice/advise.ts';
 import type { TrialContext } from './advice/trials.ts';
@@ -129,6 +131,8 @@ export interface OptimizeRequest {
    * it has `cost.routeClients`, and its certificate lists the routes as assumptions.
    */
   readonly routeClients?: boolean;
+  /** The ids of the proofs of logs that the user has recorded. Shipped records always count. */
+  readonly localRecords?: readonly string[];
   /** Aborting it ends the job at once. Steps that are not checked yet count as uncertified. */
   readonly signal?: AbortSignal;
   /** Aborting it ends only the search. The best plan so far is still certified. */
@@ -331,9 +335,10 @@ async function bestCheckedPlan(
     const [problem] = planProblems(base, after.value, best.document.cost.routeClients);
     invariant(problem === undefined, problem ?? '');
     const { declined, search: stopped } = best.document;
+    const original = at(input.variants, 0).checked;
     const plan: UncheckedPlan = {
       ...best.document,
-      ...requirementsOf(best, at(input.variants, 0).checked, request),
+      ...requirementsOf(best, original, request),
       ...(await adviceFor(best, input, request, solver)),
       declined: [
         ...exclusions.rejected,
@@ -341,7 +346,7 @@ async function bestCheckedPlan(
       ],
       search: signal?.aborted === true ? { ...stopped, stop: 'interrupted' } : stopped,
     };
-    const assumed = [...assumedBy(best, results), ...assumedOfLogs(base)];
+    const assumed = [...trustedParts(original, plan.logs ?? []), ...assumedBy(best, results)];
     const placed = input.cluster ? onCluster(plan, input.cluster) : plan;
     const document = withCertificate(placed, results, solver.engine, assumed);
     const { variant, saturated, extracted, reached } = best;
@@ -354,12 +359,15 @@ function requirementsOf(
   { document, choices, extracted }: Candidate,
   original: Checked,
   request: OptimizeRequest,
-): Pick<PlanDocument, 'cost' | 'survives' | 'requirements'> {
+): Pick<PlanDocument, 'cost' | 'logs' | 'survives' | 'requirements'> {
   const { zones } = request;
-  const survives = survivalOf(original, zones?.count);
+  const logs = logStatuses(original, request.localRecords);
+  const condition = logCondition(logs);
+  const survives = { ...survivalOf(original, zones?.count), ...(condition && { condition }) };
   const isAssessed = hasRequirements(request) || !extracted.reached;
   return {
     cost: { ...document.cost, ...(zones && { zones }) },
+    ...(logs.length > 0 && { logs }),
     survives,
     ...(isAssessed && { requirements: assess(choices, extracted, (survives.machines ?? 0) > 0) }),
   };
@@ -473,7 +481,7 @@ function candidateFinder(
         const searched = searches.get(key) ?? (await search(variant, options, replicas, solver));
         searches.set(key, searched);
         if (searched.kind === 'err') return searched;
-        found.push(searched.value);
+        found.push(used.length < rules.length ? asSkipped(searched.value) : searched.value);
       }
       return ok(await extract(found, input, exclusions, request));
     };
@@ -523,13 +531,6 @@ function assumedBy(
     .filter(({ standing }) => standing === 'given' || standing === 'monitored')
     .map(({ text, relation, role }) => `\`${text}\` of \`${relation}\` at \`${role}\``);
   return [...open.flatMap(({ assumed }) => assumed), ...declared];
-}
-
-/** The steps start from the expansion, so they show nothing about the logs in it. */
-function assumedOfLogs({ written }: Program): readonly string[] {
-  return (written?.roles ?? [])
-    .flatMap(({ log }) => log ?? [])
-    .map((log) => `the log ${log} keeps its contract (neither verified nor proved here)`);
 }
 
 /** Saturates with the request's rules, and gives them the measurements and the checker. */
@@ -601,7 +602,15 @@ async function search(
     verdict: 'unknown',
     counterexample: [],
   };
-  return ok({ ...plain.value, unsearched });
+  return ok({ ...asSkipped(plain.value), unsearched });
+}
+
+/** A search without its rules ends at once, which is not saturation. */
+function asSkipped(searched: Searched): Searched {
+  const { saturated } = searched;
+  if (saturated.report.stop !== 'saturated') return searched;
+  const report = { ...saturated.report, stop: 'skipped' } as const;
+  return { ...searched, saturated: { ...saturated, report } };
 }
 
 async function saturateAndProfile(
@@ -678,6 +687,8 @@ async function extract(
     }),
     before: [...rewritten.map(({ step }) => step.before), ...passInputs],
   });
+  const skipped = searches.filter((each) => each.saturated.report.stop === 'skipped').length;
+  const cutOff = { ...found.search.cutOff, ...(skipped > 0 && { 'search of a design': skipped }) };
   const document = {
     ...found,
     declined: [
@@ -685,7 +696,7 @@ async function extract(
       ...searches.flatMap(({ unsearched }) => unsearched ?? []),
       ...found.declined,
     ],
-    search: { ...found.search, rules: { ...services.applied, ...found.search.rules } },
+    search: { ...found.search, cutOff, rules: { ...services.applied, ...found.search.rules } },
   };
   const refinements = stepsOf(extracted.forest).flatMap(({ node }) => {
     const application = defined(saturated.applications.get(node), 'a step has an application');

@@ -86,6 +86,13 @@ const survival = z.object({
   machines: count.exactOptional(),
   zones: count.exactOptional(),
   limitedBy: texts,
+  condition: z.string().exactOptional(),
+});
+
+const logStatus = z.object({
+  name: z.string(),
+  proof: z.enum(['shipped', 'local', 'none']),
+  uncovered: z.record(z.string(), z.int()).exactOptional(),
 });
 
 const runnerUp = summary.extend({ lost: z.string() });
@@ -188,7 +195,7 @@ const search = z.object({
   enodes: count,
   eclasses: count,
   iterations: count,
-  stop: z.enum(['saturated', 'iterations', 'nodes', 'matches', 'time', 'interrupted']),
+  stop: z.enum(['saturated', 'skipped', 'iterations', 'nodes', 'matches', 'time', 'interrupted']),
   rules: z.record(z.string(), count),
   cutOff: z.record(z.string(), count),
   optimal: z.boolean(),
@@ -233,6 +240,7 @@ const schema: z.ZodType<PlanDocument> = z.object({
   // Earlier versions wrote plans without advice.
   blocked: z.array(blocked).default([]),
   diagnoses: z.array(diagnosis).default([]),
+  logs: z.array(logStatus).exactOptional(),
   survives: survival.exactOptional(),
   requirements: assessment.exactOptional(),
   replication: z.array(z.string()).exactOptional(),

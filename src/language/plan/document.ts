@@ -27,6 +27,8 @@ export interface PlanDocument {
   readonly ir: string;
   /** What is proved about `ir`, in sum. `trace` has the details. */
   readonly certificate: Certificate;
+  /** What is proved about each log. Absent if there is none, and in plans of earlier versions. */
+  readonly logs?: readonly LogStatus[];
   /** The objective and constraints that the plan was chosen for. */
   readonly cost: CostRequest;
   /** How the replicated roles are expanded. Absent if all have the direct expansion. */
@@ -66,6 +68,14 @@ export interface PlanDocument {
   readonly replication?: readonly string[];
 }
 
+export interface LogStatus {
+  readonly name: string;
+  /** Where a proof of agreement and validity is recorded for this text and these parameters. */
+  readonly proof: 'shipped' | 'local' | 'none';
+  /** The parameters that keep a shipped proof of the same text from applying. */
+  readonly uncovered?: Readonly<Record<string, number>>;
+}
+
 export interface Survival {
   /** How many machines may be down at once, whichever they are. Absent if that is unknown. */
   readonly machines?: number;
@@ -73,6 +83,8 @@ export interface Survival {
   readonly zones?: number;
   /** The roles that make the number 0, or unknown. */
   readonly limitedBy: readonly string[];
+  /** Present if the numbers rest on a log without a shipped proof. It is a clause that starts with `if`. */
+  readonly condition?: string;
 }
 
 /** A requirement, named like its flag. */

@@ -3,7 +3,7 @@
 import { counted } from '../../base/counted.ts';
 import { rate } from '../../base/figures.ts';
 import { sessionChannelNames } from '../ir/sessions.ts';
-import type { Assessment, BlockedRewrite, PlanDocument, Survival } from './document.ts';
+import type { Assessment, BlockedRewrite, LogStatus, PlanDocument, Survival } from './document.ts';
 import { processesOf } from './machines.ts';
 
 /** States the predicted value of the objective. For `machines`, that is the throughput. */
@@ -76,13 +76,29 @@ export function relaxationText(alternatives: Assessment['relax']): string {
 
 /** Says after which crashes the plan still answers. */
 export function survivalText(
-  { machines, zones = 0, limitedBy }: Survival = { limitedBy: [] },
+  { machines, zones = 0, limitedBy, condition }: Survival = { limitedBy: [] },
 ): string {
   const roles = limitedBy.join(' or ');
   if (machines === undefined) return 'the same crashes as the protocol as written';
   if (machines === 0) return `no crash of ${roles}`;
   const ofZones = zones === 0 ? '' : `, or of any ${counted(zones, 'whole zone')}`;
-  return `the crash of any ${counted(machines, 'machine')}${ofZones}`;
+  return `the crash of any ${counted(machines, 'machine')}${ofZones}${condition ? `, ${condition}` : ''}`;
+}
+
+/** Returns the condition of any claim that rests on the logs, or null if all have a shipped proof. */
+export function logCondition(logs: readonly LogStatus[] = []): string | null {
+  // A proof says nothing of liveness, which only the shipped logs are tested for.
+  const open = logs.filter(({ proof }) => proof !== 'shipped');
+  if (open.length === 0) return null;
+  return `if ${open.map(({ name }) => `the log ${name} keeps its contract`).join(' and ')}`;
+}
+
+/** Says what is proved about a log. */
+export function logText({ name, proof, uncovered }: LogStatus): string {
+  if (proof !== 'none') return `${name}: agreement and validity are proved (${proof} record)`;
+  if (uncovered === undefined) return `${name}: NOT PROVED; no proof of this text is recorded`;
+  const settings = Object.entries(uncovered).map(([parameter, value]) => `${parameter}=${value}`);
+  return `${name}: NOT PROVED; its recorded proof does not cover ${settings.join(', ')}`;
 }
 
 /** Returns whether the request allows this many machines. */
@@ -120,6 +136,9 @@ export function whyUnchanged(document: PlanDocument): string | null {
   const hasFasterPlan =
     cost.objective === 'throughput' && cost.target === undefined && gain >= 1.005;
   if (!hasFasterPlan) {
+    if (blocked.length === 0 && search.stop === 'skipped') {
+      return 'Neither batches nor groups help under this cost model and machine limit.';
+    }
     if (blocked.length > 0 || search.stop !== 'saturated') return null;
     return `No rewrite helps under this cost model and machine limit. \`trace --why-not ${original.predicted.bottleneck}\` says why.`;
   }

@@ -23,7 +23,7 @@ import { whyRepliesStray } from '../replication/stray-replies.ts';
 import type { LogItem } from './ast.ts';
 import type { TypeListener } from './check/context.ts';
 import { portsIn } from './check/log.ts';
-import { checkServices, withAllReplicated } from './check/services.ts';
+import { checkHiddenBuiltins, checkServices, withAllReplicated } from './check/services.ts';
 import { type ImportReader, inLinkedText, type Linked, parseWithImports } from './link.ts';
 import type { Scope } from './lower/scope.ts';
 import { syntaxMessages } from './messages.ts';
@@ -110,6 +110,7 @@ export function checkLinked(
     ...main.diagnostics.filter(({ code }) => alone === undefined || code !== 'IR0112'),
     ...diagnostics,
     ...(written === null ? [] : checkServices(written, main, all)),
+    ...[...library.logs.values()].flatMap((each) => checkHiddenBuiltins(each, main)),
     ...portsIn(ast.items).map(({ statement }) =>
       syntaxMessages.report('IR0809', statement.span, { what: 'a port', where: 'outside' }),
     ),

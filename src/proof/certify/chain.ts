@@ -136,7 +136,7 @@ export function withCertificate(
   });
   const certificate = {
     verdict: results.every(({ status }) => status === 'certified') ? 'certified' : 'partial',
-    assumptions: [...new Set([...results.flatMap((each) => each.assumptions), ...assumed])],
+    assumptions: [...new Set([...assumed, ...results.flatMap((each) => each.assumptions)])],
     digest: '',
   } as const;
   const document = { ...plan, trace, certificate };

@@ -11,6 +11,7 @@ import type { Program } from '../../language/ir/program.ts';
 import { openProgram } from '../../language/replication/contract.ts';
 import { namesOf } from '../../language/replication/rows.ts';
 import { type Checked, contractOf } from '../../language/syntax/load.ts';
+import { recordOf } from '../../proof/certify/trusted.ts';
 import type { CoveredRuns } from '../../proof/prove/invariants/definedness.ts';
 import {
   type InvariantProof,
@@ -26,9 +27,8 @@ import { withSolver } from './with-solver.ts';
  * because no client can choose an integer in it (ADR 58).
  */
 export async function declaredProofs(checked: Checked, signal: AbortSignal): Promise<Proofs> {
-  const { program, library, spans } = checked;
-  const names = checked.contractOf === undefined ? checked.declaredLogs : [program.name];
-  const logs = names.map((name) => defined(library.logs.get(name), 'the log is declared'));
+  const { program, library, spans, declaredLogs } = checked;
+  const logs = declaredLogs.map((name) => defined(library.logs.get(name), 'the log is declared'));
   const parts: Proofs[] = [];
   for (const log of logs) {
     const closed = contractOf(checked, log.name).program;
@@ -42,7 +42,8 @@ export async function declaredProofs(checked: Checked, signal: AbortSignal): Pro
     const notChecked = [`${others.join(', ')}: \`verify --contract ${log.name}\` tests these`];
     const assumptions =
       runs === 'all' ? [] : [`no \`+\` or \`-\` in the log ${log.name} overflows`];
-    parts.push({ ...proofs, obligations, assumptions, notChecked });
+    const records = proofs.verdict === 'proved' ? [recordOf(log)] : [];
+    parts.push({ ...proofs, obligations, assumptions, notChecked, records });
   }
   if (checked.contractOf === undefined) {
     // The expansion may rename an invariant of a log, but keeps its span.
@@ -57,6 +58,7 @@ export async function declaredProofs(checked: Checked, signal: AbortSignal): Pro
     obligations: parts.flatMap(({ obligations }) => obligations),
     assumptions: parts.flatMap(({ assumptions = [] }) => assumptions),
     notChecked: parts.flatMap(({ notChecked = [] }) => notChecked),
+    records: parts.flatMap(({ records = [] }) => records),
     answered: parts.flatMap(({ answered }) => answered),
   };
 }

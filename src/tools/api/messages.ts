@@ -8,6 +8,7 @@ type ApiMessages = {
   /** `stubs` holds one line of JavaScript per missing function. */
   readonly CF0017: { readonly names: readonly string[]; readonly stubs: readonly string[] };
   readonly CF0065: { readonly name: string };
+  readonly CF0100: { readonly path: string };
 };
 
 export const apiMessages: Messages<ApiMessages> = defineMessages<ApiMessages>()({
@@ -40,6 +41,14 @@ export const apiMessages: Messages<ApiMessages> = defineMessages<ApiMessages>()(
       help: [
         'add the column `caller: string` to the requests, and keep that; the gateway fills it',
       ],
+    }),
+  },
+  CF0100: {
+    title: 'a template that differs from the shipped one',
+    render: ({ path }) => ({
+      message: `\`${path}\` would replace a template of the compiler, which certificates trust`,
+      label: 'the shipped template differs here',
+      help: ['remove or rename this copy; if it is part of a plan, optimize the program again'],
     }),
   },
 });

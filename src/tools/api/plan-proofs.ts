@@ -8,7 +8,9 @@ import type { PlanDocument } from '../../language/plan/document.ts';
 import { findRefutation, type Verifier } from '../../optimizer/refute.ts';
 import { findEdit, linksOf, unrecordedAssumptions } from '../../proof/certify/chain.ts';
 import type { StepCertificate } from '../../proof/certify/proof.ts';
+import { logStatuses, trustedParts } from '../../proof/certify/trusted.ts';
 import { type CheckedLink, checkLink, type ProofOptions, type Proofs, proofsOf } from './proofs.ts';
+import { findReplacedTemplate } from './templates.ts';
 import { verifyInWorkers } from './verify-pool.ts';
 import { withSolver } from './with-solver.ts';
 
@@ -24,7 +26,7 @@ export interface CheckedStep extends Pick<StepCertificate, 'problems'> {
   readonly elapsedMs?: number;
 }
 
-export interface PlanProofs extends Proofs, Pick<PlanDocument, 'brokenDependencies'> {
+export interface PlanProofs extends Proofs, Pick<PlanDocument, 'brokenDependencies' | 'logs'> {
   /** Empty if the plan was edited, because its certificate is then about other texts. */
   readonly steps: readonly CheckedStep[];
   /** How the plan contradicts its certificate. Any entry makes the verdict `refuted`. */
@@ -46,7 +48,7 @@ export async function planProofs(
   options: ProofOptions,
   search: RefutationOptions = { functionsFile: null },
 ): Promise<PlanProofs> {
-  const edit = findEdit(document);
+  const edit = findEdit(document) ?? findReplacedTemplate(document);
   if (edit !== null) {
     return { ...proofsOf([]), verdict: 'refuted', steps: [], mismatches: [edit], assumptions: [] };
   }
@@ -64,7 +66,14 @@ export async function planProofs(
     return checked;
   });
   const mismatches = options.signal.aborted ? [] : unrecordedAssumptions(document, links);
-  const assumptions = [...certificate.assumptions, ...links.flatMap((each) => each.assumptions)];
+  const { original } = at(chain, 0);
+  const logs = original ? logStatuses(original, options.localRecords) : [];
+  const trusted = original ? trustedParts(original, logs) : [];
+  const assumptions = [
+    ...trusted,
+    ...certificate.assumptions,
+    ...links.flatMap((each) => each.assumptions),
+  ];
   const verifier = workerVerifier(search, options.signal);
   const steps: CheckedStep[] = [];
   for (const [index, { rule, status, checks, problems, elapsedMs }] of links.entries()) {
@@ -81,11 +90,14 @@ export async function planProofs(
     });
   }
   const isRefuted = mismatches.length > 0 || steps.some(({ status }) => status === 'refuted');
+  const provesNothing = trace.length === 0 && logs.some(({ proof }) => proof === 'none');
   return {
     ...proofsOf(links),
+    ...(provesNothing && { verdict: 'unknown' }),
     ...(isRefuted && { verdict: 'refuted' }),
     steps,
     mismatches,
+    ...(logs.length > 0 && { logs }),
     assumptions: [...new Set(assumptions)],
     ...(brokenDependencies === undefined ? {} : { brokenDependencies }),
   };

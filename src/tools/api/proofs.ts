@@ -3,6 +3,7 @@
 import type { ObligationVerdict } from '../../base/search-record.ts';
 import { certifyLink, type Link } from '../../proof/certify/chain.ts';
 import type { StepCertificate } from '../../proof/certify/proof.ts';
+import type { ProofRecord } from '../../proof/certify/trusted.ts';
 import { type QueryResult, smtFile, smtFileName } from '../../proof/smt/query-file.ts';
 import type { Solver } from '../../proof/smt/solver.ts';
 import type { SearchedRuns } from './bounded-invariants.ts';
@@ -38,6 +39,8 @@ export interface Proofs {
   readonly assumptions?: readonly string[];
   /** The declared properties that no obligation is about, each with the reason. */
   readonly notChecked?: readonly string[];
+  /** The logs whose agreement and validity were proved. */
+  readonly records?: readonly ProofRecord[];
   /** The solver queries with their results, from which SMT-LIB scripts are written. */
   readonly answered: readonly QueryResult[];
 }
@@ -46,6 +49,8 @@ export interface ProofOptions {
   readonly signal: AbortSignal;
   /** Returns the time in milliseconds. Without it, results have no `elapsedMs`. */
   readonly clock?: () => number;
+  /** The ids of the proofs of logs that the user has recorded. */
+  readonly localRecords?: readonly string[];
 }
 
 /** A step's certificate, and the place that reports name for it. */

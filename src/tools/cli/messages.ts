@@ -270,7 +270,7 @@ export const commandMessages: Messages<CommandMessages> = defineMessages<Command
   CF0022: {
     title: 'a flag for plans together with `--invariants`',
     render: ({ flag }) => ({
-      message: `\`${flag}\` applies to a plan, but \`--invariants\` does not optimize the program`,
+      message: `\`${flag}\` applies to a plan, but a proof of a log or of \`--invariants\` does not optimize the program`,
       help: ['remove the flag, or name a plan that was created with it'],
     }),
   },

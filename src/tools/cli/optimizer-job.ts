@@ -13,6 +13,7 @@ import { EXIT, type ExitStatus } from './exit-status.ts';
 import { type Failure, inputError, loadFailure, showDiagnostics, sourceError } from './failure.ts';
 import type { ProgramText } from './input/files.ts';
 import { withSingleReplicas } from './input/program-text.ts';
+import { localRecords } from './input/proof-records.ts';
 import type { Job } from './options/optimizer.ts';
 import { refutedRewriteTexts, warnIfUncertified } from './report/certificate.ts';
 import { violatedDependencyText } from './report/common.ts';
@@ -95,6 +96,7 @@ async function optimizeText(
       ...request,
       functions,
       source,
+      localRecords: localRecords(),
       // The proofs go on after a signal, because a step without one would be left out.
       searchSignal: interrupt.signal,
       onProgress: view.onEvent,

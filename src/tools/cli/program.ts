@@ -494,7 +494,8 @@ function defineProve(program: Command, context: Context, record: RecordStatus): 
     .description(
       `Has Z3 prove from the texts in a plan that each of its steps is a refinement. Exit status:
 0 certified, 1 refuted or edited, 3 a step is uncertified. With --invariants, proves the declared
-invariants of a program for every run and any number of nodes.
+invariants of a program for every run and any number of nodes. For a file that holds only logs,
+proves their contract.
 
   optimize prove plan.json
   optimize prove paxos.ir --invariants

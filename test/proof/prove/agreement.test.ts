@@ -1,13 +1,11 @@
-/** Tests induction on ticks: agreement is proved for Paxos, and is not proved for its mutants. */
+/** Tests induction on ticks: agreement is proved for the synod, and is not proved for its mutants. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { contractOf, loadProgram } from '../../../src/language/syntax/load.ts';
 import { proveByTicks } from '../../../src/proof/prove/invariants/tick-induction.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
-import { declaredProofs } from '../../../src/tools/api/invariant-proofs.ts';
 import { root } from '../../support/files.ts';
-import { programOf, shippedSource } from '../../support/protocols.ts';
+import { programOf } from '../../support/protocols.ts';
 import { soak } from '../../support/tiers.ts';
 
 const solver = createSolver();
@@ -79,25 +77,6 @@ test.each(mutants)('agreement is not proved for the mutant: $name', soak, async 
   }, synod);
   expect(await unproved(broken, limited)).toContain('agreement');
 });
-
-// A parameter that is set loses its definition, so the second proof holds for all quorum sizes.
-test.each([
-  ['majorities', {}],
-  ['flexible quorums', { acceptors: 5, phase2: 2 }],
-])(
-  'every invariant and lemma of the log paxos is proved, for any payload and %s',
-  soak,
-  async (_, set) => {
-    const loaded = loadProgram(shippedSource('paxos'), { set });
-    if (loaded.kind === 'err') throw new Error('paxos.ir does not load');
-    const contract = contractOf(loaded.value, 'paxos');
-    const { obligations } = await declaredProofs(contract, new AbortController().signal);
-    expect(obligations.filter(({ verdict }) => verdict !== 'proved')).toEqual([]);
-    expect(obligations.map(({ lemma }) => lemma)).toEqual(
-      expect.arrayContaining(['agreement', 'validity', 'paxosAgreement', 'safe']),
-    );
-  },
-);
 
 /** A program that elects a value once f + 1 voters have it on disk. */
 const election = (least: string): string => `

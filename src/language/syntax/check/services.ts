@@ -2,11 +2,13 @@
 
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { constantIn } from '../../ir/constant.ts';
-import { type Expression, subexpressions } from '../../ir/expression.ts';
+import { callsIn, type Expression, subexpressions } from '../../ir/expression.ts';
+import { expressionsOf } from '../../ir/pattern.ts';
 import type { Channel, Program, Role } from '../../ir/program.ts';
 import { baseRole, onceChannels, roleNamed } from '../../ir/schema.ts';
 import { sessionChannelNames } from '../../ir/sessions.ts';
 import { repliesTo } from '../../replication/once.ts';
+import type { Log } from '../../replication/ports.ts';
 import type { ReplicateItem } from '../ast.ts';
 import { syntaxMessages } from '../messages.ts';
 import { DEFAULT_LOG } from '../services.ts';
@@ -23,6 +25,22 @@ export function withAllReplicated(program: Program, log: string | null): Program
     return isChosen ? { ...role, log: log ?? role.log ?? DEFAULT_LOG } : role;
   });
   return { ...program, roles };
+}
+
+/**
+ * Reports the functions of the program that would replace a built-in one inside a log, and so change what
+ * was proved. Only the stand-ins for signatures are meant to be replaced.
+ */
+export function checkHiddenBuiltins({ program }: Log, { scope }: Unit): readonly Diagnostic[] {
+  const expressions = [
+    ...program.roles.flatMap(({ clauses }) => clauses.flatMap(expressionsOf)),
+    ...program.functions.flatMap(({ body }) => body ?? []),
+  ];
+  const exempt = ['sign', 'verify', ...program.functions.map(({ name }) => name)];
+  return [...new Set(expressions.flatMap(callsIn))].flatMap((name) => {
+    const hiding = exempt.includes(name) ? undefined : scope.functions.get(name);
+    return hiding ? syntaxMessages.report('IR0206', hiding.name.span, { name }) : [];
+  });
 }
 
 /** `program` is that of the unit, after `withAllReplicated` if `all` is not null. */

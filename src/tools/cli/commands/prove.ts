@@ -1,20 +1,24 @@
-/** `optimize prove`: checks the certificate of a plan, or declared invariants. */
+/** `optimize prove`: checks the certificate of a plan, the contract of a log, or declared invariants. */
 
 import { join } from 'node:path';
 import { counted } from '../../../base/counted.ts';
 import { jsonText } from '../../../base/json-document.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { droppedInvariants } from '../../../language/ir/schema.ts';
+import { loadProgram } from '../../../language/syntax/load.ts';
 import { makeFolder } from '../../../service/runtime/make-folder.ts';
 import { declaredProofs } from '../../api/invariant-proofs.ts';
 import { planProofs } from '../../api/plan-proofs.ts';
 import { PROOFS_SCHEMA, type ProofOptions, type Proofs, scriptFiles } from '../../api/proofs.ts';
+import { templateErrors } from '../../api/templates.ts';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitStatus } from '../exit-status.ts';
 import { type Failure, inputError, reportFailure } from '../failure.ts';
 import { checkWritableFolder, writeAtomically, writeFailure } from '../input/files.ts';
-import { obtainPlan } from '../input/obtain-plan.ts';
-import { readWithTypes, selectContract } from '../input/read-program.ts';
+import { planOf, rejectPlanFlags } from '../input/obtain-plan.ts';
+import { localRecords, recordFiles, recordsFolder } from '../input/proof-records.ts';
+import { type PlanOrProgram, readPlanOrProgram } from '../input/read-plan.ts';
+import { loadInput, selectContract } from '../input/read-program.ts';
 import { commandMessages } from '../messages.ts';
 import { type PlanFlags, planningWords } from '../options/planning.ts';
 import { readFunctionsFlag, readSettings } from '../options/values.ts';
@@ -51,14 +55,19 @@ export async function proveCommand(
   const writable = folder === null ? null : checkWritableFolder(folder);
   if (writable?.kind === 'err') return fail(writable.error);
 
-  const prove = flags.invariants ? proveInvariants : provePlan;
-  const result = await prove(context, file, flags);
+  const input = await readPlanOrProgram(file, context.replication);
+  if (input.kind === 'err') return fail(input.error);
+  const prove = flags.invariants || isLog(input.value) ? proveInvariants : provePlan;
+  const result = await prove(context, file, input.value, flags);
   if (result.kind === 'err') return fail(result.error);
   const { proofs, report, interrupted } = result.value;
-  const { answered, verdict, obligations, ...details } = proofs;
+  const { answered, verdict, obligations, records = [], ...details } = proofs;
+  if (records.length > 0 && writeFiles(recordsFolder, recordFiles(records)).kind === 'err') {
+    terminal.err.write(`warning: cannot record the proof in ${recordsFolder}\n`);
+  }
 
   const scripts = scriptFiles(answered);
-  const written = folder === null ? null : writeScripts(folder, scripts);
+  const written = folder === null ? null : writeFiles(folder, scripts);
   if (written?.kind === 'err') return fail(written.error);
   if (flags.json) {
     const document = { schema: PROOFS_SCHEMA, verdict, ...details, obligations };
@@ -73,6 +82,12 @@ export async function proveCommand(
   return interrupted ?? statuses[verdict];
 }
 
+/** A file that holds only logs has no plan worth certifying. */
+function isLog(input: PlanOrProgram): boolean {
+  const loaded = input.kind === 'program' ? loadProgram(input.source) : null;
+  return loaded?.kind === 'ok' && loaded.value.contractOf !== undefined;
+}
+
 /** Returns the first given flag that only makes sense if the program is optimized. */
 function optimizerFlagIn(flags: PlanFlags): string | null {
   if (flags.functions !== undefined) return '--functions';
@@ -82,6 +97,7 @@ function optimizerFlagIn(flags: PlanFlags): string | null {
 async function proveInvariants(
   context: Context,
   file: string,
+  input: PlanOrProgram,
   flags: ProveFlags,
 ): Promise<Result<ModeResult, Failure>> {
   const flag = optimizerFlagIn(flags);
@@ -90,10 +106,14 @@ async function proveInvariants(
   }
   const settings = readSettings(flags.set);
   if (settings.kind === 'err') return err(inputError(...settings.error));
-  const read = await readWithTypes(context, file, settings.value);
+  const fixed = input.kind === 'plan' ? rejectPlanFlags(file, flags) : null;
+  if (fixed !== null) return err(fixed);
+  const read = await loadInput(context, file, input, settings.value);
   const texts = read.kind === 'err' ? read : selectContract(read.value.texts, flags.contract);
   if (texts.kind === 'err') return texts;
   const { original, running } = texts.value;
+  const replaced = templateErrors(original.source);
+  if (replaced.length > 0) return err(inputError(...replaced));
   const dropped = droppedTexts(droppedInvariants(original.program, running.program));
   const prove = async ({ signal }: ProofOptions): Promise<Proofs> => {
     const { notChecked = [], ...proofs } = await declaredProofs(running, signal);
@@ -105,11 +125,12 @@ async function proveInvariants(
 async function provePlan(
   context: Context,
   file: string,
+  input: PlanOrProgram,
   flags: PlanFlags,
 ): Promise<Result<ModeResult, Failure>> {
-  const input = await obtainPlan(context, file, flags);
-  if (input.kind === 'err') return input;
-  const { plan, interrupted } = input.value;
+  const obtained = await planOf(context, file, input, flags);
+  if (obtained.kind === 'err') return obtained;
+  const { plan, interrupted } = obtained.value;
   const functions = await readFunctionsFlag(flags.functions);
   if (functions.kind === 'err') return err(inputError(...functions.error));
   const prove = (options: ProofOptions): ReturnType<typeof planProofs> =>
@@ -141,7 +162,8 @@ async function runMode<P extends Proofs>(
     null,
     'reporting the results so far',
   );
-  const proofs = await prove({ signal, clock: terminal.clock }).finally(dispose);
+  const options = { signal, clock: terminal.clock, localRecords: localRecords() };
+  const proofs = await prove(options).finally(dispose);
   return {
     proofs,
     report: (verbose, stream) => report(proofs, verbose, stream),
@@ -149,13 +171,13 @@ async function runMode<P extends Proofs>(
   };
 }
 
-function writeScripts(folder: string, scripts: ReadonlyMap<string, string>): Result<void, Failure> {
+function writeFiles(folder: string, files: ReadonlyMap<string, string>): Result<void, Failure> {
   try {
     makeFolder(folder);
   } catch (thrown) {
     return err(writeFailure(folder, thrown));
   }
-  for (const [name, text] of scripts) {
+  for (const [name, text] of files) {
     const written = writeAtomically(join(folder, name), text);
     if (written.kind === 'err') return written;
   }

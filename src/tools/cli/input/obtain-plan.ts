@@ -29,16 +29,26 @@ export async function obtainPlan(
   flags: PlanFlags,
   defaultModel?: string,
 ): Promise<Result<ObtainedPlan, Failure>> {
+  const read = await readPlanOrProgram(file, context.replication);
+  return read.kind === 'err' ? read : planOf(context, file, read.value, flags, defaultModel);
+}
+
+/** Like `obtainPlan`, for a file that has been read. */
+export async function planOf(
+  context: Context,
+  file: string,
+  input: PlanOrProgram,
+  flags: PlanFlags,
+  defaultModel?: string,
+): Promise<Result<ObtainedPlan, Failure>> {
   const { set, machines, cores, functions, model, routeClients = false, partition = true } = flags;
   const { target, latency, zones, zoneDelay } = flags;
-  const read = await readPlanOrProgram(file, context.replication);
-  if (read.kind === 'err') return read;
-  if (read.value.kind === 'plan') {
+  if (input.kind === 'plan') {
     const fixed = rejectPlanFlags(file, flags);
     if (fixed !== null) return err(fixed);
-    return ok({ plan: read.value.plan, finished: null, interrupted: null });
+    return ok({ plan: input.plan, finished: null, interrupted: null });
   }
-  if (read.value.isShipped) noteShipped(context.terminal, file);
+  if (input.isShipped) noteShipped(context.terminal, file);
   const job = await readJob({
     ...defaultJobFlags,
     set,
@@ -55,7 +65,7 @@ export async function obtainPlan(
     consistency: context.replication.consistency,
   });
   if (job.kind === 'err') return job;
-  const finished = await runJob(context, read.value, job.value);
+  const finished = await runJob(context, input, job.value);
   if (finished.kind === 'err') return finished;
   if ((target ?? latency ?? zones) !== undefined && !finished.value.optimized.reached) {
     return err(noPlan(finished.value));
@@ -100,7 +110,7 @@ export async function readAsRequested(
 }
 
 /** Returns an error if a flag would change an existing plan, or null. */
-function rejectPlanFlags(file: string, flags: PlanFlags): Failure | null {
+export function rejectPlanFlags(file: string, flags: PlanFlags): Failure | null {
   const settings = flags.set.map((each) => ({
     flag: `--set ${each}`,
     what: `\`${each.split('=')[0]}\``,

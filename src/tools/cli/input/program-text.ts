@@ -4,9 +4,9 @@ import { err, map, ok, type Result } from '../../../base/result.ts';
 import type { Source } from '../../../base/source.ts';
 import type { Program } from '../../../language/ir/program.ts';
 import { machinesOf } from '../../../language/ir/size.ts';
-import { linkImports } from '../../../language/syntax/link.ts';
 import { withReplication } from '../../../language/syntax/services.ts';
 import { importsBeside } from '../../api/import-files.ts';
+import { linkProgram } from '../../api/templates.ts';
 import { type Failure, inputError, sourceError } from '../failure.ts';
 import { commandMessages } from '../messages.ts';
 import {
@@ -75,7 +75,7 @@ export function withSingleReplicas(
 }
 
 function link(text: ProgramText, path: string): Result<ProgramText, Failure> {
-  const source = linkImports(text.source, importsBeside(path));
+  const source = linkProgram(text.source, importsBeside(path));
   if (source.kind === 'err') return err(sourceError(source.error, text.source));
   const linked = { ...text, source: source.value };
   if (text.fallback === undefined) return ok(linked);

@@ -15,6 +15,7 @@ import { commandMessages } from '../messages.ts';
 import { warnIfUncertified } from '../report/certificate.ts';
 import { noteConsistency, noteShipped } from './files.ts';
 import { readAsRequested } from './obtain-plan.ts';
+import type { PlanOrProgram } from './read-plan.ts';
 
 /** A program with its lineage, and with the records and enums of its source. */
 interface Loaded extends Lineage {
@@ -58,7 +59,7 @@ export function selectContract(texts: Texts, log: string | undefined): Result<Te
     const unknown = { kind: 'declared log', name: log, candidates: declaredLogs };
     return err(inputError(commandMessages.report('CF0006', undefined, unknown)));
   }
-  const contract = contractOf(texts.original, log);
+  const contract = { ...contractOf(texts.original, log), declaredLogs: [log] };
   return ok({ running: contract, original: contract });
 }
 
@@ -69,18 +70,27 @@ export async function readWithTypes(
   set: Readonly<Record<string, number>>,
   functions: ExternalFunctions = {},
 ): Promise<Result<Loaded, Failure>> {
-  const { terminal } = context;
   const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);
   const read = await readAsRequested(context, file, settings);
-  if (read.kind === 'err') return read;
-  if (read.value.kind === 'plan') {
-    const { plan } = read.value;
+  return read.kind === 'err' ? read : loadInput(context, file, read.value, set, functions);
+}
+
+/** Like `readWithTypes`, for a file that has been read. */
+export async function loadInput(
+  { terminal }: Context,
+  file: string,
+  input: PlanOrProgram,
+  set: Readonly<Record<string, number>>,
+  functions: ExternalFunctions = {},
+): Promise<Result<Loaded, Failure>> {
+  if (input.kind === 'plan') {
+    const { plan } = input;
     warnIfUncertified(terminal, plan.document);
     return ok({ ...plan, steps: plan.document.trace });
   }
-  const { source, isShipped } = read.value;
+  const { source, isShipped } = input;
   if (isShipped) noteShipped(terminal, file);
-  noteConsistency(terminal, read.value);
+  noteConsistency(terminal, input);
   const loaded = await loadLawful(source, set, functions);
   if (loaded.kind === 'err') return err(loadFailure(loaded.error));
   showDiagnostics(terminal.err, loaded.value.warnings, source);

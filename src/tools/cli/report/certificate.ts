@@ -2,8 +2,9 @@
 
 import { CERTIFICATE_CONDITION } from '../../../base/search-record.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
-import { proofText } from '../../../language/plan/wording.ts';
+import { logText, proofText } from '../../../language/plan/wording.ts';
 import { findEdit } from '../../../proof/certify/chain.ts';
+import { findReplacedTemplate } from '../../api/templates.ts';
 import type { Stream, Terminal } from '../terminal/terminal.ts';
 import { field, limitLines, textOf, violatedDependencyText } from './common.ts';
 
@@ -16,7 +17,7 @@ export function certificateLines(
   columns: number,
   { verbose }: { readonly verbose: boolean },
 ): readonly string[] {
-  const { trace, certificate } = document;
+  const { trace, certificate, logs = [] } = document;
   // A plan without steps has no proof to report, unless even that plan is not certified.
   const proofWithoutSteps =
     certificate.verdict === 'certified' ? [] : ['the printed plan is not certified'];
@@ -27,6 +28,7 @@ export function certificateLines(
     verbose ? lines : limitLines(lines, linesMax);
   return [
     ...field('Proof', trace.length === 0 ? proofWithoutSteps : [proofText(document)], columns),
+    ...field('Log', logs.map(logText), columns),
     ...limited(field('Not proved', openObligations, columns)),
     ...limited(field('Assumes', certificate.assumptions, columns)),
   ];
@@ -34,7 +36,7 @@ export function certificateLines(
 
 /** Warns on stderr if a plan was edited or is not certified. It reads the record, and proves nothing. */
 export function warnIfUncertified({ err }: Terminal, document: PlanDocument): void {
-  const edit = findEdit(document);
+  const edit = findEdit(document) ?? findReplacedTemplate(document);
   const problems = document.trace.flatMap(({ rule, status, open }, at) =>
     status === 'certified' ? [] : `step ${at + 1}, ${rule}, is uncertified (${open.join('; ')})`,
   );

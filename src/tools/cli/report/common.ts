@@ -61,9 +61,9 @@ export function limitLines(
   return [...lines.slice(0, max - 1), `${' '.repeat(indent)}... ${omitted} with --verbose`];
 }
 
-/** The clause that a verdict sentence ends with if the search did not saturate. */
+/** The clause that a verdict sentence ends with if the search was cut short. */
 export function earlyStopText(stop: StopReason): string {
-  if (stop === 'saturated') return '';
+  if (stop === 'saturated' || stop === 'skipped') return '';
   if (stop === 'interrupted') return '; the search stopped early (interrupted)';
   return `; the search stopped early at its limit on ${stop === 'nodes' ? 'e-nodes' : stop}`;
 }

@@ -15,6 +15,7 @@ import {
   failureText,
   gainText,
   isWithinLimit,
+  logCondition,
   originalFits,
   relaxationText,
   survivalText,
@@ -92,7 +93,7 @@ export function optimizeReport(
     ...certificateLines(document, columns, { verbose }),
     ...field('Survives', [`${survivalText(document.survives)}; no Byzantine fault`], columns),
     ...limit(field('Bug', refutedRewriteTexts(document), columns), 3).map(style.error),
-    ...(verbose ? searchLines(document, columns) : []),
+    ...searchLines(document, verbose, columns),
     ...limit(field('Clients', clientTexts(document), columns), 4),
     ...machineLines(document, context, columns),
     ...closingLines(context, columns),
@@ -129,7 +130,8 @@ function headline(
     if ((cost.zones?.count ?? 1) > 1 && document.survives?.zones === undefined) {
       return `${file}: a plan on ${size}, but ${style.strong('it is unknown whether the protocol survives the loss of a zone')}${early}`;
     }
-    return `${file}: ${style.strong('the requirements are met')} on ${size}, as predicted below${early}`;
+    const condition = document.survives?.condition;
+    return `${file}: ${style.strong('the requirements are met')} on ${size}, as predicted below${condition ? `, ${condition}` : ''}${early}`;
   }
   if (document.trace.length === 0 && document.measured !== undefined)
     return `${file}: ${style.strong('no plan was measured to be faster')}, so the original is kept`;
@@ -258,13 +260,15 @@ function rewritesText({ trace, declined }: PlanDocument, verbose: boolean): stri
   return `${trace.length} applied, ${declined.length} rejected${details}${hint}`;
 }
 
-function groupTexts({ plan }: PlanDocument): readonly string[] {
+function groupTexts({ plan, logs = [] }: PlanDocument): readonly string[] {
   return (plan.groups ?? []).map(
     ({ role, log, tolerates, count, partitionKey, batched, reads }) => {
       const byKey = partitionKey.length > 0 ? ` by ${partitionKey.join(', ')}` : '';
       const groups = `${counted(count, 'group')}${byKey} on ${batched ? 'batched ' : ''}${log}`;
       const shared = reads === undefined ? '' : `; one replica executes each ${reads.join(' or ')}`;
-      return `${role}: ${groups}${shared}; a group tolerates ${counted(tolerates, 'failure')}`;
+      const isConditional = logCondition(logs.filter(({ name }) => name === log)) !== null;
+      const condition = isConditional && tolerates > 0 ? ' if its log is correct' : '';
+      return `${role}: ${groups}${shared}; a group tolerates ${counted(tolerates, 'failure')}${condition}`;
     },
   );
 }
@@ -317,13 +321,18 @@ function clientTexts({ cost, plan }: PlanDocument): readonly string[] {
   return [`must know the routes: ${routes.join('; ')}`];
 }
 
-function searchLines(document: PlanDocument, columns: number): readonly string[] {
+function searchLines(document: PlanDocument, verbose: boolean, columns: number): readonly string[] {
   const { stop, iterations, enodes, eclasses, optimal, cutOff } = document.search;
+  const skipped = 'skipped: designs were compared, but no split of this one was tried';
+  if (!verbose) return field('Search', stop === 'skipped' ? [skipped] : [], columns);
   const size = `${counted(iterations, 'iteration')}, ${grouped(enodes)} e-nodes, ${grouped(eclasses)} e-classes`;
   const bounds = Object.entries(cutOff).map(([bound, times]) => `${times} x ${bound}`);
   const outcome = stop === 'saturated' ? stop : `stopped (${stop})`;
   const among = optimal ? 'in the searched space' : 'that was found';
-  const search = [`${outcome}: ${size}`, `plan ${planName(document)} is the best ${among}`];
+  const search = [
+    stop === 'skipped' ? skipped : `${outcome}: ${size}`,
+    `plan ${planName(document)} is the best ${among}`,
+  ];
   if (bounds.length > 0) search.push(`cut off by bounds: ${bounds.join(', ')}`);
   return [
     ...field('Search', search, columns),

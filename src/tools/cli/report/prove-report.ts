@@ -5,6 +5,7 @@
 
 import { groupBy } from '../../../base/collections.ts';
 import { counted, grouped } from '../../../base/counted.ts';
+import { logCondition, logText } from '../../../language/plan/wording.ts';
 import type { PlanProofs } from '../../api/plan-proofs.ts';
 import type { CheckedObligation, Proofs } from '../../api/proofs.ts';
 import { fitTable, labelled } from '../terminal/layout.ts';
@@ -18,7 +19,7 @@ export function planReport(
   verbose: boolean,
   stream: Stream,
 ): readonly string[] {
-  const { steps, mismatches, assumptions } = proofs;
+  const { steps, mismatches, assumptions, logs = [] } = proofs;
   const limited = limitedField(verbose, stream);
   const problems = (wanted: string): readonly string[] => {
     const matching = steps.filter(({ status }) => status === wanted);
@@ -40,13 +41,14 @@ export function planReport(
     ...limited('Refuted', problems('refuted'), 7),
     ...limited('Mismatch', mismatches, 3),
     ...limited('Not proved', problems('uncertified'), 7),
+    ...field('Log', logs.map(logText), stream.columns),
     ...limited('Assumes', assumptions, 4),
     ...field('Next', proofs.verdict === 'refuted' ? [advice] : [], stream.columns),
     ...(verbose ? [...table, ...detailLines(proofs, stream)] : limitLines(table, 14, 2)),
   ];
 }
 
-function planSentence({ steps, mismatches }: PlanProofs): string {
+function planSentence({ steps, mismatches, logs, verdict }: PlanProofs): string {
   const count = (wanted: string): number => steps.filter(({ status }) => status === wanted).length;
   const [certified, refuted] = [count('certified'), count('refuted')];
   const total = counted(steps.length, 'rewrite');
@@ -54,12 +56,15 @@ function planSentence({ steps, mismatches }: PlanProofs): string {
   if (refuted > 0 && !isUnchanged) return `${refuted} of ${total} ${be(refuted)} refuted.`;
   if (refuted > 0 || mismatches.length > 0) return 'The plan does not match its certificate.';
   if (isUnchanged) {
-    return certified > 0
-      ? 'The plan has no rewrite, and equals its program.'
-      : 'The plan has no rewrite, but it is not proved to equal its program.';
+    if (certified === 0)
+      return 'The plan has no rewrite, but it is not proved to equal its program.';
+    return verdict === 'proved'
+      ? 'The plan has no rewrite, and equals its program. `--invariants` checks the program itself.'
+      : 'The plan has no rewrite, and its log is not proved. `--contract LOG` tries that proof.';
   }
+  const condition = logCondition(logs);
   return certified === steps.length
-    ? `${certified} of ${total} certified: the plan refines its program in runs of any length.`
+    ? `${certified} of ${total} certified: the plan refines its program in runs of any length${condition ? `, ${condition}` : ''}.`
     : `${certified} of ${total} certified, and none is refuted.`;
 }
 
@@ -96,7 +101,8 @@ export function invariantsReport(
 
 function invariantsSentence({ obligations, assumptions = [] }: Proofs): string {
   if (obligations.length === 0) return 'The program declares no invariants.';
-  const total = counted(obligations.length, 'declared invariant');
+  const isOfLogs = obligations.every(({ log }) => log !== undefined);
+  const total = counted(obligations.length, isOfLogs ? 'log invariant' : 'declared invariant');
   const refuted = countVerdict(obligations, 'refuted');
   if (refuted > 0) return `${refuted} of ${total} ${be(refuted)} violated in a run.`;
   const proved = countVerdict(obligations, 'proved');
@@ -109,9 +115,9 @@ const lemmaAdvice =
   'Add `lemma` declarations that state what the proof needs (docs/language.md, "Lemmas").';
 
 /** A refuted invariant needs only its counterexample, and not the reason why induction failed. */
-function invariantText({ lemma, claim, reason, verdict }: CheckedObligation): string {
+function invariantText({ log, lemma, claim, reason, verdict }: CheckedObligation): string {
   const why = verdict === 'refuted' || reason === undefined ? '' : `; ${reason}`;
-  return `${lemma}: ${claim}${why}`;
+  return `${lemma}${log === undefined ? '' : ` of the log ${log}`}: ${claim}${why}`;
 }
 
 function countVerdict(

@@ -90,7 +90,10 @@ function unmatchedText({ search }: PlanDocument, name: string, where: string): s
   if (rule?.kind === 'equation') {
     return `${subject}, because an equation is never a step. It only offers other rules more places to cut a clause (${rule.law}).`;
   }
-  if (search.stop !== 'saturated' && search.stop !== 'matches') {
+  if (search.stop === 'skipped' && rule !== undefined) {
+    return `${subject}, because the search inside the chosen design was skipped.`;
+  }
+  if (!['saturated', 'skipped', 'matches'].includes(search.stop)) {
     return `${subject}, because the search stopped early (${search.stop}) before it found a match.`;
   }
   if (search.rules[name] !== undefined && serviceRules.some((each) => each.name === name)) {

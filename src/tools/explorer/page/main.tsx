@@ -5,7 +5,7 @@ import { type ComponentChildren, render } from 'preact';
 import { useEffect, useErrorBoundary, useState } from 'preact/hooks';
 import { counted } from '../../../base/counted.ts';
 import type { PlanDocument } from '../../../language/plan/document.ts';
-import { proofText } from '../../../language/plan/wording.ts';
+import { logText, proofText } from '../../../language/plan/wording.ts';
 import type { ExplorerDocument, PlaygroundFiles } from '../document.ts';
 import { BenchView } from './bench-view.tsx';
 import { BlockedView } from './blocked-view.tsx';
@@ -139,6 +139,14 @@ function Verdict({ plan, shown }: { plan: PlanDocument; shown: ExplorerDocument 
           {assumed > 0 && `; ${counted(assumed, 'assumption')}`}
         </a>
       )}
+      {plan.logs?.map(
+        (log) =>
+          log.proof === 'none' && (
+            <p key={log.name} class="tag bad">
+              ! Log {logText(log)}
+            </p>
+          ),
+      )}
       <p class="faint">
         Predicted by the cost model <code>{cost.model}</code>
         {bench === null ? ', not measured' : '. '}
@@ -147,7 +155,9 @@ function Verdict({ plan, shown }: { plan: PlanDocument; shown: ExplorerDocument 
             Measured: {bench.ratio.capacity.toFixed(2)}x, {bench.verdict}
           </a>
         )}
-        {search.stop !== 'saturated' && `. The search stopped early (${search.stop})`}
+        {search.stop === 'skipped' && '. The search for splits was skipped'}
+        {!['saturated', 'skipped'].includes(search.stop) &&
+          `. The search stopped early (${search.stop})`}
       </p>
     </div>
   );

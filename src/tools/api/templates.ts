@@ -1,0 +1,54 @@
+/**
+ * The templates in `protocols/std` are part of the compiler, and certificates trust them. A text may hold
+ * another copy: from a file beside the program, from an edit, or from another version of compart.
+ */
+
+import { join } from 'node:path';
+import { at } from '../../base/assert.ts';
+import type { Diagnostic } from '../../base/diagnostic.ts';
+import { filesOf } from '../../base/linked-source.ts';
+import { err, type Result } from '../../base/result.ts';
+import type { Source, Span } from '../../base/source.ts';
+import type { PlanDocument } from '../../language/plan/document.ts';
+import { type ImportReader, linkImports } from '../../language/syntax/link.ts';
+import { readText } from './import-files.ts';
+import { apiMessages } from './messages.ts';
+import { shippedFolders } from './shipped-folder.ts';
+
+/** Like `linkImports`, and also fails if a template differs from the shipped one (CF0100). */
+export function linkProgram(
+  main: Source,
+  read: ImportReader,
+): Result<Source, readonly Diagnostic[]> {
+  const linked = linkImports(main, read);
+  const errors = linked.kind === 'ok' ? templateErrors(linked.value) : [];
+  return errors.length === 0 ? linked : err(errors);
+}
+
+/** Reports each template of a linked text that differs from the shipped one. */
+export function templateErrors(source: Source): readonly Diagnostic[] {
+  return replacedTemplates(source).map(({ path, span }) => ({
+    ...apiMessages.report('CF0100', span, { path }),
+    source,
+  }));
+}
+
+/** Says which templates of a plan differ from the shipped ones, or returns null. */
+export function findReplacedTemplate({ program }: PlanDocument): string | null {
+  const paths = replacedTemplates(program).map(({ path }) => path);
+  if (paths.length === 0) return null;
+  return `its copy of ${paths.join(' and ')} differs from the template that this compiler ships`;
+}
+
+/** `span` is the first character that differs. */
+function replacedTemplates(source: Source): readonly { path: string; span: Span }[] {
+  return filesOf(source).flatMap(({ path, start, end }) => {
+    if (!path.startsWith('std/')) return [];
+    const copy = source.text.slice(start, end).trimEnd();
+    const shipped = readText(join(at(shippedFolders, 0), path))?.trimEnd();
+    if (shipped === undefined || shipped === copy) return [];
+    let equal = 0;
+    while (copy[equal] === shipped[equal]) equal += 1;
+    return { path, span: { start: start + equal, end: Math.min(start + equal + 1, end) } };
+  });
+}
