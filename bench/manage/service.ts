@@ -75,6 +75,7 @@ export class CounterService {
     const identity = (name: string): string => join(this.folder, 'data/credentials/clients', name);
     const admin = new Admin(
       openDirectory(() => contactsIn(peers), readCredentials(identity('admin'))),
+      Date.now,
     );
     const { service } = await admin.activeRelease(await admin.read());
     return {

@@ -1,5 +1,5 @@
 /**
- * Finds code on which replicas could disagree, in a class and in the declarations that it reaches.
+ * Finds code on which replicas could disagree, in a class, its mappings and all that they reach.
  * It follows no aliases. `guest/constants.ts` stops most of those when they run.
  */
 
@@ -15,9 +15,12 @@ const refusedGlobals = ['globalThis', 'eval', 'Function', ...removedGlobals];
 const mutators =
   /^(set.*|add|delete|clear|push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin)$/;
 
-export function findNondeterminism(typed: TypedFile, start: ts.Node): readonly Finding[] {
+export function findNondeterminism(
+  typed: TypedFile,
+  starts: readonly ts.Node[],
+): readonly Finding[] {
   const findings: Finding[] = [];
-  const reached = new Set([statementOf(start)]);
+  const reached = new Set(starts.map(statementOf));
   const visit = (node: ts.Node): void => {
     if (ts.isPartOfTypeNode(node)) return;
     const declaration = ts.isIdentifier(node) && symbolOf(typed, node)?.valueDeclaration;

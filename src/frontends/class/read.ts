@@ -67,8 +67,10 @@ export function readExportedClass(typed: TypedFile): Result<ExportedClass, reado
   const methods = members
     .filter((each) => each !== alarm)
     .flatMap((each) => reader.read(each, place) ?? []);
+  const mappings = mappingsOf(typed);
+  const functions = mappings.flatMap((each) => exportNamed(typed, each)?.valueDeclaration ?? []);
   // An `async` method also has a result that cannot be serialized, which is the lesser problem.
-  const nondeterminism = findNondeterminism(typed, declaration);
+  const nondeterminism = findNondeterminism(typed, [declaration, ...functions]);
   if (nondeterminism.length > 0) return err(nondeterminism);
   if (reader.findings.length > 0) return err(reader.findings);
   if (methods.length === 0) {
@@ -83,7 +85,7 @@ export function readExportedClass(typed: TypedFile): Result<ExportedClass, reado
     place,
     methods,
     fields: Object.fromEntries(reader.fields),
-    mappings: mappingsOf(typed),
+    mappings,
     hasAlarm,
     hasReplies: usesApi(typed, 'Reply'),
     workload: workload ? placeOf(workload) : null,

@@ -44,14 +44,25 @@ export type CallOutcome = 'returned' | 'threw' | 'invalid';
 /** The column with the sender's clock. A repetition with the same idempotency key may change it. */
 export const SENT_AT = 'call_sent_at';
 
-/** What an upgrade needs of a class. It is the property `version` of the class's function. */
+export interface UpgradeContext {
+  /** The time of the upgrade, in milliseconds since 1970. */
+  readonly atMs: number;
+  /** Whether the old version uses `setAlarm`, and whether the new one does. */
+  readonly hadAlarms: boolean;
+  readonly hasAlarms: boolean;
+}
+
+/**
+ * What an upgrade needs of a class. It is the property `version` of the class's function. Earlier
+ * compilers and controllers lack the optional parts.
+ */
 export interface ClassVersion {
   readonly fields: Readonly<Record<string, JsonSchema>>;
   /** The exported functions whose names start with `upgrade`. */
   readonly mappings: readonly string[];
   /** Returns the contents of a constant, to which stored instances refer by its name. */
   readonly describe: (constant: string) => string;
-  /** Names the built-in class that a stored prototype extends. Releases of earlier compilers lack it. */
+  /** Names the built-in class that a stored prototype extends. */
   readonly baseOf?: (prototype: string) => string;
   /** Converts an instance that another version has stored. Throws if that fails. */
   readonly upgrade: (
@@ -59,5 +70,16 @@ export interface ClassVersion {
     state: string,
     mapping: string | null,
     old: ClassVersion,
+    context?: UpgradeContext,
   ) => string;
+  /** True if the constructor sets an alarm. */
+  readonly startsWithAlarm?: boolean;
+  /** Returns the length and the end of an instance's sleep, or null if it has no alarm. */
+  readonly sleepOf?: (state: string) => Record<'sleepMs' | 'wakesAtMs', number> | null;
+  /** Names an old field in which a new instance differs from a converted new one of an earlier compiler. */
+  readonly changedInitialField?: (
+    mapping: string | null,
+    old: ClassVersion,
+    context: UpgradeContext,
+  ) => string | undefined;
 }

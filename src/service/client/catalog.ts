@@ -39,6 +39,10 @@ export interface Upgrade {
   readonly isMapped: boolean;
   /** True if facts change their bucket. All buckets must then move at once. */
   readonly rehashes: boolean;
+  /** Its time, in milliseconds since 1970. Catalogs of earlier versions lack this and `kept`. */
+  readonly atMs?: number;
+  /** By the first bucket of each role: the added tables that the mapping filled in no bucket. */
+  readonly kept?: Readonly<Record<number, readonly string[]>>;
 }
 
 /** The members, log and program of a group never change. Its number is never used again. */

@@ -26,13 +26,16 @@ const pieceLength = 1 << 17;
 /** Its promises reject with `ClientError`. */
 export class Admin {
   readonly directory: Directory;
+  /** Returns the milliseconds since 1970. */
+  readonly wallMs: () => number;
   /** The `extern` functions that keys call. */
   readonly functions: ExternalFunctions;
   readonly #clients = new Map<number, GroupClient>();
   #isClosed = false;
 
-  constructor(directory: Directory, functions: ExternalFunctions = {}) {
+  constructor(directory: Directory, wallMs: () => number, functions: ExternalFunctions = {}) {
     this.directory = directory;
+    this.wallMs = wallMs;
     this.functions = functions;
   }
 

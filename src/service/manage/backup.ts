@@ -19,7 +19,7 @@ import { intentOf } from './change.ts';
 import type { Row } from './group-operator.ts';
 import { Refusal, type Release } from './release.ts';
 import { footprintsOf, requireRoom } from './room.ts';
-import { readBuckets } from './snapshots.ts';
+import { readAllBuckets } from './snapshots.ts';
 import { bucketsOfRows, conversionOf, requireSameProgram } from './upgrade.ts';
 import { hasSameBuckets } from './upgrade-trial.ts';
 
@@ -54,8 +54,7 @@ export async function takeBackup(admin: Admin): Promise<Backup> {
     throw new Refusal('an upgrade is in progress. Finish it with `optimize apply` first');
   });
   for (const role of release.roles) {
-    const parts: (readonly Row[])[] = [];
-    for await (const part of readBuckets(admin, release, role, requireRelease)) parts.push(part);
+    const parts = await readAllBuckets(admin, release, role, requireRelease);
     snapshots += parts.length;
     rows.push(parts.flat());
   }
@@ -138,6 +137,7 @@ export async function planRestoration(
   requireSameProgram(from, to);
   const rehashes = mapping !== null || !hasSameBuckets(from, to);
   const owners = evenOwners(activeGroups(before.catalog));
+  const atMs = admin.wallMs();
   const converted = to.roles.map(async (role, index) => {
     const conversion = await conversionOf({
       from,
@@ -145,6 +145,7 @@ export async function planRestoration(
       bucket: role.lo,
       mapping,
       rehashes,
+      atMs,
       admin,
     });
     const rows = conversion.convert(at(backup.rows, index), role);

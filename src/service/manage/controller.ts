@@ -225,7 +225,8 @@ export class Controller {
       `${roleAt(release, bucket).tables.map(({ name }) => name)}`;
     if (from.version === to.version && tablesOf(from) === tablesOf(to) && !rehashes) return null;
     const text = mapping && (await admin.directory.file<string>(mapping, OPERATOR));
-    return conversionOf({ from, to, bucket, mapping: text, rehashes, admin });
+    const { atMs = admin.wallMs(), kept } = upgrade ?? {};
+    return conversionOf({ from, to, bucket, mapping: text, rehashes, atMs, kept, admin });
   }
 
   async #handleFailure(error: Error): Promise<void> {

@@ -12,6 +12,15 @@ import { bucketsOfRows } from './upgrade.ts';
 const patienceMs = 60_000;
 const retryMs = 200;
 
+/** Resolves with all snapshots of `readBuckets`. */
+export async function readAllBuckets(
+  ...args: Parameters<typeof readBuckets>
+): Promise<readonly (readonly Row[])[]> {
+  const snapshots: (readonly Row[])[] = [];
+  for await (const rows of readBuckets(...args)) snapshots.push(rows);
+  return snapshots;
+}
+
 /**
  * Yields the rows of each snapshot. Each bucket of a role is in exactly one, even if it moves
  * meanwhile, or in none if it is not selected or has had no owner yet. The selected groups must have

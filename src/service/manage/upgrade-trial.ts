@@ -7,10 +7,9 @@ import type { BucketRange } from '../../language/ir/buckets.ts';
 import { variablesOf } from '../../language/ir/expression.ts';
 import { type Group, groupName, type Listing, type Upgrade } from '../client/catalog.ts';
 import { type Admin, activeGroups, groupIn, servingGroups } from './admin.ts';
-import type { Row } from './group-operator.ts';
 import { Refusal, type Release, type Target } from './release.ts';
 import { type Footprint, footprintsOf, requireRoom } from './room.ts';
-import { readBuckets } from './snapshots.ts';
+import { readAllBuckets, readBuckets } from './snapshots.ts';
 import { bucketsOfRows, type ConversionOptions, conversionOf } from './upgrade.ts';
 
 /** The groups that run one other version than the wanted one. */
@@ -55,12 +54,17 @@ export async function tryUpgrade(
   const upgrades = new Map<number, Upgrade>();
   const notes: string[] = [];
   const weighed: RoleFootprints[] = [];
+  const isResumed = (await admin.activeRelease(listing)).version === to.version;
+  const nowMs = admin.wallMs();
   for (const version of versions) {
+    // The remaining buckets are converted like those that have moved.
+    const begun = isResumed ? groupIn(listing.catalog, at(version.groups, 0)).upgrade : undefined;
+    const atMs = begun?.atMs ?? nowMs;
     const isMapped = version === mapped;
-    const { changes, rehashes, footprints } = await convertAll(
+    const { changes, rehashes, footprints, kept } = await convertAll(
       admin,
       version,
-      { to, mapping: isMapped ? mapping : null },
+      { to, mapping: isMapped ? mapping : null, atMs, kept: begun?.kept },
       stalled,
     );
     if (
@@ -78,26 +82,34 @@ export async function tryUpgrade(
     weighed.push(footprints);
     const prefix = versions.length > 1 ? `from version ${version.from.version}: ` : '';
     notes.push(...Array.from(changes, (change) => prefix + change));
-    for (const id of version.groups) upgrades.set(id, { isMapped, rehashes });
+    for (const id of version.groups) upgrades.set(id, { isMapped, rehashes, atMs, kept });
   }
   // An estimate must not stand in the way of a repair or of growth.
   if (versions.length > 0 || groups < activeGroups(listing.catalog).length) {
     const current = listing.catalog.groups.map(({ id }) => id).filter((id) => !upgrades.has(id));
     weighed.push(await weighAll(admin, to, selection(current, stalled)));
     const gathers = [...upgrades.values()].some(({ rehashes }) => rehashes);
-    const owners = request.owners.map((id) => (gathers ? at(request.owners, 0) : id));
-    for (const role of to.roles.keys())
-      requireRoom(
-        weighed.flatMap((each) => at(each, role)),
-        owners,
-        listing.catalog.room,
-      );
+    requireRoomAfter(listing, weighed, request.owners, gathers);
   }
   if (mapping !== null && mapped === undefined)
     notes.push('the mapping is not used, because nothing is left for it to convert');
   if (stalled !== null && versions.length > 0)
     notes.push('the buckets of the stalled move are checked only when they move');
   return { upgrades, mappedVersion: mapped?.from.version ?? listing.catalog.mappedVersion, notes };
+}
+
+/** Throws `Refusal` unless each role fits into its future groups, or into one if all buckets gather. */
+function requireRoomAfter(
+  { catalog }: Listing,
+  weighed: readonly RoleFootprints[],
+  wanted: readonly number[],
+  gathers: boolean,
+): void {
+  const owners = wanted.map((id) => (gathers ? at(wanted, 0) : id));
+  for (const role of at(weighed, 0).keys()) {
+    const footprints = weighed.flatMap((each) => at(each, role));
+    requireRoom(footprints, owners, catalog.room);
+  }
 }
 
 async function outdatedVersions(
@@ -179,32 +191,24 @@ async function weighAll(
 async function convertAll(
   admin: Admin,
   { from, groups }: Outdated,
-  { to, mapping }: Pick<ConversionOptions, 'to' | 'mapping'>,
+  options: Pick<ConversionOptions, 'to' | 'mapping' | 'atMs' | 'kept'>,
   stalled: BucketRange | null,
 ) {
+  const { to } = options;
   const changes = new Set<string>();
+  const kept: Record<number, readonly string[]> = {};
   const footprints: (readonly Footprint[])[] = [];
   let rehashes = !hasSameBuckets(from, to);
   for (const role of to.roles) {
-    const conversion = await conversionOf({
-      from,
-      to,
-      bucket: role.lo,
-      mapping,
-      rehashes,
-      admin,
-    });
-    const parts: (readonly Row[])[] = [];
-    for await (const part of readBuckets(admin, from, role, selection(groups, stalled)))
-      parts.push(part);
-    const rows = parts.flat();
-    footprints.push(
-      footprintsOf(conversion.convert(rows, role), bucketsOfRows(to, role.lo, admin.functions)),
-    );
+    const conversion = await conversionOf({ ...options, from, bucket: role.lo, rehashes, admin });
+    const rows = (await readAllBuckets(admin, from, role, selection(groups, stalled))).flat();
+    const converted = conversion.convert(rows, role);
+    footprints.push(footprintsOf(converted, bucketsOfRows(to, role.lo, admin.functions)));
+    kept[role.lo] = conversion.kept(converted);
     rehashes ||= rows.some(conversion.changesBucket);
     for (const change of conversion.changes) changes.add(change);
   }
-  return { changes, rehashes, footprints };
+  return { changes, rehashes, footprints, kept };
 }
 
 /** Checks that the requests and relations of both releases compute their buckets alike. */

@@ -10,6 +10,7 @@ import { compilePartitionKey } from '../../engine/exec/topology.ts';
 import type { Fact } from '../../engine/exec/value.ts';
 import type { BucketRange, MovedTable } from '../../language/ir/buckets.ts';
 import type { ClassVersion } from '../../language/ir/method.ts';
+import type { Upgrade } from '../client/catalog.ts';
 import { declarationsOf } from '../client/service.ts';
 import { dataOf, factOf } from '../client/shape.ts';
 import type { Admin } from './admin.ts';
@@ -25,13 +26,16 @@ export interface ConversionOptions {
   /** The text of a module with a function for each relation. For a class, the name of an export. */
   readonly mapping: string | null;
   readonly rehashes: boolean;
+  /** The time that mappings and added fields see, in milliseconds since 1970. */
+  readonly atMs: number;
+  readonly kept?: Upgrade['kept'];
   readonly admin: Pick<Admin, 'functions' | 'now'>;
 }
 
 export interface Conversion {
   /** One sentence for each change of the state. */
   readonly changes: readonly string[];
-  /** Returns the added tables that none of these converted rows is for. They keep their initial facts. */
+  /** Returns the added tables that neither these converted rows nor the trial's fill. They keep their initial facts. */
   readonly kept: (rows: readonly Row[]) => readonly string[];
   /** Returns distinct rows. Throws `Refusal` if one is invalid, repeats a key, or leaves the range. */
   readonly convert: (rows: readonly Row[], range: BucketRange) => readonly Row[];
@@ -43,6 +47,7 @@ type Convert = (fact: Fact) => readonly Row[];
 type Mapping = Readonly<Record<string, (row: unknown) => unknown>>;
 
 const seeGuide = '(docs/operations.md#upgrading)';
+const unstored = 'an earlier compiler has stored no instance that equals a new one';
 /** A mapping blocks the controller, and the gateway of `run`. It gets about this long for one row. */
 const rowMsMax = 5000;
 
@@ -70,20 +75,25 @@ export async function conversionOf(options: ConversionOptions): Promise<Conversi
   const mapping = isClass ? {} : await importMapping(options);
   const changes: string[] = [];
   const converters = new Map<string, Convert>();
+  const convertsInstances = isClass && (from.version !== to.version || options.mapping !== null);
   for (const table of before) {
-    const isInstance = isClass && table.kind === 'declared' && table.columns[1]?.name === 'state';
+    const isInstance =
+      convertsInstances && table.kind === 'declared' && table.columns[1]?.name === 'state';
     converters.set(
       table.name,
       isInstance
         ? instanceConverter(options, table, changes)
         : tableConverter(options, table, mapping, changes),
     );
+    // Each instance brings its own sleep, because its alarm may change.
+    if (convertsInstances && isSleep(table)) converters.set(table.name, () => []);
   }
   // The session of an idempotency key that has no home travels with every bucket.
   if (rehashes) converters.set('#home', () => []);
   const added = after.filter(({ name }) => !converters.has(name));
   for (const { name, kind } of added)
     if (kind === 'declared' && !isClass) changes.push(`${name} is added`);
+  const unfilled = options.kept?.[roleAt(to, bucket).lo] ?? added.map(({ name }) => name);
 
   const images = new WeakMap<Row, readonly Row[]>();
   const imageOf = (row: Row): readonly Row[] => {
@@ -103,8 +113,7 @@ export async function conversionOf(options: ConversionOptions): Promise<Conversi
   ];
   return {
     changes,
-    kept: (rows) =>
-      added.map(({ name }) => name).filter((name) => rows.every(([table]) => table !== name)),
+    kept: (rows) => unfilled.filter((name) => rows.every(([table]) => table !== name)),
     changesBucket: (row) => imageOf(row).some((each) => newBucket(each) !== oldBucket(row)),
     convert: (rows, { lo, hi }) => {
       const converted = distinct(imagesInTime(rows, imageOf, admin), after);
@@ -203,12 +212,22 @@ function tableConverter(
   );
 }
 
+/** A class with alarms has a table for each length of a sleep, such as `sleeps500(k, t)`. */
+function isSleep({ kind, name }: MovedTable): boolean {
+  return kind === 'declared' && name.startsWith('sleeps');
+}
+
 function instanceConverter(
-  { from, to, mapping }: ConversionOptions,
+  { from, to, bucket, mapping, atMs }: ConversionOptions,
   { name }: MovedTable,
   changes: string[],
 ): Convert {
   const [old, next] = [defined(classOf(from), 'a class'), defined(classOf(to), 'a class')];
+  const { sleepOf, changedInitialField } = next;
+  if (!sleepOf || !changedInitialField)
+    throw new Refusal(
+      `an earlier compiler has made ${to.source.name}. Compile its class again, and apply that`,
+    );
   if (mapping !== null && !next.mappings.includes(mapping)) {
     throw new Refusal(
       `for a class, --mapping names a function that its file exports, and whose name starts with \`upgrade\` ${seeGuide}`,
@@ -225,9 +244,38 @@ function instanceConverter(
   const added = Object.keys(next.fields).filter((field) => !Object.hasOwn(old.fields, field));
   changes.push(...added.map((field) => `the field ${field} is added`));
   if (mapping !== null) changes.push(`each instance goes through ${mapping}()`);
-  return ([key, state]) => [
-    [name, [key as string, next.upgrade(key as string, state as string, mapping, old)]],
-  ];
+  const sleeps = roleAt(to, bucket).tables.filter(isSleep);
+  const hadAlarms = roleAt(from, bucket).tables.some(isSleep);
+  const context = { atMs, hadAlarms, hasAlarms: sleeps.length > 0 };
+  if (hadAlarms && !context.hasAlarms) changes.push('all alarms are cancelled');
+  if (old.changedInitialField === undefined) {
+    requireSameInitialValues(() => changedInitialField(mapping, old, context));
+    changes.push(`${unstored}, so those count as never written`);
+  }
+  return (fact) => {
+    const [key, stored] = fact as readonly [string, string];
+    const state = next.upgrade(key, stored, mapping, old, context);
+    const instance: Row = [name, [key, state]];
+    const sleep = sleepOf(state);
+    if (sleep === null) return [instance];
+    const table = sleeps.find((each) => each.name.match(`^sleeps${sleep.sleepMs}(?!0)`));
+    return [instance, [defined(table, 'each sleep has a table').name, [key, sleep.wakesAtMs]]];
+  };
+}
+
+/** Throws `Refusal` if the search, which runs the user's code, finds a field or fails. */
+function requireSameInitialValues(findField: () => string | undefined): void {
+  let problem = 'cannot be converted';
+  try {
+    const field = withinTime(rowMsMax, findField);
+    if (field === undefined) return;
+    if (field !== null) problem = `would get the new initial value of the field ${field}`;
+  } catch (thrown) {
+    problem += `: ${Object(thrown).message ?? thrown}`;
+  }
+  throw new Refusal(
+    `${unstored}, and those ${problem}. To accept that, apply or restore into the unchanged class first ${seeGuide}`,
+  );
 }
 
 /** Returns null unless the release was made from a class. */
@@ -237,15 +285,19 @@ export const classOf: (release: Release) => ClassVersion | null = memoized((rele
   return (code && Object(evaluateEmbedded(code)).version) || null;
 });
 
-async function importMapping({ from, mapping }: ConversionOptions): Promise<Mapping> {
+async function importMapping({ from, mapping, atMs }: ConversionOptions): Promise<Mapping> {
   if (mapping === null) return {};
-  const loaded: Mapping = await import(`data:text/javascript,${encodeURIComponent(mapping)}`).catch(
-    ({ message }) => {
-      throw new Refusal(
-        `the mapping must be a JavaScript module that imports no files: ${message.replace(/ from "?data:.*/s, '')}`,
-      );
-    },
-  );
+  const stoppedClock = `const Date = new Proxy(globalThis.Date, {
+    get: (Real, name) => (name === 'now' ? () => ${atMs} : Real[name]),
+    apply: (Real) => String(new Real(${atMs})),
+    construct: (Real, args, New) => Reflect.construct(Real, args.length ? args : [${atMs}], New),
+  });`;
+  const text = encodeURIComponent(stoppedClock + mapping.replace(/^#!.*/, ''));
+  const loaded: Mapping = await import(`data:text/javascript,${text}`).catch(({ message }) => {
+    throw new Refusal(
+      `the mapping must be a JavaScript module that imports no files: ${message.replace(/ from "?data:.*/s, '')}`,
+    );
+  });
   const known = from.roles
     .flatMap(({ tables }) => tables.filter(({ kind }) => kind === 'declared'))
     .map(({ name }) => name);

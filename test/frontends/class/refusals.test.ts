@@ -51,6 +51,8 @@ test.each([
   ['CL0004', ['m'], withMembers('m() { return next(); }', counter)],
   ['CL0005', ['A'], withMembers('m() { return began; }', 'const began = Date.now();')],
   ['CL0005', ['A'], withMembers('constructor() { for (;;); }')],
+  ['CL0004', ['async'], withMembers('', 'export async function upgrade() {}')],
+  ['CL0004', ['n++'], withMembers('', 'let n = 0; export function upgrade() { n++; }')],
   ['CL0005', ['workload'], withMembers('', 'export function workload() {}')],
   [
     'CL0005',

@@ -394,6 +394,7 @@ test(
       await client.call('add', { key: 'ann', n: 1 });
       const backup = structuredClone(await takeBackup(admin));
       delete Object(classOf(backup.release)).baseOf;
+      Object.assign(backup.release, { version: 'earlier' });
       await restore(admin, await planRestoration(admin, backup, null));
       expect(await client.call('add', { key: 'ann', n: 2 })).toEqual({ result: 2 });
     });

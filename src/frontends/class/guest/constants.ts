@@ -105,6 +105,18 @@ const mutators = [Map, Set, Date]
   .flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype))
   .filter((name) => /^(set|add|delete|clear)/.test(name));
 
+/** Freezes an instance and its parts. Returns false if it has a typed array, which stays writable. */
+export function freezeInstance(instance: object, { names }: Constants): boolean {
+  const parts = new Set([instance]);
+  for (const holder of parts) {
+    if (ArrayBuffer.isView(holder)) return false;
+    for (const [, part] of partsOf(holder))
+      if (Object(part) === part && !names.has(part)) parts.add(part as object);
+    freeze('the instance', holder);
+  }
+  return true;
+}
+
 function freeze(name: string, value: object): void {
   // A match writes `lastIndex`, and JavaScript cannot freeze a typed array.
   if (value instanceof RegExp || ArrayBuffer.isView(value)) return;

@@ -42,6 +42,7 @@ export interface CallContext {
   swallowed: unknown;
   hasReadClock: boolean;
   hasReadCaller: boolean;
+  hasCaught: boolean;
 }
 
 let current: CallContext;
@@ -64,6 +65,7 @@ export function beginCall(
     swallowed: null,
     hasReadClock: false,
     hasReadCaller: false,
+    hasCaught: false,
   };
   return current;
 }
@@ -87,6 +89,7 @@ export const probes = {
   },
   /** Sees what a `catch` gets. A package would take a missing global for invalid input. */
   caught(thrown: unknown): unknown {
+    current.hasCaught = true;
     if (isMissingGlobal(thrown)) current.swallowed = thrown;
     return asOwnError(thrown);
   },

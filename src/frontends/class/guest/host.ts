@@ -16,9 +16,9 @@ import {
   timeMaxMs,
 } from './environment.ts';
 import { messageOf } from './errors.ts';
-import { Instances, type Mapping, parseStored, printStored, type Stored } from './instances.ts';
+import { Instances, parseStored, printStored, type Stored } from './instances.ts';
 import { fromJson, linked, toJson } from './json.ts';
-import { describeConstant } from './versions.ts';
+import { type Mapping, versionOf } from './upgrade.ts';
 
 export interface Signature {
   readonly name: string;
@@ -92,11 +92,13 @@ export function host(
     if (failure !== null) return effectOf({ ...stored, failure: null }, 'threw', failure);
     let args: readonly unknown[] | null = null;
     try {
-      args = argumentsOf(byName.get(method) as Signature, text);
+      const freshArgs = () => argumentsOf(byName.get(method) as Signature, text);
+      args = freshArgs();
       const origin = { caller, ticket: [client, id] as const };
       const { after, result } = instances.call(stored, {
         method,
         args,
+        freshArgs,
         seed: [id, atMs, key],
         nowMs,
         origin,
@@ -122,16 +124,7 @@ export function host(
     return calls;
   }
 
-  const upgrade: ClassVersion['upgrade'] = (key, state, name, old) =>
-    printStored(
-      instances.upgrade(key, parseStored(state), name === null ? undefined : mappings[name], {
-        version: old,
-        fields,
-      }),
-    );
-  const describe = (name: string): string => describeConstant(instances.constants, name);
-  const baseOf = (name: string): string => instances.baseOf(name);
-  const version = { fields, mappings: Object.keys(mappings), describe, baseOf, upgrade };
+  const version = versionOf(instances, fields, mappings);
   return { invoke: Object.assign(invoke, { abandon, version }), recordWorkload, stepsTaken };
 }
 

@@ -1,18 +1,22 @@
 /** Runs the methods and alarms of stored instances. What throws changes nothing. */
 
-import type { ClassVersion } from '../../../language/ir/method.ts';
 import { type Alarm, sleeping } from './alarm.ts';
-import { type Constants, define, freezeConstants, type Variables } from './constants.ts';
-import { type Answer, beginCall, type Origin, type Seed, step } from './environment.ts';
+import { type Constants, freezeConstants, freezeInstance, type Variables } from './constants.ts';
+import {
+  type Answer,
+  beginCall,
+  type CallContext,
+  type Origin,
+  type Seed,
+  step,
+} from './environment.ts';
 import { messageOf } from './errors.ts';
-import { hasType } from './field-type.ts';
 import { toJson } from './json.ts';
 import { requireShort, StateCodec } from './state.ts';
-import { addFields } from './versions.ts';
 
 /** All that a service knows about one key. */
 export interface Stored {
-  /** The empty text stands for a new instance. */
+  /** The empty text stands for an instance that no call has written. */
   readonly fields: string;
   /** The latest time that the instance has read, in milliseconds since 1970. */
   readonly clockMs: number;
@@ -38,46 +42,44 @@ export function parseStored(text: string): Stored {
 interface Invocation {
   readonly method: string;
   readonly args: readonly unknown[];
+  /** Reads the arguments again, because the method may have changed them. */
+  readonly freshArgs?: () => readonly unknown[];
   readonly seed: Seed;
   readonly nowMs: number;
   readonly origin?: Origin;
 }
-
-/** Gets the fields of an old instance, and changes the new one. */
-export type Mapping = (old: object, next: object) => void;
 
 /** The most firings of an alarm in one entry of the log. */
 const firingsMax = 100;
 
 export class Instances {
   readonly constants: Constants;
-  readonly #Class: new () => object;
-  readonly #codec: StateCodec;
+  readonly Class: new () => object;
+  readonly codec: StateCodec;
+  readonly startsWithAlarm: boolean;
   readonly #patterns: readonly RegExp[];
-  /** The fields of a new instance, which need no storage. Null if they are not always the same. */
+  /** The fields of a new instance. Null if they are not always the same. */
   readonly #initial: string | null;
 
   /** Constructs one instance, and throws if that fails. */
   constructor(Class: new () => object, variables: Variables) {
     const constants = freezeConstants(variables);
     this.constants = constants;
-    this.#Class = Class;
-    this.#codec = new StateCodec(constants);
+    this.Class = Class;
+    this.codec = new StateCodec(constants);
     this.#patterns = [...constants.names.keys()].filter((each) => each instanceof RegExp);
     const call = beginCall([], 0, null);
-    const constructed = this.#codec.save(new Class());
+    const constructed = this.codec.save(new Class());
+    this.startsWithAlarm = call.alarm !== null;
     this.#initial =
       call.random !== null || call.hasReadClock || call.hasReadCaller ? null : constructed;
   }
 
   /** Returns what to store, and the result as JSON, or null for a `Reply`. Throws what the method throws. */
-  call(
-    stored: Stored,
-    { method, args, seed, nowMs, origin }: Invocation,
-  ): { after: Stored; result: string | null } {
-    const call = beginCall(seed, nowMs, stored.alarm, origin);
-    for (const pattern of this.#patterns) pattern.lastIndex = 0;
-    const instance = stored.fields === '' ? new this.#Class() : this.#codec.restore(stored.fields);
+  call(stored: Stored, invocation: Invocation): { after: Stored; result: string | null } {
+    const { method, args, seed, nowMs, origin } = invocation;
+    const call = this.begin(seed, nowMs, stored.alarm, origin);
+    const instance = stored.fields === '' ? new this.Class() : this.codec.restore(stored.fields);
     let returned: unknown;
     try {
       returned = Reflect.apply(Reflect.get(instance, method), instance, args);
@@ -89,50 +91,37 @@ export class Instances {
     // A method that returns `this` does so for chaining, and not to publish the fields.
     const result = toJson(waits || returned === instance ? null : returned);
     requireShort('result', result.length);
-    const saved = this.#codec.save(instance);
+    const saved = this.codec.save(instance);
     // The method may have caught the error of the limit.
     step();
-    const fields = saved === this.#initial ? '' : saved;
+    const isLikeNew = stored.fields === '' && saved === this.#initial && call.alarm === null;
+    const fields = isLikeNew && this.#onlyReads(invocation) ? '' : saved;
     const clockMs = call.hasReadClock ? nowMs : stored.clockMs;
     const answers = stored.answers?.concat(call.answers) ?? call.answers;
     const after = { fields, clockMs, alarm: call.alarm, failure: null, answers };
     return { after, result: waits ? null : result };
   }
 
-  baseOf(prototype: string): string {
-    return this.#codec.baseOf(prototype);
+  /** Like `beginCall`, and resets the patterns that all instances share. */
+  begin(...inputs: Parameters<typeof beginCall>): CallContext {
+    for (const pattern of this.#patterns) pattern.lastIndex = 0;
+    return beginCall(...inputs);
   }
 
-  /** Adds the fields that an instance of another version lacks. With a mapping, it also loses the others. */
-  upgrade(
-    key: string,
-    stored: Stored,
-    mapping: Mapping | undefined,
-    { version, fields }: { readonly version: ClassVersion } & Pick<ClassVersion, 'fields'>,
-  ): Stored {
-    if (stored.fields === '') return stored;
-    beginCall([key], stored.clockMs, stored.alarm);
-    const instance = this.#codec.restoreOld(stored.fields, version, mapping !== undefined);
-    const fresh = new this.#Class();
-    const old = {};
-    for (const field of Reflect.ownKeys(instance)) {
-      define(old, this.#codec.sourceName(field), Reflect.get(instance, field));
-      if (mapping && !Object.hasOwn(fresh, field)) Reflect.deleteProperty(instance, field);
+  /**
+   * Repeats a call on a frozen new instance. Writing an initial value leaves no other trace, but that
+   * value must outlast an upgrade. It is false where it cannot tell.
+   */
+  #onlyReads({ method, freshArgs, seed, nowMs, origin }: Invocation): boolean {
+    const call = this.begin(seed, nowMs, null, origin);
+    const instance = new this.Class();
+    try {
+      if (!freezeInstance(instance, this.constants)) return false;
+      Reflect.apply(Reflect.get(instance, method), instance, freshArgs?.() ?? []);
+      return !call.hasCaught;
+    } catch {
+      return false;
     }
-    addFields(instance, fresh, this.constants);
-    Object.setPrototypeOf(instance, this.#Class.prototype);
-    const before = { ...instance };
-    mapping?.(old, instance);
-    const saved = this.#codec.save(instance);
-    for (const field of mapping ? Reflect.ownKeys(instance) : []) {
-      const [name, value] = [this.#codec.sourceName(field), Reflect.get(instance, field)];
-      const type = fields[name] ?? {};
-      // A cast may have put anything into a field. That is no fault of a mapping that leaves it alone.
-      const isRetyped = JSON.stringify(version.fields[name] ?? type) !== JSON.stringify(type);
-      if ((isRetyped || value !== Reflect.get(before, field)) && !hasType(type, value))
-        throw new TypeError(`after the mapping, the field ${name} does not have its declared type`);
-    }
-    return { ...stored, fields: saved };
   }
 
   /** Fires the alarm while it is due. It may set the next one to a time that has passed too. */

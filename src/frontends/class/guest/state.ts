@@ -122,6 +122,8 @@ export class StateCodec {
   readonly #constants: Constants;
   /** By prototype and by name. */
   readonly #kinds = new Map<unknown, Kind>();
+  /** By old version and name. Every instance may refer to the same large constant. */
+  readonly #successors = new WeakMap<ClassVersion, Map<string, string | undefined>>();
 
   constructor(constants: Constants) {
     this.#constants = constants;
@@ -179,7 +181,12 @@ export class StateCodec {
   restoreOld(text: string, version: ClassVersion, isLenient: boolean): object {
     const old: readonly Row[] = JSON.parse(text);
     const standIns: Row[] = [];
-    const successor = (name: string) => successorOf(this.#constants, name, version.describe);
+    const known = this.#successors.get(version) ?? new Map<string, string | undefined>();
+    this.#successors.set(version, known);
+    const successor = (name: string): string | undefined => {
+      if (!known.has(name)) known.set(name, successorOf(this.#constants, name, version.describe));
+      return known.get(name);
+    };
     const requireLenient = (name: string): void => {
       if (!isLenient) throw goneError(name);
     };

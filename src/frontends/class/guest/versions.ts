@@ -22,7 +22,8 @@ export function describeConstant({ byName }: Constants, name: string): string {
 
 /**
  * Finds the constant that had this name in another version. The numbers in the names of items and of
- * private fields are positions, which may have shifted, so those are matched by their contents.
+ * private fields are positions, which may have shifted, so those are matched by their contents. An
+ * object of the user must keep its contents too, because they are values of the fields that hold it.
  */
 export function successorOf(
   constants: Constants,
@@ -33,7 +34,10 @@ export function successorOf(
   const stemOf = (each: string): string => each.replace(isPrivate ? /\d+$/ : /[.#]\d+/g, '');
   const exists = constants.byName.has(name);
   const isPositional = isPrivate || stemOf(name) !== name;
-  if (!isPositional) return exists ? name : undefined;
+  const value = constants.byName.get(name);
+  const isData =
+    typeof value === 'object' && Object.isFrozen(value) && !name.endsWith('.prototype');
+  if (!isPositional && !isData) return exists ? name : undefined;
 
   const contents = describeOld(name);
   const matches = (each: string): boolean => describeConstant(constants, each) === contents;

@@ -96,7 +96,8 @@ export class MemoryDeployment extends Platform {
 
   newAdmin(): { readonly admin: Admin; readonly kill: () => void } {
     const process = this.#newProcess();
-    return { admin: new Admin(new Directory(process, () => this.directories)), kill: process.kill };
+    const directory = new Directory(process, () => this.directories);
+    return { admin: new Admin(directory, () => this.#now), kill: process.kill };
   }
 
   /** Returns the function that kills it. */

@@ -38,6 +38,7 @@ export async function withAdmin(
     const credentials = credentialsOf(flags);
     admin = new Admin(
       openDirectory(() => contactsIn(peers), credentials),
+      Date.now,
       functions.value,
     );
     return await job(admin, credentials);

@@ -53,7 +53,7 @@ export async function controllerCommand({ terminal }: Context): Promise<ExitStat
     () => platform.directories,
     await authority.issueClient(null, [operatorIds]),
   );
-  const admin = new Admin(directory, await importFunctions(settings.functions));
+  const admin = new Admin(directory, Date.now, await importFunctions(settings.functions));
   const log = newLogger('controller', systemClock);
   const report = (text: string): void => log.info({}, text);
   const running = new Controller(admin, platform, report).run(first);

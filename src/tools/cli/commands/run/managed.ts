@@ -116,6 +116,7 @@ export class ManagedRun implements Running {
     if (this.#isStopping) return;
     const admin = new Admin(
       openDirectory(() => this.#platform.directories, this.credentials),
+      Date.now,
       functions,
     );
     this.#admin = admin;

@@ -1,0 +1,148 @@
+/** Converts the instances that another version of the class has stored (docs/operations.md#upgrading). */
+
+import type { ClassVersion, UpgradeContext } from '../../../language/ir/method.ts';
+import { define } from './constants.ts';
+import { type CallContext, type Origin, step } from './environment.ts';
+import { hasType } from './field-type.ts';
+import { type Instances, parseStored, printStored, type Stored } from './instances.ts';
+import { addFields, describeConstant } from './versions.ts';
+
+/** Gets the fields of an old instance, and changes the new one. */
+export type Mapping = (old: object, next: object) => unknown;
+
+interface Upgrade extends UpgradeContext {
+  readonly old: ClassVersion;
+  readonly mapping: string | null;
+}
+
+export function versionOf(
+  instances: Instances,
+  fields: ClassVersion['fields'],
+  mappings: Readonly<Record<string, Mapping>>,
+): Required<ClassVersion> {
+  const { Class, codec, constants, startsWithAlarm } = instances;
+
+  /** Adds the new fields, and runs the mapping. Throws if either asks for something without effect. */
+  function convert(key: string, stored: Stored, upgrade: Upgrade, origin?: Origin) {
+    const { old, mapping, atMs } = upgrade;
+    const nowMs = Math.max(stored.clockMs, atMs);
+    const call = instances.begin([key, atMs], nowMs, null, origin);
+    const instance = codec.restoreOld(stored.fields || initialOf(old), old, mapping !== null);
+    const fresh = new Class();
+    const needsCaller = call.hasReadCaller;
+    call.hasReadCaller = false;
+    call.alarm = alarmAfter(stored, call, upgrade);
+    const values = carryOver(instance, fresh, upgrade);
+    if (mapping !== null) map(mappings[mapping] as Mapping, values, instance, old);
+    if (call.swallowed !== null) throw call.swallowed;
+    if (call.hasReadCaller) throw new TypeError('a mapping has no caller()');
+    if (call.answers.length > 0)
+      throw new TypeError('a mapping cannot settle a Reply; set an alarm that does');
+    // The mapping may have caught the error of the limit.
+    step();
+    const clockMs = call.hasReadClock ? nowMs : stored.clockMs;
+    const after = { ...stored, fields: codec.save(instance), clockMs, alarm: call.alarm };
+    return { after, instance, needsCaller };
+  }
+
+  /** Gives the instance the new class and its fields. Returns the old values by their names. */
+  function carryOver(instance: object, fresh: object, { old, mapping }: Upgrade): object {
+    const values = {};
+    for (const field of Reflect.ownKeys(instance)) {
+      const name = codec.sourceName(field);
+      define(values, name, Reflect.get(instance, field));
+      // A method may have added a property that no constructor defines.
+      const isRemoved =
+        name.startsWith('#') || (Object.hasOwn(old.fields, name) && !Object.hasOwn(fields, name));
+      if (mapping !== null && isRemoved && !Object.hasOwn(fresh, field))
+        Reflect.deleteProperty(instance, field);
+    }
+    addFields(instance, fresh, constants);
+    // What a method has deleted stays deleted.
+    for (const name of Object.keys(old.fields))
+      if (!Object.hasOwn(values, name)) Reflect.deleteProperty(instance, name);
+    Object.setPrototypeOf(instance, Class.prototype);
+    return values;
+  }
+
+  /** Runs a mapping, and throws `TypeError` if it leaves a value of the wrong type. */
+  function map(mapping: Mapping, values: object, instance: object, old: ClassVersion): void {
+    const publicNames = Object.keys(fields).filter((name) => !/^(#|__@)/.test(name));
+    const all = [...new Set([...Reflect.ownKeys(instance), ...publicNames])];
+    const read = (field: PropertyKey): unknown => Reflect.get(instance, field);
+    const mistyped = () =>
+      all.filter((each) => !hasType(fields[codec.sourceName(each)] ?? {}, read(each)));
+    const before = new Map(mistyped().map((field) => [field, read(field)]));
+    const result = mapping(values, instance);
+    if (Object(result) === result && result !== instance && !all.map(read).includes(result))
+      throw new TypeError('a mapping must change its second argument, and return nothing');
+    for (const field of mistyped()) {
+      const name = codec.sourceName(field);
+      // A cast may have put anything into a field. That is no fault of a mapping that leaves it alone.
+      const isLeft = before.has(field) && Object.is(before.get(field), read(field));
+      if (
+        isLeft &&
+        JSON.stringify(old.fields[name] ?? fields[name]) === JSON.stringify(fields[name])
+      )
+        continue;
+      // This names a class or constant that is gone, which is the likelier cause.
+      codec.save(instance);
+      throw new TypeError(`after the mapping, the field ${name} does not have its declared type`);
+    }
+  }
+
+  /** Returns a new instance of an earlier compiler's class, by having it upgrade an empty object. */
+  function initialOf(old: ClassVersion, clockMs = 0): string {
+    const empty = JSON.stringify([
+      [codec.baseOf(`${constants.names.get(Class.prototype)}`), [], []],
+    ]);
+    const state = printStored({ ...parseStored(empty), clockMs });
+    return parseStored(old.upgrade(`${clockMs}`, state, null, old)).fields;
+  }
+
+  function differingFields(one: object, other: object): readonly string[] {
+    const textOf = (from: object, field: PropertyKey) => codec.save([Reflect.get(from, field)]);
+    return Reflect.ownKeys(one)
+      .filter((field) => textOf(one, field) !== textOf(other, field))
+      .map((field) => codec.sourceName(field));
+  }
+
+  return {
+    fields,
+    startsWithAlarm,
+    mappings: Object.keys(mappings),
+    describe: (name) => describeConstant(constants, name),
+    baseOf: (name) => codec.baseOf(name),
+    sleepOf: (state) => parseStored(state).alarm,
+    upgrade(key, state, mapping, old, context) {
+      if (context === undefined)
+        throw new TypeError('the controller is older than the compiler; update and restart it');
+      const [stored, upgrade] = [parseStored(state), { ...context, old, mapping }];
+      const { after, instance, needsCaller } = convert(key, stored, upgrade);
+      // The constructor may ask for the caller, as long as no value that remains depends on it.
+      const other = needsCaller && convert(key, stored, upgrade, { caller: '?', ticket: [0, 0] });
+      const [field] = other ? differingFields(instance, other.instance) : [];
+      if (field === undefined) return printStored(after);
+      throw new TypeError(`an upgrade has no caller() for the field ${field}; set it in a mapping`);
+    },
+    changedInitialField(mapping, old, context) {
+      // If new instances differ from each other, all were stored.
+      if (initialOf(old) !== initialOf(old, context.atMs)) return undefined;
+      const { instance } = convert('', parseStored(''), { ...context, old, mapping });
+      return differingFields(new Class(), instance).find((name) => Object.hasOwn(old.fields, name));
+    },
+  };
+}
+
+/** An instance keeps its alarm. It gets that of the constructor only if the old constructor set none. */
+function alarmAfter(
+  { alarm }: Stored,
+  constructed: CallContext,
+  upgrade: Upgrade,
+): Stored['alarm'] {
+  const { old, mapping, hadAlarms, hasAlarms } = upgrade;
+  if (!hasAlarms) return null;
+  if (constructed.alarm === null || (old.startsWithAlarm ?? hadAlarms)) return alarm;
+  if (alarm === null || mapping !== null) return alarm ?? constructed.alarm;
+  throw new TypeError('it has an alarm, and the new constructor sets another; choose in a mapping');
+}
