@@ -11,7 +11,7 @@ import { newCounters } from '../../src/service/runtime/status.ts';
 import { InboundConnections } from '../../src/service/runtime/transport/inbound.ts';
 import { ByteWriter } from '../../src/service/wire/byte-writer.ts';
 import { programCodecs } from '../../src/service/wire/program-codecs.ts';
-import { insecure, listenAt, systemClock } from '../../src/service/wire/sockets.ts';
+import { insecure, listenAt, systemClock, wallClockMs } from '../../src/service/wire/sockets.ts';
 import { openMembership, silentLogger } from '../../test/service/runtime/support/hosts.ts';
 
 export type ServerKind = 'socket' | 'frames';
@@ -88,6 +88,7 @@ async function serveFrames(program: Program, plan: string): Promise<void> {
     throw new Error('the program lacks the server or the `pong` channel');
   let isFlushing = false;
   const inbound: InboundConnections = new InboundConnections({
+    wallClockMs,
     plan,
     topology,
     identity,

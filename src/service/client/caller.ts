@@ -28,7 +28,7 @@ export interface CallerOptions {
   readonly connections: Omit<NodeConnectionsOptions, keyof ClientRange | 'onAnswer' | 'onChange'>;
   /** Present for a managed deployment, whose router then takes the place of `connections`. */
   readonly routing: Pick<RouterOptions, 'directory' | 'functions' | 'onService'> | undefined;
-  readonly nextId: () => number;
+  readonly nextId: () => number | null;
   /** An upgrade of a managed deployment may add to them. */
   readonly sessions: readonly CompiledSession[];
   /** The most calls, and the most bytes of them, that may wait for a client id. */
@@ -242,21 +242,21 @@ export class Caller {
     this.#number(call);
   }
 
-  /** Gives the call its request id and sends it, or leaves it to wait for a block of ids. */
+  /** Gives the call its request id and sends it, or leaves it to wait for one. */
   #number(call: Call): void {
     const { endpoint, fact, member, isProbe, keyId } = call.request;
     const { channel, preferred } = endpoint;
     call.member =
       member ?? (channel.toAny ? this.#prng.below(channel.receivers.length) : preferred.member);
     call.firstMember = call.member;
-    if (isProbe) call.id = -this.#options.nextId();
-    else if (keyId !== null) call.id = keyId;
-    else if (channel.session === undefined) call.id = this.#options.nextId();
+    if (keyId !== null) call.id = keyId;
+    else if (isProbe || channel.session === undefined) call.id = this.#options.nextId();
     else call.id = this.#requestIdsOf(channel.session).take(this.#clock.now());
     if (call.id === null) {
       this.#failIfRefused(call);
       return;
     }
+    if (isProbe) call.id = -call.id;
     const partition = endpoint.complete(fact, call.client, call.id);
     if (partition === null) {
       const message = `the partition key of ${channel.name} is undefined for this input`;

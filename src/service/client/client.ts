@@ -9,6 +9,7 @@ import { defaultWireLimits } from '../wire/limits.ts';
 import type { Address, Clock, Dial } from '../wire/stream.ts';
 import { Caller, type CompiledSession } from './caller.ts';
 import type { Contact } from './catalog.ts';
+import type { NodeConnectionsOptions } from './connection.ts';
 import { Directory } from './directory.ts';
 import { codecOf, Endpoint } from './endpoint.ts';
 import { ClientError, type ClientErrorCode } from './errors.ts';
@@ -54,8 +55,9 @@ export interface ClientEnvironment {
   /** Returns the whole milliseconds since 1970, which a method of a class takes for the time. */
   readonly wallMs: () => number;
   readonly defer: (call: () => void) => void;
-  /** For requests without a session: returns an id above all that these clients have ever used. */
-  readonly nextId: () => number;
+  /** For requests without a session: returns an id above all earlier ones, or null if it must wait. */
+  readonly nextId: () => number | null;
+  readonly onNodeTime?: NodeConnectionsOptions['onNodeTime'];
   /** Tells this process from any other that uses the same client ids. */
   readonly token: string;
   readonly seed: number;
@@ -124,6 +126,7 @@ export class Client<Typed extends Operations = Operations> {
       addresses: () => addresses,
       limits: { ...defaultWireLimits, redialMaxMs: 250 },
       prng: Prng.fromSeed(seed),
+      onNodeTime: environment.onNodeTime,
       token,
       dial,
       clock,

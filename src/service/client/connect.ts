@@ -9,9 +9,10 @@ import {
   readCredentials,
 } from '../wire/identity.ts';
 import { type Peers, parsePeers } from '../wire/peers.ts';
-import { dialer, systemClock } from '../wire/sockets.ts';
+import { dialer, systemClock, wallClockMs } from '../wire/sockets.ts';
 import { type Contact, DIRECTORY_SCHEMA, type DirectoryFile } from './catalog.ts';
 import { Client, type ClientSettings } from './client.ts';
+import { ClockIds } from './clock-ids.ts';
 import { Directory } from './directory.ts';
 import { ClientError } from './errors.ts';
 import { type Operations, SERVICE_SCHEMA, type Service } from './service.ts';
@@ -71,6 +72,7 @@ export function createClient<Typed extends Operations>(
     const credentials = typeof given === 'string' ? readCredentials(given) : given;
     return { dial: dialer(credentials), allowed: credentials && clientRanges(credentials) };
   });
+  const clockIds = new ClockIds(wallClockMs);
   const environment = {
     ranges: rangesFor(service, allowed, options.ids),
     addressOf: (node: string) => peers?.get(node)?.address ?? null,
@@ -79,25 +81,14 @@ export function createClient<Typed extends Operations>(
     clock: systemClock,
     wallMs: Date.now,
     defer: setImmediate,
-    nextId: options.nextId ?? idsFromClock(Date.now),
+    nextId: options.nextId ?? clockIds.next,
+    onNodeTime: clockIds.observe,
     token: randomUUID(),
     seed: randomInt(2 ** 32),
   };
   const [own] = allowed ?? [];
   const identity = own && { caller: `${own.role}:${own.first}-${own.first + own.count - 1}` };
   return new Client(service, environment, { ...identity, ...options });
-}
-
-/**
- * Returns a source of request ids: microseconds since 1970, which increase across restarts without
- * any stored state. The last three digits count the calls, so that `by (id)` spreads them evenly.
- */
-export function idsFromClock(nowMs: () => number): () => number {
-  let last = 0;
-  return () => {
-    last = Math.max(last + 1, nowMs() * 1000 + ((last + 1) % 1000));
-    return last;
-  };
 }
 
 /** Returns the groups of the directory. It returns none unless this is the peers file of a managed deployment. */

@@ -75,6 +75,8 @@ export interface NodeConnectionsOptions {
   readonly onAnswer: (client: number, channel: string, fact: Fact, node: number) => void;
   /** Called with null when a connection opens, and whenever the reason why it is down changes. */
   readonly onChange?: (node: number, problem: string | null) => void;
+  /** Called before a connection opens, with `Welcome.timeMs` and the time since the `hello`. */
+  readonly onNodeTime?: ((nodeMs: number | undefined, roundTripMs: number) => void) | undefined;
   readonly limits: WireLimits;
   readonly dial: Dial;
   readonly clock: Clock;
@@ -229,6 +231,7 @@ class NodeConnection {
   /** Cancels the handshake timeout or the next dial. */
   #cancelTimer: () => void = () => undefined;
   #attempts = 0;
+  #helloAt = 0;
   #isClosed = false;
   /** Why the connection is not open, or null if it is. */
   problem: string | null = 'not connected yet';
@@ -300,6 +303,7 @@ class NodeConnection {
     const { plan } = this.#options;
     const body = { compart: PROTOCOL_VERSION, plan, from: this.#sender, to: this.#node.name };
     writeJsonFrame(hello, TAG.hello, body);
+    this.#helloAt = this.#options.clock.now();
     this.#stream?.write(hello.written());
   }
 
@@ -313,7 +317,8 @@ class NodeConnection {
         }
         if (this.problem === null) this.#events.onFrame(tag, payload);
         else if (tag === TAG.welcome) {
-          readWelcome(payload);
+          const { timeMs } = readWelcome(payload);
+          this.#options.onNodeTime?.(timeMs, this.#options.clock.now() - this.#helloAt);
           this.#cancelTimer();
           this.#attempts = 0;
           this.#setProblem(null);

@@ -15,6 +15,7 @@ import { ClientError } from './errors.ts';
 import {
   type Condition,
   declarationsOf,
+  isStamped,
   type Path,
   publicName,
   type RequestChannel,
@@ -84,11 +85,12 @@ export class Endpoint {
     throw new ClientError('too-large', `${name}: ${oversizeText(bytes, requestBytesMax)}`);
   }
 
-  /** Fills in the ids. Returns the request's partition, or null if its key is undefined. */
+  /** Fills in the ids and the timestamp. Returns the partition, or null if its key is undefined. */
   complete(fact: Value[], client: number, id: number): number | null {
     const { channel } = this;
     if (channel.client !== null) setValue(fact, channel.client, client);
     if (channel.id !== null) setValue(fact, channel.id, id);
+    if (isStamped(channel)) fact[fact.length - 1] = id;
     const partitions = at(this.#receivers, 0).length;
     if (partitions === 1) return 0;
     const key = this.#keyOf(fact);

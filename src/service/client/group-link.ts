@@ -7,12 +7,12 @@ import type { ClientRange } from '../wire/identity.ts';
 import { defaultWireLimits } from '../wire/limits.ts';
 import type { Clock, Dial } from '../wire/stream.ts';
 import { type Contact, groupName } from './catalog.ts';
-import { type ClientCodec, NodeConnections } from './connection.ts';
+import { type ClientCodec, NodeConnections, type NodeConnectionsOptions } from './connection.ts';
 import { codecOf } from './endpoint.ts';
 import { ClientError } from './errors.ts';
 
 /** The effects that connections need. */
-export interface Network {
+export interface Network extends Pick<NodeConnectionsOptions, 'onNodeTime'> {
   readonly dial: Dial;
   readonly clock: Clock;
   /** No other process may have the same seed. */

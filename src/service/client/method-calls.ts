@@ -22,7 +22,7 @@ export function requestOfCall(
   input: unknown,
   sentAt: number,
 ): object {
-  if (method.lifted) return liftedRequest(method, columns, Object(input), sentAt);
+  if (method.lifted) return liftedRequest(method, columns, Object(input));
   const { name } = method;
   const { key, ...rest } = Object(input);
   try {
@@ -56,12 +56,7 @@ export function resultOfReply(
 
 type Data = Readonly<Record<string, unknown>>;
 
-function liftedRequest(
-  method: Method,
-  columns: readonly Field[],
-  input: Data,
-  sentAt: number,
-): object {
+function liftedRequest(method: Method, columns: readonly Field[], input: Data): object {
   const own = columns.slice(2);
   const parameters = Object.entries(inputSchema(method).properties ?? {});
   const given = { ...input };
@@ -80,7 +75,8 @@ function liftedRequest(
   }
   // Errors must use the names of the parameters, which the columns may lack.
   const fields = parameters.map(([name], index) => ({ name, type: at(own, index).type }));
-  const values = [...factOf({ kind: 'record', fields }, given, method.name), sentAt];
+  // The request id later takes the place of the 0, as the timestamp.
+  const values = [...factOf({ kind: 'record', fields }, given, method.name), 0];
   return Object.fromEntries(own.map(({ name }, index) => [name, values[index]]));
 }
 

@@ -115,18 +115,17 @@ export function whyAmbiguous({ name, until, id }: RequestChannel): string | null
   return `${reply} does not repeat the request id of ${name}, so calls could swap replies; ${advice}`;
 }
 
+/** Whether the last column is a timestamp that orders the updates of a lifted class. */
+export function isStamped({ method, columns }: RequestChannel): boolean {
+  // The client, the request id and the key precede the parameters.
+  return method?.lifted !== undefined && columns.length > 3 + method.lifted.defaults.length;
+}
+
 /** Returns why an idempotency key would not make the request execute once, or null if it would. */
-export function whyNotIdempotent({
-  name,
-  session,
-  isGroupedByClient,
-  method,
-  columns,
-}: RequestChannel): string | null {
+export function whyNotIdempotent(channel: RequestChannel): string | null {
+  const { name, session, isGroupedByClient, method } = channel;
   if (method?.lifted) {
-    // The client, the request id and the key precede the parameters.
-    const isStamped = columns.length > 3 + method.lifted.defaults.length;
-    return isStamped
+    return isStamped(channel)
       ? `a retry of ${name} would get a later time; make the time a parameter`
       : null;
   }

@@ -40,7 +40,9 @@ export interface LoadGeneratorOptions {
    * Set for a deployment with a past: the first client's id, and the source of request ids. New
    * commands then go to the member that last answered a retry, because another may be down.
    */
-  readonly deployed?: { readonly firstClient: number; readonly nextId: () => number } | undefined;
+  readonly deployed?:
+    | { readonly firstClient: number; readonly nextId: () => number | null }
+    | undefined;
   /**
    * If set, `once` requests take their ids from sessions, which are opened with these nonces.
    * Otherwise ids count from 0, which only a new deployment accepts.
@@ -258,7 +260,9 @@ export class LoadGenerator {
     const { program, prng, members, deployed } = this.#options;
     const now = this.#options.now();
     const ids = this.#requestIds.get(choice.kind.send.relation);
-    const id = ids === undefined ? (deployed?.nextId() ?? this.#totals.issued) : ids.take(now);
+    let id: number | null = this.#totals.issued;
+    if (ids !== undefined) id = ids.take(now);
+    else if (deployed !== undefined) id = deployed.nextId();
     if (id === null) {
       this.#waiting.set(client, { choice, since: since ?? now });
       return;

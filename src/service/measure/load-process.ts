@@ -12,7 +12,7 @@ import type { ExternalFunctions } from '../../engine/exec/functions.ts';
 import { type Topology, wireTopology } from '../../engine/exec/topology.ts';
 import { roleModelOf } from '../../engine/verify/history/role-model.ts';
 import type { Contact } from '../client/catalog.ts';
-import { idsFromClock } from '../client/connect.ts';
+import { ClockIds } from '../client/clock-ids.ts';
 import { ClientConnection, type ClientOptions } from '../client/connection.ts';
 import { Directory } from '../client/directory.ts';
 import { pause } from '../client/group-link.ts';
@@ -80,6 +80,8 @@ async function start(settings: StartLoad): Promise<void> {
   const recorder = settings.records ? recorderFor(settings) : null;
   const prng = Prng.fromSeed(settings.seed);
   const { directory = [] } = settings;
+  // A deployment may remember the request ids of earlier runs, so new ones come from its clock.
+  const clockIds = new ClockIds(wallClockMs);
   const options: ClientOptions = {
     topology,
     plan: settings.plan,
@@ -89,6 +91,7 @@ async function start(settings: StartLoad): Promise<void> {
     count,
     token,
     onAnswer: (client, channel, fact, node) => generator.receive(client, channel, fact, node),
+    onNodeTime: clockIds.observe,
     limits: defaultRuntimeLimits,
     dial: dialer(settings.credentials),
     clock: systemClock,
@@ -97,8 +100,6 @@ async function start(settings: StartLoad): Promise<void> {
   };
   const connection =
     directory.length > 0 ? routed(options, directory, functions) : new ClientConnection(options);
-  // A deployment may remember the request ids of earlier runs, so new ones come from the clock.
-  const nextId = idsFromClock(() => Math.floor(wallClockMs()));
   const generator = new LoadGenerator({
     program,
     members: topology.members,
@@ -110,7 +111,7 @@ async function start(settings: StartLoad): Promise<void> {
     now: systemClock.now,
     send: (channel, member, fact) => connection.send(channel, member, fact),
     recorder,
-    deployed: deployed && { ...deployed, nextId },
+    deployed: deployed && { ...deployed, nextId: clockIds.next },
     drawNonce: settings.opensSessions ? () => randomInt(2 ** 47) : undefined,
   });
   const isDeployed = deployed !== undefined;

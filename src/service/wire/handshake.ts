@@ -77,6 +77,8 @@ export interface Hello {
 export interface Welcome extends ProcessIdentity {
   /** Sequence number of the last reliable message received from the sender's process, or 0. */
   readonly received: number;
+  /** The node's clock, in whole milliseconds since 1970. */
+  readonly timeMs?: number | undefined;
 }
 
 /** The reasons for which a node refuses a connection. */
@@ -159,7 +161,8 @@ export function readHello(payload: ByteReader): Hello {
 
 export function readWelcome(payload: ByteReader): Welcome {
   const body = readJson(payload);
-  return { ...processOf(body), received: naturalField(body, 'received') };
+  const timeMs = 'timeMs' in body ? naturalField(body, 'timeMs') : undefined;
+  return { ...processOf(body), received: naturalField(body, 'received'), timeMs };
 }
 
 /** The reason may be one that only a later version knows. */

@@ -1,6 +1,5 @@
 /** The client library against scripted nodes, in virtual time. */
 import { expect, test } from 'vitest';
-import { idsFromClock } from '../../../src/service/client/connect.ts';
 import { card, directoryText, scriptedClient } from './support.ts';
 
 const program = (workload: string, reply = 'id'): string => `
@@ -257,16 +256,4 @@ test('bad input is rejected with its place, and nothing is sent', async () => {
     'invalid-value: echo.card.scores has two entries with the same key',
   ]);
   expect(sent()).toEqual([]);
-});
-
-test('request ids increase across a restart and a clock that is set back', () => {
-  let nowMs = 1_800_000_000_000;
-  const before = idsFromClock(() => nowMs);
-  const ids = [before(), before()];
-  nowMs -= 50;
-  ids.push(before());
-  nowMs += 51;
-  const after = idsFromClock(() => nowMs++);
-  ids.push(after(), after(), after());
-  expect(ids.map((id) => id - 1_800_000_000_000_000)).toEqual([1, 2, 3, 1001, 2002, 3003]);
 });

@@ -110,6 +110,7 @@ class NodeFixture {
     this.network.accept = (stream) => this.node.accept(stream, null);
     const sibling = new InboundConnections({
       ...shared,
+      wallClockMs: this.clock.now,
       topology: split,
       identity: at(split.nodes, 1),
       membership: openMembership(2),

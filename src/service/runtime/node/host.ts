@@ -50,8 +50,6 @@ export interface HostOptions
   readonly expectsData: boolean;
   /** Treats the folder as a copy, because a snapshot of a volume leaves no trace (ADR 53). */
   readonly waitsForPeers?: boolean;
-  /** Returns the milliseconds since 1970. */
-  readonly wallClockMs: () => number;
   readonly onFailed: (kind: HostFailure, message: string) => void;
 }
 

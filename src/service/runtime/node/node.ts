@@ -84,6 +84,8 @@ export interface NodeOptions {
   readonly log: DurableLog | null;
   readonly limits: RuntimeLimits;
   readonly clock: Clock;
+  /** Returns the milliseconds since 1970. */
+  readonly wallClockMs: () => number;
   readonly dial: Dial;
   readonly prng: Prng;
   /** Schedules a call for after the pending network input has been read, as `setImmediate` does. */

@@ -58,6 +58,7 @@ export interface InboundOptions {
   readonly codecs: readonly ChannelCodec[];
   readonly limits: RuntimeLimits;
   readonly clock: Clock;
+  readonly wallClockMs: () => number;
   readonly counters: Counters;
   readonly onMessage: (channel: string, fact: Fact) => void;
   /** Called instead of `onMessage` for a message from a client, with its encoded size. */
@@ -473,7 +474,8 @@ export class InboundConnections {
   #welcome(connection: Connection, received: number): void {
     connection.cancelHandshakeTimeout();
     const reply = new ByteWriter();
-    writeJsonFrame(reply, TAG.welcome, { ...this.#options.membership.self, received });
+    const timeMs = Math.round(this.#options.wallClockMs());
+    writeJsonFrame(reply, TAG.welcome, { ...this.#options.membership.self, received, timeMs });
     connection.stream.write(reply.written());
     this.#applyPause(connection);
   }

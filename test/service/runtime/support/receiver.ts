@@ -77,6 +77,7 @@ export class Receiver {
       codecs,
       limits,
       clock,
+      wallClockMs: () => 0,
       counters: this.counters,
       onMessage,
       onRequest: onMessage,

@@ -6,7 +6,7 @@
 
 use super::waves::Waiter;
 use super::{Env, InputKind, Node};
-use crate::clock::{NEVER, Time};
+use crate::clock::{NEVER, Time, wall_clock_ms};
 use crate::manifest::Path;
 use crate::marks::Mark;
 use crate::net::socket::Socket;
@@ -461,6 +461,7 @@ impl Node {
             Err(refused) => connection.refuse(&refused, &mut self.env),
             Ok(received) => {
                 welcome["received"] = json!(received);
+                welcome["timeMs"] = json!(wall_clock_ms() as u64);
                 connection.handshake_deadline = NEVER;
                 connection.write_with(|to| control::write_json(to, control::WELCOME, &welcome));
                 connection.apply_pause(self.inbound.paused, &self.env);
