@@ -69,7 +69,7 @@ export function createClient<Typed extends Operations>(
   const place = typeof given === 'string' ? ` in ${given}` : '';
   const { dial, allowed } = configured(`the credentials${place}`, () => {
     if (given === undefined) throw new Error('none are given; null is for an insecure deployment');
-    const credentials = typeof given === 'string' ? readCredentials(given) : given;
+    const credentials = typeof given === 'string' ? readCredentials(given, Date.now()) : given;
     return { dial: dialer(credentials), allowed: credentials && clientRanges(credentials) };
   });
   const clockIds = new ClockIds(wallClockMs);

@@ -83,7 +83,7 @@ export interface Welcome extends ProcessIdentity {
 
 /** The reasons for which a node refuses a connection. */
 export type Refusal =
-  /** The TLS handshake failed, so this reason is only counted and never sent. */
+  /** The TLS handshake failed. It is sent only for a certificate that has expired or is not yet valid. */
   | 'unauthenticated'
   /** The certificate does not cover the claimed node or client ids. */
   | 'forbidden'

@@ -62,11 +62,19 @@ export function identitiesOf(subjectAltName: string | undefined): readonly strin
     .flatMap((name) => (name.startsWith('URI:') ? [name.slice('URI:'.length)] : []));
 }
 
-/** Reads `ca.crt`, `tls.crt` and `tls.key` from a folder. Throws the system error on failure. */
-export function readCredentials(folder: string): Credentials {
+/**
+ * Reads `ca.crt`, `tls.crt` and `tls.key` from a folder. Throws if they are unreadable, or if the
+ * certificate has expired by `nowMs`, in milliseconds since 1970.
+ */
+export function readCredentials(folder: string, nowMs = 0): Credentials {
   const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
   const { ca, cert, key } = credentialFiles;
-  return { ca: read(ca), cert: read(cert), key: read(key) };
+  const credentials = { ca: read(ca), cert: read(cert), key: read(key) };
+  const { validTo } = new X509Certificate(credentials.cert);
+  if (Date.parse(validTo) >= nowMs) return credentials;
+  throw new Error(
+    `the certificate expired on ${validTo}; \`optimize credentials\` issues new ones`,
+  );
 }
 
 /** Returns a reader of a file with one serial number per line. While that is unreadable, the last list holds. */

@@ -6,6 +6,8 @@ import {
   createServer as createTlsServer,
 } from 'node:tls';
 import { err, ok, type Result } from '../../base/result.ts';
+import { ByteWriter } from './byte-writer.ts';
+import { TAG, writeJsonFrame } from './handshake.ts';
 import { type Credentials, identitiesOf, nodeIdentity } from './identity.ts';
 import type { Accept, Address, Clock, Dial, Stream, StreamEvents } from './stream.ts';
 
@@ -20,6 +22,12 @@ const revocationMs = 1000;
 
 /** Both ends are ours, so no older protocol is needed. AES-128 is the cheapest cipher of TLS 1.3. */
 const tlsSettings = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
+
+/** What OpenSSL's codes say about the dates of a certificate, or of its authority. */
+const dateProblems: Readonly<Record<string, string>> = {
+  CERT_HAS_EXPIRED: 'has expired; `optimize credentials` issues new ones',
+  CERT_NOT_YET_VALID: 'is not yet valid; check the clocks',
+};
 
 export const systemClock: Clock = {
   now: () => performance.now(),
@@ -156,8 +164,7 @@ function secureServer(credentials: Credentials, options: ListenOptions, accept: 
     pending.delete(keyOf(socket));
     // `rejectUnauthorized` would close the connection too, but it would hide the reason.
     if (!socket.authorized) {
-      socket.destroy();
-      options.onUnauthenticated(String(socket.authorizationError));
+      options.onUnauthenticated(refuse(socket, String(socket.authorizationError)));
       return;
     }
     const { subjectaltname, serialNumber } = socket.getPeerCertificate();
@@ -172,6 +179,30 @@ function secureServer(credentials: Credentials, options: ListenOptions, accept: 
     streamOf(socket, (stream) => accept(stream, identities));
   });
   return server;
+}
+
+/** Closes a connection, and returns the reason. The peer learns only of wrong dates. */
+function refuse(socket: Socket, code: string): string {
+  const problem = dateProblems[code];
+  if (problem === undefined) {
+    socket.destroy();
+    return code;
+  }
+  const frame = new ByteWriter();
+  const detail = `the certificate of this process ${problem}`;
+  writeJsonFrame(frame, TAG.refused, { reason: 'unauthenticated', detail });
+  const stream = streamOf(socket, () => ({ onBytes: () => undefined, onClosed: () => undefined }));
+  stream.write(frame.written());
+  stream.end();
+  return `the peer's certificate ${problem}`;
+}
+
+function problemOf({ code, message }: NodeJS.ErrnoException): string {
+  // The DFIR engine sends this alert, which TLS has for both ends of the validity period.
+  if (code?.endsWith('ALERT_CERTIFICATE_EXPIRED'))
+    return 'the certificate of this process has expired, or is not yet valid';
+  const problem = dateProblems[code ?? ''];
+  return problem === undefined ? (code ?? message) : `the node's certificate ${problem}`;
 }
 
 function endpointOf(address: Address): { host: string; port: number } | { path: string } {
@@ -204,7 +235,7 @@ function streamOf(socket: Socket, eventsFor: (stream: Stream) => StreamEvents): 
   let problem: string | undefined;
   socket.on('data', events.onBytes);
   socket.on('error', (error: NodeJS.ErrnoException) => {
-    problem ??= error.code ?? error.message;
+    problem ??= problemOf(error);
   });
   socket.on('close', () => events.onClosed(problem));
   return stream;

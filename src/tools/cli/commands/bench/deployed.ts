@@ -102,7 +102,7 @@ function readIdentity(
   let ids: DeployedSettings['ids'] | undefined = { role, first: 0, count: members(role) };
   try {
     if (folder !== undefined) {
-      credentials = readCredentials(folder);
+      credentials = readCredentials(folder, Date.now());
       // This throws if TLS cannot use the key or the certificates.
       dialer(credentials);
       ids = clientRanges(credentials).find((range) => range.role === role);

@@ -13,7 +13,7 @@ import {
   clientRanges,
   readCredentials,
 } from '../../../../service/wire/identity.ts';
-import { attempt, readText } from '../../../api/import-files.ts';
+import { readText } from '../../../api/import-files.ts';
 import { EXIT, type ExitStatus } from '../../exit-status.ts';
 import { inputError, printError, reportFailure } from '../../failure.ts';
 import { exists } from '../../input/files.ts';
@@ -70,10 +70,15 @@ function credentialsOf({ folder, credentials: given }: AccessFlags): Credentials
   const all = given ?? (folder && join(folder, 'credentials'));
   if (all === undefined || (given === undefined && !exists(all))) return null;
   const own = exists(join(all, 'clients')) ? join(all, 'clients', 'admin') : all;
-  const credentials = attempt(() => readCredentials(own));
-  const ranges =
-    credentials && attempt(() => createSecureContext(credentials) && clientRanges(credentials));
-  if (credentials && ranges?.some(({ role }) => role === OPERATOR)) return credentials;
+  try {
+    const credentials = readCredentials(own, Date.now());
+    createSecureContext(credentials);
+    if (clientRanges(credentials).some(({ role }) => role === OPERATOR)) return credentials;
+  } catch (thrown) {
+    const { code, message } = thrown as NodeJS.ErrnoException;
+    if (code !== 'ENOENT')
+      throw new Refusal(`the credentials in ${own} cannot be used: ${message}`);
+  }
   throw new Refusal(
     `${own} has no administrator's credentials. They are in credentials/clients/admin`,
   );

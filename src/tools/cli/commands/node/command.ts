@@ -162,13 +162,13 @@ async function readProgram(
 function readNodeCredentials(folder: string, name: string): Result<Credentials, string> {
   const own = join(folder, 'nodes', fileNameOf(name));
   try {
-    const credentials = readCredentials(exists(own) ? own : folder);
+    const credentials = readCredentials(exists(own) ? own : folder, Date.now());
     createSecureContext(credentials);
-    const { subjectAltName, validTo } = new X509Certificate(credentials.cert);
+    const { subjectAltName } = new X509Certificate(credentials.cert);
     if (!identitiesOf(subjectAltName).includes(nodeIdentity(name))) {
       return err(`the certificate is for ${subjectAltName}, not for ${name}`);
     }
-    return Date.parse(validTo) < Date.now() ? err(`they expired on ${validTo}`) : ok(credentials);
+    return ok(credentials);
   } catch (thrown) {
     const { code, path, message } = thrown as NodeJS.ErrnoException;
     return err(code === 'ENOENT' ? `there is no ${path}` : message);

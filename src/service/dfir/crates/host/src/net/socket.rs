@@ -55,7 +55,11 @@ impl Socket {
             }
             socket.queue(&[]);
             poll_fn(|context| socket.poll_flush(context)).await?;
-            poll_fn(|context| socket.poll_read(context, &mut early)).await?;
+            if let Err(error) = poll_fn(|context| socket.poll_read(context, &mut early)).await {
+                // The alert tells the peer why, as when its certificate has expired.
+                socket.end();
+                return Err(error);
+            }
         }
         socket.early = early;
         Ok(socket)
