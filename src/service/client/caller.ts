@@ -103,6 +103,7 @@ const refusalCodes: Readonly<Record<string, ClientErrorCode>> = {
   'protocol-version': 'mismatch',
   'wrong-node': 'mismatch',
   untrusted: 'mismatch',
+  unauthenticated: 'mismatch',
 };
 
 export class Caller {
@@ -283,6 +284,7 @@ export class Caller {
     const { retryMs, until, receivers } = endpoint.channel;
     call.node = null;
     call.dueAt = 0;
+    if (call.request.isAbandoned?.()) return;
     if (retryMs === null && until.length > 0 && this.#isConnecting()) return;
     for (let skipped = 0; skipped < choicesOf(call); skipped++) {
       const member = (call.member + skipped) % receivers.length;

@@ -106,6 +106,17 @@ export interface DirectoryFile {
   readonly groups: readonly Contact[];
 }
 
+/** Adds revocations. None is ever taken back. */
+export function withRevoked(catalog: Catalog, added: Partial<Catalog['revoked']> = {}): Catalog {
+  const union = (kind: keyof typeof added) => [
+    ...new Set(catalog.revoked[kind].concat(added[kind] ?? [])),
+  ];
+  return {
+    ...catalog,
+    revoked: { certificates: union('certificates'), callers: union('callers') },
+  };
+}
+
 export function groupName(id: number): string {
   return `g${id}`;
 }

@@ -71,7 +71,7 @@ export interface CallOptions {
   readonly caller?: string;
   /** Calls of one caller with the same key execute once, and get the same reply, from any process. */
   readonly idempotencyKey?: string;
-  /** Is asked from time to time. If it returns true, the call ends as `interrupted`. */
+  /** Is asked before each attempt, and regularly. True ends the call as `interrupted`. */
   readonly isAbandoned?: () => boolean;
 }
 

@@ -165,7 +165,6 @@ class Routes {
     if (!path.startsWith('/v1/')) {
       this.#page(exchange, path, method).catch(reject);
     } else if (caller === null) {
-      response.setHeader('www-authenticate', 'Bearer');
       this.#fail(exchange, 'unauthorized', 'send the header "Authorization: Bearer TOKEN"');
     } else if (channel === '') {
       const known = [...this.#routes.channels.keys()].join(', ');
@@ -175,7 +174,11 @@ class Routes {
       this.#fail(exchange, 'method-not-allowed', `${path} takes POST`);
     } else {
       const query = mark === -1 ? '' : url.slice(mark + 1);
-      this.#readBody(exchange, (body) => this.#call(exchange, body, query, caller).catch(reject));
+      const fail = (thrown: unknown): void =>
+        this.#options.client.isRevoked(caller)
+          ? this.#fail(exchange, 'unauthorized', 'the token is revoked')
+          : reject(thrown);
+      this.#readBody(exchange, (body) => this.#call(exchange, body, query, caller).catch(fail));
     }
   }
 
@@ -209,7 +212,10 @@ class Routes {
     const input = parseBody(body, { allowsFractions: this.#routes.methods.has(exchange.channel) });
     if (!this.#admission.beginCall(exchange.request)) return;
     const sentAt = systemClock.now();
-    const output = await this.#options.client.call(exchange.channel, input, options);
+    const { client } = this.#options;
+    // A request may have been admitted before the gateway knew of the revocation, as at its start.
+    const isAbandoned = (): boolean => client.isRevoked(caller) || options.isAbandoned?.() === true;
+    const output = await client.call(exchange.channel, input, { ...options, isAbandoned });
     if (output !== undefined) this.#readiness.handleReply(sentAt);
     // Nothing tells when a one-way request takes effect, so the next request could overtake it.
     else if (!waivesOrder(exchange.request)) exchange.response.setHeader('connection', 'close');
@@ -257,6 +263,7 @@ class Routes {
   #fail(exchange: Exchange, code: GatewayErrorCode, message: string): void {
     const { response, channel } = exchange;
     const status = errorStatus[code];
+    if (status === 401) response.setHeader('www-authenticate', 'Bearer');
     if (status === 429 || status === 503) response.setHeader('retry-after', '1');
     // The request may still take effect, so those that are pipelined behind it must not.
     if (status === 504) response.setHeader('connection', 'close');

@@ -11,7 +11,7 @@ import { groupBy, sum } from '../../base/collections.ts';
 import { sha256 } from '../../base/digest.ts';
 import { memoized } from '../../base/memoized.ts';
 import { bucketCount, type MovableRole } from '../../language/ir/buckets.ts';
-import { type Group, type Listing, NOBODY } from '../client/catalog.ts';
+import { type Catalog, type Group, type Listing, NOBODY, withRevoked } from '../client/catalog.ts';
 import { pollMs } from '../client/router.ts';
 import { type Admin, activeGroups, groupIn } from './admin.ts';
 import { spread } from './assignment.ts';
@@ -32,6 +32,8 @@ export interface Backup {
   readonly rows: readonly (readonly Row[])[];
   /** The number of snapshots that it consists of. Each is one point of one log. */
   readonly snapshots: number;
+  /** The backups of earlier compilers lack it. */
+  readonly revoked?: Catalog['revoked'] | undefined;
 }
 
 const rowsPerLine = 100;
@@ -58,7 +60,7 @@ export async function takeBackup(admin: Admin): Promise<Backup> {
     snapshots += parts.length;
     rows.push(parts.flat());
   }
-  return { release, rows, snapshots };
+  return { release, rows, snapshots, revoked: (await admin.read()).catalog.revoked };
 }
 
 /** Counts the facts of the program's own relations. */
@@ -119,7 +121,7 @@ export async function parseBackup(lines: AsyncIterable<string>, file: string): P
 }
 
 /** A backup that is converted for a deployment. */
-export interface Restoration extends Pick<Backup, 'release' | 'rows'> {
+export interface Restoration extends Pick<Backup, 'release' | 'rows' | 'revoked'> {
   readonly before: Listing;
   /** By role: the tables that keep their initial facts. */
   readonly kept: readonly (readonly string[])[];
@@ -161,6 +163,7 @@ export async function planRestoration(
   return {
     before,
     release: to,
+    revoked: backup.revoked,
     rows,
     kept: roles.map(({ kept }) => kept),
     notes: [...new Set(roles.flatMap(({ notes }) => notes))],
@@ -189,7 +192,12 @@ export async function restore(admin: Admin, restoration: Restoration): Promise<v
     const { catalog, revision } = await admin.read();
     if (intentOf(catalog) !== intentOf(old)) throw overtaken;
     const groups = [...catalog.groups.filter(({ state }) => state !== 'restoring'), ...added];
-    const extended = { ...catalog, groups, nextGroup: old.nextGroup + added.length };
+    // The revocations are in force before the groups exist that will hold the data.
+    const extended = {
+      ...withRevoked(catalog, restoration.revoked),
+      groups,
+      nextGroup: old.nextGroup + added.length,
+    };
     isAdded = await admin.change('update', revision, JSON.stringify(extended), []);
   }
   const ownIn = ({ catalog }: Listing): readonly Group[] => {

@@ -142,6 +142,8 @@ export class Controller {
   async #startAndStop(): Promise<Listing> {
     const admin = this.#admin;
     const listing = await admin.edit(async ({ catalog, owners, move }) => {
+      // This comes first, so that a new group never accepts a revoked certificate.
+      await this.#platform.publishRevoked(catalog.revoked.certificates);
       const mayStop = admin.now() - this.#movedAt > lingerMs;
       const busy = [...owners, move?.source, move?.target];
       const isNeeded = ({ id, state }: Group) =>
@@ -153,10 +155,9 @@ export class Controller {
       }
       return { ...catalog, room: this.#platform.room(), groups };
     });
-    const { groups, nextGroup, revoked } = listing.catalog;
+    const { groups, nextGroup } = listing.catalog;
     const directories = await admin.directory.contactsOf(groups.filter((each) => each.isDirectory));
     await this.#platform.publishDirectories(directories);
-    await this.#platform.publishRevoked(revoked.certificates);
     await this.#platform.remove((id) => id < nextGroup && groups.every((each) => each.id !== id));
     return listing;
   }

@@ -1,5 +1,6 @@
 /** `optimize backup` and `optimize restore`. */
 
+import { X509Certificate } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
@@ -7,6 +8,7 @@ import { pipeline } from 'node:stream/promises';
 import { counted } from '../../../../base/counted.ts';
 import { activeGroups } from '../../../../service/manage/admin.ts';
 import {
+  type Backup,
   backupLines,
   factsIn,
   parseBackup,
@@ -67,6 +69,18 @@ async function writeLines(file: string, lines: Iterable<string>): Promise<void> 
   }
 }
 
+function revocationFields({ revoked }: Backup): Record<string, readonly string[]> {
+  if (revoked === undefined) {
+    const advice = 'If it is from another deployment, repeat each `optimize revoke` here';
+    return { Warning: [`this backup has an older format, without revocations. ${advice}`] };
+  }
+  const callers = counted(revoked.callers.length, 'caller');
+  const certificates = counted(revoked.certificates.length, 'certificate');
+  return {
+    Revoked: [`${callers} and ${certificates} of the backup, and all that are revoked here`],
+  };
+}
+
 interface RestoreFlags extends AccessFlags {
   readonly dryRun?: boolean;
   readonly mapping?: string;
@@ -77,7 +91,7 @@ export function restoreCommand(
   file: string,
   flags: RestoreFlags,
 ): Promise<ExitStatus> {
-  return withAdmin(terminal, flags, async (admin) => {
+  return withAdmin(terminal, flags, async (admin, own) => {
     if (file !== '-' && !exists(file))
       throw new Refusal(`there is no file ${file}. \`optimize backup\` writes one`);
     const input = file === '-' ? process.stdin : createReadStream(file);
@@ -86,12 +100,24 @@ export function restoreCommand(
         ? thrown
         : new Refusal(`${file} cannot be read: ${describeSystemError(thrown)}`);
     });
+    const { revoked } = backup;
+    if (
+      own !== null &&
+      revoked?.certificates.includes(new X509Certificate(own.cert).serialNumber)
+    ) {
+      throw new Refusal(
+        `${file} revokes the certificate of this command. Issue new ones with \`optimize credentials\``,
+      );
+    }
     const mapping = readMapping(flags.mapping, await admin.activeRelease(await admin.read()));
     const restoration = await planRestoration(admin, backup, mapping);
     const facts = counted(factsIn(restoration), 'fact');
     const groups = counted(activeGroups(restoration.before.catalog).length, 'new group');
     const sentence = `The backup is intact. Its ${facts} will replace all present data, in ${groups}.`;
-    printVerdict(terminal.out, ['plan', 'undecided', sentence], { State: restoration.notes });
+    printVerdict(terminal.out, ['plan', 'undecided', sentence], {
+      State: restoration.notes,
+      ...revocationFields(backup),
+    });
     if (flags.dryRun) return EXIT.yes;
     await restore(admin, restoration);
     printVerdict(terminal.out, ['ok', 'good', `Restored ${facts}.`]);

@@ -3,6 +3,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { withRevoked } from '../../../../service/client/catalog.ts';
 import { Refusal } from '../../../../service/manage/release.ts';
 import { type Credentials, credentialFiles } from '../../../../service/wire/identity.ts';
 import { attempt } from '../../../api/import-files.ts';
@@ -23,10 +24,7 @@ export function revokeCommand(
       throw new Refusal('name either a certificate or a --caller');
     const kind = caller === undefined ? 'certificates' : 'callers';
     const name = caller ?? serialOf(path ?? '', own);
-    await admin.edit(({ catalog }) => {
-      const all = [...new Set([...catalog.revoked[kind], name])];
-      return { ...catalog, revoked: { ...catalog.revoked, [kind]: all } };
-    });
+    await admin.edit(({ catalog }) => withRevoked(catalog, { [kind]: [name] }));
     const what = caller === undefined ? 'certificate' : 'token of';
     printVerdict(terminal.out, ['ok', 'good', `The ${what} ${name} is revoked.`]);
     return EXIT.yes;
