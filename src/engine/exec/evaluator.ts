@@ -140,8 +140,13 @@ export class CompiledEvaluator implements BatchEvaluator {
    * Evaluates inputs one at a time on the fast path where possible. An input without a fast path
    * gets a full tick of its own, so that the following inputs can use the fast path again. If that
    * keeps happening, exponentially more inputs share each full tick, unless the role is sequential.
+   * `steps` receives the inputs of each tick that has some.
    */
-  evaluate(given: readonly NodeInput[], ownMax?: number): BatchOutcome {
+  evaluate(
+    given: readonly NodeInput[],
+    ownMax?: number,
+    steps?: (readonly NodeInput[])[],
+  ): BatchOutcome {
     this.#specialize(given.length);
     const queue = ownMax === undefined || this.code.ownChannels.size === 0 ? null : [...given];
     const inputs = queue ?? given;
@@ -160,8 +165,10 @@ export class CompiledEvaluator implements BatchEvaluator {
       if (taken === 0) {
         const batch = inputs.slice(at, Math.min(end, at + this.#sizeAfterMiss()));
         fault = this.#settle(this.#withoutCancelled(batch), progress);
+        steps?.push(batch);
         at += batch.length;
       } else {
+        steps?.push(...inputs.slice(at, at + taken).map((input) => [input]));
         at += taken;
         if (taken >= fullTickCost) this.#misses = 0;
         this.#recordFastPathRun(ticks);

@@ -275,6 +275,11 @@ export class Machine {
     });
   }
 
+  /** Returns the facts that the last tick has carried into the next one. */
+  carried(slot: number): readonly Fact[] {
+    return this.#pending === null ? this.#slot(slot).carried() : [];
+  }
+
   /** Returns the number of facts that are carried into the next tick. */
   carriedCount(slot: number): number {
     return this.#pending === null

@@ -11,9 +11,13 @@ import type { RuntimeFault } from '../exec/fault.ts';
 import type { ExternalFunctions } from '../exec/functions.ts';
 import type { Machine } from '../exec/machine.ts';
 import { type ExecLimits, simulatedLimits } from '../exec/node-code.ts';
+import type { Value } from '../exec/value.ts';
+import { thrownIn, watchingErrors } from './class-errors.ts';
 import { type BrokenDependency, DependencyMonitor } from './dependency-monitor.ts';
 import { deploy, type Process } from './deployment.ts';
+import { EvaluatorMonitor } from './evaluator-monitor.ts';
 import { type ClientFact, EventualMonitor, type EventualOutcome } from './eventual-monitor.ts';
+import { ExecutionMonitor } from './execution-monitor.ts';
 import {
   defaultFaultRates,
   type FaultName,
@@ -56,6 +60,8 @@ export interface SimulationOptions {
   readonly limits: SimulationLimits;
   /** Whether the result has a `run`. That takes time. */
   readonly records: boolean;
+  /** Whether the evaluator of deployed nodes is checked too. That takes time. */
+  readonly checksEvaluator: boolean;
   /** An empty log for the run to fill, or null. */
   readonly log: InputLog | null;
   /** Called after every tick, for checks that invariants cannot express. */
@@ -103,6 +109,7 @@ export const defaultSimulationOptions: SimulationOptions = {
   incarnations: 'joint',
   limits: defaultSimulationLimits,
   records: false,
+  checksEvaluator: false,
   log: null,
   onTick: null,
 };
@@ -130,6 +137,13 @@ export type SimulationStop =
   /** The caller interrupted the run. */
   | 'interrupted'
   | 'fault';
+
+/** A failure of what every program must satisfy, whatever it declares. */
+export interface Defect {
+  readonly kind: 'evaluator' | 'execution' | 'javascript';
+  /** Starts with a capital, and has no final full stop. */
+  readonly message: string;
+}
 
 /** The outcome of one run. */
 export interface SimulationResult {
@@ -161,6 +175,14 @@ export interface SimulationResult {
   readonly rejected: Readonly<Record<Rejection, number>>;
   /** Why replicas have rejected commands, timers included. Each clause appears once. */
   readonly commandFaults: readonly RuntimeFault[];
+  /** The first defect, or null. */
+  readonly defect: Defect | null;
+  /** The message of each call of a class that threw. */
+  readonly thrown: readonly string[];
+  /** The number of inputs on which the evaluator of deployed nodes was compared with full ticks. */
+  readonly evaluated: number;
+  /** The ids of the `once` requests, in the order in which they were first executed. */
+  readonly executed: readonly Value[];
   /** Ids of commands that were sent and never answered. */
   readonly unanswered: readonly number[];
   /** The first violation of each violated invariant or eventual property. */
@@ -181,6 +203,9 @@ export interface SimulationResult {
    */
   readonly shownAfter: number | null;
 }
+
+/** The evaluator keeps every tick of a batch, so it is not checked on longer chains. */
+const deployedLimits = { onFault: 'skip', settleTicksMax: 10_000 } as const;
 
 const recordedStepsMax = 10_000;
 
@@ -206,12 +231,24 @@ export function* simulateTimeSliced(
   const { limits, functions } = options;
   const brokenDependencies: BrokenDependency[] = [];
   const dependencies = new DependencyMonitor(program, (broken) => brokenDependencies.push(broken));
+  let defect: Defect | null = null;
+  const noteDefect = (kind: Defect['kind'], message: string | null): void => {
+    // An impure function or a broken key explains any difference between two evaluations.
+    if (message === null || brokenDependencies.length > 0) return;
+    defect ??= { kind, message };
+    markFailure();
+  };
+  const common = { clients, functions: dependencies.watching(functions), measure: false };
   const deployment = deploy(program, {
-    clients,
-    functions: dependencies.watching(functions),
-    measure: false,
+    ...common,
+    functions: watchingErrors(program, common.functions, (each) => noteDefect('javascript', each)),
     limits: limits.exec,
   });
+  const deployed = { ...common, limits: { ...limits.exec, ...deployedLimits } };
+  const evaluator = options.checksEvaluator
+    ? new EvaluatorMonitor(deploy(program, deployed))
+    : null;
+  const executions = new ExecutionMonitor(program);
   const matched = new Set<string>();
   const monitor = new InvariantMonitor(deployment, functions, matched);
   const eventual = new EventualMonitor(deployment, functions);
@@ -244,10 +281,22 @@ export function* simulateTimeSliced(
       skipped ??= fault;
       markFailure();
     },
+    onBoot: (process, machine) => {
+      executions.boot(process);
+      evaluator?.boot(process, machine);
+    },
+    onSettled: (process, inputs) => {
+      noteDefect(
+        'execution',
+        executions.afterBatch(process, simulator.cluster.machine(process.index)),
+      );
+      noteDefect('evaluator', evaluator?.afterBatch(process, inputs) ?? null);
+    },
     onTick: (process, machine) => {
       recordViolations(monitor.afterTick(process, machine));
       dependencies.afterTick(process, machine);
       if (brokenDependencies.length > 0) markFailure();
+      noteDefect('execution', executions.afterTick(process, machine));
       options.onTick?.(process, machine);
     },
     onBatch: ({ member }, inputs) => {
@@ -316,6 +365,10 @@ export function* simulateTimeSliced(
     },
     rejected: simulator.clients.rejected,
     commandFaults: [...simulator.commandFaults.values()],
+    defect,
+    thrown: thrownIn(program, simulator.clients.history),
+    evaluated: evaluator?.compared ?? 0,
+    executed: [...executions.order],
     unanswered: simulator.clients.unanswered(),
     fault,
     trace,

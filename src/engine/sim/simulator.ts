@@ -60,6 +60,10 @@ export interface SimulatorObserver {
   readonly onSkip?: (fault: RuntimeFault) => void;
   /** Called before a process ticks with a batch. */
   readonly onBatch?: (process: Process, inputs: readonly NodeInput[]) => void;
+  /** Called before the first tick of a process, also after a restart. */
+  readonly onBoot?: (process: Process, machine: Machine) => void;
+  /** Called when a process has settled after a batch. */
+  readonly onSettled?: (process: Process, inputs: readonly NodeInput[]) => void;
   /** Receives the inputs of each tick, and each crash. */
   readonly log?: InputLog | null;
 }
@@ -270,6 +274,7 @@ export class Simulator {
   #boot(process: number): void {
     const { code } = this.cluster.process(process);
     const { epoch } = this.#statusOf(process);
+    this.#observer.onBoot?.(this.cluster.process(process), this.cluster.machine(process));
     this.#run(process, []);
     for (const [timer, { periodMs }] of code.timers) {
       const event = { kind: 'timer', process, epoch, timer } as const;
@@ -286,7 +291,10 @@ export class Simulator {
     const reaction = this.#react(index, inputs, null);
     this.#chainTicks += Math.max(0, reaction.ticks - shortChainTicks);
     if (reaction.fault !== null) this.#fail(index, inputs, reaction.fault);
-    else this.#armExpiries(index, reaction.armed);
+    else {
+      this.#armExpiries(index, reaction.armed);
+      this.#observer.onSettled?.(this.cluster.process(index), inputs);
+    }
   }
 
   #fail(index: number, inputs: readonly NodeInput[], fault: RuntimeFault): void {

@@ -16,8 +16,8 @@ import { mapSteps, noDuplicate, type Transition } from './model/transitions.ts';
 import { newMessages, newOutputs, recordTrail } from './record-trail.ts';
 import { type DiagramEvent, drawSpaceTime } from './space-time.ts';
 
-/** The program that is at fault for a violation (culprit.ts). */
-export type Culprit = 'plan' | 'original';
+/** The program that is at fault for a violation (culprit.ts), or `compart` if its evaluator is. */
+export type Culprit = 'plan' | 'original' | 'compart';
 
 export interface Counterexample {
   readonly kind: 'violated' | 'stalls' | 'unknown';

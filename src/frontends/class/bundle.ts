@@ -5,18 +5,20 @@ import { type BuildOptions, build, transform } from 'esbuild';
 import ts from 'typescript';
 import { at, defined } from '../../base/assert.ts';
 import { claimName } from '../../base/unused-name.ts';
+import type { CodePlace } from '../../language/ir/method.ts';
 import type { Signature } from './guest/host.ts';
+import { codePlaces, type Mapped, positionMark } from './places.ts';
 import type { ExportedClass } from './read.ts';
 import { apiFile } from './type-check.ts';
 
 /** Reading a global variable of a `vm` context is slow, so these become local ones. */
 const frequentGlobals = 'Array, ArrayBuffer, JSON, Map, Math, Number, Object, Reflect, Set, String';
 
-/** Returns an expression of the type `Host`. Rejects if an import cannot be bundled. */
+/** Returns an expression of the type `Host`, and its places. Rejects if an import cannot be bundled. */
 export async function bundleClass(
   path: string,
   { methods, workload, fields, mappings }: ExportedClass,
-): Promise<string> {
+): Promise<{ code: string; places: readonly CodePlace[] }> {
   const guest = await bundled({
     entryPoints: [join(dirname(apiFile), 'host.ts')],
     format: 'iife',
@@ -36,7 +38,7 @@ export async function bundleClass(
   const signatures = methods.map(
     ({ name, parameters, hasRest }): Signature => ({ name, parameters, hasRest }),
   );
-  const file = ts.createSourceFile('bundle.js', modules, ts.ScriptTarget.Latest, true);
+  const file = ts.createSourceFile('bundle.js', modules.code, ts.ScriptTarget.Latest, true);
   const ofPackages = statementsOfPackages(file);
   const own = new Set(
     file.statements.filter((each) => !ofPackages.has(each)).flatMap(namesDeclaredBy),
@@ -45,14 +47,17 @@ export async function bundleClass(
   const packages = [...ofPackages].flatMap((each) =>
     namesDeclaredBy(each).map((name) => (loaderIn(each) ? `${name}: { ...${name} }` : name)),
   );
-  const { code } = await transform(instrumented(file, ofPackages, own), { minifyWhitespace: true });
+  const marked = instrumented(file, ofPackages, own);
+  const minified = await transform(marked, { minifyWhitespace: true, sourcemap: true });
   const variables = `own: { ${[...own]} }, packages: { ${packages} }`;
-  const load = `($compartStep, $compartProbes, $service, $exports) => { ${code}; return { ...$exports, variables: { ${variables} } }; }`;
-  const body = `${guest} return $guest.host(${JSON.stringify(signatures)}, ${JSON.stringify(fields)}, ${load});`;
-  return `(() => { 'use strict'; const { ${frequentGlobals} } = globalThis; ${body} })()`;
+  const load = '($compartStep, $compartProbes, $service, $exports) => {';
+  const body = `${guest.code} return $guest.host(${JSON.stringify(signatures)}, ${JSON.stringify(fields)}, ${load}`;
+  const prefix = `(() => { 'use strict'; const { ${frequentGlobals} } = globalThis; ${body} `;
+  const code = `${prefix}${minified.code}; return { ...$exports, variables: { ${variables} } }; }); })()`;
+  return { code, places: codePlaces(modules, marked, minified, prefix) };
 }
 
-async function bundled(options: BuildOptions): Promise<string> {
+async function bundled(options: BuildOptions): Promise<Mapped> {
   const { outputFiles } = await build({
     bundle: true,
     platform: 'neutral',
@@ -60,10 +65,12 @@ async function bundled(options: BuildOptions): Promise<string> {
     target: 'es2023',
     tsconfigRaw: {},
     logLevel: 'silent',
+    outfile: 'bundle.js',
+    sourcemap: 'external',
     ...options,
     write: false,
   });
-  return at(outputFiles, 0).text;
+  return { map: at(outputFiles, 0).text, code: at(outputFiles, 1).text };
 }
 
 /**
@@ -90,6 +97,10 @@ function instrumented(
     if (ts.isPropertyAccessExpression(node) && ts.isPrivateIdentifier(node.name)) {
       const dot = node.questionDotToken ? '?.' : '';
       return withProbe(node, `${print(node.expression)}${dot}${print(node.name)}`);
+    }
+    if (ts.isIdentifier(node) || node.kind === ts.SyntaxKind.ThisKeyword) {
+      const mark = positionMark(file.getLineAndCharacterOfPosition(node.getStart()));
+      return withProbe(node, node.getFullText() + mark);
     }
     let printed = '';
     let from = node.pos;
@@ -120,6 +131,7 @@ function instrumented(
 
 function withProbe(node: ts.Node, code: string): string {
   const { parent } = node;
+  if (ts.isThrowStatement(parent)) return ` $compartProbes.thrown=(${code})`;
   if (ts.isTryStatement(parent) && parent.tryBlock === node)
     return `{try${code}catch(thrown){throw $compartProbes.caught(thrown)}}`;
   if (ts.isIterationStatement(parent, false) && parent.statement === node)

@@ -6,6 +6,7 @@ import type { Diagnostic } from '../../base/diagnostic.ts';
 import { evaluateEmbedded } from '../../base/embedded-code.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { Source } from '../../base/source.ts';
+import { type CodePlace, printCodePlaces } from '../../language/ir/method.ts';
 import { bundleClass } from './bundle.ts';
 import type { Call, Host } from './guest/host.ts';
 import { classMessages, type Finding, finding } from './messages.ts';
@@ -53,9 +54,10 @@ async function programOf(
 ): Promise<Result<CompiledClass, readonly Finding[]>> {
   const { place, methods, workload } = exported;
   let code: string;
+  let places: readonly CodePlace[];
   let host: Host;
   try {
-    code = await bundleClass(path, exported);
+    ({ code, places } = await bundleClass(path, exported));
     host = evaluateEmbedded(code) as Host;
   } catch (thrown) {
     const help =
@@ -78,8 +80,10 @@ async function programOf(
     ]);
   }
   const defect = findDefect(host, evaluateEmbedded(code) as Host, [...calls, ...generated]);
-  if (defect === null)
-    return ok({ role: { name: roleName, text: printRole(exported, code, calls) }, exported, host });
+  if (defect === null) {
+    const text = printRole(exported, code, calls) + printCodePlaces(places);
+    return ok({ role: { name: roleName, text }, exported, host });
+  }
   const [name, args] = defect.call;
   const method = defined(
     methods.find((each) => each.name === name),

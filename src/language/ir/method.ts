@@ -41,6 +41,35 @@ export interface Method {
 /** How a call ended. Its reply has the result as JSON if it `returned`, and otherwise a message. */
 export type CallOutcome = 'returned' | 'threw' | 'invalid';
 
+/** An error that a class did not throw itself. The property `diagnose` of its function returns it. */
+export interface RuntimeError {
+  /** The subject of a sentence, such as `The alarm`. */
+  readonly origin: string;
+  /** The name and the message. */
+  readonly text: string;
+  readonly stack: string;
+}
+
+/** From this position on, counted from 1, embedded code comes from `file:line`, or `""` if not the user's. */
+export type CodePlace = readonly [line: number, column: number, place: string];
+
+/** Places are comments, so that moving a line of a class does not change the hash of its plan. */
+export function printCodePlaces(places: readonly CodePlace[]): string {
+  const entries = places.map(([line, column, at]) => `${line}:${column}=${JSON.stringify(at)}`);
+  return `// Code places: ${entries.join(' ')}\n`;
+}
+
+/** Reads what `printCodePlaces` has written into the text of a program. */
+export function codePlacesIn(text: string): readonly CodePlace[] {
+  const [comment = ''] = /^\/\/ Code places: .*/m.exec(text) ?? [];
+  const entries = comment.matchAll(/(\d+):(\d+)="(.*?)"/g);
+  return Array.from(entries, ([, line, column, place = '']) => [
+    Number(line),
+    Number(column),
+    place,
+  ]);
+}
+
 /** The column with the sender's clock. A repetition with the same idempotency key may change it. */
 export const SENT_AT = 'call_sent_at';
 

@@ -8,6 +8,7 @@
 
 import type { Atom, Clause, Literal } from './clause.ts';
 import type { Expression } from './expression.ts';
+import type { CodePlace } from './method.ts';
 import type { Column, Type } from './type.ts';
 
 export interface Program {
@@ -40,9 +41,11 @@ export interface Program {
    * never crash, and they receive what is sent to any member of the group. It is not printed.
    */
   readonly groups?: readonly string[];
+  /** Present in the `written` program of a class, in ascending order. It is not printed. */
+  readonly codePlaces?: readonly CodePlace[];
 }
 
-/** What reports need to show an expanded program in the user's terms. */
+/** What reports and checks need to see an expanded program in the user's terms. */
 export interface Display {
   /** Each generated relation that stands in for a written name, with that name. */
   readonly standIns: readonly (readonly [string, string])[];
@@ -52,6 +55,15 @@ export interface Display {
   readonly addressed: readonly string[];
   /** The channels and relations that hold commands, with types that print a command as a message. */
   readonly carriers: readonly Pick<Channel, 'name' | 'columns'>[];
+  /** For each role with sessions: its relation `fresh`, and each stand-in for a reply with its channel. */
+  readonly sessions: readonly {
+    readonly fresh: string;
+    readonly replies: readonly (readonly [string, string])[];
+  }[];
+  /** For each replicated role: the names of these relations of `std/replica.ir`. */
+  readonly replicas: readonly Readonly<Record<'role' | 'next' | 'serving' | 'restore', string>>[];
+  /** Each parameter of a template: its name in the program, and as `template_parameter`. */
+  readonly templateParameters: readonly (readonly [string, string])[];
 }
 
 export interface Parameter {

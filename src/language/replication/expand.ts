@@ -179,16 +179,30 @@ function withoutAnnotation(program: Program, name: string): Program {
 function startExpansion(written: Program, { logs, templates }: Library): Expansion {
   const modules = [...logs.values(), ...templates.values()];
   const parameters = modules.flatMap(({ parameterNames }) => [...parameterNames.values()]);
-  return new Expansion(
+  const expansion = new Expansion(
     written,
     new Set([...parameters, ...written.parameters.map(({ name }) => name)]),
   );
+  for (const [template, { parameterNames }] of templates) {
+    for (const [own, name] of parameterNames)
+      expansion.templateParameters.push([name, `${template}_${own}`]);
+  }
+  return expansion;
 }
 
 /** Simplifies the program, and fuses the roles that the design names. */
 export function finishExpansion(expansion: Expansion, design: Design = {}): Expanded {
   const { spans, standIns, tolerated, addressed, carriers, services } = expansion;
-  const display = { standIns: [...standIns], tolerated, addressed, carriers };
+  const { replicas, sessions, templateParameters } = expansion;
+  const display = {
+    standIns: [...standIns],
+    tolerated,
+    addressed,
+    carriers,
+    replicas,
+    sessions,
+    templateParameters,
+  };
   const simplified: Program = { ...withoutCapture(simplify(expansion)), display };
   const batchers = services
     .filter(({ role }) => designOf(design, role)?.embedsBatchers)

@@ -70,6 +70,9 @@ export class Expansion {
   readonly tolerated: [role: string, f: number][] = [];
   readonly addressed: string[] = [];
   readonly carriers: Display['carriers'][number][] = [];
+  readonly replicas: Display['replicas'][number][] = [];
+  readonly sessions: Display['sessions'][number][] = [];
+  readonly templateParameters: [name: string, qualified: string][] = [];
   /** The channels of expiries, with the relation whose columns each one starts with. */
   readonly expiries: Map<string, string> = new Map();
   /** The relations of the delays that have expired, likewise. */

@@ -134,6 +134,10 @@ export function addSessions(
     ),
   }));
   for (const channel of idColumns.keys()) unboxLattices(expansion, role, channel);
+  expansion.sessions.push({
+    fresh: instance('fresh'),
+    replies: [...replies.values()].map((each) => [instance(copyName('replied', each)), each.name]),
+  });
   const horizon = instance('horizon');
   // An unused input would still take a case of the log's commands.
   if (!isPartitioned) expansion.program = withoutChannel(expansion.program, horizon);

@@ -141,6 +141,12 @@ export function addReplica(expansion: Expansion, role: string, options: ReplicaO
   reportFaults(expansion, role);
   group.finish?.();
   const own = { execute: replica('execute'), next: replica('next'), filled: replica('filled') };
+  expansion.replicas.push({
+    role,
+    next: own.next,
+    serving: replica('serving'),
+    restore: replica('restore'),
+  });
   const ofLog = { entry: group.log.entry, leader: group.log.name('leader') };
   return { ports: { ...own, ...ofLog, ...(fenced && { fenced }) } };
 }

@@ -8,6 +8,7 @@ import type { Source } from '../../base/source.ts';
 import { parameterValues, withParameters } from '../ir/constant.ts';
 import type { Design } from '../ir/design.ts';
 import { designOf } from '../ir/design.ts';
+import { codePlacesIn } from '../ir/method.ts';
 import { namesIn } from '../ir/names.ts';
 import type { Program } from '../ir/program.ts';
 import { roleNamed, visibleIn } from '../ir/schema.ts';
@@ -132,8 +133,10 @@ export function checkLinked(
   const common = { library, declaredLogs, source, types: main.types, warnings };
   if (alone !== undefined) return { ...known, loaded: ok(contractOf(common, alone)) };
   if (written === null) return { ...known, loaded: err(warnings) };
-  const programs = expansionsOf(written, library, main.spans);
-  return { ...known, loaded: ok({ ...common, ...programs, written, writtenSpans: main.spans }) };
+  const codePlaces = codePlacesIn(source.text);
+  const placed = codePlaces.length === 0 ? written : { ...written, codePlaces };
+  const programs = { ...expansionsOf(placed, library, main.spans), written: placed };
+  return { ...known, loaded: ok({ ...common, ...programs, writtenSpans: main.spans }) };
 }
 
 /** Returns the program that checks one of the `declaredLogs` against the contract. */

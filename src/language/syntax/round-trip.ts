@@ -34,7 +34,7 @@ export function findDifferentPart(one: Program, other: Program): string | null {
 
 /** Drops what links an expansion to the program as written. The printed text does not hold it. */
 export function printedPartOf(program: Program): Program {
-  const { written: _, groups: __, display: ___, ...printed } = program;
+  const { written: _, groups: __, display: ___, codePlaces: ____, ...printed } = program;
   return printed;
 }
 

@@ -6,6 +6,7 @@ import { runTimeSliced } from '../../base/time-slice.ts';
 import type { Explanation } from '../../engine/provenance/explanation.ts';
 import { describeBrokenDependency } from '../../engine/sim/dependency-monitor.ts';
 import type { RunRecord } from '../../engine/sim/run-record.ts';
+import { withSmallConstants } from '../../engine/sim/shrink.ts';
 import {
   defaultSimulationLimits,
   defaultSimulationOptions,
@@ -27,8 +28,8 @@ import type { BrokenDependencyText } from '../../language/plan/document.ts';
  * - `unknown`: every command was answered, but the search for a linearization reached its limit.
  *   Or the run did not become quiescent, so an eventual property is not checked.
  * - `stalls`: commands are pending although no fault was injected, a liveness violation.
- * - `violated`: a declared property, a declared dependency or linearizability does not hold.
- * - `failed`: evaluating the program raised an error.
+ * - `violated`: a declared property, a declared dependency, `once` or linearizability does not hold.
+ * - `failed`: evaluating the program raised an error, or the evaluator of deployed nodes is wrong.
  */
 export type SimulationVerdict =
   | 'ok'
@@ -51,6 +52,8 @@ export interface SimulateOptions extends Partial<Omit<SimulationOptions, 'limits
   readonly limitTicks?: number | null;
   /** The maximum number of distinct keys in the workload. By default, as many as it declares. */
   readonly keys?: number | null;
+  /** Whether the constants of the templates are small, as in some runs of `verify`. */
+  readonly shrinks?: boolean;
   /** Ends the run early. The result then describes the run so far. */
   readonly signal?: AbortSignal;
 }
@@ -61,9 +64,9 @@ const ticksPerCommand = 50;
 /** Simulates a program. All its `extern` functions must be in `options.functions`. */
 export async function simulateAndCheck(
   program: Program,
-  { limits, limitTicks = null, keys = null, signal, ...overrides }: SimulateOptions,
+  { limits, limitTicks = null, keys = null, shrinks, signal, ...overrides }: SimulateOptions,
 ): Promise<Simulation> {
-  const options = { ...defaultSimulationOptions, ...overrides };
+  const options = { ...defaultSimulationOptions, checksEvaluator: true, ...overrides };
   const exec = {
     ...defaultSimulationLimits.exec,
     settleTicksMax: limitTicks ?? defaultSimulationLimits.exec.settleTicksMax,
@@ -73,7 +76,8 @@ export async function simulateAndCheck(
     ticksPerCommand * options.commands,
     limitTicks ?? 0,
   );
-  const run = simulateTimeSliced(keys === null ? program : withFewerKeys(program, keys), {
+  const sized = shrinks ? withSmallConstants(program, options.seed) : program;
+  const run = simulateTimeSliced(keys === null ? sized : withFewerKeys(sized, keys), {
     ...options,
     limits: { ...defaultSimulationLimits, exec, ticksMax, ...limits },
   });
@@ -95,6 +99,9 @@ export interface SimulationDocument
   readonly eventually?: Simulation['eventually'];
   /** Present if a command was rejected. */
   readonly rejected?: Simulation['rejected'];
+  /** The number of calls of a class that threw. Present if there are any. */
+  readonly threw?: number;
+  readonly defect?: Simulation['defect'];
   readonly linearizable?: HistoryCheck['kind'];
   /** Present with `--events`. */
   readonly events?: Simulation['lastEvents'];
@@ -122,6 +129,8 @@ export function simulationDocument(
     brokenDependencies: result.brokenDependencies.map(describeBrokenDependency),
     ...(linearizable && { linearizable: isUnchecked ? 'unknown' : linearizable.kind }),
     ...(result.rejected.expired + result.rejected.fault > 0 && { rejected: result.rejected }),
+    ...(result.thrown.length > 0 && { threw: result.thrown.length }),
+    ...(result.defect && { defect: result.defect }),
     unanswered,
     fault,
     history: result.history,
@@ -136,6 +145,7 @@ function verdictOf(
   linearizable: HistoryCheck | null,
 ): SimulationVerdict {
   if (result.fault !== null) return 'failed';
+  if (result.defect !== null) return result.defect.kind === 'execution' ? 'violated' : 'failed';
   const breaksInvariant = result.violations.length > 0;
   const breaksDependency = result.brokenDependencies.length > 0;
   if (breaksInvariant || breaksDependency || linearizable?.kind === 'violated') return 'violated';

@@ -604,6 +604,12 @@ Also exits with 1 if the fact of --why is missing, or that of --why-not is not.`
     .option('--commands <n>', 'total number of commands', '100')
     .option('--keys <n>', 'maximum number of distinct keys in the workload')
     .option('--rates <name>', 'fault frequency: usual or harsh', 'usual')
+    .addOption(
+      new Option('--shrink', 'use small constants in the templates, as verify does').conflicts([
+        'why',
+        'whyNot',
+      ]),
+    )
     .option('--only <numbers>', 'inject only the faults with these numbers, or none')
     .addOption(limitTicksOption())
     .addOption(setOption())

@@ -77,6 +77,7 @@ export async function sampleRun(
 ): Promise<readonly TitledRun[]> {
   if (missingFunctions(program, functions) !== null) return [];
   const result = await simulateAndCheck(program, {
+    checksEvaluator: false,
     commands: faults.length === 0 ? commands.none : commands.all,
     faults,
     functions,

@@ -1,6 +1,9 @@
 /** Compares replicated deployments with their unreplicated programs, and refutes template mutants. */
+
 import { describe, expect, test } from 'vitest';
 import { defaultScope, type Scope } from '../../../src/engine/verify/model/scope.ts';
+import { checkRandomRun } from '../../../src/engine/verify/random/random-run.ts';
+import { randomTasks } from '../../../src/engine/verify/random/random-testing.ts';
 import {
   defaultVerifyOptions,
   type VerificationResult,
@@ -17,7 +20,7 @@ interface Mutant {
   readonly template: 'sessions' | 'replica';
   readonly from: string;
   readonly to: string;
-  /** A part of the expected claim, unless that is a history which is not linearizable. */
+  /** A part of the expected claim, unless that is a wrong history or execution. */
   readonly claim?: string;
 }
 
@@ -45,6 +48,8 @@ const mutants = {
     to: 'fetching(r, s, 0, 1) :+ adopts(s, r), s < 0\n  savedAt(s) :+ adopts(s, _)',
   },
 } as const satisfies Record<string, Mutant>;
+
+const wrongExecution = /is not linearizable|is executed twice|replicas differ/;
 
 function readerOf({ template, from, to }: Mutant): ImportReader {
   return withTemplateChange(template, from, to);
@@ -93,7 +98,7 @@ describe('random runs from seed 0', soak, () => {
   test.each(Object.entries(mutants))('refute that %s', (_, mutant: Mutant) => {
     const result = check(loadService('counter', undefined, readerOf(mutant)), { comparedSeeds: 0 });
     expect(result.verdict).toBe('violated');
-    expect(result.counterexample?.claim).toContain(mutant.claim ?? 'is not linearizable');
+    expect(result.counterexample?.claim).toMatch(mutant.claim ?? wrongExecution);
   });
 
   test('match the histories of the accounts', () => {
@@ -179,6 +184,43 @@ describe('a replicated role with timers and a peer', soak, () => {
   });
 });
 
+describe('runs with small constants', () => {
+  const lostBucket = withTemplateChange(
+    'replica',
+    'restore(), saved(_, x)',
+    'restore(), saved(b, x), b != 0',
+  );
+  const lowFloor = withTemplateChange('sessions', 'floors(id + 1)', 'floors(id)');
+
+  /** Returns what the first such run of a default `verify` with a finding has found. */
+  function findingOf({ specification, program }: Checked, seed: number): string | null {
+    const subject = { original: specification, plan: program, functions: {}, scope: defaultScope };
+    const tasks = randomTasks(program, { ...defaultVerifyOptions, seed });
+    for (const task of tasks.filter(({ run }) => run.shrinks)) {
+      const { finding } = checkRandomRun(subject, task);
+      if (finding !== null) return finding.claim;
+    }
+    return null;
+  }
+
+  test('refute a floor that is too low, even if the program has the name of the constant', () => {
+    const own = 'param sessionsMax = 7';
+    expect(findingOf(loadService('counter', own, lowFloor), 0)).toMatch(wrongExecution);
+    expect(findingOf(loadService('counter', own), 0)).toBeNull();
+  });
+
+  test.each([
+    ['a lost bucket', lostBucket],
+    ['a floor that is too low', lowFloor],
+  ])('refute %s in a program and in its plan, from several seeds', soak, (_, read) => {
+    const original = loadService('accounts', 'replicate all by paxos tolerating 1', read);
+    const plan = designed(original, { bank: { isBatched: true, keys: accountKeys } });
+    for (const each of [original, plan]) {
+      for (const seed of [0, 100, 200]) expect(findingOf(each, seed)).toMatch(wrongExecution);
+    }
+  });
+});
+
 describe('batches of several commands', () => {
   function checkBatched(read: ImportReader): VerificationResult {
     const original = loadService('accounts', 'replicate all by paxos tolerating 1', read);
@@ -189,7 +231,7 @@ describe('batches of several commands', () => {
   test('a correct plan passes the crowded runs', soak, () => {
     const { verdict, random } = checkBatched(readImport);
     expect(verdict).toBe('no-violation-found');
-    expect(random).toMatchObject({ simulated: 32, linearizable: 32 });
+    expect(random).toMatchObject({ simulated: 36, linearizable: 36, shrunk: 4 });
   });
 
   test('a replica that reverses only large batches is refuted', soak, () => {
@@ -198,6 +240,6 @@ describe('batches of several commands', () => {
     const [from, to] = ['slice(xs, p - first, p - first + 1)', `slice(xs, ${index}, ${index} + 1)`];
     const { verdict, counterexample } = checkBatched(withTemplateChange('batched', from, to));
     expect(verdict).toBe('violated');
-    expect(counterexample?.claim).toContain('not linearizable');
+    expect(counterexample?.claim).toMatch(wrongExecution);
   });
 });

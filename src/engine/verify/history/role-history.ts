@@ -6,6 +6,7 @@
 import { at, defined } from '../../../base/assert.ts';
 import { groupBy, sum } from '../../../base/collections.ts';
 import { grouped } from '../../../base/counted.ts';
+import { sortedBy } from '../../../base/order.ts';
 import { compileRole, defaultCompileOptions } from '../../exec/compile.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import { initialState, machineOf } from '../../exec/node.ts';
@@ -37,11 +38,15 @@ export type HistoryCheck =
   /** `unchecked` means that the program has no model for this history. */
   | { readonly kind: 'violated' | 'unknown' | 'unchecked'; readonly problem: string };
 
-/** Checks calls, given in invocation order, to a role that started in its initial state. */
+/**
+ * Checks calls, given in invocation order, to a role that started in its initial state. `executed`
+ * has request ids in the order of the log. That order is tried first, and is checked like any other.
+ */
 export function checkCalls(
   model: RoleModel,
   calls: readonly Call[],
   functions: ExternalFunctions,
+  executed: readonly Value[] = [],
 ): HistoryCheck {
   const { program, role } = model;
   const workMax = defaultLinearizabilityLimits.workMax + workPerCall * calls.length;
@@ -49,7 +54,16 @@ export function checkCalls(
   const members = (name: string): number => memberCount(program, name, clients);
   const code = compileRole(program, role, { ...defaultCompileOptions, functions, members });
   const groups = [...groupBy(calls, ({ request }) => model.keyOf(request.channel, request.fact))];
-  const failed = failingGroup(groups, workMax, ([, group], budget) => {
+  const ranks = new Map(executed.map((id, rank) => [id, rank]));
+  const rankOf = ({ request }: Call): number => ranks.get(request.fact[1] ?? '') ?? -1;
+  const unexplained = groups.filter(([, group]) => {
+    const writes = group.filter((call) => !onlyReads(model, call) && rankOf(call) >= 0);
+    if (writes.length === 0) return true;
+    const witness = sortedBy(writes, rankOf);
+    const replay = new RoleReplay(model, code, group, { guesses: false, witness });
+    return linearize(replay, witnessWorkFactor * workMax).outcome !== 'linearizable';
+  });
+  const failed = failingGroup(unexplained, workMax, ([, group], budget) => {
     const guess = linearize(new RoleReplay(model, code, group, { guesses: true }), budget);
     if (typeof guess.outcome === 'string') return guess;
     const replay = new RoleReplay(model, code, group, { guesses: false });
@@ -69,6 +83,10 @@ export function checkCalls(
   const stuck = callText(model, outcome.stuck);
   const problem = `no order of ${subject} makes ${role.name} answer ${stuck}; the longest ends ${place}`;
   return { kind: 'violated', problem };
+}
+
+function onlyReads({ reads }: RoleModel, { request, reply }: Call): boolean {
+  return reply === 'fault' || reads.has(request.channel);
 }
 
 /** Guesses the write that each read saw: the only one that sent a string of the read's reply. */
@@ -105,6 +123,9 @@ const workPerCopiedFact = 16;
 /** The work that each call adds to the limit. */
 const workPerCall = 10 * workPerRun;
 
+/** A witness needs no trail, so it may take this many times the work of a search. */
+const witnessWorkFactor = 40;
+
 interface Configuration {
   readonly state: NodeState;
   /** The calls that the role has taken but not answered yet, as a lock does while it is held. */
@@ -120,6 +141,7 @@ interface Configuration {
  * Replays calls on the role. With `guesses`, it rejects a call without running it if a write would
  * come between a read and its source, or if the same arguments just had another result. That finds
  * the order of thousands of concurrent calls, but a failure to find one then shows nothing.
+ * The same holds with a `witness`, which is the only order of the writes that it accepts.
  */
 class RoleReplay implements Replay<Call> {
   readonly moves: readonly Move<Call>[];
@@ -130,32 +152,43 @@ class RoleReplay implements Replay<Call> {
   readonly #readers: ReadonlyMap<Call, readonly unknown[]>;
   /** The configuration at the start, and after each call that is applied. */
   readonly #trail: Configuration[];
+  /** The writes of the witness that are not applied yet, the next one last. */
+  readonly #witness: Call[] | undefined;
 
   constructor(
     model: RoleModel,
     code: NodeCode,
     calls: readonly Call[],
-    { guesses }: { readonly guesses: boolean },
+    { guesses, witness }: { readonly guesses: boolean; readonly witness?: readonly Call[] },
   ) {
     this.#model = model;
     this.#code = code;
+    this.#witness = witness?.toReversed();
     this.#sources = guesses ? sourcesOfReads(model, calls) : new Map();
     this.#readers = groupBy(this.#sources.values(), (source) => source);
     const fresh = initialState(code, 0);
     const state = this.#run(fresh, [])?.state ?? fresh;
     this.#trail = [{ state, waiting: [], write: null, readsLeft: 0, results: new Map() }];
-    const undo = (): void => void this.#trail.pop();
+    const undo = (): void => {
+      // A witness leaves no other choice, so the search ends.
+      if (witness) this.work = Number.POSITIVE_INFINITY;
+      else this.#trail.pop();
+    };
     this.moves = calls.map((call) => {
-      const isReadOnly = call.reply === 'fault' || model.reads.has(call.request.channel);
+      const isReadOnly = onlyReads(model, call);
       const { request, reply } = call;
       const args = `${request.channel} ${keyOfFact(request.fact.slice(2))}`;
       const result = reply === null || reply === 'fault' ? null : this.#columns(reply, 'result');
       const apply = (): boolean => {
         const known = this.#current.results.get(args) ?? result;
         if (guesses && result !== null && known !== result) return false;
+        if (this.#witness && !isReadOnly && this.#witness.at(-1) !== call) return false;
         const next = this.#after(call, isReadOnly, args);
-        if (next !== null) this.#trail.push(next);
-        return next !== null;
+        if (next === null) return false;
+        if (witness) this.#trail.pop();
+        if (!isReadOnly) this.#witness?.pop();
+        this.#trail.push(next);
+        return true;
       };
       // The role may keep the client and the request id, so no two calls have the same effect.
       return { operation: call, isReadOnly, effect: String(call.invoked), apply, undo };
@@ -168,6 +201,7 @@ class RoleReplay implements Replay<Call> {
 
   /** The state is settled, so its disk, and what its send clauses hold, follow from these sets. */
   encode(): string {
+    if (this.#witness) return String(this.#witness.length);
     const { state, waiting } = this.#current;
     const sets = [...state.carried, ...state.disk].map((facts) => facts.text());
     return [...sets, ...waiting.map(({ invoked }) => invoked)].join('|');

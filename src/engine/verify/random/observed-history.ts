@@ -3,6 +3,7 @@
 import { grouped } from '../../../base/counted.ts';
 import type { Atom } from '../../../language/ir/clause.ts';
 import type { HistorySpecification, Program } from '../../../language/ir/program.ts';
+import { sessionChannelNames } from '../../../language/ir/sessions.ts';
 import type { ExternalFunctions } from '../../exec/functions.ts';
 import { keyOfValue, type Value } from '../../exec/value.ts';
 import type { ClientEvent, History } from '../../sim/history.ts';
@@ -22,7 +23,12 @@ export function checkSimulatedHistory(
   {
     history,
     figures,
-  }: { history: History; figures: Pick<SimulationResult['figures'], 'restarts'> },
+    executed,
+  }: {
+    history: History;
+    figures: Pick<SimulationResult['figures'], 'restarts'>;
+    executed?: readonly Value[];
+  },
   functions: ExternalFunctions,
 ): HistoryCheck | null {
   if (program.history !== null) return checkRegisters(observedOperations(history, program.history));
@@ -33,7 +39,7 @@ export function checkSimulatedHistory(
   if (!isDurable && figures.restarts > 0) {
     return { kind: 'unchecked', problem: `${role.name} has state that a restart loses` };
   }
-  return checkCalls(model.value, observedCalls(program, history), functions);
+  return checkCalls(model.value, observedCalls(program, history), functions, executed);
 }
 
 function checkRegisters(operations: readonly ClientOperation[]): HistoryCheck {
@@ -81,7 +87,9 @@ export function observedOperations(
       (each) =>
         each.kind === 'recv' && each.client === event.client && each.command === event.command,
     );
-    const reply = history[answer];
+    const received = history[answer];
+    // A rejected command carries no result, and one that expired may have taken effect.
+    const reply = received?.channel.startsWith(sessionChannelNames.error) ? undefined : received;
     if (reply === undefined && declared.kind === 'read') continue;
     const written = valueAt(declared.call, event, declared.value);
     const value = textOf(written ?? valueAt(declared.reply, reply, declared.value));

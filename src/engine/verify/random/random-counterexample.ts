@@ -55,6 +55,7 @@ function replayFlags(run: RandomRun): readonly string[] {
     ...['--seed', String(seed), '--commands', String(commands)],
     ...(clients === null ? [] : ['--clients', String(clients)]),
     ...['--keys', String(hotKeys), '--rates', 'harsh'],
+    ...(run.shrinks ? ['--shrink'] : []),
     ...['--faults', faults.join(',') || 'none'],
     ...(keptFaults === null ? [] : ['--only', keptFaults.join(',') || 'none']),
   ];

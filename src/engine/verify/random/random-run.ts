@@ -12,6 +12,7 @@ import { describeBrokenDependency } from '../../sim/dependency-monitor.ts';
 import type { EventualOutcome } from '../../sim/eventual-monitor.ts';
 import { crashesTolerated } from '../../sim/fault-injector.ts';
 import { type FaultName, harshFaultRates } from '../../sim/faults.ts';
+import { withSmallConstants } from '../../sim/shrink.ts';
 import {
   defaultSimulationLimits,
   defaultSimulationOptions,
@@ -47,6 +48,10 @@ export interface RandomRun {
   readonly faults: readonly FaultName[];
   /** The indices of the drawn faults that are injected. Null injects all of them. */
   readonly keptFaults: readonly number[] | null;
+  /** Whether the constants of the templates are small. */
+  readonly shrinks?: boolean;
+  /** Whether the evaluator of deployed nodes is checked too. */
+  readonly checksEvaluator?: boolean;
 }
 
 /**
@@ -145,14 +150,16 @@ export function checkRandomRun(
   const declared = task.kind === 'assumed' ? subject.original : subject.plan;
   const runsPlan = task.kind === 'checked';
   const heals = runsPlan && task.run.faults.every((each) => isInScope(each, subject.scope));
-  const program = heals ? declared : withoutEventualProperties(declared);
+  // A shrunk program has no eventual properties, and is cached by the identity of `declared`.
+  const program = heals || task.run.shrinks ? declared : withoutEventualProperties(declared);
   const result = simulateRun(program, task.run, subject.functions, { ticksMax: limits.ticksMax });
   const { figures, shownAfter } = result;
   const { found, linearizable } = checkSimulation(subject, task, result, limits);
   const sends = result.history.filter(({ kind }) => kind === 'send');
   const violated = result.invariants.filter(({ verdict }) => verdict === 'violated');
   const tested = result.invariants.filter(({ verdict }) => verdict !== 'vacuous');
-  const culprit = runsPlan ? 'plan' : 'original';
+  const owner = runsPlan ? 'plan' : 'original';
+  const culprit = found?.what === 'evaluator' ? 'compart' : owner;
   return {
     task,
     commands: runsPlan ? figures.issued : 0,
@@ -165,7 +172,8 @@ export function checkRandomRun(
     eventually: result.eventually,
     dependencies: result.brokenDependencies.map(describeBrokenDependency),
     finding: found === null ? null : { ...found, culprit, task, shown: null },
-    shownAfter,
+    // Only a whole history is checked, even if its cause has shown earlier.
+    shownAfter: linearizable === 'violated' ? null : shownAfter,
     faults: figures.faults,
   };
 }
@@ -188,7 +196,8 @@ export function simulateRun(
     functions,
     records,
   };
-  return simulate(withFewerKeys(program, hotKeys), options);
+  const sized = run.shrinks ? withSmallConstants(program, run.seed) : program;
+  return simulate(withFewerKeys(sized, hotKeys), options);
 }
 
 interface CheckResult {
@@ -220,23 +229,37 @@ function checkSimulation(
   }
   const dependency = brokenDependency('plan', result);
   if (dependency !== null) return { ...nothing, found: dependency };
+  const { defect } = result;
+  const defective = defect && violated(defect.kind, `${defect.message}.`);
   // A truncated run is incomplete, so neither linearizability nor liveness is checked.
-  if (limits.ticksMax !== null && result.stop === 'ticks') return nothing;
+  if (limits.ticksMax !== null && result.stop === 'ticks') return defective ?? nothing;
   const linear = checkSimulatedHistory(subject.original, result, subject.functions);
   const counted: CheckResult = { ...nothing, linearizable: linear?.kind ?? null };
   if (linear?.kind === 'violated' && !originalAlsoLosesWrites(subject, run)) {
     const claim = `The history is not linearizable: ${linear.problem}.`;
     return { ...violated('linearizability', claim), linearizable: 'violated' };
   }
-  if (result.unanswered.length === 0 && result.stop === 'done') return counted;
-  // The specification of a group never crashes, but a log with f = 0 promises only safety after a crash.
-  const hasNoSpare = subject.original.groups !== undefined && crashesTolerated(subject.plan) === 0;
-  if (hasNoSpare && result.figures.crashes > 0) return counted;
-  const same = simulateRun(subject.original, run, subject.functions);
-  if (same.unanswered.length > 0 || same.stop !== 'done') return counted;
-  if (limits.care === 'thorough' && !originalAlwaysAnswers(subject, run)) return counted;
+  if (defective !== null) return defective;
+  if (!stalls(subject, run, result, limits)) return counted;
   const claim = 'A command is never answered, and the original answers every one.';
   return { ...counted, found: { kind: 'stalls', what: 'an answer', claim } };
+}
+
+function stalls(
+  subject: RandomSubject,
+  run: RandomRun,
+  result: SimulationResult,
+  limits: RunLimits,
+): boolean {
+  if (result.unanswered.length === 0 && result.stop === 'done') return false;
+  // Other clients may wait for ever for a command that has expired, such as the release of a lock.
+  if (run.shrinks && result.rejected.expired > 0) return false;
+  // The specification of a group never crashes, but a log with f = 0 promises only safety after a crash.
+  const hasNoSpare = subject.original.groups !== undefined && crashesTolerated(subject.plan) === 0;
+  if (hasNoSpare && result.figures.crashes > 0) return false;
+  const same = simulateRun(subject.original, run, subject.functions);
+  if (same.unanswered.length > 0 || same.stop !== 'done') return false;
+  return limits.care === 'quick' || originalAlwaysAnswers(subject, run);
 }
 
 function brokenDependency(
@@ -262,6 +285,9 @@ export function violatesAlone(subject: RandomSubject, run: RandomRun, what: stri
       return result.stop !== 'done';
     case 'fault':
       return result.fault !== null;
+    case 'execution':
+    case 'javascript':
+      return result.defect?.kind === what;
     case 'linearizability':
       return checkSimulatedHistory(original, result, functions)?.kind === 'violated';
     default:

@@ -15,6 +15,7 @@ import type { ExternalFunctions } from '../../exec/functions.ts';
 import { type EventualOutcome, mergeEventual } from '../../sim/eventual-monitor.ts';
 import type { FaultName } from '../../sim/faults.ts';
 import { type InvariantOutcome, invariantOutcomes } from '../../sim/invariant-monitor.ts';
+import { smallConstants } from '../../sim/shrink.ts';
 import { blameRound, simulationBlamesOriginal } from '../culprit.ts';
 import { defaultScope, type Scope } from '../model/scope.ts';
 import { minimizeFinding } from './minimize.ts';
@@ -64,6 +65,19 @@ const crowded = { clients: 256, commands: 512, faults: [], keptFaults: null } as
 /** A program that sends batches gets one crowded run for this many other runs. */
 const seedsPerCrowded = 15;
 
+/** A run with small constants. Retries reach forgotten sessions, and restarts read checkpoints. */
+const shrunk = {
+  shrinks: true,
+  commands: 60,
+  faults: ['loss', 'duplicate', 'reorder', 'restart'],
+} as const;
+
+/** A program with templates gets one such run for this many other runs. */
+const seedsPerShrunk = 7;
+
+/** One run in this many checks the evaluator. It is coprime to the number of mixes, to meet them all. */
+const runsPerEvaluated = 5;
+
 /** A `raced` round is as much work as this many `compared` ones, and is run once for that many. */
 const comparedPerRaced = 4;
 
@@ -75,6 +89,9 @@ export interface RandomReport extends RunCounts, RoundCounts {
   readonly seeds: number;
   /** The number of simulated runs of the plan. */
   readonly simulated: number;
+  /** How many of them had small constants, and how many checked the evaluator of deployed nodes. */
+  readonly shrunk: number;
+  readonly evaluated: number;
   /** The client channels on which the plan was sent a command. */
   readonly channels: readonly string[];
   readonly invariants: readonly InvariantOutcome[];
@@ -173,15 +190,23 @@ export function randomTasks(
     { length: sendsBatches(program) ? Math.floor(seeds / seedsPerCrowded) : 0 },
     (_, index): RandomTask => ({ kind: 'checked', run: { ...crowded, seed: seed + index } }),
   );
+  const small = Array.from(
+    { length: smallConstants(program).size > 0 ? Math.floor(seeds / seedsPerShrunk) : 0 },
+    (_, index): RandomTask => ({ kind: 'checked', run: { ...shrunk, ...all, seed: seed + index } }),
+  );
+  const simulated = [checked, narrowed, crowds, small].flatMap((tasks) =>
+    tasks.map(({ kind, run }, index) => ({
+      kind,
+      run: { ...run, checksEvaluator: index % runsPerEvaluated === 0 },
+    })),
+  );
   const rounds = (kind: 'compared' | 'raced', length: number): readonly RandomTask[] =>
     Array.from({ length }, (_, index) => roundTask(kind, seed + index, comparedCommands));
   const raced = invariants.length === 0 ? 0 : Math.floor(comparedSeeds / comparedPerRaced);
   return [
     ...assumed(Math.min(4, commands)),
     ...assumed(commands),
-    ...checked,
-    ...narrowed,
-    ...crowds,
+    ...simulated,
     ...rounds('compared', comparedSeeds),
     ...rounds('raced', raced),
   ];
@@ -212,6 +237,8 @@ export function mergeOutcomes(
   const report: RandomReport = {
     seeds: total(({ task }) => Number(task.kind !== 'assumed')),
     simulated: total(({ task }) => Number(task.kind === 'checked')),
+    shrunk: total(({ task }) => Number(task.run.shrinks === true)),
+    evaluated: total(({ task }) => Number(task.run.checksEvaluator === true)),
     channels: [...new Set(counted.flatMap((each) => each.channels))].sort(),
     commands: total((each) => each.commands),
     answered: total((each) => each.answered),

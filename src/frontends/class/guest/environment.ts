@@ -2,7 +2,7 @@
 
 import { type Alarm, sleeping } from './alarm.ts';
 import type { Service, Ticket } from './api.ts';
-import { isMissingGlobal, messageOf } from './errors.ts';
+import { isMissingGlobal, messageOf, seenBy } from './errors.ts';
 import { toJson } from './json.ts';
 import { requireShort, StateCodec } from './state.ts';
 import { addWebGlobals, asOwnError } from './web.ts';
@@ -91,7 +91,11 @@ export const probes = {
   caught(thrown: unknown): unknown {
     current.hasCaught = true;
     if (isMissingGlobal(thrown)) current.swallowed = thrown;
-    return asOwnError(thrown);
+    return seenBy('catch', asOwnError(thrown));
+  },
+  /** Sees the operand of a `throw`. Unlike a call, an assignment is easy to remove from a text. */
+  set thrown(value: unknown) {
+    seenBy('throw', value);
   },
 };
 
@@ -169,8 +173,8 @@ export function replaceGlobals(): void {
       Reflect.construct(RealDate, args.length === 0 ? [now()] : args, derived),
   });
   Date.prototype.constructor = LogDate;
-  // A stack has the paths of one machine.
-  Error.stackTraceLimit = 0;
+  // A stack has the paths of one machine, so only the context that diagnoses errors asks for one.
+  Error.stackTraceLimit = Reflect.get(globalThis, 'stackFrames') ?? 0;
   const plain = new StateCodec({ byName: new Map(), names: new Map() });
   Object.assign(globalThis, {
     Date: LogDate,

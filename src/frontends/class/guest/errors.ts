@@ -1,5 +1,6 @@
 /** Turns what a class has thrown into the message for its caller. */
 
+import type { RuntimeError } from '../../../language/ir/method.ts';
 import { toJson } from './json.ts';
 import { asOwnError } from './web.ts';
 
@@ -13,6 +14,31 @@ export const missingHint = '; a class lacks this global';
 
 export function isMissingGlobal(thrown: unknown): boolean {
   return thrown instanceof ReferenceError && /^[\w$]+ is not defined$/.test(thrown.message);
+}
+
+/** While a call is diagnosed: whether each thrown value is deliberate, and the errors that are not. */
+let diagnosis: { isDeliberate: Map<unknown, boolean>; errors: RuntimeError[] } | null = null;
+
+/** Makes a call, and returns the first runtime error that ended a method or an alarm. */
+export function diagnosed(call: () => void): RuntimeError | null {
+  const errors: RuntimeError[] = [];
+  diagnosis = { isDeliberate: new Map(), errors };
+  call();
+  diagnosis = null;
+  return errors[0] ?? null;
+}
+
+/** A value is deliberate if a `throw` sees it before any `catch`, so throwing it again changes nothing. */
+export function seenBy(statement: 'throw' | 'catch', thrown: unknown): unknown {
+  if (diagnosis?.isDeliberate.has(thrown) === false)
+    diagnosis.isDeliberate.set(thrown, statement === 'throw');
+  return thrown;
+}
+
+export function noteUncaught(origin: string, thrown: unknown): void {
+  if (diagnosis === null || diagnosis.isDeliberate.get(thrown)) return;
+  const { name, stack } = Object(thrown);
+  diagnosis.errors.push({ origin, text: `${name}: ${messageOf(thrown)}`, stack: String(stack) });
 }
 
 export function messageOf(value: unknown): string {

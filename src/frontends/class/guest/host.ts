@@ -15,7 +15,7 @@ import {
   stepsTaken,
   timeMaxMs,
 } from './environment.ts';
-import { messageOf } from './errors.ts';
+import { diagnosed, messageOf, noteUncaught } from './errors.ts';
 import { Instances, parseStored, printStored, type Stored } from './instances.ts';
 import { fromJson, linked, toJson } from './json.ts';
 import { type Mapping, versionOf } from './upgrade.ts';
@@ -108,9 +108,14 @@ export function host(
       const [, , outcome = 'waits', value = ''] = own ?? [];
       return effectOf(after, outcome, value);
     } catch (thrown) {
+      if (args !== null) noteUncaught(`The call of ${method} with ${text}`, thrown);
       return effectOf(stored, args === null ? 'invalid' : 'threw', messageOf(thrown));
     }
   };
+
+  Object.assign(invoke, {
+    diagnose: (...args: Parameters<Invoke>) => diagnosed(() => invoke(...args)),
+  });
 
   function recordWorkload(seed: number): readonly Call[] {
     const calls: Call[] = [];

@@ -10,7 +10,7 @@ import {
   type Seed,
   step,
 } from './environment.ts';
-import { messageOf } from './errors.ts';
+import { messageOf, noteUncaught } from './errors.ts';
 import { toJson } from './json.ts';
 import { requireShort, StateCodec } from './state.ts';
 
@@ -140,6 +140,7 @@ export class Instances {
     try {
       return this.call(cleared, { method: 'alarm', args: [], seed: [alarm.seed], nowMs }).after;
     } catch (thrown) {
+      noteUncaught('The alarm', thrown);
       return { ...cleared, failure: `the alarm threw: ${messageOf(thrown)}` };
     }
   }

@@ -6,8 +6,8 @@ import { type Constants, define, partsOf } from './constants.ts';
 export function describeConstant({ byName }: Constants, name: string): string {
   const seen = new Set<unknown>();
   const describe = (value: unknown): unknown => {
-    if (Object(value) !== value || typeof value === 'function' || value instanceof RegExp)
-      return String(value);
+    if (typeof value === 'function') return withoutThrowProbes(String(value));
+    if (Object(value) !== value || value instanceof RegExp) return String(value);
     if (value instanceof Date) return value.getTime();
     if (seen.has(value)) return null;
     seen.add(value);
@@ -18,6 +18,11 @@ export function describeConstant({ byName }: Constants, name: string): string {
     return [Object(value).constructor?.name, parts];
   };
   return JSON.stringify(describe(byName.get(name)));
+}
+
+/** Releases of earlier compilers lack these probes, and their functions must still be recognized. */
+function withoutThrowProbes(code: string): string {
+  return code.replace(/ \$compartProbes\.thrown=([\w$]?)/g, (_, first) => first && ` ${first}`);
 }
 
 /**

@@ -54,6 +54,7 @@ export interface SimFlags {
   readonly keys?: string;
   readonly limitTicks?: string;
   readonly rates: string;
+  readonly shrink?: true;
   readonly only?: string;
   readonly set: readonly string[];
   readonly contract?: string;
@@ -126,6 +127,7 @@ export async function simCommand(
     keys,
     limitTicks,
     rates,
+    shrinks: flags.shrink === true,
     keptFaults: only,
     functions,
     signal: interrupt.signal,
@@ -184,7 +186,9 @@ function printRun(
     terminal.out.write(jsonText(provenance.length > 0 ? { ...document, provenance } : document));
   } else {
     const print = (event: TraceEvent): string => printTraceEvent(event, program);
-    const leading = result.trace ?? (verdict === 'stalls' ? result.lastEvents : []);
+    // An error of a class names its call and its line, which the traffic of the log would only bury.
+    const failing = result.defect?.kind === 'javascript' ? [] : result.trace;
+    const leading = failing ?? (verdict === 'stalls' ? result.lastEvents : []);
     const trace = leading.slice(-eventsShown).map(print);
     const events = flags.events ? result.lastEvents.map(print) : [];
     const { workload } = program;

@@ -52,6 +52,9 @@ export function simulationReport(view: SimulationView, output: Stream): string {
     'Commands',
     `${grouped(figures.issued)} issued, ${grouped(figures.answered)} answered in ${(figures.simulatedUs / 1000).toFixed(1)} ms of simulated time`,
   );
+  const [thrown] = result.thrown;
+  if (thrown !== undefined)
+    add('Threw', `${counted(result.thrown.length, 'call')}; the first: ${thrown}`);
   add('Rejected', ...rejectedTexts(result.rejected));
   add('Faulted', ...result.commandFaults.map((each) => describeFault(each, view.places)));
   if (result.unanswered.length > 0) add('Pending', pendingText(view));
@@ -67,6 +70,8 @@ export function simulationReport(view: SimulationView, output: Stream): string {
     counted(figures.partitions, 'network partition'),
   ];
   add('Processes', processCounts.join(', '));
+  if (result.evaluated > 0)
+    add('Evaluator', `that of deployed nodes was checked on ${counted(result.evaluated, 'input')}`);
   add('Invariants', ...invariantTexts(invariants, invariants.length));
   add('Not checked', ...droppedTexts(view.dropped ?? []));
   add('Eventually', ...eventualTexts(result.eventually, result.eventually.length));
@@ -76,6 +81,7 @@ export function simulationReport(view: SimulationView, output: Stream): string {
   const dependencies = result.brokenDependencies.map(describeBrokenDependency);
   add('Declared', ...dependencies.map(violatedDependencyText));
   if (fault !== null) add('Error', fault.message);
+  if (result.defect !== null) add('Error', result.defect.message);
 
   const relation = result.violations[0]?.atQuiescence === undefined ? 'before' : 'related to';
   const traceTitle = verdict === 'stalls' ? 'Last events' : `Events ${relation} the violation`;
@@ -117,21 +123,27 @@ function conclusion({ file, result }: SimulationView): [tone: Tone, sentence: st
     case 'violated':
       return ['bad', `${file} ${whatWasViolated(result)}.`];
     case 'failed':
+      if (result.fault === null) {
+        return result.defect?.kind === 'javascript'
+          ? ['bad', `${file} failed with an error of the JavaScript runtime.`]
+          : ['bad', `Deployed nodes would not run ${file} correctly.`];
+      }
       return result.stop === 'fault'
         ? ['bad', `${file} failed with an evaluation error.`]
         : ['bad', `A clause of ${file} faulted. The run went on without its result.`];
   }
 }
 
-function whatWasViolated({ violations, brokenDependencies }: Simulation): string {
+function whatWasViolated({ violations, brokenDependencies, linearizable }: Simulation): string {
   const [violation] = violations;
   if (violation !== undefined) {
     const kind = violation.atQuiescence === undefined ? 'invariant' : 'eventual property';
     return `violated the ${kind} ${violation.invariant}`;
   }
-  return brokenDependencies.length > 0
-    ? 'violated a declared key or dependency'
-    : 'produced a history that is not linearizable';
+  if (brokenDependencies.length > 0) return 'violated a declared key or dependency';
+  return linearizable?.kind === 'violated'
+    ? 'produced a history that is not linearizable'
+    : 'executed a request twice, or its replicas disagree';
 }
 
 function violationText({ invariant, facts, atQuiescence }: Violation): string {

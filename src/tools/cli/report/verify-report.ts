@@ -166,6 +166,7 @@ function logCulpritText(result: VerificationResult, { source, spans, program }: 
 function culpritTexts(result: VerificationResult, view: VerifyView): readonly string[] {
   const { culprit } = result;
   if (culprit === undefined) return [];
+  if (culprit === 'compart') return ['compart itself, not the program'];
   if (view.contract) return [logCulpritText(result, view.contract)];
   if (view.isProgram) return [`the program ${view.original}`];
   return culprit === 'original'
@@ -242,11 +243,16 @@ function modelCheckTexts(report: ModelCheck, verbose: boolean): readonly string[
 type RandomTesting = NonNullable<VerificationResult['random']>;
 
 function simulationTexts(report: RandomTesting, isClean: boolean): readonly string[] {
-  const { simulated, commands, answered, linearizable } = report;
+  const { simulated, commands, answered, linearizable, linearizabilityUnknown, shrunk, evaluated } =
+    report;
   if (simulated === 0) return [];
   const runs = `${isClean ? 'no violation in ' : ''}${counted(simulated, 'run')} with faults`;
   const texts = [`${runs}; ${grouped(answered)} of ${counted(commands, 'command')} answered`];
   if (linearizable > 0) texts.push(`${counted(linearizable, 'history', 'histories')} linearizable`);
+  if (linearizabilityUnknown > 0)
+    texts.push(`linearizability not decided in ${counted(linearizabilityUnknown, 'run')}`);
+  if (isClean) texts.push(`${counted(evaluated, 'run')} also on the evaluator of deployed nodes`);
+  if (shrunk > 0) texts.push(`${counted(shrunk, 'run')} with the templates' constants shrunk`);
   return texts;
 }
 
