@@ -1,3 +1,6 @@
+/** A clock that steps back by more than this has been corrected. Less may be a slow handshake. */
+const correctionMinMs = 10_000;
+
 /**
  * Request ids without a session: microseconds since 1970 on the latest clock of the nodes. Programs
  * order writes by them, so they must not depend on the clock of a client (docs/clients.md#clocks).
@@ -6,6 +9,8 @@
  */
 export class ClockIds {
   readonly #localMs: () => number;
+  /** By node: how far its clock was ahead of the local one at the last handshake. */
+  readonly #offsetsMs = new Map<string, number>();
   #offsetMs: number | null = null;
   #last = 0;
 
@@ -15,14 +20,18 @@ export class ClockIds {
   }
 
   /** Takes the time that a node has read within the last `roundTripMs`. An older node sends none. */
-  readonly observe = (nodeMs: number | undefined, roundTripMs: number): void => {
+  readonly observe = (node: string, nodeMs: number | undefined, roundTripMs: number): void => {
     const leastMs = nodeMs === undefined ? 0 : nodeMs - this.#localMs();
     // A clock within the bounds is better than the estimate. Nodes round their time by up to 1 ms.
     const agrees = leastMs <= 1 && leastMs + roundTripMs >= -1;
-    this.#offsetMs = Math.max(this.#offsetMs ?? -Infinity, agrees ? 0 : leastMs);
+    this.#offsetsMs.set(node, agrees ? 0 : leastMs);
+    const latestMs = Math.max(...this.#offsetsMs.values());
+    // Ids from the wrong time would keep beating the writes of all clients that start later.
+    if (latestMs < (this.#offsetMs ?? latestMs) - correctionMinMs) this.#last = 0;
+    this.#offsetMs = latestMs;
   };
 
-  /** Returns an id above all earlier ones, or null before the first handshake. */
+  /** Returns an id above all since the last correction, or null before the first handshake. */
   readonly next = (): number | null => {
     if (this.#offsetMs === null) return null;
     const nowMs = Math.floor(this.#localMs() + this.#offsetMs);

@@ -76,7 +76,9 @@ export interface NodeConnectionsOptions {
   /** Called with null when a connection opens, and whenever the reason why it is down changes. */
   readonly onChange?: (node: number, problem: string | null) => void;
   /** Called before a connection opens, with `Welcome.timeMs` and the time since the `hello`. */
-  readonly onNodeTime?: ((nodeMs: number | undefined, roundTripMs: number) => void) | undefined;
+  readonly onNodeTime?:
+    | ((node: string, nodeMs: number | undefined, roundTripMs: number) => void)
+    | undefined;
   readonly limits: WireLimits;
   readonly dial: Dial;
   readonly clock: Clock;
@@ -318,7 +320,8 @@ class NodeConnection {
         if (this.problem === null) this.#events.onFrame(tag, payload);
         else if (tag === TAG.welcome) {
           const { timeMs } = readWelcome(payload);
-          this.#options.onNodeTime?.(timeMs, this.#options.clock.now() - this.#helloAt);
+          const { plan, clock, onNodeTime } = this.#options;
+          onNodeTime?.(`${plan} ${this.#node.name}`, timeMs, clock.now() - this.#helloAt);
           this.#cancelTimer();
           this.#attempts = 0;
           this.#setProblem(null);

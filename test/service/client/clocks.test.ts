@@ -17,12 +17,12 @@ test.each([-dayMs, 0, dayMs])('ids follow the latest node if the clock is off by
   let elapsed = 0;
   const ids = new ClockIds(() => nowMs + skew + elapsed);
   expect(ids.next()).toBeNull();
-  ids.observe(nowMs, 10);
+  ids.observe('a', nowMs, 10);
   const drawn = [ids.next(), ids.next()];
-  ids.observe(nowMs - 500, 10);
+  ids.observe('b', nowMs - 500, 10);
   elapsed = 2;
   drawn.push(ids.next());
-  ids.observe(nowMs + 500, 10);
+  ids.observe('c', nowMs + 500, 10);
   drawn.push(ids.next());
   expect(drawn.map((id) => Number(id) - nowMs * 1000)).toEqual([1, 2, 2003, 500_004]);
 });
@@ -30,9 +30,18 @@ test.each([-dayMs, 0, dayMs])('ids follow the latest node if the clock is off by
 test('a slow handshake, or a node that tells no time, leaves the clock as it is', () => {
   for (const nodeMs of [nowMs - 300, undefined]) {
     const ids = new ClockIds(() => nowMs);
-    ids.observe(nodeMs, 400);
+    ids.observe('a', nodeMs, 400);
     expect(ids.next()).toBe(nowMs * 1000 + 1);
   }
+});
+
+test('ids return to the present once every node that was ahead is corrected', () => {
+  const ids = new ClockIds(() => nowMs);
+  for (const node of ['a', 'b']) ids.observe(node, nowMs + dayMs, 10);
+  ids.observe('a', nowMs, 10);
+  expect(ids.next()).toBe((nowMs + dayMs) * 1000 + 1);
+  ids.observe('b', nowMs, 10);
+  expect(ids.next()).toBe(nowMs * 1000 + 1);
 });
 
 beforeEach(() => void freshFolder());
