@@ -36,7 +36,12 @@ export async function bundleClass(
     keepNames: true,
   });
   const signatures = methods.map(
-    ({ name, parameters, hasRest }): Signature => ({ name, parameters, hasRest }),
+    ({ name, parameters, hasRest, result }): Signature => ({
+      name,
+      parameters,
+      hasRest,
+      isVoid: result.type === 'null',
+    }),
   );
   const file = ts.createSourceFile('bundle.js', modules.code, ts.ScriptTarget.Latest, true);
   const ofPackages = statementsOfPackages(file);

@@ -101,11 +101,13 @@ export interface ClassVersion {
     old: ClassVersion,
     context?: UpgradeContext,
   ) => string;
+  /** The stored fields of a new instance, or null if they are not always the same. */
+  readonly initial?: string | null;
   /** True if the constructor sets an alarm. */
   readonly startsWithAlarm?: boolean;
   /** Returns the length and the end of an instance's sleep, or null if it has no alarm. */
   readonly sleepOf?: (state: string) => Record<'sleepMs' | 'wakesAtMs', number> | null;
-  /** Names an old field in which a new instance differs from a converted new one of an earlier compiler. */
+  /** Names an old field in which a new instance differs from a converted new one of the old version. */
   readonly changedInitialField?: (
     mapping: string | null,
     old: ClassVersion,

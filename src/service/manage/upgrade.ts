@@ -248,10 +248,15 @@ function instanceConverter(
   const hadAlarms = roleAt(from, bucket).tables.some(isSleep);
   const context = { atMs, hadAlarms, hasAlarms: sleeps.length > 0 };
   if (hadAlarms && !context.hasAlarms) changes.push('all alarms are cancelled');
+  const change = changeOfUnstored(() => changedInitialField(mapping, old, context));
   if (old.changedInitialField === undefined) {
-    requireSameInitialValues(() => changedInitialField(mapping, old, context));
+    if (change !== null)
+      throw new Refusal(
+        `${unstored}, and those ${change}. To accept that, apply or restore into the unchanged class first ${seeGuide}`,
+      );
     changes.push(`${unstored}, so those count as never written`);
-  }
+  } else if (change !== null)
+    changes.push(`keys that no call has written start anew; they ${change}`);
   return (fact) => {
     const [key, stored] = fact as readonly [string, string];
     const state = next.upgrade(key, stored, mapping, old, context);
@@ -263,19 +268,17 @@ function instanceConverter(
   };
 }
 
-/** Throws `Refusal` if the search, which runs the user's code, finds a field or fails. */
-function requireSameInitialValues(findField: () => string | undefined): void {
-  let problem = 'cannot be converted';
+/** Says how instances without storage change, or returns null. The search runs the user's code. */
+function changeOfUnstored(findField: () => string | undefined): string | null {
   try {
     const field = withinTime(rowMsMax, findField);
-    if (field === undefined) return;
-    if (field !== null) problem = `would get the new initial value of the field ${field}`;
+    if (field === undefined) return null;
+    return field === null
+      ? 'cannot be converted'
+      : `get the new initial value of the field ${field}`;
   } catch (thrown) {
-    problem += `: ${Object(thrown).message ?? thrown}`;
+    return `cannot be converted: ${Object(thrown).message ?? thrown}`;
   }
-  throw new Refusal(
-    `${unstored}, and those ${problem}. To accept that, apply or restore into the unchanged class first ${seeGuide}`,
-  );
 }
 
 /** Returns null unless the release was made from a class. */

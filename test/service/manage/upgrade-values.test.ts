@@ -35,11 +35,12 @@ describe('an instance', async () => {
     export default class A {
       #n = ${n}; inner = { list: [${items}] as number[] }; tags = new Set<number>([${items}]);
       gift?: number = 5; declare extra?: number; plan?: typeof plan; waiting: Reply<number>[] = [];
-      assign() { this.#n = 0; }
-      pushAndPop() { this.inner.list.push(1); this.inner.list.pop(); }
-      remove() { this.tags.delete(7); }
-      guarded() { try { this.#n = 0; } catch {} }
-      drain(ns: number[]) { for (const n of ns.splice(0)) this.#n = n; }
+      assign() { this.#n = 0; return true; }
+      ensure() { if (this.#n !== 0) this.#n = 0; }
+      pushAndPop() { this.inner.list.push(1); return this.inner.list.pop(); }
+      remove() { return this.tags.delete(7); }
+      guarded() { try { this.#n = 0; } catch {} return 1; }
+      drain(ns: number[]) { for (const n of ns.splice(0)) this.#n = n; return 1; }
       remind() { setAlarm(5000); }
       redeem() { delete this.gift; this.extra = 1; }
       subscribe() { this.plan = plan; }
@@ -57,6 +58,7 @@ describe('an instance', async () => {
 
   test.each([
     ['assign', {}],
+    ['ensure', {}],
     ['pushAndPop', {}],
     ['remove', {}],
     ['guarded', {}],
@@ -70,6 +72,8 @@ describe('an instance', async () => {
 
   test('takes no storage if it was only read', () => {
     expect(call(old, 'show')[0]).toBe('');
+    expect(next.version.changedInitialField?.(null, old.version, context)).toBeDefined();
+    expect(old.version.changedInitialField?.(null, old.version, context)).toBeUndefined();
   });
 
   test.each([null, 'upgrade'])('keeps deleted and added properties with the mapping %s', (name) => {
@@ -92,6 +96,18 @@ describe('an instance', async () => {
   ])('is refused by %s', (mapping, text) => {
     expect(() => convert(old, next, call(old, 'wait')[0], mapping)).toThrow(text);
   });
+});
+
+test('a constant may change its code, but none of its values', soak, async () => {
+  const version = (n: string) => `const pattern = /${n}/, bytes = new Uint8Array([${n.length}]);
+    const typed = { v: ${n} }, coded = { v: 1, label() { return ${n}; } };
+    export default class A { x: unknown; pattern() { this.x = pattern; } bytes() { this.x = bytes; }
+      typed() { this.x = typed; } coded() { this.x = coded; } alarm() {} }`;
+  const [old, next] = [await load(version('1')), await load(version('"1"'))];
+  for (const name of ['pattern', 'bytes', 'typed'])
+    expect(() => convert(old, next, call(old, name)[0])).toThrow(`it refers to ${name}`);
+  const [state] = call(old, 'coded');
+  expect(convert(old, next, state)).toBe(state);
 });
 
 test('a constructor gets no caller, and replaces no alarm', soak, async () => {

@@ -25,6 +25,8 @@ export interface Signature {
   readonly parameters: JsonSchema;
   /** True if the last parameter is an array of the remaining arguments. */
   readonly hasRest: boolean;
+  /** True if it has no result, so that its calls can only be meant to write. */
+  readonly isVoid?: boolean;
 }
 
 export interface Modules {
@@ -92,13 +94,14 @@ export function host(
     if (failure !== null) return effectOf({ ...stored, failure: null }, 'threw', failure);
     let args: readonly unknown[] | null = null;
     try {
-      const freshArgs = () => argumentsOf(byName.get(method) as Signature, text);
+      const signature = byName.get(method) as Signature;
+      const freshArgs = () => argumentsOf(signature, text);
       args = freshArgs();
       const origin = { caller, ticket: [client, id] as const };
       const { after, result } = instances.call(stored, {
         method,
         args,
-        freshArgs,
+        freshArgs: signature.isVoid ? undefined : freshArgs,
         seed: [id, atMs, key],
         nowMs,
         origin,

@@ -42,8 +42,8 @@ export function parseStored(text: string): Stored {
 interface Invocation {
   readonly method: string;
   readonly args: readonly unknown[];
-  /** Reads the arguments again, because the method may have changed them. */
-  readonly freshArgs?: () => readonly unknown[];
+  /** Reads the arguments again, because the method may have changed them. Without it, a call is a write. */
+  readonly freshArgs?: (() => readonly unknown[]) | undefined;
   readonly seed: Seed;
   readonly nowMs: number;
   readonly origin?: Origin;
@@ -59,7 +59,7 @@ export class Instances {
   readonly startsWithAlarm: boolean;
   readonly #patterns: readonly RegExp[];
   /** The fields of a new instance. Null if they are not always the same. */
-  readonly #initial: string | null;
+  readonly initial: string | null;
 
   /** Constructs one instance, and throws if that fails. */
   constructor(Class: new () => object, variables: Variables) {
@@ -71,7 +71,7 @@ export class Instances {
     const call = beginCall([], 0, null);
     const constructed = this.codec.save(new Class());
     this.startsWithAlarm = call.alarm !== null;
-    this.#initial =
+    this.initial =
       call.random !== null || call.hasReadClock || call.hasReadCaller ? null : constructed;
   }
 
@@ -94,7 +94,7 @@ export class Instances {
     const saved = this.codec.save(instance);
     // The method may have caught the error of the limit.
     step();
-    const isLikeNew = stored.fields === '' && saved === this.#initial && call.alarm === null;
+    const isLikeNew = stored.fields === '' && saved === this.initial && call.alarm === null;
     const fields = isLikeNew && this.#onlyReads(invocation) ? '' : saved;
     const clockMs = call.hasReadClock ? nowMs : stored.clockMs;
     const answers = stored.answers?.concat(call.answers) ?? call.answers;
@@ -113,11 +113,12 @@ export class Instances {
    * value must outlast an upgrade. It is false where it cannot tell.
    */
   #onlyReads({ method, freshArgs, seed, nowMs, origin }: Invocation): boolean {
+    if (freshArgs === undefined) return false;
     const call = this.begin(seed, nowMs, null, origin);
     const instance = new this.Class();
     try {
       if (!freezeInstance(instance, this.constants)) return false;
-      Reflect.apply(Reflect.get(instance, method), instance, freshArgs?.() ?? []);
+      Reflect.apply(Reflect.get(instance, method), instance, freshArgs());
       return !call.hasCaught;
     } catch {
       return false;

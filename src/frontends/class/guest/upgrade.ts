@@ -20,7 +20,7 @@ export function versionOf(
   fields: ClassVersion['fields'],
   mappings: Readonly<Record<string, Mapping>>,
 ): Required<ClassVersion> {
-  const { Class, codec, constants, startsWithAlarm } = instances;
+  const { Class, codec, constants, initial, startsWithAlarm } = instances;
 
   /** Adds the new fields, and runs the mapping. Throws if either asks for something without effect. */
   function convert(key: string, stored: Stored, upgrade: Upgrade, origin?: Origin) {
@@ -91,8 +91,9 @@ export function versionOf(
     }
   }
 
-  /** Returns a new instance of an earlier compiler's class, by having it upgrade an empty object. */
+  /** Returns a new instance of the old class. That of an earlier compiler must upgrade an empty object. */
   function initialOf(old: ClassVersion, clockMs = 0): string {
+    if (old.initial) return old.initial;
     const empty = JSON.stringify([
       [codec.baseOf(`${constants.names.get(Class.prototype)}`), [], []],
     ]);
@@ -109,6 +110,7 @@ export function versionOf(
 
   return {
     fields,
+    initial,
     startsWithAlarm,
     mappings: Object.keys(mappings),
     describe: (name) => describeConstant(constants, name),
@@ -127,7 +129,7 @@ export function versionOf(
     },
     changedInitialField(mapping, old, context) {
       // If new instances differ from each other, all were stored.
-      if (initialOf(old) !== initialOf(old, context.atMs)) return undefined;
+      if (old.initial === null || initialOf(old) !== initialOf(old, context.atMs)) return undefined;
       const { instance } = convert('', parseStored(''), { ...context, old, mapping });
       return differingFields(new Class(), instance).find((name) => Object.hasOwn(old.fields, name));
     },

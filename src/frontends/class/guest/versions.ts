@@ -2,11 +2,16 @@
 
 import { type Constants, define, partsOf } from './constants.ts';
 
-/** Returns a text by which another version of the class can recognize the constant. */
-export function describeConstant({ byName }: Constants, name: string): string {
+/**
+ * Returns a text by which another version of the class can recognize the constant. Code counts only where
+ * the name is a position. Earlier compilers always gave the code, and wrote `"1"` like `1`.
+ */
+export function describeConstant({ byName }: Constants, name: string, asEarlier = false): string {
+  const hasCode = asEarlier || /[.#]\d/.test(name);
   const seen = new Set<unknown>();
   const describe = (value: unknown): unknown => {
-    if (typeof value === 'function') return withoutThrowProbes(String(value));
+    if (typeof value === 'function') return hasCode && withoutThrowProbes(String(value));
+    if (Object(value) !== value && !asEarlier) return `${typeof value} ${String(value)}`;
     if (Object(value) !== value || value instanceof RegExp) return String(value);
     if (value instanceof Date) return value.getTime();
     if (seen.has(value)) return null;
@@ -40,12 +45,13 @@ export function successorOf(
   const exists = constants.byName.has(name);
   const isPositional = isPrivate || stemOf(name) !== name;
   const value = constants.byName.get(name);
-  const isData =
-    typeof value === 'object' && Object.isFrozen(value) && !name.endsWith('.prototype');
+  const isConstant = Object.isFrozen(value) || value instanceof RegExp || ArrayBuffer.isView(value);
+  const isData = typeof value === 'object' && isConstant && !name.endsWith('.prototype');
   if (!isPositional && !isData) return exists ? name : undefined;
 
   const contents = describeOld(name);
-  const matches = (each: string): boolean => describeConstant(constants, each) === contents;
+  const matches = (each: string): boolean =>
+    [false, true].some((asEarlier) => describeConstant(constants, each, asEarlier) === contents);
   if (exists && matches(name)) return name;
   const candidates = [...constants.byName.keys()].filter((each) => stemOf(each) === stemOf(name));
   // A private field keeps its place if only its class has been renamed.

@@ -82,6 +82,11 @@ export function simulationReport(view: SimulationView, output: Stream): string {
   add('Declared', ...dependencies.map(violatedDependencyText));
   if (fault !== null) add('Error', fault.message);
   if (result.defect !== null) add('Error', result.defect.message);
+  if (result.defect?.kind === 'javascript')
+    add(
+      'Next',
+      'If no caller makes such a call, export a `workload` (docs/classes.md#the-workload).',
+    );
 
   const relation = result.violations[0]?.atQuiescence === undefined ? 'before' : 'related to';
   const traceTitle = verdict === 'stalls' ? 'Last events' : `Events ${relation} the violation`;
