@@ -67,11 +67,11 @@ test('verify fails too, and the lines are no part of the code', async () => {
   expect(program.functions).toEqual((await cartWith(offByOne)).functions);
 });
 
-test('an upgrade sees a function as earlier compilers wrote it', async () => {
+test('an upgrade sees a function in a list as earlier compilers wrote it', async () => {
   const result = await compiled(`
-    function refuse(n: number): void { if (n) throw new Error('no'); throw 'no'; }
-    export default class Door { open(n: number): void { refuse(n); } }`);
+    const checks = [function refuse(n: number): void { if (n) throw new Error('no'); throw 'no'; }];
+    export default class Door { open(n: number): void { checks[0](n); } }`);
   const text =
-    result.kind === 'ok' && JSON.parse(result.value.host.invoke.version.describe('refuse'));
+    result.kind === 'ok' && JSON.parse(result.value.host.invoke.version.describe('checks.0'));
   expect(text).toBe('function refuse(n){$compartStep();if(n)throw new Error("no");throw"no"}');
 });
