@@ -160,3 +160,14 @@ export function callsIn(expression: Expression): readonly string[] {
   const inner = subexpressions(expression).flatMap(callsIn);
   return expression.kind === 'call' ? [expression.function, ...inner] : inner;
 }
+
+/** Returns the arguments and the items of nested tuples, each with its place. */
+export function leavesOf(
+  args: readonly Expression[],
+): readonly { leaf: Expression; path: number[] }[] {
+  return args.flatMap((arg, at) =>
+    arg.kind === 'tuple'
+      ? leavesOf(arg.items).map(({ leaf, path }) => ({ leaf, path: [at, ...path] }))
+      : [{ leaf: arg, path: [at] }],
+  );
+}

@@ -9,6 +9,11 @@ export interface Fields {
   readonly paths: readonly string[];
 }
 
+/** Returns the path of a column, or of a component inside it. A part has the path of its whole as a prefix. */
+export function fieldPath(...indexes: readonly number[]): string {
+  return `${indexes.join('.')}.`;
+}
+
 /** The path of the node to which a message is sent. */
 export const RECEIVER = '@.';
 

@@ -8,10 +8,11 @@
 
 import { at } from '../../base/assert.ts';
 import { repeatUntilStable } from '../../base/collections.ts';
+import { leavesOf } from '../ir/expression.ts';
 import type { Keys } from '../ir/partition-key.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';
 import { inboundChannels, onceChannels } from '../ir/schema.ts';
-import { type Fields, RECEIVER, sourcesOf } from './copied-fields.ts';
+import { type Fields, fieldPath, RECEIVER, sourcesOf } from './copied-fields.ts';
 import { repliesTo } from './once.ts';
 
 /** The language puts the client and the request id of a `once` request into these columns. */
@@ -25,13 +26,13 @@ export function whyRepliesStray(written: Program, role: Role, keys: Keys): strin
   // If the client or the id alone selects the group, the key of any input leads to the session.
   const routed = inputs.map(({ name }) => ({
     relation: name,
-    paths: (keys[name] ?? []).map((term) => (typeof term === 'number' ? `${term}.` : '')),
+    paths: (keys[name] ?? []).map((term) => (typeof term === 'number' ? fieldPath(term) : '')),
   }));
   const named = inputs.flatMap((input) => requestFields(written, input) ?? []);
   const stray = requests
     .flatMap((request) => repliesTo(written, request))
     .find(({ channel: { name: relation }, id }) => {
-      const paths = [RECEIVER, `${id}.`];
+      const paths = [RECEIVER, fieldPath(id)];
       if (comesOnlyFrom(role, { relation, paths }, named)) return false;
       if (routing === null) return true;
       const selecting = routing.map((column) => at(paths, column));
@@ -53,16 +54,18 @@ function routingColumns(requests: readonly Channel[], keys: Keys): readonly numb
  * them only if the workload always fills them in. Such an id names no other request.
  */
 function requestFields({ workload }: Program, { name, flags }: Channel): Fields | null {
-  if (flags.once) return { relation: name, paths: sessionColumns.map((column) => `${column}.`) };
+  if (flags.once)
+    return { relation: name, paths: sessionColumns.map((column) => fieldPath(column)) };
   const issued = (workload?.commands ?? []).filter(({ send }) => send.relation === name);
   const [first, ...others] = issued.map(({ send: { args } }) => {
-    const values = args.map((arg) => (arg.kind === 'variable' ? arg.name : arg.kind));
-    // Of two columns with the same value, a caller may choose one.
-    return ['me', 'id'].flatMap((value) =>
-      [...values.keys()].filter((column) => values[column] === value).map((column) => `${column}.`),
-    );
+    const leaves = leavesOf(args);
+    const senders = leaves.filter(({ leaf }) => leaf.kind === 'me');
+    const ids = leaves.filter(({ leaf }) => leaf.kind === 'variable' && leaf.name === 'id');
+    // Of two fields with the same value, a caller may choose one.
+    if (senders.length !== 1 || ids.length !== 1) return null;
+    return [...senders, ...ids].map(({ path }) => fieldPath(...path));
   });
-  if (first?.length !== 2 || others.some((paths) => `${paths}` !== `${first}`)) return null;
+  if (!first || others.some((paths) => `${paths}` !== `${first}`)) return null;
   return { relation: name, paths: first };
 }
 

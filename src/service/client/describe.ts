@@ -2,7 +2,13 @@ import { clientFacingNodes, type Topology, wireTopology } from '../../engine/exe
 import { type MovableRole, OPERATOR } from '../../language/ir/buckets.ts';
 import { type Atom, presentAtoms } from '../../language/ir/clause.ts';
 import { constantIn } from '../../language/ir/constant.ts';
-import { type Expression, int, subexpressions, variablesOf } from '../../language/ir/expression.ts';
+import {
+  type Expression,
+  int,
+  leavesOf,
+  subexpressions,
+  variablesOf,
+} from '../../language/ir/expression.ts';
 import { expressionsOf } from '../../language/ir/pattern.ts';
 import type { Channel, HistoryOperation, Program } from '../../language/ir/program.ts';
 import { channelNamed, roleNamed } from '../../language/ir/schema.ts';
@@ -11,7 +17,7 @@ import { type Column, latticeType, type SourceTypes, type Type } from '../../lan
 import { elementOf } from '../../language/ir/typing.ts';
 import { CHANNEL_0 } from '../wire/handshake.ts';
 import { planHash } from '../wire/plan-hash.ts';
-import { leavesOf, senderPath } from '../wire/service.ts';
+import { senderPath } from '../wire/service.ts';
 import { columnsReachedBy } from './column-flow.ts';
 import {
   type Completion,

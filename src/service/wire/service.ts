@@ -1,5 +1,5 @@
 /** What a program's client channels mean to a client. */
-import type { Expression } from '../../language/ir/expression.ts';
+import { leavesOf } from '../../language/ir/expression.ts';
 import type { Channel, Program } from '../../language/ir/program.ts';
 import type { Type } from '../../language/ir/type.ts';
 
@@ -22,15 +22,4 @@ export function senderPath(program: Program, channel: Channel): readonly number[
     return null;
   };
   return search(channel.columns.map(({ type }) => type));
-}
-
-/** Returns the arguments and the items of nested tuples, each with its place. */
-export function leavesOf(
-  args: readonly Expression[],
-): readonly { leaf: Expression; path: number[] }[] {
-  return args.flatMap((arg, at) =>
-    arg.kind === 'tuple'
-      ? leavesOf(arg.items).map(({ leaf, path }) => ({ leaf, path: [at, ...path] }))
-      : [{ leaf: arg, path: [at] }],
-  );
 }

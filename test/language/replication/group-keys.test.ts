@@ -101,6 +101,18 @@ test('a request without a session shares the reply channel only under an id of i
   expect(partitioned(desk(echo, `${own}  ${chosen}`), byKey)).toMatchObject(strays);
 });
 
+test('the sender and the id of such a request may be inside a tuple', () => {
+  const withTag = (tag: string): string => `${desk(
+    'done@c(id) :~ tagged((c, id, _), _)',
+    `issue tagged(${tag}, key) to bank until done(id)`,
+  )}
+channel tagged(tag: (client, int, int), k: int): client -> bank`;
+  const keys = { ...byKey, tagged: [1] };
+  expect(partitioned(withTag('(me, id, 0)'), keys).kind).toBe('ok');
+  expect(partitioned(withTag('(me, 0, id)'), keys)).toMatchObject(strays);
+  expect(partitioned(withTag('(me, id, id)'), keys)).toMatchObject(strays);
+});
+
 test('groups by client have all sessions of the client that an input is routed by', () => {
   expect(partitioned(desk(echo), { ask: [0], poke: [0], waits: [1] }).kind).toBe('ok');
   expect(partitioned(desk(echo), { ask: [1], poke: [2], waits: [2] })).toMatchObject(strays);
