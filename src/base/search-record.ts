@@ -35,6 +35,11 @@ export type StopReason =
   | 'time'
   | 'interrupted';
 
+/** Returns whether a limit or the user ended the search. */
+export function isEarlyStop(stop: StopReason): boolean {
+  return stop !== 'saturated' && stop !== 'skipped';
+}
+
 /** Statistics of one equality saturation and extraction. */
 export interface SearchReport {
   readonly enodes: number;

@@ -7,7 +7,7 @@
  */
 
 import { counted, grouped } from '../../../base/counted.ts';
-import type { StopReason } from '../../../base/search-record.ts';
+import { isEarlyStop, type StopReason } from '../../../base/search-record.ts';
 import type { EventualOutcome } from '../../../engine/sim/eventual-monitor.ts';
 import type { Rejection } from '../../../language/ir/sessions.ts';
 import { describeConflict } from '../../../language/plan/describe.ts';
@@ -63,7 +63,7 @@ export function limitLines(
 
 /** The clause that a verdict sentence ends with if the search was cut short. */
 export function earlyStopText(stop: StopReason): string {
-  if (stop === 'saturated' || stop === 'skipped') return '';
+  if (!isEarlyStop(stop)) return '';
   if (stop === 'interrupted') return '; the search stopped early (interrupted)';
   return `; the search stopped early at its limit on ${stop === 'nodes' ? 'e-nodes' : stop}`;
 }

@@ -3,6 +3,7 @@
 import { rules, serviceRules } from '../../../../rules/index.ts';
 import { counted } from '../../../base/counted.ts';
 import { rate } from '../../../base/figures.ts';
+import { isEarlyStop } from '../../../base/search-record.ts';
 import type { PlanDocument, RoleDiagnosis, TraceStep } from '../../../language/plan/document.ts';
 import { isWithinLimit } from '../../../language/plan/wording.ts';
 import { wrap } from '../terminal/layout.ts';
@@ -93,7 +94,7 @@ function unmatchedText({ search }: PlanDocument, name: string, where: string): s
   if (search.stop === 'skipped' && rule !== undefined) {
     return `${subject}, because the search inside the chosen design was skipped.`;
   }
-  if (!['saturated', 'skipped', 'matches'].includes(search.stop)) {
+  if (isEarlyStop(search.stop) && search.stop !== 'matches') {
     return `${subject}, because the search stopped early (${search.stop}) before it found a match.`;
   }
   if (search.rules[name] !== undefined && serviceRules.some((each) => each.name === name)) {

@@ -1,5 +1,6 @@
 /** The explorer's page (ADR 36): its header, its navigation, and the view that the address names. */
 
+import { isEarlyStop } from '../../../base/search-record.ts';
 import './page.css';
 import { type ComponentChildren, render } from 'preact';
 import { useEffect, useErrorBoundary, useState } from 'preact/hooks';
@@ -156,8 +157,7 @@ function Verdict({ plan, shown }: { plan: PlanDocument; shown: ExplorerDocument 
           </a>
         )}
         {search.stop === 'skipped' && '. The search for splits was skipped'}
-        {!['saturated', 'skipped'].includes(search.stop) &&
-          `. The search stopped early (${search.stop})`}
+        {isEarlyStop(search.stop) && `. The search stopped early (${search.stop})`}
       </p>
     </div>
   );
