@@ -13,18 +13,20 @@ import { start } from './deployment.ts';
 const dayMs = 86_400_000;
 const nowMs = 1_800_000_000_000;
 
-test.each([-dayMs, 0, dayMs])('ids follow the latest node if the clock is off by %i ms', (skew) => {
-  let elapsed = 0;
+test.each([-dayMs, 0, dayMs])('ids follow the nodes if the clock is off by %i ms', (skew) => {
+  let elapsed = -500;
   const ids = new ClockIds(() => nowMs + skew + elapsed);
   expect(ids.next()).toBeNull();
-  ids.observe('a', nowMs, 10);
+  ids.observe('a', nowMs + elapsed, 10);
+  if (skew !== 0) expect(ids.next()).toBeNull();
+  elapsed = 0;
   const drawn = [ids.next(), ids.next()];
-  ids.observe('b', nowMs - 500, 10);
+  ids.observe('b', nowMs, 10);
   elapsed = 2;
   drawn.push(ids.next());
   ids.observe('c', nowMs + 500, 10);
   drawn.push(ids.next());
-  expect(drawn.map((id) => Number(id) - nowMs * 1000)).toEqual([1, 2, 2003, 500_004]);
+  expect(drawn.map((id) => Number(id) - nowMs * 1000)).toEqual([1, 2, 2003, 2004]);
 });
 
 test('a slow handshake, or a node that tells no time, leaves the clock as it is', () => {
@@ -35,13 +37,26 @@ test('a slow handshake, or a node that tells no time, leaves the clock as it is'
   }
 });
 
-test('ids return to the present once every node that was ahead is corrected', () => {
+test('ids return to the present once the nodes that were ahead are corrected', () => {
   const ids = new ClockIds(() => nowMs);
-  for (const node of ['a', 'b']) ids.observe(node, nowMs + dayMs, 10);
   ids.observe('a', nowMs, 10);
+  for (const node of ['a', 'b']) ids.observe(node, nowMs + dayMs, 10);
   expect(ids.next()).toBe((nowMs + dayMs) * 1000 + 1);
-  ids.observe('b', nowMs, 10);
+  for (const node of ['a', 'b']) ids.observe(node, nowMs, 10);
   expect(ids.next()).toBe(nowMs * 1000 + 1);
+});
+
+test.each([2, 3, 4])('one wrong clock among %i nodes does not move the ids', (count) => {
+  for (const skewMs of [-dayMs, dayMs]) {
+    for (let wrong = 0; wrong < count; wrong++) {
+      let elapsed = 0;
+      const ids = new ClockIds(() => nowMs + elapsed);
+      for (let node = 0; node < count; node++)
+        ids.observe(`${node}`, nowMs + (node === wrong ? skewMs : 0), 10);
+      elapsed = 500;
+      expect(ids.next()).toBe((nowMs + elapsed) * 1000 + 1);
+    }
+  }
 });
 
 beforeEach(() => void freshFolder());
