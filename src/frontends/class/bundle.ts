@@ -5,7 +5,15 @@ import { type BuildOptions, build, transform } from 'esbuild';
 import ts from 'typescript';
 import { at, defined } from '../../base/assert.ts';
 import { claimName } from '../../base/unused-name.ts';
-import type { CodePlace } from '../../language/ir/method.ts';
+import type { CodePlace, Declarations } from '../../language/ir/method.ts';
+import {
+  declaredNames,
+  fieldsByPrototype,
+  loaderIn,
+  nameOf,
+  namesDeclaredBy,
+  statementsOfPackages,
+} from './bundled-names.ts';
 import type { Signature } from './guest/host.ts';
 import { codePlaces, type Mapped, positionMark } from './places.ts';
 import type { ExportedClass } from './read.ts';
@@ -17,7 +25,7 @@ const frequentGlobals = 'Array, ArrayBuffer, JSON, Map, Math, Number, Object, Re
 /** Returns an expression of the type `Host`, and its places. Rejects if an import cannot be bundled. */
 export async function bundleClass(
   path: string,
-  { methods, workload, fields, mappings }: ExportedClass,
+  { methods, workload, fields, mappings, classes, variants }: ExportedClass,
 ): Promise<{ code: string; places: readonly CodePlace[] }> {
   const guest = await bundled({
     entryPoints: [join(dirname(apiFile), 'host.ts')],
@@ -36,11 +44,11 @@ export async function bundleClass(
     keepNames: true,
   });
   const signatures = methods.map(
-    ({ name, parameters, hasRest, result }): Signature => ({
+    ({ name, parameters, hasRest, onlyReads }): Signature => ({
       name,
       parameters,
       hasRest,
-      isVoid: result.type === 'null',
+      onlyReads,
     }),
   );
   const file = ts.createSourceFile('bundle.js', modules.code, ts.ScriptTarget.Latest, true);
@@ -52,11 +60,18 @@ export async function bundleClass(
   const packages = [...ofPackages].flatMap((each) =>
     namesDeclaredBy(each).map((name) => (loaderIn(each) ? `${name}: { ...${name} }` : name)),
   );
-  const marked = instrumented(file, ofPackages, own);
+  const { marked, symbols } = instrumented(file, ofPackages, own);
+  const names = declaredNames(path, file, modules, symbols);
+  const declarations: Declarations = {
+    fields,
+    variants,
+    names,
+    classes: fieldsByPrototype(path, classes, names),
+  };
   const minified = await transform(marked, { minifyWhitespace: true, sourcemap: true });
   const variables = `own: { ${[...own]} }, packages: { ${packages} }`;
   const load = '($compartStep, $compartProbes, $service, $exports) => {';
-  const body = `${guest.code} return $guest.host(${JSON.stringify(signatures)}, ${JSON.stringify(fields)}, ${load}`;
+  const body = `${guest.code} return $guest.host(${JSON.stringify(signatures)}, ${JSON.stringify(declarations)}, ${load}`;
   const prefix = `(() => { 'use strict'; const { ${frequentGlobals} } = globalThis; ${body} `;
   const code = `${prefix}${minified.code}; return { ...$exports, variables: { ${variables} } }; }); })()`;
   return { code, places: codePlaces(modules, marked, minified, prefix) };
@@ -86,7 +101,7 @@ function instrumented(
   file: ts.SourceFile,
   ofPackages: ReadonlySet<ts.Node>,
   variables: Set<string>,
-): string {
+): { marked: string; symbols: ReadonlyMap<ts.Node, string> } {
   const { text } = file;
   const symbols = new Map<ts.Node, string>();
   const symbolOf = (name: ts.PrivateIdentifier): string => {
@@ -124,14 +139,12 @@ function instrumented(
     }
     code += print(statement);
   }
-  const nameOf = (node: ts.Node): string =>
-    ts.getNameOfDeclaration(node as ts.Declaration)?.getText() ?? '';
   const declarations = Array.from(
     symbols,
     ([member, name]) =>
       `const ${name} = Symbol(${JSON.stringify(nameOf(member.parent) + nameOf(member))});`,
   );
-  return declarations.join('') + code;
+  return { marked: declarations.join('') + code, symbols };
 }
 
 function withProbe(node: ts.Node, code: string): string {
@@ -154,38 +167,4 @@ function declarationOf(name: ts.PrivateIdentifier): ts.Node {
       : undefined;
   const owner = ts.findAncestor(name, (each) => memberOf(each) !== undefined);
   return defined(memberOf(owner), 'a class declares each private name');
-}
-
-/** Returns the top-level statements that load a module in `node_modules`. */
-function statementsOfPackages(file: ts.SourceFile): ReadonlySet<ts.Node> {
-  const statements = new Set<ts.Node>();
-  const declared = new Set<string | undefined>();
-  let path = '';
-  for (const statement of file.statements) {
-    // The bundler puts the path of each module into a comment before its code.
-    const comments = file.text.slice(statement.pos, statement.getStart());
-    path = /^\/\/ (.+\.\w+)$/m.exec(comments)?.[1] ?? path;
-    if (!path.includes('node_modules/') && !declared.has(loaderIn(statement))) continue;
-    statements.add(statement);
-    for (const name of namesDeclaredBy(statement)) declared.add(name);
-  }
-  return statements;
-}
-
-/** Returns the function by which a statement of the bundler loads a CommonJS module. */
-function loaderIn(statement: ts.Node): string | undefined {
-  return /^var \S+ = __toESM\((\w+)/.exec(statement.getText())?.[1];
-}
-
-/** The bundler has turned each class into a variable. */
-function namesDeclaredBy(node: ts.Node): readonly string[] {
-  if (ts.isIdentifier(node)) return [node.text];
-  if (ts.isVariableStatement(node))
-    return node.declarationList.declarations.flatMap(namesDeclaredBy);
-  if (ts.isObjectBindingPattern(node) || ts.isArrayBindingPattern(node)) {
-    return node.elements.flatMap(namesDeclaredBy);
-  }
-  const isNamed =
-    ts.isVariableDeclaration(node) || ts.isBindingElement(node) || ts.isFunctionDeclaration(node);
-  return isNamed && node.name ? namesDeclaredBy(node.name) : [];
 }

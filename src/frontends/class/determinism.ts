@@ -40,7 +40,7 @@ function statementOf(node: ts.Node): ts.Node | undefined {
   return ts.findAncestor(node, ({ parent }) => parent !== undefined && ts.isSourceFile(parent));
 }
 
-function symbolOf(typed: TypedFile, node: ts.Node): ts.Symbol | undefined {
+export function symbolOf(typed: TypedFile, node: ts.Node): ts.Symbol | undefined {
   const symbol =
     typed.checker.getShorthandAssignmentValueSymbol(node.parent) ??
     typed.checker.getSymbolAtLocation(node);
@@ -80,7 +80,7 @@ function isGlobal(typed: TypedFile, name: ts.Identifier): boolean {
 }
 
 /** Returns what the node assigns, deletes or calls a mutator on. */
-function changedBy(typed: TypedFile, node: ts.Node): ts.Expression | null {
+export function changedBy(typed: TypedFile, node: ts.Node): ts.Expression | null {
   const { FirstAssignment, LastAssignment, PlusPlusToken, MinusMinusToken } = ts.SyntaxKind;
   if (ts.isBinaryExpression(node)) {
     const { kind } = node.operatorToken;

@@ -50,7 +50,10 @@ export function codePlaces(
 
 const notOfUser = /node_modules\/|class\/guest\/|<stdin>/;
 
-function lookUpIn({ map }: Mapped): (line: number, column: number) => Partial<SourceMapping> {
+/** Lines and columns count from 0. A variable that the bundler has renamed has its `name` in the source. */
+export function lookUpIn({
+  map,
+}: Mapped): (line: number, column: number) => Partial<SourceMapping & { name: string }> {
   const parsed = new SourceMap(JSON.parse(map));
   return (line, column) => parsed.findEntry(line, column);
 }

@@ -15,7 +15,9 @@ import {
   SchemaBuilder,
   type Use,
 } from './schema.ts';
+import { type StoredTypes, storedTypesOf } from './stored-types.ts';
 import { isOfApi, isStandard, resolved, type TypedFile, usesApi } from './type-check.ts';
+import { mayWrite } from './writes.ts';
 
 export interface PublicMethod extends Signature {
   readonly result: JsonSchema;
@@ -27,7 +29,7 @@ export interface PublicMethod extends Signature {
   readonly place: ts.Node;
 }
 
-export interface ExportedClass extends Pick<ClassVersion, 'fields' | 'mappings'> {
+export interface ExportedClass extends StoredTypes, Pick<ClassVersion, 'fields' | 'mappings'> {
   readonly name: string;
   readonly place: ts.Node;
   readonly methods: readonly PublicMethod[];
@@ -85,6 +87,7 @@ export function readExportedClass(typed: TypedFile): Result<ExportedClass, reado
     place,
     methods,
     fields: Object.fromEntries(reader.fields),
+    ...storedTypesOf(typed),
     mappings,
     hasAlarm,
     hasReplies: usesApi(typed, 'Reply'),
@@ -165,6 +168,7 @@ class MemberReader {
         const type = initializer && checker.getTypeAtLocation(initializer);
         return (type && new SchemaBuilder(this.#typed, 'parameter').of(type).const) ?? null;
       }),
+      onlyReads: !(result.flags & ts.TypeFlags.VoidLike) && !mayWrite(this.#typed, declaration),
       hasRest: ts.hasRestParameter(declaration),
       result: this.#schemaOf(result, 'result', declaration.type ?? place),
     };

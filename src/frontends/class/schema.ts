@@ -75,13 +75,23 @@ export class SchemaBuilder {
     if (isGeneric)
       return this.of(checker.getBaseConstraintOfType(type) ?? checker.getUnknownType());
     if (this.#open.has(type)) return this.#referenceTo(type);
-    if (this.#open.size > depthMax) return {};
+    if (this.#open.size > depthMax || this.unsupported !== null) return {};
     this.#open.add(type);
     const schema = this.#known.get(type) ?? this.#describe(type);
     this.#open.delete(type);
     this.#known.set(type, schema);
     const anchor = this.#anchors.get(type);
     return anchor === undefined ? schema : { ...schema, 'x-anchor': anchor };
+  }
+
+  /** Describes the fields that a class adds to its built-in base. One that cannot be stored has any type. */
+  ofInstance(type: ts.Type): JsonSchema {
+    const members = this.#typed.checker.getPropertiesOfType(type);
+    const own = members.filter((each) => !isStandard(this.#typed, each));
+    const properties = own.flatMap((each) =>
+      new SchemaBuilder(this.#typed, this.#use).#properties([each]),
+    );
+    return objectSchema(properties);
   }
 
   #referenceTo(type: ts.Type): JsonSchema {
@@ -166,22 +176,31 @@ export class SchemaBuilder {
     // Its JSON is then that of a built-in base class, or whatever `toJSON` returns.
     const hasOwnForm = (each: ts.Symbol) => isStandard(this.#typed, each) || each.name === 'toJSON';
     if (isInstance && members.some(hasOwnForm)) return {};
-    const properties = members
-      .filter((each) => !isOnPrototype(each))
-      // A class may implement the interface. A call throws if it stores a function instead.
-      .filter((each) => this.#use === 'parameter' || !each.declarations?.some(ts.isMethodSignature))
-      .filter(({ name }) => this.#use === 'field' || !name.startsWith('#'))
-      .map((each) => ({
-        name: each.name,
-        schema: this.of(checker.getTypeOfSymbol(each)),
-        isOptional:
-          (each.flags & SymbolFlags.Optional) !== 0 ||
-          includesUndefined(checker.getTypeOfSymbol(each)),
-      }));
+    const properties = this.#properties(members);
     const [index] = checker.getIndexInfosOfType(type);
     // The type `{}` allows any properties.
     if (members.length === 0 && index === undefined) return objectSchema([], {});
     return objectSchema(properties, index !== undefined && this.of(index.type));
+  }
+
+  #properties(members: readonly ts.Symbol[]): readonly Property[] {
+    const { checker } = this.#typed;
+    return (
+      members
+        .filter((each) => !isOnPrototype(each))
+        // A class may implement the interface. A call throws if it stores a function instead.
+        .filter(
+          (each) => this.#use === 'parameter' || !each.declarations?.some(ts.isMethodSignature),
+        )
+        .filter(({ name }) => this.#use === 'field' || !name.startsWith('#'))
+        .map((each) => ({
+          name: each.name,
+          schema: this.of(checker.getTypeOfSymbol(each)),
+          isOptional:
+            (each.flags & SymbolFlags.Optional) !== 0 ||
+            includesUndefined(checker.getTypeOfSymbol(each)),
+        }))
+    );
   }
 
   #refuse(type: ts.Type, help = 'use scalars, records, arrays, Map, Set or Date'): JsonSchema {

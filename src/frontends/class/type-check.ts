@@ -92,13 +92,16 @@ export function isOfApi(
 
 /** Checks whether some module mentions this export of `compart/class`. */
 export function usesApi(typed: TypedFile, name: string): boolean {
-  const { program, checker } = typed;
+  const { checker } = typed;
   const mentions = (node: ts.Node): boolean =>
     ts.isIdentifier(node) && node.text === name
       ? isOfApi(typed, checker.getTypeAtLocation(node).symbol, name)
       : node.forEachChild(mentions) === true;
+  return ownFiles(typed).some(mentions);
+}
+
+/** Returns the modules that the user has written. */
+export function ownFiles({ program }: TypedFile): readonly ts.SourceFile[] {
   const api = program.getSourceFile(apiFile);
-  return program
-    .getSourceFiles()
-    .some((file) => !file.isDeclarationFile && file !== api && mentions(file));
+  return program.getSourceFiles().filter((file) => !file.isDeclarationFile && file !== api);
 }

@@ -81,12 +81,26 @@ export interface UpgradeContext {
   readonly hasAlarms: boolean;
 }
 
+/** A name as its source has it. Only a private member has an owner, which is its class. */
+export type DeclaredName = readonly [module: string, owner: string, name: string];
+
+/** What the sources of a class say about its stored data. */
+export interface Declarations {
+  readonly fields: Readonly<Record<string, JsonSchema>>;
+  /** The fields of every class, by the name of its prototype. */
+  readonly classes: Readonly<Record<string, JsonSchema>>;
+  /** The values of `Enum.Variant`, one for each module that declares it. */
+  readonly variants: Readonly<Record<string, readonly unknown[]>>;
+  /** By top-level variable of the bundle. */
+  readonly names: Readonly<Record<string, DeclaredName>>;
+}
+
 /**
  * What an upgrade needs of a class. It is the property `version` of the class's function. Earlier
  * compilers and controllers lack the optional parts.
  */
-export interface ClassVersion {
-  readonly fields: Readonly<Record<string, JsonSchema>>;
+export interface ClassVersion extends Partial<Declarations> {
+  readonly fields: Declarations['fields'];
   /** The exported functions whose names start with `upgrade`. */
   readonly mappings: readonly string[];
   /** Returns the contents of a constant, to which stored instances refer by its name. */
@@ -107,10 +121,12 @@ export interface ClassVersion {
   readonly startsWithAlarm?: boolean;
   /** Returns the length and the end of an instance's sleep, or null if it has no alarm. */
   readonly sleepOf?: (state: string) => Record<'sleepMs' | 'wakesAtMs', number> | null;
-  /** Names an old field in which a new instance differs from a converted new one of the old version. */
-  readonly changedInitialField?: (
+  /** Describes a change of the types that needs a mapping, as in `the field n is removed`. */
+  readonly breakingChange?: (old: ClassVersion) => string | undefined;
+  /** Names the old fields in which a new instance differs from a converted new one of the old version. */
+  readonly changedInitialFields?: (
     mapping: string | null,
     old: ClassVersion,
     context: UpgradeContext,
-  ) => string | undefined;
+  ) => readonly string[];
 }

@@ -8,7 +8,6 @@ import {
   type SetValue,
   type Value,
 } from '../../engine/exec/value.ts';
-import type { JsonSchema } from '../../language/ir/method.ts';
 import type { Field, ValueType } from '../client/service.ts';
 import { padded } from '../client/shape.ts';
 
@@ -62,26 +61,4 @@ function toZero({ kind }: ValueType): (() => Value) | null {
   };
   const zero = zeros[kind];
   return zero === undefined ? null : () => zero;
-}
-
-/** Checks that every value of a field of a class also has the new type. It is false where it cannot tell. */
-export function widens(from: JsonSchema, to: JsonSchema): boolean {
-  if (JSON.stringify(from) === JSON.stringify(to) || Object.keys(to).length === 0) return true;
-  if (from.anyOf) return from.anyOf.every((each) => widens(each, to));
-  if (to.anyOf) return to.anyOf.some((each) => widens(from, each));
-  if (from.format !== to.format) return false;
-  if (from.const !== undefined) return typeof from.const === to.type;
-  if (from.type === undefined || from.type !== to.type || from.minItems !== to.minItems)
-    return false;
-  const fits = (old?: JsonSchema | false, next?: JsonSchema | false): boolean =>
-    !old || (!!next && widens(old, next));
-  return (
-    fits(from.items, to.items) &&
-    fits(from.additionalProperties, to.additionalProperties) &&
-    (from.prefixItems ?? []).every((old, index) => fits(old, to.prefixItems?.[index])) &&
-    Object.entries(from.properties ?? {}).every(([name, old]) =>
-      fits(old, to.properties?.[name]),
-    ) &&
-    (to.required ?? []).every((name) => from.required?.includes(name))
-  );
 }

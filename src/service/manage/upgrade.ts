@@ -16,7 +16,7 @@ import { dataOf, factOf } from '../client/shape.ts';
 import type { Admin } from './admin.ts';
 import type { Row } from './group-operator.ts';
 import { fieldsOf, programOf, Refusal, type Release, roleAt } from './release.ts';
-import { factConversion, widens } from './schema-change.ts';
+import { factConversion } from './schema-change.ts';
 
 export interface ConversionOptions {
   readonly from: Release;
@@ -223,8 +223,8 @@ function instanceConverter(
   changes: string[],
 ): Convert {
   const [old, next] = [defined(classOf(from), 'a class'), defined(classOf(to), 'a class')];
-  const { sleepOf, changedInitialField } = next;
-  if (!sleepOf || !changedInitialField)
+  const { sleepOf, breakingChange, changedInitialFields } = next;
+  if (!sleepOf || !breakingChange || !changedInitialFields)
     throw new Refusal(
       `an earlier compiler has made ${to.source.name}. Compile its class again, and apply that`,
     );
@@ -233,12 +233,10 @@ function instanceConverter(
       `for a class, --mapping names a function that its file exports, and whose name starts with \`upgrade\` ${seeGuide}`,
     );
   }
-  for (const [field, schema] of mapping === null ? Object.entries(old.fields) : []) {
-    const kept = next.fields[field];
-    if (kept !== undefined && widens(schema, kept)) continue;
-    const what = kept === undefined ? 'is removed' : 'has another type';
+  const breaking = mapping === null && breakingChange(old);
+  if (breaking) {
     throw new Refusal(
-      `the field ${field} ${what}. Export a function \`upgrade(old, next)\`, and give --mapping upgrade ${seeGuide}`,
+      `${breaking}. Export a function \`upgrade(old, next)\`, and give --mapping upgrade ${seeGuide}`,
     );
   }
   const added = Object.keys(next.fields).filter((field) => !Object.hasOwn(old.fields, field));
@@ -248,8 +246,8 @@ function instanceConverter(
   const hadAlarms = roleAt(from, bucket).tables.some(isSleep);
   const context = { atMs, hadAlarms, hasAlarms: sleeps.length > 0 };
   if (hadAlarms && !context.hasAlarms) changes.push('all alarms are cancelled');
-  const change = changeOfUnstored(() => changedInitialField(mapping, old, context));
-  if (old.changedInitialField === undefined) {
+  const change = changeOfUnstored(() => changedInitialFields(mapping, old, context));
+  if (old.initial === undefined) {
     if (change !== null)
       throw new Refusal(
         `${unstored}, and those ${change}. To accept that, apply or restore into the unchanged class first ${seeGuide}`,
@@ -269,13 +267,11 @@ function instanceConverter(
 }
 
 /** Says how instances without storage change, or returns null. The search runs the user's code. */
-function changeOfUnstored(findField: () => string | undefined): string | null {
+function changeOfUnstored(findFields: () => readonly string[]): string | null {
   try {
-    const field = withinTime(rowMsMax, findField);
-    if (field === undefined) return null;
-    return field === null
-      ? 'cannot be converted'
-      : `get the new initial value of the field ${field}`;
+    const fields = withinTime(rowMsMax, findFields);
+    if (fields === null) return 'cannot be converted';
+    return fields.length === 0 ? null : `get the new initial value of ${fields.join(', ')}`;
   } catch (thrown) {
     return `cannot be converted: ${Object(thrown).message ?? thrown}`;
   }

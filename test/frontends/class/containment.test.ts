@@ -78,11 +78,10 @@ test.each([
 );
 
 test('restarts in turn do not fence the replica that has kept its hidden state', soak, async () => {
-  // A call that leaves a new instance unchanged runs twice (ADR 59), so this one writes.
   writeFileSync(
     'ids.ts',
     `const next = ((n = 0) => () => ++n)();
-    export default class Ids { calls = 0; take(n: number) { this.calls++; return n === 1000 ? next() : 0; } }`,
+    export default class Ids { take(n: number) { return n === 1000 ? next() : 0; } }`,
   );
   const log = ['proposer:0', 'proposer:1', 'acceptor:0', 'acceptor:1', 'acceptor:2'];
   const { post, outputOf, kill, restart } = await unsupervised(

@@ -18,8 +18,8 @@ type Invoke = Host['invoke'];
 const imports = "import { caller, Reply, setAlarm } from 'compart/class';";
 const context = { atMs: 9000, hadAlarms: true, hasAlarms: true };
 
-async function load(text: string): Promise<Invoke> {
-  const result = await compiledHost(imports + text);
+async function load(text: string, others = {}): Promise<Invoke> {
+  const result = await compiledHost(imports + text, others);
   if (result.kind === 'err') throw new Error(result.error[0]?.message);
   return result.value.host.invoke;
 }
@@ -72,8 +72,12 @@ describe('an instance', async () => {
 
   test('takes no storage if it was only read', () => {
     expect(call(old, 'show')[0]).toBe('');
-    expect(next.version.changedInitialField?.(null, old.version, context)).toBeDefined();
-    expect(old.version.changedInitialField?.(null, old.version, context)).toBeUndefined();
+    expect(next.version.changedInitialFields?.(null, old.version, context)).toEqual([
+      'inner',
+      'tags',
+      '#n',
+    ]);
+    expect(old.version.changedInitialFields?.(null, old.version, context)).toEqual([]);
   });
 
   test.each([null, 'upgrade'])('keeps deleted and added properties with the mapping %s', (name) => {
@@ -98,13 +102,126 @@ describe('an instance', async () => {
   });
 });
 
+describe('a call that leaves a new instance as it was', async () => {
+  const writes = [
+    'if (this.on) this.on = false',
+    'this.on &&= false',
+    'delete this.counts.a',
+    'Reflect.set(this, "on", false)',
+    'Object.assign(this, {})',
+    'const alias = this.list; if (alias[0]) alias.pop()',
+    'let alias: number[] = []; alias = this.list; alias.pop()',
+    'const copy = [this.list]; copy[0].pop()',
+    '(this.list as any).pop()',
+    'if (this.on) [this.on] = [false]',
+    'this.#clear()',
+    'empty(this.list)',
+    '[this.list].forEach(empty)',
+    'this.part.visit()',
+  ];
+  const reads = [
+    'let sum = 0; for (const n of this.list) sum += n',
+    'const found: number[] = []; found.push(...this.list)',
+    '[...this.list].sort(); Object.keys(this.counts).reverse()',
+    'new View(this.list.length); this.part instanceof Counter',
+    'try { JSON.parse("{"); } catch {} caller()',
+  ];
+  const bodies = [...writes, ...reads];
+  const invoke = await load(`const empty = (list: number[]) => { while (list[0]) list.pop(); };
+    class Part { visit() {} }
+    class Counter extends Part { n = 0; visit() { if (this.n) this.n--; } }
+    class View { size: number; constructor(size: number) { this.size = size; } }
+    export default class A { on = false; list: number[] = []; counts: Record<string, number> = {};
+      part: Part = new Counter(); #clear() { if (this.on) this.on = false; } alarm() {}
+      ${bodies.map((body, index) => `m${index}() { ${body}; return 1; }`).join('\n')} }`);
+
+  test.each(bodies)('stores it only if it may write: %s', (body) => {
+    const [state, outcome] = call(invoke, `m${bodies.indexOf(body)}`);
+    expect([outcome, state !== '']).toEqual(['returned', writes.includes(body)]);
+  });
+});
+
+test.each(['Money', ''])('objects keep their class %s if the imports change', async (name) => {
+  const money = (unit: string) => `export default class ${name} { #n: number;
+    constructor(n: number) { this.#n = n; } text() { return this.#n + ' ${unit}'; } }`;
+  const version = (...paths: readonly string[]) =>
+    load(
+      `${paths.map((path) => `import ${path.slice(0, 3)} from './${path}/money.ts';`).join('')}
+      export default class A { all: (eur | usd)[] = []; alarm() {}
+        pay() { this.all.push(new eur(5), new usd(7)); } show() { return this.all.map((m) => m.text()); } }`,
+      Object.fromEntries(paths.map((path) => [`${path}/money.ts`, money(path.slice(0, 3))])),
+    );
+  const old = await version('eur', 'usd');
+  const [state] = call(old, 'pay');
+  const oneMoved = await version('usd', 'euro');
+  expect(show(oneMoved, convert(old, oneMoved, state))).toEqual(['5 eur', '7 usd']);
+  const bothMoved = await version('usdollar', 'euro');
+  expect(() => convert(old, bothMoved, state)).toThrow('which the new version lacks');
+});
+
+test('a private field follows its renamed class, unless that is ambiguous', soak, async () => {
+  const version = (one: string, other: string) =>
+    load(`class ${one} { #n = 0; protected first(by: number) { return (this.#n += by); } }
+      class ${other} extends ${one} { #n = 0; protected second(by: number) { return (this.#n += by); } }
+      export default class A extends ${other} { alarm() {}
+        pay() { this.first(5); this.second(600); } show() { return [this.first(0), this.second(0)]; } }
+      export function upgrade() {}`);
+  const [old, renamed, both] = [
+    await version('B', 'C'),
+    await version('B', 'D'),
+    await version('E', 'D'),
+  ];
+  const [state] = call(old, 'pay');
+  for (const mapping of [null, 'upgrade']) {
+    expect(show(renamed, convert(old, renamed, state, mapping))).toEqual([5, 600]);
+    expect(() => convert(old, both, state, mapping)).toThrow('which class now has B.#n');
+  }
+});
+
+test('a changed class needs a mapping, whatever the type of the field that holds it', async () => {
+  const version = (field: string) => `class Pay { id = 1; }
+    class Card extends Pay { ${field} = 30; }
+    class Table extends Map<string, number> { ${field} = 30; }
+    const Mixed = ((Base: typeof Pay) => class extends Base { ${field} = 30; })(Pay);
+    namespace Bank { export class Wire { ${field} = 30; } }
+    export default class A { held = new Set<unknown>(); alarm() {}
+      add(n: number) { this.held.add([new Pay(), new Card(), new Table(), new Mixed(), new Bank.Wire()][n]); }
+      show() { return [...this.held].map((each) => (each as Card).${field}); } }
+    export function upgradeNothing() {}
+    export function upgrade(old: { held: any[] }) { for (const each of old.held) each.amount = each.cents; }`;
+  const [old, next] = [await load(version('cents')), await load(version('amount'))];
+  const [unchanged = '', ...changed] = [0, 1, 2, 3, 4].map((n) => call(old, 'add', '', { n })[0]);
+  expect(convert(old, next, unchanged)).toBe(unchanged);
+  for (const state of changed) {
+    for (const mapping of [null, 'upgradeNothing'])
+      expect(() => convert(old, next, state, mapping)).toThrow('has other fields');
+    expect(show(next, convert(old, next, state, 'upgrade'))).toEqual([30]);
+  }
+});
+
+test('a renumbered enum needs a mapping, even if no type of a field shows it', soak, async () => {
+  const version = async (variants: string) => {
+    const invoke = await load(`const enum State { ${variants} }
+      export default class A { sums: number[] = []; pay() { this.sums[State.Paid] = 5; } alarm() {} }`);
+    return invoke.version;
+  };
+  const old = await version('Open, Paid');
+  expect((await version('Open, Paid, Late')).breakingChange?.(old)).toBeUndefined();
+  expect((await version('Open, Late, Paid')).breakingChange?.(old)).toBe(
+    'State.Paid has another value',
+  );
+});
+
 test('a constant may change its code, but none of its values', soak, async () => {
   const version = (n: string) => `const pattern = /${n}/, bytes = new Uint8Array([${n.length}]);
     const typed = { v: ${n} }, coded = { v: 1, label() { return ${n}; } };
+    const free = { v: 0 }, pro = { v: 9 }, repeated = [free, pro, ${n === '1' ? 'free' : 'pro'}];
+    const heir = Object.create({ v: ${n} });
     export default class A { x: unknown; pattern() { this.x = pattern; } bytes() { this.x = bytes; }
+      repeated() { this.x = repeated; } heir() { this.x = heir; }
       typed() { this.x = typed; } coded() { this.x = coded; } alarm() {} }`;
   const [old, next] = [await load(version('1')), await load(version('"1"'))];
-  for (const name of ['pattern', 'bytes', 'typed'])
+  for (const name of ['pattern', 'bytes', 'typed', 'repeated', 'heir'])
     expect(() => convert(old, next, call(old, name)[0])).toThrow(`it refers to ${name}`);
   const [state] = call(old, 'coded');
   expect(convert(old, next, state)).toBe(state);
@@ -228,11 +345,11 @@ test(
       await client.call('remind', { key: 'ann' });
       const backup = await takeBackup(admin);
       await restore(admin, await planRestoration(admin, backup, null));
-      await expect(deployment.apply(changed)).rejects.toThrow('initial value of the field cents');
+      await expect(deployment.apply(changed)).rejects.toThrow('initial value of cents');
       expect(await deployment.apply(same)).toEqual([expect.stringContaining('never written')]);
       await deployment.apply(changed);
       expect(await client.call('add', { key: 'ann', n: 0 })).toEqual({ result: 0 });
-      await expect(planRestoration(admin, backup, null)).rejects.toThrow('the field cents');
+      await expect(planRestoration(admin, backup, null)).rejects.toThrow('initial value of cents');
       await expect(deployment.apply(earlier)).rejects.toThrow('Compile its class again');
     });
   },

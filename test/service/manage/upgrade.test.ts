@@ -1,10 +1,11 @@
 /** Upgrades running programs and classes, in virtual time. */
 
 import { expect, test } from 'vitest';
+import { widens } from '../../../src/frontends/class/guest/field-type.ts';
 import { addFields } from '../../../src/frontends/class/guest/versions.ts';
 import { planRestoration, restore, takeBackup } from '../../../src/service/manage/backup.ts';
 import { planChange, submitChange } from '../../../src/service/manage/change.ts';
-import { factConversion, widens } from '../../../src/service/manage/schema-change.ts';
+import { factConversion } from '../../../src/service/manage/schema-change.ts';
 import { classOf } from '../../../src/service/manage/upgrade.ts';
 import type { UpgradeRequest } from '../../../src/service/manage/upgrade-trial.ts';
 import { withGroups } from '../../../src/tools/cli/input/target.ts';

@@ -96,7 +96,7 @@ function isCollection(value: object): value is Map<unknown, unknown> | Set<unkno
   return (value instanceof Map || value instanceof Set) && !isPrototype(value);
 }
 
-function isPrototype(value: object): boolean {
+export function isPrototype(value: object): boolean {
   return Object.hasOwn(value, 'constructor');
 }
 
@@ -104,18 +104,6 @@ function isPrototype(value: object): boolean {
 const mutators = [Map, Set, Date]
   .flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype))
   .filter((name) => /^(set|add|delete|clear)/.test(name));
-
-/** Freezes an instance and its parts. Returns false if it has a typed array, which stays writable. */
-export function freezeInstance(instance: object, { names }: Constants): boolean {
-  const parts = new Set([instance]);
-  for (const holder of parts) {
-    if (ArrayBuffer.isView(holder)) return false;
-    for (const [, part] of partsOf(holder))
-      if (Object(part) === part && !names.has(part)) parts.add(part as object);
-    freeze('the instance', holder);
-  }
-  return true;
-}
 
 function freeze(name: string, value: object): void {
   // A match writes `lastIndex`, and JavaScript cannot freeze a typed array.

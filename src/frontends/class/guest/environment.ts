@@ -42,7 +42,6 @@ export interface CallContext {
   swallowed: unknown;
   hasReadClock: boolean;
   hasReadCaller: boolean;
-  hasCaught: boolean;
 }
 
 let current: CallContext;
@@ -65,7 +64,6 @@ export function beginCall(
     swallowed: null,
     hasReadClock: false,
     hasReadCaller: false,
-    hasCaught: false,
   };
   return current;
 }
@@ -89,7 +87,6 @@ export const probes = {
   },
   /** Sees what a `catch` gets. A package would take a missing global for invalid input. */
   caught(thrown: unknown): unknown {
-    current.hasCaught = true;
     if (isMissingGlobal(thrown)) current.swallowed = thrown;
     return seenBy('catch', asOwnError(thrown));
   },

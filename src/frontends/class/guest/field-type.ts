@@ -1,6 +1,6 @@
-/** Checks what a mapping leaves in a field against the field's type. */
+/** Compares the type of a field with a value, or with its type in another version. */
 
-import type { JsonSchema } from '../../../language/ir/method.ts';
+import type { ClassVersion, Declarations, JsonSchema } from '../../../language/ir/method.ts';
 
 /** It is true where it cannot tell: for private parts, and where a recursive type repeats. */
 export function hasType(schema: JsonSchema, value: unknown): boolean {
@@ -43,4 +43,40 @@ function hasProperties(
     named.every(([name, schema]) => hasType(schema, Reflect.get(object, name))) &&
     others.every(([, value]) => hasType(additionalProperties || {}, value))
   );
+}
+
+/** Checks that every value of a field of a class also has the new type. It is false where it cannot tell. */
+export function widens(from: JsonSchema, to: JsonSchema): boolean {
+  if (JSON.stringify(from) === JSON.stringify(to) || Object.keys(to).length === 0) return true;
+  if (from.anyOf) return from.anyOf.every((each) => widens(each, to));
+  if (to.anyOf) return to.anyOf.some((each) => widens(from, each));
+  if (from.format !== to.format) return false;
+  if (from.const !== undefined) return typeof from.const === to.type;
+  if (from.type === undefined || from.type !== to.type || from.minItems !== to.minItems)
+    return false;
+  const fits = (old?: JsonSchema | false, next?: JsonSchema | false): boolean =>
+    !old || (!!next && widens(old, next));
+  return (
+    fits(from.items, to.items) &&
+    fits(from.additionalProperties, to.additionalProperties) &&
+    (from.prefixItems ?? []).every((old, index) => fits(old, to.prefixItems?.[index])) &&
+    Object.entries(from.properties ?? {}).every(([name, old]) =>
+      fits(old, to.properties?.[name]),
+    ) &&
+    (to.required ?? []).every((name) => from.required?.includes(name))
+  );
+}
+
+/** Describes a change after which the stored values may mean something else. */
+export function breakingChange(old: ClassVersion, next: Declarations): string | undefined {
+  for (const [field, schema] of Object.entries(old.fields)) {
+    const kept = next.fields[field];
+    if (kept === undefined) return `the field ${field} is removed`;
+    if (!widens(schema, kept)) return `the field ${field} has another type`;
+  }
+  for (const [variant, values] of Object.entries(old.variants ?? {})) {
+    const kept = next.variants[variant] ?? values;
+    if (values.some((each) => !kept.includes(each))) return `${variant} has another value`;
+  }
+  return undefined;
 }

@@ -3,7 +3,13 @@
  * class, and runs in its context. It may therefore import only types from elsewhere.
  */
 
-import type { CallOutcome, ClassVersion, JsonSchema } from '../../../language/ir/method.ts';
+import type {
+  CallOutcome,
+  ClassVersion,
+  Declarations,
+  JsonSchema,
+  RuntimeError,
+} from '../../../language/ir/method.ts';
 import type { Variables } from './constants.ts';
 import {
   type Answer,
@@ -25,8 +31,8 @@ export interface Signature {
   readonly parameters: JsonSchema;
   /** True if the last parameter is an array of the remaining arguments. */
   readonly hasRest: boolean;
-  /** True if it has no result, so that its calls can only be meant to write. */
-  readonly isVoid?: boolean;
+  /** True if it has a result, and no code that it reaches can change the instance. */
+  readonly onlyReads: boolean;
 }
 
 export interface Modules {
@@ -61,9 +67,16 @@ type Invoke = (
   key?: string,
 ) => Effect;
 
+/** Repeats a call, and returns the error of the runtime that ends it, if any. */
+type Diagnose = (...args: Parameters<Invoke>) => RuntimeError | null;
+
 export interface Host {
   /** `abandon` gives the effect of a call that a node has given up, without running the class. */
-  readonly invoke: Invoke & { readonly abandon: Invoke; readonly version: ClassVersion };
+  readonly invoke: Invoke & {
+    readonly abandon: Invoke;
+    readonly diagnose: Diagnose;
+    readonly version: ClassVersion;
+  };
   /** Runs the exported `workload` once, and returns its calls without making them. Throws if one is invalid. */
   recordWorkload(seed: number): readonly Call[];
   /** Returns the steps of the latest call. */
@@ -73,7 +86,7 @@ export interface Host {
 /** Loads the modules, and constructs one instance. Throws what they throw. */
 export function host(
   signatures: readonly Signature[],
-  fields: ClassVersion['fields'],
+  declarations: Declarations,
   load: ($step: typeof step, $probes: typeof probes, $service: typeof service) => Modules,
 ): Host {
   replaceGlobals();
@@ -95,13 +108,12 @@ export function host(
     let args: readonly unknown[] | null = null;
     try {
       const signature = byName.get(method) as Signature;
-      const freshArgs = () => argumentsOf(signature, text);
-      args = freshArgs();
+      args = argumentsOf(signature, text);
       const origin = { caller, ticket: [client, id] as const };
       const { after, result } = instances.call(stored, {
         method,
         args,
-        freshArgs: signature.isVoid ? undefined : freshArgs,
+        onlyReads: signature.onlyReads,
         seed: [id, atMs, key],
         nowMs,
         origin,
@@ -116,9 +128,7 @@ export function host(
     }
   };
 
-  Object.assign(invoke, {
-    diagnose: (...args: Parameters<Invoke>) => diagnosed(() => invoke(...args)),
-  });
+  const diagnose: Diagnose = (...args) => diagnosed(() => invoke(...args));
 
   function recordWorkload(seed: number): readonly Call[] {
     const calls: Call[] = [];
@@ -132,8 +142,12 @@ export function host(
     return calls;
   }
 
-  const version = versionOf(instances, fields, mappings);
-  return { invoke: Object.assign(invoke, { abandon, version }), recordWorkload, stepsTaken };
+  const version = versionOf(instances, declarations, mappings);
+  return {
+    invoke: Object.assign(invoke, { abandon, diagnose, version }),
+    recordWorkload,
+    stepsTaken,
+  };
 }
 
 const abandon: Invoke = (method, _, state) => {

@@ -1,7 +1,7 @@
 /** Runs the methods and alarms of stored instances. What throws changes nothing. */
 
 import { type Alarm, sleeping } from './alarm.ts';
-import { type Constants, freezeConstants, freezeInstance, type Variables } from './constants.ts';
+import { type Constants, freezeConstants, type Variables } from './constants.ts';
 import {
   type Answer,
   beginCall,
@@ -42,8 +42,8 @@ export function parseStored(text: string): Stored {
 interface Invocation {
   readonly method: string;
   readonly args: readonly unknown[];
-  /** Reads the arguments again, because the method may have changed them. Without it, a call is a write. */
-  readonly freshArgs?: (() => readonly unknown[]) | undefined;
+  /** Any other call stores the instance, because even its initial values must outlast an upgrade. */
+  readonly onlyReads?: boolean;
   readonly seed: Seed;
   readonly nowMs: number;
   readonly origin?: Origin;
@@ -77,7 +77,7 @@ export class Instances {
 
   /** Returns what to store, and the result as JSON, or null for a `Reply`. Throws what the method throws. */
   call(stored: Stored, invocation: Invocation): { after: Stored; result: string | null } {
-    const { method, args, seed, nowMs, origin } = invocation;
+    const { method, args, seed, nowMs, origin, onlyReads } = invocation;
     const call = this.begin(seed, nowMs, stored.alarm, origin);
     const instance = stored.fields === '' ? new this.Class() : this.codec.restore(stored.fields);
     let returned: unknown;
@@ -95,7 +95,7 @@ export class Instances {
     // The method may have caught the error of the limit.
     step();
     const isLikeNew = stored.fields === '' && saved === this.initial && call.alarm === null;
-    const fields = isLikeNew && this.#onlyReads(invocation) ? '' : saved;
+    const fields = isLikeNew && onlyReads ? '' : saved;
     const clockMs = call.hasReadClock ? nowMs : stored.clockMs;
     const answers = stored.answers?.concat(call.answers) ?? call.answers;
     const after = { fields, clockMs, alarm: call.alarm, failure: null, answers };
@@ -106,23 +106,6 @@ export class Instances {
   begin(...inputs: Parameters<typeof beginCall>): CallContext {
     for (const pattern of this.#patterns) pattern.lastIndex = 0;
     return beginCall(...inputs);
-  }
-
-  /**
-   * Repeats a call on a frozen new instance. Writing an initial value leaves no other trace, but that
-   * value must outlast an upgrade. It is false where it cannot tell.
-   */
-  #onlyReads({ method, freshArgs, seed, nowMs, origin }: Invocation): boolean {
-    if (freshArgs === undefined) return false;
-    const call = this.begin(seed, nowMs, null, origin);
-    const instance = new this.Class();
-    try {
-      if (!freezeInstance(instance, this.constants)) return false;
-      Reflect.apply(Reflect.get(instance, method), instance, freshArgs());
-      return !call.hasCaught;
-    } catch {
-      return false;
-    }
   }
 
   /** Fires the alarm while it is due. It may set the next one to a time that has passed too. */

@@ -7,7 +7,7 @@
 
 import type { ClassVersion } from '../../../language/ir/method.ts';
 import { type Constants, define } from './constants.ts';
-import { successorOf } from './versions.ts';
+import type { Successor } from './versions.ts';
 
 /** The most UTF-16 code units in the text of an instance or of a result. */
 const textLengthMax = 4 * 2 ** 20;
@@ -122,8 +122,6 @@ export class StateCodec {
   readonly #constants: Constants;
   /** By prototype and by name. */
   readonly #kinds = new Map<unknown, Kind>();
-  /** By old version and name. Every instance may refer to the same large constant. */
-  readonly #successors = new WeakMap<ClassVersion, Map<string, string | undefined>>();
 
   constructor(constants: Constants) {
     this.#constants = constants;
@@ -178,17 +176,16 @@ export class StateCodec {
    * `isLenient`. A mapping then gets stand-ins, which it must replace because they cannot be saved. That of
    * an instance has its fields and items, and that of a constant has its name as `$constant`.
    */
-  restoreOld(text: string, version: ClassVersion, isLenient: boolean): object {
+  restoreOld(
+    text: string,
+    version: ClassVersion,
+    successor: Successor,
+    isLenient: boolean,
+  ): object {
     const old: readonly Row[] = JSON.parse(text);
     const standIns: Row[] = [];
-    const known = this.#successors.get(version) ?? new Map<string, string | undefined>();
-    this.#successors.set(version, known);
-    const successor = (name: string): string | undefined => {
-      if (!known.has(name)) known.set(name, successorOf(this.#constants, name, version.describe));
-      return known.get(name);
-    };
     const requireLenient = (name: string): void => {
-      if (!isLenient) throw goneError(name);
+      if (!isLenient) throw goneError(version.names?.[name]?.[2] ?? name);
     };
     const convertedKind = (name: string): string => {
       if (this.#kinds.get(name)?.isBuiltIn) return name;
@@ -203,7 +200,7 @@ export class StateCodec {
       const name = successor(cell[1]);
       if (name !== undefined) return ['constant', name];
       requireLenient(cell[1]);
-      if (isKey) return this.sourceName(cell[1]);
+      if (isKey) return version.names?.[cell[1]]?.[2] ?? this.sourceName(cell[1]);
       standIns.push([this.#addStandInKind(cell[1]), ['$constant', cell[1]], []]);
       return [old.length + standIns.length - 1];
     };

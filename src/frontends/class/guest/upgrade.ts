@@ -1,11 +1,16 @@
 /** Converts the instances that another version of the class has stored (docs/operations.md#upgrading). */
 
-import type { ClassVersion, UpgradeContext } from '../../../language/ir/method.ts';
-import { define } from './constants.ts';
+import type {
+  ClassVersion,
+  Declarations,
+  JsonSchema,
+  UpgradeContext,
+} from '../../../language/ir/method.ts';
+import { type Constants, define, partsOf } from './constants.ts';
 import { type CallContext, type Origin, step } from './environment.ts';
-import { hasType } from './field-type.ts';
+import { breakingChange, hasType, widens } from './field-type.ts';
 import { type Instances, parseStored, printStored, type Stored } from './instances.ts';
-import { addFields, describeConstant } from './versions.ts';
+import { addFields, describeConstant, type Successor, successorsOf } from './versions.ts';
 
 /** Gets the fields of an old instance, and changes the new one. */
 export type Mapping = (old: object, next: object) => unknown;
@@ -15,25 +20,51 @@ interface Upgrade extends UpgradeContext {
   readonly mapping: string | null;
 }
 
+interface Comparison {
+  readonly successor: Successor;
+  /** By prototype: the new type of each class whose stored objects need a mapping. */
+  readonly retyped: ReadonlyMap<unknown, JsonSchema>;
+}
+
+function compare(old: ClassVersion, next: Declarations, constants: Constants): Comparison {
+  const successor = successorsOf(old, next, constants);
+  const retyped = new Map<unknown, JsonSchema>();
+  for (const [prototype, before] of Object.entries(old.classes ?? {})) {
+    const name = successor(prototype) ?? '';
+    const after = next.classes[name];
+    if (after && !widens(before, after)) retyped.set(constants.byName.get(name), after);
+  }
+  return { successor, retyped };
+}
+
 export function versionOf(
   instances: Instances,
-  fields: ClassVersion['fields'],
+  declarations: Declarations,
   mappings: Readonly<Record<string, Mapping>>,
 ): Required<ClassVersion> {
   const { Class, codec, constants, initial, startsWithAlarm } = instances;
+  const { fields } = declarations;
+  const comparisons = new WeakMap<ClassVersion, Comparison>();
 
   /** Adds the new fields, and runs the mapping. Throws if either asks for something without effect. */
   function convert(key: string, stored: Stored, upgrade: Upgrade, origin?: Origin) {
     const { old, mapping, atMs } = upgrade;
     const nowMs = Math.max(stored.clockMs, atMs);
     const call = instances.begin([key, atMs], nowMs, null, origin);
-    const instance = codec.restoreOld(stored.fields || initialOf(old), old, mapping !== null);
+    const comparison = comparisons.get(old) ?? compare(old, declarations, constants);
+    comparisons.set(old, comparison);
+    const text = stored.fields || initialOf(old);
+    const instance = codec.restoreOld(text, old, comparison.successor, mapping !== null);
+    if (mapping === null) checkParts(instance, comparison, null);
     const fresh = new Class();
     const needsCaller = call.hasReadCaller;
     call.hasReadCaller = false;
     call.alarm = alarmAfter(stored, call, upgrade);
     const values = carryOver(instance, fresh, upgrade);
-    if (mapping !== null) map(mappings[mapping] as Mapping, values, instance, old);
+    if (mapping !== null) {
+      map(mappings[mapping] as Mapping, values, instance, old);
+      checkParts(instance, comparison, mapping);
+    }
     if (call.swallowed !== null) throw call.swallowed;
     if (call.hasReadCaller) throw new TypeError('a mapping has no caller()');
     if (call.answers.length > 0)
@@ -91,6 +122,20 @@ export function versionOf(
     }
   }
 
+  /** Throws if the instance holds an object of a retyped class, unless a mapping has given it the new type. */
+  function checkParts(instance: object, { retyped }: Comparison, mapping: string | null): void {
+    const parts = new Set(retyped.size > 0 ? [instance] : []);
+    for (const holder of parts) {
+      for (const [, part] of partsOf(holder))
+        if (Object(part) === part && !constants.names.has(part)) parts.add(part as object);
+      const prototype = Object.getPrototypeOf(holder);
+      const schema = holder !== instance && retyped.get(prototype);
+      if (!schema || (mapping !== null && hasType(schema, holder))) continue;
+      const { name } = prototype.constructor;
+      throw new TypeError(`the class ${name} has other fields; convert its objects in a mapping`);
+    }
+  }
+
   /** Returns a new instance of the old class. That of an earlier compiler must upgrade an empty object. */
   function initialOf(old: ClassVersion, clockMs = 0): string {
     if (old.initial) return old.initial;
@@ -109,12 +154,13 @@ export function versionOf(
   }
 
   return {
-    fields,
+    ...declarations,
     initial,
     startsWithAlarm,
     mappings: Object.keys(mappings),
     describe: (name) => describeConstant(constants, name),
     baseOf: (name) => codec.baseOf(name),
+    breakingChange: (old) => breakingChange(old, declarations),
     sleepOf: (state) => parseStored(state).alarm,
     upgrade(key, state, mapping, old, context) {
       if (context === undefined)
@@ -127,11 +173,13 @@ export function versionOf(
       if (field === undefined) return printStored(after);
       throw new TypeError(`an upgrade has no caller() for the field ${field}; set it in a mapping`);
     },
-    changedInitialField(mapping, old, context) {
+    changedInitialFields(mapping, old, context) {
       // If new instances differ from each other, all were stored.
-      if (old.initial === null || initialOf(old) !== initialOf(old, context.atMs)) return undefined;
+      if (old.initial === null || initialOf(old) !== initialOf(old, context.atMs)) return [];
       const { instance } = convert('', parseStored(''), { ...context, old, mapping });
-      return differingFields(new Class(), instance).find((name) => Object.hasOwn(old.fields, name));
+      return differingFields(new Class(), instance).filter((name) =>
+        Object.hasOwn(old.fields, name),
+      );
     },
   };
 }
