@@ -41,11 +41,14 @@ export function declaredNames(
   symbols: ReadonlyMap<ts.Node, string>,
 ): Readonly<Record<string, DeclaredName>> {
   const lookUp = lookUpIn(bundle);
+  const sources: string = JSON.parse(bundle.map).sourcesContent.join();
   const sourceName = (variable: ts.Identifier): string => {
     const { line, character } = file.getLineAndCharacterOfPosition(variable.getStart());
     const { generatedLine, generatedColumn, name } = lookUp(line, character);
     const isMapped = generatedLine === line && generatedColumn === character;
-    return ((isMapped && name) || variable.text).replace(/.*_default\d*$/, 'default');
+    const declared = (isMapped && name) || variable.text;
+    // The bundler invents a name for an anonymous default export.
+    return /_default\d*$/.test(declared) && !sources.includes(declared) ? 'default' : declared;
   };
   const folder = realpathSync(dirname(main));
   const names: Record<string, DeclaredName> = {};

@@ -35,10 +35,8 @@ export class ClockIds {
     this.#offsetsMs.set(node, agrees ? 0 : leastMs);
     // One wrong clock must not decide, so the local one breaks a tie.
     const votes = [...this.#offsetsMs.values(), ...(this.#offsetsMs.size % 2 === 0 ? [0] : [])];
-    const medianMs = at(
-      votes.toSorted((a, b) => a - b),
-      (votes.length - 1) / 2,
-    );
+    votes.sort((a, b) => a - b);
+    const medianMs = at(votes, (votes.length - 1) / 2);
     // Ids from the wrong time would keep beating the writes of all clients that start later.
     if (medianMs < (this.#offsetMs ?? medianMs) - correctionMinMs) this.#last = 0;
     this.#offsetMs = medianMs;
