@@ -33,6 +33,7 @@ const packageOwners: Readonly<Record<string, readonly string[]>> = {
   'node:fs': [
     'src/tools/cli/',
     'cost-models/',
+    'src/frontends/class/bundled-names.ts',
     'src/tools/api/import-files.ts',
     'src/service/client/connect.ts',
     'src/service/dfir/build.ts',
