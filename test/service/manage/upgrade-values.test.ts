@@ -102,6 +102,35 @@ describe('an instance', async () => {
   });
 });
 
+describe('a mapping that computes NaN', async () => {
+  const version = await load(`export default class A {
+      n = 1; due = new Date(0); byName = new Map<string, { n: number }>();
+      divide(by: number) { this.n = 0 / by; }
+      show() { return String(this.n); }
+      alarm() {}
+    }
+    type Old = { n: number; typo: number };
+    export function upgrade(old: Old, next: A) { next.n = old.n * 100; }
+    export function upgradeNumber(old: Old, next: A) { next.n = old.typo * 100; }
+    export function upgradeDate(old: Old, next: A) { next.due = new Date(old.typo); }
+    export function upgradeNested(old: Old, next: A) { next.byName.set('a', { n: -old.typo }); }`);
+  const divided = (by: number) => call(version, 'divide', '', { by })[0];
+
+  test.each([
+    ['upgradeNumber', 'n'],
+    ['upgradeDate', 'due'],
+    ['upgradeNested', 'byName'],
+  ])('is refused in %s', (mapping, field) => {
+    expect(() => convert(version, version, divided(1), mapping)).toThrow(
+      `NaN into the field ${field};`,
+    );
+  });
+
+  test('may carry over a stored NaN', () => {
+    expect(show(version, convert(version, version, divided(0), 'upgrade'))).toBe('NaN');
+  });
+});
+
 describe('a call that leaves a new instance as it was', async () => {
   const writes = [
     'if (this.on) this.on = false',

@@ -62,8 +62,15 @@ export function versionOf(
     call.alarm = alarmAfter(stored, call, upgrade);
     const values = carryOver(instance, fresh, upgrade);
     if (mapping !== null) {
+      const hadNaN = (fieldWithNaN(values) ?? fieldWithNaN(fresh)) !== undefined;
       map(mappings[mapping] as Mapping, values, instance, old);
       checkParts(instance, comparison, mapping);
+      // Arithmetic on a misspelled field of `old` gives NaN, which has the right type.
+      const lost = hadNaN ? undefined : fieldWithNaN(instance);
+      if (lost !== undefined)
+        throw new TypeError(
+          `the mapping puts NaN into the field ${codec.sourceName(lost)}; check the old names that it reads`,
+        );
     }
     if (call.swallowed !== null) throw call.swallowed;
     if (call.hasReadCaller) throw new TypeError('a mapping has no caller()');
@@ -124,16 +131,32 @@ export function versionOf(
 
   /** Throws if the instance holds an object of a retyped class, unless a mapping has given it the new type. */
   function checkParts(instance: object, { retyped }: Comparison, mapping: string | null): void {
-    const parts = new Set(retyped.size > 0 ? [instance] : []);
-    for (const holder of parts) {
-      for (const [, part] of partsOf(holder))
-        if (Object(part) === part && !constants.names.has(part)) parts.add(part as object);
+    for (const holder of retyped.size > 0 ? storedParts(instance) : []) {
+      if (Object(holder) !== holder) continue;
       const prototype = Object.getPrototypeOf(holder);
       const schema = holder !== instance && retyped.get(prototype);
       if (!schema || (mapping !== null && hasType(schema, holder))) continue;
       const { name } = prototype.constructor;
       throw new TypeError(`the class ${name} has other fields; convert its objects in a mapping`);
     }
+  }
+
+  /** Returns the value and all that it holds, without the constants. */
+  function storedParts(value: unknown): readonly unknown[] {
+    const parts = new Set([value]);
+    for (const holder of parts) {
+      if (Object(holder) !== holder || constants.names.has(holder)) continue;
+      for (const [, part] of partsOf(holder as object)) parts.add(part);
+    }
+    return [...parts].filter((part) => !constants.names.has(part));
+  }
+
+  /** An invalid date counts as NaN. */
+  function fieldWithNaN(instance: object): string | symbol | undefined {
+    const isInvalid = (part: unknown) => Number.isNaN(part instanceof Date ? part.getTime() : part);
+    return Reflect.ownKeys(instance).find((field) =>
+      storedParts(Reflect.get(instance, field)).some(isInvalid),
+    );
   }
 
   /** Returns a new instance of the old class. That of an earlier compiler must upgrade an empty object. */
