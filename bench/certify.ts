@@ -1,5 +1,5 @@
 /**
- * Attacks the certificate checker with edited plans and random programs (docs/testing.md#fuzzing).
+ * Attacks the certificate checker with edited plans and random programs (docs/explanations/testing.md#fuzzing).
  * It prints each failure, and then exits with status 1.
  *
  *     node --import tsx bench/certify.ts [RULE ..] [--edits N] [--programs N] [--survivors]

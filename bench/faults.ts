@@ -1,6 +1,6 @@
 /**
  * Mutation testing, fault-injection campaigns and overload measurements for the runtime
- * (docs/testing.md#fault-injection).
+ * (docs/explanations/testing.md#fault-injection).
  *
  *     npx tsx bench/faults.ts kill [--json] [NAME..]
  *     npx tsx bench/faults.ts campaign [--json] [--commands N] [--seconds S] [--seed N]

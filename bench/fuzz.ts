@@ -1,5 +1,5 @@
 /**
- * Fuzzes the rules with random programs, plans and schedules (docs/testing.md#fuzzing). It counts
+ * Fuzzes the rules with random programs, plans and schedules (docs/explanations/testing.md#fuzzing). It counts
  * the checked schedules per rule, and prints every violation on a shrunk program.
  *
  *     node --import tsx bench/fuzz.ts [--seconds N] [--seed S] [--rule NAME] [--json]

@@ -1,6 +1,6 @@
 /**
  * Reports which mutants are caught: rules without one of their conditions, and plans with an
- * injected bug (docs/testing.md#fuzzing). The `verdict` column is the result of the exhaustive
+ * injected bug (docs/explanations/testing.md#fuzzing). The `verdict` column is the result of the exhaustive
  * search, and `schedules` shows whether random schedules catch the mutant too. `--random` also
  * drops conditions on random programs, which takes minutes.
  *

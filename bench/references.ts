@@ -1,6 +1,6 @@
 /**
  * Compares Paxos with references other than its original, and a class with a role, by the method of
- * `optimize bench` (docs/bench.md).
+ * `optimize bench` (docs/explanations/bench.md).
  *
  *     npx tsx bench/references.ts expansion|groups|unreplicated|class [--rounds 12] [--seconds 3] [--warmup 100]
  */

@@ -1,4 +1,4 @@
-/** Measures two deployments, which take turns under load (docs/bench.md). */
+/** Measures two deployments, which take turns under load (docs/explanations/bench.md). */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,5 @@
 /**
- * Measures what TLS costs in capacity, by the method of `optimize bench` (docs/bench.md). One program
+ * Measures what TLS costs in capacity, by the method of `optimize bench` (docs/explanations/bench.md). One program
  * or plan runs twice, with `--insecure` and without, and the two take turns under load.
  *
  *     npx tsx bench/tls.ts [PROGRAM|PLAN] [--rounds 12] [--seconds 3] [--warmup 25]

@@ -1,6 +1,6 @@
 /**
  * The built-in cost models. Every model serves every objective: `--cost` selects what to optimize,
- * and `--model` selects the unit costs. See docs/scaling.md#the-cost-model.
+ * and `--model` selects the unit costs. See docs/explanations/scaling.md#the-cost-model.
  */
 
 import { invariant } from '../src/base/assert.ts';

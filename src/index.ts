@@ -186,7 +186,7 @@ export interface ProofReport {
 
 /**
  * Checks the certificate of a plan, or declared invariants, with a new Z3 instance
- * (docs/correctness.md#certificates). It trusts no result that the plan records.
+ * (docs/explanations/correctness.md#certificates). It trusts no result that the plan records.
  *
  * @returns A refuted step is a result. The call fails only if a plan is malformed.
  */
@@ -208,7 +208,7 @@ export async function prove(
 /**
  * Checks that a plan refines its original, without relying on the optimizer or its proofs. It
  * model-checks all runs within small bounds, and then simulates random runs with faults
- * (docs/correctness.md#correctness). The call is synchronous and can take minutes.
+ * (docs/explanations/correctness.md#correctness). The call is synchronous and can take minutes.
  *
  * @param options `scope` holds the bounds, and null skips model checking. `seeds` is the number of
  *   simulated runs.
@@ -259,7 +259,7 @@ export interface ExplainedRun {
 
 /**
  * Simulates the same run as `simulate`, and keeps what `sim --why` needs
- * (docs/tools.md#provenance).
+ * (docs/reference/tools.md#provenance).
  *
  * @param subject The result of `load`, which has the source lines, or a plan.
  * @param options As for `simulate`. An explanation is cut off at about `stepsMax` steps (5,000).

@@ -96,7 +96,7 @@ function moveTails(
 
 /**
  * Each channel is read by only one side. With two independent deliveries, a client could see the
- * effect of a message on one process and its absence on the other (docs/correctness.md#decoupling).
+ * effect of a message on one process and its absence on the other (docs/explanations/correctness.md#decoupling).
  */
 export const oneDelivery: Condition = {
   name: 'one-delivery',
@@ -115,7 +115,7 @@ function readsName(view: ComponentView, name: string): boolean {
 
 /**
  * Each output fact of the moved component comes from one input fact
- * (docs/correctness.md#decoupling).
+ * (docs/explanations/correctness.md#decoupling).
  */
 export const moveFunctional: Condition = {
   name: 'functional(move)',
@@ -126,7 +126,7 @@ export const moveFunctional: Condition = {
  * Forwarding facts one by one may duplicate a message: `v@d(x) :~ r(x, _)` sends one message for
  * `r(1, a)` and `r(1, b)` in one tick, but two for separate forwards. This is harmless if the
  * channel may duplicate anyway, if the receiver is insensitive to duplicates, or if the message
- * determines the forwarded fact (docs/correctness.md#duplicates).
+ * determines the forwarded fact (docs/explanations/correctness.md#duplicates).
  */
 export const repeatsHarmless: Condition = {
   name: 'repeats-harmless',

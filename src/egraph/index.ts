@@ -1,6 +1,6 @@
 /**
  * The entry point of `compart/egraph`: e-graphs, equality saturation and extraction for any term
- * language. See docs/egraph.md.
+ * language. See docs/reference/egraph.md.
  */
 export type { AnalysisFacts } from './analysis.ts';
 export { type Analysis, EGraph, type EGraphOptions, type ENode } from './egraph.ts';

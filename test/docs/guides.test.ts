@@ -47,7 +47,7 @@ test('the tutorial works as written', soak, async () => {
 });
 
 test('the guide to protocols works as written', soak, async () => {
-  expect(await follow('docs/protocols.md')).toEqual(
+  expect(await follow('docs/guides/optimize-a-protocol.md')).toEqual(
     expect.arrayContaining(['check', 'sim', 'board.ir', 'trace', 'prove', 'verify', 'run']),
   );
 });
@@ -61,28 +61,34 @@ test('the README shows the real output for the shipped voting protocol', async (
 });
 
 test('the guide to scalable protocols shows real reports', soak, async () => {
-  expect(await follow('docs/scaling.md')).toHaveLength(4);
+  expect(await follow('docs/explanations/scaling.md')).toHaveLength(4);
 });
 
 test('the guide to lattices shows real reports', soak, async () => {
-  const commands = await follow('docs/lattices.md');
+  const commands = await follow('docs/guides/avoid-coordination.md');
   expect(commands).toEqual(expect.arrayContaining(['analyze', 'sim', 'verify']));
   expect(commands.slice(-5)).toEqual(['kvs-lww-hot.ir', 'lift', 'sim', 'lift', 'lift']);
 });
 
 test('the guide to the tools shows real explanations', soak, async () => {
-  expect(await follow('docs/tools.md')).toEqual(['sim', 'sim']);
+  expect(await follow('docs/reference/tools.md')).toEqual(['sim', 'sim']);
 });
 
 const textbook = 'protocols/tutorial/textbook.ir';
 
 test('the guide to logs shows real reports', soak, async () => {
-  expect(await follow('docs/logs.md', [textbook])).toEqual(['verify', 'sim', 'verify']);
+  expect(await follow('docs/guides/write-a-log.md', [textbook])).toEqual([
+    'verify',
+    'sim',
+    'verify',
+  ]);
 });
 
 test('the guide to logs quotes the shipped example', () => {
   const shipped = readFileSync(join(root, textbook), 'utf8');
-  const excerpts = codeBlocks('docs/logs.md').filter(({ info }) => info.join() === 'ir');
+  const excerpts = codeBlocks('docs/guides/write-a-log.md').filter(
+    ({ info }) => info.join() === 'ir',
+  );
   expect(excerpts).not.toEqual([]);
   for (const { text } of excerpts) expect(missingLines(text.split('\n'), shipped)).toEqual([]);
 });
@@ -93,7 +99,9 @@ test('the guide to lattices quotes the shipped examples', () => {
     .sort()
     .map((name) => readFileSync(join(folder, name), 'utf8'))
     .join('');
-  const excerpts = codeBlocks('docs/lattices.md').filter(({ info }) => info.join() === 'ir');
+  const excerpts = codeBlocks('docs/guides/avoid-coordination.md').filter(
+    ({ info }) => info.join() === 'ir',
+  );
   expect(excerpts).not.toEqual([]);
   for (const { text } of excerpts) expect(missingLines(text.split('\n'), shipped)).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** Executes the runbook of docs/operations.md as one shell script. It needs curl. */
+/** Executes the runbook of docs/guides/run-a-service.md as one shell script. It needs curl. */
 
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -16,7 +16,7 @@ const options = { ...integration, timeout: 900_000 };
 async function follow(blocks: string): Promise<string> {
   freshFolder();
   const textOf = (name: string): string =>
-    codeBlocks('docs/operations.md')
+    codeBlocks('docs/guides/run-a-service.md')
       .flatMap(({ info, text }) => (info[1] === name ? [text] : []))
       .join('');
   writeFileSync('store.ir', textOf('store.ir'));

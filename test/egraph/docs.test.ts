@@ -1,4 +1,4 @@
-/** Tests that the examples and the API index of docs/egraph.md match the code. */
+/** Tests that the examples and the API index of docs/reference/egraph.md match the code. */
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';

@@ -149,7 +149,7 @@ const examples: Examples = {
  * when the batch is applied, so the outputs of that tick and of later ones wait for the
  * acknowledgement. Nothing waits while no batch is pending. The published rule also requires a
  * monotonic or functional component; atomic, ordered batches make that unnecessary
- * (docs/correctness.md#batching).
+ * (docs/explanations/correctness.md#batching).
  *
  * The conditions exclude these counterexamples:
  *

@@ -24,7 +24,7 @@ import { monotonicPartsCuts } from './match.ts';
  *
  * Soundness: persistent facts may arrive late and in any order, and monotonic components derive
  * from them what the original derives, only later (the CALM theorem;
- * docs/correctness.md#decoupling).
+ * docs/explanations/correctness.md#decoupling).
  *
  * The conditions exclude these counterexamples:
  *

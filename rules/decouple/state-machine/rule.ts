@@ -27,7 +27,7 @@ import { stateMachineCuts } from './match.ts';
  * negate and delete. Unlike in `decouple/asymmetric`, nothing waits for an acknowledgement, because
  * nothing reads the moved component. All messages must pass through the staying component: if `ask`
  * went directly to the moved one, a client could see `stored(1)` and then a sum without the 1
- * (docs/correctness.md#batching).
+ * (docs/explanations/correctness.md#batching).
  *
  * The conditions exclude these counterexamples:
  *

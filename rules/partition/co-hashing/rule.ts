@@ -14,7 +14,7 @@ import { byColumns } from '../../shared/partitioning.ts';
  *
  * Soundness: all facts of a derivation are on one partition, so each partition derives from its
  * share what the original derives from that share. The ticks of different partitions commute
- * (docs/correctness.md#partitioning).
+ * (docs/explanations/correctness.md#partitioning).
  *
  * The conditions exclude these counterexamples:
  *

@@ -63,7 +63,7 @@ export function asUndefined(thrown: unknown): EvaluationAbort {
 }
 
 export const divergenceMessage =
-  'this replica has diverged from the others, and is fenced; see docs/classes.md, "Divergence"';
+  'this replica has diverged from the others, and is fenced; see docs/reference/classes.md, "Divergence"';
 
 /** Describes a message on the channel that `isFaultChannel` selects. */
 export function commandFault(clause: string, [cause]: Fact): RuntimeFault {

@@ -1,9 +1,9 @@
 /**
- * A tick as a pure function of a process's state and inbox (docs/language.md, Meaning). It wraps
+ * A tick as a pure function of a process's state and inbox (docs/reference/language.md, Meaning). It wraps
  * the in-place evaluator of machine.ts.
  *
  * After a tick, the disk holds the facts that each durable relation carries into the next one, and
- * `stable r` reads those (docs/correctness.md#durability). A durable relation that no clause
+ * `stable r` reads those (docs/explanations/correctness.md#durability). A durable relation that no clause
  * carries writes the facts that the tick derives. An initial fact of a durable relation holds only
  * in the very first tick. Other initial facts hold again after a restart, because everything
  * derived from them is lost.

@@ -6,7 +6,7 @@ import type { NodeCode } from './node-code.ts';
 
 /**
  * Returns true if a process may restart without the rest of its member
- * (docs/correctness.md#faults). It must have no volatile state. If its member has other processes,
+ * (docs/explanations/correctness.md#faults). It must have no volatile state. If its member has other processes,
  * it must have no disk either, and whatever it loses must amount to a loss on a lossy channel.
  */
 export function restartsAlone(program: Program, code: NodeCode): boolean {

@@ -4,7 +4,7 @@
  *
  * There is one node (process) for each partition of each member of each group of each role. A
  * member of a base role in one group, together with all components and partitions split from it, is
- * one fault domain (ADR 1, docs/correctness.md#faults).
+ * one fault domain (ADR 1, docs/explanations/correctness.md#faults).
  *
  * Clients import this module, so it must not depend on the code generator.
  */

@@ -1,4 +1,4 @@
-/** Finds what the calls of a class have thrown in a run (docs/classes.md). */
+/** Finds what the calls of a class have thrown in a run (docs/reference/classes.md). */
 
 import { evaluateEmbedded } from '../../base/embedded-code.ts';
 import { memoized } from '../../base/memoized.ts';

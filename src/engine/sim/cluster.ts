@@ -115,7 +115,7 @@ export class Cluster {
 
   /**
    * Starts a new incarnation of a member. Messages in flight between its processes become stale
-   * (docs/correctness.md#faults).
+   * (docs/explanations/correctness.md#faults).
    */
   newIncarnation(domain: number): void {
     this.#incarnations[domain] = this.incarnation(domain) + 1;

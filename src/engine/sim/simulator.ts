@@ -519,7 +519,7 @@ export class Simulator {
 
   /**
    * Stops a process. In a member of several processes, a message waits for the flush of its own tick
-   * (docs/correctness.md#faults). A staggered stop relies on that, so it loses no flush of a tick
+   * (docs/explanations/correctness.md#faults). A staggered stop relies on that, so it loses no flush of a tick
    * that was seen.
    */
   #stop(index: number, { isStaggered }: { readonly isStaggered: boolean }): void {

@@ -17,7 +17,7 @@
  *
  * Model checking is exhaustive within a `Scope`. A history that P lacks is searched again with
  * higher bounds. The verdict is `violated` only once raising the bounds changes nothing, and
- * `unknown` before that. See docs/testing.md#verification.
+ * `unknown` before that. See docs/explanations/testing.md#verification.
  */
 
 import type { Program } from '../../language/ir/program.ts';

@@ -194,7 +194,7 @@ class MemberReader {
     const schema = builder.of(type);
     if (builder.unsupported === null) return schema;
     const problem = `\`${this.#typed.checker.typeToString(builder.unsupported.type)}\` cannot be ${verbs[use]}`;
-    const help = `${builder.unsupported.help} (docs/classes.md, "Types")`;
+    const help = `${builder.unsupported.help} (docs/reference/classes.md, "Types")`;
     this.findings.push(finding('CL0003', place, problem, help));
     return schema;
   }

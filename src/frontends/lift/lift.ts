@@ -1,6 +1,6 @@
 /**
  * Verified lifting of a sequential class to a replicated lattice program, after Laddad et al.,
- * "Katara: Synthesizing CRDTs with Verified Lifting" (OOPSLA 2022). See docs/lattices.md#lifting
+ * "Katara: Synthesizing CRDTs with Verified Lifting" (OOPSLA 2022). See docs/guides/avoid-coordination.md#lifting
  * and ADR 43.
  */
 

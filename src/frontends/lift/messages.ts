@@ -18,7 +18,8 @@ export const liftMessages: Messages<Table> = defineMessages<Table>()({
       message: problem,
       notes: [
         {
-          message: 'docs/lattices.md#lifting describes the subset of TypeScript that can be lifted',
+          message:
+            'docs/guides/avoid-coordination.md#lifting describes the subset of TypeScript that can be lifted',
         },
       ],
       help: [help],

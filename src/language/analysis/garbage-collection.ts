@@ -1,5 +1,5 @@
 /**
- * Checks that garbage collection is unobservable (docs/correctness.md#garbage-collection). A
+ * Checks that garbage collection is unobservable (docs/explanations/correctness.md#garbage-collection). A
  * condition under which a relation deletes facts is a proof obligation: the program must have the
  * same histories without the deletion, apart from duplicate outputs.
  *

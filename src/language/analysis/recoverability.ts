@@ -1,7 +1,7 @@
 /**
  * Checks that a component is recoverable: after a restart, all of its state is on disk or can be
  * rebuilt from disk. That is necessary, but not sufficient, for restarting without the rest of its
- * member (docs/correctness.md#faults).
+ * member (docs/explanations/correctness.md#faults).
  *
  * Take `a(x) :- putA(x); a(x) :+ a(x); ra@c(x) :~ getA(), a(x)` and the same clauses for `b`, on
  * two processes. If only one restarts, a client finds `b` lost and `a` intact, which cannot happen

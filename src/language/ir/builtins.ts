@@ -1,7 +1,7 @@
 /**
  * The registry of built-in functions. The type checker uses their signatures, the analyses and the
  * SMT encoder use their functional dependencies and monotonicity, `exec` implements them, and
- * docs/language.md lists them.
+ * docs/reference/language.md lists them.
  */
 
 import { assertNever } from '../../base/assert.ts';
@@ -41,7 +41,7 @@ export interface Builtin {
   readonly signatures: readonly Signature[];
   /** Functional dependencies other than the trivial one from all arguments to the result. */
   readonly dependencies: readonly Dependency[];
-  /** The description in docs/language.md. */
+  /** The description in docs/reference/language.md. */
   readonly doc: string;
 }
 

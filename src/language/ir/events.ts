@@ -1,5 +1,5 @@
 /**
- * Finds the event relations of a role, which can hold only in a tick with input (docs/language.md,
+ * Finds the event relations of a role, which can hold only in a tick with input (docs/reference/language.md,
  * Meaning).
  *
  * Channels, timers and expiries are events. So is a relation that is not carried, has no initial

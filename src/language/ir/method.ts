@@ -1,4 +1,4 @@
-/** How applications see a request that calls a method of a class (docs/classes.md). */
+/** How applications see a request that calls a method of a class (docs/reference/classes.md). */
 
 /** The part of JSON Schema 2020-12 that describes TypeScript types. `{}` allows any JSON. */
 export type JsonSchema = {

@@ -139,7 +139,7 @@ const memberLists = memoized((roles: readonly Role[]): ReadonlyMap<string, Visib
 
 /**
  * Returns true if the facts never change. Every node has a copy of them, so reading them does not
- * tie a clause to a component (docs/correctness.md#refinement).
+ * tie a clause to a component (docs/explanations/correctness.md#refinement).
  */
 export function isStatic(kind: Visible['kind']): boolean {
   return kind === 'static' || kind === 'members';

@@ -1,5 +1,5 @@
 /**
- * Finds the channels that the expansion of `once` adds for clients (docs/language.md#once). They
+ * Finds the channels that the expansion of `once` adds for clients (docs/reference/language.md#once). They
  * are known by their names, so that the text of a plan needs no further declaration.
  */
 

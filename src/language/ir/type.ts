@@ -11,7 +11,7 @@ export type Type =
   /** With `packs`, it is `packed<T>`: a sequence of values as text, which only `unpack` reads. */
   | { readonly kind: 'string'; readonly packs?: Type }
   /**
-   * The logical id of a member of `role`, never a physical address (docs/correctness.md#addresses).
+   * The logical id of a member of `role`, never a physical address (docs/explanations/correctness.md#addresses).
    */
   | { readonly kind: 'id'; readonly role: string }
   /** A type declared by `type Name`. Its values support only equality and ordering. */

@@ -3,7 +3,7 @@
  *
  * A copy of the clauses that lead from the inputs to partial operations runs first, as a trial. It
  * tests each operation with `defined`, so it never faults itself. The role gets the input only if
- * the trial finds no faulty valuation (docs/language.md#partial-operations). A role without partial
+ * the trial finds no faulty valuation (docs/reference/language.md#partial-operations). A role without partial
  * operations needs no trial.
  */
 

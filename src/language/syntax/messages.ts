@@ -1,6 +1,6 @@
 /**
  * The table of all diagnostics about program text. Each file in `messages/` defines one or two
- * ranges of codes, and docs/language.md lists them all.
+ * ranges of codes, and docs/reference/language.md lists them all.
  */
 
 import { defineMessages, type Messages } from '../../base/diagnostic.ts';

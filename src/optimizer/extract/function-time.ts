@@ -1,6 +1,6 @@
 /**
  * Estimates the time that a component spends in functions with a declared cost
- * (docs/scaling.md#declared-function-costs).
+ * (docs/explanations/scaling.md#declared-function-costs).
  */
 
 import { sum } from '../../base/collections.ts';

@@ -1,7 +1,7 @@
 /**
  * The argument for running two processes of a member as one. A step of the fused process is a step
  * of the first, followed by a step of the second that receives the first one's local messages
- * (docs/correctness.md#fused-processes).
+ * (docs/explanations/correctness.md#fused-processes).
  */
 
 import { volatile } from '../../language/ir/build.ts';

@@ -1,6 +1,6 @@
 /**
  * Arguments that a repeated fact or message has no effect
- * (docs/correctness.md#redundant-facts-and-messages).
+ * (docs/explanations/correctness.md#redundant-facts-and-messages).
  */
 
 import { namesReadBy } from '../../language/ir/clause.ts';

@@ -1,6 +1,6 @@
 /**
  * The argument for a role in which a message waits until the shared state covers it
- * (docs/correctness.md#slow-paths). The original's network holds the waiting messages, and the
+ * (docs/explanations/correctness.md#slow-paths). The original's network holds the waiting messages, and the
  * original takes each one in the tick in which the plan finds it ready.
  */
 

@@ -1,7 +1,7 @@
 /**
  * Certifies one rewrite step by translation validation (Pnueli, Siegel and Singerman, 1998): given
  * the programs before and after the step and an untrusted witness, Z3 proves the conditions of a
- * forward simulation (ADR 19, docs/correctness.md#certificates).
+ * forward simulation (ADR 19, docs/explanations/correctness.md#certificates).
  */
 
 import { match } from 'ts-pattern';

@@ -1,7 +1,7 @@
 /**
  * Compares a role with a version of it that lacks some facts. For each missing fact, the plan has
  * one that is as good in an order from the witness. All other relations and all messages must be
- * the same (docs/correctness.md#dominated-facts).
+ * the same (docs/explanations/correctness.md#dominated-facts).
  *
  * As in `compare.ts`, the obligations assume this of what a clause reads and show it for what the
  * clause derives.

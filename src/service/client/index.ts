@@ -1,5 +1,5 @@
 /**
- * `compart/client`: calls a deployed program from an application (docs/clients.md).
+ * `compart/client`: calls a deployed program from an application (docs/reference/clients.md).
  *
  * ```ts
  * import { connect } from 'compart/client';

@@ -1,6 +1,6 @@
 /**
  * The request ids of one session, which come in blocks from the service and so increase without a
- * clock or stored state (docs/clients.md#sessions).
+ * clock or stored state (docs/reference/clients.md#sessions).
  */
 import type { Fact } from '../../engine/exec/value.ts';
 

@@ -1,4 +1,4 @@
-/** Generates the Cargo project that runs a program on DFIR (docs/dfir.md). */
+/** Generates the Cargo project that runs a program on DFIR (docs/reference/dfir.md). */
 
 import { locationOf } from '../../base/linked-source.ts';
 import { positionAt } from '../../base/source.ts';

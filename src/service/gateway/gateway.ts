@@ -1,5 +1,5 @@
 /**
- * The HTTP/JSON gateway (docs/clients.md). `POST /v1/CHANNEL` is one call of the client library,
+ * The HTTP/JSON gateway (docs/reference/clients.md). `POST /v1/CHANNEL` is one call of the client library,
  * which also validates the input.
  */
 

@@ -27,7 +27,7 @@ export function migrate(request: MigrationRequest): Result<Migration, Refusal> {
   const { from, to, target, functions } = request;
   const replicated = target.original.written?.roles.find(({ log }) => log !== undefined);
   if (replicated !== undefined) {
-    const remedy = 'use `optimize apply` while it runs (docs/operations.md)';
+    const remedy = 'use `optimize apply` while it runs (docs/guides/run-a-service.md)';
     return refuse('input', `\`${replicated.name}\` is replicated; ${remedy}`);
   }
   const opened = openSource(from);

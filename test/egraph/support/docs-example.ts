@@ -1,4 +1,4 @@
-/** The worked example of docs/egraph.md. docs.test.ts keeps the two identical. */
+/** The worked example of docs/reference/egraph.md. docs.test.ts keeps the two identical. */
 // example: begin
 import {
   EGraph,

@@ -1,8 +1,8 @@
-/** Reads the examples from docs/egraph.md and from their source files. */
+/** Reads the examples from docs/reference/egraph.md and from their source files. */
 import { readFileSync } from 'node:fs';
 
 export const page: string = readFileSync(
-  new URL('../../../docs/egraph.md', import.meta.url),
+  new URL('../../../docs/reference/egraph.md', import.meta.url),
   'utf8',
 );
 

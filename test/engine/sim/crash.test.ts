@@ -82,7 +82,7 @@ test('a restart loses acknowledged writes unless the acknowledgement waits for t
   expect(brokenIn(volatile, [], 4)).toEqual([]);
   expect(brokenIn(volatile, ['restart'], 4)).toEqual(['keeps']);
   // An acknowledgement that depends on the log but not on its flush is sent before the disk is
-  // written (docs/correctness.md#durability).
+  // written (docs/explanations/correctness.md#durability).
   expect(brokenIn(unflushed, ['restart'], 40)).toEqual(['keeps']);
   expect(brokenIn(durable, ['restart'], 40)).toEqual([]);
 });
@@ -126,7 +126,7 @@ workload { issue putB(id) to half until done(id) }
 /**
  * A register in two halves, `a` and `b`. If only one half restarts, a client can see `a` without
  * `b`. Components of one member restart together, which rules that out
- * (docs/correctness.md#faults).
+ * (docs/explanations/correctness.md#faults).
  */
 const halves = (shadow: string, shadowRole: string): Program =>
   programOf(`

@@ -1,5 +1,5 @@
 /**
- * Checks docs/language.md: its examples, its list of built-in functions and its table of
+ * Checks docs/reference/language.md: its examples, its list of built-in functions and its table of
  * diagnostics.
  */
 
@@ -16,7 +16,7 @@ import { syntaxMessages } from '../../../src/language/syntax/messages.ts';
 import { printedPartOf } from '../../../src/language/syntax/round-trip.ts';
 import { readImport as readShipped } from '../../support/protocols.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../../docs/language.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../../docs/reference/language.md'), 'utf8');
 
 interface Example {
   readonly section: string;

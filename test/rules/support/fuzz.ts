@@ -1,5 +1,5 @@
 /**
- * The rule fuzzer (docs/testing.md#fuzzing). One case mutates a small program at random, draws
+ * The rule fuzzer (docs/explanations/testing.md#fuzzing). One case mutates a small program at random, draws
  * random plans from its search space, and checks random schedules of each plan, with faults,
  * against the original. A case is determined by its seed and number.
  */

@@ -91,8 +91,8 @@ test.each([
   expect([status, err]).toEqual([2, expect.stringContaining(message)]);
 });
 
-test('the routing vectors of docs/clients.md are right', () => {
-  const page = readFileSync(join(root, 'docs/clients.md'), 'utf8');
+test('the routing vectors of docs/reference/clients.md are right', () => {
+  const page = readFileSync(join(root, 'docs/reference/clients.md'), 'utf8');
   const rows = [...page.matchAll(/^\| `(\[.*\])` \| `(.*)` \| (0x\w+) \|$/gm)];
   expect(rows.length).toBeGreaterThan(5);
   for (const [, json = '', text, hash] of rows) {

@@ -1,4 +1,4 @@
-"""A client that follows docs/clients.md#the-wire-format and uses only the standard library.
+"""A client that follows docs/reference/clients.md#the-wire-format and uses only the standard library.
 
 Usage: wire_client.py SERVICE.json PEERS.json IDENTITY_FOLDER < calls.json
 

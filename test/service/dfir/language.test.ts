@@ -72,7 +72,7 @@ test(
   integration,
   async () => {
     const prng = Prng.fromSeed(seed);
-    const examples = codeBlocks('docs/language.md')
+    const examples = codeBlocks('docs/reference/language.md')
       .filter(({ info, text }) => info.join(' ') === 'ir' && !text.includes('import "'))
       .map(
         ({ text }, number): Case => ({

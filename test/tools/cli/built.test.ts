@@ -70,7 +70,7 @@ test('the built command measures a plan against its original', integration, () =
 test.each([
   ['A worked example', 'example'],
   ['Extraction', 'sharing'],
-])('the package runs the example "%s" of docs/egraph.md', (section, name) => {
+])('the package runs the example "%s" of docs/reference/egraph.md', (section, name) => {
   const { code } = transformSync(blockOf(section, 'ts'), { loader: 'ts' });
   const input = `${code}\nprocess.stdout.write((await ${name}()).join('\\n'));`;
   const options = { cwd: root, input, encoding: 'utf8' } as const;

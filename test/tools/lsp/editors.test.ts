@@ -16,7 +16,8 @@ import { folderWith, project } from './support.ts';
 test('Neovim uses every feature with the documented configuration', integration, () => {
   const folder = folderWith({
     ...project,
-    'init.lua': codeBlocks('docs/tools.md').find(({ info }) => info[0] === 'lua')?.text ?? '',
+    'init.lua':
+      codeBlocks('docs/reference/tools.md').find(({ info }) => info[0] === 'lua')?.text ?? '',
     compart: `#!/bin/sh\nexec "${process.execPath}" "${compiledPath('src/tools/cli/main.ts')}" "$@"\n`,
   });
   chmodSync(join(folder, 'compart'), 0o755);

@@ -41,7 +41,8 @@ const isKeyword = (scope = ''): boolean =>
   /^(keyword|storage|support|constant\.language|variable\.language)/.test(scope);
 
 test('the grammar has exactly the keywords of the parser and of the documented grammar', () => {
-  const ebnf = codeBlocks('docs/language.md').find(({ info }) => info[0] === 'ebnf')?.text ?? '';
+  const ebnf =
+    codeBlocks('docs/reference/language.md').find(({ info }) => info[0] === 'ebnf')?.text ?? '';
   const documented = ebnf.match(/(?<=")[a-z]+(?=")/g) ?? [];
   const expected = new Set([...documented, ...reservedWords, ...itemWords, ...aggregateWords]);
   const { patterns }: { patterns: { match?: string }[] } = JSON.parse(grammarText);

@@ -1,6 +1,6 @@
 /**
  * Client histories: invocations and responses in real-time order, and the operations that they
- * form. The terms follow Jepsen (docs/testing.md#client-histories).
+ * form. The terms follow Jepsen (docs/explanations/testing.md#client-histories).
  */
 import type { Diagnostic } from '../../../base/diagnostic.ts';
 import { err, ok, type Result } from '../../../base/result.ts';

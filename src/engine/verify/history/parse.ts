@@ -1,6 +1,6 @@
 /**
  * Parses recorded client histories, as Jepsen and `bench` write them
- * (docs/testing.md#client-histories). It detects the format, the place of the keys and the model,
+ * (docs/explanations/testing.md#client-histories). It detects the format, the place of the keys and the model,
  * unless the caller names them.
  */
 import type { Diagnostic } from '../../../base/diagnostic.ts';

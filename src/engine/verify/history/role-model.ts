@@ -1,6 +1,6 @@
 /**
  * Finds the sequential role of a program that is the model of its client histories
- * (docs/testing.md#client-histories).
+ * (docs/explanations/testing.md#client-histories).
  */
 
 import { at } from '../../../base/assert.ts';

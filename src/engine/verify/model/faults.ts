@@ -1,5 +1,5 @@
 /**
- * The fault model (docs/correctness.md#faults). The processes of one logical member form one fault
+ * The fault model (docs/explanations/correctness.md#faults). The processes of one logical member form one fault
  * domain. If a process with volatile state restarts, the whole member restarts, and the messages
  * between its processes are lost. A process that passes `restartsAlone` may restart alone; in the
  * original, this corresponds to the member losing messages.

@@ -3,7 +3,7 @@
 import type { NamedCommand } from './command-set.ts';
 
 /**
- * Selects the reductions of the search (docs/testing.md#verification).
+ * Selects the reductions of the search (docs/explanations/testing.md#verification).
  *
  * - `all`: every reduction. The shallow first pass omits partial-order reduction.
  * - `eager`: partial-order reduction in the shallow pass too.

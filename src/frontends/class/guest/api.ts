@@ -1,4 +1,4 @@
-/** The module `compart/class`, which a class may import (docs/classes.md). */
+/** The module `compart/class`, which a class may import (docs/reference/classes.md). */
 
 /** The client id and the request id of a call. */
 export type Ticket = readonly [client: number, id: number];

@@ -1,4 +1,4 @@
-/** Converts arguments from JSON, and results to JSON (docs/classes.md#types). */
+/** Converts arguments from JSON, and results to JSON (docs/reference/classes.md#types). */
 
 import type { JsonSchema } from '../../../language/ir/method.ts';
 import { define } from './constants.ts';

@@ -1,4 +1,4 @@
-/** Converts the instances that another version of the class has stored (docs/operations.md#upgrading). */
+/** Converts the instances that another version of the class has stored (docs/guides/run-a-service.md#upgrading). */
 
 import type {
   ClassVersion,

@@ -126,7 +126,7 @@ class Draft {
     const blocks = [
       [
         `# A draft of the wiring. Replace each ${UNKNOWN}, and review the rest, which is inferred.`,
-        '# docs/importing.md#dedalus describes every key.',
+        '# docs/reference/importing.md#dedalus describes every key.',
       ],
       section('params', params),
       [`# An input is ${inputForms}.`, ...section('roles', [...external, ...roles])],

@@ -48,7 +48,7 @@ export function translateProgram(
     if (!entry.external) wired.push(wireRole(role, { wiring, channels, diagnostics }));
   }
   for (const origin of wiring.unknown) {
-    const help = ['docs/importing.md#dedalus describes the wiring file'];
+    const help = ['docs/reference/importing.md#dedalus describes the wiring file'];
     diagnostics.push(
       report('DD0010', origin, { problem: `replace \`${UNKNOWN}\` by a value`, help }),
     );

@@ -67,7 +67,7 @@ export function unsupported(at: Origin, what: string): never {
   refuse(
     at,
     what,
-    'it is outside the subset of Rust that the importer reads (docs/importing.md#dfir)',
+    'it is outside the subset of Rust that the importer reads (docs/reference/importing.md#dfir)',
     'write it with patterns, comparisons and arithmetic, or leave it out and add a `function` to the imported program',
   );
 }

@@ -176,6 +176,6 @@ function unknown({ kind, at }: Operator): never {
   const [help] = didYouMean(kind, operators.keys());
   if (help !== undefined) malformed(at, `the importer knows no operator \`${kind}\``, help);
   // Each release of DFIR adds operators, so an unknown name may well be valid.
-  const list = 'docs/importing.md#operators lists those that are imported';
+  const list = 'docs/reference/importing.md#operators lists those that are imported';
   refuse(at, `\`${kind}\``, 'this operator is unsupported', list);
 }

@@ -69,7 +69,7 @@ export function invalidWiring(at: Origin | undefined, message: string, help: str
 /** Reads a wiring file. Throws a `Refusal` if it is invalid. */
 export function readWiring(source: Source | undefined): Wiring {
   if (source === undefined) return { ...schema.parse({}), originOf: () => undefined };
-  const help = `the keys are ${Object.keys(schema.shape).join(', ')}; see docs/importing.md#dfir`;
+  const help = `the keys are ${Object.keys(schema.shape).join(', ')}; see docs/reference/importing.md#dfir`;
   const document = parseDocument(source.text, { prettyErrors: false });
   const [error] = document.errors;
   if (error !== undefined) {

@@ -1,6 +1,6 @@
 /**
  * Infers the functional dependencies of every relation and channel
- * (docs/correctness.md#partitioning). They come from declarations, shared variables, bindings,
+ * (docs/explanations/correctness.md#partitioning). They come from declarations, shared variables, bindings,
  * functions and aggregates, and are inherited from the body of a clause to its head.
  *
  * A dependency is an equation `column = term over other columns`, which names the function that

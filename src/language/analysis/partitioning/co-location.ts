@@ -1,7 +1,7 @@
 /**
  * Co-location constraints. For each clause, they list the atoms whose facts must be on one
  * partition, and which of their columns are equal in every derivation
- * (docs/correctness.md#partitioning).
+ * (docs/explanations/correctness.md#partitioning).
  */
 
 import { repeatUntilStable } from '../../../base/collections.ts';

@@ -1,6 +1,6 @@
 /**
  * Finds partitioning policies whose keys are functions of columns
- * (docs/correctness.md#partitioning). For example, `toStorage` can be partitioned by `hash(v)` if
+ * (docs/explanations/correctness.md#partitioning). For example, `toStorage` can be partitioned by `hash(v)` if
  * `stored` has that hash as a column. The functions come from the clauses and from the dependencies
  * of the relations that they read.
  *

@@ -38,7 +38,7 @@ export const grammarMessages: MessageTable<GrammarTable> = {
     render: ({ found }) => ({
       message: `invalid character ${quoteCharacters(found)}`,
       help: [
-        'outside strings and comments, use only ASCII letters, digits, `_` and the operators of docs/language.md',
+        'outside strings and comments, use only ASCII letters, digits, `_` and the operators of docs/reference/language.md',
       ],
     }),
   },

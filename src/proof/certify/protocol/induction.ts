@@ -1,6 +1,6 @@
 /**
  * Proves by induction that the generated clauses of a member meet their specifications, for runs of
- * any length and any number of partitions (docs/correctness.md#protocols). The invariants that
+ * any length and any number of partitions (docs/explanations/correctness.md#protocols). The invariants that
  * make the specifications inductive are hints, and are not trusted.
  */
 

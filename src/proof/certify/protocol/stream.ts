@@ -1,7 +1,7 @@
 /**
  * The specification of batch streams (ADR 8, ADR 10). Each key has a queue of batches. The sender
  * appends the facts of a tick, and the receiver applies the oldest batch of one queue
- * (docs/correctness.md#batch-streams).
+ * (docs/explanations/correctness.md#batch-streams).
  */
 
 import { at } from '../../../base/assert.ts';

@@ -1,6 +1,6 @@
 /**
  * The encoding of clauses takes operations to be total, but a literal with an undefined operand does not
- * hold (docs/language.md#partial-operations). Explicit tests close that gap.
+ * hold (docs/reference/language.md#partial-operations). Explicit tests close that gap.
  */
 
 import { call, is } from '../../../language/ir/build.ts';

@@ -1,6 +1,6 @@
 /**
  * The garbage collection lemma: a deleted fact could not have taken part in any later derivation
- * (docs/correctness.md#garbage-collection). The program then derives the same facts as one that
+ * (docs/explanations/correctness.md#garbage-collection). The program then derives the same facts as one that
  * deletes nothing.
  *
  * The obligation spans two ticks. The fact is deleted in the first, and a clause reads it in a

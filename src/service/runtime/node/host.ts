@@ -57,10 +57,10 @@ export interface HostOptions
 const backoffMs = { first: 100, longest: 5_000 };
 
 const lostDiskRemedy =
-  'move its latest folder here; a member without its state could break earlier promises (docs/operations.md)';
+  'move its latest folder here; a member without its state could break earlier promises (docs/guides/run-a-service.md)';
 
 const copyWarning =
-  'the folder may be a copy, so every peer must find it up to date (docs/operations.md#a-damaged-folder)';
+  'the folder may be a copy, so every peer must find it up to date (docs/guides/run-a-service.md#a-damaged-folder)';
 
 export class NodeHost {
   readonly #options: HostOptions;

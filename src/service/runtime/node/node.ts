@@ -1,6 +1,6 @@
 /**
  * The event loop of one node, independent of processes and sockets
- * (docs/operations.md#the-runtime).
+ * (docs/guides/run-a-service.md#the-runtime).
  *
  * Inputs queue in an inbox and are evaluated in batches, and the messages of a batch are written
  * together. The node enforces write-ahead logging: a message leaves only after all earlier ticks
@@ -515,7 +515,7 @@ export class Node {
     this.#counters.ticks += ticks.length;
     for (const { outbox, changes } of ticks) {
       // The other processes of a member outlive this one for a while. They must never act on a
-      // tick whose flush may still be lost (docs/correctness.md#faults).
+      // tick whose flush may still be lost (docs/explanations/correctness.md#faults).
       if (changes !== null && this.#sharesMember) log?.append(changes);
       const needed = log?.appended ?? 0;
       if (log === null || (this.#held.length === 0 && needed <= log.flushed)) {

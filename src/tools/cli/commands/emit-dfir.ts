@@ -1,4 +1,4 @@
-/** `optimize emit PLAN|PROGRAM --target dfir`: writes a Cargo project (docs/dfir.md). */
+/** `optimize emit PLAN|PROGRAM --target dfir`: writes a Cargo project (docs/reference/dfir.md). */
 
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

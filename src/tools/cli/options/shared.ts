@@ -28,7 +28,8 @@ export function verboseOption(details: string): Option {
 }
 
 export function contractOption(): Option {
-  const text = 'use only this log of the file, with the laws of the contract (docs/logs.md)';
+  const text =
+    'use only this log of the file, with the laws of the contract (docs/guides/write-a-log.md)';
   return new Option('--contract <log>', text);
 }
 

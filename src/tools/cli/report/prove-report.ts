@@ -112,7 +112,7 @@ function invariantsSentence({ obligations, assumptions = [] }: Proofs): string {
 }
 
 const lemmaAdvice =
-  'Add `lemma` declarations that state what the proof needs (docs/language.md, "Lemmas").';
+  'Add `lemma` declarations that state what the proof needs (docs/reference/language.md, "Lemmas").';
 
 /** A refuted invariant needs only its counterexample, and not the reason why induction failed. */
 function invariantText({ log, lemma, claim, reason, verdict }: CheckedObligation): string {

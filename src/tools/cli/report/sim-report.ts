@@ -85,7 +85,7 @@ export function simulationReport(view: SimulationView, output: Stream): string {
   if (result.defect?.kind === 'javascript')
     add(
       'Next',
-      'If no caller makes such a call, export a `workload` (docs/classes.md#the-workload).',
+      'If no caller makes such a call, export a `workload` (docs/reference/classes.md#the-workload).',
     );
 
   const relation = result.violations[0]?.atQuiescence === undefined ? 'before' : 'related to';

@@ -1,4 +1,4 @@
-/** The extraction example of docs/egraph.md. docs.test.ts keeps the two identical. */
+/** The extraction example of docs/reference/egraph.md. docs.test.ts keeps the two identical. */
 // example: begin
 import { EGraph, type ENode, extractTree, printTerm } from '../../../../src/egraph/index.ts';
 

@@ -385,7 +385,7 @@ export class NaiveNode {
     }
   }
 
-  /** Returns the valuations of a body in which no literal is false (docs/language.md). */
+  /** Returns the valuations of a body in which no literal is false (docs/reference/language.md). */
   #valuations(body: readonly Literal[], facts: Facts): readonly Valuation[] {
     let matches: readonly Match[] = [{ binding: new Map(), equations: [] }];
     for (const literal of body) {

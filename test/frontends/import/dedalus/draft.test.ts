@@ -134,7 +134,7 @@ test('the example of the documentation works as written', async () => {
   freshFolder();
   mkdirSync('views');
   let commands = 0;
-  for (const block of codeBlocks('docs/importing.md')) {
+  for (const block of codeBlocks('docs/reference/importing.md')) {
     const [language, argument] = block.info;
     if (argument?.startsWith('views/')) writeFileSync(argument, block.text);
     for (const { argv, lines } of language === 'console' ? shownCommands(block) : []) {

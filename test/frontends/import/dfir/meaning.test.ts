@@ -117,7 +117,7 @@ describe('operators', () => {
   });
 
   it('are all in the documentation', () => {
-    const page = readFileSync(join(root, 'docs/importing.md'), 'utf8');
+    const page = readFileSync(join(root, 'docs/reference/importing.md'), 'utf8');
     const all = [
       ...operators.keys(),
       ...formerNames.keys(),

@@ -1,5 +1,5 @@
 /**
- * Certifies the steps that a rule makes on random programs (docs/testing.md#fuzzing). No such step
+ * Certifies the steps that a rule makes on random programs (docs/explanations/testing.md#fuzzing). No such step
  * may fail its argument, and `verify` must find no difference in one that is certified.
  */
 import { Prng } from '../../../../src/base/prng.ts';

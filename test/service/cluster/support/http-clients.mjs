@@ -1,6 +1,6 @@
 /**
  * Closed-loop clients of the Paxos store, which run inside a sandbox and print their history as JSON
- * lines (docs/testing.md#client-histories): `http-clients.mjs URL COUNT PAUSE_MS`.
+ * lines (docs/explanations/testing.md#client-histories): `http-clients.mjs URL COUNT PAUSE_MS`.
  *
  * A third of the commands are gets of a few shared keys, and a third are puts to these keys. The
  * other puts each have a key of their own, so that no later put hides their loss. When the standard

@@ -1,6 +1,6 @@
 /**
  * Disk faults under running processes: torn and corrupt logs, and lost, full or failing disks
- * (docs/testing.md#fault-injection).
+ * (docs/explanations/testing.md#fault-injection).
  */
 import { execFileSync } from 'node:child_process';
 import {

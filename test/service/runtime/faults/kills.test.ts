@@ -1,6 +1,6 @@
 /**
  * Process crashes: one at a time, and more at once than the protocol tolerates
- * (docs/testing.md#fault-injection).
+ * (docs/explanations/testing.md#fault-injection).
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { DeploymentOptions } from '../../../../src/service/runtime/supervisor/deployment-options.ts';

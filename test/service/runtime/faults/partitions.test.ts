@@ -1,6 +1,6 @@
 /**
  * Network faults: loss, duplication, delay, reordering, partitions and paused processes
- * (docs/testing.md#fault-injection).
+ * (docs/explanations/testing.md#fault-injection).
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../../src/service/wire/sockets.ts';

@@ -77,7 +77,8 @@ export async function nodeCommand(
   if (served.kind === 'err') return fail(served.error);
   const { host, isUnwitnessed } = served.value;
   if (isUnwitnessed && host.status().starts === 1) {
-    const advice = 'no durable peer would notice if it replaced a lost one (docs/operations.md)';
+    const advice =
+      'no durable peer would notice if it replaced a lost one (docs/guides/run-a-service.md)';
     logger.warn({ folder: settings.folder }, `starting with an empty folder; ${advice}`);
   }
   host.setPeers(Array.from(peers.values(), ({ address }) => address));

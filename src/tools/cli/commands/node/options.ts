@@ -11,7 +11,7 @@ export function defineNode(program: Command): Command {
     .summary('run one process of a deployment')
     .description(
       `Runs one node of a plan or a program until SIGTERM, with no supervisor. Nodes may start in
-any order, on any machines. docs/operations.md shows a whole deployment.
+any order, on any machines. docs/guides/run-a-service.md shows a whole deployment.
 
   optimize credentials plan.json --out credentials
   optimize node plan.json --name acceptor:0 --peers peers.json --folder data`,

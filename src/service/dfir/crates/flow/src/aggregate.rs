@@ -1,4 +1,4 @@
-//! The state of aggregate heads (docs/language.md#aggregates).
+//! The state of aggregate heads (docs/reference/language.md#aggregates).
 
 use std::cell::{RefCell, RefMut};
 use std::cmp::Ordering;

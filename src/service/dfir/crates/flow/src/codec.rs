@@ -1,5 +1,5 @@
 //! The wire encoding of values, their canonical text, and routing by that text
-//! (docs/clients.md#the-wire-format).
+//! (docs/reference/clients.md#the-wire-format).
 
 use std::fmt::Write;
 use std::hash::Hash;

@@ -1,4 +1,4 @@
-//! The merge functions of lattice columns (docs/language.md#lattices).
+//! The merge functions of lattice columns (docs/reference/language.md#lattices).
 //!
 //! `max`, `min`, `or` and `set` are those of the `lattices` crate. Its `MapUnion` and `DomPair` do
 //! not fit, because the first drops bottom values and neither lets an inner merge fail.

@@ -304,7 +304,7 @@ impl<R: Value> State for Relation<R> {
     }
 }
 
-/// Applies the limit on the facts that one relation carries (docs/language.md#limits).
+/// Applies the limit on the facts that one relation carries (docs/reference/language.md#limits).
 #[cold]
 fn check_size(name: &str, before: usize, after: usize, context: &Context) {
     let limit = context.limits.facts as usize;

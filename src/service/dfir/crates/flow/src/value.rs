@@ -1,6 +1,6 @@
 //! The Rust types of the language's values. `int` is `i64`, and `bool` and tuples are Rust's.
 //! Every type is cheap to clone, and its `Ord` is the canonical order of
-//! docs/clients.md#the-wire-format.
+//! docs/reference/clients.md#the-wire-format.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -113,7 +113,7 @@ pub enum Any {
 }
 
 impl Any {
-    /// Returns true if the value can be sent: see docs/clients.md#encoding.
+    /// Returns true if the value can be sent: see docs/reference/clients.md#encoding.
     pub fn is_valid(&self) -> bool {
         self.fits(32)
     }

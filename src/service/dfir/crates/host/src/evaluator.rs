@@ -1,6 +1,6 @@
 //! The interface between the host and the code of a role.
 //!
-//! Facts cross it in their wire encoding (docs/clients.md#the-wire-format), which is canonical. The
+//! Facts cross it in their wire encoding (docs/reference/clients.md#the-wire-format), which is canonical. The
 //! host is therefore compiled once for all programs.
 
 /// A list of encoded facts in one buffer.
@@ -125,7 +125,7 @@ impl Outcome {
     }
 }
 
-/// The limits of docs/language.md#limits.
+/// The limits of docs/reference/language.md#limits.
 #[derive(Clone, Copy, Debug)]
 pub struct Limits {
     /// Ticks of one node without input.

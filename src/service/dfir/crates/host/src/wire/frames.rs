@@ -1,4 +1,4 @@
-//! Frames and fragments (docs/clients.md#frames).
+//! Frames and fragments (docs/reference/clients.md#frames).
 
 use super::{Decoded, Malformed, Reader};
 

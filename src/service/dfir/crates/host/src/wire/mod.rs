@@ -1,4 +1,4 @@
-//! The wire format of docs/clients.md#the-wire-format.
+//! The wire format of docs/reference/clients.md#the-wire-format.
 
 pub mod control;
 pub mod frames;
