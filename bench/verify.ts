@@ -5,7 +5,7 @@
  *     node --import tsx bench/verify.ts [CASE ..] [--variants A,B] [--states N] [--batch N]
  *     node --import tsx bench/verify.ts --ablation [CASE ..] [--variants A,B]
  *
- * The first form runs the full scopes. The second runs the small scopes of ADR 18 with every
+ * The first form runs the full scopes. The second runs smaller scopes with every
  * variant. `--states` limits the states of one row, and `--batch` the inputs of one tick. Every row
  * runs in its own process, so rows share neither memory nor JIT warm-up. `--json` prints JSON.
  */

@@ -292,7 +292,7 @@ test('the certificate checker depends on no analysis, no rule and nothing of the
 
 /** Returns the values that both sets of files use, apart from the definition of the language. */
 function sharedCode(checker: readonly string[], checked: readonly string[]): readonly string[] {
-  // The loader defines what a text means, and `sorts.ts` names the sort of each type (ADR 19).
+  // The loader defines what a text means, and `sorts.ts` names the sort of each type.
   const definition = valuesReachedFrom([
     'src/language/syntax/load.ts',
     'src/proof/prove/encode/sorts.ts',

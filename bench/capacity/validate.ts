@@ -1,5 +1,5 @@
 /**
- * Checks the method of `optimize bench` against two independent ones (ADR 22).
+ * Checks the method of `optimize bench` against two independent ones.
  *
  *     npx tsx bench/capacity/validate.ts cgroups PLAN.json [FUNCTIONS.mjs]
  *     npx tsx bench/capacity/validate.ts cores PLAN.json [FUNCTIONS.mjs]

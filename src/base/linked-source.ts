@@ -1,5 +1,5 @@
 /**
- * A program and the files that it imports, as one text (ADR 25). The main file comes first. Each
+ * A program and the files that it imports, as one text. The main file comes first. Each
  * other file follows a line `// #file PATH`, with a path that is relative to the main file's
  * folder.
  */

@@ -221,7 +221,7 @@ function report(request: OptimizeRequest, phase: Phase, text: string): void {
   request.onProgress?.({ kind: 'phase', phase, text });
 }
 
-/** Fused roles pause and restart together, so the request must be about saving machines (ADR 51). */
+/** Fused roles pause and restart together, so the request must be about saving machines. */
 export function usableRules(request: Omit<OptimizeRequest, 'source'>): readonly ServiceRule[] {
   const { serviceRules = [], objective, machinesMax, cores } = request;
   const isLimited = machinesMax !== null || cores !== undefined || hasRequirements(request);

@@ -1,5 +1,5 @@
 /**
- * Decides whether a step whose argument fails is also wrong (ADR 54). A false obligation does not
+ * Decides whether a step whose argument fails is also wrong. A false obligation does not
  * show that: its counterexample may be unreachable, or the witness may relate the wrong states. Only
  * a run does.
  */

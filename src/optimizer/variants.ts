@@ -1,6 +1,6 @@
 /**
- * Variants: the flat programs that the designs of a program expand to, each with its profile
- * (ADR 46). The original is the variant without a design.
+ * Variants: the flat programs that the designs of a program expand to, each with its profile.
+ * The original is the variant without a design.
  */
 
 import { at, defined } from '../base/assert.ts';

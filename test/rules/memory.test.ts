@@ -1,4 +1,4 @@
-/** No rule makes a plan that grows where its original is bounded (ADR 54). */
+/** No rule makes a plan that grows where its original is bounded. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 /**
- * The clauses that `decouple/asymmetric-partitioned` generates (ADR 10). It combines two shared
+ * The clauses that `decouple/asymmetric-partitioned` generates. It combines two shared
  * protocols: an acknowledged batch stream per key, and barrier rounds for the inputs without a key,
  * which the staying component coordinates.
  */

@@ -23,7 +23,7 @@ import { keyedCuts } from './match.ts';
 
 /**
  * Asymmetric decoupling onto several processes: moves an upstream component as
- * `decouple/asymmetric` does, and partitions it by a key (ADR 10).
+ * `decouple/asymmetric` does, and partitions it by a key.
  *
  *     before   alarm(k) :- report(_, k, x), x > 1
  *              ranks(n) :- raise(_, n)

@@ -133,7 +133,7 @@ const examples: Examples = {
 
 /**
  * Asymmetric decoupling: moves an upstream component to its own process. The staying component
- * reads what the moved one derives, but not the other way round (ADR 8).
+ * reads what the moved one derives, but not the other way round.
  *
  *     before   alarm(x) :- report(_, x), x > 1
  *              told@c(x) :~ report(c, x)

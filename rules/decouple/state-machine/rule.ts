@@ -10,7 +10,7 @@ import { stateMachineCuts } from './match.ts';
 
 /**
  * State-machine decoupling: moves a downstream component to a process that follows the staying
- * component batch by batch. The staying component reads nothing that the moved one derives (ADR 8).
+ * component batch by batch. The staying component reads nothing that the moved one derives.
  *
  *     before   accepted(x) :- put(_, x), x > 0
  *              total(n + x) :+ total(n), accepted(x)

@@ -75,7 +75,7 @@ const rejected = (changes: Parameters<typeof program>[0]): Examples['rejects'][n
 
 /**
  * Separates the two effects of a message that does keyed work and also raises a shared maximum, as
- * `accept` does in textbook Paxos (ADR 29).
+ * `accept` does in textbook Paxos.
  *
  *     before   terms(n) :- put(_, _, n)
  *              cell(k, n) :- put(_, k, n), term(n)

@@ -86,7 +86,7 @@ const examples: Examples = {
 
 /**
  * Partial partitioning: partitions the state that has a key and replicates the rest, such as a log
- * of slots next to a ballot (ADR 9).
+ * of slots next to a ballot.
  *
  *     before        raised(n) :- raise(_, n)
  *                   top(max<n>) :- raised(n)

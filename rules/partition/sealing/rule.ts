@@ -112,7 +112,7 @@ const examples: Examples = {
 
 /**
  * Partitions a component that sends a sealed set: some facts, and a seal that states how many there
- * are. The receiver waits for that many facts, so each partition can send its own (ADR 9).
+ * are. The receiver waits for that many facts, so each partition can send its own.
  *
  *     before        size(count<k> default 0 over asks()) :- asks(), cell(k, n)
  *                   total@c(s) :~ size(s), client(c)

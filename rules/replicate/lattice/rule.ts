@@ -92,7 +92,7 @@ const unwatched: PassCondition<Change> = {
  *              cell(replica, k, x) :- cellGossip(replica, k, x)
  *
  * The replicas are still in one process. The new column is a key, by which the partitioning rules
- * then distribute them (ADR 41).
+ * then distribute them.
  *
  * The conditions exclude:
  *

@@ -82,7 +82,10 @@ export interface Coordinated extends Construction {
   readonly witness: BarrierNames;
 }
 
-/** The number of partitions that the cost estimate of a coordinator assumes (ADR 9). */
+/**
+ * The number of partitions that the cost estimate of a coordinator assumes. Extraction prices each
+ * component by itself, so a coordinator's load cannot depend on the real number.
+ */
 const PARTITIONS_ASSUMED = 8;
 
 /**

@@ -1,5 +1,5 @@
 /**
- * Splits a component for partial partitioning (ADR 9). The channels without a key are the
+ * Splits a component for partial partitioning. The channels without a key are the
  * replicated inputs. State that depends only on them is replicated on every partition, and
  * everything else is partitioned.
  */

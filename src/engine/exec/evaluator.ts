@@ -2,7 +2,7 @@
  * The interface between the runtime and the evaluator. It turns a batch of inputs into a sequence
  * of ticks, each with its messages and its durable changes.
  *
- * An input with a fast path (ADR 6) gets a tick of its own. Other inputs go through full ticks,
+ * An input with a fast path gets a tick of its own. Other inputs go through full ticks,
  * followed by empty ticks until the node settles. A message may depend on the durable changes of
  * all earlier ticks, but never on those of its own tick.
  */
@@ -23,7 +23,7 @@ export interface TickOutcome {
 
 export interface BatchOutcome {
   readonly ticks: readonly TickOutcome[];
-  /** The first few faults that the process survived (ADR 32). */
+  /** The first few faults that the process survived. */
   readonly skipped: readonly RuntimeFault[];
   /**
    * The fault that ended the batch, or null. The evaluator must not be used after it, not even for a

@@ -48,7 +48,7 @@ export class EvaluationAbort extends Error {
 
 /**
  * Receives the error of a fault that a tick can go on without. It throws that error unless faults
- * are skipped (ADR 32), and always throws an error that is not a fault of the program.
+ * are skipped, and always throws an error that is not a fault of the program.
  */
 export type FaultHandler = (thrown: unknown) => void;
 

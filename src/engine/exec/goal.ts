@@ -186,7 +186,7 @@ function scoreOf(
 
 /**
  * Whether the expression divides by a variable. It runs after the other filters, which usually
- * exclude a zero and so spare the slow path (ADR 20). The result does not depend on this.
+ * exclude a zero and so spare the search for a fault. The result does not depend on this.
  */
 function divides(expression: Expression): boolean {
   const isDivision = expression.kind === 'binary' && ['/', '%'].includes(expression.operator);

@@ -1,9 +1,9 @@
 /**
- * Specializes a role for the time after its latches are set (ADR 24).
+ * Specializes a role for the time after its latches are set.
  *
  * A latch is a relation without columns that a plain `persist` keeps, so it holds until the process
  * stops. The partitions of a barrier protocol guard their clauses with one, to derive nothing before
- * their first round (ADR 9). Such a guard is always true afterwards, but it keeps the code generator
+ * their first round. Such a guard is always true afterwards, but it keeps the code generator
  * from inlining views, and with that from generating fast paths.
  */
 import { type Clause, isPersist, type Literal } from '../../language/ir/clause.ts';

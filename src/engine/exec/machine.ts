@@ -113,7 +113,7 @@ export class Machine {
 
   /**
    * Runs the inputs on a copy, and returns a rejection if they fault. A deployed replica restarts
-   * instead (ADR 32), but a simulation cannot take back the ticks that it has shown.
+   * instead, but a simulation cannot take back the ticks that it has shown.
    */
   #lookAhead(inbox: readonly NodeInput[]): RejectedInput | null {
     const { gate } = this.code;
@@ -356,7 +356,7 @@ export class Machine {
    *
    * A tick with several inputs fails, so that the caller can repeat it with one input at a time. A
    * tick with one client request fails, so that the caller can discard the request. Any other input
-   * may be a replicated command, which cannot be discarded (ADR 32).
+   * may be a replicated command, which the replica would only ask for again.
    */
   #skipsRecursion(inbox: readonly NodeInput[]): boolean {
     const [input] = inbox;

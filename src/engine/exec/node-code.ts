@@ -104,9 +104,9 @@ export interface ExecLimits {
   /** The number of ticks within which a process must settle. */
   readonly settleTicksMax: number;
   /**
-   * - `report` is the language's meaning: what faults derives nothing, and the tick goes on (ADR 58).
+   * - `report` is the language's meaning: what faults derives nothing, and the tick goes on.
    *   An exceeded limit fails the tick.
-   * - `skip` treats faults alike, and also recovers from an exceeded limit (ADR 32).
+   * - `skip` treats faults alike, and also recovers from an exceeded limit.
    * - `reject` takes the place of `skip` in a replica that can reject a command. A fault fails its
    *   tick, and does so at every replica alike.
    * - `look-ahead` takes the place of `report` in a role that can reject a command. Each input is

@@ -4,7 +4,7 @@
  *
  * There is one node (process) for each partition of each member of each group of each role. A
  * member of a base role in one group, together with all components and partitions split from it, is
- * one fault domain (ADR 1, docs/explanations/correctness.md#faults).
+ * one fault domain (docs/explanations/correctness.md#faults).
  *
  * Clients import this module, so it must not depend on the code generator.
  */
@@ -197,7 +197,7 @@ export function sendsBetween(
 }
 
 /**
- * Returns the index of the node that leads its siblings through restarts and pauses (ADR 31). A node
+ * Returns the index of the node that leads its siblings through restarts and pauses. A node
  * with state is preferred, since a restart of the hub always restarts the whole member.
  */
 export function hubOf({ program, domains, nodes }: Topology, node: TopologyNode): number {

@@ -1,5 +1,5 @@
 /**
- * Differential testing of the evaluator of deployed nodes (ADR 6).
+ * Differential testing of the evaluator of deployed nodes.
  *
  * The simulator runs full ticks, because invariants read every tick. Beside each process, a twin
  * gives the same inputs to that evaluator. It divides a batch in its own way, so the twin repeats
@@ -51,7 +51,7 @@ export class EvaluatorMonitor {
 }
 
 class Twin {
-  /** True after a fault from which only a deployed node recovers, in its own way (ADR 32). */
+  /** True after a fault from which only a deployed node recovers, in its own way. */
   hasEnded = false;
   readonly #evaluator: CompiledEvaluator;
   readonly #reference: Machine;

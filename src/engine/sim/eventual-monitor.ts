@@ -1,5 +1,5 @@
 /**
- * Checks `eventually` properties at the end of a run (ADR 40). The simulator and the model checker
+ * Checks `eventually` properties at the end of a run. The simulator and the model checker
  * share this definition of quiescence.
  *
  * The run continues without faults or commands, in rounds in which every timer fires and every

@@ -14,7 +14,7 @@ import type { FaultFilter, FaultName, FaultRates, Partition } from './faults.ts'
 export interface InjectedFault {
   /** The processes that stop. */
   readonly stop: readonly number[];
-  /** The other processes of the member, which go on until they notice the fault (ADR 31). */
+  /** The other processes of the member, which go on until they notice the fault. */
   readonly survivors: readonly { readonly process: number; readonly forUs: number }[];
   /**
    * The fault domain that starts a new incarnation. Null if a single process restarts, and for a

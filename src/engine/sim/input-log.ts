@@ -1,6 +1,6 @@
 /**
  * The inputs of every tick and the fate of every message of a simulated run. Ticks are
- * deterministic, so this log suffices to replay any process (ADR 42). Times are in simulated
+ * deterministic, so this log suffices to replay any process. Times are in simulated
  * microseconds, and the ticks of a process are numbered from 0 across its restarts.
  */
 

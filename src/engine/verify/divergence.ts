@@ -1,5 +1,5 @@
 /**
- * Searches for two complete runs with the same inputs and different outputs (ADR 39). It executes
+ * Searches for two complete runs with the same inputs and different outputs. It executes
  * random inputs under random schedules in the model checker's transition system, and shrinks what
  * it finds. No message is lost and no process crashes.
  */

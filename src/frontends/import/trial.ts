@@ -1,4 +1,4 @@
-/** Runs an imported program briefly, and reports what keeps it from working (ADR 56). */
+/** Runs an imported program briefly, and reports what keeps it from working. */
 
 import { type Diagnostic, defineMessages } from '../../base/diagnostic.ts';
 import { reachable } from '../../base/graph.ts';

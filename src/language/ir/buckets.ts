@@ -1,4 +1,4 @@
-/** Buckets: the units in which the state of a replicated role moves between groups (ADR 64). */
+/** Buckets: the units in which the state of a replicated role moves between groups. */
 
 import type { Expression } from './expression.ts';
 import type { Column } from './type.ts';

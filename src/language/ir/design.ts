@@ -1,5 +1,5 @@
 /**
- * Designs: how the optimizer wants each replicated role to be expanded (ADR 46). A role without a
+ * Designs: how the optimizer wants each replicated role to be expanded. A role without a
  * design gets the direct expansion, with one group and one slot per command.
  */
 

@@ -2,7 +2,7 @@
  * Expressions that have their own notation, but are stored as calls. No program can declare their
  * function names, so every analysis treats them as uninterpreted functions.
  *
- * Only list literals occur in a checked program. The checker replaces the others (ADR 25).
+ * Only list literals occur in a checked program. The checker replaces the others.
  */
 
 import type { Expression } from './expression.ts';

@@ -158,7 +158,7 @@ export interface ChannelFlags {
   readonly ordered: boolean;
   /** Repeated facts count when histories are compared. Otherwise only the first arrival counts. */
   readonly bag: boolean;
-  /** An output to clients may be computed from state that misses recent writes (ADR 41). */
+  /** An output to clients may be computed from state that misses recent writes. */
   readonly stale?: true;
   /**
    * The receiver gets a request at most once, and a retry gets the stored reply. The expansion
@@ -193,7 +193,7 @@ export interface FunctionDeclaration {
   readonly body: Expression | null;
   /** `extern cost N`: the processor time of one call, in microseconds. Only predictions use it. */
   readonly cost?: number;
-  /** `extern javascript ".."`: an expression that evaluates to the implementation (ADR 59). */
+  /** `extern javascript ".."`: an expression that evaluates to the implementation. */
   readonly code?: string;
   /**
    * Dependencies over the parameter names and `result`. `result -> x` declares injectivity in `x`.
@@ -214,7 +214,7 @@ export interface LatticeDeclaration {
  * ever held or sent. With scope `now`, they range over the facts of one node in one tick.
  *
  * `eventually n: body => conclusion` has the scope `eventually`. It is about quiescent states only,
- * so no proof may assume it (ADR 40).
+ * so no proof may assume it.
  */
 export interface Invariant {
   readonly name: string;

@@ -1,6 +1,6 @@
 /**
  * Finds the relations through which a deployed replica rejects a command that exceeds a limit or
- * fails a merge (ADR 32). They are known by their names, so that the text of a plan needs no further
+ * fails a merge. They are known by their names, so that the text of a plan needs no further
  * declaration.
  */
 

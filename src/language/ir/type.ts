@@ -54,7 +54,7 @@ export interface Column {
 }
 
 /**
- * The types of a program as its source names them, before records and enums are erased (ADR 25).
+ * The types of a program as its source names them, before records and enums are erased.
  * Here, a record or an enum is an opaque type.
  */
 export interface SourceTypes {

@@ -1,4 +1,7 @@
-/** Names the roles that a plan adds, after their origin and their job (ADR 57). */
+/**
+ * Names the roles that a plan adds, after their origin and their job. The job is read from the
+ * clauses and not from the profile, so a name does not change with the workload.
+ */
 
 import { camelCase, claimName } from '../../base/unused-name.ts';
 import { atomOf, type Clause, readsOf } from '../ir/clause.ts';

@@ -1,5 +1,5 @@
 /**
- * Makes the state of a replicated role movable (ADR 64), with the templates `std/handover.ir`,
+ * Makes the state of a replicated role movable, with the templates `std/handover.ir`,
  * `std/transfer.ir`, `std/moved-sessions.ir` and `std/inspection.ir`.
  */
 

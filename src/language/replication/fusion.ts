@@ -1,4 +1,4 @@
-/** Fuses the roles that the expansion of a service has added, if the design says so (ADR 51). */
+/** Fuses the roles that the expansion of a service has added, if the design says so. */
 
 import { defined } from '../../base/assert.ts';
 import { camelCase } from '../../base/unused-name.ts';

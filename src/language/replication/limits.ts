@@ -1,7 +1,7 @@
 /**
  * Lets a deployed replica reject a command for a fault that no clause can test for: an exceeded
  * limit, or a failure inside a lattice. The host finds the fault, and replays the command with
- * `rejects()` (ADR 32). A role that cannot have such a fault needs none of this.
+ * `rejects()`. A role that cannot have such a fault needs none of this.
  */
 
 import { reachable } from '../../base/graph.ts';

@@ -1,4 +1,4 @@
-/** Finds the requests of a replicated role that a single replica may execute (ADR 48). */
+/** Finds the requests of a replicated role that a single replica may execute. */
 
 import { affectedBy, changesState } from '../ir/events.ts';
 import type { Channel, Program, Role } from '../ir/program.ts';

@@ -1,5 +1,5 @@
 /**
- * Carries a plan's rewrites of a log over to the program of a group (ADR 64).
+ * Carries a plan's rewrites of a log over to the program of a group.
  *
  * A log never reads its payload, so a refinement of it holds for any payload. The group therefore takes
  * the rewritten roles as they are, with its own type of commands. This is a three-way merge.

@@ -1,5 +1,5 @@
 /**
- * Lets a role that has state and no log move with the replicated roles of its program (ADR 65).
+ * Lets a role that has state and no log move with the replicated roles of its program.
  *
  * Each member is a bucket of its own. It obeys the same orders as a group, and its disk stands for the log.
  */

@@ -1,5 +1,5 @@
 /**
- * Resolves imports by appending each imported file to the program's text, once (ADR 25). The files
+ * Resolves imports by appending each imported file to the program's text, once. The files
  * of logs and templates that the program uses are appended too. Linking a linked text reads nothing,
  * so a plan that holds this text is self-contained.
  */

@@ -1,5 +1,5 @@
 /**
- * Derives the profile of a program in which roles are fused from that of the roles apart (ADR 51).
+ * Derives the profile of a program in which roles are fused from that of the roles apart.
  * A fused process does the work of both, and a run would take seconds to show that.
  */
 

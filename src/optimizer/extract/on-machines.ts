@@ -1,5 +1,5 @@
 /**
- * Plans for machines with several cores (ADR 49). Extraction gives each process a machine of its
+ * Plans for machines with several cores. Extraction gives each process a machine of its
  * own, so its "machines" are cores. This module translates the request, and then the result.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Chooses the number of replicas (ADR 41). The number is part of the program that the replication
+ * Chooses the number of replicas. The number is part of the program that the replication
  * pass produces, so each candidate needs a search of its own.
  */
 

@@ -1,4 +1,4 @@
-/** Finds the requirements that bind a plan, or those to relax if there is none (ADR 62). */
+/** Finds the requirements that bind a plan, or those to relax if there is none. */
 
 import { at } from '../../base/assert.ts';
 import { groupBy } from '../../base/collections.ts';

@@ -1,5 +1,5 @@
 /**
- * Solves the numbers of batchers and groups of replicated services (ADR 46).
+ * Solves the numbers of batchers and groups of replicated services.
  *
  * Both are parameters of the program, and do not change its clauses. A table for other numbers is
  * therefore the profiled table with scaled loads. Services share no role, so for a given period each

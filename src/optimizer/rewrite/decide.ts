@@ -1,6 +1,6 @@
 /**
  * Decides the side conditions of matches. They filter the search and explain rejections, but prove
- * nothing about a plan. The solver runs between iterations, never during e-matching (ADR 4).
+ * nothing about a plan. The solver runs between iterations, never during e-matching.
  */
 
 import { defined } from '../../base/assert.ts';

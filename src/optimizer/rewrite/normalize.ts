@@ -2,7 +2,7 @@
  * Applies the whole-program passes to a fixed point, before the e-graph search.
  *
  * A component describes only its own clauses, so a rewrite that changes both ends of a channel
- * cannot be expressed in the e-graph (ADR 5). Passes are applied greedily instead: each round takes
+ * cannot be expressed in the e-graph. Passes are applied greedily instead: each round takes
  * the first proposal whose conditions hold, and then starts over on the rewritten program.
  */
 

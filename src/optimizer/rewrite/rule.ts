@@ -4,7 +4,7 @@
  * - An *equation* merges equal terms in the e-graph: clause bodies, or spellings of a whole role.
  * - A *refinement* adds an implementation to the plans of a component. The implementation is never
  *   merged with the component (docs/explanations/correctness.md#equations-and-refinements).
- * - A *pass* rewrites the whole program before the search starts (ADR 5).
+ * - A *pass* rewrites the whole program before the search starts.
  */
 
 import type { ClassId } from '../../egraph/ids.ts';
@@ -185,7 +185,7 @@ export interface EquationRule {
   readonly rewrites: readonly EGraphRule<Payload>[];
   /**
    * Proposes other spellings of an uncut role, best first. The first one that the certificate
-   * checker proves joins the role's e-class (ADR 28). Repeated application must terminate.
+   * checker proves joins the role's e-class. Repeated application must terminate.
    */
   readonly respell?: (site: Site) => Iterable<Respelling>;
   /**
@@ -222,8 +222,8 @@ export interface PassCondition<Change> {
 }
 
 /**
- * A whole-program pass, as its author defines it. A pass can change both ends of a channel at once
- * (ADR 5). `Change` is the pass's own description of one rewrite.
+ * A whole-program pass, as its author defines it. A pass can change both ends of a channel at once.
+ * `Change` is the pass's own description of one rewrite.
  */
 export interface PassDefinition<Change> {
   readonly name: string;

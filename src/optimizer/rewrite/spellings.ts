@@ -1,5 +1,5 @@
 /**
- * Saturates the e-class of a role with the equations that rewrite it as a whole (ADR 28).
+ * Saturates the e-class of a role with the equations that rewrite it as a whole.
  *
  * Every refinement is tried on every spelling, and extraction chooses among the results. A spelling
  * therefore appears in a plan only if a cut needs it, and an equation can never make a plan worse.

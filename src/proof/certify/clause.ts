@@ -118,7 +118,7 @@ export function withOperators(shape: string, change: (operators: unknown[]) => u
 
 /**
  * States that a clause faults: in some valuation no literal is false, and a literal or an argument
- * of the head is undefined (ADR 20).
+ * of the head is undefined.
  */
 export function faultOf(scope: Scope, clause: Clause, read: Reader): Formula {
   const plain = headColumns(clause).filter((each) => each !== null);

@@ -131,7 +131,7 @@ function checkRelationsInUse(step: Step): void {
 }
 
 /**
- * The host of a replica rejects a command whose merge fails, which no clause shows (ADR 32). It finds the
+ * The host of a replica rejects a command whose merge fails, which no clause shows. It finds the
  * command through reserved names, so those, the state and the lattices must stay on one process.
  */
 function checkRejection({ before, after }: Step): void {

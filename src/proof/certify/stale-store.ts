@@ -1,5 +1,5 @@
 /**
- * Checks that the flag `stale` applies to the state that a witness names (ADR 41). The rule finds
+ * Checks that the flag `stale` applies to the state that a witness names. The rule finds
  * its stores with `ir/stale.ts`, so nothing here uses that file.
  */
 

@@ -1,4 +1,4 @@
-/** What the directory of a managed deployment holds (ADR 64). Everything here is plain JSON. */
+/** What the directory of a managed deployment holds. Everything here is plain JSON. */
 
 import type { BucketRange, MovableRole } from '../../language/ir/buckets.ts';
 import type { PeerEntry } from '../wire/peers.ts';

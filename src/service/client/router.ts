@@ -1,5 +1,5 @@
 /**
- * Sends each request to the group that serves its bucket, and follows redirects (ADR 64).
+ * Sends each request to the group that serves its bucket, and follows redirects.
  *
  * To its user, a managed deployment looks like a single node. A request keeps its client id and its
  * request id when it goes to another group, whose copy of the session then recognizes a retry.

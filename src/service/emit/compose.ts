@@ -1,4 +1,4 @@
-/** Prints a deployment for Docker Compose (ADR 35). */
+/** Prints a deployment for Docker Compose. */
 
 import {
   containersOf,

@@ -1,9 +1,9 @@
 /**
- * Prints a deployment as Kubernetes manifests (ADR 35).
+ * Prints a deployment as Kubernetes manifests.
  *
  * Each partition of each role is a StatefulSet whose ordinals are the member numbers. The label
  * with the ordinal thus names a pod's member, which the affinities use. With a placement, each pod is
- * a StatefulSet instead, and selects its machine by a label (ADR 49).
+ * a StatefulSet instead, and selects its machine by a label.
  */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
@@ -405,7 +405,7 @@ function placement(settings: Settings, { name, base }: Names): Partial<PodSpec> 
 
 /**
  * Spreads the first pod of each member, and puts its other pods beside that one. Constraints on all pods
- * could leave no host for the last member, because the scheduler never revises a choice (ADR 66).
+ * could leave no host for the last member, because the scheduler never revises a choice.
  */
 function requiredPlacement(
   settings: Settings,
@@ -437,7 +437,7 @@ function requiredPlacement(
   return { topologySpreadConstraints };
 }
 
-/** There is no CPU limit, because a throttled process makes its whole member pause (ADR 23). */
+/** There is no CPU limit, because a throttled process makes its whole member pause. */
 function requests(secondsPerCommand: number, rate: number): Pick<Container, 'resources'> {
   const cpu = `${millicores(secondsPerCommand, rate)}m`;
   return { resources: { requests: { cpu, memory: '192Mi' } } };

@@ -1,4 +1,4 @@
-/** Decides whether a command could succeed (docs/reference/clients.md#readiness, ADR 55). */
+/** Decides whether a command could succeed (docs/reference/clients.md#readiness). */
 
 import { get } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';

@@ -1,5 +1,5 @@
 /**
- * The bearer tokens of callers (ADR 60). Each is a name with its HMAC under the deployment's token, so
+ * The bearer tokens of callers. Each is a name with its HMAC under the deployment's token, so
  * all gateways recognize it without any shared state.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Carries the data of a stopped deployment to a new folder, for another plan (ADR 33).
- * It is only for programs without a log. The others move their buckets (ADR 65).
+ * It is only for programs without a log. The others move their buckets.
  */
 
 import { err, ok, type Result } from '../../base/result.ts';

@@ -1,6 +1,6 @@
 /**
  * Carries durable state from one plan to another of the same program, in memory. It gathers the
- * state that the original would have from the source, and distributes that over the target (ADR 33).
+ * state that the original would have from the source, and distributes that over the target.
  */
 
 import { defined } from '../../base/assert.ts';

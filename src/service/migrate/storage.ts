@@ -1,5 +1,5 @@
 /**
- * Where a plan stores the durable relations of its original (ADR 33). The witnesses of the plan's
+ * Where a plan stores the durable relations of its original. The witnesses of the plan's
  * steps say so: they name the roles that replace each role, the keys of partitioned relations, and
  * the generated relations.
  */

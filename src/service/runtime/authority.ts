@@ -1,5 +1,5 @@
 /**
- * The certificate authority of one deployment (ADR 34). It issues a certificate for each node and
+ * The certificate authority of one deployment. It issues a certificate for each node and
  * each group of clients. All keys are ECDSA P-256.
  */
 

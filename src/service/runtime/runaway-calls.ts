@@ -1,5 +1,5 @@
 /**
- * Keeps a call of embedded JavaScript from stopping a node for good (ADR 61).
+ * Keeps a call of embedded JavaScript from stopping a node for good.
  *
  * Nothing inside a process can end a built-in function cheaply, or survive a full heap. So the node
  * notes its calls in its folder, and a watchdog kills it if one takes long. After a restart, the call

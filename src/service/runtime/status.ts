@@ -25,7 +25,7 @@ export interface Counters {
   shed: number;
   /** Times that the process paused because a sibling did not respond. */
   pauses: number;
-  /** Faults of the program that the node has survived (ADR 32). */
+  /** Faults of the program that the node has survived. */
   faults: number;
   /** Describes the latest of them, or null. */
   lastFault: string | null;

@@ -1,5 +1,5 @@
 /**
- * Time dilation for benchmarks (ADR 22). A throttled process may use only a fraction of a core, and
+ * Time dilation for benchmarks. A throttled process may use only a fraction of a core, and
  * its clock runs slower. It then behaves like a process with a slow machine of its own, although it
  * shares a few cores with many others.
  */

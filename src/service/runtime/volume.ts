@@ -1,5 +1,5 @@
 /**
- * What a node keeps in its folder besides its log (ADR 31). `node.json` has the numbers that must
+ * What a node keeps in its folder besides its log. `node.json` has the numbers that must
  * rise from one start to the next, and the volumes of its peers. `program.json` tells `migrate`
  * what the log means. `marks.ts` has two more files.
  */

@@ -1,10 +1,11 @@
 /**
- * The control frames of the wire protocol (ADR 7).
+ * The control frames of the wire protocol.
  *
  * The connecting side sends `hello`. The node replies with `welcome`, or with `refused` and closes
  * the connection. Either side may also send `refused` later. These three frames carry JSON of at
  * most `handshakeBytesMax` bytes. Between nodes, `resume` and `ack` then carry sequence numbers of
- * reliable messages, and `mark` the sender's last durable tick (ADR 53). `signals.ts` has the other control frames.
+ * reliable messages, and `mark` the sender's last durable tick. `signals.ts` has the other control
+ * frames.
  */
 import { parseJson } from '../../base/json-document.ts';
 import type { ByteReader } from './byte-reader.ts';
@@ -29,7 +30,7 @@ export const TAG = {
 /** A message on the channel with index n has the tag `CHANNEL_0 + n`. */
 export const CHANNEL_0 = 16;
 
-/** Tells the processes that have run one node apart (ADR 31). */
+/** Tells the processes that have run one node apart. */
 export interface ProcessIdentity {
   /** The incarnation of the member, which increases when all of its processes restart together. */
   readonly incarnation: number;

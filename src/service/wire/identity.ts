@@ -1,5 +1,5 @@
 /**
- * The identities of nodes and clients (ADR 34). An identity is a URI in the subject alternative
+ * The identities of nodes and clients. An identity is a URI in the subject alternative
  * names of a certificate from the deployment's own authority. Host names are not checked, so
  * credentials stay valid when a node moves.
  */

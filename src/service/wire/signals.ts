@@ -1,6 +1,6 @@
 /**
  * The control frames that nodes exchange on an open link for failure detection and admission
- * control (ADR 23). `ping` and `probe` travel with the messages and keep their place among them.
+ * control. `ping` and `probe` travel with the messages and keep their place among them.
  * `pong` and `echo` answer them in the opposite direction, which is always read.
  */
 import type { ByteReader } from './byte-reader.ts';

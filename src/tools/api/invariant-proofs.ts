@@ -24,7 +24,7 @@ import { withSolver } from './with-solver.ts';
 /**
  * Proves each log of a file on its own, for any payload and any replica, and then the other
  * invariants of the file's program. The proof of a log assumes that its counters do not overflow,
- * because no client can choose an integer in it (ADR 58).
+ * because no client can choose an integer in it.
  */
 export async function declaredProofs(checked: Checked, signal: AbortSignal): Promise<Proofs> {
   const { program, library, spans, declaredLogs } = checked;

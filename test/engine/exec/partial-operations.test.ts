@@ -1,4 +1,4 @@
-/** Operations that can fail: when a tick faults, and that the join order plays no part (ADR 20, 32). */
+/** Operations that can fail: when a tick faults, and that the join order plays no part. */
 import { expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { Machine } from '../../../src/engine/exec/machine.ts';

@@ -1,4 +1,4 @@
-/** A fault has the same meaning for the engine, the model checker, the rules and the proofs (ADR 58). */
+/** A fault has the same meaning for the engine, the model checker, the rules and the proofs. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 /**
- * Fuzzes the e-graph encoding of plans (ADR 2). Every plan that extraction could choose must refine
+ * Fuzzes the e-graph encoding of plans. Every plan that extraction could choose must refine
  * its program, not only the cheapest. Plans are drawn at random from the search spaces of tiny
  * programs under all rules.
  */

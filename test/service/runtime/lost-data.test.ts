@@ -1,4 +1,4 @@
-/** A node that has lost durable ticks never evaluates again, in virtual time (ADR 53). */
+/** A node that has lost durable ticks never evaluates again, in virtual time. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

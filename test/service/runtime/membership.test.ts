@@ -1,4 +1,4 @@
-/** Nodes without a supervisor, in virtual time: shared fate, lost disks and readiness (ADR 31). */
+/** Nodes without a supervisor, in virtual time: shared fate, lost disks and readiness. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Deployed replicas reject a command that exceeds a limit or fails in a lattice (ADR 32). */
+/** Deployed replicas reject a command that exceeds a limit or fails in a lattice. */
 
 import { readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';

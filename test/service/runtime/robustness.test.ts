@@ -1,4 +1,4 @@
-/** Whole deployments in virtual time: stopped processes and overload (ADR 23). */
+/** Whole deployments in virtual time: stopped processes and overload. */
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';

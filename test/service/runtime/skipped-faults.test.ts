@@ -1,4 +1,4 @@
-/** A deployed node survives the faults of its program (ADR 32). */
+/** A deployed node survives the faults of its program. */
 import { expect, test } from 'vitest';
 import { CompiledEvaluator } from '../../../src/engine/exec/evaluator.ts';
 import type { ExternalFunctions } from '../../../src/engine/exec/functions.ts';

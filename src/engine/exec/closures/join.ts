@@ -1,7 +1,7 @@
 /**
  * Compiles bodies to nested closures, in which each goal calls the next once per match. Invariants
  * are evaluated this way; roles run generated code instead. A goal with an undefined operand does
- * not hold (ADR 20).
+ * not hold.
  */
 
 import { defined, invariant } from '../../../base/assert.ts';

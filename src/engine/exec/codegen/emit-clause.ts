@@ -3,8 +3,8 @@
  * one function for a full evaluation, or one delta join per relation in the body (semi-naive
  * evaluation with counting).
  *
- * A *slot* is the index of a relation, channel or timer in its role. ADR 6 explains the short names
- * in the generated code, such as `AT` and `sg`.
+ * A *slot* is the index of a relation, channel or timer in its role. In the generated code, `AT` is
+ * the current clause, and `sg` is 1 for an inserted derivation and -1 for a deleted one.
  */
 
 import { defined } from '../../../base/assert.ts';

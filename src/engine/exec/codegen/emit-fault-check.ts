@@ -1,5 +1,5 @@
 /**
- * Emits the slow path that decides whether a failed operation is a fault (ADR 20).
+ * Emits the slow path that decides whether a failed operation is a fault.
  *
  * A join drops a valuation when an operation fails, and records its clause as a suspect. After the
  * last clause of the tick, each suspect is searched for a valuation in which no literal is false

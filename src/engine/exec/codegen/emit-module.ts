@@ -1,5 +1,5 @@
 /**
- * Emits the JavaScript module of a role (ADR 6, which also lists the generated names).
+ * Emits the JavaScript module of a role. `README.md` in this folder lists the generated names.
  *
  * The module is a function body that defines the record classes and returns a factory of kernels
  * (kernel.ts). A tick is `begin`, `deliver`, `run`, `end`. Only `run` can fail, and only `end`

@@ -180,9 +180,9 @@ function emitStratumFunction(context: ModuleContext, stratum: Stratum, number: n
 }
 
 /**
- * Emits the evaluation to a fixpoint. A stratum that is skipped (ADR 32) keeps only its base facts,
- * and is not tried again until its inputs change. If it then still fails, the inputs of that tick
- * are not to blame, so it is skipped again.
+ * Emits the evaluation to a fixpoint. A stratum that is skipped for exceeding a limit keeps only
+ * its base facts, and is not tried again until its inputs change. If it then still fails, the
+ * inputs of that tick are not to blame, so it is skipped again.
  */
 function emitFixpoint(context: ModuleContext, stratum: Stratum, number: number): Lines {
   const evaluate = [

@@ -1,6 +1,6 @@
 /**
  * Model-checks eventual properties: a breadth-first search that continues the run to every state
- * fairly, and checks the quiescent state in which it ends (ADR 40).
+ * fairly, and checks the quiescent state in which it ends.
  *
  * The reductions of the refinement check preserve client histories, which says nothing about final
  * states. This search uses only eager delivery, which reorders commuting steps and so reaches the

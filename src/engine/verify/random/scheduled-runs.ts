@@ -143,7 +143,7 @@ class Round {
   readonly #systems: Systems;
   /**
    * The original with every stale read that it allows, or null if it allows none. Sequential runs
-   * do not use it: they wait until the plan is quiescent, and then no read may be stale (ADR 41).
+   * do not use it: they wait until the plan is quiescent, and then no read may be stale.
    */
   readonly #stale: System | null;
   readonly #restarts: readonly CrashTarget[];

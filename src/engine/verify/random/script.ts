@@ -93,7 +93,10 @@ export interface ScriptRequest {
   readonly kind: ScriptKind;
   /** If true, the values may include `extremeInts`. */
   readonly allowsExtremes: boolean;
-  /** True if the plan assumes that no client takes an id before it is handed out (ADR 46). */
+  /**
+   * True if the plan assumes that no client takes an id before it is handed out. With several
+   * groups it must, because all but the first hear late which ids exist.
+   */
   readonly avoidsIdsAhead?: boolean;
 }
 

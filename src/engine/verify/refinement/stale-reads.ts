@@ -1,5 +1,5 @@
 /**
- * The meaning of `stale` (ADR 41) as a program, against which a plan's histories are checked. It has
+ * The meaning of `stale` as a program, against which a plan's histories are checked. It has
  * no replicas and no gossip, so it does not resemble the plans that it checks.
  *
  * A store logs each write unmerged. It passes every request on to a second process, along with one

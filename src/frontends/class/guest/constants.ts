@@ -1,7 +1,7 @@
 /**
  * The objects that the modules create when they are loaded, such as classes and tables. All keys
- * share them, so they are frozen, except those of packages (ADR 63). A stored object refers to them
- * by name, which keeps their identity.
+ * share them, so they are frozen. Those of packages are not, because packages often build their
+ * objects on first use. A stored object refers to them by name, which keeps their identity.
  */
 
 import { isOfNode } from './web.ts';

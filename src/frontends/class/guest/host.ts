@@ -1,5 +1,5 @@
 /**
- * Turns a class into one pure function from text to text (ADR 59). This folder is bundled with the
+ * Turns a class into one pure function from text to text. This folder is bundled with the
  * class, and runs in its context. It may therefore import only types from elsewhere.
  */
 

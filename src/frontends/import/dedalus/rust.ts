@@ -1,7 +1,7 @@
 /**
  * Reads the little Rust that matters: where the `datalog!` strings are, which pipelines only encode
  * facts, and which types they name. Rust is never translated. A pipeline that is not recognized
- * must be described in the wiring file (ADR 38).
+ * must be described in the wiring file.
  */
 
 import { reachable } from '../../../base/graph.ts';

@@ -1,7 +1,7 @@
 /**
  * Infers column types by unification. Their addresses are integers, and ours are ids of a role. A
- * column holds ids if all its values come from the members of one role, and otherwise integers
- * (ADR 38). A conflict is left for the type checker, which explains it.
+ * column holds ids if all its values come from the members of one role, and otherwise integers.
+ * A conflict is left for the type checker, which explains it.
  */
 
 import { at } from '../../../base/assert.ts';

@@ -1,6 +1,6 @@
 /**
  * An arbitrary finite set H of updates, as the solver sees it: the class after H in sorted order,
- * and the join of the deltas of H (ADR 43). Maps are uninterpreted functions. What holds for all
+ * and the join of the deltas of H. Maps are uninterpreted functions. What holds for all
  * keys is instantiated at the keys that an obligation reads, so no quantifier remains.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Proves that a generated program answers as its class would for the updates that it has seen. The
- * proof is an induction on the sorted history (ADR 43). The couplings are only its invariant, so a
+ * proof is an induction on the sorted history. The couplings are only its invariant, so a
  * wrong one cannot make a wrong program pass.
  */
 

@@ -20,7 +20,7 @@ import {
 import { COLLECTED, ELEMENTS, ITEM, sameTerm } from './terms.ts';
 
 /**
- * Returns the clauses of a role by id, with the recursion that enumerates a list (ADR 25) replaced
+ * Returns the clauses of a role by id, with the recursion that enumerates a list replaced
  * by one clause that takes some element of it.
  */
 export const elementwiseClauses: (role: Role) => ReadonlyMap<string, Clause> = memoized((role) => {

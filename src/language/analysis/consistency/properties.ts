@@ -1,4 +1,4 @@
-/** The properties that the analysis infers for a stream, and the causes of nondeterminism (ADR 39). */
+/** The properties that the analysis infers for a stream, and the causes of nondeterminism. */
 
 import type { Growth } from './growth.ts';
 

@@ -1,5 +1,5 @@
 /**
- * Expands the enumeration of a collection into ordinary clauses (ADR 25). For `h :- a(k, xs), x in
+ * Expands the enumeration of a collection into ordinary clauses. For `h :- a(k, xs), x in
  * xs, b(k, x)`, the literals that do not depend on `x` start a recursion that halves the list:
  *
  *     parts_h(k, xs) :- a(k, xs), size(xs) > 0

@@ -1,5 +1,5 @@
 /**
- * Erases what exists only in the source (ADR 25). Records become tuples, variants become integers,
+ * Erases what exists only in the source. Records become tuples, variants become integers,
  * and `in` becomes `contains`. Type inference has recorded how, so a node is erased after its
  * check.
  */

@@ -1,5 +1,5 @@
 /**
- * The specification of barrier rounds (ADR 9). The original takes a round's inputs when the
+ * The specification of barrier rounds. The original takes a round's inputs when the
  * coordinator applies them. Each partition is then behind, and does nothing else before it has
  * applied the same inputs (docs/explanations/correctness.md#barrier-rounds).
  */

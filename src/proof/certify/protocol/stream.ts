@@ -1,5 +1,5 @@
 /**
- * The specification of batch streams (ADR 8, ADR 10). Each key has a queue of batches. The sender
+ * The specification of batch streams. Each key has a queue of batches. The sender
  * appends the facts of a tick, and the receiver applies the oldest batch of one queue
  * (docs/explanations/correctness.md#batch-streams).
  */

@@ -1,5 +1,5 @@
 /**
- * Aggregates across partitions (ADR 9). Each partition computes its share in a round, and the
+ * Aggregates across partitions. Each partition computes its share in a round, and the
  * coordinator combines the shares after the round (docs/explanations/correctness.md#sums).
  */
 

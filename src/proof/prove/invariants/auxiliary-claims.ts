@@ -1,5 +1,5 @@
 /**
- * Generates auxiliary claims that strengthen an induction on derivations (ADR 11).
+ * Generates auxiliary claims that strengthen an induction on derivations.
  *
  * When a case fails, the conclusion often holds already for a fact in its body. For example, a vote
  * is on disk when it is sent because it is on disk for the answer from which it is derived. So each

@@ -1,5 +1,5 @@
 /**
- * The induction step for proofs by induction on derivations (ADR 11). Every fact is derived by some
+ * The induction step for proofs by induction on derivations. Every fact is derived by some
  * clause from earlier facts, so a claim has one case for each choice of clauses for its premises.
  *
  * A case may assume any claim for earlier facts, meaning that at least one premise is replaced by

@@ -1,5 +1,5 @@
 /**
- * Over-approximates all runs of a program by one Datalog program (ADR 11). Its facts are every fact
+ * Over-approximates all runs of a program by one Datalog program. Its facts are every fact
  * that a node ever held and every message ever sent, with the node as an extra first column. In
  * this folder, "history" means that set of facts.
  *

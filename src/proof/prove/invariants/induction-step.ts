@@ -1,5 +1,5 @@
 /**
- * The induction step for proofs by ticks (ADR 12). It relates an arbitrary tick of one node, the
+ * The induction step for proofs by ticks. It relates an arbitrary tick of one node, the
  * previous tick of that node, and the history of all nodes up to those ticks.
  */
 import { defined } from '../../../base/assert.ts';

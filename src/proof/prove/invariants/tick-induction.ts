@@ -1,5 +1,5 @@
 /**
- * Proves invariants by induction on the ticks of a run (ADR 12). Three strategies are repeated
+ * Proves invariants by induction on the ticks of a run. Three strategies are repeated
  * until none makes progress:
  *
  * - Mutual induction: assume all invariants before a tick, and prove each one after it. As in

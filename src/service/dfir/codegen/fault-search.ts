@@ -1,5 +1,5 @@
 /**
- * Emits the slow path that decides whether a failed operation is a fault (ADR 20). It searches the
+ * Emits the slow path that decides whether a failed operation is a fault. It searches the
  * final facts of the tick for a valuation in which no literal is false and something is undefined.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Runs the successive lives of one node inside one process (ADR 31). When the node's member begins a
+ * Runs the successive lives of one node inside one process. When the node's member begins a
  * new incarnation, the host discards the node and recovers another from the folder. That takes only
  * the time to read the log. An orchestrator would delay the restart of a process by up to minutes.
  */
@@ -48,7 +48,7 @@ export interface HostOptions
   readonly disk: Disk;
   /** True if the node is known to have written durable state, so an empty folder means its loss. */
   readonly expectsData: boolean;
-  /** Treats the folder as a copy, because a snapshot of a volume leaves no trace (ADR 53). */
+  /** Treats the folder as a copy, because a snapshot of a volume leaves no trace. */
   readonly waitsForPeers?: boolean;
   readonly onFailed: (kind: HostFailure, message: string) => void;
 }

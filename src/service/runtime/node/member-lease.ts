@@ -1,5 +1,5 @@
 /**
- * Makes the processes of a member pause together (ADR 23).
+ * Makes the processes of a member pause together.
  *
  * If one process hangs, its siblings would go on sending heartbeats for a member that does no work.
  * They therefore stop evaluating until it is back, and other members see a paused member. A pause

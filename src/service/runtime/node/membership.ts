@@ -1,5 +1,5 @@
 /**
- * Decides which processes may talk to each other, with no supervisor (ADR 31).
+ * Decides which processes may talk to each other, with no supervisor.
  *
  * **The processes of a member share their fate.** The hub *assembles* an incarnation by connecting to
  * each sibling and noting its `life`. It then pings them, which tells them that the member is
@@ -11,8 +11,8 @@
  * other. A durable node evaluates nothing until a majority of its peers have recorded its id. Two
  * volumes of one node would need two majorities, and those have a peer in common.
  *
- * **An old copy is noticed** by each peer that has heard of a later start or a later durable tick
- * (ADR 53). That may be a single peer, so a folder that was evidently copied waits for all.
+ * **An old copy is noticed** by each peer that has heard of a later start or a later durable tick.
+ * That may be a single peer, so a folder that was evidently copied waits for all.
  */
 import { defined } from '../../../base/assert.ts';
 import {

@@ -547,7 +547,7 @@ export class Node {
     else this.abort(fault.kind === 'tick-limit' ? 'limit' : 'program', text);
   }
 
-  /** Reports a fault of the program. Returns false if the node must stop because of it (ADR 32). */
+  /** Reports a fault of the program. Returns false if the node must stop because of it. */
   #survive(fault: string): boolean {
     if (this.#options.limits.exec.onFault === 'stop') return false;
     this.#report(fault);

@@ -1,5 +1,5 @@
 /**
- * Detects when the work that a node has caused is done, in any protocol (ADR 23). This is the echo
+ * Detects when the work that a node has caused is done, in any protocol. This is the echo
  * algorithm (Chang, 1982), restricted to the links that carry traffic.
  *
  * A node that has evaluated everything before a probe passes the probe on, behind its own messages.

@@ -1,6 +1,6 @@
 /**
  * Decides when to start a process again after it has exited. Its siblings are no concern here: they
- * restart in place by themselves (ADR 31).
+ * restart in place by themselves.
  */
 import type { NodeFailure } from '../serve-node.ts';
 

@@ -1,7 +1,7 @@
 /**
  * The orchestrator of `optimize run`. It issues credentials, starts the processes of a program,
  * distributes their addresses, starts them again when they die, and stops them. The nodes need nothing
- * else from it (ADR 31). All processes exit when it does.
+ * else from it. All processes exit when it does.
  */
 
 import { join } from 'node:path';

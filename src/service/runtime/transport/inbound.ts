@@ -4,7 +4,7 @@
  * side.
  *
  * A peer may speak only as the node or the clients that its certificate names, and only on the
- * channels that the program gives them (ADR 34). A peer that violates the wire protocol is
+ * channels that the program gives them. A peer that violates the wire protocol is
  * disconnected, counted and logged. Other connections are not affected.
  */
 

@@ -6,7 +6,7 @@
  * until acknowledged. After a reconnection, the same peer process receives everything after the
  * sequence number that it reports. A restarted peer receives only messages that were never sent:
  * its predecessor may have processed the others, and the fault model allows an omission at a crash
- * but no duplicate (ADR 7).
+ * but no duplicate.
  */
 
 import type { Prng } from '../../../base/prng.ts';
@@ -174,7 +174,7 @@ export class Link {
 
   /**
    * Buffers the number of the last durable tick, unless the peer has it. It precedes the messages
-   * that may depend on that tick, so whoever acts on them would notice its loss (ADR 53).
+   * that may depend on that tick, so whoever acts on them would notice its loss.
    */
   announce(): void {
     const tick = this.#options.log?.flushed ?? 0;

@@ -1,5 +1,5 @@
 /**
- * What an authenticated peer may send (ADR 34): the channels that the program gives it, with its own
+ * What an authenticated peer may send: the channels that the program gives it, with its own
  * id wherever the program names the sender.
  */
 import { sendsBetween, type Topology, type TopologyNode } from '../../../engine/exec/topology.ts';

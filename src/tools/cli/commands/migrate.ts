@@ -58,7 +58,7 @@ export async function migrateCommand(
       message: `${file} does not match its certificate: ${edit}; optimize the program again`,
     });
   }
-  // A waiting message may fault. The deployment would have skipped that, too (ADR 32).
+  // A waiting message may fault. The deployment would have skipped that, too.
   const limits = defaultRuntimeLimits.exec;
   const options = { clients: clients.value, functions: functions.value, limits };
   let result: ReturnType<typeof migrate>;

@@ -1,4 +1,4 @@
-/** Compiles a plan or a program for a managed deployment (ADR 64). */
+/** Compiles a plan or a program for a managed deployment. */
 
 import { at, defined, invariant } from '../../../base/assert.ts';
 import { sum } from '../../../base/collections.ts';

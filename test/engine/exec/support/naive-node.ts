@@ -85,7 +85,7 @@ export interface NaiveTick {
   readonly sent: readonly string[];
   /** By clause: the keys of its head facts. */
   readonly heads: readonly ReadonlySet<string>[];
-  /** Whether the tick faults. The other fields, and the node, then lack what faulted (ADR 32). */
+  /** Whether the tick faults. The other fields, and the node, then lack what faulted. */
   readonly isFaulty: boolean;
 }
 

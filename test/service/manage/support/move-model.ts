@@ -14,7 +14,7 @@ import { checkLinked } from '../../../../src/language/syntax/load.ts';
 import { mutated } from '../../../support/log-mutants.ts';
 import { readImport } from '../../../support/protocols.ts';
 
-const header = `// A counter whose bucket moves to a second group, while clients retry at both (ADR 64):
+const header = `// A counter whose bucket moves to a second group, while clients retry at both:
 //
 //   optimize verify protocols/moves/transfer.ir --send take,take --exhaustive
 //

@@ -1,4 +1,4 @@
-/** One damaged folder never loses an acknowledged write (ADR 53). `bench/` runs a longer campaign. */
+/** One damaged folder never loses an acknowledged write. `bench/` runs a longer campaign. */
 import { expect, test } from 'vitest';
 import { compiledPath } from '../../../support/compiled.ts';
 import { integration, soak } from '../../../support/tiers.ts';

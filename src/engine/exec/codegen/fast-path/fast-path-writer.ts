@@ -1,6 +1,6 @@
 /**
  * Emits the fast path of one channel or timer: a function that handles a single input on a settled
- * machine (ADR 6).
+ * machine.
  *
  * The function stands for two ticks. In the first, each relation gains at most one fact, which
  * lives in local variables instead of a table. The commit phase (emit-commit.ts) then applies the

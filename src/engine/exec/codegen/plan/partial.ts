@@ -1,5 +1,5 @@
 /**
- * Finds the expressions and variables of a clause that may be undefined (ADR 20).
+ * Finds the expressions and variables of a clause that may be undefined.
  */
 
 import { repeatUntilStable } from '../../../../base/collections.ts';

@@ -1,6 +1,6 @@
 /**
  * Plans a role before any code is emitted: the strategy of each clause, the order of the strata,
- * and the properties of each slot that determine its table (ADR 6).
+ * and the properties of each slot that determine its table.
  */
 
 import { at, defined } from '../../../../base/assert.ts';

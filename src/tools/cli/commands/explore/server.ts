@@ -1,5 +1,5 @@
 /**
- * The server of `optimize explore` (ADR 36). It has two routes: `GET /` returns the page, and
+ * The server of `optimize explore`. It has two routes: `GET /` returns the page, and
  * `POST /jobs` runs a command of this program on the text in the request.
  */
 

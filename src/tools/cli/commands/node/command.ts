@@ -1,4 +1,4 @@
-/** `optimize node PLAN`: runs one process of a deployment, with no supervisor (ADR 31). */
+/** `optimize node PLAN`: runs one process of a deployment, with no supervisor. */
 
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';

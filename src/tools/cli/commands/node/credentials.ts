@@ -1,4 +1,4 @@
-/** `optimize credentials PLAN`: issues the certificates of a deployment (ADR 34). */
+/** `optimize credentials PLAN`: issues the certificates of a deployment. */
 
 import { join } from 'node:path';
 import { counted } from '../../../../base/counted.ts';

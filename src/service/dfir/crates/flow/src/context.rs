@@ -1,4 +1,4 @@
-//! What all clauses of a tick share: the member, the limits, and the faults so far (ADR 20, 32).
+//! What all clauses of a tick share: the member, the limits, and the faults so far.
 
 use std::cell::{Cell, RefCell};
 

@@ -104,7 +104,8 @@ impl Engine {
 
     fn attempt(&mut self, inputs: &[Input]) -> Result<(), Fault> {
         let (role, context) = (&*self.role, self.role.context());
-        // A request can be discarded. Any other input may be a replicated command (ADR 32).
+        // A request can be discarded. Any other input may be a replicated command, which the
+        // replica would only ask for again.
         context.skips_recursion.set(match inputs {
             [Input::Message { channel, .. }] => !role.is_request(*channel),
             _ => inputs.len() < 2,

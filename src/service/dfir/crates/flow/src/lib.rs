@@ -1,4 +1,4 @@
-//! The values, tables and tick loop that the generated DFIR flows of compart use (ADR 37).
+//! The values, tables and tick loop that the generated DFIR flows of compart use.
 //!
 //! DFIR has no operator that deletes from kept state, and its stateful operators replay all of
 //! their state in each tick. Relations are therefore tables, and only their changes flow.

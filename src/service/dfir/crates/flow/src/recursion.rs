@@ -48,7 +48,7 @@ pub struct Recursion {
     is_persisted: bool,
     /// The number of facts derived in this tick.
     derived: Cell<u64>,
-    /// True if the recursion exceeded a limit when it last ran (ADR 32).
+    /// True if the recursion exceeded a limit when it last ran.
     is_skipped: Cell<bool>,
 }
 

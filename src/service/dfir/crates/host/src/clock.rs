@@ -1,4 +1,4 @@
-//! Time, the throttle of `optimize bench` (ADR 22), and random delays.
+//! Time, the throttle of `optimize bench`, and random delays.
 //!
 //! A timer is a field with a deadline, so cancelling it is an assignment. The clock remembers only
 //! the earliest deadline. When that has passed, the node asks [`Clock::is_due`] about all of them.

@@ -90,7 +90,7 @@ pub struct Tick {
     pub changes: Option<Vec<DiskChange>>,
 }
 
-/// A fault of the program (ADR 20).
+/// A fault of the program, such as a division by zero.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
     /// One of the kinds of `src/engine/exec/fault.ts`, such as `expression` or `tick-limit`.
@@ -108,7 +108,7 @@ pub struct Outcome {
     pub facts: Facts,
     /// The delays that started: the site, and the index of the fact in `facts`.
     pub armed: Vec<(u16, u32)>,
-    /// The first few faults that the process survived (ADR 32).
+    /// The first few faults that the process survived.
     pub skipped: Vec<Fault>,
     /// The fault that ended the batch. The evaluator must not be used after it.
     pub fault: Option<Fault>,
@@ -134,7 +134,7 @@ pub struct Limits {
     pub facts: u64,
     /// Facts that one join examines in a tick.
     pub join_steps: u64,
-    /// Whether the node goes on after a fault (ADR 32).
+    /// Whether the node goes on after a fault.
     pub skips_faults: bool,
 }
 

@@ -1,4 +1,4 @@
-//! The event loop of the process. It runs the successive lives of one node (ADR 31): when the
+//! The event loop of the process. It runs the successive lives of one node: when the
 //! node's member begins a new incarnation, the host recovers another node from the folder.
 
 use crate::clock::{Clock, Jitter, NEVER, Time, wall_clock_ms};

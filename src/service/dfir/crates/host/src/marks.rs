@@ -1,5 +1,5 @@
 //! The high-water marks of a node: the last durable tick of its own log, and the last that it has
-//! heard of from each peer (ADR 53). `src/service/runtime/marks.ts` documents the files.
+//! heard of from each peer. `src/service/runtime/marks.ts` documents the files.
 
 use crate::disk::Disk;
 use crc32c::crc32c;

@@ -1,5 +1,5 @@
 //! `node.json`: the numbers that must rise from one start to the next, and the volumes of the
-//! node's peers (ADR 31). `src/service/runtime/volume.ts` documents the fields.
+//! node's peers. `src/service/runtime/volume.ts` documents the fields.
 
 use crate::clock::wall_clock_ms;
 use crate::disk::{Disk, FolderError};

@@ -1,4 +1,4 @@
-//! DFIR's own compiler as a macro, with other options than `dfir_rs::dfir_syntax!` has (ADR 37).
+//! DFIR's own compiler as a macro, with other options than `dfir_rs::dfir_syntax!` has.
 //!
 //! That macro reads the clock twice for each subgraph in each tick, which takes longer than a tick
 //! of a typical role. It also emits type guards, which only improve the error messages of

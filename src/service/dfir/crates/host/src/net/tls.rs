@@ -1,4 +1,4 @@
-//! Mutual TLS with the deployment's own authority (ADR 34). An identity is a URI among the subject
+//! Mutual TLS with the deployment's own authority. An identity is a URI among the subject
 //! alternative names of a certificate. Host names are not checked.
 
 use crate::settings::Credentials;

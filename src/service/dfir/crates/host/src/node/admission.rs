@@ -1,5 +1,5 @@
-//! Limits the client requests that are in progress in the whole deployment (ADR 23,
-//! `src/service/runtime/node/admission.ts`).
+//! Limits the client requests that are in progress in the whole deployment
+//! (`src/service/runtime/node/admission.ts`).
 //!
 //! After each quota of requests, the node measures how long the deployment takes to finish them. It
 //! admits one more quota meanwhile. The quota adapts so that a measurement takes `admission_ms`.

@@ -298,7 +298,7 @@ impl Node {
         self.abort(reason, text);
     }
 
-    /// Reports a fault of the program. Returns false if the node must stop because of it (ADR 32).
+    /// Reports a fault of the program. Returns false if the node must stop because of it.
     fn survive(&mut self, fault: &str) -> bool {
         let env = &mut self.env;
         if env.limits.exec.on_fault == OnFault::Stop {

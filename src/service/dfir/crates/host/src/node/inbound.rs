@@ -2,7 +2,7 @@
 //! messages, acknowledges the reliable ones, and buffers the replies to clients.
 //!
 //! A peer may speak only as the node or the clients that its certificate names, and only on the
-//! channels that the program gives them (ADR 34).
+//! channels that the program gives them.
 
 use super::waves::Waiter;
 use super::{Env, InputKind, Node};

@@ -1,4 +1,4 @@
-//! Makes the processes of a member pause together (ADR 23, `src/service/runtime/node/member-lease.ts`).
+//! Makes the processes of a member pause together (`src/service/runtime/node/member-lease.ts`).
 //!
 //! The hub pings the others. It pauses while one of them owes a pong, and says so in its pings. The
 //! others pause when told to, or when the pings cease.

@@ -1,7 +1,8 @@
 //! The sending side of the connection to one other node (`src/service/runtime/transport/link.ts`).
 //!
 //! After a reconnection, the same peer process receives all reliable messages after the one that it
-//! reports. A restarted peer receives only messages that were never sent (ADR 7).
+//! reports. A restarted peer receives only messages that were never sent, because its predecessor
+//! may have processed the others.
 
 use super::retransmit::RetransmitBuffer;
 use super::{Env, Node};
@@ -131,7 +132,7 @@ impl Link {
     }
 
     /// Buffers the number of the last durable tick, unless the peer has it. It precedes the messages
-    /// that may depend on that tick, so whoever acts on them would notice its loss (ADR 53).
+    /// that may depend on that tick, so whoever acts on them would notice its loss.
     #[inline]
     pub fn announce(&mut self, env: &Env) {
         if self.announced != env.durable_tick && self.is_open() {

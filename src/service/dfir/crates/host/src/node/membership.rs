@@ -1,4 +1,4 @@
-//! Decides which processes may talk to each other (ADR 31, `src/service/runtime/node/membership.ts`).
+//! Decides which processes may talk to each other (`src/service/runtime/node/membership.ts`).
 //!
 //! The processes of a member share their fate: the hub assembles an incarnation from their lives,
 //! and whoever then meets a new life restarts. A lost disk is noticed: a durable node evaluates

@@ -1,4 +1,4 @@
-//! Detects when the work that a node has caused is done (ADR 23, `src/service/runtime/node/waves.ts`). This
+//! Detects when the work that a node has caused is done (`src/service/runtime/node/waves.ts`). This
 //! is the echo algorithm (Chang, 1982), restricted to the links that carry traffic. Half of the
 //! members of each role are enough, so that a slow minority holds nobody up.
 

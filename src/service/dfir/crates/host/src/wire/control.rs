@@ -18,7 +18,7 @@ pub const PROBE: u16 = 7;
 pub const ECHO: u16 = 8;
 pub const MARK: u16 = 10;
 
-/// Tells the processes that have run one node apart (ADR 31).
+/// Tells the processes that have run one node apart.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Process {
@@ -164,7 +164,7 @@ pub struct Probe {
     pub requests: u32,
 }
 
-/// `Ping` and `Probe` travel with the messages. `Pong` and `Echo` answer them (ADR 23).
+/// `Ping` and `Probe` travel with the messages. `Pong` and `Echo` answer them.
 #[derive(Clone, Copy)]
 pub enum Signal {
     Ping { is_paused: bool },
