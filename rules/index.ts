@@ -8,7 +8,6 @@ import { decoupleAsymmetric } from './decouple/asymmetric/rule.ts';
 import { decoupleAsymmetricPartitioned } from './decouple/asymmetric-partitioned/rule.ts';
 import { decoupleFunctional } from './decouple/functional/rule.ts';
 import { decoupleMonotonic } from './decouple/monotonic/rule.ts';
-import { decoupleMonotonicParts } from './decouple/monotonic-parts/rule.ts';
 import { decoupleMutuallyIndependent } from './decouple/mutually-independent/rule.ts';
 import { decoupleStateMachine } from './decouple/state-machine/rule.ts';
 import { fuseBatchers } from './fuse/batchers/rule.ts';
@@ -16,10 +15,8 @@ import { fuseLogRoles } from './fuse/log-roles/rule.ts';
 import { deadCode } from './normalize/dead-code/rule.ts';
 import { edgeTrigger } from './normalize/edge-trigger/rule.ts';
 import { fuseClauses } from './normalize/fuse-clauses/rule.ts';
-import { fuseRoles } from './normalize/fuse-roles/rule.ts';
 import { joinRigidLast } from './normalize/join-rigid-last/rule.ts';
 import { slowPath } from './normalize/slow-path/rule.ts';
-import { takeOnce } from './normalize/take-once/rule.ts';
 import { partitionCoHashing } from './partition/co-hashing/rule.ts';
 import { partitionDependencies } from './partition/dependencies/rule.ts';
 import { partitionGroups } from './partition/groups/rule.ts';
@@ -32,8 +29,6 @@ import { replicateLattice } from './replicate/lattice/rule.ts';
 /** All rules. Passes and refinements are tried in this order. */
 export const rules: readonly Rule[] = [
   // Whole-program passes.
-  fuseRoles,
-  takeOnce,
   slowPath,
   replicateLattice,
 
@@ -49,7 +44,6 @@ export const rules: readonly Rule[] = [
   decoupleMutuallyIndependent,
   decoupleFunctional,
   decoupleMonotonic,
-  decoupleMonotonicParts,
   decoupleStateMachine,
   decoupleAsymmetric,
   decoupleAsymmetricPartitioned,

@@ -1,7 +1,5 @@
 /** No rule makes a plan that grows where its original is bounded. */
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { at } from '../../src/base/assert.ts';
 import { printProgram } from '../../src/language/ir/print/program.ts';
@@ -10,27 +8,11 @@ import { baseRole } from '../../src/language/ir/schema.ts';
 import { createSolver } from '../../src/proof/smt/solver.ts';
 import { load } from '../engine/verify/support.ts';
 import { certify, ruleNamed, steppingRules, stepsOf } from '../proof/certify/support/steps.ts';
-import { root } from '../support/files.ts';
 import { excessGrowth } from '../support/growth.ts';
 import { soak } from '../support/tiers.ts';
 
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
-
-test('the record of take-once does not keep every epoch', async () => {
-  // The epochs rise from the first command on.
-  const text = readFileSync(join(root, 'test/cases/trust/record-grows.ir'), 'utf8');
-  const original = load(text.replace('16000', '0'));
-  const step = at(await stepsOf(ruleNamed('normalize/take-once'), original, solver), 0);
-  expect((await certify(step, solver)).status).toBe('certified');
-  expect(excessGrowth(original, step.after, 600)).toEqual([]);
-
-  const leaking = printProgram(step.after).replace(', !seenNews(_)', '');
-  expect(excessGrowth(original, load(leaking), 600)).toEqual([expect.stringMatching(/seenTold/)]);
-  expect((await certify(step, solver, leaking)).problems).toEqual([
-    'not proved: `seenTold` holds only the facts of one earlier tick',
-  ]);
-});
 
 test('a protocol cannot keep facts in a relation of its own', async () => {
   const rule = ruleNamed('decouple/asymmetric');

@@ -26,7 +26,7 @@ async function verifyMutant(
 for (const mutant of passMutants) {
   test(
     `${mutant.rule} without ${mutant.without}: ${mutant.outcome}`,
-    soakUnless(mutant.rule === 'normalize/fuse-roles'),
+    soakUnless(mutant === passMutants[0]),
     async () => {
       const found = await verifyMutant(mutant, [mutant.without]);
       expect(found.verdict).toBe(mutant.outcome);

@@ -30,11 +30,6 @@ function alone(command: ClientCommand): CommandSet {
 
 /** The summaries of the steps that each pass takes on its examples, in order. */
 const summaries: Readonly<Record<string, readonly string[]>> = {
-  'normalize/fuse-roles': ['runs `back` in `front`, and derives `passed` without a message'],
-  'normalize/take-once': [
-    'derives each `seen` fact from `kept` only once',
-    'derives each `seen` fact from `kept` only once',
-  ],
   'replicate/lattice': ['keeps 2 replicas of `best`, which gossip deltas after 10 ms'],
   'normalize/slow-path': Array(3).fill(
     'handles `put` at once unless it changes `terms`, and otherwise raises that first',
@@ -43,13 +38,6 @@ const summaries: Readonly<Record<string, readonly string[]>> = {
 
 /** The reason that each condition gives for rejecting its counterexample. */
 const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  'normalize/fuse-roles': {
-    'one-process': '`back` is partitioned, and fusing would combine the facts of its partitions',
-    redirectable: 'clients send `ask` to `back`',
-    'owns-its-state': '`front` and `back` each declare their own `held`',
-    'said-in-one-place': 'both send `size`, and equal messages of one tick would merge',
-    'flushed-first': '`back` could take input in a tick whose flush `front` loses',
-  },
   'replicate/lattice': {
     'merge-of-writes': 'a write to `best` reads `best`, so writes need not commute',
     'stale-reads': '`done` reads the same state, and is not `stale`',
@@ -59,11 +47,6 @@ const reasons: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'normalize/slow-path': {
     certificate: 'a `put` message that waits on disk may be handled twice after a crash',
-  },
-  'normalize/take-once': {
-    unwatched: 'the invariant `heard` refers to `seen`',
-    'plain-columns': '`seen` merges its facts in a lattice column',
-    'repeats-harmless': '`seen` deletes the fact, and then treats a duplicate as a new fact',
   },
 };
 

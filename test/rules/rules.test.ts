@@ -70,10 +70,6 @@ const expectedSummaries: Readonly<Record<string, readonly string[]>> = {
   'decouple/mutually-independent': ['`votes`, `tally`, `reply` on a process of its own'],
   'decouple/functional': ['sends `copy` from a process of its own'],
   'decouple/monotonic': ['sends `told` from a process that keeps copies of `asked`, `known`'],
-  'decouple/monotonic-parts': [
-    'keeps `member` on a process of its own',
-    'keeps `owner` on a process of its own',
-  ],
   'decouple/state-machine': ['sends `sum` from a process that gets `accepted`, `ask` in batches'],
   'decouple/asymmetric': ['sends `told`, `again` from a process that forwards `alarm` in batches'],
   'decouple/asymmetric-partitioned': [
@@ -122,15 +118,6 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
     'said-in-one-place':
       '`server.6` and `server.7` may send one `told` in one tick, which its reader would get twice',
     'may-be-lost': '`told` is reliable, but a crash could lose its messages',
-  },
-  'decouple/monotonic-parts': {
-    'meets-what-lasts': '`ask` is not persistent, but `server.7` joins it with late facts',
-    'monotonic(late)': 'it holds only while there is no `owner`',
-    'keeps-order': noOrder('owns'),
-    'said-in-one-place':
-      '`server.6` and `server.7` may send one `owns` in one tick, which its reader would get twice',
-    'may-be-lost': '`owns` is reliable, but a crash could lose its messages',
-    unwatched: 'an invariant mentions `member`',
   },
   'decouple/state-machine': {
     'nothing-on-disk': '`total` is on disk',
@@ -191,7 +178,6 @@ const expectedReasons: Readonly<Record<string, Readonly<Record<string, string>>>
 /** The default tier applies these rules in their tests under decouple/ and partition/ instead. */
 const slowToCheck = [
   'alias',
-  'decouple/monotonic-parts',
   'partition/dependencies',
   'decouple/state-machine',
   'decouple/asymmetric',

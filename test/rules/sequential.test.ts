@@ -113,17 +113,15 @@ test('a proxy may not merge reliable messages to a sequential role', async () =>
 
 describe('the first example of each rule, with all roles sequential', soak, () => {
   const names = rules.flatMap(({ kind, name }) => (kind === 'equation' ? [] : [name]));
+  const keepsBatches = (name: string): boolean => 'keepsBatches' in ruleNamed(name);
   const exampleOf = (name: string): Program => load(at(ruleNamed(name).examples.fires, 0).program);
 
-  test.each(names.filter((name) => ruleNamed(name).keepsBatches))(
-    '%s is certified',
-    async (name) => {
-      const step = await firstStep(allSequential(exampleOf(name)), name);
-      expect(await certify(step)).toMatchObject({ status: 'certified' });
-    },
-  );
+  test.each(names.filter(keepsBatches))('%s is certified', async (name) => {
+    const step = await firstStep(allSequential(exampleOf(name)), name);
+    expect(await certify(step)).toMatchObject({ status: 'certified' });
+  });
 
-  test.each(names.filter((name) => !ruleNamed(name).keepsBatches))(
+  test.each(names.filter((name) => !keepsBatches(name)))(
     '%s is rejected, and the checker would not certify it',
     async (name) => {
       const found = await search(allSequential(exampleOf(name)), [ruleNamed(name)], solver);

@@ -1,13 +1,18 @@
 /** The side conditions that are specific to `decouple/monotonic`. */
 
+import { duplicateInsensitive } from '../../../src/language/analysis/delivery.ts';
+import { finding, type Question } from '../../../src/language/analysis/finding.ts';
 import {
   logicallyPersisted,
   monotone,
 } from '../../../src/language/analysis/monotonicity/monotonicity.ts';
-import { atomsOf } from '../../../src/language/ir/clause.ts';
+import { atomsOf, readsOf } from '../../../src/language/ir/clause.ts';
+import { channelNamed, roleNamed } from '../../../src/language/ir/schema.ts';
 import type { Condition } from '../../../src/optimizer/rewrite/rule.ts';
-import { no, yes } from '../../../src/proof/prove/condition-result.ts';
+import { no, noBecauseOf, yes } from '../../../src/proof/prove/condition-result.ts';
+import { lawsNeeded } from '../../../src/proof/prove/lattice-laws.ts';
 import { fromFinding } from '../../../src/proof/prove/questions.ts';
+import { lateComponents, lateSends, sendersOf, wholeProgram } from '../../shared/conditions.ts';
 import { asComponent } from '../../shared/cut.ts';
 
 /**
@@ -31,4 +36,58 @@ export const inputsPersist: Condition = {
 export const moveMonotonic: Condition = {
   name: 'monotonic(move)',
   holds: (match) => fromFinding(monotone(asComponent(match.move)), match.move.program),
+};
+
+/**
+ * No other clause sends on a channel that is now sent late. If one `put` triggers both
+ * `note@d(x) :~ put(x)` and `note@d(x) :~ known(x)`, one process sends one message, but two
+ * processes send two. This is harmless if the receiver is insensitive to duplicates, or if the
+ * channel may duplicate anyway and does not go to clients (docs/explanations/correctness.md#duplicates).
+ */
+export const singleSender: Condition = {
+  name: 'said-in-one-place',
+  holds: (match) => {
+    const { base, site, move } = match;
+    const questions: Question[] = [];
+    for (const clause of lateSends(match)) {
+      const channel = channelNamed(site.program, clause.head.relation);
+      if (channel === undefined) continue;
+      const goesToClients = roleNamed(site.program, channel.to)?.external === true;
+      const others = sendersOf(base, move.component.role, channel.name).filter(
+        (id) => id !== clause.id,
+      );
+      if (others.length === 0 || (channel.flags.duplicating && !goesToClients)) continue;
+      const absorbed = duplicateInsensitive(wholeProgram(base, channel, site), channel);
+      if (absorbed.kind === 'open') questions.push(...absorbed.questions);
+      if (absorbed.kind !== 'fails') continue;
+      return noBecauseOf(
+        channel,
+        'repeats',
+        `\`${clause.id}\` and \`${others.join('`, `')}\` may send one \`${channel.name}\` in one tick, which its reader would get twice`,
+      );
+    }
+    return fromFinding(finding([], questions), base);
+  },
+};
+
+/**
+ * The lattices that late facts are merged in obey their laws. Otherwise the order of arrival would
+ * decide the merged value.
+ */
+export const latticesLawful: Condition = {
+  name: 'lattice-laws',
+  holds: (match) => {
+    const laws = lateComponents(match).map(({ program, role, clauses }) => {
+      const touched = new Set(clauses.flatMap((each) => [...readsOf(each), each.head.relation]));
+      const types = [...role.relations, ...program.channels]
+        .filter(({ name }) => touched.has(name))
+        .flatMap(({ columns }) => columns.map((column) => column.type));
+      return lawsNeeded(program, types);
+    });
+    return {
+      kind: 'ask',
+      obligations: laws.flatMap((each) => each.obligations),
+      assumed: laws.flatMap((each) => each.assumed),
+    };
+  },
 };

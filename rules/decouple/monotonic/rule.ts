@@ -7,9 +7,8 @@ import {
   redirectable,
   stayIndependent,
 } from '../../shared/conditions.ts';
-import { latticesLawful, singleSender } from '../../shared/monotonic.ts';
 import { examples } from './cases.ts';
-import { inputsPersist, moveMonotonic } from './conditions.ts';
+import { inputsPersist, latticesLawful, moveMonotonic, singleSender } from './conditions.ts';
 import { monotonicCuts } from './match.ts';
 
 /**

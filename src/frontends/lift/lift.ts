@@ -12,7 +12,6 @@ import { readClass } from './class/read.ts';
 import { compareWithClass, type Tested } from './differential.ts';
 import { emitReplicated } from './emit/replicated.ts';
 import { type Service, signature } from './emit/service.ts';
-import { emitSingleServer } from './emit/single-server.ts';
 import { liftMessages } from './messages.ts';
 import { answersFromState, type ClassModel, readsState, updatesOf } from './model.ts';
 import {
@@ -30,7 +29,6 @@ import { subterms } from './term.ts';
 export interface LiftOptions {
   /** Overrides the class's `@order` tag. */
   readonly order?: string;
-  readonly singleServer?: boolean;
 }
 
 interface Generated extends Tested {
@@ -52,12 +50,6 @@ interface Lifted {
   readonly proved: readonly string[];
 }
 
-interface SingleServer {
-  readonly verdict: 'single-server';
-  /** The methods of which only tests show that they compute with defined, finite values. */
-  readonly unproved: readonly string[];
-}
-
 interface Refused {
   /** `not-found` claims nothing about the class. The others come with an example. */
   readonly verdict: 'needs-order' | 'impossible' | 'not-found';
@@ -67,11 +59,7 @@ interface Refused {
   readonly orders: readonly { readonly order: string; readonly meaning: string }[];
 }
 
-export type Outcome = { readonly class: string } & (
-  | (Lifted & Generated)
-  | Refused
-  | (SingleServer & Generated)
-);
+export type Outcome = { readonly class: string } & ((Lifted & Generated) | Refused);
 
 /**
  * Lifts the class in a TypeScript file. The error reports an invalid class or order, or a program
@@ -85,29 +73,15 @@ export async function lift(
   const read = readClass(source);
   if (read.kind === 'err') return read;
   const model = read.value;
-  if (!options.singleServer) {
-    return liftModel(
-      options.order === undefined ? model : { ...model, order: { text: options.order } },
-      solver,
-    );
-  }
-  const hazard = reachableHazard(model);
-  if (hazard !== undefined) return err(hazard);
-  const server = generated({ ...model, sorted: null }, emitSingleServer(model));
-  const unproved = model.methods.filter((each) => each.hazards.length > 0).map(({ name }) => name);
-  return map(server, (program) => ({
-    class: model.name,
-    verdict: 'single-server',
-    unproved,
-    ...program,
-  }));
+  const { order } = options;
+  return liftModel(order === undefined ? model : { ...model, order: { text: order } }, solver);
 }
 
 /** Like `lift`, for a class that has been read. */
 export async function liftModel(
   model: ClassModel,
   solver: Solver,
-): Promise<Result<Exclude<Outcome, SingleServer>, Diagnostic>> {
+): Promise<Result<Outcome, Diagnostic>> {
   const hazard = reachableHazard(model);
   if (hazard !== undefined) return err(hazard);
   const { order } = model;

@@ -60,42 +60,18 @@ export function deliveries(program: Program): readonly Delivery[] {
   }));
 }
 
-/**
- * When a duplicate may arrive: at any later time, possibly after the receiver has restarted, or
- * only within the same incarnation of the receiver.
- */
-export type DuplicateWindow = 'any-time' | 'same-incarnation';
-
 /** Checks that a duplicate message has no effect other than duplicate outputs. */
-export function duplicateInsensitive(
-  program: Program,
-  channel: Channel,
-  window: DuplicateWindow = 'any-time',
-): Finding {
-  return absorbedByChannel(program, channel, { window, visited: new Set() });
+export function duplicateInsensitive(program: Program, channel: Channel): Finding {
+  return absorbedByChannel(program, channel, new Set());
 }
 
-/**
- * Checks that deriving a fact again in a later tick of the same incarnation has no observable
- * effect.
- */
-export function repetitionUnobservable(component: Component, relation: string): Finding {
-  return absorbedByReaders(component, relation, { window: 'same-incarnation', visited: new Set() });
-}
+/** The relations and channels that one depth-first traversal has already checked. */
+type Visited = Set<string>;
 
-/**
- * The state of one depth-first traversal. `visited` holds the relations and channels already
- * checked.
- */
-interface Traversal {
-  readonly window: DuplicateWindow;
-  readonly visited: Set<string>;
-}
-
-function absorbedByChannel(program: Program, channel: Channel, traversal: Traversal): Finding {
+function absorbedByChannel(program: Program, channel: Channel, visited: Visited): Finding {
   const key = `/${channel.name}`;
-  if (traversal.visited.has(key)) return HOLDS;
-  traversal.visited.add(key);
+  if (visited.has(key)) return HOLDS;
+  visited.add(key);
   const receiver = program.roles.find((role) => role.name === channel.to);
   if (receiver === undefined) return HOLDS;
   if (receiver.external) {
@@ -103,17 +79,17 @@ function absorbedByChannel(program: Program, channel: Channel, traversal: Traver
     const text = `clients count duplicates of \`${channel.name}\`, because it is a \`bag\``;
     return fails(reason('duplicate-visible', null, [channel.name], text));
   }
-  return absorbedByReaders(componentOfRole(program, receiver.name), channel.name, traversal);
+  return absorbedByReaders(componentOfRole(program, receiver.name), channel.name, visited);
 }
 
 /** Checks that the readers of a relation absorb a fact that holds again in a later tick. */
-function absorbedByReaders(component: Component, relation: string, traversal: Traversal): Finding {
+function absorbedByReaders(component: Component, relation: string, visited: Visited): Finding {
   const key = `${component.role.name}/${relation}`;
-  if (traversal.visited.has(key)) return HOLDS;
-  traversal.visited.add(key);
+  if (visited.has(key)) return HOLDS;
+  visited.add(key);
   const readers = readersOf(component).get(relation) ?? [];
   return conjunction(
-    readers.map((clause) => absorbedByClause(component, clause, relation, traversal)),
+    readers.map((clause) => absorbedByClause(component, clause, relation, visited)),
   );
 }
 
@@ -121,7 +97,7 @@ function absorbedByClause(
   component: Component,
   clause: Clause,
   relation: string,
-  traversal: Traversal,
+  visited: Visited,
 ): Finding {
   if (functionalClause(component, clause).kind !== 'holds') {
     const text = `\`${relation}\` is read together with facts that may change before a duplicate arrives`;
@@ -137,13 +113,13 @@ function absorbedByClause(
       (each) => each.name === channel.to && each.external,
     );
     if (channel.flags.duplicating && !isExternal) return HOLDS;
-    return absorbedByChannel(component.program, channel, traversal);
+    return absorbedByChannel(component.program, channel, visited);
   }
   if (derivations(component).get(head)?.some(isPersist)) {
-    return absorbedAfterRestart(component, clause, traversal);
+    return absorbedAfterRestart(component, clause, visited);
   }
   const collections = garbageCollections(component).filter((each) => each.relation === head);
-  if (collections.length === 0) return absorbedByReaders(component, head, traversal);
+  if (collections.length === 0) return absorbedByReaders(component, head, visited);
   const deletions = conjunction(
     collections.map((each) => {
       if (each.finding.kind !== 'fails') return each.finding;
@@ -152,7 +128,7 @@ function absorbedByClause(
     }),
   );
   if (deletions.kind === 'fails') return deletions;
-  return conjunction([deletions, absorbedAfterRestart(component, clause, traversal)]);
+  return conjunction([deletions, absorbedAfterRestart(component, clause, visited)]);
 }
 
 /**
@@ -160,8 +136,7 @@ function absorbedByClause(
  * so the copy is harmless only if the relation's own readers absorb it. A disk does not help by
  * itself, because a crash may lose the flush of a fact that a reader has seen.
  */
-function absorbedAfterRestart(component: Component, clause: Clause, traversal: Traversal): Finding {
-  if (traversal.window === 'same-incarnation') return HOLDS;
+function absorbedAfterRestart(component: Component, clause: Clause, visited: Visited): Finding {
   const head = clause.head.relation;
   const isFlushed = isDurable(component, head);
   // Whatever a reader of `stable` has seen survives the crash.
@@ -169,7 +144,7 @@ function absorbedAfterRestart(component: Component, clause: Clause, traversal: T
     isPersist(reader) ||
     readsOf(component, reader).every((read) => read.relation !== head || read.mode === 'stable');
   if (isFlushed && (readersOf(component).get(head) ?? []).every(waitsForDisk)) return HOLDS;
-  const again = absorbedByReaders(component, head, traversal);
+  const again = absorbedByReaders(component, head, visited);
   if (again.kind !== 'fails') return again;
   const cause = isFlushed ? 'is read before it is `stable`' : 'is not `durable`';
   const text = `\`${head}\` ${cause}, so after a restart it treats a duplicate as a new fact`;

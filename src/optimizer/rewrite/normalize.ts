@@ -121,7 +121,7 @@ async function checked(
   { solver, signal }: NormalizeOptions,
 ): Promise<Outcome> {
   if (outcome.kind === 'declined') return outcome;
-  const disturbed = rule.keepsBatches ? undefined : disturbedSequentialRole(match);
+  const disturbed = disturbedSequentialRole(match);
   if (disturbed !== undefined) return regroupsInputs(disturbed.name);
   if (rule.taken !== 'if-needed') return outcome;
   const { before, after, facts } = match;

@@ -238,8 +238,6 @@ export interface PassDefinition<Change> {
   readonly taken: 'if-cheaper' | 'if-needed';
   /** True if the result depends on `facts.replicas`. The search then runs for several numbers. */
   readonly replicates?: true;
-  /** See `RefinementRule`. */
-  readonly keepsBatches?: true;
   readonly theorem: string;
   /**
    * Proposes candidates. It must be pure and yield finitely many, in a deterministic order.

@@ -178,11 +178,11 @@ function checkMembers({ before, after }: Step, role: Role, image: Role, accounte
 const sameBatches: readonly Argument['kind'][] = [
   'dead-code',
   'triggered',
-  'derived-once',
   'split',
   'partition',
   'relay',
   'tail',
+  'fusion',
 ];
 
 /** The original can match a run of the plan only if it never needs two inputs in one tick. */
@@ -194,10 +194,8 @@ function checkSequential(step: Step, role: Role, accounted: Accounted): void {
     );
   }
   const { kind } = step.witness.argument;
-  // Fused roles give each other inputs within a tick only through the channels that are removed.
-  const isSideBySide = kind === 'fusion' && accounted.channels.length === 0;
   covered(
-    !accounted.roles.includes(role.name) || sameBatches.includes(kind) || isSideBySide,
+    !accounted.roles.includes(role.name) || sameBatches.includes(kind),
     `the argument may give the sequential role \`${role.name}\` several inputs in one tick`,
   );
 }

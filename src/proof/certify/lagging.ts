@@ -22,8 +22,14 @@ import { buffered, hidesRepeats, simulatesDetour } from './delivery.ts';
 import { all, arbitrary, either, type FactSet } from './logic.ts';
 import { equivalent, mayDerive } from './product.ts';
 import { covered, demand } from './proof.ts';
-import { type Accounted, addedChannels, cutOf, oldChannel, type Step } from './rewrite.ts';
-import { unwatched } from './thinning.ts';
+import {
+  type Accounted,
+  addedChannels,
+  cutOf,
+  oldChannel,
+  type Step,
+  unwatched,
+} from './rewrite.ts';
 import {
   arbitraryTick,
   clausesOf,

@@ -1,8 +1,7 @@
 /** A rewrite step as the arguments see it, and what an argument reports back. */
 
-import { type Atom, atomOf } from '../../language/ir/clause.ts';
 import type { Channel, Program, Role } from '../../language/ir/program.ts';
-import { baseRole, channelNamed, roleNamed } from '../../language/ir/schema.ts';
+import { baseRole, channelNamed, relationsIn, roleNamed } from '../../language/ir/schema.ts';
 import { partitionsOf } from '../../language/ir/size.ts';
 import { covered, demand, type Premise, type Proof } from './proof.ts';
 import type { Tick } from './tick.ts';
@@ -101,16 +100,8 @@ export function oldChannel({ before }: Step, name: string): Channel {
   return channel;
 }
 
-/**
- * Returns the atoms of a channel in the plan's invariants that fewer messages could make false:
- * conclusions and negated premises.
- */
-export function demandedMessages({ after }: Step, channel: string): readonly Atom[] {
-  return after.invariants
-    .flatMap(({ body, conclusion }) => [
-      ...body.filter(({ kind }) => kind !== 'atom'),
-      ...conclusion,
-    ])
-    .flatMap((literal) => atomOf(literal) ?? [])
-    .filter(({ relation }) => relation === channel);
+/** Leaves the step uncertified if an invariant mentions a name whose facts may differ. */
+export function unwatched({ after }: Step, name: string): void {
+  const watching = after.invariants.find((each) => relationsIn(each).includes(name));
+  covered(watching === undefined, `the invariant \`${watching?.name}\` mentions \`${name}\``);
 }

@@ -14,10 +14,20 @@ import { meaningOfClause } from '../../language/syntax/round-trip.ts';
 import { and, boolean, equal, equalAll, iff, implies, not, or } from '../smt/build.ts';
 import type { Formula } from '../smt/formula.ts';
 import type { Sort } from '../smt/sort.ts';
+import { isAsGood } from './aggregates.ts';
 import { headSorts, type Source } from './clause.ts';
 import { sameTypes } from './compare.ts';
 import { Execution, kept, nothing, received, type Situation } from './execution.ts';
-import { all, arbitrary, either, type FactSet, isSameSet, isSubset, some } from './logic.ts';
+import {
+  all,
+  arbitrary,
+  either,
+  type Fact,
+  type FactSet,
+  isSameSet,
+  isSubset,
+  some,
+} from './logic.ts';
 import { covered, demand, type Statement } from './proof.ts';
 import {
   type Accounted,
@@ -27,9 +37,8 @@ import {
   onlyImageOf,
   type Step,
 } from './rewrite.ts';
-import { dominatedBy } from './thinning.ts';
 import { clausesOf, isCarried, isDurable, relationNamed, Tick, union } from './tick.ts';
-import type { SlowPath } from './witness.ts';
+import type { Order, SlowPath } from './witness.ts';
 
 interface ClausePair {
   readonly old: Clause;
@@ -409,4 +418,16 @@ function matchClauses(
 
 function isAtomOf(name: string): (literal: Clause['body'][number]) => boolean {
   return (literal) => literal.kind === 'atom' && literal.atom.relation === name;
+}
+
+/** Returns the facts for which `better` has one that is as good. */
+function dominatedBy(sorts: readonly Sort[], order: Order, better: FactSet): FactSet {
+  const { operator, ranked, free } = order;
+  const varying = [...ranked, ...free];
+  const rank = (fact: Fact): Fact => ranked.map((column) => at(fact, column));
+  return (fact) =>
+    some(sorts, (any) => {
+      const other = fact.map((term, column) => (varying.includes(column) ? at(any, column) : term));
+      return and([better(other), isAsGood(operator, rank(other), rank(fact))]);
+    });
 }

@@ -23,7 +23,6 @@ import { ownMessagesStay } from './own-messages.ts';
 import { partition, split } from './product.ts';
 import { Mismatch, NotCovered, Proof, type StepCertificate, withoutChecks } from './proof.ts';
 import { protocol } from './protocol/argument.ts';
-import { derivedOnce } from './redundancy.ts';
 import { replicated } from './replication.ts';
 import type { Accounted, Step } from './rewrite.ts';
 import { slowPath } from './slow-path.ts';
@@ -59,14 +58,13 @@ export async function certifyFusion(
     );
   }
   const before = changeRole(apart, part, (role) => ({ ...role, of: host }));
-  const argument = { kind: 'fusion', first: host, second: part } as const;
   const witness: Witness = {
     subject: null,
     roles: { [part]: [host] },
-    argument,
+    argument: { kind: 'fusion' },
     routeClients: true,
   };
-  const ofTwoMembers = (step: Step): Accounted => fusion(step, host, part, { wereApart: true });
+  const ofTwoMembers = (step: Step): Accounted => fusion(step, host, part);
   const found = await certify({ before, after, witness }, ofTwoMembers, solver, signal);
   // The design decides which role clients address, so they have no earlier address to give up.
   const assumptions = found.assumptions.filter((each) => !each.startsWith('clients send'));
@@ -116,7 +114,7 @@ function argue(step: Step): Accounted {
     .with({ kind: 'none' }, () => {
       throw new NotCovered('the certificate checker has no argument for this rule');
     })
-    .with({ kind: 'design' }, () => {
+    .with({ kind: 'design' }, { kind: 'fusion' }, () => {
       throw new Mismatch('a design needs the text of the original');
     })
     .with({ kind: 'equivalent' }, () => ({ roles: [], channels: [] }))
@@ -128,11 +126,7 @@ function argue(step: Step): Accounted {
     .with({ kind: 'relay' }, () => relay(step))
     .with({ kind: 'tail' }, () => tail(step))
     .with({ kind: 'lagging' }, () => lagging(step))
-    .with({ kind: 'derived-once' }, (names) => derivedOnce(step, names))
     .with({ kind: 'slow-path' }, (names) => slowPath(step, names))
-    .with({ kind: 'fusion' }, ({ first, second }) =>
-      fusion(step, first, second, { wereApart: false }),
-    )
     .with({ kind: 'replicated' }, (names) => replicated(step, names))
     .exhaustive();
 }

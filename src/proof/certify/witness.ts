@@ -64,8 +64,6 @@ const columns = list(z.int().nonnegative());
 
 const order = z.object({ operator: z.enum(['min', 'max']), ranked: columns, free: columns });
 
-const orders = byName(order);
-
 /** An object with a name in each of the fields. */
 function names<const K extends string>(...fields: K[]) {
   return z.object(
@@ -133,12 +131,10 @@ const argument: z.ZodType<Argument> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('relay') }),
   z.object({ kind: z.literal('tail') }),
   z.object({ kind: z.literal('lagging') }),
-  z.object({ kind: z.literal('derived-once'), role: name, relation: name, record: name, orders }),
   names('role', 'channel', 'shared', 'ready', 'waiting', 'raise').extend({
     kind: z.literal('slow-path'),
     order,
   }),
-  z.object({ kind: z.literal('fusion'), first: name, second: name }),
   names('role', 'table').extend({
     kind: z.literal('replicated'),
     replicas: z.int().positive(),
@@ -180,10 +176,9 @@ export type Argument =
   | { readonly kind: 'relay' }
   | { readonly kind: 'tail' }
   | { readonly kind: 'lagging' }
-  | DerivedOnce
   | SlowPath
-  /** The role `first` sends the messages that become facts, and `second` reads them. */
-  | { readonly kind: 'fusion'; readonly first: string; readonly second: string }
+  /** Two roles run side by side. Only the checker of designs uses this, and no document has it. */
+  | { readonly kind: 'fusion' }
   | ProtocolWitness
   | Replicated
   | { readonly kind: 'partition'; readonly keys: Keys };
@@ -215,18 +210,6 @@ export interface Order {
   readonly operator: 'min' | 'max';
   readonly ranked: readonly number[];
   readonly free: readonly number[];
-}
-
-/** The relations of which the plan keeps only the best facts. */
-export type Orders = Readonly<Record<string, Order>>;
-
-/** The role does not derive the facts of `relation` again that the new relation `record` holds. */
-export interface DerivedOnce {
-  readonly kind: 'derived-once';
-  readonly role: string;
-  readonly relation: string;
-  readonly record: string;
-  readonly orders: Orders;
 }
 
 /**

@@ -437,12 +437,10 @@ replica answers as the class would for the updates that it has seen. Exits with 
 needs an order or coordination, and with 3 if no lattice is found.
 
   optimize lift counter.ts --out counter.ir
-  optimize lift set.ts --order "time, remove < add"
-  optimize lift account.ts --single-server`,
+  optimize lift set.ts --order "time, remove < add"`,
     )
     .argument('<file>', 'a TypeScript file with one class, or - for stdin')
     .option('--order <order>', 'the order of updates that do not commute (default: the @order tag)')
-    .option('--single-server', 'write a state machine on one server instead', false)
     .option('--out <file>', 'write the program to a file instead of stdout')
     .option('--json', 'print JSON', false)
     .action(async (file, flags) => {

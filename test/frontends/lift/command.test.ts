@@ -32,12 +32,11 @@ test('a pair that does not commute is shown with an order that works', async () 
 test.each([
   ['next() { return ++this.n; }', 1, /^A: impossible/],
   ['grow() { this.n = 2 * this.n + 1; }', 3, /^A: no lattice was found/],
-])('%s is offered a single server', async (members, status, verdict) => {
+])('%s is offered a log', async (members, status, verdict) => {
   const refused = await lift(members);
   expect([refused.status, existsSync(refused.program)]).toEqual([status, false]);
   expectOneScreen(refused.out, verdict);
-  expect(refused.out).toContain('--single-server');
-  expect((await run('check', (await lift(members, '--single-server')).program)).status).toBe(0);
+  expect(refused.out).toContain('--tolerate 1');
 });
 
 test.each([
@@ -72,16 +71,13 @@ test.each([
   expect(err).toContain(`a.ts:2:${members.indexOf(construct) + 1}`);
 });
 
-test.each([[[]], [['--single-server']]])(
-  'a program that answers otherwise than the real class is not written, with %j',
-  async (flags) => {
-    // Symbolic execution does not know that a parameter can hide `Infinity`.
-    const members = 'inc() { this.n++; } over(Infinity: number) { return this.n > Infinity; }';
-    const { status, err, program } = await lift(members, ...flags);
-    expect([status, existsSync(program)]).toEqual([2, false]);
-    expect(err).toMatch(/LF0005.*\(false\).*\(true\).*a\.ts:2:21.*inc\(\); over\(/s);
-  },
-);
+test('a program that answers otherwise than the real class is not written', async () => {
+  // Symbolic execution does not know that a parameter can hide `Infinity`.
+  const members = 'inc() { this.n++; } over(Infinity: number) { return this.n > Infinity; }';
+  const { status, err, program } = await lift(members);
+  expect([status, existsSync(program)]).toEqual([2, false]);
+  expect(err).toMatch(/LF0005.*\(false\).*\(true\).*a\.ts:2:21.*inc\(\); over\(/s);
+});
 
 test('only the code that the methods reach is run', async () => {
   const { out } = await liftFile(`import { fail } from 'nowhere';
@@ -104,14 +100,10 @@ test('an infinite answer is reported, and an overflow is no difference', async (
   expect(out.match(/\w+(?= may return Infinity)/g)).toEqual(['lowest']);
 });
 
-test('values that no random call reaches are reported too', async () => {
+test('an infinite answer that no random call reaches is reported too', async () => {
   const rare = 'a * 7 === 86415 ? Infinity : this.n';
-  const { out } = await lift(
-    `add() { this.n++; } raw(a: number) { return ${rare}; } plus(a: number) { return (${rare}) + 1; }`,
-    '--single-server',
-  );
+  const { out } = await lift(`add() { this.n++; } raw(a: number) { return ${rare}; }`);
   expect(out).toContain('raw may return Infinity');
-  expect(out).toContain('plus answers wrongly');
 });
 
 test.each(['', 'tim', 'set < get', 'set < set', 'set > set'])('"%s" is no order', async (order) => {
@@ -139,7 +131,7 @@ test('a capped counter is not blamed for a conflict between other updates', asyn
 
 test.each([
   ['this.n = 0;', ['time, down < up', 'time, up < down'], '--order'],
-  ['this.n = Math.max(0, this.n - 1);', [], '--single-server'],
+  ['this.n = Math.max(0, this.n - 1);', [], '--tolerate 1'],
 ])(
   'an order that disables %s is not offered, and gets a warning',
   soak,
@@ -163,13 +155,11 @@ test.each([
   expect((await lift(members)).out).toMatch(/^A: lifted/);
 });
 
-test.each([
-  ['gossip', []],
-  ['server', ['--single-server']],
-])('the renamed channel of %s is reported', soak, async (method, flags) => {
+test('a renamed channel is reported', soak, async () => {
+  const method = 'gossip';
   const members = `${method}() { this.n++; }`;
-  expect((await lift(members, ...flags)).out).toContain(`${method} has the channels ${method}2`);
-  const { renamed, ir } = JSON.parse((await lift(members, ...flags, '--json')).out);
+  expect((await lift(members)).out).toContain(`${method} has the channels ${method}2`);
+  const { renamed, ir } = JSON.parse((await lift(members, '--json')).out);
   expect(renamed).toEqual([{ method, channel: `${method}2` }]);
   expect(ir).toContain(`channel ${method}2(`);
 });

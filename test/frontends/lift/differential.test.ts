@@ -6,11 +6,7 @@ import ts from 'typescript';
 import { afterAll, expect, test } from 'vitest';
 import { defined } from '../../../src/base/assert.ts';
 import { compareFacts, type Fact } from '../../../src/engine/exec/value.ts';
-import {
-  defaultSimulationOptions,
-  type SimulationOptions,
-  simulate,
-} from '../../../src/engine/sim/simulate.ts';
+import { defaultSimulationOptions, simulate } from '../../../src/engine/sim/simulate.ts';
 import type { TraceEvent } from '../../../src/engine/sim/trace.ts';
 import { readClass } from '../../../src/frontends/lift/class/read.ts';
 import { type LiftOptions, lift } from '../../../src/frontends/lift/lift.ts';
@@ -86,16 +82,11 @@ function programOf(text: string): Program {
 
 const commands = 80;
 
-function run(
-  program: Program,
-  seed: number,
-  onTick: SimulationOptions['onTick'] = null,
-): readonly TraceEvent[] {
+function run(program: Program, seed: number): readonly TraceEvent[] {
   const result = simulate(program, {
     ...defaultSimulationOptions,
     seed,
     commands,
-    onTick,
     faults: ['loss', 'duplicate', 'reorder', 'restart'],
     limits: { ...defaultSimulationOptions.limits, traceMax: 1e6 },
   });
@@ -155,29 +146,6 @@ function checkReplicated(source: Case, program: Program, order: string, seed: nu
   expect(merges).toBeGreaterThan(0);
 }
 
-function checkSingleServer(source: Case, program: Program, seed: number): void {
-  const [object, updates] = [new (constructorOf(source))(), updateNames(source)];
-  const results = new Map<unknown, Instance>();
-  const events = run(program, seed, ({ code }, machine) => {
-    const facts = (name: string) => machine.facts(code.names.indexOf(name));
-    for (const reply of machine.sent) {
-      const channel = reply.channel.replace(/Reply$/, '');
-      const fact = facts(channel).find(([, id]) => id === reply.fact[0]) ?? [];
-      const expected = updates.includes(channel)
-        ? results.get(reply.fact[0])
-        : invoke(object, { channel, fact });
-      expectReply(program, reply, defined(expected, 'an update runs before its reply'), seed);
-    }
-    for (const channel of updates) {
-      for (const fact of facts(`${channel}Runs`)) {
-        expect(results.has(fact[1]), `seed ${seed}: request ${fact[1]} ran twice`).toBe(false);
-        results.set(fact[1], invoke(object, { channel, fact }));
-      }
-    }
-  });
-  expect(Math.min(events.length, results.size)).toBeGreaterThan(0);
-}
-
 async function check(source: Case, seeds: readonly number[]): Promise<void> {
   let outcome = await outcomeOf(source);
   expect(outcome.verdict).toBe(source.verdict);
@@ -185,12 +153,8 @@ async function check(source: Case, seeds: readonly number[]): Promise<void> {
     outcome = await outcomeOf(source, { order: outcome.orders[0]?.order ?? '' });
     expect(outcome.verdict).toBe('lifted');
   }
-  const server = await outcomeOf(source, { singleServer: true });
-  for (const seed of seeds) {
-    if (outcome.verdict === 'lifted')
-      checkReplicated(source, programOf(outcome.ir), outcome.order, seed);
-    checkSingleServer(source, programOf('ir' in server ? server.ir : ''), seed);
-  }
+  if (outcome.verdict !== 'lifted') return;
+  for (const seed of seeds) checkReplicated(source, programOf(outcome.ir), outcome.order, seed);
 }
 
 /** These run in `npm test`, and the others in the soak tier. */
@@ -205,7 +169,7 @@ const representative = [
 ];
 
 for (const source of [...shippedClasses, ...otherClasses]) {
-  const title = `${source.name} is ${source.verdict}, and its programs answer as it does`;
+  const title = `${source.name} is ${source.verdict}, and a lifted program answers as it does`;
   if (representative.includes(source.name)) test(title, () => check(source, [1]));
   else test(title, soak, () => check(source, [1, 2, 3]));
 }

@@ -2,7 +2,6 @@
 
 import { expect, test } from 'vitest';
 import {
-  type DuplicateWindow,
   deliveries,
   duplicateInsensitive,
   headDeterminesFact,
@@ -15,11 +14,11 @@ const channels = `channel v(x: int): client -> node
   channel out(x: int): node -> client
   channel counted(x: int): node -> client reliable bag`;
 
-function insensitive(program: Program, name: string, window?: DuplicateWindow): readonly string[] {
+function insensitive(program: Program, name: string): readonly string[] {
   const channel = program.channels.find((each) => each.name === name);
   return channel === undefined
     ? ['no such channel']
-    : summarize(duplicateInsensitive(program, channel, window));
+    : summarize(duplicateInsensitive(program, channel));
 }
 
 function check(members: string): readonly string[] {
@@ -56,8 +55,7 @@ test('a duplicate of a deleted fact is observable', () => {
   ]);
 });
 
-test('a duplicate of a deleted fact is absorbed if the deletion is unobservable', () => {
-  expect(insensitive(protocol('voting'), 'vote', 'same-incarnation')).toEqual(['holds']);
+test('a duplicate of a deleted fact is observable after a restart, even if the deletion is not', () => {
   // After a restart the duplicate is a new fact, and the tally counts it.
   expect(insensitive(protocol('voting'), 'vote')).toEqual(['forgets: votes']);
 });

@@ -1,44 +1,29 @@
-/** Certificates for monotonic cuts, and for steps that omit repeated facts or repeat messages. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { rules } from '../../../rules/index.ts';
-import { at, defined } from '../../../src/base/assert.ts';
+import { at } from '../../../src/base/assert.ts';
 import { printProgram } from '../../../src/language/ir/print/program.ts';
 import { loadProgram } from '../../../src/language/syntax/load.ts';
-import type { Rule } from '../../../src/optimizer/rewrite/rule.ts';
 import type { StepCertificate } from '../../../src/proof/certify/proof.ts';
 import { certifyStep } from '../../../src/proof/certify/step.ts';
 import type { Argument } from '../../../src/proof/certify/witness.ts';
 import { createSolver } from '../../../src/proof/smt/solver.ts';
 import { load } from '../../engine/verify/support.ts';
 import { applyChanges, type Change } from '../../rules/broken-plans/plan.ts';
-import { passMutants } from '../../rules/mutants/passes/all.ts';
 import { serverAndStore } from '../../rules/mutants/passes/mutant.ts';
 import { refinementMutants } from '../../rules/mutants/refinements.ts';
 import { search } from '../../rules/support/apply-rules.ts';
-import { root } from '../../support/files.ts';
 import { soak, soakUnless } from '../../support/tiers.ts';
 import { type SingleStep, singleSteps } from './support/single-steps.ts';
+import { ruleNamed } from './support/steps.ts';
 
 const solver = createSolver({ workersMax: 1 });
 afterAll(() => solver.dispose());
 
-const names = ['monotonic', 'monotonic-parts', 'take-once'];
+const name = 'decouple/monotonic';
+const { fires, rejects } = ruleNamed(name).examples;
+const example = at(fires, 0).program;
 
-function ruleNamed(name: string): Exclude<Rule, { kind: 'equation' }> {
-  const rule = rules.find((each) => each.name.endsWith(name));
-  return defined(rule?.kind === 'equation' ? undefined : rule, 'the rule exists');
-}
-
-async function stepsOf(name: string, text: string, without = ''): Promise<readonly SingleStep[]> {
-  const rule = ruleNamed(name);
-  const weaker = { ...rule, where: rule.where.filter((each) => each.name !== without) } as Rule;
-  return [...singleSteps(await search(load(text), [weaker], solver))];
-}
-
-function example(name: string, index = 0): string {
-  return at(ruleNamed(name).examples.fires, index).program;
+async function stepsOf(text: string, without = ''): Promise<readonly SingleStep[]> {
+  return [...singleSteps(await search(load(text), [ruleNamed(name, without)], solver))];
 }
 
 /** Checks a step through its texts, after editing the second one. */
@@ -50,8 +35,8 @@ function certify(
   return certifyStep(load(printProgram(before)), load(edited), witness, solver);
 }
 
-async function statusesOf(name: string, text: string, without = ''): Promise<readonly string[]> {
-  const steps = await stepsOf(name, text, without);
+async function statusesOf(text: string, without = ''): Promise<readonly string[]> {
+  const steps = await stepsOf(text, without);
   // Without its conditions, a rule may generate a text that is not a program.
   const loads = ({ after }: SingleStep) =>
     loadProgram({ name: 'plan.ir', text: printProgram(after) }).kind === 'ok';
@@ -60,51 +45,42 @@ async function statusesOf(name: string, text: string, without = ''): Promise<rea
   );
 }
 
-async function expectCertified(name: string, text: string, without = ''): Promise<void> {
-  const steps = await stepsOf(name, text, without);
+async function expectCertified(text: string, without = ''): Promise<void> {
+  const steps = await stepsOf(text, without);
   expect(steps).not.toEqual([]);
   for (const step of steps) {
     expect(await certify(step)).toMatchObject({ status: 'certified', problems: [] });
   }
 }
 
-function channelProgram(name: string): string {
-  return readFileSync(join(root, 'test/data/programs/channels', `${name}.ir`), 'utf8');
-}
-
 const largest = 'total(max<x>) :- held(x)  big@c(x) :~ total(x), client(c)';
 
 describe('correct steps are certified', () => {
-  test.each(names)('the examples of %s', async (name) => {
-    for (const { program } of ruleNamed(name).examples.fires) await expectCertified(name, program);
+  test('the examples', async () => {
+    for (const { program } of fires) await expectCertified(program);
   });
 
-  test.each([
-    ['monotonic-parts', 'credits'],
-    ['take-once', 'epochs'],
-  ])('%s on %s.ir', soak, (name, file) => expectCertified(name, channelProgram(file)));
-
-  const stable = example('monotonic')
+  const stable = example
     .replace('relation known', 'durable relation known')
     .replace('asked(c), known(x)', 'asked(c), stable known(x)');
-  const viewed = example('monotonic')
+  const viewed = example
     .replace('asked(c), known(x)', 'asked(c), path(x, _)')
     .replace(
       'persist known',
       'persist known  relation path(x: int, y: int)  path(x, x) :- known(x)  path(x, z) :- path(x, y), known(z), y < z',
     );
   test.each([
-    ['a copy of the disk', 'monotonic', stable],
+    ['a copy of the disk', stable],
     [
       'a late message that clients count',
-      'monotonic',
-      example('monotonic').replace(/\s*$/, ' bag'),
+
+      example.replace(/\s*$/, ' bag'),
     ],
-  ])('%s (%s)', soak, (_, name, text) => expectCertified(name, text));
+  ])('%s', soak, (_, text) => expectCertified(text));
 
   // The analyses of the rules reject this, although the plan is correct.
   test('a copy of a recursive relation that is not persisted', soak, () =>
-    expectCertified('monotonic', viewed, 'inputs-last'),
+    expectCertified(viewed, 'inputs-last'),
   );
 });
 
@@ -156,17 +132,13 @@ describe('partitions that may send the same message', () => {
 });
 
 describe('the checker alone rejects', () => {
-  const harmful = [...refinementMutants, ...passMutants].filter(
-    ({ rule, outcome }) =>
-      names.some((name) => rule.endsWith(name)) && ['violated', 'stalls'].includes(outcome),
+  const harmful = refinementMutants.filter(
+    ({ rule, outcome }) => rule === name && ['violated', 'stalls'].includes(outcome),
   );
   for (const { rule, without, program } of harmful) {
     test(`the mutant of ${rule} without ${without}`, soak, async () => {
       // A rule may also make a harmless step on the same program.
-      const [allowed, all] = [
-        await statusesOf(rule, program),
-        await statusesOf(rule, program, without),
-      ];
+      const [allowed, all] = [await statusesOf(program), await statusesOf(program, without)];
       const certified = (statuses: readonly string[]) =>
         statuses.filter((each) => each === 'certified');
       expect(all.length).toBeGreaterThan(allowed.length);
@@ -174,89 +146,43 @@ describe('the checker alone rejects', () => {
     });
   }
 
-  for (const name of names) {
-    for (const { program, condition } of ruleNamed(name).examples.rejects) {
-      test(`the rejected example of ${name} for ${condition}`, soak, async () => {
-        const allowed = await statusesOf(name, program);
-        const all = await statusesOf(name, program, condition);
-        expect(all.filter((each) => each === 'certified')).toEqual(allowed);
-      });
-    }
+  for (const { program, condition } of rejects) {
+    test(`the rejected example of ${name} for ${condition}`, soak, async () => {
+      const allowed = await statusesOf(program);
+      const all = await statusesOf(program, condition);
+      expect(all.filter((each) => each === 'certified')).toEqual(allowed);
+    });
   }
 });
 
-/** An edit of the plan of a rule's example: what it breaks, the changes, and the example's index. */
-type Edit = readonly [what: string, changes: readonly Change[], example?: number];
+/** Wrong edits of the example's plan. */
+const edits: readonly (readonly [what: string, changes: readonly Change[]])[] = [
+  ['a copy is not persisted', [['persist knownForwardKept', '']]],
+  ['a relation is not forwarded', [[/knownForward@me.*/, '']]],
+  ['some facts are not forwarded', [[':~ known(x)', ':~ known(x), x != 7']]],
+  ['a forward may be lost', [[/(knownForward\(x: int.*) reliable/, '$1 lossy']]],
+  ['a copy holds other values', [['knownForwardKept(x) :- ', 'knownForwardKept(-x) :- ']]],
+  [
+    'a copy starts with a fact',
+    [['persist knownForwardKept', 'persist knownForwardKept  init knownForwardKept(1)']],
+  ],
+  ['a message needs a forward in its tick', [[', knownForwardKept(x)', ', knownForward(x)']]],
+  ['the late process may fault', [[', knownForwardKept(x)', ', knownForwardKept(x), y = 1 / x']]],
+];
 
-const edits: Readonly<Record<string, readonly Edit[]>> = {
-  monotonic: [
-    ['a copy is not persisted', [['persist knownForwardKept', '']]],
-    ['a relation is not forwarded', [[/knownForward@me.*/, '']]],
-    ['some facts are not forwarded', [[':~ known(x)', ':~ known(x), x != 7']]],
-    ['a forward may be lost', [[/(knownForward\(x: int.*) reliable/, '$1 lossy']]],
-    ['a copy holds other values', [['knownForwardKept(x) :- ', 'knownForwardKept(-x) :- ']]],
-    [
-      'a copy starts with a fact',
-      [['persist knownForwardKept', 'persist knownForwardKept  init knownForwardKept(1)']],
-    ],
-    ['a copy is on disk', [['relation knownForwardKept', 'durable relation knownForwardKept']]],
-    ['a message needs a forward in its tick', [[', knownForwardKept(x)', ', knownForward(x)']]],
-    ['the late process may fault', [[', knownForwardKept(x)', ', knownForwardKept(x), y = 1 / x']]],
-  ],
-  'monotonic-parts': [
-    ['nothing comes back', [[/memberForward2@me.*/, '']]],
-    ['a guard changed', [['x < 5', 'x < 4']]],
-    ['a forward is sent from an event', [[':~ member(x), x < 3', ':~ memberForward(x), x < 3']]],
-    ['a late relation forgets', [['persist owner', 'persist owner(x) until owner(9)']]],
-  ],
-  'take-once': [
-    ['one fact suppresses all others', [['!seenTold(e)', '!seenTold(_)']]],
-    ['a better fact is recorded', [['seenTold(e) :+', 'seenTold(e + 1) :+']]],
-    ['the record never settles', [['seenTold(e) :+', 'seenTold(e - 1) :+ seenTold(e)  $&']]],
-    ['the record is never emptied', [[', !seenNews(_)', '']]],
-    ['new facts arrive a tick late', [['seen(e) :- seenNews', 'seen(e) :+ seenNews']], 1],
-    ['the record survives a crash', [['relation seenTold', 'durable relation seenTold']]],
-    [
-      'only new facts are answered',
-      [['kept(x, _), client(c)', 'kept(x, e), seenNews(e), client(c)']],
-      1,
-    ],
-  ],
-};
-
-describe.each(Object.entries(edits))('a plan of %s is not certified if', (name, list) => {
-  for (const [index, [what, changes, number]] of list.entries()) {
+describe('a monotonic cut is not certified if', () => {
+  for (const [index, [what, changes]] of edits.entries()) {
     test(what, soakUnless(index === 0), async () => {
-      const step = at(await stepsOf(name, example(name, number)), 0);
+      const step = at(await stepsOf(example), 0);
       expect((await certify(step, ...changes)).status).not.toBe('certified');
     });
   }
 });
 
-describe('a wrong witness does not help', () => {
-  const withArgument = (step: SingleStep, change: object): SingleStep => ({
-    ...step,
-    witness: { ...step.witness, argument: { ...step.witness.argument, ...change } as Argument },
-  });
-
-  test('an order in which all facts are equally good', soak, async () => {
-    const step = at(await stepsOf('take-once', example('take-once', 1)), 0);
-    const orders = { seen: { operator: 'max', ranked: [], free: [0] } };
-    const edit: Change = ['!seenTold(e)', '!seenTold(_)'];
-    expect((await certify(withArgument(step, { orders }), edit)).status).not.toBe('certified');
-  });
-
-  test('columns that do not exist', async () => {
-    const step = at(await stepsOf('take-once', example('take-once', 1)), 0);
-    const orders = { seen: { operator: 'max', ranked: [7], free: [] } };
-    expect((await certify(withArgument(step, { orders }))).status).toBe('failed');
-  });
-});
-
-test('a correct step outside the argument is uncertified and names the reason', async () => {
-  const text = example('monotonic-parts').replace('relation owner', 'durable relation owner');
-  expect(await certify(at(await stepsOf('monotonic-parts', text), 0))).toMatchObject({
+test('a step outside the argument is uncertified and names the reason', async () => {
+  const onDisk: Change = ['relation knownForwardKept', 'durable relation knownForwardKept'];
+  expect(await certify(at(await stepsOf(example), 0), onDisk)).toMatchObject({
     status: 'uncertified',
-    problems: ['a crash could leave `owner` incomplete on disk'],
+    problems: ['a crash could leave `knownForwardKept` incomplete on disk'],
   });
 });

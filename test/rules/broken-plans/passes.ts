@@ -5,15 +5,6 @@ import type { BrokenPlan } from './plan.ts';
 import type { PlanMutants } from './refinements.ts';
 
 const broken: Readonly<Record<string, readonly BrokenPlan[]>> = {
-  'normalize/fuse-roles': [
-    [
-      'the state of the fused component is not persisted',
-      [['persist held', '']],
-      ['put(0, 1)', 'put(0, 2)'],
-      'violated',
-    ],
-    ['the fused component no longer answers', [[/done@b.*/, '']], ['put(0, 1)'], 'stalls'],
-  ],
   'replicate/lattice': [
     [
       'gossip changes the value',
@@ -39,20 +30,6 @@ const broken: Readonly<Record<string, readonly BrokenPlan[]>> = {
       'every message takes the fast path',
       [['put(x1, x2, x3), terms(x3)', 'put(x1, x2, x3)']],
       ['write(0, 1, 1)'],
-      'stalls',
-    ],
-  ],
-  'normalize/take-once': [
-    [
-      'only facts that were already seen count as new',
-      [['!seenTold', 'seenTold']],
-      ['put(1)', 'ask(0)'],
-      'stalls',
-    ],
-    [
-      'the received facts are not persisted',
-      [[/persist seen\(.*/, '']],
-      ['put(1)', 'ask(0)'],
       'stalls',
     ],
   ],

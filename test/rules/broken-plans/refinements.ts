@@ -103,24 +103,6 @@ channel stored(x: int): server -> client reliable
 channel told(x: int): server -> client
 `;
 
-const recursive = `
-role client external
-role server {
-  relation member(x: int)
-  relation owner(x: int)
-  member(x) :- put(_, x)
-  persist member
-  owner(x + 2) :- member(x), x < 3
-  persist owner
-  member(x + 2) :- owner(x), x < 5
-  owns@c(x) :~ owner(x), client(c)
-  told@c(x) :~ put(c, x)
-}
-channel put(c: client, x: int): client -> server reliable
-channel owns(x: int): server -> client
-channel told(x: int): server -> client reliable
-`;
-
 const partitionable = (cell: string): string => `
 role client external
 role front {
@@ -257,19 +239,6 @@ export const refinementPlanMutants: readonly PlanMutants[] = [
         [['told@c(x) :~ askedForwardKept(c), ', 'told@c(x) :~ client(c), ']],
         puts,
         'violated',
-      ],
-    ],
-  },
-  {
-    rule: 'decouple/monotonic-parts',
-    program: recursive,
-    broken: [
-      ['one component forwards nothing', [[/ {2}ownerForward@me.*\n/, '']], puts, 'stalls'],
-      [
-        'the other component forwards nothing back',
-        [[/ {2}memberForward2@me.*\n/, '']],
-        ['put(0, -3)'],
-        'stalls',
       ],
     ],
   },

@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { root } from '../../support/files.ts';
 import { asymmetricPartitionedMutants } from './asymmetric-partitioned.ts';
 import type { ConditionMutant } from './condition-mutant.ts';
-import { monotonicPartsMutants } from './monotonic-parts.ts';
 import { partialPartitioningMutants } from './partial-partitioning.ts';
 import { partitioningMutants } from './partitioning.ts';
 import { logGaps, noteCounts } from './readers.ts';
@@ -346,7 +345,6 @@ channel gap(x: int): server -> client
     commands: ['vote(0, 1)', 'vote(0, 2)', 'howMany(0)'],
     outcome: 'violated',
   },
-  ...monotonicPartsMutants,
   ...stateMachineMutants,
   ...asymmetricPartitionedMutants,
   ...partitioningMutants,

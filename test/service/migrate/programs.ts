@@ -100,29 +100,6 @@ export const cases: readonly Case[] = [
     invariant: (stored) => [stored('server', 'log'), []],
   },
   {
-    name: 'a component that is fused',
-    rules: ['normalize/fuse-roles'],
-    text: `
-      role client external
-      role front {
-        durable relation asked(id: int)
-        asked(id) :- write(_, id)
-        persist asked
-        passed@me(c, id) :~ write(c, id)
-      }
-      role back of front {
-        durable relation held(id: int)
-        held(id) :- passed(_, id)
-        persist held
-        done@c(id) :~ passed(c, id)
-      }
-      channel write(c: client, id: int): client -> front reliable
-      channel passed(c: client, id: int): front -> back reliable
-      channel done(id: int): front -> client reliable
-      workload { issue write(me, id) to front until done(id) }`,
-    invariant: holdsAcknowledged('back', 'held'),
-  },
-  {
     name: 'partitions that the program declares, and one name in two roles',
     rules: ['relay'],
     text: `

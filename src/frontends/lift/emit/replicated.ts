@@ -123,7 +123,7 @@ export function emitReplicated(spec: Specification, { summaries, couplings }: De
     ...[...members].flatMap(enumerate),
     '',
     ...(state.length > 0 ? [...gossipStatements(state), '}', '', ...gossipChannels(state)] : ['}']),
-    ...clientInterface(spec, channels, 'replica', spec.sorted?.clock ?? null),
+    ...clientInterface(spec, channels, spec.sorted?.clock ?? null),
     '',
     ...state.map(({ name, columns }) => {
       const at = (node: string): string => atom(`${name}@${node}`, ...namesOf(columns));

@@ -1,4 +1,4 @@
-/** What both kinds of generated program share: names, client channels, the workload and lookups. */
+/** The building blocks of a lifted program: names, client channels, the workload and lookups. */
 
 import { invariant } from '../../../base/assert.ts';
 import { reachable } from '../../../base/graph.ts';
@@ -226,25 +226,23 @@ export function callsIn(
 export function clientInterface(
   model: ClassModel,
   channels: ReadonlyMap<Method, string>,
-  role: 'replica' | 'server',
   clock: string | null,
 ): readonly string[] {
   const largest = Math.max(0, ...constantsOf(model).filter((value) => typeof value === 'number'));
   const bound = Math.min(10 + 2 * largest, 1_000_000);
-  const receiver = role === 'replica' ? 'any replica' : role;
   const commands = [...channels].flatMap(([method, channel]) => {
     const reply = atom(`${channel}Reply`, 'id', ...method.results.map(() => '_'));
     const variants = [true, false].map((isFirst) => {
       const args = workloadArguments(method, isFirst, clock, bound);
-      return `issue ${atom(channel, 'me', 'id', ...args)} to ${receiver} until ${reply}`;
+      return `issue ${atom(channel, 'me', 'id', ...args)} to any replica until ${reply}`;
     });
     return [...new Set(variants)];
   });
   return [
     ...[...channels].flatMap(([{ name, parameters, results }, channel]) => [
-      `channel ${signature(channel, ...requestId, ...parameters)}: client -> ${role} key (c, req)`,
+      `channel ${signature(channel, ...requestId, ...parameters)}: client -> replica key (c, req)`,
       ...(model.served ? [`  method ${JSON.stringify(model.served.descriptions.get(name))}`] : []),
-      `channel ${signature(`${channel}Reply`, ...requestId.slice(1), ...results)}: ${role} -> client`,
+      `channel ${signature(`${channel}Reply`, ...requestId.slice(1), ...results)}: replica -> client`,
     ]),
     '',
     'workload {',

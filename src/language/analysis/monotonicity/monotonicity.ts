@@ -112,24 +112,10 @@ function firstNonFunctionalReader(component: Component, input: string): Clause |
  */
 export function logicallyPersisted(component: Component): ReadonlySet<string> {
   const relations = monotoneRelations(component);
-  return derivedFromPersisted(component, (name) => {
+  const isMonotone = (name: string): boolean => {
     const result = relations.get(name);
     return result?.finding.kind === 'holds' && result.columns.every((column) => column === 'fixed');
-  });
-}
-
-/**
- * Returns the relations that are functions of persisted state alone. Unlike `logicallyPersisted`,
- * this includes counts and negations over that state.
- */
-export function functionsOfPersistedState(component: Component): ReadonlySet<string> {
-  return derivedFromPersisted(component, () => true);
-}
-
-function derivedFromPersisted(
-  component: Component,
-  accepts: (relation: string) => boolean,
-): ReadonlySet<string> {
+  };
   const derived = derivations(component);
   const found = new Set<string>();
   for (const [name, clauses] of derived) {
@@ -141,7 +127,7 @@ function derivedFromPersisted(
         (clause) =>
           clause.kind === 'now' && referencesOf(component, clause).every((each) => found.has(each)),
       );
-      if (readsOnlyPersisted && accepts(name)) found.add(name);
+      if (readsOnlyPersisted && isMonotone(name)) found.add(name);
     }
   });
   return found;

@@ -1,6 +1,5 @@
 /** `optimize lift FILE.ts`: turns a sequential class into a replicated lattice program. */
 
-import { parse } from 'node:path';
 import { counted } from '../../../base/counted.ts';
 import { jsonText } from '../../../base/json-document.ts';
 import { type LiftOptions, lift, type Outcome } from '../../../frontends/lift/lift.ts';
@@ -18,7 +17,6 @@ export interface LiftFlags extends LiftOptions {
 
 const verdicts: Readonly<Record<Outcome['verdict'], readonly [ExitStatus, string]>> = {
   lifted: [EXIT.yes, 'lifted to lattices, and proved for histories of any length'],
-  'single-server': [EXIT.yes, 'translated to a state machine on one server'],
   'needs-order': [EXIT.no, 'needs an order for concurrent updates'],
   impossible: [EXIT.no, 'impossible without coordination'],
   'not-found': [EXIT.unknown, 'no lattice was found, although one may exist'],
@@ -67,45 +65,40 @@ function details(
   file: string,
   out: string | undefined,
 ): Readonly<Record<string, readonly string[]>> {
-  const Next = [
-    out === undefined ? 'add --out FILE to save the program' : `optimize sim ${out} --faults all`,
-  ];
-  const Renamed = ('renamed' in outcome ? outcome.renamed : []).map(
-    ({ method, channel }) =>
-      `${method} has the channels ${channel} and ${channel}Reply, to avoid a name clash`,
-  );
-  const Test =
-    'tested' in outcome
-      ? [
-          `${counted(outcome.tested, 'random call')} got the same answers from the program and the class`,
-        ]
-      : [];
-  const Warning = ('infinite' in outcome ? outcome.infinite : []).map(
-    (name) =>
-      `${name} may return Infinity or -Infinity, so callers must test its reply's infinity column`,
-  );
-  if (outcome.verdict === 'single-server') {
-    for (const name of outcome.unproved) {
-      Warning.push(
-        `${name} answers wrongly if it computes with undefined or Infinity; no test did, but that is not proved`,
-      );
-    }
-    return { Test, Renamed, Warning, Next };
+  if (outcome.verdict !== 'lifted') {
+    const { reason, example, orders } = outcome;
+    const Orders = orders.map(({ order, meaning }) => `"${order}": ${meaning}`);
+    return { Why: [reason], Example: example, Orders, Next: adviceFor(file, orders[0]?.order) };
   }
-  if (outcome.verdict === 'lifted') {
-    const claim = `A replica answers as the class would after the updates that it has seen, ${outcome.order}.`;
-    const Proof = [
+  return {
+    Claim: [
+      `A replica answers as the class would after the updates that it has seen, ${outcome.order}.`,
+    ],
+    State: outcome.state,
+    Proof: [
       `Z3 proved all ${counted(outcome.proved.length, 'obligation')}, for integers of magnitude below 2^53 - 1`,
-    ];
-    Warning.push(...outcome.ineffective.map((name) => `${name} never has an effect in this order`));
-    return { Claim: [claim], State: outcome.state, Proof, Test, Renamed, Warning, Next };
-  }
-  const { reason, example, orders } = outcome;
-  const Orders = orders.map(({ order, meaning }) => `"${order}": ${meaning}`);
-  return { Why: [reason], Example: example, Orders, Next: adviceFor(file, orders[0]?.order) };
+    ],
+    Test: [
+      `${counted(outcome.tested, 'random call')} got the same answers from the program and the class`,
+    ],
+    Renamed: outcome.renamed.map(
+      ({ method, channel }) =>
+        `${method} has the channels ${channel} and ${channel}Reply, to avoid a name clash`,
+    ),
+    Warning: [
+      ...outcome.infinite.map(
+        (name) =>
+          `${name} may return Infinity or -Infinity, so callers must test its reply's infinity column`,
+      ),
+      ...outcome.ineffective.map((name) => `${name} never has an effect in this order`),
+    ],
+    Next: [
+      out === undefined ? 'add --out FILE to save the program' : `optimize sim ${out} --faults all`,
+    ],
+  };
 }
 
-/** Suggests an order for a class that was not lifted, or a single server if no order helps. */
+/** Suggests an order for a class that was not lifted, or a log if no order helps. */
 function adviceFor(file: string, order: string | undefined): readonly string[] {
   if (order !== undefined) {
     return [
@@ -113,9 +106,8 @@ function adviceFor(file: string, order: string | undefined): readonly string[] {
       `or write /** @order ${order} */ above the class.`,
     ];
   }
-  const name = file === '-' ? 'server' : parse(file).name;
   return [
-    'Run the class as a state machine on one server:',
-    `optimize lift ${file} --single-server --out ${name}.ir`,
+    'Replicate the class with a log instead:',
+    `optimize run ${file === '-' ? 'FILE.ts' : file} --tolerate 1`,
   ];
 }

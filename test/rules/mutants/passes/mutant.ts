@@ -2,11 +2,8 @@
 import type { ConditionMutant } from '../condition-mutant.ts';
 
 export interface PassMutant extends Omit<ConditionMutant, 'outcome'> {
-  /**
-   * `no program`: the rewritten program does not load. `as it was`: another condition rejects the
-   * rewrite.
-   */
-  readonly outcome: ConditionMutant['outcome'] | 'no program' | 'as it was';
+  /** `as it was`: another condition rejects the rewrite. */
+  readonly outcome: ConditionMutant['outcome'] | 'as it was';
 }
 
 /** What a case adds to the server, the store and their channel. */
