@@ -3,7 +3,7 @@
  *
  * The body of an aggregate clause yields raw rows, which hold the plain arguments and the
  * expressions of each aggregate. The head facts depend only on the set of distinct rows
- * (docs/reference/language.md, Meaning).
+ * (docs/reference/language.md#semantics).
  */
 import { assertNever, defined } from '../../base/assert.ts';
 import type { AggregateName } from '../../language/ir/clause.ts';

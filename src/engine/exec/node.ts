@@ -1,5 +1,5 @@
 /**
- * A tick as a pure function of a process's state and inbox (docs/reference/language.md, Meaning). It wraps
+ * A tick as a pure function of a process's state and inbox (docs/reference/language.md#semantics). It wraps
  * the in-place evaluator of machine.ts.
  *
  * After a tick, the disk holds the facts that each durable relation carries into the next one, and

@@ -1,4 +1,4 @@
-/** The semantics of a tick, by example (docs/reference/language.md, Meaning). */
+/** The semantics of a tick, by example (docs/reference/language.md#semantics). */
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';

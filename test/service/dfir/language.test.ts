@@ -9,9 +9,9 @@ import type { NodeInput } from '../../../src/engine/exec/node-state.ts';
 import type { Value } from '../../../src/engine/exec/value.ts';
 import { hasExterns } from '../../../src/service/dfir/project.ts';
 import { codeOf, message, programOf } from '../../engine/exec/role-runner.ts';
+import { examples as sources } from '../../language/syntax/examples.ts';
 import { dispenser } from '../../support/dispenser.ts';
 import { root } from '../../support/files.ts';
-import { codeBlocks } from '../../support/markdown.ts';
 import { integration } from '../../support/tiers.ts';
 import { expectSameEffects } from './support/compare.ts';
 import { addRandomRuns } from './support/random-inputs.ts';
@@ -72,15 +72,8 @@ test(
   integration,
   async () => {
     const prng = Prng.fromSeed(seed);
-    const examples = codeBlocks('docs/reference/language.md')
-      .filter(({ info, text }) => info.join(' ') === 'ir' && !text.includes('import "'))
-      .map(
-        ({ text }, number): Case => ({
-          name: `example ${number}`,
-          program: programOf(text),
-          scripts: [],
-        }),
-      )
+    const examples = sources
+      .map(({ name, text }): Case => ({ name, program: programOf(text), scripts: [] }))
       .filter(({ program }) => !hasExterns(program));
     const own = [
       { ...caseOf('values.ir'), functions, externs: read('values.rs') },

@@ -2,11 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
-import {
-  formerNames,
-  operators,
-  refusedOperators,
-} from '../../../../src/frontends/import/dfir/operators.ts';
+import { operators } from '../../../../src/frontends/import/dfir/operators.ts';
 import { root } from '../../../support/files.ts';
 import { deployed, imported, type Request } from './support.ts';
 
@@ -118,11 +114,7 @@ describe('operators', () => {
 
   it('are all in the documentation', () => {
     const page = readFileSync(join(root, 'docs/reference/importing.md'), 'utf8');
-    const all = [
-      ...operators.keys(),
-      ...formerNames.keys(),
-      ...refusedOperators.flatMap(([kinds]) => kinds),
-    ];
+    const all = [...operators.keys()];
     expect(all.filter((kind) => !page.includes(`\`${kind}\``))).toEqual([]);
   });
 });
